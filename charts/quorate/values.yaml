@@ -11,7 +11,7 @@ image:
     backup: ""
     member: {}
 # Secrets for the registry, in this namespace: [{name: registry}]. Members are pulled with those that
-# spec.podTemplate.imagePullSecrets of their EtcdCluster names.
+# spec.podTemplate.imagePullSecrets of their EtcdCluster names; backups and restores have job.imagePullSecrets.
 imagePullSecrets: []
 
 # One acts, the others are ready to take over.
@@ -29,13 +29,16 @@ crds:
 monitoring:
   enabled: false
 
+# The values below are also those of the Job that installs the CRDs, and of `helm test`.
 # These take the place of what config/operator/deployment.yaml says, where they are set.
 resources: {}
 nodeSelector: {}
-tolerations: []
 affinity: {}
 topologySpreadConstraints: []
 priorityClassName: ""
+
+# These are added to it.
+tolerations: []
 podLabels: {}
 podAnnotations: {}
 

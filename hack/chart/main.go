@@ -15,20 +15,18 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// folders of config, and what the chart calls them.
-var folders = map[string]string{
-	"operator": "operator", "rbac": "rbac", "namespaced/rbac": "rbac-namespaced", "monitoring": "monitoring",
-}
+// folders are those of config that the chart installs.
+var folders = []string{"operator", "rbac", "monitoring"}
 
 func main() {
 	out := flag.String("out", "charts/quorate/files", "folder to write to")
 	only := flag.String("folder", "", "the only folder of config to write")
 	flag.Parse()
 	if *only != "" {
-		folders = map[string]string{*only: filepath.Base(*only)}
+		folders = []string{*only}
 	}
-	for folder, name := range folders {
-		if err := write(filepath.Join("config", folder), filepath.Join(*out, name+".yaml")); err != nil {
+	for _, folder := range folders {
+		if err := write(filepath.Join("config", folder), filepath.Join(*out, folder+".yaml")); err != nil {
 			fmt.Fprintln(os.Stderr, "chart:", err)
 			os.Exit(1)
 		}

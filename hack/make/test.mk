@@ -22,7 +22,7 @@ test: bin/stages ## Run every test, on a real Kubernetes that it starts; one sta
 bin/stages bin/gotest: FORCE
 	@mkdir -p bin && go build -o $@ ./hack/$(@F)
 
-test-unit: bin/gotest dist/versitygw prometheus ## Run the tests that need no Kubernetes
+test-unit: bin/gotest bin/helm dist/versitygw prometheus ## Run the tests that need no Kubernetes
 	@$(GOTEST) $(unit_packages)
 	@cd hack/cluster && export GOWORK=off && $(GOTEST) $$(go list ./... | grep -v '/test$$')
 

@@ -6,12 +6,12 @@
 {{- printf "%s/%s" $image.registry $name }}{{ if $digest }}@{{ $digest }}{{ else }}:{{ $image.tag | default $root.Chart.AppVersion }}{{ end }}
 {{- end }}
 
-{{/* quorate.labels are those of every object beside its own. */}}
+{{/* quorate.labels are those of every object beside its own. Flux adds +DIGEST to the version, which no label may have. */}}
 {{- define "quorate.labels" -}}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | quote }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | quote }}
 {{- end }}
 
 {{/* quorate.everywhere is the name of an object that no namespace holds: another release may have its own. */}}
@@ -19,15 +19,13 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | quote }}
 {{- printf "%s-%s" (index . 1) (index . 0).Release.Namespace | trunc 253 }}
 {{- end }}
 
-{{/*
-quorate.object makes an object of config/ one of this release: (list $ object), or (list $ object namespace).
-*/}}
+{{/* quorate.object makes an object of config/ one of this release: (list $ object). */}}
 {{- define "quorate.object" -}}
 {{- $root := index . 0 }}{{ $object := index . 1 }}
 {{- $own := $root.Release.Namespace }}
 {{- $metadata := $object.metadata }}
 {{- if hasKey $metadata "namespace" }}
-{{- $_ := set $metadata "namespace" (gt (len .) 2 | ternary (last .) $own) }}
+{{- $_ := set $metadata "namespace" $own }}
 {{- else }}
 {{- $_ := set $metadata "name" (include "quorate.everywhere" (list $root $metadata.name)) }}
 {{- end }}
@@ -43,35 +41,45 @@ quorate.object makes an object of config/ one of this release: (list $ object), 
 {{ toYaml $object }}
 {{- end }}
 
-{{/* quorate.pod runs a command of the operator's image once, as restricted as the operator: (list $ account command). */}}
+{{/* quorate.operatorPod is the pod template of config/operator with the values of this release. */}}
+{{- define "quorate.operatorPod" -}}
+{{- $pod := dict }}
+{{- range .Files.Get "files/operator.yaml" | splitList "\n---\n" }}
+{{- $pod = fromYaml . | dig "spec" "template" $pod }}
+{{- end }}
+{{- $_ := merge $pod.metadata (dict "labels" .Values.podLabels "annotations" .Values.podAnnotations) }}
+{{- range $key := list "nodeSelector" "affinity" "topologySpreadConstraints" "priorityClassName" "imagePullSecrets" }}
+{{- with index $.Values $key }}
+{{- $_ := set $pod.spec $key . }}
+{{- end }}
+{{- end }}
+{{- /* Without its own tolerations the operator stays on a dead node for five minutes. Kubernetes takes the first that matches. */}}
+{{- $_ := set $pod.spec "tolerations" (concat (.Values.tolerations | default list) $pod.spec.tolerations) }}
+{{- $operator := first $pod.spec.containers }}
+{{- $_ := set $operator "image" (include "quorate.image" (list . "operator")) }}
+{{- $_ := set $operator "imagePullPolicy" .Values.image.pullPolicy }}
+{{- $_ := set $operator "resources" (.Values.resources | default $operator.resources) }}
+{{- toYaml $pod }}
+{{- end }}
+
+{{/*
+quorate.pod runs a command of the operator's image once: (list $ account command). It has the operator's values, so that
+quotas and policies that admit the operator admit it too. It lacks the labels that select the operator, and its pod affinities.
+It gets no sidecar, which would keep it from ending.
+*/}}
 {{- define "quorate.pod" -}}
-{{- $root := index . 0 }}
-{{- range $root.Files.Get "files/operator.yaml" | splitList "\n---\n" }}
-{{- $object := fromYaml . }}
-{{- if eq $object.kind "Deployment" }}
-{{- $spec := $object.spec.template.spec }}
-{{- $operator := first $spec.containers }}
+{{- $root := index . 0 }}{{ $command := index . 2 }}
+{{- $pod := include "quorate.operatorPod" $root | fromYaml }}
+{{- $container := pick (first $pod.spec.containers) "image" "imagePullPolicy" "env" "resources" "securityContext" }}
 metadata:
-  labels: {{- include "quorate.labels" $root | nindent 4 }}
+  labels: {{- merge (include "quorate.labels" $root | fromYaml) (dict "sidecar.istio.io/inject" "false") ($root.Values.podLabels | default dict) | toYaml | nindent 4 }}
+  annotations: {{- merge (dict "linkerd.io/inject" "disabled") ($root.Values.podAnnotations | default dict) | toYaml | nindent 4 }}
 spec:
-  serviceAccountName: {{ index $ 1 }}
+  {{- pick $pod.spec "securityContext" "nodeSelector" "tolerations" "priorityClassName" "imagePullSecrets" | toYaml | nindent 2 }}
+  {{- with $pod.spec.affinity }}
+  affinity: {{- pick . "nodeAffinity" | toYaml | nindent 4 }}
+  {{- end }}
+  serviceAccountName: {{ index . 1 }}
   restartPolicy: Never
-  securityContext: {{- toYaml $spec.securityContext | nindent 4 }}
-  nodeSelector: {{- toYaml ($root.Values.nodeSelector | default $spec.nodeSelector) | nindent 4 }}
-  {{- with $root.Values.tolerations }}
-  tolerations: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with $root.Values.imagePullSecrets }}
-  imagePullSecrets: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  containers:
-  - name: {{ index $ 2 }}
-    image: {{ include "quorate.image" (list $root "operator") }}
-    imagePullPolicy: {{ $root.Values.image.pullPolicy }}
-    args: [{{ index $ 2 }}]
-    env: {{- toYaml $operator.env | nindent 4 }}
-    resources: {{- toYaml $operator.resources | nindent 6 }}
-    securityContext: {{- toYaml $operator.securityContext | nindent 6 }}
-{{- end }}
-{{- end }}
+  containers: {{- merge $container (dict "name" $command "args" (list $command)) | list | toYaml | nindent 2 }}
 {{- end }}

@@ -2,20 +2,8 @@
 {{- $object := fromYaml . }}
 {{- if eq $object.kind "Deployment" }}
 {{- $_ := set $object.spec "replicas" $.Values.replicas }}
-{{- $template := $object.spec.template }}
-{{- $_ := set $template.metadata "labels" (merge $template.metadata.labels $.Values.podLabels) }}
-{{- $_ := set $template.metadata "annotations" (merge $template.metadata.annotations $.Values.podAnnotations) }}
-{{- range $key := list "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" "priorityClassName" "imagePullSecrets" }}
-{{- with index $.Values $key }}
-{{- $_ := set $template.spec $key . }}
-{{- end }}
-{{- end }}
-{{- $operator := first $template.spec.containers }}
-{{- $_ := set $operator "image" (include "quorate.image" (list $ "operator")) }}
-{{- $_ := set $operator "imagePullPolicy" $.Values.image.pullPolicy }}
-{{- with $.Values.resources }}
-{{- $_ := set $operator "resources" . }}
-{{- end }}
+{{- $_ := set $object.spec "template" (include "quorate.operatorPod" $ | fromYaml) }}
+{{- $operator := first $object.spec.template.spec.containers }}
 {{- $args := list }}
 {{- range $operator.args }}
 {{- if not (contains "-image=" .) }}

@@ -1,21 +1,14 @@
-{{/* What the operator may do: everywhere, or in some namespaces. And what people may. */}}
-{{- range .Files.Get "files/rbac.yaml" | splitList "\n---\n" }}
-{{- $object := fromYaml . }}
-{{- if not (and $.Values.watchNamespaces (eq $object.metadata.name "quorate-operator")) }}
----
-{{- include "quorate.object" (list $ $object) }}
-{{- end }}
-{{- end }}
-{{- if .Values.watchNamespaces }}
-{{- range $document := .Files.Get "files/rbac-namespaced.yaml" | splitList "\n---\n" }}
-{{- if hasKey (fromYaml $document).metadata "namespace" }}
+{{/* What the operator and people may do. With watchNamespaces the operator's ClusterRole is bound only there. */}}
+{{- range $document := .Files.Get "files/rbac.yaml" | splitList "\n---\n" }}
+{{- $object := include "quorate.object" (list $ (fromYaml $document)) | fromYaml }}
+{{- $operator := include "quorate.everywhere" (list $ "quorate-operator") }}
+{{- if and $.Values.watchNamespaces (eq $object.kind "ClusterRoleBinding") (eq $object.metadata.name $operator) }}
 {{- range $.Values.watchNamespaces }}
 ---
-{{- include "quorate.object" (list $ (fromYaml $document) .) }}
+{{ mergeOverwrite $object (dict "kind" "RoleBinding" "metadata" (dict "namespace" .)) | toYaml }}
 {{- end }}
 {{- else }}
 ---
-{{- include "quorate.object" (list $ (fromYaml $document)) }}
-{{- end }}
+{{ toYaml $object }}
 {{- end }}
 {{- end }}

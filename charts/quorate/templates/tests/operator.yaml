@@ -7,6 +7,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- toYaml $pod.metadata.labels | nindent 4 }}
   annotations:
+    {{- with $pod.metadata.annotations }}{{ toYaml . | nindent 4 }}{{ end }}
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec: {{- toYaml $pod.spec | nindent 2 }}
