@@ -99,7 +99,8 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 	if class == nil || *class == "" {
 		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q names no StorageClass, and there is no default one. Mark a StorageClass as default. Or delete the EtcdCluster and its PVCs, and set spec.storage.storageClassName", claim.Name)}, nil
 	}
-	found, err := o.getLive(ctx, *class, &storagev1.StorageClass{})
+	live := &storagev1.StorageClass{}
+	found, err := o.getLive(ctx, *class, live)
 	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, err
 	}
@@ -110,8 +111,9 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 	if err != nil {
 		return nil, err
 	}
+	passing := o.provisioning(claim, live)
 	if message != "" {
-		return &plan.Trouble{Reason: plan.ReasonVolumePending, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check the provisioner of StorageClass %q", claim.Name, strings.TrimSuffix(message, "."), *class)}, nil
+		return &plan.Trouble{Reason: plan.ReasonVolumePending, Passing: passing, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check the provisioner of StorageClass %q", claim.Name, strings.TrimSuffix(message, "."), *class)}, nil
 	}
 	scheduler := unschedulable(pod)
 	switch {
@@ -122,7 +124,15 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 	case scheduler == "":
 		scheduler = "nothing says why"
 	}
-	return &plan.Trouble{Reason: plan.ReasonVolumePending, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check that the provisioner of StorageClass %q runs, or create a PersistentVolume that fits", claim.Name, strings.TrimSuffix(scheduler, "."), *class)}, nil
+	return &plan.Trouble{Reason: plan.ReasonVolumePending, Passing: passing, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check that the provisioner of StorageClass %q runs, or create a PersistentVolume that fits", claim.Name, strings.TrimSuffix(scheduler, "."), *class)}, nil
+}
+
+// provisionPatience is how long a provisioner may take for a volume, failed attempts included.
+const provisionPatience = time.Minute
+
+// provisioning reports whether a claim's volume may be on its way.
+func (o *Observer) provisioning(claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) bool {
+	return class.Provisioner != "kubernetes.io/no-provisioner" && o.Now().Sub(claim.CreationTimestamp.Time) < provisionPatience
 }
 
 // aboutVolumes reports whether the scheduler waits for a volume: no further

@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,6 +24,31 @@ func TestUnscheduled(t *testing.T) {
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "0/3 nodes."}}
 		if trouble := observer(nil).unscheduled(pod); trouble == nil || trouble.Passing != passing {
 			t.Errorf("after %v it is %+v", age, trouble)
+		}
+	}
+}
+
+// TestSlowProvisioner: a cloud needs some seconds for a volume. Flux and Helm give up on a cluster that is Stalled meanwhile.
+func TestSlowProvisioner(t *testing.T) {
+	t.Parallel()
+	pod := &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{
+		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "pod has unbound immediate PersistentVolumeClaims.",
+	}}}}
+	for _, c := range []struct {
+		provisioner string
+		age         time.Duration
+		passing     bool
+	}{
+		{"disk.example.com", 20 * time.Second, true},
+		{"disk.example.com", 2 * time.Minute, false},
+		{"kubernetes.io/no-provisioner", 20 * time.Second, false},
+	} {
+		class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, Provisioner: c.provisioner}
+		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-c.age))}}
+		claim.Spec.StorageClassName = &class.Name
+		trouble, err := observer(nil, class).pendingClaim(t.Context(), claim, pod)
+		if err != nil || trouble == nil || trouble.Reason != plan.ReasonVolumePending || trouble.Passing != c.passing {
+			t.Errorf("%s after %v: %+v, %v", c.provisioner, c.age, trouble, err)
 		}
 	}
 }
