@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -88,6 +89,39 @@ func TestBeginWithABackup(t *testing.T) {
 	}
 	if bootstrap := fresh(t, c).Status.Bootstrap; bootstrap == nil || bootstrap.Restore == nil || bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Restore.BumpRevisions != 1_000_000_000 {
 		t.Errorf("granted: %+v", bootstrap)
+	}
+}
+
+// After the loss of a Kubernetes cluster no EtcdBackup says how the Job runs. The manifest does, and
+// it gets a ServiceAccount only where that allows it.
+func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Replicas = 1
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
+			Store: &v1alpha1.BackupStore{URL: "s3://bucket/etcd"}, Job: &v1alpha1.JobTemplate{ServiceAccountName: "cloud"},
+		}}
+	})
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "cloud"}}
+	create(t, account)
+	f := &formed{t: t, operator: newOperator("system/a"), c: c}
+	f.settle(t, c)
+	f.addClaim(0, nil)
+	f.addPod(0, waiting(f.name(0), "vol-demo-0"))
+	f.stalls(f.settle(t, c), "SecretInvalid", "annotate serviceaccount cloud")
+	key, job := client.ObjectKey{Namespace: c.Namespace, Name: builders.SendJobName(c)}, &batchv1.Job{}
+	if err := apiServer.Get(t.Context(), key, job); !apierrors.IsNotFound(err) {
+		t.Fatalf("there is a Job before the ServiceAccount allows it (%v)", err)
+	}
+
+	account.Annotations = map[string]string{v1alpha1.AnnotationBackups: "true"}
+	if err := apiServer.Update(t.Context(), account); err != nil {
+		t.Fatal(err)
+	}
+	f.settle(t, c)
+	get(t, key, job)
+	if got := job.Spec.Template.Spec.ServiceAccountName; got != account.Name {
+		t.Errorf("the Job runs as %q", got)
 	}
 }
 

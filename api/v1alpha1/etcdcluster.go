@@ -265,4 +265,9 @@ type RestoreSource struct {
 	// +kubebuilder:validation:MaxLength=20
 	// +optional
 	At string `json:"at,omitempty"`
+
+	// How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
+	// says; for a `store`, with the imagePullSecrets of the cluster's members.
+	// +optional
+	Job *JobTemplate `json:"job,omitempty"`
 }

@@ -70,7 +70,7 @@ type BackupSigning struct {
 	SecretName string `json:"secretName"`
 }
 
-// JobTemplate says how the pods of backup Jobs run.
+// JobTemplate says how the pods of backup and restore Jobs run.
 type JobTemplate struct {
 	// Labels that a node must have for the pods to run on it. Default: none.
 	// +kubebuilder:validation:MaxProperties=32

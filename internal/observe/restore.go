@@ -126,7 +126,7 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, a.begins),
 		}
 	}
-	from := resource.RestoreFromBackup(b)
+	from := resource.RestoreFromBackup(b, a.source)
 	return &from, nil
 }
 

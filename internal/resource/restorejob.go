@@ -84,9 +84,9 @@ type RestoreFrom struct {
 	PublicKey string
 }
 
-// RestoreFromBackup is where an EtcdBackup lies.
-func RestoreFromBackup(b *v1alpha1.EtcdBackup) RestoreFrom {
-	return RestoreFrom{Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: b.Spec.Job, Name: BackupName(b), SHA256: b.Status.SHA256}
+// RestoreFromBackup is where an EtcdBackup lies that a RestoreSource names.
+func RestoreFromBackup(b *v1alpha1.EtcdBackup, s v1alpha1.RestoreSource) RestoreFrom {
+	return RestoreFrom{Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: ptr.Deref(s.Job, b.Spec.Job), Name: BackupName(b), SHA256: b.Status.SHA256}
 }
 
 // RestoreFromStore is what a cluster's RestoreSource says of a store.
@@ -94,6 +94,7 @@ func RestoreFromStore(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) Restore
 	return RestoreFrom{
 		Store: *s.Store, Encryption: s.Encryption, At: s.At, File: s.File, ClusterUID: s.ClusterUID, PublicKey: s.PublicKey,
 		Namespace: cmp.Or(s.ClusterNamespace, c.Namespace), Cluster: cmp.Or(s.ClusterName, c.Name),
+		Job: ptr.Deref(s.Job, v1alpha1.JobTemplate{ImagePullSecrets: c.Spec.PodTemplate.ImagePullSecrets}),
 	}
 }
 

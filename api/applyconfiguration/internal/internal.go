@@ -966,6 +966,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: file
       type:
         scalar: string
+    - name: job
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
     - name: publicKey
       type:
         scalar: string

@@ -9,7 +9,7 @@ import (
 // JobTemplateApplyConfiguration represents a declarative configuration of the JobTemplate type for use
 // with apply.
 //
-// JobTemplate says how the pods of backup Jobs run.
+// JobTemplate says how the pods of backup and restore Jobs run.
 type JobTemplateApplyConfiguration struct {
 	// Labels that a node must have for the pods to run on it. Default: none.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`

@@ -35,6 +35,9 @@ type RestoreSourceApplyConfiguration struct {
 	// A moment in UTC such as 2026-01-31T12:00:00Z: the newest backup in `store` that
 	// was begun no later is taken. Default: the newest of all.
 	At *string `json:"at,omitempty"`
+	// How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
+	// says; for a `store`, with the imagePullSecrets of the cluster's members.
+	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
 
 // RestoreSourceApplyConfiguration constructs a declarative configuration of the RestoreSource type for use with
@@ -112,5 +115,13 @@ func (b *RestoreSourceApplyConfiguration) WithFile(value string) *RestoreSourceA
 // If called multiple times, the At field is set to the value of the last call.
 func (b *RestoreSourceApplyConfiguration) WithAt(value string) *RestoreSourceApplyConfiguration {
 	b.At = &value
+	return b
+}
+
+// WithJob sets the Job field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Job field is set to the value of the last call.
+func (b *RestoreSourceApplyConfiguration) WithJob(value *JobTemplateApplyConfiguration) *RestoreSourceApplyConfiguration {
+	b.Job = value
 	return b
 }

@@ -1,0 +1,34 @@
+package resource
+
+import (
+	"slices"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// TestRestoreFromAPrivateRegistry: each way to name a backup has a way to pull the image that reads it.
+func TestRestoreFromAPrivateRegistry(t *testing.T) {
+	secrets := func(name string) []corev1.LocalObjectReference { return []corev1.LocalObjectReference{{Name: name}} }
+	c, b, r := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdRestore{}
+	c.Spec.PodTemplate.ImagePullSecrets, b.Spec.Job.ImagePullSecrets = secrets("members"), secrets("backup")
+	store, own := &v1alpha1.BackupStore{URL: "s3://bucket"}, &v1alpha1.JobTemplate{ImagePullSecrets: secrets("own")}
+	for _, test := range []struct {
+		name, want string
+		from       RestoreFrom
+	}{
+		{"by name", "backup", RestoreFromBackup(b, v1alpha1.RestoreSource{})},
+		{"by name, with job", "own", RestoreFromBackup(b, v1alpha1.RestoreSource{Job: own})},
+		{"from a store", "members", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store})},
+		{"from a store, with job", "own", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store, Job: own})},
+	} {
+		for _, job := range []*batchv1.Job{ProofJob(r, test.from, BackupImages{}), SendJob(c, r, test.from, nil, BackupImages{})} {
+			if got := job.Spec.Template.Spec.ImagePullSecrets; !slices.Equal(got, secrets(test.want)) {
+				t.Errorf("%s: the Job pulls with %v, want %s", test.name, got, test.want)
+			}
+		}
+	}
+}
