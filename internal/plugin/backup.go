@@ -152,7 +152,10 @@ func refusedBackup(b *v1alpha1.EtcdBackup) error {
 // backupTemplate says where a backup goes and how, and in words from where that is known.
 func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, options backupOptions) (v1alpha1.BackupTemplate, string, error) {
 	if options.store != "" {
-		return v1alpha1.BackupTemplate{Store: v1alpha1.BackupStore{URL: options.store, SecretName: options.secret}}, "", nil
+		return v1alpha1.BackupTemplate{
+			Store: v1alpha1.BackupStore{URL: options.store, SecretName: options.secret},
+			Job:   v1alpha1.JobTemplate{ImagePullSecrets: c.Spec.PodTemplate.ImagePullSecrets},
+		}, "", nil
 	}
 	if options.secret != "" {
 		return v1alpha1.BackupTemplate{}, "", badUsage("--secret has the credentials of --store: name that, too")

@@ -76,6 +76,12 @@ func (k *kube) importInto(ctx context.Context, old *source, options importOption
 	if err := k.nameFree(ctx, made); err != nil {
 		return err
 	}
+	switch err := k.Create(ctx, made.DeepCopy(), client.DryRunAll); {
+	case apierrors.IsInvalid(err):
+		return badUsage("%w. Nothing was done", err)
+	case err != nil:
+		return fmt.Errorf("%w. Nothing was done", err)
+	}
 	if agreed.dryRun {
 		if err := k.printManifest(made); err != nil {
 			return err

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -49,7 +50,8 @@ func TestSuccessor(t *testing.T) {
 		{"unknown", 1, "", 0, "8Gi", 0, "", "", "Upgrade it first"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := &source{version: c.version, size: c.size, set: &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "old"}, Spec: appsv1.StatefulSetSpec{Replicas: ptr.To(c.replicas)}}}
+			s := oldEtcd(corev1.PodSpec{Containers: []corev1.Container{{}}})
+			s.version, s.size, s.set.Spec.Replicas = c.version, c.size, ptr.To(c.replicas)
 			s.claim = &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(c.volume)}}}}
 			made, err := s.successor("new")
 			if c.fail != "" {
@@ -63,6 +65,45 @@ func TestSuccessor(t *testing.T) {
 				t.Errorf("it gets %d members of etcd %s on %s", got.Replicas, got.Version, got.Storage.Size)
 			}
 		})
+	}
+}
+
+func oldEtcd(pod corev1.PodSpec) *source {
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "old"}}
+	set.Spec.Template.Spec = pod
+	return &source{version: "3.7.3", login: &login{}, set: set, pod: &corev1.Pod{Spec: pod}}
+}
+
+// TestNewPodsRunWhereOldOnesDo: behind a private registry, under a quota, on nodes of their own.
+func TestNewPodsRunWhereOldOnesDo(t *testing.T) {
+	s := oldEtcd(corev1.PodSpec{
+		ImagePullSecrets: []corev1.LocalObjectReference{{Name: "registry"}, {Name: "registry"}},
+		NodeSelector:     map[string]string{"pool": "storage"}, Tolerations: []corev1.Toleration{{Key: "dedicated"}},
+		Containers: []corev1.Container{{Name: "proxy"}, {Name: "etcd", Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{"memory": resource.MustParse("3Gi")}}}},
+	})
+	made, err := s.successor("new")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for who, pod := range map[string]any{"copy": s.copyPod("claim", ""), "restore": made.Spec.Bootstrap.Restore.Job, "member": made.Spec.PodTemplate} {
+		text, err := yaml.Marshal(pod)
+		for _, want := range []string{"name: registry", "pool: storage", "key: dedicated", "memory: 3Gi"} {
+			if n := strings.Count(string(text), want); n != 1 || err != nil {
+				t.Errorf("the pod of the %s has %q %d times (%v)", who, want, n, err)
+			}
+		}
+	}
+}
+
+// TestSettingsLeft: an etcd that is no longer compacted fills its database weeks after the move.
+func TestSettingsLeft(t *testing.T) {
+	said := oldEtcd(corev1.PodSpec{Containers: []corev1.Container{{
+		Env: []corev1.EnvVar{{Name: "ETCD_AUTO_COMPACTION_RETENTION"}}, Command: []string{"sh", "-c", "exec etcd --max-txn-ops 1000"},
+	}}}).settingsLeft()
+	for flag, want := range map[string]bool{"auto-compaction-retention": true, "max-txn-ops": true, "max-request-bytes": false} {
+		if strings.Contains(said, flag) != want {
+			t.Errorf("of %s it says: %s", flag, said)
+		}
 	}
 }
 

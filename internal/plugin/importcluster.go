@@ -36,12 +36,13 @@ func (s *source) successor(name string) (*v1alpha1.EtcdCluster, error) {
 	if least := gibibytes(4*s.size + 1<<29); storage.Size.Cmp(least) < 0 {
 		storage.Size = &least
 	}
-	replicas := ptr.Deref(s.set.Spec.Replicas, 1)
+	replicas, like := ptr.Deref(s.set.Spec.Replicas, 1), s.podSettings()
 	return &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.set.Namespace, Name: name},
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: min(9, replicas|1), Version: release, Storage: storage, // an even number survives no more than one less
-			Bootstrap: &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://" + copyClaim(name)}, File: copyFile}},
+			Bootstrap:   &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://" + copyClaim(name)}, File: copyFile, Job: &like}},
+			PodTemplate: v1alpha1.PodTemplate{NodeSelector: like.NodeSelector, Tolerations: like.Tolerations, Resources: like.Resources, ImagePullSecrets: like.ImagePullSecrets},
 		},
 	}, nil
 }
@@ -102,10 +103,11 @@ func (k *kube) printManifest(c *v1alpha1.EtcdCluster) error {
 // plan says what is about to happen.
 func (s *source) plan(made *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf(`%[1]s gets the data and users of %[2]s (etcd %[3]s, %[4]s): replicas: %[5]d, etcd %[6]s, volumes of %[7]s.
+%[10]s
 The old etcd is copied while applications write, to see that it works. Then it refuses writes, and is copied again.
 Applications can write again when they use %[1]s. To go back until then: %[8]s
 Do not restart the old pods meanwhile.%[9]s`,
-		made.Name, s.set.Name, s.version, amount(s.size), made.Spec.Replicas, made.Spec.Version, made.Spec.Storage.Size, s.wayBack(), s.danger())
+		made.Name, s.set.Name, s.version, amount(s.size), made.Spec.Replicas, made.Spec.Version, made.Spec.Storage.Size, s.wayBack(), s.danger(), s.settingsLeft())
 }
 
 // danger is what Bitnami's scripts do with disasterRecovery.enabled: they take an alarm for a lost cluster.

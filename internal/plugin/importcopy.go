@@ -137,6 +137,7 @@ func gibibytes(n int64) resource.Quantity {
 func (s *source) copyPod(claim, image string) *corev1.Pod {
 	own := map[string]string{s.set.Name + "-client": "true"} // the chart's NetworkPolicy may ask for it
 	maps.Copy(own, madeHere)
+	like := s.podSettings()
 	near := corev1.PodAffinityTerm{LabelSelector: s.set.Spec.Selector, TopologyKey: corev1.LabelHostname}
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.set.Namespace, GenerateName: claim + "-", Labels: own},
@@ -144,7 +145,9 @@ func (s *source) copyPod(claim, image string) *corev1.Pod {
 			RestartPolicy:                corev1.RestartPolicyNever,
 			AutomountServiceAccountToken: ptr.To(false),
 			EnableServiceLinks:           ptr.To(false), // a Service called etcdctl would give it settings
-			ImagePullSecrets:             s.pod.Spec.ImagePullSecrets,
+			ImagePullSecrets:             like.ImagePullSecrets,
+			NodeSelector:                 like.NodeSelector,
+			Tolerations:                  like.Tolerations,
 			HostAliases:                  []corev1.HostAlias{{IP: s.pod.Status.PodIP, Hostnames: []string{s.name}}},
 			Affinity:                     &corev1.Affinity{PodAffinity: &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: near}}}},
 			SecurityContext: &corev1.PodSecurityContext{
@@ -152,7 +155,7 @@ func (s *source) copyPod(claim, image string) *corev1.Pod {
 				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 			},
 			Containers: []corev1.Container{{
-				Name: "copy", Image: cmp.Or(image, s.image()), Command: []string{"etcdctl"},
+				Name: "copy", Image: cmp.Or(image, etcdContainer(s.pod.Spec).Image), Command: []string{"etcdctl"}, Resources: like.Resources,
 				Args: []string{fmt.Sprintf("--endpoints=%s://%s:%d", s.login.scheme(), s.name, etcdPort(s.pod)), "--dial-timeout=30s", "snapshot", "save", copyMount + "/" + copyFile},
 				SecurityContext: &corev1.SecurityContext{
 					AllowPrivilegeEscalation: ptr.To(false), ReadOnlyRootFilesystem: ptr.To(true), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
@@ -164,14 +167,4 @@ func (s *source) copyPod(claim, image string) *corev1.Pod {
 	}
 	s.login.give(&pod.Spec)
 	return pod
-}
-
-// image is that of the container called etcd, or the first one.
-func (s *source) image() string {
-	for _, c := range s.pod.Spec.Containers {
-		if c.Name == "etcd" {
-			return c.Image
-		}
-	}
-	return s.pod.Spec.Containers[0].Image
 }

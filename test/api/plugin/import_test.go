@@ -41,6 +41,7 @@ func TestPluginImport(t *testing.T) {
 	})
 	p := c.personFor("import")
 	wants(t, p.types(0, "", "import", "old", "--into", "fresh", "--dry-run"), "volume://fresh-import", "Nothing was done")
+	wants(t, p.types(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
 	wants(t, p.types(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
 	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes"), "old was not changed")
 	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes"), "accepts writes again, and no cluster was made")
