@@ -15,6 +15,7 @@ jobs:
       VERSION: ${{ github.ref_name }}
       RELEASE_KEY: keyless
       RELEASE_BASE: gcr.io/distroless/static-debian12:nonroot
+      PRERELEASE: ${{ contains(github.ref_name, '-') }}
       GH_TOKEN: ${{ github.token }}
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -28,4 +29,4 @@ jobs:
     - run: make release
     - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
     - run: HELM_REGISTRY_CONFIG="$HOME/.docker/config.json" make release-publish
-    - run: gh release create "$VERSION" dist/release/* --verify-tag --title "$VERSION" --notes-file dist/release/notes.md
+    - run: gh release create "$VERSION" dist/release/* --verify-tag --title "$VERSION" --notes-file dist/release/notes.md --prerelease="$PRERELEASE"

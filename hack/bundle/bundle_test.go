@@ -30,7 +30,7 @@ func from(t *testing.T, manifests string) sources {
 	t.Helper()
 	s := sources{chart: "../../charts/quorate/Chart.yaml", samples: "../../config/samples", icon: "../../internal/explorer/page/src/icon.svg"}
 	s.manifests, s.images = filepath.Join(t.TempDir(), "install.yaml"), filepath.Join(t.TempDir(), "images.txt")
-	images := "ghcr.io/quorate/operator:v9.8.7@sha256:" + strings.Repeat("a", 64) + "\n"
+	images := "ghcr.io/quorate/operator:v9.8.7@" + digest("a") + "\nghcr.io/quorate/backup:v9.8.7@" + digest("b") + "\nghcr.io/quorate/member:v9.8.7-etcd3.7.3@" + digest("c") + "\n"
 	for file, text := range map[string]string{s.manifests: manifests, s.images: images} {
 		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
@@ -39,7 +39,9 @@ func from(t *testing.T, manifests string) sources {
 	return s
 }
 
-// TestBundle: OLM's own library finds nothing wrong, and the bundle installs all that `kubectl apply` does.
+func digest(digit string) string { return "sha256:" + strings.Repeat(digit, 64) }
+
+// TestBundle: OLM's own library finds nothing wrong, and the bundle installs all that `kubectl apply` does, by digests.
 func TestBundle(t *testing.T) {
 	s, out := from(t, installation(t)), t.TempDir()
 	if err := run(s, out); err != nil {
@@ -66,6 +68,10 @@ func TestBundle(t *testing.T) {
 	if err := (&bundle{objects: objects}).one("Deployment", deployment); err != nil {
 		t.Fatal(err)
 	}
+	operator := &deployment.Spec.Template.Spec.Containers[0]
+	operator.Image += "@" + digest("a")
+	operator.Args[2] = "--backup-image=ghcr.io/quorate/backup:v9.8.7@" + digest("b")
+	operator.Args = append(operator.Args, "--member-digest=3.7.3="+digest("c"))
 	if diff := cmp.Diff(deployment.Spec, strategy.DeploymentSpecs[0].Spec); diff != "" {
 		t.Errorf("the Deployment differs:\n%s", diff)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/operator-framework/api/pkg/lib/version"
 	operators "github.com/operator-framework/api/pkg/operators/v1alpha1"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apiextensions "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,12 +24,13 @@ func (b *bundle) clusterServiceVersion() (*operators.ClusterServiceVersion, []st
 	if err := b.one("Deployment", deployment); err != nil {
 		return nil, nil, err
 	}
-	container := deployment.Spec.Template.Spec.Containers[0]
+	container := &deployment.Spec.Template.Spec.Containers[0]
 	_, tag, _ := strings.Cut(container.Image, ":")
 	release, err := semver.Parse(strings.TrimPrefix(tag, "v"))
 	if err != nil {
 		return nil, nil, fmt.Errorf("image %s of the operator: %w", container.Image, err)
 	}
+	b.pin(container)
 	install, permitted, err := b.install(deployment)
 	if err != nil {
 		return nil, nil, err
@@ -70,6 +72,26 @@ func (b *bundle) clusterServiceVersion() (*operators.ClusterServiceVersion, []st
 			RelatedImages:             b.images,
 		},
 	}, permitted, nil
+}
+
+// pin has all images pulled by the digests in relatedImages: a mirror that was filled from them has no tags.
+func (b *bundle) pin(operator *corev1.Container) {
+	for _, image := range b.images {
+		_, digest, _ := strings.Cut(image.Image, "@")
+		switch program, tag, _ := strings.Cut(image.Name, "-"); program {
+		case "operator":
+			operator.Image += "@" + digest
+		case "backup":
+			for i, arg := range operator.Args {
+				if strings.HasPrefix(arg, "--backup-image=") {
+					operator.Args[i] += "@" + digest
+				}
+			}
+		case "member":
+			_, etcd, _ := strings.Cut(tag, "-etcd")
+			operator.Args = append(operator.Args, "--member-digest="+etcd+"="+digest)
+		}
+	}
 }
 
 // install has the Deployment, and the rules of all roles that are bound to its ServiceAccount.
