@@ -13,13 +13,13 @@ e2e_tars := $(e2e_dir)/operator-faults.tar $(e2e_dir)/e2e-client.tar $(e2e_dir)/
 e2e_releases := 3.5.35 3.6.16 3.7.2
 e2e_members := $(e2e_releases:%=$(e2e_dir)/member-%.tar)
 # Long tests of what others show too, or show in part: `make soak` and RUN=TestX run them.
-e2e_long := OlderLines|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted
+e2e_long := OlderLines|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release|UpgradeFromEarlierBuild
 e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
 # What TestCrashSweep found out: a test that passes prints nothing.
 e2e_sweep := $(e2e_dir)/crashsweep.json
 e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,' '= '; echo; }
 
-.PHONY: e2e patroni chromium e2e-images e2e-members e2e-install e2e-certmanager e2e-linearizability e2e-faults
+.PHONY: e2e patroni chromium e2e-images e2e-members e2e-earlier e2e-install e2e-certmanager e2e-linearizability e2e-faults
 
 # The seed of TestCrashSweep is drawn here, so that a second run of it disturbs the same writes.
 e2e: bin/gotest bin/helm bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager e2e-linearizability e2e-faults ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
@@ -50,6 +50,16 @@ e2e-images: cluster-up images $(e2e_tars) e2e-members
 
 e2e-members:
 	@for release in $(e2e_releases); do $(MAKE) --no-print-directory member-image ETCD_VERSION=$$release || exit 1; done
+
+# For TestUpgradeFromEarlierBuild: COMMIT is unpacked into the folder CHECKOUT, and becomes a release that is older than any other.
+e2e-earlier: earlier = v0.0.0-g$(shell git rev-parse --short '$(COMMIT)')
+e2e-earlier: tars := $(filter-out %/explorer.tar,$(images_tars))
+e2e-earlier:
+	@git archive '$(COMMIT)' | tar -x -C '$(CHECKOUT)'
+	@cd '$(CHECKOUT)' && was=$$(sed -n 's/^VERSION ?= //p' hack/make/images.mk) && \
+		grep -rlF --include='*.yaml' "$$was" . | xargs sed -i "s/$$was/$(earlier)/g"
+	@$(MAKE) -C '$(CHECKOUT)' --old-file=images-tool VERSION=$(earlier) CLUSTER_STATE=$(CLUSTER_STATE) $(tars)
+	@cd '$(CHECKOUT)' && $(QUORATE_CLUSTER) load $(tars)
 
 # The tag stays the same while the code changes: the annotation makes the pod
 # anew when the binary is another one.

@@ -131,9 +131,10 @@ func TestChangeOfIssuer(t *testing.T) {
 		t.Error("clients still trust the issuer before")
 	}
 
+	ofIssuer := s[pki.ServerSource]["tls.crt"]
 	delete(s, pki.ServerSource)
 	step(own)
-	if shows(before[pki.ServerSource]["tls.crt"]) || !bytes.Equal(s[pki.MemberTLS]["client-ca.crt"], s[pki.ClientCA]["ca.crt"]) {
+	if shows(ofIssuer) || !bytes.Equal(s[pki.MemberTLS]["client-ca.crt"], s[pki.ClientCA]["ca.crt"]) {
 		t.Error("members still show the issuer's certificate")
 	}
 	now = now.Add(10 * time.Minute)

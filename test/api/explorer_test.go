@@ -84,15 +84,11 @@ func TestExplorerShared(t *testing.T) {
 
 	page.signIn(t, "editor", at)
 
-	watched := make(chan string, 1)
-	go func() {
-		_, text := page.ask(t, "reader", "GET", at+"/watch", nil)
-		watched <- text
-	}()
+	_, watched := page.begin(t, "reader", "GET", at+"/watch", nil)
 	mustKubectl(t, "", "delete", "rolebinding", "reader", "-n", namespace)
 	since := time.Now()
 	page.until(t, http.StatusForbidden, "reader", "GET", at)
-	if text := <-watched; !strings.Contains(text, "event: failed") || !strings.Contains(text, "denied") {
+	if text := watched(); !strings.Contains(text, "event: failed") || !strings.Contains(text, "denied") {
 		t.Errorf("the watch went on until %s", text)
 	}
 	if took := time.Since(since); took > 10*time.Second {
@@ -137,6 +133,13 @@ func servePod(t *testing.T, member *realetcd.Member, people map[string]string) *
 // ask sends a request. A path //host/... is asked for under another name than the explorer's.
 func (p *inPod) ask(t *testing.T, who, method, path string, body any) (status int, text string) {
 	t.Helper()
+	status, rest := p.begin(t, who, method, path, body)
+	return status, rest()
+}
+
+// begin returns once the answer has begun.
+func (p *inPod) begin(t *testing.T, who, method, path string, body any) (status int, rest func() string) {
+	t.Helper()
 	sent, err := json.Marshal(body)
 	if err != nil {
 		t.Fatal(err)
@@ -156,15 +159,16 @@ func (p *inPod) ask(t *testing.T, who, method, path string, body any) (status in
 	}
 	answer, err := p.Client().Do(request)
 	if err != nil {
-		t.Errorf("%s %s: %v", method, path, err)
-		return 0, ""
+		t.Fatalf("%s %s: %v", method, path, err)
 	}
-	defer func() { _ = answer.Body.Close() }()
-	all, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Errorf("%s %s: %v", method, path, err)
+	return answer.StatusCode, func() string {
+		defer func() { _ = answer.Body.Close() }()
+		all, err := io.ReadAll(answer.Body)
+		if err != nil {
+			t.Errorf("%s %s: %v", method, path, err)
+		}
+		return string(all)
 	}
-	return answer.StatusCode, string(all)
 }
 
 // signIn has a browser keep the token, and checks that another site cannot have it do so.

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -43,6 +44,10 @@ func (b *bench) measureInstall(ctx context.Context) error {
 			return err
 		}
 		if err := b.helm(ctx, "uninstall", i.name(), "--wait"); err != nil {
+			return err
+		}
+		// Helm takes the operator's rights before it can release its Lease. The next round would wait for that, as no first installation does.
+		if err := b.Delete(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "quorate-operator"}}); err != nil {
 			return err
 		}
 		if err := b.gone(ctx, i.name()); err != nil {

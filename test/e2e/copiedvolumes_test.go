@@ -49,6 +49,9 @@ func TestCopiedVolumes(t *testing.T) {
 	if id := own.object().Status.ClusterID; id == c.object().Status.ClusterID {
 		promise.Broken(t, "two clusters have the ID %s", id)
 	}
+	if own.userTLS().RootCAs.Equal(c.userTLS().RootCAs) {
+		t.Error("the new cluster has the certificate authority of the original")
+	}
 	l.finish()
 	l.foundIn(got.Kvs, acked)
 	c.same(before)

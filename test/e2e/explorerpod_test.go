@@ -34,9 +34,13 @@ func TestExplorerPod(t *testing.T) {
 
 	b := chromium.Launch(t, "https://"+page.address+"/?")
 	b.Sees("Bearer token of Kubernetes")
-	b.Press("nobody", kb.Enter)
+	signIn := func(token string) {
+		b.Until("the field has the focus", `document.activeElement?.id === 'token'`)
+		b.Press(token, kb.Enter)
+	}
+	signIn("nobody")
 	b.Sees("Kubernetes does not know this token")
-	b.Press(token, kb.Enter)
+	signIn(token)
 	b.Sees("demo ("+c.space.name+")", "Live") // the only cluster that this account may see
 	for _, complaint := range b.Complained() {
 		t.Error("the browser complains: " + complaint)

@@ -70,6 +70,7 @@ func TestForceDeleted(t *testing.T) {
 		if !maps.Equal(now.ids, before.ids) || !maps.Equal(now.claims, before.claims) {
 			promise.Broken(t, "%s: the members are %v on %v, they were %v on %v", round.name, now.ids, now.claims, before.ids, before.claims)
 		}
+		before = now
 	}
 	if made := c.restores(); len(made) > 0 {
 		promise.Broken(t, "%d EtcdRestores were made", len(made))

@@ -28,7 +28,7 @@ func TestForeignBackups(t *testing.T) {
 	c, foreign := s.etcd("demo", 1), other.etcd("demo", 1)
 	c.waitReady()
 	foreign.waitReady()
-	c.write("before", 5)
+	written := c.write("before", 5)
 	keys, seen := foreign.write("before", 20), foreign.revision()
 	ofYearly := func(b *v1alpha1.EtcdBackup) { // as the schedule makes them
 		b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: "yearly"}, v1alpha1.DeletionDelete
@@ -55,6 +55,8 @@ func TestForeignBackups(t *testing.T) {
 		}
 		return nil
 	})
+
+	written.verify()
 
 	uid := foreign.object().UID
 	foreign.delete()

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// TestStatusForGitOps: Argo, Flux and helm wait until an object is Current, and give up when it has
+// TestStatusForGitOps: Flux and Helm wait until an object is Current, and give up when it has
 // Failed. They ask kstatus, which is asked here at every change that a watch shows over the life of
 // each kind: in progress until all is done, Current once, and Failed only where a person is needed.
 func TestStatusForGitOps(t *testing.T) {

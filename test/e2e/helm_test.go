@@ -12,7 +12,7 @@ import (
 )
 
 // TestHelm: the chart is installed beside another operator, upgraded, interrupted, uninstalled and installed again under
-// another name. The cluster that it looks after serves on, and everything else is left alone.
+// another name. The cluster that it looks after serves on, its backup stays, and everything else is left alone.
 func TestHelm(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -24,6 +24,11 @@ func TestHelm(t *testing.T) {
 	prints(t, first.helm("test", first.name, "--logs"), "looks after clusters")
 	c := s.readyEtcd("demo", 1, operatedBy(s.name+"/"+operatorName))
 	keys, before := c.write("before", 20), c.identities()
+	s.create(volumeStore())
+	b := c.backup("nightly", intoVolume)
+	b.complete()
+	kept := stored{s.volumeFolder("backups"), b.stored()}
+	saved := kept.read(t)
 
 	first.do("upgrade", "--set", "replicas=2", "--set", "podLabels.team=storage")
 	first.interrupted()
@@ -41,19 +46,25 @@ func TestHelm(t *testing.T) {
 	c.change(snapshotCount(5000))
 	c.waitReady()
 	keys.verify()
+	if b.complete(); kept.read(t) != saved {
+		t.Error("the backup has changed in its store")
+	}
 }
 
 // release is an installation of the chart that looks after this namespace.
 type release struct {
 	*space
-	name string
+	name, source string
 }
 
 func (s *space) release(name string) *release {
-	r := &release{s, name}
+	r := &release{s, name, world.path("charts/quorate")}
 	s.t.Cleanup(func() { _, _ = tryRun(world.path("bin/helm"), r.arguments("uninstall", name, "--ignore-not-found")...) })
 	return r
 }
+
+// from is the same release with another chart than that of this checkout.
+func (r *release) from(source string) *release { return &release{r.space, r.name, source} }
 
 func (r *release) arguments(args ...string) []string {
 	return append(args, "--kubeconfig", world.kubeconfig, "-n", r.space.name, "--timeout", medium.String())
@@ -66,7 +77,7 @@ func (r *release) helm(args ...string) string {
 
 // chart are the arguments to install or upgrade.
 func (r *release) chart(verb string, args ...string) []string {
-	return r.arguments(append([]string{verb, r.name, world.path("charts/quorate"), "--wait", "--set", "watchNamespaces={" + r.space.name + "}"}, args...)...)
+	return r.arguments(append([]string{verb, r.name, r.source, "--wait", "--set", "watchNamespaces={" + r.space.name + "}"}, args...)...)
 }
 
 func (r *release) try(verb string, args ...string) (string, error) {

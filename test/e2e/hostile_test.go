@@ -25,22 +25,22 @@ func TestHostileMember(t *testing.T) {
 	token := other.account("collector")
 	memory := func() int { return metric(t, token, "process_resident_memory_bytes") >> 20 }
 	hostiles := &betrayed{tenant.etcd("demo", 3), map[string]bool{}}
-	alone, calm := other.careFor("alone")
-	alone.delete()
+	alone, calm := newSpace(t).careFor("alone")
+	alone.verify(alone.c.client())
+	alone.c.delete()
 	hostiles.waitReady()
 	before, restarts := memory(), operatorRestarts(t)
 	eventually(t, long, "the first lie is told", hostiles.tell(1))
 
-	c, took := other.careFor("demo")
+	w, took := other.careFor("demo")
 	t.Logf("a cluster was created, scaled and healed in %s, and beside hostile members in %s", calm, took)
 	if took > 3*calm+time.Minute { // the machine may have become busier, but an operator that waits for liars takes minutes
 		t.Errorf("beside hostile members a cluster was created, scaled and healed in %s, without them in %s", took, calm)
 	}
-	w := c.writer("")
 	w.progress(50)
 
 	eventually(t, long, "every lie is told over both protocols", hostiles.tell(2*len(hostile.Lies)))
-	w.verify(c.client())
+	w.verify(w.c.client())
 	after := memory()
 	t.Logf("the operator takes %d MiB, before %d MiB", after, before)
 	if after > before+64 {
@@ -51,16 +51,19 @@ func TestHostileMember(t *testing.T) {
 	}
 }
 
-// careFor has a cluster created, scaled and healed, and says how long that took.
-func (s *space) careFor(name string) (*cluster, time.Duration) {
+// careFor has a cluster created, scaled and healed under a writer, and says how long that took.
+func (s *space) careFor(name string) (*writer, time.Duration) {
 	s.t.Helper()
 	began := time.Now()
 	c := s.readyEtcd(name, 1)
+	w := c.writer("")
 	c.scaleTo(3)
 	c.waitReady()
-	c.deletePod(c.member(1))
+	before := c.identities()
+	c.loseVolume(1)
+	c.awaitReplaced(1, before)
 	c.settled(c.waitReady())
-	return c, time.Since(began)
+	return w, time.Since(began)
 }
 
 // betrayed is a cluster whose pods lie.

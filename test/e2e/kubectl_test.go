@@ -34,3 +34,11 @@ func tryRun(program string, args ...string) (string, error) {
 	out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
 	return string(out), err
 }
+
+// makeIn runs make in a checkout, for as long as it has to compile.
+func makeIn(t testing.TB, checkout string, args ...string) {
+	t.Helper()
+	if out, err := exec.CommandContext(t.Context(), "make", append([]string{"-C", checkout}, args...)...).CombinedOutput(); err != nil {
+		t.Fatalf("make %v: %v\n%s", args, err, out)
+	}
+}

@@ -42,9 +42,10 @@ func flag(f string) option { return func(w *wish) { w.flags = append(w.flags, f)
 func watches(namespace string) option { return func(w *wish) { w.watch = namespace } }
 
 const (
-	operatorImage = "ghcr.io/quorate/operator:v0.1.0"
-	faultsImage   = operatorImage + "-faults"
-	dieVariable   = "QUORATE_DIE"
+	quorateVersion = "v0.1.0"
+	operatorImage  = "ghcr.io/quorate/operator:" + quorateVersion
+	faultsImage    = operatorImage + "-faults"
+	dieVariable    = "QUORATE_DIE"
 )
 
 // operator installs an operator that acts in this namespace only.

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestUninstallWithBackups: somebody deletes the CRDs under a running operator, as Helm and Argo CD do. Volumes and backups
+// TestUninstallWithBackups: somebody deletes the CRDs under a running operator, as Helm and Argo CD do, and then without one. Volumes and backups
 // stay: once the CRDs are there again, the same manifest finds the cluster's data, and the backup can be restored by its place.
 //
 // It is not parallel: no other test has a cluster meanwhile.
@@ -20,21 +20,27 @@ func TestUninstallWithBackups(t *testing.T) {
 	c := s.readyEtcd("demo", 1)
 	before, keys, at := c.waitReady(), c.write("before", 20), c.revision()
 	c.volumesMarked(before)
-	c.backup("nightly", intoVolume, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete }).complete()
 
-	install := func() { kubectl(t, "apply", "--server-side", "--force-conflicts", "-k", world.path("config/crd")) }
-	t.Cleanup(install)
-	kubectl(t, "delete", "-k", world.path("config/crd"), "--timeout=1m")
-	s.gone(&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "demo"}})
-	install()
-	kubectl(t, "wait", "crd", "-l", "app.kubernetes.io/name=quorate", "--for=condition=Established", "--timeout=1m")
+	reinstall := func() { install(t, "--force-conflicts", "-k", world.path("config/default")) }
+	t.Cleanup(reinstall)
+	for _, deleted := range [][]string{{"config/crd"}, {"config/uninstall", "config/crd"}} {
+		b := c.backup("nightly", intoVolume, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+		b.complete()
+		kept := stored{s.volumeFolder("backups"), b.stored()}
+		defer kept.read(t)
+		for _, folder := range deleted {
+			kubectl(t, "delete", "-k", world.path(folder), "--timeout=1m")
+		}
+		s.gone(&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "demo"}})
+		reinstall()
 
-	after := s.readyEtcd("demo", 1).waitReady()
-	if after.Status.ClusterID != before.Status.ClusterID {
-		promise.Broken(t, "the cluster is %s, it was %s", after.Status.ClusterID, before.Status.ClusterID)
+		after := s.readyEtcd("demo", 1).waitReady()
+		if after.Status.ClusterID != before.Status.ClusterID {
+			promise.Broken(t, "the cluster is %s, it was %s", after.Status.ClusterID, before.Status.ClusterID)
+		}
+		keys.verify()
 	}
-	keys.verify()
 	store := intoVolume
-	other := s.readyEtcd("other", 1, beginningWith(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo"}))
+	other := s.readyEtcd("other", 1, beginningWith(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo", ClusterUID: string(before.UID)}))
 	other.beganWith(keys, at)
 }
