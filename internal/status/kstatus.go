@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// forWaiters returns conditions with the one by which Argo, Flux and helm learn that an object has
+// forWaiters returns conditions with the one by which Flux and Helm learn that an object has
 // not come to its end (Reconciling), or that a person is needed (Stalled); with neither it is
 // finished. It says what the condition says that it is made from.
 func forWaiters(all []metav1.Condition, kind string, c metav1.Condition) []metav1.Condition {
