@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -79,6 +80,9 @@ func (s *scalable) staged(ctx context.Context) (last time.Time, err error) {
 	return last, nil
 }
 
+// arrived is what a member logs once the whole snapshot is on its volume.
+const arrived = "a snapshot has arrived"
+
 // stagedAt finds the agent's word in a member's log.
 func stagedAt(log string) (time.Time, error) {
 	lines := bufio.NewScanner(strings.NewReader(log))
@@ -88,11 +92,11 @@ func stagedAt(log string) (time.Time, error) {
 			At  time.Time `json:"ts"`
 			Msg string    `json:"msg"`
 		}
-		if json.Unmarshal(lines.Bytes(), &line) == nil && line.Msg == "a snapshot is staged" {
+		if json.Unmarshal(lines.Bytes(), &line) == nil && line.Msg == arrived {
 			return line.At, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("its log does not say when the snapshot was staged: %w", lines.Err())
+	return time.Time{}, errors.Join(fmt.Errorf("its log lacks %q", arrived), lines.Err())
 }
 
 // handmade are three volumes onto which a person restores with etcd's own tools.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -10,8 +12,8 @@ import (
 func TestStagedAt(t *testing.T) {
 	log := strings.Join([]string{
 		"not JSON at all",
-		`{"level":"info","ts":"2026-11-28T12:00:01.5Z","msg":"a snapshot has arrived"}`,
-		`{"level":"info","ts":"2026-11-28T12:00:02.25Z","msg":"a snapshot is staged","sha256":"ab"}`,
+		`{"level":"info","ts":"2026-11-28T12:00:01.5Z","msg":"a snapshot did not arrive"}`,
+		`{"level":"info","ts":"2026-11-28T12:00:02.25Z","msg":"a snapshot has arrived","sha256":"ab"}`,
 		`{"level":"info","ts":1,"msg":"another form"}`,
 		`{"level":"info","ts":"2026-11-28T12:00:09Z","msg":"serving"}`,
 	}, "\n")
@@ -19,8 +21,16 @@ func TestStagedAt(t *testing.T) {
 	if want := time.Date(2026, 11, 28, 12, 0, 2, 250_000_000, time.UTC); err != nil || !at.Equal(want) {
 		t.Errorf("%v, %v; want %v", at, err, want)
 	}
-	if at, err := stagedAt(strings.ReplaceAll(log, "is staged", "is not")); err == nil {
+	if at, err := stagedAt(strings.ReplaceAll(log, "has arrived", "has not")); err == nil {
 		t.Errorf("a log without it gives %v", at)
+	}
+}
+
+// TestMemberLogsArrival: without that line `make bench` fails, but only after an hour.
+func TestMemberLogsArrival(t *testing.T) {
+	source, err := os.ReadFile("../../internal/member/control/snapshot.go")
+	if err != nil || !strings.Contains(string(source), strconv.Quote(arrived)) {
+		t.Errorf("members no longer log %q (%v)", arrived, err)
 	}
 }
 
