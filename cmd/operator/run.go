@@ -42,7 +42,7 @@ func run(ctx context.Context, o *options) error {
 		return err
 	}
 	room := controllers.NewRoom()
-	mgr, err := newManager(config, o, room)
+	mgr, err := newManager(ctx, config, o, room)
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func run(ctx context.Context, o *options) error {
 	return mgr.Start(ctx)
 }
 
-func newManager(config *rest.Config, o *options, room *controllers.Room) (manager.Manager, error) {
+func newManager(ctx context.Context, config *rest.Config, o *options, room *controllers.Room) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	if err := clientgoscheme.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("register Kubernetes types: %w", err)
@@ -98,9 +98,13 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("register Quorate's types: %w", err)
 	}
+	where, err := findNamespaces(ctx, config, o.watch)
+	if err != nil {
+		return nil, err
+	}
 	options := ctrl.Options{
 		Scheme:                 scheme,
-		Cache:                  controllers.Cache(o.watch, room),
+		Cache:                  controllers.Cache(where.watched, room),
 		Client:                 client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		HealthProbeBindAddress: o.probeAddress,
 		Metrics:                metricsserver.Options{BindAddress: o.metricsAddress, SecureServing: o.metricsSecure},
@@ -120,6 +124,9 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 	mgr, err := ctrl.NewManager(config, options)
 	if err != nil {
 		return nil, fmt.Errorf("make the manager: %w", err)
+	}
+	if err := mgr.Add(where); err != nil {
+		return nil, fmt.Errorf("wait for skipped namespaces: %w", err)
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return nil, fmt.Errorf("add health check: %w", err)

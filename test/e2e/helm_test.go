@@ -51,6 +51,22 @@ func TestHelm(t *testing.T) {
 	}
 }
 
+// TestWatchedNamespaceLost: a tenant deletes the operator's RoleBinding, alone or with the namespace. The operator starts all the
+// same and acts in the other namespaces. It acts there again once Helm has brought the RoleBinding back.
+func TestWatchedNamespaceLost(t *testing.T) {
+	t.Parallel()
+	s, tenant := newSpace(t), newSpace(t)
+	r, ours := s.release("quorate"), operatedBy(s.name+"/"+operatorName)
+	values := []string{"--set", "watchNamespaces={" + s.name + "," + tenant.name + "}", "--set", "crds.install=false"}
+	r.do("install", values...)
+	kubectl(t, "-n", tenant.name, "delete", "rolebinding", operatorName+"-"+s.name)
+	kubectl(t, "-n", s.name, "delete", "pod", "-l", "app.kubernetes.io/component=operator")
+	s.readyEtcd("demo", 1, ours)
+
+	r.do("upgrade", values...)
+	tenant.readyEtcd("demo", 1, ours)
+}
+
 // release is an installation of the chart that looks after this namespace.
 type release struct {
 	*space
