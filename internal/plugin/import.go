@@ -76,6 +76,9 @@ func (k *kube) importInto(ctx context.Context, old *source, options importOption
 	if err := k.nameFree(ctx, made); err != nil {
 		return err
 	}
+	if err := k.fitsQuotas(ctx, made); err != nil {
+		return err
+	}
 	switch err := k.Create(ctx, made.DeepCopy(), client.DryRunAll); {
 	case apierrors.IsInvalid(err):
 		return badUsage("%w. Nothing was done", err)

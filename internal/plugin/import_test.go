@@ -95,6 +95,22 @@ func TestNewPodsRunWhereOldOnesDo(t *testing.T) {
 	}
 }
 
+// TestFitsQuotas: room for the old member and the new one is not enough. The Job would wait while writes are refused.
+func TestFitsQuotas(t *testing.T) {
+	made := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 1}}
+	made.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{"cpu": resource.MustParse("500m")}
+	within := func(hard string) error {
+		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}}
+		quota.Spec.Hard = corev1.ResourceList{"limits.cpu": resource.MustParse(hard)}
+		quota.Status.Used = corev1.ResourceList{"limits.cpu": resource.MustParse("500m")}
+		return fakeKube(t, nil, quota).fitsQuotas(t.Context(), made)
+	}
+	wantError(t, within("1"), exitStalled, "ResourceQuota team", "limits.cpu from 1 to 1500m")
+	if err := within("1500m"); err != nil {
+		t.Error(err)
+	}
+}
+
 // TestSettingsLeft: an etcd that is no longer compacted fills its database weeks after the move.
 func TestSettingsLeft(t *testing.T) {
 	said := oldEtcd(corev1.PodSpec{Containers: []corev1.Container{{
