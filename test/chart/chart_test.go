@@ -110,6 +110,14 @@ func TestOtherNamespace(t *testing.T) {
 	}
 }
 
+// TestEmptyValues: a key whose entries were commented out is null.
+func TestEmptyValues(t *testing.T) {
+	empty := "extraArgs:\ntolerations:\nresources:\npodLabels:\npodAnnotations:\nwatchNamespaces:\n"
+	if got, want := helm(t, "template", "own", empty), helm(t, "template", "own", ""); got != want {
+		t.Errorf("the chart differs from the one with defaults:\n%s", got)
+	}
+}
+
 // TestVersionOfFlux has the chart's digest in it.
 func TestVersionOfFlux(t *testing.T) {
 	folder := t.TempDir()

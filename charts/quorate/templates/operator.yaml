@@ -18,7 +18,7 @@
 {{- with $.Values.watchNamespaces }}
 {{- $args = append $args (printf "--watch-namespaces=%s" (join "," .)) }}
 {{- end }}
-{{- $_ := set $operator "args" (concat $args $.Values.extraArgs) }}
+{{- $_ := set $operator "args" (concat $args ($.Values.extraArgs | default list)) }}
 {{- end }}
 ---
 {{- include "quorate.object" (list $ $object) }}
