@@ -14,7 +14,10 @@ const maxRestored = 32
 
 // RestoreKey is the name of an EtcdRestore, and a hash of what it asks for.
 func RestoreKey(r *v1alpha1.EtcdRestore) string {
-	asked := v1alpha1.EtcdRestoreSpec{ClusterName: r.Spec.ClusterName, Source: r.Spec.Source, Backup: r.Spec.Backup}
+	asked := v1alpha1.EtcdRestoreSpec{ClusterName: r.Spec.ClusterName, Source: r.Spec.Source, Backup: r.Spec.Backup.DeepCopy()}
+	if asked.Backup != nil {
+		asked.Backup.Job = nil // it can change, and says nothing about the data
+	}
 	sum := sha256.Sum256(encode(asked))
 	return r.Name + "/" + hex.EncodeToString(sum[:6])
 }

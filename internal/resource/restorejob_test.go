@@ -32,3 +32,13 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 		}
 	}
 }
+
+// TestCorrectedJobIsTheSameRestore: applied again, it is known to be done.
+func TestCorrectedJobIsTheSameRestore(t *testing.T) {
+	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{Backup: &v1alpha1.RestoreSource{BackupName: "nightly"}}}
+	before := RestoreKey(r)
+	r.Spec.Backup.Job = &v1alpha1.JobTemplate{ServiceAccountName: "cloud"}
+	if after := RestoreKey(r); after != before || r.Spec.Backup.Job == nil {
+		t.Errorf("its key is %s, it was %s; its job is %v", after, before, r.Spec.Backup.Job)
+	}
+}

@@ -151,7 +151,8 @@ spec:
                       job:
                         description: |-
                           How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
-                          says; for a `store`, with the imagePullSecrets of the cluster's members.
+                          says; for a `store`, with the imagePullSecrets of the cluster's members. It alone
+                          can be changed: delete a Job that exists, and it is created anew.
                         properties:
                           imagePullSecrets:
                             description: |-
@@ -2776,8 +2777,30 @@ spec:
             - message: 'spec.bootstrap is immutable, because a cluster is bootstrapped
                 once: it can be neither added, changed nor removed; set it back to
                 what it was'
-              rule: has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap)
-                || self.bootstrap == oldSelf.bootstrap)
+              rule: 'has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap)
+                || has(self.bootstrap.restore) && (has(self.bootstrap.restore.backupName)
+                ? has(oldSelf.bootstrap.restore.backupName) && self.bootstrap.restore.backupName
+                == oldSelf.bootstrap.restore.backupName : !has(oldSelf.bootstrap.restore.backupName))
+                && (has(self.bootstrap.restore.store) ? has(oldSelf.bootstrap.restore.store)
+                && self.bootstrap.restore.store == oldSelf.bootstrap.restore.store
+                : !has(oldSelf.bootstrap.restore.store)) && (has(self.bootstrap.restore.clusterName)
+                ? has(oldSelf.bootstrap.restore.clusterName) && self.bootstrap.restore.clusterName
+                == oldSelf.bootstrap.restore.clusterName : !has(oldSelf.bootstrap.restore.clusterName))
+                && (has(self.bootstrap.restore.clusterNamespace) ? has(oldSelf.bootstrap.restore.clusterNamespace)
+                && self.bootstrap.restore.clusterNamespace == oldSelf.bootstrap.restore.clusterNamespace
+                : !has(oldSelf.bootstrap.restore.clusterNamespace)) && (has(self.bootstrap.restore.clusterUID)
+                ? has(oldSelf.bootstrap.restore.clusterUID) && self.bootstrap.restore.clusterUID
+                == oldSelf.bootstrap.restore.clusterUID : !has(oldSelf.bootstrap.restore.clusterUID))
+                && (has(self.bootstrap.restore.encryption) ? has(oldSelf.bootstrap.restore.encryption)
+                && self.bootstrap.restore.encryption == oldSelf.bootstrap.restore.encryption
+                : !has(oldSelf.bootstrap.restore.encryption)) && (has(self.bootstrap.restore.publicKey)
+                ? has(oldSelf.bootstrap.restore.publicKey) && self.bootstrap.restore.publicKey
+                == oldSelf.bootstrap.restore.publicKey : !has(oldSelf.bootstrap.restore.publicKey))
+                && (has(self.bootstrap.restore.file) ? has(oldSelf.bootstrap.restore.file)
+                && self.bootstrap.restore.file == oldSelf.bootstrap.restore.file :
+                !has(oldSelf.bootstrap.restore.file)) && (has(self.bootstrap.restore.at)
+                ? has(oldSelf.bootstrap.restore.at) && self.bootstrap.restore.at ==
+                oldSelf.bootstrap.restore.at : !has(oldSelf.bootstrap.restore.at)))'
             - fieldPath: .etcd
               message: spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size,
                 which also holds the write-ahead log and snapshots; lower the quota

@@ -132,7 +132,8 @@ spec:
                   job:
                     description: |-
                       How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
-                      says; for a `store`, with the imagePullSecrets of the cluster's members.
+                      says; for a `store`, with the imagePullSecrets of the cluster's members. It alone
+                      can be changed: delete a Job that exists, and it is created anew.
                     properties:
                       imagePullSecrets:
                         description: |-
@@ -443,8 +444,25 @@ spec:
             - fieldPath: .backup
               message: spec.backup is immutable, because the restore may have begun
                 with it; make another EtcdRestore
-              rule: has(self.backup) == has(oldSelf.backup) && (!has(self.backup)
-                || self.backup == oldSelf.backup)
+              rule: 'has(self.backup) == has(oldSelf.backup) && (!has(self.backup)
+                || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) &&
+                self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName))
+                && (has(self.backup.store) ? has(oldSelf.backup.store) && self.backup.store
+                == oldSelf.backup.store : !has(oldSelf.backup.store)) && (has(self.backup.clusterName)
+                ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName
+                : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace)
+                ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace
+                == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace))
+                && (has(self.backup.clusterUID) ? has(oldSelf.backup.clusterUID) &&
+                self.backup.clusterUID == oldSelf.backup.clusterUID : !has(oldSelf.backup.clusterUID))
+                && (has(self.backup.encryption) ? has(oldSelf.backup.encryption) &&
+                self.backup.encryption == oldSelf.backup.encryption : !has(oldSelf.backup.encryption))
+                && (has(self.backup.publicKey) ? has(oldSelf.backup.publicKey) &&
+                self.backup.publicKey == oldSelf.backup.publicKey : !has(oldSelf.backup.publicKey))
+                && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file
+                == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at)
+                ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at :
+                !has(oldSelf.backup.at)))'
             - fieldPath: .dryRun
               message: spec.dryRun cannot be set later, because the restore may have
                 begun; delete the EtcdRestore to take it back

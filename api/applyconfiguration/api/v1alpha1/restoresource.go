@@ -36,7 +36,8 @@ type RestoreSourceApplyConfiguration struct {
 	// was begun no later is taken. Default: the newest of all.
 	At *string `json:"at,omitempty"`
 	// How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
-	// says; for a `store`, with the imagePullSecrets of the cluster's members.
+	// says; for a `store`, with the imagePullSecrets of the cluster's members. It alone
+	// can be changed: delete a Job that exists, and it is created anew.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
 
