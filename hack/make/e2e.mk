@@ -53,7 +53,7 @@ e2e-members:
 
 # For TestUpgradeFromEarlierBuild: COMMIT is unpacked into the folder CHECKOUT, and becomes a release that is older than any other.
 e2e-earlier: earlier = v0.0.0-g$(shell git rev-parse --short '$(COMMIT)')
-e2e-earlier: tars := $(filter-out %/explorer.tar,$(images_tars))
+e2e-earlier: tars = $(filter-out %/explorer.tar,$(images_tars))
 e2e-earlier:
 	@git archive '$(COMMIT)' | tar -x -C '$(CHECKOUT)'
 	@cd '$(CHECKOUT)' && was=$$(sed -n 's/^VERSION ?= //p' hack/make/images.mk) && \
