@@ -1,7 +1,6 @@
 version: "2"
 
 run:
-  timeout: 10m
   allow-serial-runners: true # two checkouts may be linted at once: one waits
   build-tags: [e2e, lines, page, stores]
 

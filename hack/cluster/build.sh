@@ -34,8 +34,10 @@ version_flags() {
   done
 }
 
+# No build tags, not even upstream's: notest changes apimachinery and grpcnotrace changes gRPC, so that client-go and all else
+# above them would be compiled a second time.
 build_kubernetes() {
-  (cd "$here/kubernetes" && go build -tags=notest,grpcnotrace -ldflags "-s -w $(version_flags)" -o "$bin/kubernetes" .)
+  (cd "$here/kubernetes" && go build -ldflags "-s -w $(version_flags)" -o "$bin/kubernetes" .)
   local name
   for name in kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl; do
     ln -sfn kubernetes "$bin/$name"
@@ -48,7 +50,7 @@ build_etcd() {
 }
 
 build_coredns() {
-  (cd "$here/coredns" && go build -tags=grpcnotrace -ldflags '-s -w' -o "$bin/coredns" .)
+  (cd "$here/coredns" && go build -ldflags '-s -w' -o "$bin/coredns" .)
 }
 
 build_cni() {
@@ -84,7 +86,7 @@ build() {
   [[ -f "$bin/.stamps/$component" && $(<"$bin/.stamps/$component") == "$stamp" ]] && return
   started=$SECONDS
   echo "cluster: building $component${2:+ ($2)}"
-  (exec 9>&-; while sleep 30; do echo "cluster: still building $component, $((SECONDS - started)) s"; done) &
+  (exec 9>&-; while sleep 30 &>/dev/null; do echo "cluster: still building $component, $((SECONDS - started)) s"; done) &
   ticker=$!
   if ! "build_$component"; then
     kill "$ticker" 2>/dev/null || true

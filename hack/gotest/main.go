@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -111,7 +112,7 @@ func goTest(out *quiet.Writer, s *suite, args []string) error {
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	began := time.Now()
 	defer out.Watch(silence, func() string { return fmt.Sprintf("   after %s: %s\n", since(began), s.whatRuns()) })()
-	err := subprocess.Run(command)
+	err := subprocess.Run(context.Background(), command)
 	fmt.Fprint(out, s.longest(time.Since(began)))
 	if errors.As(err, new(subprocess.Interrupted)) {
 		fmt.Fprintf(out, "gotest: %v. The tests were ended, with all that they had started.\n", err)

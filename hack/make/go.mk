@@ -10,7 +10,9 @@ export CGO_ENABLED := 0
 # go.work says where the root has the api module from. Recipes for other modules, and for other go.mod files, set GOWORK=off for
 # themselves. What they run may call make again, which starts anew here.
 export GOWORK :=
-export GOFLAGS := -trimpath -buildvcs=false -gcflags=all=-dwarf=false -toolexec=$(CURDIR)/hack/make/toolexec.sh
+
+# go test would vet each package and analyse all that it imports, which `make lint` does too.
+export GOFLAGS := -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -toolexec=$(CURDIR)/hack/make/toolexec.sh
 
 .PHONY: env
 

@@ -17,9 +17,9 @@ images_etcd = $$(go list -m -f '{{.Version}}' go.etcd.io/etcd/server/v3)
 images_replace = if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
 
 # $(call images_build,PACKAGE,FLAGS,MODULE) builds a program for an image. go build decides what is to be compiled; the same
-# source gives the same file, so that no image is made or loaded again.
+# source gives the same file, so that no image is made or loaded again. It links nothing if it finds its output up to date.
 define images_build
-	@mkdir -p $(@D)
+	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $@.new; }
 	@cd $(or $(3),.) && $(if $(3),GOWORK=off )GOOS=linux go build $(2) -ldflags "$(images_ldflags)" -o $(CURDIR)/$@.new $(1)
 	@$(images_replace)
 endef

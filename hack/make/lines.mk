@@ -9,7 +9,7 @@ lines_flags = -modfile=hack/etcd/$$line/go.mod -tags=etcd$${line/./}
 member-image: $(images_dir)/member-$(ETCD_VERSION).tar ## Build the member's image with an etcd release into .images/: ETCD_VERSION=3.6.16
 
 $(images_dir)/bin/member-$(ETCD_VERSION): FORCE
-	@mkdir -p $(@D)
+	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $@.new; }
 	@GOOS=linux hack/etcd/build.sh $(ETCD_VERSION) $@.new -ldflags "$(images_ldflags)"
 	@$(images_replace)
 
@@ -40,7 +40,7 @@ test-lines: bin/gotest ## Run the member's tests on the other release lines of e
 lint-lines: $(golangci_lint)
 	@export GOWORK=off; for line in $(lines); do \
 		go list $(lines_flags) -mod=readonly -deps -test $(lines_packages) >/dev/null || exit 1; \
-		tree=dist/lines/$$line; rm -rf $$tree; mkdir -p $$tree/cmd; \
+		tree=dist/_lint/$$line; rm -rf $$tree; mkdir -p $$tree/cmd; \
 		cp hack/etcd/$$line/go.* $$tree/; cp -r cmd/member $$tree/cmd/; cp -r internal $$tree/; cp -r --parents test/promise $$tree/; \
 		(cd $$tree && $(CURDIR)/$(golangci_lint) run --config $(CURDIR)/.golangci.yml --build-tags etcd$${line/./} $(lines_packages)); \
 	done

@@ -22,6 +22,7 @@ lint-format:
 
 lint-go: $(golangci_lint)
 	@for module in $(lint_modules); do ([[ $$module == . || $$module == api ]] || export GOWORK=off; cd $$module && $(CURDIR)/$(golangci_lint) run --config $(CURDIR)/.golangci.yml); done
+	@$(golangci_lint) run --build-tags faults ./internal/fault ./internal/act
 
 # `go mod tidy` and `go get` do not look at go.work, and ask the internet for the release of the api module that go.mod names.
 # So they are given a copy that says where it lies.
@@ -60,7 +61,7 @@ align: $(root_mod) ## Bring all go.mod files to the same versions of what they s
 
 # Its tests build every kustomization and judge what comes out, and compare the CRDs and the deep copies with the Go types.
 lint-config: bin/gotest
-	@$(GOTEST) ./config ./hack/conditions
+	@$(GOTEST) $(spare_timeout) ./config ./hack/conditions
 
 # Without the linters that actionlint calls where it finds them, so that it says the same everywhere.
 lint-workflows: bin/.actionlint/bin/actionlint

@@ -5,22 +5,33 @@ GOTEST := $(CURDIR)/bin/gotest
 
 ONLY ?=
 WAIT ?=
+SERIAL ?=
 
 # These packages need a Kubernetes: test-api, e2e and test-docs run them.
 # What hack/cluster tests by making clusters of its own takes minutes, and runs in `make soak`.
 api_packages := ./controllers/... ./test/api/...
-unit_packages = $$(go list ./... ./api/... | grep -v -E '/(controllers|test/(api|e2e|docs/run))(/|$$)')
+unit_packages = $$(go list ./... ./api/... | grep -v -E '/(controllers|internal/plan/sim|test/(api|e2e|docs/run))(/|$$)')
 
 # Where the member's sweeps begin: the same all day, so that a failed one repeats what it did, and results stay cached.
 export QUORATE_MEMBER_SWEEP ?= $(shell date +%-j)
 
-.PHONY: test test-unit test-api test-docs
+# A stage that gets only spare processor time may wait for most of the run.
+spare_timeout := -timeout 90m
+
+.PHONY: test test-programs test-unit test-simulator test-api test-docs
 
 test: bin/stages ## Run every test, on a real Kubernetes that it starts; one stage: ONLY=e2e, some: ONLY="lint test-unit"
-	@bin/stages $(if $(WAIT),-wait) hack/make/test.stages $(ONLY)
+	@bin/stages $(if $(WAIT),-wait) $(if $(SERIAL),-serial) hack/make/test.stages $(ONLY)
 
 bin/stages bin/gotest: FORCE
 	@mkdir -p bin && go build -o $@ ./hack/$(@F)
+
+# What more than one stage installs or builds. Side by side they would get in each other's way, or do it twice.
+test-programs: bin/gotest bin/helm prometheus chromium $(page_modules) store-servers cluster-binaries images load-image
+	@go build ./...
+
+test-simulator: bin/gotest ## Explore the histories of small simulated clusters, and catch planted bugs
+	@$(GOTEST) $(spare_timeout) ./internal/plan/sim/...
 
 test-unit: bin/gotest bin/helm dist/versitygw prometheus ## Run the tests that need no Kubernetes
 	@$(GOTEST) $(unit_packages)

@@ -23,6 +23,8 @@ type stage struct {
 	here    bool          // it took that on this machine; otherwise the list says so
 	purpose string
 	files   []string // that can break it, as git's pathspecs: it need not run again on the same ones. None: it always runs
+	after   string   // the one stage that it waits for. None: all above it that are not spare
+	spare   bool     // it runs with the lowest priority
 }
 
 // list is what `make test` or `make soak` runs.
@@ -47,8 +49,10 @@ func readList(path string) (list, error) {
 		if len(fields) == 0 || fields[0] == "#" {
 			continue
 		}
-		if fields[0] == "files" && len(l.stages) > 0 {
-			l.stages[len(l.stages)-1].files = fields[1:]
+		if line[0] == ' ' && len(l.stages) > 0 {
+			if !l.qualifyLast(fields[0], fields[1:]) {
+				return list{}, fmt.Errorf("%s: %q is not files, spare, or after with a stage above", path, strings.TrimSpace(line))
+			}
 			continue
 		}
 		if len(fields) < 3 {
@@ -67,6 +71,23 @@ func readList(path string) (list, error) {
 		})
 	}
 	return l, nil
+}
+
+// qualifyLast takes a line below the last stage, and reports whether it is valid.
+func (l list) qualifyLast(word string, values []string) bool {
+	last := len(l.stages) - 1
+	switch s := &l.stages[last]; word {
+	case "files":
+		s.files = values
+	case "spare":
+		s.spare = true
+	case "after":
+		s.after = strings.Join(values, " ")
+		return len(l.awaited(last)) == 1
+	default:
+		return false
+	}
+	return true
 }
 
 // only leaves the stages that are named, in the list's order. They run in any case.
@@ -88,13 +109,56 @@ func (l list) only(names []string) (list, error) {
 	return l, nil
 }
 
-// total is how long the stages take together, as far as known.
-func total(stages []stage) time.Duration {
-	var sum time.Duration
-	for _, s := range stages {
-		sum += s.takes
+// serial lets each stage wait for the one before.
+func (l list) serial() list {
+	l.stages = slices.Clone(l.stages)
+	for i := range l.stages {
+		l.stages[i].after, l.stages[i].spare = "", false
 	}
-	return sum
+	return l
+}
+
+// awaited are the stages that have to pass before this one begins.
+func (l list) awaited(i int) []stage {
+	after := l.stages[i].after
+	return slices.DeleteFunc(slices.Clone(l.stages[:i]), func(above stage) bool {
+		if after != "" {
+			return above.target != after
+		}
+		return above.spare
+	})
+}
+
+// outlook is what is known of the time that a stage takes, and of all that follow.
+func (l list) outlook(i int) string {
+	s := l.stages[i]
+	if s.spare {
+		return "\n   beside the other stages, with the processor time that they leave"
+	}
+	if s.takes == 0 && !s.here {
+		return ""
+	}
+	text := fmt.Sprintf("\n   about %s on two quiet cores", brief(s.takes))
+	if s.here {
+		text = fmt.Sprintf("\n   %s the last time", brief(s.takes))
+	}
+	if begins, whole := l.timetable(); len(l.stages) > 1 && whole > 0 {
+		done := begins[s.target]
+		text += fmt.Sprintf("; %d %% of all is done, about %s to go", done*100/whole, brief(max((whole-done).Round(time.Minute), time.Minute)))
+	}
+	return text
+}
+
+// timetable tells when each stage begins and when the last one ends, as far as known.
+func (l list) timetable() (begins map[string]time.Duration, end time.Duration) {
+	begins = map[string]time.Duration{}
+	for i, s := range l.stages {
+		for _, before := range l.awaited(i) {
+			begins[s.target] = max(begins[s.target], begins[before.target]+before.takes)
+		}
+		end = max(end, begins[s.target]+s.takes)
+	}
+	return begins, end
 }
 
 func readTimes() (map[string]int, error) {

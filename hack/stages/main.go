@@ -5,28 +5,24 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/hack/internal/cause"
 	"github.com/quorate/quorate/hack/internal/quiet"
 	"github.com/quorate/quorate/hack/internal/subprocess"
 )
 
-// silence is how long a stage may say nothing.
-const silence = time.Minute
-
 func main() {
 	wait := flag.Bool("wait", false, "wait for another run in this checkout to end")
+	serial := flag.Bool("serial", littleMemory(), "run one stage at a time")
 	flag.Parse()
 	if flag.NArg() == 0 {
-		fmt.Fprintln(os.Stderr, "usage: stages [-wait] LIST [STAGE...]")
+		fmt.Fprintln(os.Stderr, "usage: stages [-wait] [-serial] LIST [STAGE...]")
 		os.Exit(2)
 	}
-	err := run(flag.Arg(0), flag.Args()[1:], *wait, quiet.NewWriter(os.Stdout))
+	err := run(flag.Arg(0), flag.Args()[1:], *wait, *serial, quiet.NewWriter(os.Stdout))
 	if err == nil {
 		return
 	}
@@ -38,7 +34,7 @@ func main() {
 	os.Exit(1)
 }
 
-func run(path string, names []string, wait bool, out *quiet.Writer) error {
+func run(path string, names []string, wait, serial bool, out *quiet.Writer) error {
 	if err := os.MkdirAll(filepath.Dir(lockFile), 0o755); err != nil {
 		return err
 	}
@@ -49,6 +45,9 @@ func run(path string, names []string, wait bool, out *quiet.Writer) error {
 	l, err := all.only(names)
 	if err != nil {
 		return err
+	}
+	if serial || len(names) > 0 {
+		l = l.serial()
 	}
 	held, err := lock(l.command, wait, out)
 	if err != nil {
@@ -67,63 +66,13 @@ func run(path string, names []string, wait bool, out *quiet.Writer) error {
 	return err
 }
 
-// run runs the stages up to the first that fails, and returns a table of what they took.
-func (l list) run(out *quiet.Writer) (took string, err error) {
-	for i, s := range l.stages {
-		fmt.Fprintf(out, "\n== %d/%d %s: %s%s\n", i+1, len(l.stages), s.target, s.purpose, l.outlook(i))
-		digest := s.digest()
-		if !l.anew && digest != "" && digest == passed()[s.target] {
-			fmt.Fprintf(out, "   it passed on the same files before. To run it again: %s ONLY=%s\n", l.command, s.target)
-			took += fmt.Sprintf("   %-18s unchanged\n", s.target)
-			continue
-		}
-		began := time.Now()
-		err := s.run(out)
-		took += fmt.Sprintf("   %-18s %8s", s.target, since(began))
-		if err != nil {
-			return took + "  failed\n", fmt.Errorf("== %s failed (%w). To run just that again: %s ONLY=%s", s.target, err, l.command, s.target)
-		}
-		took += "\n"
-		if err := recordTime(s.target, time.Since(began)); err != nil {
-			return took, err
-		}
-		if err := recordPassed(s.target, digest); err != nil {
-			return took, err
-		}
-	}
-	return took, nil
-}
-
-// outlook is what is known of the time that a stage takes, and of all that follow.
-func (l list) outlook(i int) string {
-	s := l.stages[i]
-	if s.takes == 0 && !s.here {
-		return ""
-	}
-	text := fmt.Sprintf("\n   about %s on two quiet cores", brief(s.takes))
-	if s.here {
-		text = fmt.Sprintf("\n   %s the last time", brief(s.takes))
-	}
-	if whole := total(l.stages); len(l.stages) > 1 && whole > 0 {
-		text += fmt.Sprintf("; %d %% of all is done, about %s to go",
-			total(l.stages[:i])*100/whole, brief(max(total(l.stages[i:]).Round(time.Minute), time.Minute)))
-	}
-	return text
-}
-
-func (s stage) run(out *quiet.Writer) error {
-	began := time.Now()
-	defer out.Watch(silence, func() string {
-		return fmt.Sprintf("   %s has run for %s\n", s.target, since(began))
-	})()
-	command := exec.Command("make", "--no-print-directory", s.target)
-	finder := &cause.Finder{To: out}
-	command.Stdout, command.Stderr = finder, finder
-	err := subprocess.Run(command)
-	if err != nil && finder.Found != "" {
-		fmt.Fprintln(out, finder.Found)
-	}
-	return err
+// littleMemory says that this machine may not hold a linter, a browser and a Kubernetes at once.
+func littleMemory() bool {
+	const enough = 12 << 20 // KiB
+	var total int
+	text, _ := os.ReadFile("/proc/meminfo")
+	_, _ = fmt.Sscanf(string(text), "MemTotal: %d", &total) // unknown is little
+	return total < enough
 }
 
 // flakySince are the folders that hack/gotest made for flaky tests.

@@ -16,6 +16,11 @@ flaky: ; @mkdir -p dist/test/flaky/internal-agent.TestDrain
 bad: ; @echo bad ran; exit 1
 slow: ; @touch begun; sleep 60
 brief: ; @touch begun; sleep 1
+meets: ; @timeout 20 sh -c 'until test -f met; do sleep 0.02; done' && printf 'half ' && echo a line
+met: ; @touch met
+late: ; @until test -f pid; do sleep 0.02; done; exit 1
+endless: ; @sleep 600 & echo $$! >pid.new; mv pid.new pid; wait
+nice: ; @echo niceness $$(nice)
 `
 
 const stageList = `# a comment
@@ -140,6 +145,39 @@ func TestFailed(t *testing.T) {
 	if strings.Contains(said, "take time") {
 		t.Errorf("it went on after a failure:\n%s", said)
 	}
+}
+
+// TestSideBySide: meets ends only if met runs meanwhile, and the last stage waits for both.
+func TestSideBySide(t *testing.T) {
+	c := newCheckout(t)
+	c.write("test.stages", "flaky 60 begin\nmeets 120 wait\nmet 60 come\n  after flaky\ngood 60 end\n")
+	c.run(true, []string{"about 4m to go", "meets: half a line\n", "75 % of all is done", "good ran"}, "-serial=false", "test.stages")
+}
+
+// TestSpare: no stage waits for a spare one, but the run does, and fails with it.
+func TestSpare(t *testing.T) {
+	c := newCheckout(t)
+	c.write("test.stages", "meets 1 wait\n  spare\nnice 1 tell\n  after meets\n  spare\nbad 1 fail\n  after nice\n  spare\nmet 1 come\n")
+	c.run(false, []string{"niceness 19", "make test ONLY=bad"}, "-serial=false", "test.stages")
+}
+
+func TestFailureEndsTheOthers(t *testing.T) {
+	c := newCheckout(t)
+	c.write("test.stages", "endless 1 wait\n  spare\nlate 1 fail\n")
+	c.run(false, []string{"  failed\n", "  stopped\n", "make test ONLY=late"}, "-serial=false", "test.stages")
+	pid, err := os.ReadFile(filepath.Join(c.folder, "pid"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if runs, _ := os.ReadFile(filepath.Join("/proc", strings.TrimSpace(string(pid)), "cmdline")); len(runs) > 0 {
+		t.Errorf("%q still runs", runs)
+	}
+}
+
+func TestAfterAnUnknownStage(t *testing.T) {
+	c := newCheckout(t)
+	c.write("test.stages", "good 1 begin\nbad 1 end\n  after god\n")
+	c.run(false, []string{`"after god" is not`}, "test.stages")
 }
 
 func TestUnknown(t *testing.T) {

@@ -96,10 +96,12 @@ func (c *cluster) change(edits ...edit) {
 // the test fails when no step was taken for so long.
 func (c *cluster) await(what string, check func(*v1alpha1.EtcdCluster) error) *v1alpha1.EtcdCluster {
 	c.t.Helper()
-	o := &v1alpha1.EtcdCluster{}
-	for began, before := time.Now(), steps(c.object()); ; {
+	o := c.object()
+	notOlder := &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: o.ResourceVersion}}
+	for began, before := time.Now(), steps(o); ; {
 		err := until(long, func(ctx context.Context) error {
-			if err := world.Get(ctx, c.key(c.name), o); err != nil {
+			// The API server answers from its cache, which costs it less, and never with an older state than was seen.
+			if err := world.Get(ctx, c.key(c.name), o, notOlder); err != nil {
 				return err
 			}
 			if err := check(o); err != nil {

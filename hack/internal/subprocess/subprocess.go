@@ -3,6 +3,7 @@ package subprocess
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -25,8 +26,8 @@ func (i Interrupted) Error() string { return "interrupted: " + i.Signal.String()
 // ExitCode is what a shell would tell of a program that the signal ended.
 func (i Interrupted) ExitCode() int { return 128 + int(i.Signal) }
 
-// Run starts the command and waits for its end.
-func Run(command *exec.Cmd) error {
+// Run starts the command and waits for its end. It ends it when the context ends.
+func Run(ctx context.Context, command *exec.Cmd) error {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	defer signal.Stop(signals)
@@ -43,6 +44,10 @@ func Run(command *exec.Cmd) error {
 			return nil // it ended well, and something that it has started holds its output open
 		}
 		return err
+	case <-ctx.Done():
+		end(descendants(command.Process.Pid))
+		<-ended
+		return ctx.Err()
 	case s := <-signals:
 		end(descendants(command.Process.Pid))
 		<-ended
@@ -78,11 +83,14 @@ func anyRuns(pids []int) bool {
 // as the local Kubernetes is.
 func descendants(root int) []int {
 	below := map[int][]int{}
-	self, _ := readStat(os.Getpid())
+	top, err := readStat(root)
+	if err != nil {
+		return nil // it has ended
+	}
 	entries, _ := filepath.Glob("/proc/[0-9]*")
 	for _, entry := range entries {
 		pid, _ := strconv.Atoi(filepath.Base(entry))
-		if s, err := readStat(pid); err == nil && s.session == self.session {
+		if s, err := readStat(pid); err == nil && s.session == top.session {
 			below[s.parent] = append(below[s.parent], pid)
 		}
 	}
