@@ -33,6 +33,12 @@ type EtcdRestoreReconciler struct {
 	Observer *observe.Observer
 	Recorder events.EventRecorder
 	Room     *Room
+	refused  *refusals
+}
+
+// Restores returns the reconciler that shows the restores which this one carries out.
+func (r *EtcdClusterReconciler) Restores() *EtcdRestoreReconciler {
+	return &EtcdRestoreReconciler{Client: r.Client, Observer: r.Observer, Recorder: r.Recorder, Room: r.Room, refused: &r.refused}
 }
 
 // Reconcile shows one EtcdRestore.
@@ -68,6 +74,7 @@ func (r *EtcdRestoreReconciler) standing(ctx context.Context, restore *v1alpha1.
 	if err != nil {
 		return plan.Standing{}, 0, fmt.Errorf("observe: %w", err)
 	}
+	sight.Observation.Refused = r.refused.of(client.ObjectKeyFromObject(cluster), r.Observer.Now())
 	if restore.Spec.DryRun {
 		if sight.Observation.Request, _, err = r.Observer.Request(ctx, cluster, restore); err != nil {
 			return plan.Standing{}, 0, err

@@ -21,7 +21,7 @@ import (
 func TestRestoreStatus(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	restores := &EtcdRestoreReconciler{Client: f.Client, Observer: f.Observer, Recorder: f.Recorder}
+	restores := f.Restores()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreFromBackup
 	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: "first"}
@@ -110,7 +110,7 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "first"}
 	create(t, r)
-	restores := &EtcdRestoreReconciler{Client: f.Client, Observer: f.Observer, Recorder: f.Recorder}
+	restores := f.Restores()
 	says := func(reason, message string) {
 		t.Helper()
 		if c := f.settle(t, f.c); c.Status.Restore != nil {

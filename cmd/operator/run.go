@@ -82,8 +82,7 @@ func run(ctx context.Context, o *options) error {
 	if err := schedules.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackupSchedule controller: %w", err)
 	}
-	restores := &controllers.EtcdRestoreReconciler{Client: reconciler.Client, Observer: reconciler.Observer, Recorder: reconciler.Recorder, Room: room}
-	if err := restores.SetupWithManager(mgr); err != nil {
+	if err := reconciler.Restores().SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdRestore controller: %w", err)
 	}
 	ctrl.Log.Info("starting", "version", version.Version, "operator", self, "namespaces", o.watch, "clusterDomains", o.domains)

@@ -8,7 +8,7 @@ spec:
   - name: quorate
     rules:
     - alert: QuorateOperatorAbsent
-      expr: absent(up{job="quorate-operator-metrics"} == 1)
+      expr: absent(up{job="quorate-operator-metrics", namespace="quorate-system"} == 1)
       for: 10m
       labels:
         severity: warning

@@ -77,7 +77,10 @@ func StandingOf(desired Desired, observation Observation, decision Decision) Sta
 
 // proving is how far the proof of the backup is. The cluster serves meanwhile.
 func (w *world) proving(r *Request) Standing {
+	refused := w.refusal(VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.Origin.Where))
 	switch p := r.Proof; {
+	case refused != nil:
+		return Standing{Blocked: true, Reason: refused.Reason, Message: refused.Message}
 	case p.State == SendingFailed:
 		return Standing{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. Or delete this EtcdRestore.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
 	case p.Trouble != "":

@@ -12,7 +12,7 @@ import (
 )
 
 // TestRefusedActionStopsNothing: a change of the spec needs a pod that a ResourceQuota does not
-// allow. The condition says so, a member that is lost meanwhile is replaced, and the change is
+// allow, and a restore a Job. The conditions say so, a member that is lost meanwhile is replaced, and the change is
 // made once the quota is raised.
 func TestRefusedActionStopsNothing(t *testing.T) {
 	t.Parallel()
@@ -21,12 +21,18 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 	w := c.writer("")
 	quota := &corev1.ResourceQuota{
 		ObjectMeta: metav1.ObjectMeta{Name: "pods"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("4")}}, // members and writer
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
+			corev1.ResourcePods: resource.MustParse("4"), // members and writer
+			"count/jobs.batch":  resource.MustParse("0"),
+		}},
 	}
 	s.create(quota)
 	count := int64(5000)
 	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = &count })
 	c.waitStalled("QuotaExceeded", "exceeded quota: pods", "Everything else continues")
+	refused := c.restoreFrom("", "back", func(r *v1alpha1.EtcdRestore) {
+		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
+	}).says("QuotaExceeded", "The Job that verifies the backup", "count/jobs.batch")
 	before := c.identities()
 	c.loseVolume(1)
 	c.await("has another member in place of the lost one", func(o *v1alpha1.EtcdCluster) error {
@@ -36,6 +42,8 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 		return nil
 	})
 	w.progress(50)
+	s.remove(refused)
+	s.gone(refused)
 	s.remove(quota)
 	c.settled(c.waitReady())
 	w.progress(50)

@@ -13,12 +13,13 @@ const (
 	day     = 24 * 60 * minute
 	of      = `{namespace="apps", name="demo"}`
 	member  = `{namespace="apps", name="demo", member="demo-0"}`
-	running = `up{job="quorate-operator-metrics"}`
+	running = `up{job="quorate-operator-metrics", namespace="quorate-system"}`
 )
 
 // healthy are those of an operator and a cluster in order: no alert fires.
 var healthy = []series{
 	{name: running, start: 1},
+	{name: `up{job="quorate-operator-metrics", namespace="second-installation"}`, start: 1},
 	{name: "quorate_cluster_ready" + of, start: 1},
 	{name: "quorate_cluster_stalled" + of},
 	{name: "quorate_cluster_quorum_margin" + of, start: 1},

@@ -63,7 +63,7 @@ func expose(t *testing.T, all []series) string {
 			if s.time {
 				value += float64(time.Now().Unix())
 			}
-			if s.name != running { // of what it collects from, a Prometheus tells by itself
+			if !strings.HasPrefix(s.name, "up{") { // of what it collects from, a Prometheus tells by itself
 				fmt.Fprintf(w, "%s %f\n", s.name, value)
 			}
 		}

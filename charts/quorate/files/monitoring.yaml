@@ -70,7 +70,8 @@ spec:
           See `kubectl -n quorate-system get pods`.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoperatorabsent
         summary: The Quorate operator is not running.
-      expr: absent(up{job="quorate-operator-metrics"} == 1)
+      expr: absent(up{job="quorate-operator-metrics", namespace="quorate-system"}
+        == 1)
       for: 10m
       labels:
         severity: warning

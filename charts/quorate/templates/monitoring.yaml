@@ -1,5 +1,5 @@
 {{- if .Values.monitoring.enabled }}
-{{- range .Files.Get "files/monitoring.yaml" | replace "-n quorate-system" (print "-n " .Release.Namespace) | splitList "\n---\n" }}
+{{- range .Files.Get "files/monitoring.yaml" | replace "-n quorate-system" (print "-n " .Release.Namespace) | replace (quote "quorate-system") (quote .Release.Namespace) | splitList "\n---\n" }}
 {{- $object := fromYaml . }}
 {{- if and (eq $object.kind "PodMonitor") $.Values.watchNamespaces }}
 {{- $_ := set $object.spec "namespaceSelector" (dict "matchNames" $.Values.watchNamespaces) }}
