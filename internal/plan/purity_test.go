@@ -1,4 +1,4 @@
-package plan
+package plan_test
 
 import (
 	"encoding/json"
@@ -13,33 +13,35 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/quorate/quorate/internal/plan"
 )
 
 // decidePurely calls Next on a view and on a deep copy of it: equal arguments,
 // equal decision, and neither is changed. Every story decides through it.
-func decidePurely(t *testing.T, desired Desired, seen Observation) Decision {
+func decidePurely(t *testing.T, desired plan.Desired, seen plan.Observation) plan.Decision {
 	t.Helper()
 	deep := clone(t, seen)
-	d := Next(desired, seen)
+	d := plan.Next(desired, seen)
 	if diff := cmp.Diff(deep, seen, cmpopts.EquateEmpty()); diff != "" {
 		t.Fatalf("Next changed what it was shown (-before +after):\n%s", diff)
 	}
-	if diff := cmp.Diff(d, Next(desired, deep), cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(d, plan.Next(desired, deep), cmpopts.EquateEmpty()); diff != "" {
 		t.Fatalf("Next decided differently on equal arguments:\n%s", diff)
 	}
-	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == OutcomeAct) {
+	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == plan.OutcomeAct) {
 		t.Fatalf("a decision is incomplete: %+v", d)
 	}
 	return d
 }
 
-func clone(t *testing.T, seen Observation) Observation {
+func clone(t *testing.T, seen plan.Observation) plan.Observation {
 	t.Helper()
 	text, err := json.Marshal(seen)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var deep Observation
+	var deep plan.Observation
 	if err := json.Unmarshal(text, &deep); err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package plan
+package plan_test
 
 import (
 	"fmt"
@@ -7,7 +7,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/plan/sim"
 )
 
 // TestStories tells testdata/*.txt; `go test ./internal/plan -rewrite` writes
@@ -23,33 +24,34 @@ import (
 //	                            operator does that dies in the middle
 //	show                        print the record and the volumes
 //
-// The lines below a command change the world before it: see lab.tell.
+// The lines below a command change the world before it: see sim.Story.Tell.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		var l *lab
+		var s *story
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd == "new" {
-				l = newLab(t, d)
+				s = newStory(t, d)
 			}
 			for _, line := range strings.Split(strings.TrimSpace(d.Input), "\n") {
-				if err := l.tell(line); err != nil {
+				if err := s.Tell(line); err != nil {
 					d.Fatalf(t, "%q: %v", line, err)
 				}
 			}
-			l.settle()
+			s.Settle()
 			switch d.Cmd {
 			case "new":
 				return ""
 			case "next":
-				return tell(l.decide())
+				return tell(s.decide())
 			case "run":
-				return l.run(until(t, d))
+				return s.run(until(t, d))
 			case "partly":
-				decision := l.decide()
-				l.perform(decision.Action, partial(t, d))
+				decision := s.decide()
+				s.Do(decision.Action, partial(t, d)...)
+				s.Settle()
 				return tell(decision) + "(only " + strings.Join(partial(t, d), ", ") + "; then the operator dies)\n"
 			case "show":
-				return l.show()
+				return s.Show()
 			default:
 				d.Fatalf(t, "unknown command %q", d.Cmd)
 				return ""
@@ -58,18 +60,22 @@ func TestStories(t *testing.T) {
 	})
 }
 
-func newLab(t *testing.T, d *datadriven.TestData) *lab {
+type story struct {
+	*sim.Story
+	t *testing.T
+}
+
+func newStory(t *testing.T, d *datadriven.TestData) *story {
 	replicas := 3
 	d.MaybeScanArgs(t, "replicas", &replicas)
-	l := unstarted(t, replicas)
-	l.settle()
+	s := &story{sim.NewStory(replicas), t}
 	if d.HasArg("formed") || d.HasArg("until") {
-		l.run(until(t, d))
-		if end := l.decide(); end.Outcome != OutcomeSteady && (until(t, d) == "" || Name(end.Action) != until(t, d)) {
+		s.run(until(t, d))
+		if end := s.decide(); end.Outcome != plan.OutcomeSteady && (until(t, d) == "" || plan.Name(end.Action) != until(t, d)) {
 			d.Fatalf(t, "it came to %s", tell(end))
 		}
 	}
-	return l
+	return s
 }
 
 func until(t *testing.T, d *datadriven.TestData) string {
@@ -88,25 +94,25 @@ func partial(t *testing.T, d *datadriven.TestData) []string {
 	return nil
 }
 
-func (l *lab) decide() Decision { return decidePurely(l.t, l.desired, l.seen) }
+func (s *story) decide() plan.Decision { return decidePurely(s.t, s.Desired(), s.Observe()) }
 
 // run decides and does until nothing is left to do, or until the named action
 // would be next.
-func (l *lab) run(until string) string {
+func (s *story) run(until string) string {
 	var out strings.Builder
 	for range 40 {
-		d := l.decide()
+		d := s.decide()
 		out.WriteString(tell(d))
-		if d.Outcome != OutcomeAct {
+		if d.Outcome != plan.OutcomeAct {
 			return out.String()
 		}
-		if Name(d.Action) == until {
+		if plan.Name(d.Action) == until {
 			return out.String() + "(not done)\n"
 		}
-		before := l.show()
-		l.perform(d.Action, nil)
-		l.settle()
-		if l.show() == before && l.decide().Message == d.Message {
+		before := s.Show()
+		s.Do(d.Action)
+		s.Settle()
+		if s.Show() == before && s.decide().Message == d.Message {
 			return out.String() + "(done in vain)\n"
 		}
 	}
@@ -115,49 +121,10 @@ func (l *lab) run(until string) string {
 
 // tell writes one decision: outcome, rule and reason, the action, and the
 // message below.
-func tell(d Decision) string {
+func tell(d plan.Decision) string {
 	head := fmt.Sprintf("%s %s/%s", d.Outcome, d.Rule, d.Reason)
 	if d.Action != nil {
 		head += ": " + d.Action.String()
 	}
 	return head + "\n    " + d.Message + "\n"
-}
-
-// show prints what outlives every process: the record and the volumes.
-func (l *lab) show() string {
-	var out strings.Builder
-	r := l.seen.Record
-	fmt.Fprintf(&out, "record: operator=%s cluster=%s", r.Operator, r.ClusterID)
-	if b := r.Bootstrap; b != nil {
-		fmt.Fprintf(&out, " bootstrap=%s discarding=%t of %s", b.Token, b.Discarding, volumes(b.Members))
-	}
-	l.showRestore(&out)
-	out.WriteString("\n")
-	for _, m := range l.seen.Members {
-		fmt.Fprintf(&out, "%s: %s%s\n", m.Name, l.disk(m.Name), mark(m.Claim))
-	}
-	return out.String()
-}
-
-func (l *lab) disk(name etcd.MemberName) string {
-	v := l.disks[name]
-	if v == nil {
-		return "no volume"
-	}
-	s := fmt.Sprintf("%s %s", v.ID, v.Contents)
-	if a := v.Authorization; a != nil {
-		s += fmt.Sprintf(", authorized for %s as cluster %s, formed=%t", a.Token, a.ClusterID, a.Formed)
-	}
-	return s
-}
-
-func mark(c *Claim) string {
-	switch {
-	case c == nil:
-		return ""
-	case c.Formed != 0:
-		return ", claim marked " + c.Formed.String()
-	default:
-		return ", claim unmarked"
-	}
 }

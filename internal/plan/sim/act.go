@@ -106,65 +106,6 @@ func (w *World) doPod(o order) {
 	}
 }
 
-// createSet makes a StatefulSet that is missing, with as many pods as there
-// are members for all that is known.
-func (w *World) createSet() {
-	if !w.set.absent {
-		return
-	}
-	reached := w.reached()
-	count := w.highest(func(n *node) bool {
-		return n.pod != absent || n.claim != noClaim && n.marked != 0 || reached && n.id != 0
-	})
-	if count == 0 {
-		count = int(w.spec.replicas)
-	}
-	if w.spec.hibernated {
-		count = 0
-	}
-	w.makeSet(int8(count)) //nolint:gosec // at most ordinals
-}
-
-func (w *World) makeSet(replicas int8) {
-	w.set = statefulSet{replicas: replicas, class: max(1, w.spec.class), size: w.spec.size, config: w.spec.config}
-	if w.restore != nil {
-		w.change(func(r *replacement) { r.set = r.epoch })
-	}
-}
-
-func (w *World) resize(o order) {
-	if w.set.absent || w.set.replicas != o.from {
-		return
-	}
-	w.set.replicas = o.number
-	if o.number == 0 {
-		return // hibernation, which a user may have ended a moment ago
-	}
-	for i := int(o.number); i < ordinals; i++ {
-		w.breach(w.nodes[i].voter() && o.from > o.number, "the pod of a voter goes while the list counts it")
-	}
-}
-
-// renewClaims deletes the StatefulSet, leaving its pods, and makes it anew.
-func (w *World) renewClaims(o order) order {
-	if o.step == 0 {
-		if w.set.absent || w.set.replicas != o.number {
-			return order{}
-		}
-		w.set = statefulSet{absent: true}
-		if w.restore != nil {
-			return order{} // it is applied anew for another epoch
-		}
-		o.step = 1
-		return o
-	}
-	if w.set.absent {
-		w.makeSet(o.number)
-		w.set.config = o.config
-	}
-	return order{}
-}
-
 // each does one of the members of an order.
 func (w *World) each(o order) order {
 	i := bits.TrailingZeros8(o.members)

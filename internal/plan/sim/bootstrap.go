@@ -141,6 +141,7 @@ func (w *World) authorize(o order, i int) {
 		}
 	}
 	n.token, n.founder, n.data = o.token, true, data
+	n.alone = w.only == telling && o.volumes[1] == 0 // explorations begin with New(1) for that
 }
 
 // confirm tells an agent that its cluster is formed: from then on it serves clients.
@@ -170,6 +171,11 @@ func (n *node) wiped() {
 	n.data, n.authorized, n.token, n.founder, n.told = empty, 0, 0, false, false
 	n.halted, n.survived = false, false
 	n.alone, n.removed, n.log, n.unapplied, n.foreign, n.whole = false, false, far, false, own, 0
+}
+
+// forget is a record that is lost.
+func (b *bootstrap) forget() {
+	b.formed, b.token, b.volumes, b.retrying = 0, 0, [ordinals]uint8{}, false
 }
 
 // view is the record's grant as the planner sees it.
@@ -206,7 +212,7 @@ func (w *World) simplify() {
 // settle forgets a grant of which no volume waits any more, since no rule asks for it then.
 func (w *World) settle() {
 	b := &w.bootstrap
-	if b.formed == 0 || b.formed != b.list || w.count(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) > 0 {
+	if w.only == telling || b.formed == 0 || b.formed != b.list || w.count(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) > 0 {
 		return
 	}
 	b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false
@@ -232,7 +238,7 @@ func (w *World) bootstrapOrder(o order, a plan.Action) order {
 	case plan.FailBootstrap:
 		granted(a.Token, a.Members)
 	case plan.RecordFormed:
-		o.token = uint8(a.ClusterID - clusterID(1) + 1) //nolint:gosec // a small number
+		o.token = tokenOf(a.ClusterID)
 	case plan.AuthorizeVolumes:
 		o.members, o.token, o.volumes = maskOf(a.Members), w.bootstrap.token, w.bootstrap.volumes
 	case plan.ConfirmFormed:

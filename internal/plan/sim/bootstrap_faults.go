@@ -27,8 +27,7 @@ func (w *World) bootstrapFaults(s *steps) {
 	}
 	if w.bootstrap.formed != 0 || w.bootstrap.token != 0 {
 		w.try(s, reapplied, 0, func(w *World) bool {
-			b := &w.bootstrap
-			b.formed, b.token, b.volumes, b.retrying = 0, 0, [ordinals]uint8{}, false
+			w.bootstrap.forget()
 			if w.pending.records() {
 				w.pending = order{} // it is for another UID
 			}

@@ -15,4 +15,7 @@
 // A world may be about one thing alone: a cluster that forms (bootstrap.go), or a restore from a
 // survivor (recovery.go). It then has the faults that matter there, and leaves out what the
 // planner does to a formed cluster otherwise: see scope.
+//
+// The planner's own stories, ../testdata/*.txt, are told in a World too: see Story, and Story.Tell
+// for their words.
 package sim

@@ -1,16 +1,5 @@
 package sim
 
-import (
-	"encoding/json"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"strings"
-	"testing"
-
-	"github.com/quorate/quorate/test/promise"
-)
-
 // mutant is a bug planted into the rules' source: wherever planted reports its
 // name, the rule does something else.
 type mutant struct {
@@ -168,6 +157,10 @@ var mutants = []mutant{
 	{"believes-annotations", "rule_scaled_by_hand.go",
 		`m.Claim.Formed != w.Record.ClusterID {`, `m.Claim.Formed != w.Record.ClusterID { if planted("believes-annotations") { return false }`,
 		"-members 3 -faults 2 -copies", "must not end like this"},
+	// A claim that comes back from the API server's backup names a former member. The depth keeps it cheap.
+	{"evidence-needs-the-right-mark", "facts.go",
+		`_, why := w.verdictOf(*m)`, `if id := claimMember(*m); planted("evidence-needs-the-right-mark") && id != 0 && id != s.entry.ID { return "" }; _, why := w.verdictOf(*m)`,
+		"-members 3 -faults 1 -changes 1 -rewinds -depth 26", "must not end like this"},
 	{"broken-ones-wait", "rule_objects.go",
 		`return (m.refuses() || m.crashes() || m.seemsEmptied())`, `return (m.refuses() || m.crashes() || m.seemsEmptied()) && !planted("broken-ones-wait")`,
 		"-members 1 -limit 1 -changes 2 -configs 3", "must not end like this"},
@@ -246,122 +239,4 @@ var inStories = []mutant{
 var lawless = []mutant{
 	{name: "no-learner", world: "-members 1 -limit 3 -changes 1 -adds-voters", found: "as a voter"},
 	{name: "stale-list", world: "-members 3 -faults 2 -changes 1 -no-second-look", found: "clients are still sent"},
-}
-
-// TestMutantsAreCaught shows that the exploration finds bugs: each one planted
-// is found in a world in which the rules as they are break nothing.
-func TestMutantsAreCaught(t *testing.T) {
-	t.Parallel()
-	explore := plant(t, "build", "./explore")
-	worlds := map[string]bool{}
-	for _, m := range append(mutants, lawless...) {
-		if m.world == "" {
-			continue
-		}
-		t.Run(m.name, func(t *testing.T) {
-			if m.file != "" && !worlds[m.world] {
-				worlds[m.world] = true
-				if out, broken := run(t, explore, "", m.world); broken {
-					promise.Broken(t, "without a mutant, %s:\n%s", m.world, out)
-				}
-			}
-			out, broken := run(t, explore, m.name, m.world)
-			breach, _, _ := strings.Cut(out, "\n\nTo keep it")
-			switch {
-			case !broken:
-				t.Errorf("it survives: explore %s\n%s", m.world, out)
-			case !strings.Contains(breach, m.found):
-				t.Errorf("it was found for another reason than %q:\n%s", m.found, breach)
-			default:
-				t.Log(m.found)
-			}
-		})
-	}
-}
-
-// TestStoriesCatchMutants shows the same of the stories.
-func TestStoriesCatchMutants(t *testing.T) {
-	t.Parallel()
-	stories := plant(t, "test", "-c", "..")
-	for _, m := range inStories {
-		if out, failed := runStories(t, stories, "", m.world); failed {
-			t.Fatalf("without a mutant:\n%s", out)
-		}
-		switch out, failed := runStories(t, stories, m.name, m.world); {
-		case !failed:
-			t.Errorf("%s survives the stories of %s", m.name, m.world)
-		case !strings.Contains(out, m.found):
-			t.Errorf("%s was found for another reason than %q:\n%s", m.name, m.found, out)
-		}
-	}
-}
-
-// runStories runs the stories of one file and reports whether one of them ended otherwise.
-func runStories(t *testing.T, stories, mutant, file string) (out string, failed bool) {
-	t.Helper()
-	c := exec.Command(stories, "-test.run", "^TestStories$/^"+file+"$")
-	c.Dir, c.Env = "..", append(os.Environ(), "PLANTED="+mutant)
-	text, err := c.CombinedOutput()
-	return string(text), err != nil
-}
-
-// plant builds a program with all mutants in the rules' source, by a go command and its arguments:
-// which of them is awake is told by the environment.
-func plant(t *testing.T, command string, args ...string) string {
-	t.Helper()
-	dir := t.TempDir()
-	rules, err := filepath.Abs("..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	sources := map[string]string{"planted.go": "package plan\n\nimport \"os\"\n\n" +
-		"var mutant = os.Getenv(\"PLANTED\")\n\nfunc planted(name string) bool { return mutant == name }\n"}
-	for _, m := range append(inStories, mutants...) {
-		if sources[m.file] == "" {
-			text, err := os.ReadFile(filepath.Join(rules, m.file))
-			if err != nil {
-				t.Fatalf("%s: %v", m.name, err)
-			}
-			sources[m.file] = string(text)
-		}
-		if n := strings.Count(sources[m.file], m.old); n != 1 {
-			t.Fatalf("%s: %q is %d times in %s; write the mutant for the rule as it is now", m.name, m.old, n, m.file)
-		}
-		sources[m.file] = strings.Replace(sources[m.file], m.old, m.new, 1)
-	}
-	overlay := map[string]map[string]string{"Replace": {}}
-	for file, text := range sources {
-		path := filepath.Join(dir, file)
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		overlay["Replace"][filepath.Join(rules, file)] = path
-	}
-	listed, err := json.Marshal(overlay)
-	if err != nil {
-		t.Fatal(err)
-	}
-	list, bin := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "planted")
-	if err := os.WriteFile(list, listed, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	build := exec.Command("go", append([]string{command, "-overlay", list, "-o", bin}, args...)...)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
-	return bin
-}
-
-// run explores one world and reports whether a promise was broken in it.
-func run(t *testing.T, explore, mutant, world string) (out string, broken bool) {
-	t.Helper()
-	c := exec.Command(explore, strings.Fields(world)...)
-	c.Env = append(os.Environ(), "PLANTED="+mutant)
-	text, err := c.CombinedOutput()
-	out = string(text)
-	broken = strings.Contains(out, "a promise is broken")
-	if err != nil && !broken {
-		t.Fatalf("explore %s with %q: %v\n%s", world, mutant, err, out)
-	}
-	return out, broken
 }

@@ -24,11 +24,9 @@ func (w *World) normalize() {
 		n := &w.nodes[i]
 		n.forgetDeleted()
 		n.joined = n.alive() && n.holds() && !n.refuses() && (n.joined || w.serves() && n.up() && n.started)
-		old := &node{}
-		if int(w.frozen.ordinal) == i+1 {
-			old = &w.frozen.node
+		if w.only != telling {
+			w.renumber(int8(i), n) //nolint:gosec // at most ordinals
 		}
-		w.renumber(int8(i), n, old) //nolint:gosec // at most ordinals
 	}
 	w.breach(w.twoClusters(), "a quorum of old members runs, and another one has survived them")
 	if w.simple() {
@@ -69,7 +67,11 @@ func (n *node) forgetDeleted() {
 	}
 }
 
-func (w *World) renumber(i int8, n, old *node) {
+func (w *World) renumber(i int8, n *node) {
+	old := &node{}
+	if w.frozen.ordinal == i+1 {
+		old = &w.frozen.node
+	}
 	var store [4][16]*uint8
 	ids := append(store[0][:0], &n.id, &n.authorized, &n.mark, &n.saved, &old.id, &old.authorized, &old.mark, &old.saved)
 	volumes := append(store[1][:0], &n.volume, &old.volume, &w.bootstrap.volumes[i], &w.pending.volumes[i], &w.late.volumes[i])

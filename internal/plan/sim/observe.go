@@ -8,7 +8,13 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
-const self = "quorate-system/quorate"
+const (
+	self         = "quorate-system/quorate"
+	usualRelease = "3.7.3"
+	specChanged  = "spec.etcd has changed"
+	// gib is the unit of a volume's size.
+	gib = 1 << 30
+)
 
 // clusterID is the ID of the cluster that forms under a token; others have higher ones.
 func clusterID(token uint8) etcd.ClusterID {
@@ -18,6 +24,9 @@ func clusterID(token uint8) etcd.ClusterID {
 	return 0xc00 + etcd.ClusterID(token)
 }
 
+// tokenOf is the inverse of clusterID.
+func tokenOf(id etcd.ClusterID) uint8 { return uint8(id & 0xff) } //nolint:gosec // as clusterID made it
+
 const otherCluster = etcd.ClusterID(0xd01)
 
 var (
@@ -26,8 +35,8 @@ var (
 	clientURLs [ordinals][]string
 	claimNames [ordinals]string
 	tokens     [16]string
-	classes    = [...]string{"", "fast", "slow"}
-	revisions  = [configs]string{"r0", "r1", "bad"}
+	classes    = [...]string{"", "standard", "fast"}
+	revisions  [16]string
 	peers      [ordinals][]string
 	// refused is what the API server says where it refuses larger volumes and another template.
 	refused = map[string]string{plan.Name(plan.ExpandVolumes{}): "exceeded quota", plan.Name(plan.UpdateTemplate{}): "exceeded quota"}
@@ -35,7 +44,7 @@ var (
 
 func init() {
 	for t := range tokens {
-		tokens[t] = fmt.Sprintf("t%d", t)
+		tokens[t], revisions[t] = fmt.Sprintf("t%d", t), fmt.Sprintf("r%d", t)
 	}
 	for i := range ordinals {
 		names[i] = etcd.MemberName(fmt.Sprintf("demo-%d", i))
@@ -83,9 +92,9 @@ func volumeID(i int, number uint8) string {
 // Desired is what the spec asks for.
 func (w *World) desired() plan.Desired {
 	return plan.Desired{
-		Replicas: int(w.spec.replicas), Version: "3.7.3", Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
+		Replicas: int(w.spec.replicas), Version: usualRelease, Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
 		Defragmentation: plan.Defragmentation{Now: w.bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
-		Replace:         w.spec.replace.memberID(), StorageClass: classes[w.spec.class], StorageSize: int64(w.spec.size),
+		Replace:         w.spec.replace.memberID(), StorageClass: classes[w.spec.class], StorageSize: int64(w.spec.size) * gib,
 	}
 }
 
@@ -107,7 +116,7 @@ func (w *World) observe(live bool) plan.Observation {
 	}
 	o.Template.Wanted = revisions[w.spec.config]
 	if !w.set.absent && w.set.config != w.spec.config {
-		o.Template.Changes = "spec.etcd has changed"
+		o.Template.Changes = specChanged
 		if w.validated == w.spec.config+1 {
 			o.Template.Validation = plan.ValidationPassed // what is bad shows on members only
 		}
@@ -141,7 +150,7 @@ func (w *World) seen(i int, live bool) *node {
 // list is the linearizable member list.
 func (w *World) list(live bool) plan.EtcdView {
 	if !w.reached() {
-		return plan.EtcdView{Error: "no member answers"}
+		return plan.EtcdView{Error: "no endpoint answers"}
 	}
 	view := plan.EtcdView{Reached: true, ClusterID: clusterID(w.bootstrap.list), Members: make(etcd.Members, 0, ordinals)}
 	for i := range w.nodes {
@@ -205,7 +214,7 @@ func (w *World) compare(m *plan.Member, n *node) {
 	}
 	m.Outdated = !w.set.absent && n.config != w.set.config
 	if n.config != w.spec.config {
-		m.Stale = "spec.etcd has changed"
+		m.Stale = specChanged
 	}
 }
 
@@ -219,7 +228,7 @@ func (w *World) claimView(i int, n *node) *plan.Claim {
 		return nil
 	}
 	c := &plan.Claim{
-		Name: claimNames[i], Deleting: n.claim == deleting, Class: classes[n.class], Size: int64(n.size),
+		Name: claimNames[i], Deleting: n.claim == deleting, Class: classes[n.class], Size: int64(n.size) * gib,
 		Growable: true, Member: memberID(i, n.mark), Formed: clusterID(n.marked), Unused: w.recovery.begun && n.marked == 0,
 	}
 	c.Foreign, c.UniqueWrites = n.shunned, n.noted
@@ -236,115 +245,4 @@ func told(m plan.Member) plan.Clients {
 		return plan.ClientsGone
 	}
 	return m.Clients
-}
-
-// indexes are how far a member's log goes, next to the leader's 100000.
-var indexes = [...]uint64{far: 10, behind: 99_999, current: 100_000}
-
-var blank = [...]memberapi.Contents{empty: memberapi.ContentsEmpty, unstarted: memberapi.ContentsNotBootstrapped}
-
-// authorization is what a volume remembers of whose it is.
-func (w *World) authorization(i int, n *node) *memberapi.Authorization {
-	if n.authorized == 0 {
-		return nil
-	}
-	a := &memberapi.Authorization{ClusterID: clusterID(n.token), MemberID: memberID(i, n.authorized), Formed: n.told, Members: several}
-	if n.alone {
-		a.Members = several[:1]
-	}
-	if n.founder {
-		a.Token, a.Members = tokens[n.token], make([]memberapi.Peer, w.spec.replicas)
-	}
-	if n.foreign == ofOtherCluster {
-		a.ClusterID = otherCluster
-	}
-	return a
-}
-
-func (w *World) report(i int, n *node) *memberapi.Report {
-	r := &memberapi.Report{Member: names[i], Binary: "3.7.3", State: memberapi.StateRunning}
-	r.Volume = memberapi.Volume{ID: volumeID(i, n.volume), Contents: memberapi.ContentsData}
-	r.Volume.Authorization = w.authorization(i, n)
-	switch {
-	case n.foreign != own:
-		r.State, r.Reason, r.Message = memberapi.StateRefused, memberapi.ReasonCopiedVolume, "this volume is a copy of that of another pod"
-	case n.removed:
-		r.State, r.Message = memberapi.StateRemoved, "the cluster has removed this member"
-	case n.data <= unstarted:
-		r.State, r.Volume.Contents, r.Message = memberapi.StateWaiting, blank[n.data], "the volume is empty"
-		r.Volume.Starts = 2 // it is no disk that was mounted late
-	case n.found > 0:
-		r.State, r.Reason, r.Message = memberapi.StateRefused, memberapi.ReasonSuspectedDataLoss, "the write-ahead log cannot be read"
-		r.Database = &memberapi.DatabasePosition{}
-		if n.whole > 0 {
-			*r.Database = memberapi.DatabasePosition{Term: 2, Index: indexes[n.whole-1], Revision: 7}
-		}
-		if n.found == 2 {
-			r.Reason, r.Confirmed = memberapi.ReasonCorruptWAL, true
-		}
-	case n.refuses():
-		r.State, r.Reason, r.Message = memberapi.StateRefused, memberapi.ReasonBadConfig, "etcd refuses its configuration"
-	case !n.joined:
-		r.State, r.Etcd = memberapi.StateStarting, w.status(i, n)
-	default:
-		r.Etcd = w.status(i, n)
-	}
-	if r.Etcd != nil && w.leader == nobody && n.token == w.bootstrap.list {
-		for k := range w.nodes {
-			if id := w.nodes[k].id; id != 0 {
-				r.Listed = append(r.Listed, etcd.Member{ID: memberID(k, id), PeerURLs: peers[k], IsLearner: w.nodes[k].learner})
-			}
-		}
-	}
-	w.outcome(n, r)
-	return r
-}
-
-// lie names another member corrupt, as no alarm does. What a member says of itself costs only
-// its own place, and delays what its own cluster needs.
-func (w *World) lie(i int, r *memberapi.Report) {
-	if int(w.liar) != i+1 || r.Etcd == nil {
-		return
-	}
-	r.Etcd.Corrupt = nil
-	for k := range w.nodes {
-		if id := w.nodes[k].id; id != 0 && k != i {
-			r.Etcd.Corrupt = []etcd.MemberID{memberID(k, id)}
-		}
-	}
-}
-
-// several are the peers of a bootstrap or a join: it only matters that they are more
-// than one.
-var several = []memberapi.Peer{{Name: "demo-0"}, {Name: "demo-1"}}
-
-// status is what an embedded server says of itself.
-func (w *World) status(i int, n *node) *memberapi.Etcd {
-	e := &memberapi.Etcd{
-		ClusterID: clusterID(n.token), MemberID: memberID(i, n.authorized), Term: 2,
-		Index: indexes[n.log], AppliedIndex: indexes[n.log], Voters: w.size(),
-	}
-	if n.unapplied {
-		e.AppliedIndex = indexes[far]
-	}
-	if n.id != n.authorized {
-		return e // a former member that has not heard of its end
-	}
-	e.IsLearner = n.learner
-	e.DBSize, e.DBSizeInUse, e.Defragmenting = 100, 100, n.copying
-	if n.bloated {
-		e.DBSizeInUse = 50
-	}
-	if w.alarm.id != 0 {
-		e.Corrupt = []etcd.MemberID{w.alarm.memberID()}
-	}
-	leader := w.leader
-	if int(w.frozen.ordinal) == i+1 && n == &w.frozen.node && w.frozen.leader {
-		leader = int8(i) //nolint:gosec // at most ordinals
-	}
-	if leader != nobody {
-		e.Leader = memberID(int(leader), w.nodes[leader].id)
-		e.Ready = !n.learner && w.alarm.id == 0 && n.told
-	}
-	return e
 }

@@ -66,6 +66,8 @@ const (
 	forming
 	surviving
 	restoring
+	// telling is the scope of a Story. Nothing is left out, and nothing renumbered or forgotten to save states.
+	telling
 )
 
 // simple reports whether nobody looks at who leads, and at what lies between the effects of one order.

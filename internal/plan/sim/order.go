@@ -148,7 +148,7 @@ func (w *World) aimed(o order, a plan.Action) order {
 	case plan.ScaleStatefulSet:
 		o.from, o.number = int8(a.From), int8(a.To) //nolint:gosec // at most ordinals
 	case plan.ExpandVolumes:
-		o.members, o.number = maskOf(a.Claims), int8(a.Size) //nolint:gosec // a small number
+		o.members, o.number = maskOf(a.Claims), int8(a.Size/gib) //nolint:gosec // a small number
 	case plan.MarkVolumes:
 		o.members, o.token = maskOf(a.Claims), w.bootstrap.formed
 	case plan.LeaveService, plan.JoinService, plan.RecreatePods:
@@ -209,7 +209,7 @@ func ordinal(name etcd.MemberName) int8 {
 func maskOf[S ~string](all []S) (mask uint8) {
 	for _, s := range all {
 		for i := range ordinals {
-			if string(s) == string(names[i]) || string(s) == claimNames[i] {
+			if strings.HasSuffix(string(s), string(names[i])) {
 				mask |= 1 << i
 			}
 		}

@@ -8,8 +8,8 @@ import (
 
 // recovery is a restore from a survivor, once quorum is lost for good: one member becomes the cluster.
 type recovery struct {
-	// asked: the EtcdRestore is there. begun: the record says so.
-	asked, begun bool
+	// asked: the EtcdRestore is there. begun: the record says so. completed: the cluster was Ready again.
+	asked, begun, completed bool
 	// chosen is one more than the ordinal that was told to survive.
 	chosen int8
 }
@@ -105,9 +105,11 @@ func (w *World) recover(o order) order {
 	r := &w.recovery
 	switch n := &w.nodes[o.at]; o.kind {
 	case beginRestore:
-		r.begun = true
+		r.begun, r.completed = true, false
 	case forgetRestore:
 		r.begun, r.chosen = false, 0
+	case completeRestore:
+		*r = recovery{completed: true}
 	case giveUp:
 		if n.claim == bound {
 			n.claim = deleting
@@ -192,8 +194,8 @@ func (w *World) request(o *plan.Observation) {
 			}
 		}
 	}
-	if r.begun {
-		o.Record.Restore = &plan.Restoration{Name: "back", UID: restoreUID, Survivor: true, Epoch: 1, FormerEpoch: 1}
+	if r.begun || r.completed {
+		o.Record.Restore = &plan.Restoration{Name: "back", UID: restoreUID, Survivor: true, Epoch: 1, FormerEpoch: 1, Completed: r.completed}
 		if r.chosen != 0 {
 			o.Record.Restore.Chosen = memberID(int(r.chosen)-1, 1)
 		}
@@ -211,7 +213,7 @@ func (w *World) outcome(n *node, r *memberapi.Report) {
 		r.Volume.Survived = restoreUID
 		return // its own list is as it is now
 	}
-	if w.only == surviving && n.holds() && (n.halted || n.id == 0 || !w.serves()) {
+	if (w.only == surviving || n.halted && w.survived()) && n.holds() && (n.halted || n.id == 0 || !w.serves()) {
 		r.Listed = nil
 		for i := range int(w.spec.replicas) {
 			r.Listed = append(r.Listed, etcd.Member{ID: memberID(i, 1), PeerURLs: peers[i]})

@@ -44,10 +44,13 @@ type shelf struct {
 	kept, due  bool
 }
 
+// firstEpoch is a cluster whose data no backup has replaced yet.
+var firstEpoch = replacement{epoch: 1, set: 1}
+
 // replaces makes it a world in which backups are restored in place.
 func (w *World) replaces() {
 	w.only = restoring
-	w.restore = replacement{epoch: 1, set: 1}
+	w.restore = firstEpoch
 	w.spec.size, w.set.size = 0, 0 // any volume is large enough
 	for i := range w.nodes {
 		w.nodes[i].size = 0
@@ -165,8 +168,8 @@ func (o order) replacement(a plan.Action) order {
 		o.number = int8(a.Epoch) //nolint:gosec // a small number
 	case plan.DeleteOldVolumes:
 		for _, claim := range a.Claims {
-			for e := range formerClaims {
-				if i := slices.Index(formerClaims[e][:], claim); i >= 0 {
+			for e := range epochClaims {
+				if i := slices.Index(epochClaims[e][:], claim); i >= 0 {
 					o.drops[i] |= 1 << e
 				}
 			}
@@ -175,10 +178,13 @@ func (o order) replacement(a plan.Action) order {
 	return o
 }
 
-var formerClaims = func() (claims [epochs][3]string) {
+var epochClaims = func() (claims [epochs][3]string) {
 	for e := range claims {
 		for i := range claims[e] {
 			claims[e][i] = fmt.Sprintf("data-%d-demo-%d", e, i)
+			if e == 1 {
+				claims[e][i] = fmt.Sprintf("data-demo-%d", i)
+			}
 		}
 	}
 	return claims
@@ -193,40 +199,58 @@ func (w *World) replacementSteps(s *steps) {
 	next := *w
 	if next.changes--; w.changes > 0 {
 		if r.asked == 0 && r.last < maxRestores {
-			next.try(s, asks, 0, func(w *World) bool {
-				w.change(func(r *replacement) { r.last++; r.asked, r.verified, r.sent = r.last, false, false })
-				return true
-			})
+			next.try(s, asks, 0, func(w *World) bool { w.change((*replacement).ask); return true })
 		}
 		if r.asked != 0 {
-			next.try(s, withdrawn, 0, func(w *World) bool { w.change(func(r *replacement) { r.asked = 0 }); return true })
+			next.try(s, withdrawn, 0, func(w *World) bool { w.deleteRestore(); return true })
 		}
 	}
 	w.try(s, timePasses, 0, func(w *World) bool {
 		before := w.restore
-		w.change(func(r *replacement) {
-			for e := range r.volumes {
-				r.volumes[e].due = r.volumes[e].kept
-			}
-		})
+		w.change((*replacement).expire)
 		return w.restore != before
 	})
 }
 
-// replacementFaults: the EtcdCluster is applied again, and a volume is lost while the others are a quorum.
-func (w *World) replacementFaults(s *steps) {
-	w.try(s, appliedAgain, 0, func(w *World) bool {
-		w.pending = order{} // it is for another UID
+func (r *replacement) ask() {
+	r.last++
+	r.asked, r.verified, r.sent = r.last, false, false
+}
+
+// expire ends the time for which former volumes are kept.
+func (r *replacement) expire() {
+	for e := range r.volumes {
+		r.volumes[e].due = r.volumes[e].kept
+	}
+}
+
+// deleteRestore deletes the EtcdRestore, of either kind.
+func (w *World) deleteRestore() {
+	w.recovery.asked = false
+	if w.restore != nil {
+		w.change(func(r *replacement) { r.asked = 0 })
+	}
+}
+
+// applyAgain deletes the EtcdCluster and applies it again: the record and the pods go, the volumes stay.
+func (w *World) applyAgain() {
+	w.pending = order{} // it is for another UID
+	w.set = statefulSet{absent: true}
+	w.bootstrap.forget()
+	for i := range w.nodes {
+		w.nodes[i].pod = absent
+	}
+	if w.restore != nil {
 		w.change(func(r *replacement) {
 			r.by, r.completed, r.set, r.reapplied = 0, false, 0, true
-			w.set = statefulSet{absent: true}
-			for i := range w.nodes {
-				w.nodes[i].pod = absent
-			}
 			w.goTo(r, 1)
 		})
-		return true
-	})
+	}
+}
+
+// replacementFaults: the EtcdCluster is applied again, and a volume is lost while the others are a quorum.
+func (w *World) replacementFaults(s *steps) {
+	w.try(s, appliedAgain, 0, func(w *World) bool { w.applyAgain(); return true })
 	for i := range 3 {
 		if w.serves() && w.bootstrap.formed == w.bootstrap.list {
 			w.lose(s, losesAll, i, func(n *node) { n.pod, n.claim = absent, noClaim })

@@ -22,7 +22,7 @@ func (w *World) restores(o *plan.Observation) {
 		}
 	}
 	if r.asked != 0 {
-		o.Request = &plan.Request{Name: restoreName(r.asked), UID: restoreName(r.asked), Origin: plan.Origin{Where: "s3://b/demo"}}
+		o.Request = &plan.Request{Name: restoreName(r.asked), UID: restoreName(r.asked), Origin: plan.Origin{Where: backup}}
 		if r.verified {
 			o.Request.Proof.State = plan.SendingDone
 		}
@@ -35,6 +35,7 @@ func (w *World) restores(o *plan.Observation) {
 	}
 	for i := range o.Members {
 		if c := o.Members[i].Claim; c != nil {
+			c.Name = epochClaims[r.epoch][i]
 			c.Unused, c.Superseded = active && c.Formed == 0, int(r.volumes[r.epoch].superseded[i])
 		}
 		if a := o.Members[i].Agent; a != nil && a.State == memberapi.StateWaiting && r.sent {
@@ -44,7 +45,10 @@ func (w *World) restores(o *plan.Observation) {
 	r.former(o)
 }
 
-const snapshot = "5aa256"
+const (
+	backup   = "s3://b/demo/nightly"
+	snapshot = "5aa2560000000000"
+)
 
 func restoreName(number uint8) string { return fmt.Sprintf("r%d", number) }
 
@@ -54,7 +58,7 @@ func (r *replacement) former(o *plan.Observation) {
 			if e == int(r.epoch) || n.claim == noClaim {
 				continue
 			}
-			volume := plan.Volume{Claim: formerClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i])}
+			volume := plan.Volume{Claim: epochClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i])}
 			if volume.Superseded != 0 {
 				volume.SupersededBy, volume.Kept, volume.Due = restoreName(v.by), v.kept, v.due
 			}
