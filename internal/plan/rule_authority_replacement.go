@@ -25,5 +25,5 @@ func authorityReplacement(w *world) *Decision {
 
 // asleep reports whether a hibernated cluster has no pod any more.
 func (w *world) asleep() bool {
-	return w.Hibernated && w.Pods <= 0 && len(keep(w.Members, func(m Member) bool { return m.Pod != PodAbsent })) == 0
+	return w.Hibernated && w.Pods <= 0 && len(w.withPods()) == 0
 }

@@ -18,7 +18,7 @@ func hibernation(w *world) *Decision {
 	if w.Pods > 0 {
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonHibernating, "spec.hibernated is true: stopping all pods. Volumes and certificates are kept.")
 	}
-	if running := keep(w.Members, func(m Member) bool { return m.Pod != PodAbsent }); len(running) > 0 {
+	if running := w.withPods(); len(running) > 0 {
 		return wait(ReasonHibernating, fmt.Sprintf("Waiting for the pods of %s to stop.", join(memberNames(running))))
 	}
 	message := "All pods are stopped. Volumes and certificates are kept. Set spec.hibernated to false to wake the cluster."

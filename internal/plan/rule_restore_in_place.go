@@ -158,7 +158,7 @@ func stop(w *world, rec *Restoration) *Decision {
 
 // ended waits for pods to end.
 func ended(w *world, rec *Restoration) *Decision {
-	running := keep(w.Members, func(m Member) bool { return m.Pod != PodAbsent })
+	running := w.withPods()
 	if len(running) == 0 {
 		return nil
 	}

@@ -97,3 +97,8 @@ func reasonOf(ms []Member, fallback Reason) Reason {
 	}
 	return fallback
 }
+
+// withPods are the members that have a pod, in whatever state.
+func (w *world) withPods() []Member {
+	return keep(w.Members, func(m Member) bool { return m.Pod != PodAbsent })
+}
