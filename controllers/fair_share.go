@@ -40,6 +40,9 @@ func (f *fair) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 		return ctrl.Result{RequeueAfter: wait}, nil
 	}
 	defer f.leave(req.Namespace)
+	if f.room != nil && f.room.forbidden.skips(req.Namespace) {
+		return ctrl.Result{RequeueAfter: pollBlocked}, nil
+	}
 	if missing := f.room.missing(req.Namespace); missing != "" {
 		if f.withheld != nil {
 			if err := f.withheld(ctx, req.NamespacedName, missing); err != nil {

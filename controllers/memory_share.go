@@ -39,6 +39,8 @@ type Room struct {
 	all  int
 	// left are the objects of which only the name is kept, by namespace.
 	left map[string]map[held]bool
+	// forbidden is the other cause for which the caches lack objects.
+	forbidden forbidden
 }
 
 type held struct {

@@ -56,6 +56,7 @@ func Cache(namespaces []string, room *Room) cache.Options {
 		options.ByObject[kind] = cache.ByObject{Label: labels.SelectorFromSet(labels.Set{resource.ManagedByLabel: resource.ManagedByValue})}
 	}
 	if len(namespaces) > 0 {
+		options.NewInformer = room.forbidden.informer
 		options.DefaultNamespaces = map[string]cache.Config{}
 		for _, n := range namespaces {
 			options.DefaultNamespaces[n] = cache.Config{}

@@ -42,7 +42,7 @@ func run(ctx context.Context, o *options) error {
 		return err
 	}
 	room := controllers.NewRoom()
-	mgr, err := newManager(ctx, config, o, room)
+	mgr, err := newManager(config, o, room)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func run(ctx context.Context, o *options) error {
 	return mgr.Start(ctx)
 }
 
-func newManager(ctx context.Context, config *rest.Config, o *options, room *controllers.Room) (manager.Manager, error) {
+func newManager(config *rest.Config, o *options, room *controllers.Room) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	if err := clientgoscheme.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("register Kubernetes types: %w", err)
@@ -97,13 +97,9 @@ func newManager(ctx context.Context, config *rest.Config, o *options, room *cont
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("register Quorate's types: %w", err)
 	}
-	where, err := findNamespaces(ctx, config, o.watch)
-	if err != nil {
-		return nil, err
-	}
 	options := ctrl.Options{
 		Scheme:                 scheme,
-		Cache:                  controllers.Cache(where.watched, room),
+		Cache:                  controllers.Cache(o.watch, room),
 		Client:                 client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		HealthProbeBindAddress: o.probeAddress,
 		Metrics:                metricsserver.Options{BindAddress: o.metricsAddress, SecureServing: o.metricsSecure},
@@ -123,9 +119,6 @@ func newManager(ctx context.Context, config *rest.Config, o *options, room *cont
 	mgr, err := ctrl.NewManager(config, options)
 	if err != nil {
 		return nil, fmt.Errorf("make the manager: %w", err)
-	}
-	if err := mgr.Add(where); err != nil {
-		return nil, fmt.Errorf("wait for skipped namespaces: %w", err)
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return nil, fmt.Errorf("add health check: %w", err)

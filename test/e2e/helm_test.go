@@ -51,7 +51,7 @@ func TestHelm(t *testing.T) {
 	}
 }
 
-// TestWatchedNamespaceLost: a tenant deletes the operator's RoleBinding, alone or with the namespace. The operator starts all the
+// TestWatchedNamespaceLost: a tenant deletes the operator's RoleBinding, and leaves it one right. The operator starts all the
 // same and acts in the other namespaces. It acts there again once Helm has brought the RoleBinding back.
 func TestWatchedNamespaceLost(t *testing.T) {
 	t.Parallel()
@@ -60,6 +60,8 @@ func TestWatchedNamespaceLost(t *testing.T) {
 	values := []string{"--set", "watchNamespaces={" + s.name + "," + tenant.name + "}", "--set", "crds.install=false"}
 	r.do("install", values...)
 	kubectl(t, "-n", tenant.name, "delete", "rolebinding", operatorName+"-"+s.name)
+	kubectl(t, "-n", tenant.name, "create", "role", "little", "--verb=list", "--resource=statefulsets")
+	kubectl(t, "-n", tenant.name, "create", "rolebinding", "little", "--role=little", "--serviceaccount="+s.name+":"+operatorName)
 	kubectl(t, "-n", s.name, "delete", "pod", "-l", "app.kubernetes.io/component=operator")
 	s.readyEtcd("demo", 1, ours)
 
