@@ -21,7 +21,7 @@ import (
 // such a cache starts empty. Nothing is done in its namespace until it has got a real list.
 type forbidden struct {
 	mu     sync.Mutex
-	stores map[string][]toolscache.Store // that started empty, by namespace
+	stores map[string][]toolscache.Store // whose list was refused, by namespace
 }
 
 // inNamespace finds the namespace in the API server's refusal. An informer is not told its own.
@@ -34,7 +34,7 @@ func (f *forbidden) informer(source toolscache.ListerWatcher, kind runtime.Objec
 	informer = toolscache.NewSharedIndexInformer(&toolscache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
 			list, err := server.ListWithContext(ctx, options)
-			if apierrors.IsForbidden(err) && informer.LastSyncResourceVersion() == "" && f.note(err, informer.GetStore()) {
+			if apierrors.IsForbidden(err) && f.note(err, informer.GetStore()) && informer.LastSyncResourceVersion() == "" {
 				return &metav1.List{}, nil
 			}
 			return list, err
@@ -50,7 +50,7 @@ func (f *forbidden) informer(source toolscache.ListerWatcher, kind runtime.Objec
 	return informer
 }
 
-// note remembers a refusal, if it is about one namespace.
+// note remembers and reports a refusal, if it is about one namespace.
 func (f *forbidden) note(refusal error, store toolscache.Store) bool {
 	found := inNamespace.FindStringSubmatch(refusal.Error())
 	if found == nil {
@@ -65,7 +65,8 @@ func (f *forbidden) note(refusal error, store toolscache.Store) bool {
 	if !slices.Contains(f.stores[namespace], store) {
 		f.stores[namespace] = append(f.stores[namespace], store)
 	}
-	ctrl.Log.Error(refusal, "a namespace is skipped: give the operator its RoleBinding there, or remove it from --watch-namespaces", "namespace", namespace)
+	metricForbidden.WithLabelValues(namespace).Inc()
+	ctrl.Log.Error(refusal, "a namespace cannot be watched: give the operator its RoleBinding there, or remove it from --watch-namespaces", "namespace", namespace)
 	return true
 }
 

@@ -49,6 +49,9 @@ func TestForbiddenNamespace(t *testing.T) {
 	if done, err := reconciled(tenant)(t.Context()); done {
 		t.Fatalf("a namespace was reconciled with an empty cache: %v", err)
 	}
+	if !metricForbidden.DeleteLabelValues(tenant) {
+		t.Error("no metric tells of it")
+	}
 	allow(tenant, "configmaps")
 	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 2*time.Minute, true, reconciled(tenant)); err != nil {
 		t.Fatalf("with its rights back: %v", err)

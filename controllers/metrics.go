@@ -33,6 +33,8 @@ var (
 	gauges        = []*prometheus.GaugeVec{metricReady, metricStall, metricMembers, metricMargin, metricDBSize, metricDBUsed, metricQuota, metricExpiry, metricProven, metricBackups}
 )
 
+var metricForbidden = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "operator", Name: "forbidden_lists_total", Help: "How often the operator lacked the right to list a kind in a namespace that it is to watch."}, []string{"namespace"})
+
 func gauge(name, help string, extra ...string) *prometheus.GaugeVec {
 	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "quorate", Subsystem: "cluster", Name: name, Help: help}, append([]string{"namespace", "name"}, extra...))
 }
@@ -41,7 +43,7 @@ func init() { metrics.Registry.MustRegister(Metrics()...) }
 
 // Metrics returns all that the operator tells of clusters and schedules: docs/metrics.md is written from them.
 func Metrics() []prometheus.Collector {
-	all := []prometheus.Collector{metricActions}
+	all := []prometheus.Collector{metricActions, metricForbidden}
 	for _, g := range slices.Concat(gauges, drillGauges) {
 		all = append(all, g)
 	}

@@ -30,7 +30,7 @@ monitoring:
   enabled: false
 
 # The values below are also those of the Job that installs the CRDs, and of `helm test`.
-# These take the place of what config/operator/deployment.yaml says, where they are set.
+# These take the place of what config/operator/deployment.yaml says, where they are set. Requests and limits do so one by one.
 resources: {}
 nodeSelector: {}
 affinity: {}

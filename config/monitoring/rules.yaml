@@ -16,6 +16,15 @@ spec:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoperatorabsent
         summary: The Quorate operator is not running.
         description: etcd keeps serving, but nothing is repaired, renewed or scaled. See `kubectl -n quorate-system get pods`.
+    - alert: QuorateNamespaceForbidden
+      expr: increase(quorate_operator_forbidden_lists_total[4m]) > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratenamespaceforbidden
+        summary: The Quorate operator lacks its rights in namespace {{ $labels.namespace }}.
+        description: etcd keeps serving there, but nothing is repaired, and conditions are out of date. See `kubectl -n {{ $labels.namespace }} get rolebindings`.
     - alert: QuorateClusterNotReady
       expr: quorate_cluster_ready == 0
       for: 5m

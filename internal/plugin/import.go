@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -76,7 +77,7 @@ func (k *kube) importInto(ctx context.Context, old *source, options importOption
 	if err := k.nameFree(ctx, made); err != nil {
 		return err
 	}
-	if err := k.fitsQuotas(ctx, made); err != nil {
+	if err := k.fitsQuotas(ctx, made, old.copyClaim(made)); err != nil {
 		return err
 	}
 	switch err := k.Create(ctx, made.DeepCopy(), client.DryRunAll); {
@@ -93,15 +94,22 @@ func (k *kube) importInto(ctx context.Context, old *source, options importOption
 	if goOn, err := k.agree(ctx, agreed, old.plan(made)); !goOn {
 		return err
 	}
+	if err := k.operatorAnswers(ctx, made, w.timeout); err != nil {
+		return err
+	}
 	if err := k.copyAll(ctx, old, made, options.image); err != nil {
 		return err
 	}
-	// From here on the new cluster is made, whoever waits for it.
+	return k.makeSuccessor(ctx, old, made, w)
+}
+
+// makeSuccessor begins where the old etcd refuses writes. The new cluster is made, whoever waits for it.
+func (k *kube) makeSuccessor(ctx context.Context, old *source, made *v1alpha1.EtcdCluster, w waiting) error {
 	if err := k.createOrUnfence(ctx, old, made); err != nil {
 		return err
 	}
-	goesOn := fmt.Sprintf("%s is made without you, too. To go back to %s instead: %s", made.Name, old.set.Name, old.wayBack())
-	err = k.followCluster(ctx, w, made, goesOn, func(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stalled(c) })
+	goesOn := fmt.Sprintf("%s is made without you, too. %s still refuses writes. To go back to it: %s", made.Name, old.set.Name, old.wayBack())
+	err := k.followCluster(ctx, w, made, goesOn, func(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stalled(c) })
 	if exitCode(err) == exitStalled {
 		return endWith(exitStalled, "%w %s still refuses writes. To go back to it: %s", err, old.set.Name, old.wayBack())
 	}
@@ -112,6 +120,22 @@ func (k *kube) importInto(ctx context.Context, old *source, options importOption
 		fmt.Fprintln(k.Out, old.whatNext(made))
 	}
 	return err
+}
+
+// operatorAnswers waits until an operator looks after the namespace: without one, writes would stop for a cluster that
+// nobody makes. It asks for the preview of a restore, which changes nothing.
+func (k *kube) operatorAnswers(ctx context.Context, made *v1alpha1.EtcdCluster, timeout time.Duration) (err error) {
+	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: made.Name, Source: v1alpha1.RestoreFromSurvivor, DryRun: true}}
+	r.Namespace, r.Labels = made.Namespace, madeHere
+	if err := k.createDated(ctx, r, made.Name); err != nil {
+		return err
+	}
+	defer func() { err = cmp.Or(err, k.takeBack(ctx, r)) }()
+	silent := fmt.Sprintf("No operator has answered in namespace %s, so nothing was done. Check that it runs, and that this is one of its watchNamespaces", made.Namespace)
+	return k.follow(ctx, waiting{wait: true, timeout: cmp.Or(timeout, time.Minute)}, silent, func(ctx context.Context) (string, bool, error) {
+		err := k.Get(ctx, client.ObjectKeyFromObject(r), r)
+		return "", len(r.Status.Conditions) > 0, err
+	})
 }
 
 // createOrUnfence leaves no fence where there is no new cluster. Ctrl-C comes too late for it: nobody would know

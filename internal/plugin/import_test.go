@@ -99,15 +99,24 @@ func TestNewPodsRunWhereOldOnesDo(t *testing.T) {
 func TestFitsQuotas(t *testing.T) {
 	made := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 1}}
 	made.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{"cpu": resource.MustParse("500m")}
-	within := func(hard string) error {
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}}
-		quota.Spec.Hard = corev1.ResourceList{"limits.cpu": resource.MustParse(hard)}
-		quota.Status.Used = corev1.ResourceList{"limits.cpu": resource.MustParse("500m")}
-		return fakeKube(t, nil, quota).fitsQuotas(t.Context(), made)
-	}
-	wantError(t, within("1"), exitStalled, "ResourceQuota team", "limits.cpu from 1 to 1500m")
-	if err := within("1500m"); err != nil {
-		t.Error(err)
+	made.Spec.Storage = v1alpha1.Storage{Size: new(resource.MustParse("8Gi")), StorageClassName: new("fast")}
+	for name, c := range map[corev1.ResourceName]struct{ used, low, enough string }{
+		"limits.cpu":       {"500m", "1", "1500m"},
+		"count/pods":       {"1", "2", "3"},
+		"services":         {"1", "2", "3"},
+		"requests.storage": {"8Gi", "16Gi", "17Gi"},
+		"fast.storageclass.storage.k8s.io/persistentvolumeclaims": {"1", "2", "3"},
+	} {
+		within := func(hard string) error {
+			quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}}
+			quota.Spec.Hard = corev1.ResourceList{name: resource.MustParse(hard)}
+			quota.Status.Used = corev1.ResourceList{name: resource.MustParse(c.used)}
+			return fakeKube(t, nil, quota).fitsQuotas(t.Context(), made, (&source{}).copyClaim(made))
+		}
+		wantError(t, within(c.low), exitStalled, "ResourceQuota team", string(name)+" from "+c.low+" to "+c.enough)
+		if err := within(c.enough); err != nil {
+			t.Error(err)
+		}
 	}
 }
 
@@ -115,8 +124,9 @@ func TestFitsQuotas(t *testing.T) {
 func TestSettingsLeft(t *testing.T) {
 	said := oldEtcd(corev1.PodSpec{Containers: []corev1.Container{{
 		Env: []corev1.EnvVar{{Name: "ETCD_AUTO_COMPACTION_RETENTION"}}, Command: []string{"sh", "-c", "exec etcd --max-txn-ops 1000"},
-	}}}).settingsLeft()
-	for flag, want := range map[string]bool{"auto-compaction-retention": true, "max-txn-ops": true, "max-request-bytes": false} {
+		EnvFrom: []corev1.EnvFromSource{{}},
+	}}, Affinity: &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{}}}).settingsLeft()
+	for flag, want := range map[string]bool{"auto-compaction-retention": true, "max-txn-ops": true, "max-request-bytes": false, "envFrom": true, "nodeAffinity": true} {
 		if strings.Contains(said, flag) != want {
 			t.Errorf("of %s it says: %s", flag, said)
 		}

@@ -19,7 +19,7 @@ func etcdContainer(pod corev1.PodSpec) corev1.Container {
 // one that cannot start would be noticed only while writes are refused.
 func (s *source) podSettings() v1alpha1.JobTemplate {
 	template := s.set.Spec.Template.Spec
-	resources := etcdContainer(template).Resources
+	resources := etcdContainer(s.pod.Spec).Resources // with the defaults of a LimitRange
 	job := v1alpha1.JobTemplate{
 		NodeSelector: template.NodeSelector, Tolerations: template.Tolerations,
 		Resources: corev1.ResourceRequirements{Requests: resources.Requests, Limits: resources.Limits},
@@ -49,6 +49,12 @@ func (s *source) settingsLeft() string {
 		if strings.Contains(command, "-"+setting.flag) || slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == variable }) {
 			text += fmt.Sprintf("\nThe old etcd sets %s: set it in spec.etcd.%s after the import.", setting.flag, setting.field)
 		}
+	}
+	if len(c.EnvFrom) > 0 {
+		text += "\nThe old etcd has more variables in envFrom: look there for its settings."
+	}
+	if a := s.pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
+		text += "\nThe nodeAffinity of the old pods is not copied: new members may run on other nodes."
 	}
 	return text
 }

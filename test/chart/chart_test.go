@@ -110,6 +110,21 @@ func TestOtherNamespace(t *testing.T) {
 	}
 }
 
+// TestNamespaceOfDigits: YAML would take it for a number.
+func TestNamespaceOfDigits(t *testing.T) {
+	if text := helm(t, "template", "123", "monitoring: {enabled: true}"); strings.Contains(text, ": 123\n") {
+		t.Errorf("it is not quoted everywhere:\n%s", text)
+	}
+}
+
+// TestOneLimit: without the others the operator would request a whole processor, and its memory would have no bound.
+func TestOneLimit(t *testing.T) {
+	got := pods(t, "resources: {limits: {cpu: 1}}")["Deployment"].Spec.Containers[0].Resources
+	if got.Limits.Cpu().Value() != 1 || got.Limits.Memory().IsZero() || got.Requests.Cpu().IsZero() {
+		t.Errorf("the operator has %v", got)
+	}
+}
+
 // TestEmptyValues: a key whose entries were commented out is null.
 func TestEmptyValues(t *testing.T) {
 	empty := "extraArgs:\ntolerations:\nresources:\npodLabels:\npodAnnotations:\nwatchNamespaces:\n"

@@ -20,6 +20,7 @@ const (
 var healthy = []series{
 	{name: running, start: 1},
 	{name: `up{job="quorate-operator-metrics", namespace="second-installation"}`, start: 1},
+	{name: `quorate_operator_forbidden_lists_total{namespace="apps"}`, start: 1},
 	{name: "quorate_cluster_ready" + of, start: 1},
 	{name: "quorate_cluster_stalled" + of},
 	{name: "quorate_cluster_quorum_margin" + of, start: 1},
@@ -41,15 +42,16 @@ var healthy = []series{
 
 // causes are the series that differ where an alert fires, and others with them.
 var causes = map[string][]series{
-	"QuorateOperatorAbsent":    {{name: running}},
-	"QuorateClusterNotReady":   {{name: "quorate_cluster_ready" + of}},
-	"QuorateClusterStalled":    {{name: "quorate_cluster_stalled" + of, start: 1}},
-	"QuorateQuorumLost":        {{name: "quorate_cluster_quorum_margin" + of, start: -1}},
-	"QuorateNoFaultTolerance":  {{name: "quorate_cluster_quorum_margin" + of}},
-	"QuorateDatabaseNearQuota": {{name: "quorate_cluster_database_size_bytes" + member, start: 90}},
-	"QuorateBackupUnhealthy":   {{name: "quorate_cluster_backup_healthy" + of}},
-	"QuorateBackupOld":         {{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + of, start: -9 * day, time: true}},
-	"QuorateDrillFailed":       {{name: "quorate_schedule_last_drill_success" + of}},
+	"QuorateOperatorAbsent":     {{name: running}},
+	"QuorateNamespaceForbidden": {{name: `quorate_operator_forbidden_lists_total{namespace="apps"}`, step: 1}},
+	"QuorateClusterNotReady":    {{name: "quorate_cluster_ready" + of}},
+	"QuorateClusterStalled":     {{name: "quorate_cluster_stalled" + of, start: 1}},
+	"QuorateQuorumLost":         {{name: "quorate_cluster_quorum_margin" + of, start: -1}},
+	"QuorateNoFaultTolerance":   {{name: "quorate_cluster_quorum_margin" + of}},
+	"QuorateDatabaseNearQuota":  {{name: "quorate_cluster_database_size_bytes" + member, start: 90}},
+	"QuorateBackupUnhealthy":    {{name: "quorate_cluster_backup_healthy" + of}},
+	"QuorateBackupOld":          {{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + of, start: -9 * day, time: true}},
+	"QuorateDrillFailed":        {{name: "quorate_schedule_last_drill_success" + of}},
 	"QuorateCertificateExpires": {
 		{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + of, start: 6 * day, time: true},
 	},

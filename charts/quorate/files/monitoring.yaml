@@ -75,6 +75,17 @@ spec:
       for: 10m
       labels:
         severity: warning
+    - alert: QuorateNamespaceForbidden
+      annotations:
+        description: etcd keeps serving there, but nothing is repaired, and conditions
+          are out of date. See `kubectl -n {{ $labels.namespace }} get rolebindings`.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratenamespaceforbidden
+        summary: The Quorate operator lacks its rights in namespace {{ $labels.namespace
+          }}.
+      expr: increase(quorate_operator_forbidden_lists_total[4m]) > 0
+      for: 5m
+      labels:
+        severity: warning
     - alert: QuorateClusterNotReady
       annotations:
         description: See its condition Ready with `kubectl -n {{ $labels.namespace

@@ -9,7 +9,7 @@
 {{/* quorate.labels are those of every object beside its own. Flux adds +DIGEST to the version, which no label may have. */}}
 {{- define "quorate.labels" -}}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | quote }}
 {{- end }}
@@ -58,7 +58,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- $operator := first $pod.spec.containers }}
 {{- $_ := set $operator "image" (include "quorate.image" (list . "operator")) }}
 {{- $_ := set $operator "imagePullPolicy" .Values.image.pullPolicy }}
-{{- $_ := set $operator "resources" (.Values.resources | default $operator.resources) }}
+{{- $_ := set $operator "resources" (mergeOverwrite $operator.resources (.Values.resources | default dict)) }}
 {{- toYaml $pod }}
 {{- end }}
 

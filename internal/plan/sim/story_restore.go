@@ -21,13 +21,13 @@ type toldRestore struct {
 
 // originWords have a new cluster begin with a backup. A World restores only in place.
 func (s *Story) originWords() words {
-	s.seen.Origin = cmp.Or(s.seen.Origin, &plan.Origin{Where: backup})
+	s.seen.Origin = cmp.Or(s.seen.Origin, &plan.Origin{Where: backup, Job: "demo-restore"})
 	o := s.seen.Origin
 	return words{
 		"trouble": &o.Trouble, "version": &o.Version, "missing": missing(o),
 		"exactly": &s.desired.Exactly, "receiving": &s.restore.receiving,
 		"sending": func(state string) { o.Sending = plan.Sending(state) },
-		"failure": func(why string) { o.Job, o.Failure = "demo-restore", why },
+		"failure": &o.Failure,
 		"lost":    oneOf(names[:], func(i uint8) { s.members[i].volume.staged = false }),
 	}
 }

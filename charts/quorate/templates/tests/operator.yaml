@@ -4,7 +4,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: quorate-check
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ quote .Release.Namespace }}
   labels: {{- toYaml $pod.metadata.labels | nindent 4 }}
   annotations:
     {{- with $pod.metadata.annotations }}{{ toYaml . | nindent 4 }}{{ end }}
