@@ -82,7 +82,7 @@ lint-sizes:
 		| awk '$$2 != "total" && $$1 > 300 { print "long file: " $$2 ", " $$1 " lines"; n++ } END { if (!n) print "no file above 300 lines" }'
 
 $(golangci_lint):
-	@echo "lint: building golangci-lint $(GOLANGCI_LINT_VERSION), a minute the first time"
+	@echo "building golangci-lint $(GOLANGCI_LINT_VERSION), a minute the first time"
 	@mkdir -p bin
 	@GOBIN=$(CURDIR)/bin/.install go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_LINT_VERSION)
 	@mv bin/.install/golangci-lint $@

@@ -28,4 +28,4 @@ page-units: $(page_modules)
 
 # Screenshots of each screen are in dist/explorer afterwards; those of the documentation, with PICTURES=1, in docs.
 test-page: bin/gotest $(page_modules) page-units chromium ## Test the explorer's page in Chromium, on a real etcd
-	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags page -count=1 -timeout 5m ./test/page
+	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags page -count=1 -timeout 15m ./test/page

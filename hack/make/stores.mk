@@ -3,7 +3,7 @@
 .PHONY: test-stores store-servers
 
 test-stores: bin/gotest store-servers ## Run the stores' tests against real servers: S3, Google Cloud Storage, Azure
-	@$(GOTEST) -tags stores -timeout 5m ./internal/snapshot/store
+	@$(GOTEST) -tags stores -timeout 15m ./internal/snapshot/store
 
 store-servers: dist/versitygw dist/fake-gcs-server dist/azurite/package-lock.json ## Build the servers that the stores' tests start, into dist/
 

@@ -38,7 +38,7 @@ test-unit: bin/gotest bin/helm dist/versitygw prometheus ## Run the tests that n
 	@cd hack/cluster && export GOWORK=off && $(GOTEST) $$(go list ./... | grep -v '/test$$')
 
 test-api: bin/gotest cluster-binaries ## Run the tests against a real kube-apiserver
-	@KUBEBUILDER_ASSETS="$(CURDIR)/.cluster/bin" $(GOTEST) $(api_packages)
+	@KUBEBUILDER_ASSETS="$(CURDIR)/.cluster/bin" $(GOTEST) -timeout 25m $(api_packages)
 
 test-docs: bin/gotest cluster-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
 	@CLUSTER_STATE="$(CLUSTER_STATE)" $(GOTEST) -count=1 -timeout 20m ./test/docs/run

@@ -73,15 +73,10 @@ func (o *Observer) jobPods(ctx context.Context, job *batchv1.Job, out *backup.Jo
 		switch pod.Status.Phase {
 		case corev1.PodSucceeded:
 			well = pod
-		case corev1.PodRunning:
+		case corev1.PodRunning, corev1.PodPending: // one that saves in an init container is Pending meanwhile
 			if pod.DeletionTimestamp != nil && over {
 				continue // its node does not answer, and its process has ended itself
 			}
-			busy = true
-			if pod.DeletionTimestamp != nil {
-				out.Trouble = fmt.Sprintf("pod %q is to end, and its node %q does not say that it has", pod.Name, pod.Spec.NodeName)
-			}
-		case corev1.PodPending:
 			busy = true
 			var err error
 			if out.Trouble, err = o.jobTrouble(ctx, pod); err != nil {
@@ -127,7 +122,7 @@ func pastDeadline(job *batchv1.Job, now time.Time) bool {
 	return limit != nil && job.Status.StartTime != nil && now.After(job.Status.StartTime.Add(time.Duration(*limit)*time.Second+time.Minute))
 }
 
-// jobTrouble says why a pod of a Job does not start.
+// jobTrouble says why a pod of a Job does not start, or does not end.
 func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, error) {
 	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if w := status.State.Waiting; w != nil && w.Reason != "PodInitializing" && w.Reason != "ContainerCreating" {
@@ -137,7 +132,10 @@ func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, err
 	if message := unschedulable(pod); message != "" {
 		return "no node takes it: " + message, nil
 	}
-	if pod.Spec.NodeName == "" || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
+	if pod.DeletionTimestamp != nil {
+		return fmt.Sprintf("pod %q is to end, and its node %q does not say that it has", pod.Name, pod.Spec.NodeName), nil
+	}
+	if pod.Status.Phase == corev1.PodRunning || pod.Spec.NodeName == "" || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
 		return "", nil
 	}
 	return o.warning(ctx, pod, "Pod", func(e corev1.Event) bool {

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -9,22 +10,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/internal/backup"
 	"github.com/quorate/quorate/internal/snapshot"
 )
 
 // A pod that is stopped because its Job's time is over does not hide why the ones before it failed.
 func TestCauseOutlivesTheDeadline(t *testing.T) {
 	b := cluster()
-	owned := func(name string, by metav1.Object, kind string) metav1.ObjectMeta {
-		return metav1.ObjectMeta{
-			Name: name, Namespace: "prod", Labels: map[string]string{batchv1.JobNameLabel: "save"},
-			OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: by.GetName(), UID: by.GetUID(), Controller: ptr.To(true)}},
-		}
-	}
-	job := &batchv1.Job{ObjectMeta: owned("save", b, "EtcdCluster")}
+	job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
 	job.UID = "job"
 	failed := func(name string, age time.Duration, reason snapshot.Reason) *corev1.Pod {
-		p := &corev1.Pod{ObjectMeta: owned(name, job, "Job")}
+		p := &corev1.Pod{ObjectMeta: ofSave(name, job, "Job")}
 		p.CreationTimestamp = metav1.NewTime(now.Add(-age))
 		p.Status.Phase = corev1.PodFailed
 		end := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(snapshot.Result{Command: "save", Reason: reason}.Encode())}
@@ -46,5 +42,37 @@ func TestCauseOutlivesTheDeadline(t *testing.T) {
 	last.DeletionTimestamp, last.Finalizers = ptr.To(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
 	if got := says(); got != snapshot.Unreachable {
 		t.Errorf("nothing could be reached, and it says %s", got)
+	}
+}
+
+// Kubernetes ends no Job that has a pod on a dead node. Its deadline holds all the same, or no later backup would be made.
+func TestPodOnADeadNode(t *testing.T) {
+	b := cluster()
+	for _, phase := range []corev1.PodPhase{corev1.PodPending, corev1.PodRunning} {
+		after := func(age time.Duration) backup.Job {
+			job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
+			job.UID, job.Spec.ActiveDeadlineSeconds, job.Status.StartTime = "job", ptr.To[int64](60), ptr.To(metav1.NewTime(now.Add(-age)))
+			pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: phase}}
+			pod.DeletionTimestamp, pod.Finalizers = ptr.To(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
+			_, found, err := observer(nil, job, pod).job(t.Context(), b, "save")
+			if err != nil {
+				t.Fatal(err)
+			}
+			return found
+		}
+		if j := after(90 * time.Second); j.State != backup.JobRunning || !strings.Contains(j.Trouble, "node-1") {
+			t.Errorf("%s, just after the deadline: %+v", phase, j)
+		}
+		if j := after(3 * time.Minute); j.State != backup.JobFailed || j.Cause != batchv1.JobReasonDeadlineExceeded {
+			t.Errorf("%s, long after the deadline: %+v", phase, j)
+		}
+	}
+}
+
+// ofSave is the metadata of the Job "save" and of its pods.
+func ofSave(name string, by metav1.Object, kind string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Name: name, Namespace: "prod", Labels: map[string]string{batchv1.JobNameLabel: "save"},
+		OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: by.GetName(), UID: by.GetUID(), Controller: ptr.To(true)}},
 	}
 }
