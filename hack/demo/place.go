@@ -41,7 +41,7 @@ func local(state string) *place {
 		},
 		prepare: []step{
 			{title: "look whether this machine has what it takes, install missing Debian packages", do: makeTarget("cluster-machine")},
-			{title: "build the local Kubernetes", do: makeTarget("cluster-binaries"), first: 8*time.Minute + 30*time.Second},
+			{title: "build the local Kubernetes", do: makeTarget("cluster-binaries"), first: 8 * time.Minute},
 			{title: "build Quorate's images", do: makeTarget("demo-images"), first: 20 * time.Second},
 			{title: "start Kubernetes", do: makeTarget("cluster-up")},
 			{title: "load the images into its nodes", do: makeTarget("demo-images-load")},

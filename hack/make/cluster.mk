@@ -20,7 +20,8 @@ cluster-up: cluster-binaries ## Start or fix the local Kubernetes: NODES=3 FAMIL
 	@$(QUORATE_CLUSTER) up --nodes $(NODES) --family $(FAMILY) --cluster-domain $(CLUSTER_DOMAIN) $(if $(CONTROL_PLANE),--control-plane)
 
 cluster-down: ## End the local Kubernetes and leave nothing of it but the built binaries
-	@test ! -d $(CLUSTER_STATE) || { hack/cluster/build.sh $(CLUSTER_STATE)/bin tool && $(QUORATE_CLUSTER) down; }
+	@hack/cluster/build.sh $(CLUSTER_STATE)/bin tool
+	@$(QUORATE_CLUSTER) down
 	@for state in $(wildcard $(CURDIR)/dist/cluster-*); do $$state/bin/quorate-cluster --state $$state down; done
 
 cluster-status: ## Say what of the local Kubernetes runs

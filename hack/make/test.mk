@@ -27,7 +27,7 @@ bin/stages bin/gotest: FORCE
 	@mkdir -p bin && go build -o $@ ./hack/$(@F)
 
 # What more than one stage installs or builds. Side by side they would get in each other's way, or do it twice.
-test-programs: bin/gotest bin/helm prometheus chromium $(page_modules) store-servers cluster-binaries images load-image
+test-programs: bin/gotest bin/helm bin/.actionlint/bin/actionlint prometheus chromium $(page_modules) store-servers cluster-binaries images load-image
 	@go build ./...
 
 test-simulator: bin/gotest ## Explore the histories of small simulated clusters, and catch planted bugs
