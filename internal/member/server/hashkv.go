@@ -27,7 +27,8 @@ type hashing struct {
 	one    sync.Mutex
 	open   sync.RWMutex
 	closed bool
-	atOnce int // how many keys are remembered at once; 0: maxKeys
+	atOnce int   // how many keys are remembered at once; 0: maxKeys
+	coldAt int64 // at so many diskWaits the file is preloaded; 0: it was
 }
 
 func (h *hashing) close() {
@@ -84,6 +85,7 @@ func (s *Server) mayHash(ctx context.Context) bool {
 func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash, error) {
 	s.hashing.one.Lock()
 	defer s.hashing.one.Unlock()
+	s.hashing.coldAt = diskWaits() + coldPages
 	kv := s.Server.KV()
 	for range 5 {
 		compacted := kv.FirstRev()
@@ -143,15 +145,4 @@ func (s *Server) sumOf(ctx context.Context, revision, compacted int64, dropped f
 		err = s.walk(ctx, max(compacted+1, 0), revision, hash)
 	}
 	return sum.Sum32(), kept, err
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
-	}
 }

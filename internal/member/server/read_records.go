@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"hash/crc32"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -38,11 +37,12 @@ const (
 	lookAhead = 32
 )
 
-// walk reads the records of the revisions from first to last, in pieces, and rests
-// after each as long as it took: clients come first.
+// walk reads the records of the revisions from first to last, in pieces.
 func (s *Server) walk(ctx context.Context, first, last int64, each func(record)) error {
+	var pace halfTime
 	end := revisionKey(last + 1)
 	for from := revisionKey(first); bytes.Compare(from, end) < 0; {
+		s.preloadIfCold(ctx)
 		began := time.Now()
 		next, err := s.cut(from, end)
 		if err != nil {
@@ -52,7 +52,7 @@ func (s *Server) walk(ctx context.Context, first, last int64, each func(record))
 			return err
 		}
 		from = next
-		if err := pause(ctx, time.Since(began)); err != nil {
+		if err := pace.rest(ctx, began); err != nil {
 			return err
 		}
 	}
@@ -81,7 +81,7 @@ func pieceEnd(tx etcdline.ReadTx, from, end []byte) []byte {
 			if size > pieceSize && bytes.Compare(key, from) > 0 {
 				return bytes.Clone(key) // etcd's own memory, which it takes back
 			}
-			_ = crc32.ChecksumIEEE(values[i])
+			touch(values[i])
 		}
 		if len(keys) < lookAhead {
 			return bytes.Clone(end)

@@ -2,10 +2,8 @@ package job
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcdclient"
@@ -13,13 +11,6 @@ import (
 
 // etcd does not notice a byte that changes on a disk, and serves it. So the member
 // that is read is one whose keys another voter has too.
-
-// A member may take so long for the hash over all its keys, and as long as a slow disk needs: it reads them
-// more than once where many have changed.
-const (
-	hashTime = 5 * time.Minute
-	hashPace = 4 << 20 // bytes a second
-)
 
 // witness is a voter and the hash that it gave of its keys.
 type witness struct {
@@ -33,16 +24,35 @@ func (w witness) against(o witness) bool {
 	return w.hash.CompactRevision == o.hash.CompactRevision && w.hash.Hash != o.hash.Hash
 }
 
-// confirm asks one voter after the other for the hash of its keys, until two agree, and
-// returns which of them is read, and the other one. That one is nil where nobody else can
-// tell, or survivor allows to read a member that nobody agrees with.
-func confirm(ctx context.Context, source Source, voters []etcdclient.MemberStatus, survivor bool, log *slog.Logger) (witness, *witness, error) {
-	at := voters[0].Revision
-	hash, err := hashKeys(ctx, source, voters[0], at)
+// comparisons is how often members are asked where each time a compaction comes in between.
+const comparisons = 3
+
+// chooseConfirmed returns the member that is read, and another one that has the same keys. That one
+// is nil where nobody else can tell, or o.Survivor allows to read a member that nobody agrees with.
+func chooseConfirmed(ctx context.Context, source Source, o SaveOptions) (witness, *witness, error) {
+	for round := 1; ; round++ {
+		voters, err := choose(ctx, source, o.Cluster.ID, o.Survivor)
+		if err != nil {
+			return witness{}, nil, err
+		}
+		asked := &hashes{source: source, revision: voters[0].Revision}
+		read, by, err := confirm(ctx, asked, voters, o.Survivor, o.Log)
+		if by != nil || !asked.compacted || round == comparisons {
+			return read, by, err
+		}
+	}
+}
+
+// confirm compares the hashes of voters, in their order, until two agree. The first two hash at the same time.
+func confirm(ctx context.Context, asked *hashes, voters []etcdclient.MemberStatus, survivor bool, log *slog.Logger) (witness, *witness, error) {
+	if len(voters) > 1 && line(voters[0].Version) == line(voters[1].Version) {
+		asked.begin(ctx, voters[1])
+	}
+	hash, err := asked.of(ctx, voters[0])
 	for err != nil && len(voters) > 1 && ctx.Err() == nil { // one that cannot read its keys holds up no backup
 		log.Warn("a member does not say what keys it has, and another one is read", "member", voters[0].ID.String(), "error", err.Error())
 		voters = voters[1:]
-		hash, err = hashKeys(ctx, source, voters[0], at)
+		hash, err = asked.of(ctx, voters[0])
 	}
 	first := voters[0]
 	if err != nil {
@@ -53,13 +63,14 @@ func confirm(ctx context.Context, source Source, voters []etcdclient.MemberStatu
 		if line(other.Version) != line(first.Version) {
 			continue
 		}
-		hash, err := hashKeys(ctx, source, other, at)
+		hash, err := asked.of(ctx, other)
 		if err != nil {
 			log.Warn("a member does not say what keys it has", "member", other.ID.String(), "error", err.Error())
 			continue
 		}
 		if hash.CompactRevision != heard[0].hash.CompactRevision {
-			if again, err := hashKeys(ctx, source, first, at); err == nil {
+			asked.compacted = true
+			if again, err := asked.of(ctx, first); err == nil {
 				heard[0].hash = again
 			}
 		}
@@ -71,27 +82,10 @@ func confirm(ctx context.Context, source Source, voters []etcdclient.MemberStatu
 	for _, w := range heard[1:] {
 		if heard[0].against(w) && !survivor {
 			return witness{}, nil, fail(KeysDiffer, nil, "the keys of members %s and %s differ at revision %d, and no two members agree: nobody knows which are right. The condition KeysDiffer of the EtcdCluster says what to do; spec.withoutQuorum: true saves what one of them has",
-				first.Name, w.member.Name, at)
+				first.Name, w.member.Name, asked.revision)
 		}
 	}
 	return heard[0], nil, nil
-}
-
-// hashKeys waits for a member that has not come to the revision yet.
-func hashKeys(ctx context.Context, source Source, member etcdclient.MemberStatus, revision int64) (etcdclient.HashKV, error) {
-	ctx, cancel := context.WithTimeout(ctx, hashTime+time.Duration(member.DatabaseSize/hashPace)*time.Second)
-	defer cancel()
-	for attempt := 1; ; attempt++ {
-		hash, err := source.HashKV(ctx, member.Endpoint, revision)
-		if !errors.Is(err, etcdclient.ErrAhead) || attempt == 5 {
-			return hash, err
-		}
-		select {
-		case <-ctx.Done():
-			return hash, err
-		case <-time.After(200 * time.Millisecond):
-		}
-	}
 }
 
 // line is a release line, such as 3.7.

@@ -1,7 +1,9 @@
 package job
 
 import (
+	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/quorate/quorate/internal/etcdclient"
@@ -58,5 +60,37 @@ func TestConfirm(t *testing.T) {
 				t.Errorf("the snapshot is from %s", got)
 			}
 		})
+	}
+}
+
+// compacting is a cluster in which only demo-2 ends its hash before a compaction, for so many rounds.
+type compacting struct {
+	*cluster
+	rounds atomic.Int32
+}
+
+func (c *compacting) Statuses(ctx context.Context) ([]etcdclient.MemberStatus, error) {
+	c.rounds.Add(-1)
+	return c.cluster.Statuses(ctx)
+}
+
+func (c *compacting) HashKV(ctx context.Context, endpoint string, revision int64) (etcdclient.HashKV, error) {
+	if c.rounds.Load() >= 0 && !strings.Contains(endpoint, "demo-2") {
+		return etcdclient.HashKV{}, etcdclient.ErrCompacted
+	}
+	return c.cluster.HashKV(ctx, endpoint, revision)
+}
+
+// TestConfirmAfterCompaction: a compaction does not let a corrupt member pass. Compactions without end stop no backup: it says
+// that nobody confirmed it.
+func TestConfirmAfterCompaction(t *testing.T) {
+	for rounds, want := range map[int32][2]string{1: {"demo-1", "demo-3"}, 100: {"demo-2", ""}} {
+		source := &compacting{cluster: threeMembers()}
+		source.hashes = map[string]etcdclient.HashKV{"http://demo-2:2379": {Revision: 92, CompactRevision: 3, Hash: 8}}
+		source.rounds.Store(rounds)
+		saved, err := Save(t.Context(), source, newStore(t), saving("b1"))
+		if got := [2]string{saved.Manifest.Member.Name, saved.Manifest.ConfirmedBy}; err != nil || got != want {
+			t.Errorf("%d compactions: read and confirmed by %q, %v; want %q", rounds, got, err, want)
+		}
 	}
 }

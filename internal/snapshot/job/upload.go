@@ -15,12 +15,7 @@ import (
 // upload streams a member's snapshot into the store and describes it.
 func upload(ctx context.Context, source Source, st Store, o SaveOptions) (snapshot.Manifest, error) {
 	begun := time.Now().UTC()
-	voters, err := choose(ctx, source, o.Cluster.ID, o.Survivor)
-	if err != nil {
-		return snapshot.Manifest{}, err
-	}
-	chosen := time.Now()
-	read, by, err := confirm(ctx, source, voters, o.Survivor, o.Log)
+	read, by, err := chooseConfirmed(ctx, source, o)
 	if err != nil {
 		return snapshot.Manifest{}, err
 	}
@@ -40,7 +35,7 @@ func upload(ctx context.Context, source Source, st Store, o SaveOptions) (snapsh
 		m.Encryption = &snapshot.Encryption{Type: snapshot.EncryptionAge, Recipients: o.Stream.Recipients.Names()}
 	}
 	o.Log.Info("streams the snapshot", "member", member.ID.String(), "name", member.Name, "revision", m.Revision, "confirmedBy", m.ConfirmedBy, "to", st.Where(m.Data()),
-		"chosenIn", chosen.Sub(begun).String(), "hashedIn", time.Since(chosen).String())
+		"hashedIn", time.Since(begun).String())
 	// Only what is not there yet is written: another Job of this name, on a
 	// node that was thought lost, must not replace what this one reads back.
 	saving := time.Now()

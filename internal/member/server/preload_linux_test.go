@@ -1,0 +1,61 @@
+package server
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
+	"golang.org/x/sys/unix"
+)
+
+// TestHashOfAColdDatabase: a database that has left the page cache is not fetched page by page.
+func TestHashOfAColdDatabase(t *testing.T) {
+	t.Parallel()
+	s := alone(t)
+	defer s.End()
+	<-s.Server.ReadyNotify()
+	const values, size = 32, 1 << 20
+	c := v3client.New(s.Server)
+	for i := range values {
+		_, err := c.Put(t.Context(), fmt.Sprint(i), strings.Repeat("v", size))
+		must(t, err)
+	}
+	s.Server.Backend().ForceCommit()
+	evict(t, s.Server.Cfg.BackendPath())
+
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	var before, after unix.Rusage
+	must(t, unix.Getrusage(unix.RUSAGE_THREAD, &before))
+	_, err := s.HashKV(t.Context(), s.Server.KV().Rev())
+	must(t, err)
+	must(t, unix.Getrusage(unix.RUSAGE_THREAD, &after))
+	if waits, pages := int(after.Majflt-before.Majflt), values*size/os.Getpagesize(); waits > pages/2 {
+		t.Errorf("the hash waited %d times for the disk, for %d pages", waits, pages)
+	}
+}
+
+// evict takes a file out of the page cache. The kernel keeps pages that a mapping uses, so those are given up first.
+func evict(t *testing.T, path string) {
+	t.Helper()
+	mappings, err := os.ReadFile("/proc/self/maps")
+	must(t, err)
+	for line := range strings.Lines(string(mappings)) {
+		if !strings.HasSuffix(line, path+"\n") {
+			continue
+		}
+		var from, to uintptr
+		_, err := fmt.Sscanf(line, "%x-%x", &from, &to)
+		must(t, err)
+		if _, _, errno := unix.Syscall(unix.SYS_MADVISE, from, to-from, unix.MADV_DONTNEED); errno != 0 {
+			t.Fatal(errno)
+		}
+	}
+	file, err := os.Open(path)
+	must(t, err)
+	must(t, unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED))
+	must(t, file.Close())
+}
