@@ -69,7 +69,6 @@ func (o *Observer) jobPods(ctx context.Context, job *batchv1.Job, out *backup.Jo
 		if r := result(pod); r != nil && (out.Result == nil || !wasStopped(pod, r, over)) {
 			out.Result = r
 		}
-		out.Trouble = ""
 		switch pod.Status.Phase {
 		case corev1.PodSucceeded:
 			well = pod
@@ -85,7 +84,7 @@ func (o *Observer) jobPods(ctx context.Context, job *batchv1.Job, out *backup.Jo
 		}
 	}
 	if well != nil {
-		out.Result, out.Trouble = result(well), ""
+		out.Result = result(well)
 	}
 	return o.conclude(ctx, job, out, pastPods{own, well != nil, busy, over})
 }

@@ -49,21 +49,23 @@ func TestCauseOutlivesTheDeadline(t *testing.T) {
 func TestPodOnADeadNode(t *testing.T) {
 	b := cluster()
 	for _, phase := range []corev1.PodPhase{corev1.PodPending, corev1.PodRunning} {
-		after := func(age time.Duration) backup.Job {
+		after := func(age time.Duration, next corev1.PodPhase) backup.Job {
 			job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
 			job.UID, job.Spec.ActiveDeadlineSeconds, job.Status.StartTime = "job", ptr.To[int64](60), ptr.To(metav1.NewTime(now.Add(-age)))
 			pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: phase}}
 			pod.DeletionTimestamp, pod.Finalizers = ptr.To(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
-			_, found, err := observer(nil, job, pod).job(t.Context(), b, "save")
+			second := &corev1.Pod{ObjectMeta: ofSave("b", job, "Job"), Status: corev1.PodStatus{Phase: next}}
+			second.CreationTimestamp = metav1.NewTime(now)
+			_, found, err := observer(nil, job, pod, second).job(t.Context(), b, "save")
 			if err != nil {
 				t.Fatal(err)
 			}
 			return found
 		}
-		if j := after(90 * time.Second); j.State != backup.JobRunning || !strings.Contains(j.Trouble, "node-1") {
+		if j := after(90*time.Second, corev1.PodSucceeded); j.State != backup.JobRunning || !strings.Contains(j.Trouble, "node-1") {
 			t.Errorf("%s, just after the deadline: %+v", phase, j)
 		}
-		if j := after(3 * time.Minute); j.State != backup.JobFailed || j.Cause != batchv1.JobReasonDeadlineExceeded {
+		if j := after(3*time.Minute, corev1.PodFailed); j.State != backup.JobFailed || j.Cause != batchv1.JobReasonDeadlineExceeded {
 			t.Errorf("%s, long after the deadline: %+v", phase, j)
 		}
 	}

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,9 +16,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// shortage says which ResourceQuota leaves no room for as many new volumes as a restore in place
-// makes beside those that it keeps; empty where all do, or where quotas may not be read.
-func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster) (string, error) {
+// shortage says which ResourceQuota leaves no room for what a restore in place makes once
+// the members have stopped; empty where all do, or where quotas may not be read.
+func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verified bool) (string, error) {
 	if c.Spec.Storage.Size == nil {
 		return "", nil
 	}
@@ -29,8 +31,13 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster) (strin
 	if err != nil {
 		return "", fmt.Errorf("list ResourceQuotas: %w", err)
 	}
+	all := needs(c)
+	if verified { // the Job that did so stays, and another one fills the volumes
+		all["count/jobs.batch"] = quantity.MustParse("1")
+	}
 	for _, q := range quotas.Items {
-		for name, need := range needs(c) {
+		for _, name := range slices.Sorted(maps.Keys(all)) { // the same answer each time: it goes into a status
+			need := all[name]
 			hard, limited := q.Status.Hard[name]
 			free := hard.DeepCopy()
 			free.Sub(q.Status.Used[name])
@@ -47,7 +54,7 @@ func needs(c *v1alpha1.EtcdCluster) corev1.ResourceList {
 	count := quantity.NewQuantity(int64(c.Spec.Replicas), quantity.DecimalSI)
 	storage := c.Spec.Storage.Size.DeepCopy()
 	storage.Mul(int64(c.Spec.Replicas))
-	all := corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: *count, corev1.ResourceRequestsStorage: storage}
+	all := corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: *count, "count/persistentvolumeclaims": *count, corev1.ResourceRequestsStorage: storage}
 	if class := c.Spec.Storage.StorageClassName; class != nil {
 		of := corev1.ResourceName(*class + ".storageclass.storage.k8s.io/")
 		all[of+corev1.ResourcePersistentVolumeClaims], all[of+corev1.ResourceRequestsStorage] = *count, storage

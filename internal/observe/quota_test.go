@@ -28,12 +28,14 @@ func TestShortage(t *testing.T) {
 	}{
 		{"room for three claims", quota("persistentvolumeclaims", "6", "3"), nil, ""},
 		{"room for two", quota("persistentvolumeclaims", "5", "3"), nil, `ResourceQuota "limits" leaves 2 of persistentvolumeclaims, and 3 is needed`},
+		{"claims counted as objects", quota("count/persistentvolumeclaims", "5", "3"), nil, "leaves 2 of count/persistentvolumeclaims"},
+		{"no room for a second Job", quota("count/jobs.batch", "1", "1"), nil, "leaves 0 of count/jobs.batch"},
 		{"too little storage", quota("requests.storage", "10Gi", "6Gi"), nil, "leaves 4Gi of requests.storage, and 6Gi"},
 		{"too little of the class", quota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil, "leaves 5Gi of fast.storageclass"},
 		{"another class", quota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},
 		{"quotas that may not be read", quota("persistentvolumeclaims", "3", "3"), []string{"ResourceQuota"}, ""},
 	} {
-		got, err := observer(tc.forbidden, tc.quota).shortage(t.Context(), fast)
+		got, err := observer(tc.forbidden, tc.quota).shortage(t.Context(), fast, true)
 		if err != nil || (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
 			t.Errorf("%s: %q, %v; want %q", tc.name, got, err, tc.want)
 		}

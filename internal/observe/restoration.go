@@ -109,11 +109,6 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 		return nil, nil, err
 	}
 	out.Origin = *src
-	if record := c.Status.Restore; record == nil || record.UID != out.UID {
-		if out.Shortage, err = o.shortage(ctx, c); err != nil {
-			return nil, nil, err
-		}
-	}
 	proof, job, err := o.job(ctx, r, resource.SecondProofJobName(r.Name))
 	if err == nil && proof == nil {
 		proof, job, err = o.job(ctx, r, resource.ProofJobName(r.Name))
@@ -126,6 +121,11 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 		out.Proof.Job = proof.Name
 	}
 	out.Proof.State, out.Proof.Trouble = sending[job.State], job.Trouble
+	if record := c.Status.Restore; record == nil || record.UID != out.UID {
+		if out.Shortage, err = o.shortage(ctx, c, out.Proof.State == plan.SendingDone); err != nil {
+			return nil, nil, err
+		}
+	}
 	plain, manifest, failure := readThrough(job)
 	out.Proof.Failure, out.Proof.Size = failure, plain.Size
 	if manifest != nil {

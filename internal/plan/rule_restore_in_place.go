@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -97,12 +98,23 @@ func (w *world) hindrance(r *Request) *Trouble {
 	case r.Origin.Missing != nil:
 		return r.Origin.Missing
 	case r.Shortage != "" && w.formed():
-		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and there is no quota for them: %s. Raise the quota: the restore then begins.", r.Shortage)}
+		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := unfitting(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version}); d != nil {
-		return &Trouble{Reason: d.Reason, Message: d.Message}
+	if d := cmp.Or(w.unstartable(), unfitting(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
+		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
 	return w.tooSmall(r.Proof.Size)
+}
+
+// unstartable says why members may not start with the spec. Those of a restore get it as it is, without a rollout.
+func (w *world) unstartable() *Decision {
+	if _, ok := w.supportedVersion(); !ok {
+		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version))
+	}
+	if !w.formed() || w.Template.Changes == "" || w.Template.Validation == "" {
+		return nil // a check that cannot be begun holds up no restore
+	}
+	return w.unvalidated()
 }
 
 // logRoom is what a member's log takes beside its database: two files of etcd, and as
