@@ -35,9 +35,9 @@ version_flags() {
 }
 
 # No build tags, not even upstream's: notest changes apimachinery and grpcnotrace changes gRPC, so that client-go and all else
-# above them would be compiled a second time.
+# above them would be compiled a second time. Kubernetes' own packages are in no other program, and compile faster without inlining.
 build_kubernetes() {
-  (cd "$here/kubernetes" && go build -ldflags "-s -w $(version_flags)" -o "$bin/kubernetes" .)
+  (cd "$here/kubernetes" && go build -gcflags=k8s.io/{kubernetes,kubectl}/...='-dwarf=false -l' -ldflags "-s -w $(version_flags)" -o "$bin/kubernetes" .)
   local name
   for name in kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl; do
     ln -sfn kubernetes "$bin/$name"
@@ -80,6 +80,14 @@ stamp_of() {
   } | sha256sum | cut -d' ' -f1
 }
 
+# fetch downloads the modules of components that were never built, while another one compiles. Their builds report what fails.
+fetch() {
+  local component
+  for component; do
+    [[ -f "$bin/.stamps/$component" ]] || go -C "$here/$component" list -deps . || return 0
+  done
+}
+
 build() {
   local component=$1 stamp started ticker
   stamp=$(stamp_of "$component")
@@ -102,11 +110,12 @@ build() {
 for component in "${@:-all}"; do
   case $component in
     all)
+      (exec 9>&- &>/dev/null; fetch etcd coredns kubernetes) &
       build tool
       build etcd
       build cni
       build coredns
-      build kubernetes "about six minutes the first time on two cores"
+      build kubernetes "about five minutes the first time on two cores"
       ;;
     kubernetes | etcd | coredns | cni | tool) build "$component" ;;
     *)
