@@ -29,7 +29,7 @@ var sections = []section{
 	},
 	{
 		"Why a member does not start", "These reasons are in the message of the condition, behind the name of the member.",
-		[]string{"internal/memberapi/types.go", "internal/memberapi/step.go"}, reasons,
+		[]string{"internal/memberapi/report.go", "internal/memberapi/step.go"}, reasons,
 	},
 	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"internal/plan/standing.go"}, reasons},
 	{"EtcdBackup", "", []string{inBackup}, []string{"Condition"}},

@@ -1,0 +1,77 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// BackupRetention says which backups are kept: each that any rule keeps, and
+// without a rule all. Whatever the rules say, the newest verified backup is kept, and
+// so is the newest that was verified by a restore. Only backups that bear the label
+// etcd.quorate.dev/schedule with the schedule's name are counted and deleted:
+// remove it from one that shall stay.
+type BackupRetention struct {
+	// Keep this many of the newest backups. Default: no such rule.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	KeepLast int32 `json:"keepLast,omitempty"`
+
+	// Keep what is at most this much older than the newest verified backup, such as
+	// 72h; between 1m and 87600h, which is ten years. Default: no such rule.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
+	// +kubebuilder:validation:MaxLength=16
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$') && size(self) > 0 && duration(self) >= duration('1m') && duration(self) <= duration('87600h')`,message="spec.retention.keepWithin must be between 1m and 87600h, in hours, minutes and seconds such as 72h"
+	// +optional
+	KeepWithin *metav1.Duration `json:"keepWithin,omitempty"`
+
+	// Keep the last backup of each hour, for this many hours with a backup.
+	// Default: no such rule.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	Hourly int32 `json:"hourly,omitempty"`
+
+	// Keep the last backup of each day, for this many days with a backup. Default:
+	// no such rule.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	Daily int32 `json:"daily,omitempty"`
+
+	// Keep the last backup of each ISO week, for this many weeks with a backup.
+	// Default: no such rule.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	Weekly int32 `json:"weekly,omitempty"`
+
+	// Keep the last backup of each month, for this many months with a backup.
+	// Default: no such rule.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	Monthly int32 `json:"monthly,omitempty"`
+
+	// Keep the last backup of each year, for this many years with a backup.
+	// Default: no such rule.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	Yearly int32 `json:"yearly,omitempty"`
+
+	// Keep this many of the newest backups that failed. These take no place in any
+	// other rule. Default: 3.
+	// +kubebuilder:default=3
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	KeepFailed int32 `json:"keepFailed,omitempty"`
+
+	// Keep failed backups that are at most this old, too, such as 168h; between 1m
+	// and 87600h. Default: no such rule.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
+	// +kubebuilder:validation:MaxLength=16
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$') && size(self) > 0 && duration(self) >= duration('1m') && duration(self) <= duration('87600h')`,message="spec.retention.keepFailedWithin must be between 1m and 87600h, in hours, minutes and seconds such as 168h"
+	// +optional
+	KeepFailedWithin *metav1.Duration `json:"keepFailedWithin,omitempty"`
+}

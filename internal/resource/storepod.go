@@ -1,0 +1,103 @@
+package resource
+
+import (
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// storePod is a pod that reaches a store.
+func storePod(store v1alpha1.BackupStore, job v1alpha1.JobTemplate) corev1.PodSpec {
+	pod := corev1.PodSpec{
+		RestartPolicy:                 corev1.RestartPolicyNever,
+		SecurityContext:               podSecurity(nil),
+		AutomountServiceAccountToken:  ptr.To(job.ServiceAccountName != "" && store.SecretName == ""),
+		EnableServiceLinks:            ptr.To(false),
+		TerminationGracePeriodSeconds: ptr.To[int64](10),
+		NodeSelector:                  job.NodeSelector,
+		Tolerations:                   job.Tolerations,
+		ServiceAccountName:            job.ServiceAccountName,
+		ImagePullSecrets:              job.ImagePullSecrets,
+	}
+	if claim, _, ok := volumeStoreOf(store); ok {
+		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volumeStore, VolumeSource: corev1.VolumeSource{
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+		}})
+	}
+	if store.SecretName != "" {
+		pod.Volumes = append(pod.Volumes, secretVolume(volumeStoreKeys, store.SecretName))
+	}
+	return pod
+}
+
+func secretVolume(name, secret string, keys ...string) corev1.Volume {
+	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: ptr.To[int32](secretMode)}
+	for _, key := range keys {
+		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})
+	}
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{Secret: source}}
+}
+
+func storeContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, image string, args ...string) corev1.Container {
+	c := corev1.Container{
+		Name: name, Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Args: args,
+		Resources: backupResources(job.Resources), SecurityContext: containerSecurity(),
+	}
+	if _, _, ok := volumeStoreOf(store); ok {
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeStore, MountPath: mountStore})
+	}
+	if store.SecretName != "" {
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeStoreKeys, MountPath: mountStoreKeys, ReadOnly: true})
+	}
+	return c
+}
+
+func backupResources(user corev1.ResourceRequirements) corev1.ResourceRequirements {
+	if len(user.Requests) == 0 && len(user.Limits) == 0 {
+		user.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")}
+	}
+	return user
+}
+
+// whereArgs say which store it is; credentials and keys are files.
+func whereArgs(store v1alpha1.BackupStore) []string {
+	url := store.URL
+	if _, path, ok := volumeStoreOf(store); ok {
+		url = "file://" + mountStore + path
+	}
+	args := []string{"--store=" + url, "--result=" + corev1.TerminationMessagePathDefault}
+	if store.SecretName != "" {
+		args = append(args, "--credentials="+mountStoreKeys)
+	}
+	if store.Region != "" {
+		args = append(args, "--region="+store.Region)
+	}
+	if store.PathStyle != nil {
+		args = append(args, "--path-style="+strconv.FormatBool(*store.PathStyle))
+	}
+	return args
+}
+
+// StoreClaim is the claim of a store that is a volume; empty for the others.
+func StoreClaim(store v1alpha1.BackupStore) string {
+	claim, _, _ := volumeStoreOf(store)
+	return claim
+}
+
+// volumeStoreOf takes volume://CLAIM/PREFIX apart.
+func volumeStoreOf(store v1alpha1.BackupStore) (claim, path string, ok bool) {
+	rest, ok := strings.CutPrefix(store.URL, "volume://")
+	if !ok {
+		return "", "", false
+	}
+	claim, path, _ = strings.Cut(strings.TrimSuffix(rest, "/"), "/")
+	if path != "" {
+		path = "/" + path
+	}
+	return claim, path, true
+}
