@@ -32,8 +32,9 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 		return "", fmt.Errorf("list ResourceQuotas: %w", err)
 	}
 	all := needs(c)
-	if verified { // the Job that did so stays, and another one fills the volumes
-		all["count/jobs.batch"] = quantity.MustParse("1")
+	if verified { // the Job that did so stays with its pod, and another one fills the volumes
+		one := quantity.MustParse("1")
+		all["count/jobs.batch"], all["count/pods"] = one, one
 	}
 	for _, q := range quotas.Items {
 		for _, name := range slices.Sorted(maps.Keys(all)) { // the same answer each time: it goes into a status

@@ -30,6 +30,7 @@ func TestShortage(t *testing.T) {
 		{"room for two", quota("persistentvolumeclaims", "5", "3"), nil, `ResourceQuota "limits" leaves 2 of persistentvolumeclaims, and 3 is needed`},
 		{"claims counted as objects", quota("count/persistentvolumeclaims", "5", "3"), nil, "leaves 2 of count/persistentvolumeclaims"},
 		{"no room for a second Job", quota("count/jobs.batch", "1", "1"), nil, "leaves 0 of count/jobs.batch"},
+		{"nor for its pod", quota("count/pods", "4", "4"), nil, "leaves 0 of count/pods"},
 		{"too little storage", quota("requests.storage", "10Gi", "6Gi"), nil, "leaves 4Gi of requests.storage, and 6Gi"},
 		{"too little of the class", quota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil, "leaves 5Gi of fast.storageclass"},
 		{"another class", quota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},

@@ -47,7 +47,7 @@ func (o *Observer) trouble(ctx context.Context, live *appsv1.StatefulSet, s *Sig
 		}
 		return o.absentPod(ctx, live, m)
 	case claim != nil && claim.Status.Phase == corev1.ClaimPending:
-		return o.pendingClaim(ctx, claim, pod)
+		return o.pendingClaim(ctx, claim, pod, otherClass(&s.Observation))
 	case pod.DeletionTimestamp != nil && pod.Spec.NodeName != "":
 		return o.lostNode(ctx, pod)
 	case pod.DeletionTimestamp != nil:
@@ -86,15 +86,28 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	}, nil
 }
 
+// otherClass says how to get volumes of another StorageClass. It never advises to delete what may hold data.
+func otherClass(o *plan.Observation) string {
+	const name = "name an existing one in spec.storage.storageClassName"
+	switch restore := o.Record.Restore; {
+	case restore != nil && !restore.Completed && !o.Remembers():
+		return "delete the EtcdRestore, " + name + ", and restore again"
+	case o.Remembers() || len(o.Former) > 0:
+		return name
+	default:
+		return "delete the EtcdCluster and its Pending PVCs, and " + name
+	}
+}
+
 // pendingClaim says why a claim does not bind. While its pod is not scheduled
 // a claim that waits for its first consumer is in good order.
-func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) (*plan.Trouble, error) {
+func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, otherClass string) (*plan.Trouble, error) {
 	if o.Now().Sub(claim.CreationTimestamp.Time) < patience {
 		return nil, nil
 	}
 	class := claim.Spec.StorageClassName
 	if class == nil || *class == "" {
-		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q names no StorageClass, and there is no default one. Mark a StorageClass as default. Or delete the EtcdCluster and its PVCs, and set spec.storage.storageClassName", claim.Name)}, nil
+		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q names no StorageClass, and there is no default one. Mark a StorageClass as default. Or %s", claim.Name, otherClass)}, nil
 	}
 	live := &storagev1.StorageClass{}
 	found, err := o.getLive(ctx, *class, live)
@@ -102,7 +115,7 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 		return nil, err
 	}
 	if err == nil && !found {
-		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q needs the StorageClass %q, which does not exist. Create it. Or delete the EtcdCluster and its PVCs, and name another one in spec.storage.storageClassName", claim.Name, *class)}, nil
+		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q needs the StorageClass %q, which does not exist. Create it. Or %s", claim.Name, *class, otherClass)}, nil
 	}
 	message, err := o.warning(ctx, claim, "PersistentVolumeClaim", func(e corev1.Event) bool { return e.Type == corev1.EventTypeWarning })
 	if err != nil {

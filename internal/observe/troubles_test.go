@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -46,9 +47,27 @@ func TestSlowProvisioner(t *testing.T) {
 		class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, Provisioner: c.provisioner}
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-c.age))}}
 		claim.Spec.StorageClassName = &class.Name
-		trouble, err := observer(nil, class).pendingClaim(t.Context(), claim, pod)
+		trouble, err := observer(nil, class).pendingClaim(t.Context(), claim, pod, "")
 		if err != nil || trouble == nil || trouble.Reason != plan.ReasonVolumePending || trouble.Passing != c.passing {
 			t.Errorf("%s after %v: %+v, %v", c.provisioner, c.age, trouble, err)
+		}
+	}
+}
+
+// TestOtherClass: only a cluster that never had data is told to begin anew.
+func TestOtherClass(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		seen plan.Observation
+		want string
+	}{
+		"new":                    {plan.Observation{}, "delete the EtcdCluster and its Pending PVCs"},
+		"formed":                 {plan.Observation{Record: plan.Record{ClusterID: 1}}, "name an existing one"},
+		"being restored":         {plan.Observation{Record: plan.Record{Restore: &plan.Restoration{}}}, "delete the EtcdRestore"},
+		"an interrupted restore": {plan.Observation{Former: []plan.Volume{{Formed: 1}}}, "name an existing one"},
+	} {
+		if got := otherClass(&c.seen); !strings.HasPrefix(got, c.want) {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 }

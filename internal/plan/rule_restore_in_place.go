@@ -111,6 +111,12 @@ func (w *world) unstartable() *Decision {
 	if _, ok := w.supportedVersion(); !ok {
 		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version))
 	}
+	classless := keep(w.Members, func(m Member) bool {
+		return m.Trouble != nil && m.Trouble.Reason == ReasonNoStorageClass && m.Claim != nil && m.Claim.Class == w.StorageClass
+	})
+	if w.formed() && len(classless) > 0 {
+		return blocked(ReasonNoStorageClass, fmt.Sprintf("The restore needs new volumes, and none can be made. %s.", whys(classless)))
+	}
 	if !w.formed() || w.Template.Changes == "" || w.Template.Validation == "" {
 		return nil // a check that cannot be begun holds up no restore
 	}

@@ -36,7 +36,7 @@ func (w *world) refused() *Decision {
 		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version)+" "+goOn)
 	}
 	for _, from := range w.versions() {
-		if err := etcd.Step(from, to); err != nil {
+		if err := etcd.Step(from, to); err != nil && !w.releaseCannotRead() {
 			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, goOn))
 		}
 	}

@@ -49,14 +49,20 @@ func (w *world) anyRuns(line etcd.Version) bool {
 // stranded reports whether no member runs that could be prepared for a step, for a cause that another
 // template fixes: it cannot read their data, or no pod ever started from it. Agents guard the data.
 func (w *world) stranded(from, to etcd.Version) bool {
-	if len(w.reports(func(_ Member, r memberapi.Report) bool { return r.Etcd != nil })) > 0 || w.Pods <= 0 {
-		return false
-	}
-	unread := len(w.reports(func(m Member, r memberapi.Report) bool {
-		return m.refuses() && (r.Reason == memberapi.ReasonNewerData || r.Reason == memberapi.ReasonOlderData)
-	}))
 	kept := keep(w.present(), func(m Member) bool { return m.Pod == PodPending && m.Trouble != nil })
-	return unread > 0 || back(from, to) && len(kept) == len(w.present())
+	return w.releaseCannotRead() || w.podsWithoutEtcd() && back(from, to) && len(kept) == len(w.present())
+}
+
+// releaseCannotRead reports whether no member runs because the pods' release does not read the data. That
+// release then says nothing of the data's own.
+func (w *world) releaseCannotRead() bool {
+	return w.podsWithoutEtcd() && len(w.reports(func(m Member, r memberapi.Report) bool {
+		return m.refuses() && (r.Reason == memberapi.ReasonNewerData || r.Reason == memberapi.ReasonOlderData)
+	})) > 0
+}
+
+func (w *world) podsWithoutEtcd() bool {
+	return w.Pods > 0 && len(w.reports(func(_ Member, r memberapi.Report) bool { return r.Etcd != nil })) == 0
 }
 
 func back(from, to etcd.Version) bool {

@@ -70,6 +70,7 @@ func confirm(ctx context.Context, asked *hashes, voters []etcdclient.MemberStatu
 		}
 		if hash.CompactRevision != heard[0].hash.CompactRevision {
 			asked.compacted = true
+			log.Warn("a compaction came between the hashes of two members", "member", other.ID.String(), "revision", asked.revision)
 			if again, err := asked.of(ctx, first); err == nil {
 				heard[0].hash = again
 			}
