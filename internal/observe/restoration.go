@@ -15,7 +15,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
 )
 
 // request finds the EtcdRestore that is carried out or, where none is, the next one.
@@ -109,46 +108,15 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 		return nil, nil, err
 	}
 	out.Origin = *src
-	proof, job, err := o.job(ctx, r, resource.SecondProofJobName(r.Name))
-	if err == nil && proof == nil {
-		proof, job, err = o.job(ctx, r, resource.ProofJobName(r.Name))
-		out.Proof.Old = proof != nil && proof.Status.CompletionTime != nil && o.Now().Sub(proof.Status.CompletionTime.Time) > proofAge
-	}
-	if err != nil {
+	if err := o.proof(ctx, c, r, out, from); err != nil {
 		return nil, nil, err
 	}
-	if proof != nil {
-		out.Proof.Job = proof.Name
-	}
-	out.Proof.State, out.Proof.Trouble = sending[job.State], job.Trouble
 	if record := c.Status.Restore; record == nil || record.UID != out.UID {
 		if out.Shortage, err = o.shortage(ctx, c, out.Proof.State == plan.SendingDone); err != nil {
 			return nil, nil, err
 		}
 	}
-	plain, manifest, failure := readThrough(job)
-	out.Proof.Failure, out.Proof.Size = failure, plain.Size
-	if manifest != nil {
-		out.Proof.Version, out.Proof.Revision = manifest.EtcdVersion, manifest.Revision
-	}
-	pin(from, c.Status.Restore, out.UID, manifest, plain.SHA256)
 	return out, from, nil
-}
-
-// proofAge is how long a backup that was read through counts as there: retention, or somebody else, may
-// delete it. A restore that waited reads it through once more; once, for clocks may differ.
-const proofAge = 10 * time.Minute
-
-// pin has the very backup restored that was read through, by the record or by the Job's own word: the
-// newest one may be another by then.
-func pin(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *snapshot.Manifest, sha256 string) {
-	switch {
-	case from == nil || from.File != "" || from.Name != "":
-	case record != nil && record.UID == uid && record.Backup != "":
-		from.Name, from.SHA256 = record.Backup, record.SHA256
-	case verified != nil:
-		from.Name, from.SHA256 = verified.Name, sha256
-	}
 }
 
 // former notes a claim of another epoch.

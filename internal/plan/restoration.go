@@ -29,7 +29,7 @@ type Request struct {
 // Proof is how far a backup was read through before a cluster is stopped for it.
 type Proof struct {
 	State Sending
-	// Old: it was read through a while ago, and may be gone since.
+	// Old: it was read through a while ago, and may be gone since; or what was found is lost.
 	Old bool
 	// Job is the name of the Job. Trouble is why its pod does not start, Failure why it failed.
 	Job, Trouble, Failure string

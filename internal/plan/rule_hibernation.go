@@ -19,7 +19,7 @@ func hibernation(w *world) *Decision {
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonHibernating, "spec.hibernated is true: stopping all pods. Volumes and certificates are kept.")
 	}
 	if running := w.withPods(); len(running) > 0 {
-		return wait(ReasonHibernating, fmt.Sprintf("Waiting for the pods of %s to stop.", join(memberNames(running))))
+		return awaitStop(running, ReasonHibernating, fmt.Sprintf("Waiting for the pods of %s to stop.", join(memberNames(running))))
 	}
 	message := "All pods are stopped. Volumes and certificates are kept. Set spec.hibernated to false to wake the cluster."
 	switch rec := w.Record.Restore; {

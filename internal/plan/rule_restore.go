@@ -91,7 +91,7 @@ func bringing(w *world, candidates []Member) *Decision {
 	case src.Sending == SendingFailed:
 		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.wayBack())
 	case src.Sending == SendingRuns && src.Trouble != "":
-		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. If the field job is the cause, correct it, then delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.wayBack())
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. Correct the field job if that is the cause. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.wayBack())
 	case src.Sending == SendingRuns && src.Failure != "":
 		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.wayBack())
 	case src.Sending == SendingRuns:

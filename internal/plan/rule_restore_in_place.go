@@ -183,11 +183,15 @@ func ended(w *world, rec *Restoration) *Decision {
 	if d := absentNodes(w); d != nil {
 		return d
 	}
-	message := fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop.", rec.Name, join(memberNames(running)))
+	return awaitStop(running, ReasonStopping, fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop.", rec.Name, join(memberNames(running))))
+}
+
+// awaitStop waits for pods to end, or says what keeps them.
+func awaitStop(running []Member, reason Reason, message string) *Decision {
 	if lost := keep(running, func(m Member) bool { return m.Trouble != nil }); len(lost) > 0 {
 		return blocked(lost[0].Trouble.Reason, message+fmt.Sprintf(" %s.", whys(lost)))
 	}
-	return wait(ReasonStopping, message)
+	return wait(reason, message)
 }
 
 // withdrawn reports whether the EtcdRestore that was begun with is gone.

@@ -1,0 +1,67 @@
+package observe
+
+import (
+	"context"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/snapshot"
+)
+
+// proof observes the Job that verifies the backup of a restore in place, and narrows from to that backup.
+// What the Job has found is in its pod alone. Without the pod, which a drain deletes, nothing is verified.
+func (o *Observer) proof(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *plan.Request, from *resource.RestoreFrom) error {
+	p := &out.Proof
+	live, job, err := o.job(ctx, r, resource.SecondProofJobName(r.Name))
+	second := live != nil
+	if err == nil && !second {
+		live, job, err = o.job(ctx, r, resource.ProofJobName(r.Name))
+		p.Old = live != nil && live.Status.CompletionTime != nil && o.Now().Sub(live.Status.CompletionTime.Time) > proofAge
+	}
+	if err != nil {
+		return err
+	}
+	if live != nil {
+		p.Job = live.Name
+	}
+	plain, manifest, failure := readThrough(job)
+	p.State, p.Trouble, p.Failure, p.Size = sending[job.State], job.Trouble, failure, plain.Size
+	if manifest != nil {
+		p.Version, p.Revision = manifest.EtcdVersion, manifest.Revision
+	}
+	switch {
+	case p.State != plan.SendingDone || job.Result != nil:
+	case second:
+		p.State, p.Failure = plan.SendingFailed, "the pod that verified it was deleted, and its result with it"
+	default:
+		p.Old = true
+		noLaterThan(from, live.CreationTimestamp.Time)
+	}
+	pin(from, c.Status.Restore, out.UID, manifest, plain.SHA256)
+	return nil
+}
+
+// noLaterThan leaves out the backups that were begun since: they may hold what the restore is to undo.
+func noLaterThan(from *resource.RestoreFrom, t time.Time) {
+	if from != nil && from.At == "" {
+		from.At = t.UTC().Format(time.RFC3339)
+	}
+}
+
+// proofAge is how long a backup that was read through counts as there: retention, or somebody else, may
+// delete it. A restore that waited reads it through once more; once, for clocks may differ.
+const proofAge = 10 * time.Minute
+
+// pin has the very backup restored that was read through, by the record or by the Job's own word: the
+// newest one may be another by then.
+func pin(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *snapshot.Manifest, sha256 string) {
+	switch {
+	case from == nil || from.File != "" || from.Name != "":
+	case record != nil && record.UID == uid && record.Backup != "":
+		from.Name, from.SHA256 = record.Backup, record.SHA256
+	case verified != nil:
+		from.Name, from.SHA256 = verified.Name, sha256
+	}
+}

@@ -1,0 +1,35 @@
+package observe
+
+import (
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/resource"
+)
+
+// TestProofWithoutItsPod: somebody deletes completed pods while a restore waits. The backup is verified again, and it is no later one.
+func TestProofWithoutItsPod(t *testing.T) {
+	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "back"}}
+	began := now.Add(-time.Minute)
+	after := func(name string) (out plan.Request, from resource.RestoreFrom) {
+		job := &batchv1.Job{ObjectMeta: ofSave(name, r, "EtcdRestore")}
+		job.CreationTimestamp = metav1.NewTime(began)
+		job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
+		if err := observer(nil, job).proof(t.Context(), cluster(), r, &out, &from); err != nil {
+			t.Fatal(err)
+		}
+		return out, from
+	}
+	if out, from := after(resource.ProofJobName(r.Name)); !out.Proof.Old || from.At != began.UTC().Format(time.RFC3339) {
+		t.Errorf("after the first Job: %+v, of a backup until %q", out.Proof, from.At)
+	}
+	if out, _ := after(resource.SecondProofJobName(r.Name)); out.Proof.State != plan.SendingFailed {
+		t.Errorf("after the second Job: %+v", out.Proof)
+	}
+}
