@@ -144,7 +144,7 @@ func TestPreviewed(t *testing.T) {
 		seen     plan.Observation
 		possible bool
 	}{
-		"it could begin": {plan.Desired{Replicas: 3}, plan.Observation{Record: formed, Request: &plan.Request{}}, true},
+		"it could begin": {plan.Desired{Replicas: 3, Version: "3.7.3"}, plan.Observation{Record: formed, Request: &plan.Request{}}, true},
 		"it could not":   {plan.Desired{Ephemeral: true}, plan.Observation{Record: formed, Request: &plan.Request{}}, false},
 		"no survivor":    {plan.Desired{}, plan.Observation{Request: &plan.Request{Survivor: true}}, false},
 	} {
