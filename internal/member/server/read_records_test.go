@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -36,26 +37,23 @@ func TestWritesWaitForSmallPieces(t *testing.T) {
 	var turns atomic.Int64
 	stop := write(t, s, &turns)
 	defer stop()
-	most := 0
-	for range 20 { // a busy machine may not let the writer run between two pieces
-		records, size, turn := 0, 0, int64(-1)
-		most = 0
-		must(t, s.walk(t.Context(), 0, s.Server.KV().Rev(), func(r record) {
-			if now := turns.Load(); now != turn {
-				size, turn = 0, now
-			}
-			records, size = records+1, size+len(r.value)
-			most = max(most, size)
-		}))
-		if want := 40 + len(small); records != want {
-			t.Errorf("%d records were read, want %d", records, want)
+	records, size, most, turn := 0, 0, 0, int64(-1)
+	must(t, s.walk(t.Context(), 0, s.Server.KV().Rev(), func(r record) {
+		for s.hashing.open.TryRLock() { // until the writer waits: a busy machine may not have let it run
+			s.hashing.open.RUnlock()
+			runtime.Gosched()
 		}
-		if most <= 10<<20 {
-			break
+		if now := turns.Load(); now != turn {
+			size, turn = 0, now
 		}
+		records, size = records+1, size+len(r.value)
+		most = max(most, size)
+	}))
+	if want := 40 + len(small); records != want {
+		t.Errorf("%d records were read, want %d", records, want)
 	}
 	if most > 10<<20 {
-		t.Errorf("a write has waited for %d MiB each time", most>>20)
+		t.Errorf("a write has waited for %d MiB", most>>20)
 	}
 	want, _, err := s.Server.KV().HashStorage().HashByRev(s.Server.KV().Rev())
 	must(t, err)
@@ -78,9 +76,11 @@ func write(t *testing.T, s *Server, turns *atomic.Int64) (stop func()) {
 	go func() {
 		defer close(done)
 		for !ended.Load() {
+			s.hashing.open.Lock() // etcd's own lock does not show that somebody waits for it
 			lock.Lock()
 			turns.Add(1)
 			lock.Unlock()
+			s.hashing.open.Unlock()
 		}
 	}()
 	return func() { ended.Store(true); <-done }
