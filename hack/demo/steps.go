@@ -67,9 +67,6 @@ func makeTarget(targets ...string) func(context.Context) error {
 // stream runs a command and shows its output, indented, as it comes.
 func stream(ctx context.Context, name string, args ...string) error {
 	reader, writer := io.Pipe()
-	cmd := exec.CommandContext(ctx, name, args...)
-	finder := &cause.Finder{To: writer}
-	cmd.Stdout, cmd.Stderr = finder, finder
 	shown := make(chan struct{})
 	go func() {
 		defer close(shown)
@@ -78,11 +75,15 @@ func stream(ctx context.Context, name string, args ...string) error {
 		}
 		_, _ = io.Copy(io.Discard, reader) // a line too long to scan must not block the command
 	}()
-	err := cmd.Run()
+	advice, err := cause.Run(ctx, writer, func(out io.Writer) error {
+		cmd := exec.CommandContext(ctx, name, args...)
+		cmd.Stdout, cmd.Stderr = out, out
+		return cmd.Run()
+	})
 	_ = writer.Close()
 	<-shown
 	if err != nil {
-		return fmt.Errorf("%s %s failed. %s", name, strings.Join(args, " "), cmp.Or(finder.Found, "Its output is above."))
+		return fmt.Errorf("%s %s failed. %s", name, strings.Join(args, " "), cmp.Or(advice, "Its output is above."))
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ else
 fi
 
 if [[ $(embedded $modfile) != "v$version" ]]; then
-  go list -m "$server@v$version" >/dev/null 2>&1 || die "there is no etcd release $version, or the Go module proxy does not answer"
+  go list -m "$server@v$version" >/dev/null || die "there is no etcd release $version, or the Go module proxy does not answer"
   derived=dist/etcd/$version/go.mod
   mkdir -p "$(dirname "$derived")"
   cp "$modfile" "$derived"

@@ -102,15 +102,16 @@ func (s stage) run(ctx context.Context, out *quiet.Writer) error {
 		return fmt.Sprintf("   %s has run for %s\n", s.target, since(began))
 	})()
 	lines := &labelled{label: s.target, to: out}
-	finder := &cause.Finder{To: lines}
-	command := s.command()
-	command.Stdout, command.Stderr = finder, finder
-	err := subprocess.Run(ctx, command)
+	advice, err := cause.Run(ctx, lines, func(out io.Writer) error {
+		command := s.command()
+		command.Stdout, command.Stderr = out, out
+		return subprocess.Run(ctx, command)
+	})
 	if len(lines.rest) > 0 {
 		fmt.Fprintln(lines)
 	}
-	if err != nil && ctx.Err() == nil && finder.Found != "" {
-		fmt.Fprintln(out, finder.Found)
+	if advice != "" {
+		fmt.Fprintln(out, advice)
 	}
 	return err
 }

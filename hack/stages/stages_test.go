@@ -20,6 +20,7 @@ meets: ; @timeout 20 sh -c 'until test -f met; do sleep 0.02; done' && printf 'h
 met: ; @touch met
 late: ; @until test -f pid; do sleep 0.02; done; exit 1
 endless: ; @sleep 600 & echo $$! >pid.new; mv pid.new pid; wait
+download: ; @test -f tried || { touch tried; GOFLAGS= GOPROXY=http://127.0.0.1:1 go install example.com/a@v1.0.0; }
 nice: ; @echo niceness $$(nice)
 `
 
@@ -138,6 +139,13 @@ func TestUnchanged(t *testing.T) {
 	c.write("main.go", "package other")
 	runs(true)
 	runs(false)
+}
+
+// TestDownloadFailsOnce: Go's own words for it are understood.
+func TestDownloadFailsOnce(t *testing.T) {
+	c := newCheckout(t)
+	c.write("test.stages", "download 1 install\n")
+	c.run(true, []string{"connection refused", "Trying again", "make test passed"}, "test.stages")
 }
 
 func TestFailed(t *testing.T) {

@@ -1,5 +1,5 @@
 // Package cause finds in the output of a failed command what was at fault with
-// the machine, and says it in one line with a way out.
+// the machine, and says it in one line with a way out. It tries failed downloads again.
 package cause
 
 import (
@@ -19,16 +19,21 @@ var causes = []cause{
 		"The disk is full. Free some space, or put Go's cache on another disk with GOCACHE. " + again},
 	{regexp.MustCompile(`(/pkg/tool/|compile|link|golangci-lint).*(signal: killed|cannot allocate memory)`),
 		"The machine ran out of memory. Close other programs, or compile one package at a time: export GOMAXPROCS=1. " + again},
-	{regexp.MustCompile(`Get "https?://[^"]+/@[^"]+": |Temporary failure resolving`),
-		"A download failed. Check the network, or set GOPROXY to a Go module proxy that this machine reaches. " + again},
+	{regexp.MustCompile(`(Get|read) "` + moduleURL + `": |reading ` + moduleURL + `: (429|5\d\d) `), downloadFailed},
+	// apt, npm, micromamba and curl.
+	{regexp.MustCompile(`Temporary failure resolving|E: Failed to fetch|^npm error (network|code E(5\d\d|CONN|TIMEDOUT))|Download error \(|^curl: \(`), downloadFailed},
 	{regexp.MustCompile(`^go: .*requires go >= `),
 		"Go is too old. Install the release that go.mod names from https://go.dev/dl."},
 }
 
-const again = "Then run the same command again: it goes on where it stopped."
+const (
+	moduleURL      = `https?://\S+/(@|lookup/|tile/|sumdb/)\S+`
+	again          = "Then run the same command again: it goes on where it stopped."
+	downloadFailed = "A download failed. Check the network, or set GOPROXY to a Go module proxy that this machine reaches. " + again
+)
 
-// Of returns what to do about the first known cause that a line names, or nothing.
-func Of(line []byte) string {
+// of returns what to do about the first known cause that a line names, or nothing.
+func of(line []byte) string {
 	for _, c := range causes {
 		if c.pattern.Match(line) {
 			return c.advice
@@ -37,12 +42,13 @@ func Of(line []byte) string {
 	return ""
 }
 
-// Finder passes on what is written, and remembers the first known cause. It
+// finder passes on what is written, and remembers the first known cause. It
 // leaves out the hundreds of lines in which go names each module that it downloads.
-type Finder struct {
-	To    io.Writer
-	Found string
-	line  []byte
+type finder struct {
+	to         io.Writer
+	found      string
+	testFailed bool
+	line       []byte
 }
 
 var downloading = []byte("go: downloading ")
@@ -50,7 +56,7 @@ var downloading = []byte("go: downloading ")
 // longest is how much of a line is looked at.
 const longest = 4096
 
-func (f *Finder) Write(p []byte) (int, error) {
+func (f *finder) Write(p []byte) (int, error) {
 	var kept []byte
 	for part := range bytes.Lines(p) {
 		whole := part[len(part)-1] == '\n'
@@ -63,12 +69,13 @@ func (f *Finder) Write(p []byte) (int, error) {
 		if !whole {
 			break
 		}
-		if f.Found == "" {
-			f.Found = Of(f.line)
+		if f.found == "" {
+			f.found = of(f.line)
 		}
+		f.testFailed = f.testFailed || bytes.Contains(f.line, []byte("--- FAIL"))
 		f.line = f.line[:0]
 	}
-	if _, err := f.To.Write(kept); err != nil {
+	if _, err := f.to.Write(kept); err != nil {
 		return 0, err
 	}
 	return len(p), nil
