@@ -66,7 +66,7 @@ spec:
         # No CPU limit: throttled, it would answer late when it matters.
         resources:
           requests:
-            cpu: 50m
+            cpu: 200m
             memory: 64Mi
           limits:
             memory: 512Mi

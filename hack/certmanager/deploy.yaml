@@ -78,7 +78,7 @@ spec:
               fieldPath: metadata.namespace
         resources:
           requests:
-            cpu: 10m
+            cpu: 50m
             memory: 64Mi
           limits:
             memory: 512Mi

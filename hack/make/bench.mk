@@ -26,6 +26,7 @@ bench: ## Measure creation, puts, silence, memory, changes of the size, backups,
 
 bench-load: bin/helm e2e-install load-image-load $(bench_dir)/bench-etcd.tar $(bench_dir)/bench-peer.tar $(bench_told:%=$(bench_dir)/%)
 	@$(QUORATE_CLUSTER) load $(bench_dir)/bench-etcd.tar $(bench_dir)/bench-peer.tar
+	@$(QUORATE_CLUSTER) tune latency
 
 # A sweep of this very operator, if only its short form. Where it finds
 # failures, its figures say so; where it does not end, there are none.

@@ -14,19 +14,27 @@ e2e_releases := 3.5.35 3.6.16 3.7.2
 e2e_members := $(e2e_releases:%=$(e2e_dir)/member-%.tar)
 # Long tests of what others show too, or show in part: `make soak` and RUN=TestX run them.
 e2e_long := OlderLines|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release|UpgradeFromEarlierBuild
+# These need the Kubernetes for themselves, and mostly wait: `make test` runs them beside the tests that need none.
+e2e_waiting := NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|UninstallWithBackups
 e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
 # What TestCrashSweep found out: a test that passes prints nothing.
 e2e_sweep := $(e2e_dir)/crashsweep.json
 e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,' '= '; echo; }
 
-.PHONY: e2e patroni chromium e2e-images e2e-members e2e-earlier e2e-install e2e-certmanager e2e-linearizability e2e-faults
+.PHONY: e2e e2e-serial e2e-parallel patroni chromium e2e-images e2e-members e2e-earlier e2e-install e2e-certmanager e2e-linearizability e2e-faults
 
 # The seed of TestCrashSweep is drawn here, so that a second run of it disturbs the same writes.
 e2e: bin/gotest bin/helm bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager e2e-linearizability e2e-faults ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
 	@rm -f $(e2e_sweep)
-	@E2E_KUBECONFIG=$(CLUSTER_STATE)/kubeconfig QUORATE_SWEEP_SEED="$${QUORATE_SWEEP_SEED:-$$RANDOM}" \
+	@$(QUORATE_CLUSTER) tune throughput
+	@$(throughput) E2E_KUBECONFIG=$(CLUSTER_STATE)/kubeconfig QUORATE_SWEEP_SEED="$${QUORATE_SWEEP_SEED:-$$RANDOM}" \
 		$(GOTEST) ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) $(e2e_which)
 	@$(e2e_tell_sweep)
+
+# The two stages of `make test`.
+e2e-serial: e2e_which = -run '^Test($(e2e_waiting))$$'
+e2e-parallel: e2e_which = -skip '^Test($(e2e_long)|$(e2e_waiting))$$'
+e2e-serial e2e-parallel: e2e
 
 patroni: ## Install Debian's PostgreSQL, Patroni and a Python client of etcd, unless they are there
 	@GOWORK=off go -C hack/cluster run ./cmd/machine -patroni

@@ -13,14 +13,18 @@ images_user := 65532:65532
 images_ldflags = -s -w -X github.com/quorate/quorate/internal/version.Version=$(VERSION)
 images_etcd = $$(go list -m -f '{{.Version}}' go.etcd.io/etcd/server/v3)
 
+# Stages run side by side, and may build the same file: each make has its own name for the new one.
+images_make := $(shell echo $$PPID)
+images_new = $@.new-$(images_make)
+
 # Keep the old file when the new one is the same: what depends on it then stays.
-images_replace = if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
+images_replace = if cmp -s $(images_new) $@; then rm $(images_new); else mv $(images_new) $@; fi
 
 # $(call images_build,PACKAGE,FLAGS,MODULE) builds a program for an image. go build decides what is to be compiled; the same
 # source gives the same file, so that no image is made or loaded again. It links nothing if it finds its output up to date.
 define images_build
-	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $@.new; }
-	@cd $(or $(3),.) && $(if $(3),GOWORK=off )GOOS=linux go build $(2) -ldflags "$(images_ldflags)" -o $(CURDIR)/$@.new $(1)
+	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $(images_new); }
+	@cd $(or $(3),.) && $(if $(3),GOWORK=off )GOOS=linux go build $(2) -ldflags "$(images_ldflags)" -o $(CURDIR)/$(images_new) $(1)
 	@$(images_replace)
 endef
 
@@ -53,7 +57,7 @@ $(images_dir)/backup.ref: reference = $(BACKUP_IMAGE)
 $(images_dir)/explorer.ref: reference = $(EXPLORER_IMAGE)
 $(images_dir)/operator.ref $(images_dir)/member.ref $(images_dir)/backup.ref $(images_dir)/explorer.ref: FORCE
 	@mkdir -p $(@D)
-	@echo "$(reference)" > $@.new
+	@echo "$(reference)" > $(images_new)
 	@$(images_replace)
 
 # Of the local Kubernetes only the tool is needed here.

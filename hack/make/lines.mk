@@ -9,14 +9,14 @@ lines_flags = -modfile=hack/etcd/$$line/go.mod -tags=etcd$${line/./}
 member-image: $(images_dir)/member-$(ETCD_VERSION).tar ## Build the member's image with an etcd release into .images/: ETCD_VERSION=3.6.16
 
 $(images_dir)/bin/member-$(ETCD_VERSION): FORCE
-	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $@.new; }
-	@GOOS=linux hack/etcd/build.sh $(ETCD_VERSION) $@.new -ldflags "$(images_ldflags)"
+	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $(images_new); }
+	@GOOS=linux hack/etcd/build.sh $(ETCD_VERSION) $(images_new) -ldflags "$(images_ldflags)"
 	@$(images_replace)
 
 $(images_dir)/member-$(ETCD_VERSION).ref: reference = $(MEMBER_IMAGE)
 $(images_dir)/member-$(ETCD_VERSION).ref: FORCE
 	@mkdir -p $(@D)
-	@echo "$(reference)" > $@.new
+	@echo "$(reference)" > $(images_new)
 	@$(images_replace)
 
 $(images_dir)/member-$(ETCD_VERSION).tar: $(images_dir)/bin/member-$(ETCD_VERSION) $(images_dir)/member-$(ETCD_VERSION).ref | images-tool
@@ -42,5 +42,5 @@ lint-lines: $(golangci_lint)
 		go list $(lines_flags) -mod=readonly -deps -test $(lines_packages) >/dev/null || exit 1; \
 		tree=dist/_lint/$$line; rm -rf $$tree; mkdir -p $$tree/cmd; \
 		cp hack/etcd/$$line/go.* $$tree/; cp -r cmd/member $$tree/cmd/; cp -r internal $$tree/; cp -r --parents test/promise $$tree/; \
-		(cd $$tree && $(CURDIR)/$(golangci_lint) run --config $(CURDIR)/.golangci.yml --build-tags etcd$${line/./} $(lines_packages)); \
+		(cd $$tree && $(fewer_collections) $(CURDIR)/$(golangci_lint) run --config $(CURDIR)/.golangci.yml --build-tags etcd$${line/./} $(lines_packages)); \
 	done

@@ -23,7 +23,7 @@ $(images_dir)/bin/load: FORCE
 $(images_dir)/load.ref: reference = $(LOAD_IMAGE)
 $(images_dir)/load.ref: FORCE
 	@mkdir -p $(@D)
-	@echo "$(reference)" > $@.new
+	@echo "$(reference)" > $(images_new)
 	@$(images_replace)
 
 docker-load-image: $(images_dir)/bin/load ## Build the demo's client image with Docker

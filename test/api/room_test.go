@@ -84,7 +84,7 @@ func startOperator(t *testing.T) (pid int) {
 	}
 	log := &strings.Builder{}
 	operator := exec.Command(program, "--metrics-bind-address=0", "--health-probe-bind-address=0")
-	operator.Env = append(os.Environ(), "KUBECONFIG="+server.kubeconfig)
+	operator.Env = append(os.Environ(), "KUBECONFIG="+server.kubeconfig, "GOGC=", "GOMEMLIMIT=") // as in its pod
 	operator.Stdout, operator.Stderr = log, log
 	if err := operator.Start(); err != nil {
 		t.Fatal(err)

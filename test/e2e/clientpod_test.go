@@ -8,6 +8,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/test/promise"
@@ -26,6 +27,11 @@ func restricted() *corev1.SecurityContext {
 	}
 }
 
+// someCPU is for the tests' own pods. One that requests none gets a thousandth of a busy node.
+func someCPU() corev1.ResourceRequirements {
+	return corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m")}}
+}
+
 // clientPod is a pod that speaks to the cluster through its client Service.
 func (c *cluster) clientPod(name string, args ...string) *corev1.Pod {
 	no, now := false, int64(1)
@@ -36,7 +42,7 @@ func (c *cluster) clientPod(name string, args ...string) *corev1.Pod {
 			AutomountServiceAccountToken:  &no,
 			TerminationGracePeriodSeconds: &now,
 			Containers: []corev1.Container{{
-				Name: "client", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(),
+				Name: "client", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
 				Args:         append([]string{"--endpoint=https://" + c.serviceHost() + ":2379"}, args...),
 				VolumeMounts: []corev1.VolumeMount{{Name: "tls", MountPath: "/tls", ReadOnly: true}},
 			}},

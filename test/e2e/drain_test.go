@@ -3,7 +3,9 @@ package e2e
 import (
 	"errors"
 	"maps"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
@@ -19,8 +21,9 @@ func TestDrain(t *testing.T) {
 	l.phase("drain")
 	uncordon := c.drain(v.node)
 	c.survives(v)
-	if err := c.tryDrain(v.otherNode); err == nil {
-		t.Errorf("%s was drained too, while %s is away", v.otherNode, v.pod)
+	// kubectl tries every five seconds.
+	if err := c.tryDrain(v.otherNode, 8*time.Second); err == nil || !strings.Contains(err.Error(), "disruption budget") {
+		t.Errorf("the budget did not refuse to drain %s, while %s is away: %v", v.otherNode, v.pod, err)
 	}
 	c.uncordon(v.otherNode)
 	l.progress(20)
@@ -42,14 +45,14 @@ func TestDrain(t *testing.T) {
 func (c *cluster) drain(node string) (end func()) {
 	c.t.Helper()
 	c.t.Cleanup(func() { c.uncordon(node) })
-	if err := c.tryDrain(node); err != nil {
+	if err := c.tryDrain(node, medium); err != nil {
 		c.t.Fatal(err)
 	}
 	return func() { c.uncordon(node) }
 }
 
-func (c *cluster) tryDrain(node string) error {
-	out, err := tryKubectl(c.t, "drain", node, "--pod-selector="+v1alpha1.LabelCluster+"="+c.name, "--timeout=60s")
+func (c *cluster) tryDrain(node string, limit time.Duration) error {
+	out, err := tryKubectl(c.t, "drain", node, "--pod-selector="+v1alpha1.LabelCluster+"="+c.name, "--timeout="+limit.String())
 	if err != nil {
 		return errors.New(out)
 	}

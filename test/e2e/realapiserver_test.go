@@ -91,7 +91,7 @@ func (c *cluster) apiserver() *corev1.Pod {
 			AutomountServiceAccountToken: &no,
 			EnableServiceLinks:           &no,
 			Containers: []corev1.Container{{
-				Name: "kube-apiserver", Image: apiserverImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(),
+				Name: "kube-apiserver", Image: apiserverImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
 				Args: append(strings.Fields(strings.ReplaceAll(example(c.t, "kube-apiserver", store), "demo-client", c.name+"-client")),
 					"--secure-port=6443", "--cert-dir=/tmp/certificates", "--service-cluster-ip-range=10.0.0.0/24",
 					"--token-auth-file="+files+"tokens.csv", "--authorization-mode=RBAC",

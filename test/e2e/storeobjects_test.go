@@ -96,7 +96,7 @@ func (st *store) container() corev1.Container {
 	}
 	health := &corev1.HTTPGetAction{Path: storeserver.HealthPath, Port: intstr.FromInt32(storeserver.Port), Scheme: corev1.URISchemeHTTPS}
 	return corev1.Container{
-		Name: "versitygw", Image: storeImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(),
+		Name: "versitygw", Image: storeImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
 		Args: options.Args(),
 		Env: []corev1.EnvVar{
 			key(storeserver.AccessKeyVariable, secretAccessKeyID), key(storeserver.SecretKeyVariable, secretAccessKey),
@@ -113,7 +113,7 @@ func (st *store) container() corev1.Container {
 func relayContainer(port int32, target string, bytesPerSecond int) corev1.Container {
 	listens := &corev1.TCPSocketAction{Port: intstr.FromInt32(port)}
 	return corev1.Container{
-		Name: "relay", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(),
+		Name: "relay", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
 		Args:           []string{"--tls=", fmt.Sprintf("--rate=%d", bytesPerSecond), "relay", fmt.Sprintf(":%d", port), target},
 		ReadinessProbe: &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{TCPSocket: listens}},
 	}

@@ -69,7 +69,7 @@ spec:
           limits:
             memory: 512Mi
           requests:
-            cpu: 50m
+            cpu: 200m
             memory: 64Mi
         securityContext:
           allowPrivilegeEscalation: false

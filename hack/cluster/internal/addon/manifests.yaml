@@ -87,7 +87,7 @@ spec:
         imagePullPolicy: Never
         args: [-conf, /etc/coredns/Corefile]
         resources:
-          requests: {cpu: 20m, memory: 32Mi}
+          requests: {cpu: 50m, memory: 32Mi}
           limits: {memory: 170Mi}
         ports:
         - {name: dns, containerPort: 1053, protocol: UDP}

@@ -3,11 +3,8 @@ package cgroup
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -65,19 +62,9 @@ func freeze(h hierarchy, group string, on bool) {
 
 // killOnce signals whoever is in the group now and says how many there were.
 func killOnce(h hierarchy, group string) int {
-	found := 0
-	_ = filepath.WalkDir(h.path(group), func(path string, d fs.DirEntry, err error) error {
-		if err != nil || !d.IsDir() {
-			return nil
-		}
-		text, _ := os.ReadFile(filepath.Join(path, "cgroup.procs"))
-		for _, field := range strings.Fields(string(text)) {
-			if pid, err := strconv.Atoi(field); err == nil && pid > 1 && pid != os.Getpid() {
-				found++
-				_ = syscall.Kill(pid, syscall.SIGKILL)
-			}
-		}
-		return nil
-	})
-	return found
+	found := h.listed(group, "cgroup.procs")
+	for _, pid := range found {
+		_ = syscall.Kill(pid, syscall.SIGKILL)
+	}
+	return len(found)
 }

@@ -4,26 +4,24 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 )
 
-// Prefer lets a group weigh twice as much as a process beside it when there is too little processor time. By default a
-// whole cluster would weigh as much as a single thread of a compiler, and a build on the same machine would make its
-// leases expire. Much more it must not weigh: the kernel's own threads run beside it, also those that do the disks' work,
-// and at 64 times a probe among them waited up to 234 ms for its turn.
-func Prefer(group string) error {
+// Prefer lets a group weigh so many times as much as a process beside it when there is too little processor time.
+func Prefer(group string, times int) error {
 	all, err := hierarchies()
 	if err != nil {
 		return err
 	}
 	for _, h := range all {
-		file, value := "cpu.shares", "2048"
+		file, usual := "cpu.shares", 1024
 		if h.v2 {
-			file, value = "cpu.weight", "200"
+			file, usual = "cpu.weight", 100
 		}
 		if !h.v2 && !h.has("cpu") {
 			continue
 		}
-		if err := os.WriteFile(filepath.Join(h.path(group), file), []byte(value), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(h.path(group), file), []byte(strconv.Itoa(times*usual)), 0o644); err != nil {
 			return fmt.Errorf("prefer cgroup %s: %w", h.path(group), err)
 		}
 	}

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -92,4 +94,20 @@ func newLoad(o *options) *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&controlPlane, "control-plane", false, "into the control plane's node, too")
 	return cmd
+}
+
+func newTune(o *options) *cobra.Command {
+	return &cobra.Command{
+		Use:       "tune throughput|latency",
+		Short:     "Share the processors for many tests at once, or as Linux does by default",
+		ValidArgs: slices.Sorted(maps.Keys(cluster.Tunings)),
+		Args:      cobra.MatchAll(cobra.ExactArgs(1), cobra.OnlyValidArgs),
+		RunE: func(_ *cobra.Command, args []string) error {
+			l, err := o.layout()
+			if err != nil {
+				return err
+			}
+			return cluster.Tune(l, cluster.Tunings[args[0]])
+		},
+	}
 }

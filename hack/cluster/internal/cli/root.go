@@ -46,7 +46,7 @@ func newRoot() *cobra.Command {
 	}
 	root.PersistentFlags().StringVar(&o.state, "state", ".cluster", "the folder that holds the cluster; its bin/ has the binaries")
 	root.AddCommand(
-		newUp(o), newDown(o), newStatus(o), newLoad(o), newImage(),
+		newUp(o), newDown(o), newStatus(o), newLoad(o), newImage(), newTune(o),
 		newStopNode(o), newStartNode(o), newCut(o), newHeal(o), newRemoveNode(o),
 		newForward(), newProvision(),
 	)

@@ -81,7 +81,10 @@ func prepare(ctx context.Context, l state.Layout, w Wish) (*state.Cluster, error
 	if err := cgroup.Make(l.Cgroup()); err != nil {
 		return nil, err
 	}
-	if err := cgroup.Prefer(l.Cgroup()); err != nil {
+	// By default a whole cluster would weigh as much as a single thread of a compiler, and a build on the same machine would
+	// make its leases expire. Much more it must not weigh: the kernel's own threads run beside it, also those that do the disks'
+	// work, and at 64 times a probe among them waited up to 234 ms for its turn.
+	if err := cgroup.Prefer(l.Cgroup(), 2); err != nil {
 		return nil, err
 	}
 	return c, network.MakeControlPlane(ctx, network.Plan{Family: c.Family}, l.ControlPlaneNetns())

@@ -120,6 +120,7 @@ func Kubelet(l state.NodeLayout, c *state.Cluster) []string {
 		"--hostname-override=" + l.Node.Name,
 		"--node-ip=" + network.Join(network.Plan{Family: c.Family}.Node(l.Node.Index)),
 		"--node-labels=topology.kubernetes.io/zone=" + l.Node.Zone() + ",topology.kubernetes.io/region=quorate",
+		"--housekeeping-interval=1m", // of the containers' statistics, which nobody reads here
 		"--v=1",
 	}
 }
