@@ -21,7 +21,11 @@ func endStreams(ending context.Context) grpc.ServerOption {
 		ctx, cancel := context.WithCancel(stream.Context())
 		defer cancel()
 		defer context.AfterFunc(ending, cancel)()
-		err := next(srv, boundStream{ServerStream: stream, ctx: ctx})
+		stream = boundStream{ServerStream: stream, ctx: ctx}
+		if info.FullMethod == watch {
+			stream = watchStream{stream}
+		}
+		err := next(srv, stream)
 		if err != nil && ending.Err() != nil { // one that had come to its end did so well
 			return status.Error(codes.Unavailable, "etcdserver: member is stopping")
 		}
@@ -46,3 +50,16 @@ type boundStream struct {
 }
 
 func (s boundStream) Context() context.Context { return s.ctx }
+
+const watch = "/etcdserverpb.Watch/Watch"
+
+// watchStream sends nothing once its context is done. etcd takes such a stream for broken, and refuses a watch that
+// comes on it as invalid: a client that heard this would never resume.
+type watchStream struct{ grpc.ServerStream }
+
+func (s watchStream) SendMsg(message any) error {
+	if err := s.Context().Err(); err != nil {
+		return err
+	}
+	return s.ServerStream.SendMsg(message)
+}

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"net"
+	"sync"
 	"testing"
 	"time"
 
@@ -58,4 +59,60 @@ func TestEndStreams(t *testing.T) {
 			t.Errorf("a lease is renewed with %v, want %s", err, want)
 		}
 	}
+}
+
+// lateWatch answers as etcd does when it reads a new watch just after it has closed the stream.
+type lateWatch struct{ pb.UnimplementedWatchServer }
+
+func (lateWatch) Watch(stream pb.Watch_WatchServer) error {
+	<-stream.Context().Done()
+	_ = stream.Send(&pb.WatchResponse{WatchId: -1, Created: true, Canceled: true, CancelReason: "mvcc: watcher range is empty"})
+	return stream.Context().Err()
+}
+
+// TestLateWatchCanResume: a watch that comes while clients leave is told Unavailable, and not that it is canceled.
+// etcd itself reads about one in a thousand that late.
+func TestLateWatchCanResume(t *testing.T) {
+	t.Parallel()
+	ended, end := context.WithCancel(t.Context())
+	end()
+	always := grpc.NewServer(endStreams(ended))
+	pb.RegisterWatchServer(always, &lateWatch{})
+	watchUntilUnavailable(t, always, 1)
+
+	s := alone(t)
+	defer s.End()
+	<-s.Server.ReadyNotify()
+	watchUntilUnavailable(t, s.grpcServer(ended), 500)
+}
+
+// watchUntilUnavailable lets eight clients begin so many watches each.
+func watchUntilUnavailable(t *testing.T, server *grpc.Server, watches int) {
+	listener := newHandover()
+	go func() { _ = server.Serve(listener) }()
+	defer server.Stop()
+	conn, err := grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(listener.dial))
+	must(t, err)
+	defer func() { _ = conn.Close() }()
+	create := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte("k")}}}
+	var clients sync.WaitGroup
+	for range 8 {
+		clients.Go(func() {
+			for range watches {
+				var answer *pb.WatchResponse
+				stream, err := pb.NewWatchClient(conn).Watch(t.Context())
+				if err == nil {
+					_ = stream.Send(create) // Recv tells how the stream has ended
+				}
+				for err == nil && !answer.GetCanceled() {
+					answer, err = stream.Recv()
+				}
+				if status.Code(err) != codes.Unavailable {
+					t.Errorf("a client is told %v, %v; want Unavailable", answer, err)
+					return
+				}
+			}
+		})
+	}
+	clients.Wait()
 }
