@@ -12,7 +12,7 @@ export CGO_ENABLED := 0
 export GOWORK :=
 
 # go test would vet each package and analyse all that it imports, which `make lint` does too.
-export GOFLAGS := -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -toolexec=$(CURDIR)/hack/make/toolexec.sh
+export GOFLAGS := -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w -toolexec=$(CURDIR)/hack/make/toolexec.sh
 
 # Before a command that would spend much of its time on collecting garbage.
 fewer_collections := GOGC=400 GOMEMLIMIT=3GiB

@@ -136,6 +136,7 @@ func (w *writer) verify(client *clientv3.Client) {
 	if err != nil {
 		w.c.t.Fatalf("read the writer's log: %v", err)
 	}
+	w.c.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
 	got, err := client.Get(bounded(w.c.t), w.keys+"/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 	if err != nil {
 		w.c.t.Fatalf("read the writer's keys: %v", err)

@@ -100,6 +100,7 @@ func (c *cluster) moveLeader(to string) {
 			c.t.Fatalf("move leadership to %s: %v", to, err)
 		}
 	}
+	c.wakeStatefulSets() // and the operator, which asks a cluster at rest only every ten seconds
 	c.await("is led by "+to, func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.Leader != to {
 			return fmt.Errorf("%q leads", o.Status.Leader)

@@ -76,6 +76,7 @@ func TestPatroni(t *testing.T) {
 // postgres is one PostgreSQL under Patroni.
 type postgres struct {
 	*guest
+	psql    string
 	name    string
 	patroni *os.Process
 }
@@ -89,6 +90,7 @@ func (c *cluster) postgres(name string, at place) *postgres {
 	if err != nil || len(programs) == 0 {
 		c.t.Fatalf("there is no PostgreSQL below /usr/lib/postgresql: %v; make patroni installs it", err)
 	}
+	p.psql = filepath.Join(programs[len(programs)-1], "psql") // the one in PATH starts Perl first
 	address := func(port int) string { return net.JoinHostPort(at.address, strconv.Itoa(port)) }
 	config := p.write("patroni.yml", example(c.t, "patroni.yml", p.secret())+strings.NewReplacer(
 		"NAME", name, "FOLDER", p.folder, "PROGRAMS", programs[len(programs)-1], "TTL", fmt.Sprint(lockTime.Seconds()),
@@ -130,7 +132,7 @@ func (p *postgres) kill() {
 }
 
 func (p *postgres) query(sql string) (string, error) {
-	out, err := tryRun("psql", "-h", p.folder, "-U", "postgres", "-qAtXc", sql)
+	out, err := tryRun(p.psql, "-h", p.folder, "-U", "postgres", "-qAtXc", sql)
 	return strings.TrimSpace(out), err
 }
 

@@ -188,9 +188,9 @@ func (c *cluster) approve(value string) string {
 // restarted counts the members whose pod is another one than before.
 func (c *cluster) restarted(before identities) (count int) {
 	c.t.Helper()
-	now := c.identities()
+	now := c.pods()
 	for name, uid := range before.pods {
-		if now.pods[name] != uid {
+		if now[name].UID != uid {
 			count++
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/component-base/cli"
@@ -20,6 +21,7 @@ import (
 	proxy "k8s.io/kubernetes/cmd/kube-proxy/app"
 	scheduler "k8s.io/kubernetes/cmd/kube-scheduler/app"
 	kubelet "k8s.io/kubernetes/cmd/kubelet/app"
+	"k8s.io/kubernetes/pkg/controller/job"
 )
 
 // components maps the name a binary is called by to the command it becomes.
@@ -44,6 +46,7 @@ func main() {
 		fmt.Fprintf(os.Stderr, "call this binary by one of its names (symbolic links): kubectl, %s\n", strings.Join(names(), ", "))
 		os.Exit(2)
 	}
+	job.DefaultJobPodFailureBackOff = 2 * time.Second // instead of 10. It has no flag, and a test should not wait for a timer
 	os.Exit(cli.Run(build()))
 }
 
