@@ -40,11 +40,10 @@ func local(state string) *place {
 			return nil
 		},
 		prepare: []step{
-			{title: "look whether this machine has what it takes, install missing Debian packages", do: makeTarget("cluster-machine")},
-			{title: "build the local Kubernetes", do: makeTarget("cluster-binaries"), first: 8 * time.Minute},
-			{title: "build Quorate's images", do: makeTarget("demo-images"), first: 20 * time.Second},
+			{title: "look whether this machine has what it takes, install missing Debian packages", do: makeTarget("-j2", "cluster-machine", "cluster-modules")},
+			{title: "build the local Kubernetes and Quorate", do: makeTarget("demo-programs"), first: 8 * time.Minute},
 			{title: "start Kubernetes", do: makeTarget("cluster-up")},
-			{title: "load the images into its nodes", do: makeTarget("demo-images-load")},
+			{title: "load Quorate's images into its nodes", do: makeTarget("demo-images-load")},
 		},
 		kubectl: kubectl{program: filepath.Join(bin, "kubectl"), flags: []string{"--kubeconfig", config}},
 		next:    []string{"export KUBECONFIG=" + config, "export PATH=" + bin + ":$PATH"},

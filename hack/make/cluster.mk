@@ -8,10 +8,14 @@ CONTROL_PLANE ?=
 
 QUORATE_CLUSTER := $(CLUSTER_STATE)/bin/quorate-cluster --state $(CLUSTER_STATE)
 
-.PHONY: cluster-machine cluster-binaries cluster-up cluster-down cluster-status cluster-test
+.PHONY: cluster-machine cluster-modules cluster-binaries cluster-up cluster-down cluster-status cluster-test
 
 cluster-machine:
 	@GOWORK=off go -C hack/cluster run ./cmd/machine $(CLUSTER_STATE)
+
+# Downloads what the first build needs, while Debian's packages are installed. That build reports what fails.
+cluster-modules:
+	@test -e $(CLUSTER_STATE)/bin/quorate-cluster || GOWORK=off go -C hack/cluster list -deps ./cmd/... &>/dev/null || true
 
 cluster-binaries: ## Build the local Kubernetes (about eight minutes the first time, a second when nothing changed)
 	@hack/cluster/build.sh $(CLUSTER_STATE)/bin

@@ -5,11 +5,16 @@ LOAD_IMAGE ?= ghcr.io/quorate/load:$(VERSION)
 # What the demo shows needs no backups: their image, which has the packages of three clouds, is not built for it.
 demo_tars := $(images_dir)/operator.tar $(images_dir)/member.tar $(images_dir)/load.tar
 
-.PHONY: load-image load-image-load docker-load-image demo-images demo-images-load
+.PHONY: load-image load-image-load docker-load-image demo-programs demo-own-programs demo-images-load
 
-demo-images: $(demo_tars)
+# The tool has most of what the others share, so it comes first. Quorate's programs take the processor that a linker leaves idle.
+demo-programs: images-tool
+	@$(MAKE) --no-print-directory -j2 cluster-binaries demo-own-programs
 
-demo-images-load:
+demo-own-programs:
+	@GOMAXPROCS=1 nice -n 19 $(MAKE) --no-print-directory $(demo_tars:$(images_dir)/%.tar=$(images_dir)/bin/%)
+
+demo-images-load: $(demo_tars)
 	@$(QUORATE_CLUSTER) load $(demo_tars)
 
 load-image: $(images_dir)/load.tar

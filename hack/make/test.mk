@@ -22,7 +22,7 @@ spare_timeout := -timeout 90m
 # collects less garbage.
 throughput := { echo 2000000 >/proc/self/timerslack_ns; } 2>/dev/null || true; $(fewer_collections)
 
-.PHONY: test test-programs test-unit test-simulator test-api test-docs
+.PHONY: test test-programs test-installed test-built test-unit test-simulator test-api test-docs
 
 test: bin/stages ## Run every test, on a real Kubernetes that it starts; one stage: ONLY=test-api, some: ONLY="lint test-unit"
 	@bin/stages $(if $(WAIT),-wait) $(if $(SERIAL),-serial) hack/make/test.stages $(patsubst e2e,e2e-serial e2e-parallel,$(ONLY))
@@ -31,7 +31,16 @@ bin/stages bin/gotest: FORCE
 	@mkdir -p bin && go build -o $@ ./hack/$(@F)
 
 # What more than one stage installs or builds. Side by side they would get in each other's way, or do it twice.
-test-programs: bin/gotest bin/helm bin/.actionlint/bin/actionlint prometheus chromium $(page_modules) store-servers cluster-binaries images load-image
+# Installers wait for the network and the disk, so one runs beside the compilers.
+test-programs:
+	@$(MAKE) --no-print-directory -j2 test-installed test-built
+
+test-installed:
+	@MAKEFLAGS= $(MAKE) --no-print-directory bin/helm bin/.actionlint/bin/actionlint prometheus chromium patroni $(page_modules) \
+		dist/azurite/package-lock.json
+
+test-built:
+	@MAKEFLAGS= $(MAKE) --no-print-directory bin/gotest cluster-binaries dist/versitygw dist/fake-gcs-server images load-image
 	@go build ./...
 
 test-simulator: bin/gotest ## Explore the histories of small simulated clusters, and catch planted bugs
