@@ -1,0 +1,46 @@
+package observe
+
+import (
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// TestBackupAfterSurvivor: a recovery that cannot be completed advises an EtcdRestore from a backup. The planner must hear of that one.
+func TestBackupAfterSurvivor(t *testing.T) {
+	restore := func(name string, age time.Duration, spec v1alpha1.EtcdRestoreSpec) *v1alpha1.EtcdRestore {
+		spec.ClusterName = "demo"
+		return &v1alpha1.EtcdRestore{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, UID: types.UID(name), CreationTimestamp: metav1.NewTime(now.Add(-age))},
+			Spec:       spec,
+		}
+	}
+	underWay := &v1alpha1.RestoreRecord{UID: "survivor"}
+	for _, c := range []struct {
+		name          string
+		record        *v1alpha1.RestoreRecord
+		age           time.Duration // of the EtcdRestore from a backup
+		dryRun        bool
+		want, instead string
+	}{
+		{name: "the recovery is under way", record: underWay, want: "survivor", instead: "backup"},
+		{name: "the recovery is canceled, or never began", want: "backup"},
+		{name: "a dry run replaces nothing", record: underWay, dryRun: true, want: "survivor"},
+		{name: "an older one replaces nothing", record: underWay, age: 2 * time.Hour, want: "survivor"},
+	} {
+		o := observer(nil,
+			restore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
+			restore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
+		s := &Sight{}
+		if err := o.request(t.Context(), cluster(recordFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), s); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.Observation.Request; got == nil || got.Name != c.want || got.Instead != c.instead {
+			t.Errorf("%s: the request is %+v, want %q, with %q instead", c.name, got, c.want, c.instead)
+		}
+	}
+}
