@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
@@ -38,7 +37,7 @@ func (r *EtcdBackupScheduleReconciler) actDrill(ctx context.Context, seen *sched
 	}
 	about := &v1alpha1.EtcdCluster{}
 	about.Namespace, about.Name = seen.schedule.Namespace, d.Name
-	r.Recorder.Eventf(seen.schedule, about, eventNormal, string(drill.ReasonDrilling), string(d.Action), "%s", note(d.Why))
+	r.event(seen.schedule, about, false, string(drill.ReasonDrilling), string(d.Action), d.Why)
 	return nil
 }
 
@@ -73,10 +72,8 @@ func sooner(a, b time.Duration) time.Duration {
 
 // drillChange passes what decides how far a drill is.
 func drillChange() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		was, ok1 := e.ObjectOld.(*v1alpha1.EtcdCluster)
-		is, ok2 := e.ObjectNew.(*v1alpha1.EtcdCluster)
-		return !ok1 || !ok2 || was.UID != is.UID || was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
+	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
+		return was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
 			was.Status.ClusterID != is.Status.ClusterID || !equality.Semantic.DeepEqual(was.Status.Conditions, is.Status.Conditions)
-	}}
+	})
 }

@@ -12,11 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -28,13 +26,7 @@ import (
 )
 
 // EtcdBackupReconciler reconciles EtcdBackups.
-type EtcdBackupReconciler struct {
-	Client   client.Client
-	Observer *observe.Observer
-	Actor    *act.Actor
-	Recorder events.EventRecorder
-	Room     *Room
-}
+type EtcdBackupReconciler struct{ Operator }
 
 // Reconcile looks at one backup and takes at most one step.
 func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
@@ -46,7 +38,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("observe: %w", err)
 	}
-	if !r.ours(b, sight) {
+	if !r.ours(sight.Cluster, b.Status.Operator) {
 		return ctrl.Result{}, nil
 	}
 	decision := backup.Next(sight.Observation)
@@ -69,16 +61,6 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	return ctrl.Result{RequeueAfter: r.again(decision)}, nil
 }
 
-// ours reports whether this operator acts on a backup: it is the one that acts on
-// the cluster or, where there is none any more, that has begun it.
-func (r *EtcdBackupReconciler) ours(b *v1alpha1.EtcdBackup, s *observe.BackupSight) bool {
-	charge := b.Status.Operator
-	if s.Cluster != nil {
-		charge = s.Cluster.Status.Operator
-	}
-	return charge == r.Observer.Self || s.Cluster == nil && charge == ""
-}
-
 func (r *EtcdBackupReconciler) act(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backup.Decision) error {
 	if d.Action == backup.None {
 		return nil
@@ -91,12 +73,8 @@ func (r *EtcdBackupReconciler) act(ctx context.Context, b *v1alpha1.EtcdBackup, 
 	if err != nil {
 		return err
 	}
-	level := eventNormal
-	if d.Warn {
-		level = eventWarning
-	}
 	log.FromContext(ctx).Info(d.Message, "action", d.Action, "reason", d.Reason)
-	r.Recorder.Eventf(b, nil, level, string(d.Reason), string(d.Action), "%s", note(d.Message))
+	r.event(b, nil, d.Warn, string(d.Reason), string(d.Action), d.Message)
 	return nil
 }
 
@@ -106,29 +84,19 @@ func (r *EtcdBackupReconciler) publish(ctx context.Context, b *v1alpha1.EtcdBack
 	if s.Saving != nil {
 		began = s.Saving.CreationTimestamp
 	}
-	now := metav1.NewTime(r.Observer.Now().Truncate(time.Second))
-	want := status.Backup(b, s.Observation, d, r.Observer.Self, began, now)
+	want := status.Backup(b, s.Observation, d, r.Observer.Self, began, r.now())
 	if s.Saving != nil && want.JobUID == "" {
 		want.JobUID = string(s.Saving.UID)
 	}
 	if equality.Semantic.DeepEqual(b.Status, want) {
 		return nil
 	}
-	patch, err := statusPatch(v1alpha1.KindEtcdBackup, b, want)
-	if err != nil {
+	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackup, b, want); client.IgnoreNotFound(err) != nil {
 		return err
 	}
-	err = r.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusManager), client.ForceOwnership)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("apply status: %w", err)
-	}
 	if d.Outcome != "" && s.Observation.Outcome != d.Outcome {
-		level := eventNormal
-		if d.Outcome == backup.OutcomeFailed {
-			level = eventWarning
-		}
 		log.FromContext(ctx).Info(d.Message, "reason", d.Reason, "outcome", d.Outcome)
-		r.Recorder.Eventf(b, nil, level, string(d.Reason), string(d.Outcome), "%s", note(d.Message))
+		r.event(b, nil, d.Outcome == backup.OutcomeFailed, string(d.Reason), string(d.Outcome), d.Message)
 	}
 	return nil
 }
@@ -145,22 +113,10 @@ func (r *EtcdBackupReconciler) again(d backup.Decision) time.Duration {
 	return pollSteady
 }
 
-// backupsOf are the backups of a cluster with which something is still to be done. It runs where the events of
-// all tenants pass: nothing is copied.
-func (r *EtcdBackupReconciler) backupsOf(ctx context.Context, cluster client.Object) []ctrl.Request {
-	list := &v1alpha1.EtcdBackupList{}
-	if err := r.Client.List(ctx, list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
-		log.FromContext(ctx).Error(err, "list the backups of a cluster", "cluster", cluster.GetName())
-		return nil
-	}
-	var requests []ctrl.Request
-	for i := range list.Items {
-		b := &list.Items[i]
-		if b.Spec.ClusterName == cluster.GetName() && (b.Status.CompletedAt == nil || b.Annotations[v1alpha1.AnnotationDeleteData] != "") {
-			requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(b)})
-		}
-	}
-	return requests
+// unfinished reports whether something is still to be done with a backup.
+func unfinished(o client.Object) bool {
+	b := o.(*v1alpha1.EtcdBackup)
+	return b.Status.CompletedAt == nil || b.Annotations[v1alpha1.AnnotationDeleteData] != ""
 }
 
 // SetupWithManager registers the reconciler and what it watches.
@@ -169,7 +125,7 @@ func (r *EtcdBackupReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		For(&v1alpha1.EtcdBackup{}).
 		Owns(&batchv1.Job{}).
 		Watches(&corev1.Pod{}, named(v1alpha1.LabelBackup)).
-		Watches(&v1alpha1.EtcdCluster{}, handler.EnqueueRequestsFromMapFunc(r.backupsOf), builder.WithPredicates(quorumChange())).
+		Watches(&v1alpha1.EtcdCluster{}, r.ofCluster(&v1alpha1.EtcdBackupList{}, "backups", unfinished), builder.WithPredicates(quorumChange())).
 		WithOptions(limits()).
 		Complete(fairly(r, r.Room, nil))
 }

@@ -38,9 +38,7 @@ func newBackups(t *testing.T, change func(*v1alpha1.EtcdBackup)) *backups {
 		change(b)
 	}
 	create(t, b)
-	return &backups{f, &EtcdBackupReconciler{
-		Client: f.Client, Observer: f.Observer, Actor: f.Actor, Recorder: f.Recorder,
-	}, b}
+	return &backups{f, &EtcdBackupReconciler{f.Operator}, b}
 }
 
 // look lets the controller work until it has nothing more to do, and reads the backup.
@@ -239,7 +237,7 @@ func TestBackupOfAnotherOperator(t *testing.T) {
 	s := newBackups(t, nil)
 	s.credentials()
 	other := newOperator("system/b")
-	controller := &EtcdBackupReconciler{Client: other.Client, Observer: other.Observer, Actor: other.Actor, Recorder: other.Recorder}
+	controller := &EtcdBackupReconciler{other.Operator}
 	if _, err := controller.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(s.b)}); err != nil {
 		t.Fatal(err)
 	}

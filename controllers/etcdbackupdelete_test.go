@@ -130,7 +130,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 		t.Error("retention does not ask for the data of the oldest alone")
 	}
 	s.quiet()
-	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{Client: s.Client, Observer: s.Observer, Actor: s.Actor, Recorder: s.Recorder}}
+	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
 	b.credentials()
 	b.look()
 	b.ends(builders.EraseJobName(first), true, snapshot.Result{Command: "delete"})

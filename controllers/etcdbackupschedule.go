@@ -12,11 +12,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/tools/events"
+	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -28,13 +27,7 @@ import (
 )
 
 // EtcdBackupScheduleReconciler reconciles EtcdBackupSchedules.
-type EtcdBackupScheduleReconciler struct {
-	Client   client.Client
-	Observer *observe.Observer
-	Actor    *act.Actor
-	Recorder events.EventRecorder
-	Room     *Room
-}
+type EtcdBackupScheduleReconciler struct{ Operator }
 
 // scheduleLook is what was seen of a schedule, and decided upon it.
 type scheduleLook struct {
@@ -63,7 +56,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if s.DeletionTimestamp != nil || !r.ours(seen) {
+	if s.DeletionTimestamp != nil || !r.ours(seen.sight.Cluster, s.Status.Operator) {
 		return ctrl.Result{}, nil // its backups stay
 	}
 	if seen.acts() {
@@ -127,21 +120,11 @@ func (r *EtcdBackupScheduleReconciler) confirm(ctx context.Context, seen *schedu
 		return nil, client.IgnoreNotFound(err)
 	}
 	now, err := r.look(ctx, live, s)
-	if err != nil || !r.ours(now) || s.UID != seen.schedule.UID ||
+	if err != nil || !r.ours(now.sight.Cluster, s.Status.Operator) || s.UID != seen.schedule.UID ||
 		now.decision.Action != seen.decision.Action || now.decision.Backup != seen.decision.Backup || !sameDrill(now.drill, seen.drill) {
 		return nil, err
 	}
 	return now, nil
-}
-
-// ours reports whether this operator acts on a schedule: it is the one that acts on
-// the cluster or, where there is none, that has acted on the schedule.
-func (r *EtcdBackupScheduleReconciler) ours(seen *scheduleLook) bool {
-	charge := seen.schedule.Status.Operator
-	if seen.sight.Cluster != nil {
-		charge = seen.sight.Cluster.Status.Operator
-	}
-	return charge == r.Observer.Self || seen.sight.Cluster == nil && charge == ""
 }
 
 func (r *EtcdBackupScheduleReconciler) act(ctx context.Context, seen *scheduleLook) error {
@@ -153,17 +136,12 @@ func (r *EtcdBackupScheduleReconciler) act(ctx context.Context, seen *scheduleLo
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
 	log.FromContext(ctx).Info(d.Why, "action", d.Action, "backup", d.Backup, "reason", d.Because)
-	level := eventNormal
-	if d.Because == series.ReasonMissingInStore || d.Because == series.ReasonStoreCheckFailed {
-		level = eventWarning
+	var about runtime.Object
+	if d.Backup != "" {
+		about = &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: seen.schedule.Namespace, Name: d.Backup}}
 	}
-	if d.Backup == "" {
-		r.Recorder.Eventf(seen.schedule, nil, level, string(d.Because), string(d.Action), "%s", note(d.Why))
-		return nil
-	}
-	about := &v1alpha1.EtcdBackup{}
-	about.Namespace, about.Name = seen.schedule.Namespace, d.Backup
-	r.Recorder.Eventf(seen.schedule, about, level, string(d.Because), string(d.Action), "%s", note(d.Why))
+	warn := d.Because == series.ReasonMissingInStore || d.Because == series.ReasonStoreCheckFailed
+	r.event(seen.schedule, about, warn, string(d.Because), string(d.Action), d.Why)
 	return nil
 }
 
@@ -173,18 +151,13 @@ func (r *EtcdBackupScheduleReconciler) publish(ctx context.Context, seen *schedu
 	want := status.Schedule(s, status.ScheduleView{
 		Observation: seen.sight.Observation, Health: health, Terms: seen.sight.Terms,
 		Decision: shown, Made: made, Backups: seen.sight.Backups, Operator: r.Observer.Self, Drill: drills,
-	}, metav1.NewTime(r.Observer.Now().Truncate(time.Second)))
+	}, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), want)
 	if equality.Semantic.DeepEqual(s.Status, want) {
 		return nil
 	}
-	patch, err := statusPatch(v1alpha1.KindEtcdBackupSchedule, s, want)
-	if err != nil {
+	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackupSchedule, s, want); client.IgnoreNotFound(err) != nil {
 		return err
-	}
-	err = r.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusManager), client.ForceOwnership)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("apply status: %w", err)
 	}
 	r.announce(ctx, s, want, shown.Warn)
 	return nil
@@ -201,43 +174,20 @@ func (r *EtcdBackupScheduleReconciler) announce(ctx context.Context, s *v1alpha1
 		if was != nil && was.Status == c.Status && was.Reason == c.Reason {
 			continue
 		}
-		level := eventNormal
-		if c.Type == v1alpha1.ConditionScheduled && warn || c.Type != v1alpha1.ConditionScheduled && c.Status == metav1.ConditionFalse {
-			level = eventWarning
-		}
+		bad := c.Type == v1alpha1.ConditionScheduled && warn || c.Type != v1alpha1.ConditionScheduled && c.Status == metav1.ConditionFalse
 		log.FromContext(ctx).Info(c.Message, "condition", c.Type, "status", c.Status, "reason", c.Reason)
-		r.Recorder.Eventf(s, nil, level, c.Reason, c.Type, "%s", note(c.Message))
+		r.event(s, nil, bad, c.Reason, c.Type, c.Message)
 	}
 }
 
 // untilNext says when to look next, should nothing happen: what is made and deleted
 // wakes us by itself. Zero: never.
 func untilNext(shown series.Decision, health series.Health, now time.Time) time.Duration {
-	next := shown.After
 	if health.Until.IsZero() {
-		return next
+		return shown.After
 	}
 	overdue := min(max(health.Until.Sub(now), time.Second), time.Hour)
-	if next == 0 || overdue < next {
-		return overdue
-	}
-	return next
-}
-
-// schedulesOf are the schedules of a cluster.
-func (r *EtcdBackupScheduleReconciler) schedulesOf(ctx context.Context, cluster client.Object) []ctrl.Request {
-	list := &v1alpha1.EtcdBackupScheduleList{}
-	if err := r.Client.List(ctx, list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
-		log.FromContext(ctx).Error(err, "list the schedules of a cluster", "cluster", cluster.GetName())
-		return nil
-	}
-	var requests []ctrl.Request
-	for i := range list.Items {
-		if s := &list.Items[i]; s.Spec.ClusterName == cluster.GetName() {
-			requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(s)})
-		}
-	}
-	return requests
+	return sooner(shown.After, overdue)
 }
 
 // SetupWithManager registers the reconciler and what it watches.
@@ -248,7 +198,7 @@ func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error 
 		Watches(&corev1.Pod{}, named(v1alpha1.LabelSchedule)).
 		Watches(&v1alpha1.EtcdBackup{}, named(v1alpha1.LabelSchedule)).
 		Watches(&v1alpha1.EtcdCluster{}, named(v1alpha1.LabelDrill), builder.WithPredicates(drillChange())).
-		Watches(&v1alpha1.EtcdCluster{}, handler.EnqueueRequestsFromMapFunc(r.schedulesOf), builder.WithPredicates(quorumChange())).
+		Watches(&v1alpha1.EtcdCluster{}, r.ofCluster(&v1alpha1.EtcdBackupScheduleList{}, "schedules", nil), builder.WithPredicates(quorumChange())).
 		WithOptions(limits()).
 		Complete(fairly(r, r.Room, nil))
 }

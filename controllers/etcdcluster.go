@@ -11,7 +11,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -24,14 +23,8 @@ import (
 
 // EtcdClusterReconciler reconciles EtcdClusters.
 type EtcdClusterReconciler struct {
-	Client   client.Client
-	Observer *observe.Observer
-	Actor    *act.Actor
-	Recorder events.EventRecorder
-	Room     *Room // nil: there is enough for all
+	Operator
 
-	// next decides; nil for plan.Next.
-	next    func(plan.Desired, plan.Observation) plan.Decision
 	written latest
 	refused refusals
 	// stoodBack keeps what was said of others' clusters, by name.
@@ -122,7 +115,7 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, cluster *v1alpha1.EtcdC
 		return err
 	}
 	log.FromContext(ctx).Info(decision.Message, "rule", decision.Rule, "action", decision.Action.String(), "reason", decision.Reason)
-	r.Recorder.Eventf(cluster, related(sight, decision), eventNormal, string(decision.Reason), plan.Name(decision.Action), "%s", note(decision.Message))
+	r.event(cluster, related(sight, decision), false, string(decision.Reason), plan.Name(decision.Action), decision.Message)
 	return nil
 }
 
@@ -174,11 +167,10 @@ func again(d plan.Decision, sight *observe.Sight, now time.Time) time.Duration {
 	if sight.Restore != nil {
 		next = min(next, pollBlocked) // what it waits for may be no object of the cluster
 	}
-	if !sight.Expires.IsZero() {
-		next = min(next, max(sight.Expires.Sub(now), pollProgress))
-	}
-	if !sight.NextCheck.IsZero() {
-		next = min(next, max(sight.NextCheck.Sub(now), pollProgress))
+	for _, due := range []time.Time{sight.Expires, sight.NextCheck} {
+		if !due.IsZero() {
+			next = min(next, max(due.Sub(now), pollProgress))
+		}
 	}
 	return next
 }

@@ -7,14 +7,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
@@ -29,16 +25,13 @@ import (
 // changes a cluster is decided and done by the EtcdCluster's own reconciler, so that
 // only one thing happens to it at a time.
 type EtcdRestoreReconciler struct {
-	Client   client.Client
-	Observer *observe.Observer
-	Recorder events.EventRecorder
-	Room     *Room
-	refused  *refusals
+	Operator
+	refused *refusals
 }
 
 // Restores returns the reconciler that shows the restores which this one carries out.
 func (r *EtcdClusterReconciler) Restores() *EtcdRestoreReconciler {
-	return &EtcdRestoreReconciler{Client: r.Client, Observer: r.Observer, Recorder: r.Recorder, Room: r.Room, refused: &r.refused}
+	return &EtcdRestoreReconciler{Operator: r.Operator, refused: &r.refused}
 }
 
 // Reconcile shows one EtcdRestore.
@@ -124,77 +117,46 @@ func waitsFor(sight *observe.Sight, cluster *v1alpha1.EtcdCluster) plan.Standing
 
 // publish applies the status where it differs.
 func (r *EtcdRestoreReconciler) publish(ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, standing plan.Standing) error {
-	want := status.Restore(restore, cluster, standing, metav1.NewTime(r.Observer.Now().Truncate(time.Second)))
+	want := status.Restore(restore, cluster, standing, r.now())
 	if equality.Semantic.DeepEqual(restore.Status, want) {
 		return nil
 	}
-	patch, err := statusPatch(v1alpha1.KindEtcdRestore, restore, want)
-	if err != nil {
+	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdRestore, restore, want); client.IgnoreNotFound(err) != nil {
 		return err
-	}
-	err = r.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusManager), client.ForceOwnership)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("apply status: %w", err)
 	}
 	was := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionComplete)
 	if was == nil || was.Reason != string(standing.Reason) {
-		level := eventNormal
-		if standing.Blocked {
-			level = eventWarning
-		}
 		log.FromContext(ctx).Info(standing.Message, "condition", v1alpha1.ConditionComplete, "reason", standing.Reason)
 		var about runtime.Object
 		if cluster != nil {
 			about = cluster
 		}
-		r.Recorder.Eventf(restore, about, level, string(standing.Reason), "Restore", "%s", note(standing.Message))
+		r.event(restore, about, standing.Blocked, string(standing.Reason), "Restore", standing.Message)
 	}
 	return nil
-}
-
-// restoresOf are the EtcdRestores of a cluster.
-func (r *EtcdRestoreReconciler) restoresOf(ctx context.Context, cluster client.Object) []ctrl.Request {
-	list := &v1alpha1.EtcdRestoreList{}
-	if err := r.Client.List(ctx, list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
-		log.FromContext(ctx).Error(err, "list the restores of a cluster", "cluster", cluster.GetName())
-		return nil
-	}
-	var requests []ctrl.Request
-	for i := range list.Items {
-		if list.Items[i].Spec.ClusterName == cluster.GetName() {
-			requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(&list.Items[i])})
-		}
-	}
-	return requests
 }
 
 // SetupWithManager registers the reconciler and what it watches.
 func (r *EtcdRestoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdRestore{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Watches(&v1alpha1.EtcdCluster{}, handler.EnqueueRequestsFromMapFunc(r.restoresOf), builder.WithPredicates(recordChange())).
+		Watches(&v1alpha1.EtcdCluster{}, r.ofCluster(&v1alpha1.EtcdRestoreList{}, "restores", nil), builder.WithPredicates(recordChange())).
 		WithOptions(limits()).
 		Complete(fairly(r, r.Room, nil))
 }
 
 // recordChange passes what an EtcdRestore's status is made of.
 func recordChange() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		was, ok1 := e.ObjectOld.(*v1alpha1.EtcdCluster)
-		is, ok2 := e.ObjectNew.(*v1alpha1.EtcdCluster)
-		return !ok1 || !ok2 || was.UID != is.UID || was.Status.Operator != is.Status.Operator ||
+	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
+		return was.Status.Operator != is.Status.Operator ||
 			!equality.Semantic.DeepEqual(was.Status.Restore, is.Status.Restore) || !equality.Semantic.DeepEqual(was.Status.Conditions, is.Status.Conditions)
-	}}
+	})
 }
 
 // restoreChange passes what a cluster has to know of its EtcdRestores.
 func restoreChange() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		was, is := e.ObjectOld, e.ObjectNew
-		before, ok1 := was.(*v1alpha1.EtcdRestore)
-		after, ok2 := is.(*v1alpha1.EtcdRestore)
-		return !ok1 || !ok2 || was.GetUID() != is.GetUID() || was.GetGeneration() != is.GetGeneration() ||
-			was.GetDeletionTimestamp().IsZero() != is.GetDeletionTimestamp().IsZero() ||
-			meta.IsStatusConditionTrue(before.Status.Conditions, v1alpha1.ConditionComplete) != meta.IsStatusConditionTrue(after.Status.Conditions, v1alpha1.ConditionComplete)
-	}}
+	return changed(func(was, is *v1alpha1.EtcdRestore) bool {
+		return was.Generation != is.Generation || was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
+			meta.IsStatusConditionTrue(was.Status.Conditions, v1alpha1.ConditionComplete) != meta.IsStatusConditionTrue(is.Status.Conditions, v1alpha1.ConditionComplete)
+	})
 }

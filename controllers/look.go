@@ -25,11 +25,7 @@ func (r *EtcdClusterReconciler) look(ctx context.Context, observer *observe.Obse
 		return nil, fmt.Errorf("observe: %w", err)
 	}
 	sight.Observation.Refused = r.refused.of(client.ObjectKeyFromObject(cluster), observer.Now())
-	next := r.next
-	if next == nil {
-		next = plan.Next
-	}
-	return &look{cluster, sight, next(sight.Desired, sight.Observation)}, nil
+	return &look{cluster, sight, plan.Next(sight.Desired, sight.Observation)}, nil
 }
 
 // confirm looks again with the API server itself in place of the cache, and

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/observe"
 	"github.com/quorate/quorate/internal/plan"
@@ -26,11 +24,6 @@ import (
 // statusManager owns the part of the status that is shown. What the operator
 // records for itself belongs to act.FieldManager.
 const statusManager = "quorate-status"
-
-const (
-	eventNormal  = corev1.EventTypeNormal
-	eventWarning = corev1.EventTypeWarning
-)
 
 // publish applies the status when it differs from the one that is there.
 func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.EtcdCluster, sight *observe.Sight, decision plan.Decision, failure error) error {
@@ -43,25 +36,21 @@ func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.E
 	if failure != nil {
 		view.Failure = failure.Error()
 	}
-	want := status.Of(view, cluster.Status.Conditions, metav1.NewTime(r.Observer.Now().Truncate(1e9)))
+	want := status.Of(view, cluster.Status.Conditions, r.now())
 	setMetrics(cluster, sight, decision, want)
 
-	have := withRecord(cluster.Status, v1alpha1.EtcdClusterStatus{})
+	have := withoutRecord(cluster.Status)
 	if equality.Semantic.DeepEqual(have, want) || decision.Outcome == plan.OutcomeAct && failure == nil && saysTheSame(have, want) {
 		return nil
 	}
-	patch, err := statusPatch(v1alpha1.KindEtcdCluster, cluster, want)
+	applied, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, want)
 	if err != nil {
-		return err
-	}
-	err = r.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusManager), client.ForceOwnership)
-	if err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("apply status: %w", err))
+		return client.IgnoreNotFound(err)
 	}
 	r.announce(cluster, sight, want)
 	// What somebody else has changed meanwhile came back with it: the record above all, which says who acts.
 	now := &v1alpha1.EtcdCluster{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(patch.Object, now); err != nil {
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applied.Object, now); err != nil {
 		return fmt.Errorf("read the status that was applied: %w", err)
 	}
 	*cluster = *now
@@ -87,20 +76,15 @@ func wordless(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	return s
 }
 
-// withRecord returns what is shown in one status with what the operator
-// recorded for itself in another.
-func withRecord(shown, recorded v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
-	shown.Operator, shown.ClusterID, shown.Bootstrap = recorded.Operator, recorded.ClusterID, recorded.Bootstrap
-	shown.Joining, shown.Intent = recorded.Joining, recorded.Intent
-	shown.Epoch, shown.Restore, shown.Restored = recorded.Epoch, recorded.Restore, recorded.Restored
-	return shown
+// withoutRecord is what a status shows, without what the operator recorded for itself.
+func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
+	s.Operator, s.ClusterID, s.Bootstrap, s.Joining, s.Intent = "", "", nil, nil, nil
+	s.Epoch, s.Restore, s.Restored = 0, nil, nil
+	return s
 }
 
 // formedID is the cluster ID as recorded by now: the action may just have done it.
 func formedID(cluster *v1alpha1.EtcdCluster, sight *observe.Sight) (id etcd.ClusterID) {
-	if cluster.Status.ClusterID == "" {
-		return sight.Observation.Record.ClusterID
-	}
 	if err := id.UnmarshalText([]byte(cluster.Status.ClusterID)); err != nil {
 		return sight.Observation.Record.ClusterID
 	}
@@ -114,21 +98,21 @@ func (r *EtcdClusterReconciler) announce(cluster *v1alpha1.EtcdCluster, sight *o
 	ready := meta.FindStatusCondition(want.Conditions, v1alpha1.ConditionReady)
 	switch is, was := ready.Status == metav1.ConditionTrue, meta.IsStatusConditionTrue(before, v1alpha1.ConditionReady); {
 	case is && !was:
-		r.tell(cluster, nil, eventNormal, ready, "Ready")
+		r.tell(cluster, nil, false, ready, "Ready")
 	case was && !is:
-		r.tell(cluster, troubled(sight), eventWarning, ready, "Unready")
+		r.tell(cluster, troubled(sight), true, ready, "Unready")
 	}
 	stalled := meta.FindStatusCondition(want.Conditions, v1alpha1.ConditionStalled)
 	was := meta.FindStatusCondition(before, v1alpha1.ConditionStalled)
 	if stalled.Status == metav1.ConditionTrue && (was == nil || was.Status != stalled.Status || was.Reason != stalled.Reason) {
-		r.tell(cluster, troubled(sight), eventWarning, stalled, "Stall")
+		r.tell(cluster, troubled(sight), true, stalled, "Stall")
 	}
 }
 
 // tell says a condition's change in the log and as an Event.
-func (r *EtcdClusterReconciler) tell(cluster *v1alpha1.EtcdCluster, about runtime.Object, level string, c *metav1.Condition, action string) {
+func (r *EtcdClusterReconciler) tell(cluster *v1alpha1.EtcdCluster, about runtime.Object, warn bool, c *metav1.Condition, action string) {
 	ctrl.Log.WithName("etcdcluster").Info(c.Message, "namespace", cluster.Namespace, "name", cluster.Name, "condition", c.Type, "status", c.Status, "reason", c.Reason)
-	r.Recorder.Eventf(cluster, about, level, c.Reason, action, "%s", note(c.Message))
+	r.event(cluster, about, warn, c.Reason, action, c.Message)
 }
 
 // standBack says, once for each cause, that another operator acts on the
@@ -138,7 +122,7 @@ func (r *EtcdClusterReconciler) standBack(cluster *v1alpha1.EtcdCluster, decisio
 	if last, told := r.stoodBack.Swap(client.ObjectKeyFromObject(cluster), said); told && last == said {
 		return
 	}
-	r.Recorder.Eventf(cluster, nil, eventNormal, string(decision.Reason), "StandBack", "%s", note(decision.Message))
+	r.event(cluster, nil, false, string(decision.Reason), "StandBack", decision.Message)
 }
 
 // related is the pod that an action is about, when it is about one.
@@ -159,6 +143,3 @@ func troubled(sight *observe.Sight) runtime.Object {
 	}
 	return nil
 }
-
-// note is as much as the API server accepts as an Event's note.
-func note(message string) string { return bounds.Cut(message, 1024) }

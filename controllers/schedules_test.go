@@ -38,7 +38,7 @@ func newSchedules(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule)) *sche
 }
 
 func controllerOf(o *operator) *EtcdBackupScheduleReconciler {
-	return &EtcdBackupScheduleReconciler{Client: o.Client, Observer: o.Observer, Actor: o.Actor, Recorder: o.Recorder}
+	return &EtcdBackupScheduleReconciler{o.Operator}
 }
 
 func scheduleOf(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdBackupSchedule {

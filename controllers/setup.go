@@ -103,47 +103,76 @@ func limits() controller.Options {
 // named enqueues the object in the same namespace that a label names.
 func named(label string) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
-		name := o.GetLabels()[label]
-		if name == "" {
-			return nil
-		}
-		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
+		return beside(o, o.GetLabels()[label])
 	})
 }
 
-// backedUp is the cluster of a backup, a schedule or a restore.
-func backedUp(_ context.Context, o client.Object) []reconcile.Request {
-	name := ""
-	switch o := o.(type) {
-	case *v1alpha1.EtcdBackup:
-		name = o.Spec.ClusterName
-	case *v1alpha1.EtcdBackupSchedule:
-		name = o.Spec.ClusterName
-	case *v1alpha1.EtcdRestore:
-		name = o.Spec.ClusterName
-	}
+// beside is the request for a name in the namespace of an object; none for no name.
+func beside(o client.Object, name string) []reconcile.Request {
 	if name == "" {
-		return nil // there was no room for more of it than its name: see Room
+		return nil
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
 }
 
+// clusterName is that of the cluster of a backup, a schedule or a restore.
+func clusterName(o client.Object) string {
+	switch o := o.(type) {
+	case *v1alpha1.EtcdBackup:
+		return o.Spec.ClusterName
+	case *v1alpha1.EtcdBackupSchedule:
+		return o.Spec.ClusterName
+	case *v1alpha1.EtcdRestore:
+		return o.Spec.ClusterName
+	}
+	return ""
+}
+
+// backedUp is that cluster. There is none where there was no room for more of an object than its name: see Room.
+func backedUp(_ context.Context, o client.Object) []reconcile.Request {
+	return beside(o, clusterName(o))
+}
+
+// ofCluster enqueues the backups, the schedules or the restores of a cluster: those that pass, or all for nil.
+// It runs where the events of all tenants pass: nothing is copied.
+func (o Operator) ofCluster(empty client.ObjectList, what string, pass func(client.Object) bool) handler.EventHandler {
+	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, cluster client.Object) (requests []reconcile.Request) {
+		list := empty.DeepCopyObject().(client.ObjectList)
+		if err := o.Client.List(ctx, list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
+			log.FromContext(ctx).Error(err, "list the "+what+" of a cluster", "cluster", cluster.GetName())
+			return nil
+		}
+		items, _ := meta.ExtractList(list) // fails only for what is no list
+		for _, item := range items {
+			if one := item.(client.Object); clusterName(one) == cluster.GetName() && (pass == nil || pass(one)) {
+				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(one)})
+			}
+		}
+		return requests
+	})
+}
+
+// changed passes an update that differs, and another object of the name: the generation of
+// one that was deleted and made again while nobody watched is 1 as before. Other kinds pass.
+func changed[T client.Object](differs func(was, is T) bool) predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		was, ok1 := e.ObjectOld.(T)
+		is, ok2 := e.ObjectNew.(T)
+		return !ok1 || !ok2 || was.GetUID() != is.GetUID() || differs(was, is)
+	}}
+}
+
 // outcomeChange passes what decides how healthy a cluster's backups are.
 func outcomeChange() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		switch is := e.ObjectNew.(type) {
-		case *v1alpha1.EtcdBackup:
-			was, ok := e.ObjectOld.(*v1alpha1.EtcdBackup)
-			return !ok || was.UID != is.UID || was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
-				!equality.Semantic.DeepEqual(was.Status.Conditions, is.Status.Conditions)
-		case *v1alpha1.EtcdBackupSchedule:
-			was, ok := e.ObjectOld.(*v1alpha1.EtcdBackupSchedule)
-			return !ok || was.UID != is.UID || was.Generation != is.Generation ||
-				!was.Status.NextScheduleTime.Equal(is.Status.NextScheduleTime) ||
+	return predicate.And(
+		changed(func(was, is *v1alpha1.EtcdBackup) bool {
+			return was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() || !equality.Semantic.DeepEqual(was.Status.Conditions, is.Status.Conditions)
+		}),
+		changed(func(was, is *v1alpha1.EtcdBackupSchedule) bool {
+			return was.Generation != is.Generation || !was.Status.NextScheduleTime.Equal(is.Status.NextScheduleTime) ||
 				!equality.Semantic.DeepEqual(was.Status.LastDrill, is.Status.LastDrill)
-		}
-		return true
-	}}
+		}),
+	)
 }
 
 // onNode are the clusters that have a member on a node.
@@ -155,9 +184,8 @@ func (r *EtcdClusterReconciler) onNode(ctx context.Context, node client.Object) 
 	}
 	var requests []reconcile.Request
 	for i := range pods.Items {
-		p := &pods.Items[i]
-		if name := p.Labels[v1alpha1.LabelCluster]; name != "" && p.Spec.NodeName == node.GetName() {
-			requests = append(requests, reconcile.Request{NamespacedName: types.NamespacedName{Namespace: p.Namespace, Name: name}})
+		if p := &pods.Items[i]; p.Spec.NodeName == node.GetName() {
+			requests = append(requests, beside(p, p.Labels[v1alpha1.LabelCluster])...)
 		}
 	}
 	return requests
@@ -167,30 +195,21 @@ func (r *EtcdClusterReconciler) onNode(ctx context.Context, node client.Object) 
 // records would wake us at once, and an action that fails for good would be
 // tried without a pause.
 func othersChange() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		was, ok1 := e.ObjectOld.(*v1alpha1.EtcdCluster)
-		is, ok2 := e.ObjectNew.(*v1alpha1.EtcdCluster)
-		return !ok1 || !ok2 || was.UID != is.UID || was.Generation != is.Generation ||
-			was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
+	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
+		return was.Generation != is.Generation || was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
 			was.Status.Operator != is.Status.Operator || !maps.Equal(was.Annotations, is.Annotations)
-	}}
+	})
 }
 
 // quorumChange passes what decides whether a cluster can be backed up.
 func quorumChange() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		was, ok1 := e.ObjectOld.(*v1alpha1.EtcdCluster)
-		is, ok2 := e.ObjectNew.(*v1alpha1.EtcdCluster)
-		return !ok1 || !ok2 || was.Generation != is.Generation || was.UID != is.UID ||
-			was.Status.ClusterID != is.Status.ClusterID || was.Status.Operator != is.Status.Operator ||
+	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
+		return was.Generation != is.Generation || was.Status.ClusterID != is.Status.ClusterID || was.Status.Operator != is.Status.Operator ||
 			meta.IsStatusConditionTrue(was.Status.Conditions, v1alpha1.ConditionQuorumAvailable) != meta.IsStatusConditionTrue(is.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
-	}}
+	})
 }
 
-// specChange passes a changed spec, and another object of the name: the generation of
-// one that was deleted and made again while nobody watched is 1 as before.
+// specChange passes a changed spec.
 func specChange() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() || e.ObjectOld.GetUID() != e.ObjectNew.GetUID()
-	}}
+	return changed(func(was, is client.Object) bool { return was.GetGeneration() != is.GetGeneration() })
 }

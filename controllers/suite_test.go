@@ -92,7 +92,7 @@ func newOperator(self string) *operator {
 	counted := interceptor.NewClient(apiServer, o.intercept())
 	secrets := observe.NewSecrets(apiServer, time.Hour)
 	agents := memberclient.NewPool()
-	o.EtcdClusterReconciler = &EtcdClusterReconciler{
+	o.EtcdClusterReconciler = &EtcdClusterReconciler{Operator: Operator{
 		Client: counted,
 		Observer: &observe.Observer{
 			Cached: apiServer, Live: apiServer, Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
@@ -101,7 +101,7 @@ func newOperator(self string) *operator {
 		},
 		Actor:    &act.Actor{Client: counted, Live: apiServer, Agents: agents, Forget: secrets.Forget, BackupImage: "backup:test", Self: self, Now: time.Now},
 		Recorder: events.NewFakeRecorder(1000),
-	}
+	}}
 	return o
 }
 

@@ -41,10 +41,6 @@ func (r *EtcdClusterReconciler) withheld(ctx context.Context, name types.Namespa
 	if equality.Semantic.DeepEqual(*before, want) {
 		return nil
 	}
-	patch, err := statusPatch(v1alpha1.KindEtcdCluster, cluster, want)
-	if err != nil {
-		return err
-	}
-	err = r.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusManager), client.ForceOwnership)
+	_, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, want)
 	return client.IgnoreNotFound(err)
 }

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/version"
@@ -18,15 +16,8 @@ const checkWithin = time.Minute
 
 // check reports whether an operator looks after clusters: `helm test` runs it.
 func check(ctx context.Context, o *options) error {
-	config, err := ctrl.GetConfig()
+	c, err := connect(ctx)
 	if err != nil {
-		return fmt.Errorf("find the API server: %w", err)
-	}
-	c, err := client.New(config, client.Options{Scheme: clientgoscheme.Scheme})
-	if err != nil {
-		return fmt.Errorf("make a client: %w", err)
-	}
-	if err := checkDefinitions(ctx, c); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkWithin)

@@ -9,7 +9,6 @@ import (
 	"golang.org/x/mod/semver"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,19 +22,12 @@ const definitionsInterval = time.Minute
 // installDefinitions applies the CustomResourceDefinitions, but never older ones in place of newer ones:
 // what the older ones lack would vanish from all objects.
 func installDefinitions(ctx context.Context) error {
-	config, err := ctrl.GetConfig()
-	if err != nil {
-		return fmt.Errorf("find the API server: %w", err)
-	}
-	c, err := client.New(config, client.Options{Scheme: runtime.NewScheme()})
-	if err != nil {
-		return fmt.Errorf("make a client: %w", err)
-	}
-	definitions, err := crd.Definitions(version.Version)
+	c, err := connect(ctx)
 	if err != nil {
 		return err
 	}
-	if err := checkDefinitions(ctx, c); err != nil {
+	definitions, err := crd.Definitions(version.Version)
+	if err != nil {
 		return err
 	}
 	for _, d := range definitions {
@@ -45,6 +37,19 @@ func installDefinitions(ctx context.Context) error {
 		fmt.Println("applied", d.GetName(), version.Version)
 	}
 	return nil
+}
+
+// connect makes the client of a command, unless the definitions are of a newer release.
+func connect(ctx context.Context) (client.Client, error) {
+	config, err := ctrl.GetConfig()
+	if err != nil {
+		return nil, fmt.Errorf("find the API server: %w", err)
+	}
+	c, err := client.New(config, client.Options{})
+	if err != nil {
+		return nil, fmt.Errorf("make a client: %w", err)
+	}
+	return c, checkDefinitions(ctx, c)
 }
 
 // checkDefinitions refuses to act on definitions of a newer release: this operator would drop the fields

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -44,11 +45,13 @@ func tooOld(gitVersion string) error {
 	return nil
 }
 
-// newLock makes the Lease by which one replica acts.
+// newLock makes the Lease by which one replica acts. The host name identifies this process among the
+// replicas. In a pod it is the pod's name: a container that restarts in the same pod is the same
+// candidate and need not wait for its own Lease to run out.
 func newLock(config *rest.Config, o *options) (resourcelock.Interface, error) {
-	identity, err := hostname()
+	identity, err := os.Hostname()
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("read the host name: %w", err)
 	}
 	client, err := kubernetes.NewForConfig(rest.AddUserAgent(rest.CopyConfig(config), "leader-election"))
 	if err != nil {

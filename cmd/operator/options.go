@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"cmp"
 	"flag"
 	"os"
@@ -70,14 +69,12 @@ func (o *options) bind(f *pflag.FlagSet) {
 // clusterDomains reads the cluster domain from the search list that the
 // kubelet wrote: the entry svc.DOMAIN.
 func clusterDomains(path string) []string {
-	file, err := os.Open(path)
+	content, err := os.ReadFile(path)
 	if err != nil {
 		return nil
 	}
-	defer func() { _ = file.Close() }()
-	lines := bufio.NewScanner(file)
-	for lines.Scan() {
-		fields := strings.Fields(lines.Text())
+	for line := range strings.Lines(string(content)) {
+		fields := strings.Fields(line)
 		if len(fields) == 0 || fields[0] != "search" {
 			continue
 		}

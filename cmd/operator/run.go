@@ -3,9 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -15,8 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
@@ -57,32 +55,27 @@ func run(ctx context.Context, o *options) error {
 	if err != nil {
 		return err
 	}
-	reconciler := newReconciler(mgr, o, self)
-	reconciler.Room = room
-	reconciler.Observer.Renderer.ResizesPods = resizes
+	operator := newOperator(mgr, o, self)
+	operator.Room = room
+	operator.Observer.Renderer.ResizesPods = resizes
 	if seen, err := seesNodes(ctx, config); err != nil {
 		return err
 	} else if seen {
-		reconciler.Observer.Cordoned = mgr.GetClient()
+		operator.Observer.Cordoned = mgr.GetClient()
 	} else {
 		ctrl.Log.Info("nodes may not be watched: leadership stays on a node that is cordoned, until its pod is told to stop")
 	}
-	if err := reconciler.SetupWithManager(mgr); err != nil {
+	clusters := &controllers.EtcdClusterReconciler{Operator: operator}
+	if err := clusters.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdCluster controller: %w", err)
 	}
-	backups := &controllers.EtcdBackupReconciler{
-		Client: reconciler.Client, Observer: reconciler.Observer, Actor: reconciler.Actor, Recorder: reconciler.Recorder, Room: room,
-	}
-	if err := backups.SetupWithManager(mgr); err != nil {
+	if err := (&controllers.EtcdBackupReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackup controller: %w", err)
 	}
-	schedules := &controllers.EtcdBackupScheduleReconciler{
-		Client: reconciler.Client, Observer: reconciler.Observer, Actor: reconciler.Actor, Recorder: reconciler.Recorder, Room: room,
-	}
-	if err := schedules.SetupWithManager(mgr); err != nil {
+	if err := (&controllers.EtcdBackupScheduleReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackupSchedule controller: %w", err)
 	}
-	if err := reconciler.Restores().SetupWithManager(mgr); err != nil {
+	if err := clusters.Restores().SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdRestore controller: %w", err)
 	}
 	ctrl.Log.Info("starting", "version", version.Version, "operator", self, "namespaces", o.watch, "clusterDomains", o.domains)
@@ -129,10 +122,10 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 	return mgr, nil
 }
 
-func newReconciler(mgr manager.Manager, o *options, self string) *controllers.EtcdClusterReconciler {
+func newOperator(mgr manager.Manager, o *options, self string) controllers.Operator {
 	secrets := observe.NewSecrets(mgr.GetAPIReader(), o.secretInterval)
 	agents := memberclient.NewPool()
-	return &controllers.EtcdClusterReconciler{
+	return controllers.Operator{
 		Client: mgr.GetClient(),
 		Observer: &observe.Observer{
 			Cached: mgr.GetClient(), Live: mgr.GetAPIReader(),
@@ -148,15 +141,4 @@ func newReconciler(mgr manager.Manager, o *options, self string) *controllers.Et
 		},
 		Recorder: mgr.GetEventRecorder("quorate"),
 	}
-}
-
-// hostname identifies this process among the operator's replicas. In a pod it
-// is the pod's name: a container that restarts in the same pod is the same
-// candidate and need not wait for its own Lease to run out.
-func hostname() (string, error) {
-	name, err := os.Hostname()
-	if err != nil {
-		return "", fmt.Errorf("read the host name: %w", err)
-	}
-	return name, nil
 }
