@@ -66,7 +66,7 @@ func (r *Room) transform(next toolscache.TransformFunc) toolscache.TransformFunc
 		if err != nil || !ok || onlyName(o) || r.take(heldAs(o), sizeOf(o)) {
 			return out, err
 		}
-		name := reflect.New(reflect.TypeOf(o).Elem()).Interface().(client.Object)
+		name := resource.EmptyLike(o)
 		name.SetNamespace(o.GetNamespace())
 		name.SetName(o.GetName())
 		name.SetUID(o.GetUID())

@@ -87,7 +87,7 @@ func (a *Actor) do(ctx context.Context, s *Situation, action plan.Action) error 
 		return fmt.Errorf("unknown action %T", action)
 	}
 	if !performers[i].records {
-		if err := a.intend(ctx, s, action); err != nil {
+		if err := a.record(ctx, s, action, func(*v1alpha1.EtcdClusterStatus) {}); err != nil {
 			return err
 		}
 	}

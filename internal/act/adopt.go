@@ -17,11 +17,11 @@ import (
 // again first, and written only as it was read.
 func (a *Actor) adoptOrphans(ctx context.Context, s *Situation, action plan.Adopt) error {
 	for _, o := range s.ownable() {
-		name := o.GetObjectKind().GroupVersionKind().Kind + "/" + o.GetName()
+		name := kindAndName(o)
 		if !slices.Contains(action.Objects, name) {
 			continue
 		}
-		live := emptyLike(o)
+		live := resource.EmptyLike(o)
 		if found, err := a.found(ctx, client.ObjectKeyFromObject(o), live); err != nil || !found {
 			return err
 		}

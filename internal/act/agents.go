@@ -32,7 +32,7 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Situation, action plan.
 			Name: etcd.MemberName(m.Name), PeerURL: resource.PeerURL(s.Cluster, etcd.PodName(m.Name)),
 		})
 	}
-	return a.each(ctx, s, action.Members, func(ctx context.Context, c *memberclient.Client, name etcd.MemberName) error {
+	return a.each(s, action.Members, func(c *memberclient.Client, name etcd.MemberName) error {
 		authorization := request
 		authorization.VolumeID = volumes[name]
 		_, err := c.Authorize(ctx, authorization)
@@ -45,8 +45,8 @@ func (a *Actor) confirmFormed(ctx context.Context, s *Situation, action plan.Con
 	if s.Cluster.Status.ClusterID != action.ClusterID.String() {
 		return fmt.Errorf("the cluster is not recorded as %s", action.ClusterID)
 	}
-	return a.eachVolume(ctx, s, action.Members, func(ctx context.Context, c *memberclient.Client, volume string) error {
-		_, err := c.Formed(ctx, memberapi.FormedRequest{VolumeID: volume, ClusterID: action.ClusterID})
+	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+		_, err := c.Formed(ctx, memberapi.FormedRequest{VolumeID: report.Volume.ID, ClusterID: action.ClusterID})
 		return err
 	})
 }
@@ -58,14 +58,14 @@ func (a *Actor) discardBootstrap(ctx context.Context, s *Situation, action plan.
 	if bootstrap == nil || !bootstrap.Discarding || bootstrap.Token != action.Token || s.Cluster.Status.ClusterID != "" {
 		return errors.New("no such failed bootstrap is recorded")
 	}
-	return a.eachVolume(ctx, s, action.Members, func(ctx context.Context, c *memberclient.Client, volume string) error {
-		_, err := c.Discard(ctx, memberapi.DiscardRequest{VolumeID: volume, Token: action.Token})
+	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+		_, err := c.Discard(ctx, memberapi.DiscardRequest{VolumeID: report.Volume.ID, Token: action.Token})
 		return err
 	})
 }
 
 // each calls the agents of members at once.
-func (a *Actor) each(ctx context.Context, s *Situation, names []etcd.MemberName, call func(context.Context, *memberclient.Client, etcd.MemberName) error) error {
+func (a *Actor) each(s *Situation, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName) error) error {
 	errs := make([]error, len(names))
 	var wg sync.WaitGroup
 	for i, name := range names {
@@ -75,7 +75,7 @@ func (a *Actor) each(ctx context.Context, s *Situation, names []etcd.MemberName,
 			continue
 		}
 		wg.Go(func() {
-			if err := call(ctx, a.Agents.Client(agent), name); err != nil {
+			if err := call(a.Agents.Client(agent), name); err != nil {
 				errs[i] = fmt.Errorf("%s: %w", name, err)
 			}
 		})
@@ -84,13 +84,44 @@ func (a *Actor) each(ctx context.Context, s *Situation, names []etcd.MemberName,
 	return errors.Join(errs...)
 }
 
-// eachVolume is each, with the volume that the agent has at this moment.
-func (a *Actor) eachVolume(ctx context.Context, s *Situation, names []etcd.MemberName, call func(context.Context, *memberclient.Client, string) error) error {
-	return a.each(ctx, s, names, func(ctx context.Context, c *memberclient.Client, _ etcd.MemberName) error {
+// eachReport is each, with what the agent reports at this moment.
+func (a *Actor) eachReport(ctx context.Context, s *Situation, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName, memberapi.Report) error) error {
+	return a.each(s, names, func(c *memberclient.Client, name etcd.MemberName) error {
 		report, err := c.Report(ctx)
 		if err != nil {
 			return err
 		}
-		return call(ctx, c, report.Volume.ID)
+		return call(c, name, report)
 	})
+}
+
+// report asks one agent again. It fails for one that has no address.
+func (a *Actor) report(ctx context.Context, s *Situation, name etcd.MemberName) (*memberapi.Report, error) {
+	agent, ok := s.Agents[name]
+	if !ok {
+		return nil, fmt.Errorf("%s has no address", name)
+	}
+	report, err := a.Agents.Report(ctx, agent)
+	if err != nil {
+		return nil, fmt.Errorf("ask %s: %w", name, err)
+	}
+	return report, nil
+}
+
+// reportAgain is report of an agent that answered a moment ago: its silence is no failure yet.
+func (a *Actor) reportAgain(ctx context.Context, s *Situation, name etcd.MemberName) (*memberapi.Report, error) {
+	report, err := a.report(ctx, s, name)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNotYet, err)
+	}
+	return report, nil
+}
+
+// heard marks what an agent has not refused: it may have heard, and then goes on by
+// itself.
+func heard(err error) error {
+	if refusal := (*memberapi.Refusal)(nil); err == nil || errors.As(err, &refusal) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrNotYet, err)
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -29,19 +28,19 @@ import (
 func (a *Actor) apply(ctx context.Context, s *Situation, action plan.Apply) error {
 	var failures []error
 	for _, want := range s.Wanted {
-		name := want.GetObjectKind().GroupVersionKind().Kind + "/" + want.GetName()
+		name := kindAndName(want)
 		if !slices.Contains(action.Objects, name) {
 			continue
 		}
-		if err := a.applyOne(ctx, s.Cluster.UID, want); err != nil {
+		if err := a.applyOne(ctx, s.Cluster, want); err != nil {
 			failures = append(failures, fmt.Errorf("apply %s: %w", name, err))
 		}
 	}
 	return errors.Join(failures...)
 }
 
-func (a *Actor) applyOne(ctx context.Context, owner types.UID, want client.Object) error {
-	live := emptyLike(want)
+func (a *Actor) applyOne(ctx context.Context, owner, want client.Object) error {
+	live := resource.EmptyLike(want)
 	err := a.Live.Get(ctx, client.ObjectKeyFromObject(want), live)
 	if apierrors.IsNotFound(err) {
 		return a.Client.Create(ctx, want.DeepCopyObject().(client.Object), client.FieldOwner(FieldManager))
@@ -49,7 +48,7 @@ func (a *Actor) applyOne(ctx context.Context, owner types.UID, want client.Objec
 	if err != nil {
 		return err
 	}
-	if ref := metav1.GetControllerOf(live); ref == nil || ref.UID != owner {
+	if !metav1.IsControlledBy(live, owner) {
 		return fmt.Errorf("it is not this cluster's any more")
 	}
 	if err := a.adoptFields(ctx, live); err != nil {
@@ -93,13 +92,9 @@ func foreignParts(live, want client.Object) [][]string {
 	return resource.AddedByOthers(set, want.(*appsv1.StatefulSet))
 }
 
-// emptyLike returns an object of the same type to read into.
-func emptyLike(want client.Object) client.Object {
-	empty := reflect.New(reflect.TypeOf(want).Elem()).Interface().(client.Object)
-	if free, ok := empty.(*unstructured.Unstructured); ok {
-		free.SetGroupVersionKind(want.GetObjectKind().GroupVersionKind())
-	}
-	return empty
+// kindAndName names an object as actions do.
+func kindAndName(o client.Object) string {
+	return o.GetObjectKind().GroupVersionKind().Kind + "/" + o.GetName()
 }
 
 // withSize leaves the number of pods as it is: what was rendered rests on a

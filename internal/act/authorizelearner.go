@@ -18,11 +18,7 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.
 	if last := s.Cluster.Status.Joining; last != nil && last.ID == action.ID.String() && last.VolumeID != action.VolumeID {
 		return fmt.Errorf("%s was given to volume %s of %s already", action.ID, last.VolumeID, last.Name)
 	}
-	members, err := a.list(ctx, s)
-	if err != nil {
-		return err
-	}
-	m, err := listed(s, members, action.Name, action.ID)
+	m, members, err := a.listed(ctx, s, action.Name, action.ID)
 	if err != nil {
 		return err
 	}
@@ -51,9 +47,9 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.
 // empty one that was seen, or the same one that has heard of it already and was
 // cut short. One that has begun needs nothing.
 func (a *Actor) joinable(ctx context.Context, s *Situation, action plan.AuthorizeLearner) (begun bool, err error) {
-	report, err := a.report(ctx, s, action.Name)
+	report, err := a.reportAgain(ctx, s, action.Name)
 	if err != nil {
-		return false, fmt.Errorf("%w: %w", ErrNotYet, err) // it answered a moment ago
+		return false, err
 	}
 	v := report.Volume
 	heard := v.Authorization != nil && v.Authorization.MemberID == action.ID

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -76,11 +75,7 @@ func (a *Actor) backup(ctx context.Context, s *BackupSituation, action backup.Ac
 
 // createJob leaves one alone that is there: the cache may be behind.
 func (a *Actor) createJob(ctx context.Context, job *batchv1.Job) error {
-	err := a.Client.Create(ctx, job, client.FieldOwner(FieldManager))
-	if apierrors.IsAlreadyExists(err) {
-		return nil
-	}
-	if err != nil {
+	if err := a.Client.Create(ctx, job, client.FieldOwner(FieldManager)); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("create Job %q: %w", job.Name, err)
 	}
 	return nil

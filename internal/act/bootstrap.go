@@ -8,7 +8,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
 )
@@ -86,17 +85,4 @@ func (a *Actor) forgetBootstrap(ctx context.Context, s *Situation, action plan.F
 		return errors.New("no failed bootstrap is recorded")
 	}
 	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = nil })
-}
-
-// report asks one agent again.
-func (a *Actor) report(ctx context.Context, s *Situation, name etcd.MemberName) (*memberapi.Report, error) {
-	agent, ok := s.Agents[name]
-	if !ok {
-		return nil, fmt.Errorf("%s has no address", name)
-	}
-	report, err := a.Agents.Report(ctx, agent)
-	if err != nil {
-		return nil, fmt.Errorf("ask %s: %w", name, err)
-	}
-	return report, nil
 }

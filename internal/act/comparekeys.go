@@ -12,15 +12,11 @@ import (
 
 // compareKeys has members begin to hash their keys, all at the same revision.
 func (a *Actor) compareKeys(ctx context.Context, s *Situation, action plan.CompareKeys) error {
-	return a.each(ctx, s, action.Members, func(ctx context.Context, c *memberclient.Client, _ etcd.MemberName) error {
-		report, err := c.Report(ctx)
-		if err != nil {
-			return err
-		}
+	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
 		if report.Etcd == nil {
 			return fmt.Errorf("%w: etcd does not run", ErrNotYet)
 		}
-		_, err = c.Compare(ctx, memberapi.CompareRequest{
+		_, err := c.Compare(ctx, memberapi.CompareRequest{
 			ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, Revision: action.Revision, Round: action.Round,
 		})
 		return err

@@ -20,7 +20,7 @@ import (
 // deleteObjects deletes objects that are this cluster's and that it shall not have.
 func (a *Actor) deleteObjects(ctx context.Context, s *Situation, action plan.DeleteObjects) error {
 	for _, object := range action.Objects {
-		if wanted(s, object) {
+		if slices.ContainsFunc(s.Wanted, func(o client.Object) bool { return kindAndName(o) == object }) {
 			return fmt.Errorf("the cluster shall have %s", object)
 		}
 		if err := a.pruneOne(ctx, s, object); err != nil {
@@ -41,7 +41,7 @@ func (a *Actor) pruneOne(ctx context.Context, s *Situation, object string) error
 		return err
 	}
 	// The controller of a member's pod is the StatefulSet.
-	if ref := metav1.GetControllerOf(live); ref == nil || ref.UID != s.Cluster.UID {
+	if !metav1.IsControlledBy(live, s.Cluster) {
 		return fmt.Errorf("%s is not this cluster's any more", object)
 	}
 	return a.exactly(ctx, live)
@@ -65,10 +65,4 @@ func prunable(kind string) client.Object {
 	default:
 		return nil
 	}
-}
-
-func wanted(s *Situation, object string) bool {
-	return slices.ContainsFunc(s.Wanted, func(o client.Object) bool {
-		return o.GetObjectKind().GroupVersionKind().Kind+"/"+o.GetName() == object
-	})
 }

@@ -73,9 +73,6 @@ func (a *Actor) uncounted(ctx context.Context, s *Situation, name etcd.MemberNam
 			}
 		}
 	}
-	if _, reachable := s.Agents[name]; !reachable {
-		return nil
-	}
 	report, err := a.report(ctx, s, name)
 	if err != nil || report.Member != name || report.Volume.Authorization == nil {
 		return nil //nolint:nilerr // a pod that cannot answer any more says nothing against it

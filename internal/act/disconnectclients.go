@@ -21,9 +21,9 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Situation, action plan
 	if pod == nil || !reachable || pod.Labels[v1alpha1.LabelServing] != "false" {
 		return fmt.Errorf("%s is not withdrawn from the client Service", action.Name)
 	}
-	report, err := a.report(ctx, s, action.Name)
+	report, err := a.reportAgain(ctx, s, action.Name)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrNotYet, err) // it answered a moment ago
+		return err
 	}
 	if report.Etcd == nil {
 		return fmt.Errorf("%w: %s does not run etcd", ErrNotYet, action.Name)

@@ -3,6 +3,7 @@ package act
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -24,7 +25,7 @@ func (a *Actor) supersedeVolumes(ctx context.Context, s *Situation, action plan.
 	if r := s.Cluster.Status.Restore; !givesUp(s.Cluster) || r.UID != action.By || int(r.Epoch) != action.Epoch {
 		return fmt.Errorf("no restore supersedes the volumes")
 	}
-	for _, name := range s.members() {
+	for _, name := range slices.Sorted(maps.Keys(s.Claims)) {
 		claim, err := a.liveClaim(ctx, s, name)
 		if err != nil {
 			return err

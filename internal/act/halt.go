@@ -22,30 +22,17 @@ func (a *Actor) haltEtcd(ctx context.Context, s *Situation, action plan.HaltEtcd
 			return err
 		}
 	}
-	err := a.each(ctx, s, action.Members, func(ctx context.Context, c *memberclient.Client, name etcd.MemberName) error {
-		report, err := c.Report(ctx)
-		if err != nil {
-			return err
-		}
+	err := a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, name etcd.MemberName, report memberapi.Report) error {
 		authorized := report.Volume.Authorization
 		if report.Member != name || authorized == nil || authorized.ClusterID.String() != s.Cluster.Status.ClusterID {
 			return fmt.Errorf("the volume holds no member of the cluster")
 		}
-		_, err = c.Halt(ctx, memberapi.HaltRequest{
+		_, err := c.Halt(ctx, memberapi.HaltRequest{
 			VolumeID: report.Volume.ID, ClusterID: authorized.ClusterID, MemberID: authorized.MemberID, Grant: action.Grant,
 		})
 		return err
 	})
 	return heard(err)
-}
-
-// heard marks what an agent has not refused: it may have heard, and then goes on by
-// itself.
-func heard(err error) error {
-	if refusal := (*memberapi.Refusal)(nil); err == nil || errors.As(err, &refusal) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", ErrNotYet, err)
 }
 
 // recovering fails unless the restore from a survivor is recorded and not complete,
@@ -109,10 +96,6 @@ func (a *Actor) holdsNothing(ctx context.Context, s *Situation, name etcd.Member
 		}
 	}
 	kept := claim != nil && claim.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
-	_, reachable := s.Agents[name]
-	if !reachable && !kept {
-		return nil
-	}
 	report, err := a.report(ctx, s, name)
 	if err != nil && kept {
 		return fmt.Errorf("%s does not answer, and its database had acknowledged writes that no other member has: %w", name, err)

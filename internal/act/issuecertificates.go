@@ -43,22 +43,31 @@ func (a *Actor) issueCertificates(ctx context.Context, s *Situation, action plan
 func (a *Actor) readSecrets(ctx context.Context, s *Situation) (map[pki.Kind]pki.Content, map[pki.Kind]*corev1.Secret, error) {
 	contents, live := map[pki.Kind]pki.Content{}, map[pki.Kind]*corev1.Secret{}
 	for _, kind := range s.PKI.Kinds() {
-		secret := &corev1.Secret{}
-		name := types.NamespacedName{Namespace: s.Cluster.Namespace, Name: kind.SecretName(s.Cluster.Name)}
-		a.Forget(name) // whatever becomes of this action, the next decision shall rest on what is there
-		err := a.Live.Get(ctx, name, secret)
-		if apierrors.IsNotFound(err) {
-			continue
-		}
+		secret, err := a.readSecret(ctx, s, kind.SecretName(s.Cluster.Name))
 		if err != nil {
-			return nil, nil, fmt.Errorf("read Secret %q: %w", name, err)
+			return nil, nil, err
 		}
-		contents[kind], live[kind] = secret.Data, secret
+		if secret != nil {
+			contents[kind], live[kind] = secret.Data, secret
+		}
 	}
 	if err := a.readSources(ctx, s, contents); err != nil {
 		return nil, nil, err
 	}
 	return contents, live, nil
+}
+
+// readSecret reads one; nil when there is none.
+func (a *Actor) readSecret(ctx context.Context, s *Situation, name string) (*corev1.Secret, error) {
+	key, secret := types.NamespacedName{Namespace: s.Cluster.Namespace, Name: name}, &corev1.Secret{}
+	a.Forget(key) // whatever becomes of this action, the next decision shall rest on what is there
+	switch err := a.Live.Get(ctx, key, secret); {
+	case apierrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("read Secret %q: %w", key, err)
+	}
+	return secret, nil
 }
 
 // content makes one Secret's content. An authority is minted only while
@@ -117,7 +126,7 @@ func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind p
 		return nil
 	}
 	retained := kind.IsCA() && metav1.GetControllerOf(live) == nil && resource.HasLabels(live, resource.Labels(c.Name))
-	if owner := metav1.GetControllerOf(live); !retained && (owner == nil || owner.UID != c.UID) {
+	if !retained && !metav1.IsControlledBy(live, c) {
 		return fmt.Errorf("write Secret %q: it is not this cluster's", want.Name)
 	}
 	want.ResourceVersion, want.UID = live.ResourceVersion, live.UID

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -20,24 +21,17 @@ func (a *Actor) leaveService(ctx context.Context, s *Situation, action plan.Leav
 		if pod.Labels[v1alpha1.LabelServing] == "false" && pod.Annotations[v1alpha1.AnnotationWithdrawn] != "" {
 			return
 		}
-		set(&pod.Labels, v1alpha1.LabelServing, "false")
-		set(&pod.Annotations, v1alpha1.AnnotationWithdrawn, a.Now().UTC().Format(time.RFC3339Nano))
+		metav1.SetMetaDataLabel(&pod.ObjectMeta, v1alpha1.LabelServing, "false")
+		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationWithdrawn, a.Now().UTC().Format(time.RFC3339Nano))
 	})
 }
 
 // joinService puts pods back into the client Service.
 func (a *Actor) joinService(ctx context.Context, s *Situation, action plan.JoinService) error {
 	return a.serving(ctx, s, action.Members, func(pod *corev1.Pod) {
-		set(&pod.Labels, v1alpha1.LabelServing, "true")
+		metav1.SetMetaDataLabel(&pod.ObjectMeta, v1alpha1.LabelServing, "true")
 		delete(pod.Annotations, v1alpha1.AnnotationWithdrawn)
 	})
-}
-
-func set(m *map[string]string, key, value string) {
-	if *m == nil {
-		*m = map[string]string{}
-	}
-	(*m)[key] = value
 }
 
 // serving changes the very pods that were seen; one that is gone serves nobody.

@@ -36,9 +36,19 @@ func changed(err error) error {
 	return err
 }
 
-// listed returns the member of that ID, which must be that of the pod: by its
+// listed is list, with the entry that a member must have in it.
+func (a *Actor) listed(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.MemberID) (etcd.Member, etcd.Members, error) {
+	members, err := a.list(ctx, s)
+	if err != nil {
+		return etcd.Member{}, nil, err
+	}
+	m, err := entryOf(s, members, name, id)
+	return m, members, err
+}
+
+// entryOf returns the member of that ID, which must be that of the pod: by its
 // peer URL, or by its name where the list has one from elsewhere.
-func listed(s *Situation, members etcd.Members, name etcd.MemberName, id etcd.MemberID) (etcd.Member, error) {
+func entryOf(s *Situation, members etcd.Members, name etcd.MemberName, id etcd.MemberID) (etcd.Member, error) {
 	m, ok := members.ByID(id)
 	if !ok {
 		return m, fmt.Errorf("the member list does not show %s", id)
@@ -56,9 +66,9 @@ func peerURL(s *Situation, name etcd.MemberName) string {
 // emptyVolume asks the agent once more whether its volume is the empty one
 // that was seen.
 func (a *Actor) emptyVolume(ctx context.Context, s *Situation, name etcd.MemberName, volume string) error {
-	report, err := a.report(ctx, s, name)
+	report, err := a.reportAgain(ctx, s, name)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrNotYet, err) // it answered a moment ago
+		return err
 	}
 	v := report.Volume
 	if report.Member != name || report.State != memberapi.StateWaiting || v.ID != volume || v.Contents != memberapi.ContentsEmpty || v.Authorization != nil {

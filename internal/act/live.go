@@ -64,7 +64,7 @@ func (a *Actor) liveSet(ctx context.Context, s *Situation) (*appsv1.StatefulSet,
 	if err != nil {
 		return nil, err
 	}
-	if ref := metav1.GetControllerOf(set); !found || ref == nil || ref.UID != s.Cluster.UID || set.DeletionTimestamp != nil {
+	if !found || !metav1.IsControlledBy(set, s.Cluster) || set.DeletionTimestamp != nil {
 		return nil, fmt.Errorf("the cluster has no StatefulSet at the moment")
 	}
 	return set, nil

@@ -49,13 +49,13 @@ func (a *Actor) markVolume(ctx context.Context, s *Situation, name etcd.MemberNa
 		return err
 	}
 	base := claim.DeepCopy()
-	set(&claim.Annotations, v1alpha1.AnnotationFormed, id.String())
+	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationFormed, id.String())
 	if member != "" {
-		set(&claim.Annotations, v1alpha1.AnnotationMember, member)
+		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationMember, member)
 	}
 	resource.MarkRestored(claim.Annotations, s.restored())
 	for key, value := range resource.CachedBy(s.Cluster.Name) { // one that was made by hand has none
-		set(&claim.Labels, key, value)
+		metav1.SetMetaDataLabel(&claim.ObjectMeta, key, value)
 	}
 	others := slices.DeleteFunc(claim.OwnerReferences, func(r metav1.OwnerReference) bool { return r.Kind == v1alpha1.KindEtcdCluster })
 	claim.OwnerReferences = append(others, resource.RetainedOwners(s.Cluster)...)
@@ -67,9 +67,6 @@ func (a *Actor) markVolume(ctx context.Context, s *Situation, name etcd.MemberNa
 
 // lives is what the agent of a volume knows of its member, if that is one of this cluster; nil if nothing.
 func (a *Actor) lives(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.ClusterID) *memberapi.Authorization {
-	if _, reachable := s.Agents[name]; !reachable {
-		return nil
-	}
 	report, err := a.report(ctx, s, name)
 	if err != nil || report.Member != name || report.Volume.Authorization == nil || report.Volume.Authorization.ClusterID != id {
 		return nil

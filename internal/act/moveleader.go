@@ -9,14 +9,11 @@ import (
 
 // moveLeader hands leadership to another voter that runs.
 func (a *Actor) moveLeader(ctx context.Context, s *Situation, action plan.MoveLeader) error {
-	members, err := a.list(ctx, s)
+	_, members, err := a.listed(ctx, s, action.From, action.FromID)
 	if err != nil {
 		return err
 	}
-	if _, err := listed(s, members, action.From, action.FromID); err != nil {
-		return err
-	}
-	to, err := listed(s, members, action.To, action.ToID)
+	to, err := entryOf(s, members, action.To, action.ToID)
 	if err != nil {
 		return err
 	}

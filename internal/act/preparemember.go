@@ -20,9 +20,9 @@ func (a *Actor) endPreparation(ctx context.Context, s *Situation, action plan.En
 }
 
 func (a *Actor) tellStep(ctx context.Context, s *Situation, name etcd.MemberName, to string) error {
-	report, err := a.report(ctx, s, name)
+	report, err := a.reportAgain(ctx, s, name)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrNotYet, err) // it answered a moment ago
+		return err
 	}
 	if report.Etcd == nil {
 		return fmt.Errorf("%w: %s does not run etcd", ErrNotYet, name)

@@ -9,11 +9,7 @@ import (
 // promote makes a learner a voter. Whether it has caught up is for the leader
 // to say.
 func (a *Actor) promote(ctx context.Context, s *Situation, action plan.Promote) error {
-	members, err := a.list(ctx, s)
-	if err != nil {
-		return err
-	}
-	m, err := listed(s, members, action.Name, action.ID)
+	m, _, err := a.listed(ctx, s, action.Name, action.ID)
 	if err != nil || !m.IsLearner {
 		return err // a voter already: there is nothing to do
 	}

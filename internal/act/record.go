@@ -17,13 +17,8 @@ const maxTarget = 317
 // errNotOwner: another operator recorded itself on the object meanwhile.
 var errNotOwner = errors.New("another operator is in charge")
 
-// intend records what is about to be done. The write carries the observed
-// resourceVersion, so of two operators with the same view only one goes on.
-func (a *Actor) intend(ctx context.Context, s *Situation, action plan.Action) error {
-	return a.record(ctx, s, action, func(*v1alpha1.EtcdClusterStatus) {})
-}
-
-// record writes an intent together with what it changes in the record itself.
+// record writes an intent together with what it changes in the record itself. The write carries the
+// observed resourceVersion, so of two operators with the same view only one goes on.
 func (a *Actor) record(ctx context.Context, s *Situation, action plan.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
 	if s.Cluster.Status.Operator != a.Self {
 		return errNotOwner

@@ -17,11 +17,7 @@ import (
 // not the leader: an election costs clients more than a second, so leadership
 // moves first.
 func (a *Actor) removeMember(ctx context.Context, s *Situation, action plan.RemoveMember) error {
-	members, err := a.list(ctx, s)
-	if err != nil {
-		return err
-	}
-	m, err := listed(s, members, action.Name, action.ID)
+	m, members, err := a.listed(ctx, s, action.Name, action.ID)
 	if err != nil {
 		return err
 	}
@@ -46,9 +42,6 @@ func (a *Actor) removeMember(ctx context.Context, s *Situation, action plan.Remo
 // markForeign notes on a claim that its volume is another pod's, while its agent says so: once the member is
 // removed nothing else would keep it.
 func (a *Actor) markForeign(ctx context.Context, s *Situation, name etcd.MemberName) error {
-	if _, reachable := s.Agents[name]; !reachable {
-		return nil
-	}
 	report, err := a.report(ctx, s, name)
 	if err != nil || report.State != memberapi.StateRefused || report.Reason != memberapi.ReasonCopiedVolume {
 		return nil //nolint:nilerr // who says nothing has not said that
@@ -83,9 +76,6 @@ func (a *Actor) dismiss(ctx context.Context, s *Situation, action plan.RemoveMem
 
 // leads asks a member whether it leads. One that does not answer does not tell.
 func (a *Actor) leads(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.MemberID) bool {
-	if _, reachable := s.Agents[name]; !reachable {
-		return false
-	}
 	report, err := a.report(ctx, s, name)
 	return err == nil && report.Etcd != nil && report.Etcd.MemberID == id && report.Etcd.Leader == id
 }

@@ -24,17 +24,14 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Situation, action pla
 		return err
 	}
 	lost := map[pki.Kind]bool{}
-	kinds := s.PKI.Kinds()
-	for _, kind := range kinds {
-		if !kind.IsCA() {
-			continue
-		}
+	for _, kind := range s.PKI.CAs() {
 		lost[kind] = !pki.Assess(s.PKI, contents, a.Now()).Of(kind).Usable
 		if contents[kind], err = pki.MintCA(s.PKI, kind, a.Now()); err != nil {
 			return err
 		}
 		contents[kind][pki.KeyRotation] = []byte(action.Name)
 	}
+	kinds := s.PKI.Kinds()
 	slices.SortStableFunc(kinds, func(x, y pki.Kind) int { return order(x, lost) - order(y, lost) })
 	for _, kind := range kinds {
 		if !kind.IsCA() {

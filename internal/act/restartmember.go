@@ -16,11 +16,7 @@ import (
 // answered that its member is still the one: the budget arbitrates between us
 // and whoever drains nodes.
 func (a *Actor) restartMember(ctx context.Context, s *Situation, action plan.RestartMember) error {
-	members, err := a.list(ctx, s)
-	if err != nil {
-		return err
-	}
-	if _, err := listed(s, members, action.Name, action.ID); err != nil {
+	if _, _, err := a.listed(ctx, s, action.Name, action.ID); err != nil {
 		return err
 	}
 	pod, err := a.livePod(ctx, s, action.Name)

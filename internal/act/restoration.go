@@ -3,7 +3,6 @@ package act
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -11,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
@@ -42,20 +40,7 @@ func (a *Actor) lastRevision(ctx context.Context, s *Situation) int64 {
 	return last
 }
 
-func (a *Actor) moment() *metav1.Time {
-	now := metav1.NewTime(a.Now().Truncate(time.Second))
-	return &now
-}
-
-// members are those that have a claim, in order.
-func (s *Situation) members() []etcd.MemberName {
-	names := make([]etcd.MemberName, 0, len(s.Claims))
-	for name := range s.Claims {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
+func (a *Actor) moment() *metav1.Time { return new(metav1.NewTime(a.Now().Truncate(time.Second))) }
 
 func (a *Actor) annotate(ctx context.Context, claim *corev1.PersistentVolumeClaim, change func(map[string]string)) error {
 	base := claim.DeepCopy()

@@ -1,6 +1,7 @@
 package act
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"maps"
@@ -28,15 +29,12 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Situation, action plan
 	if now := s.PKI.Stage(contents, action.Name); now != from {
 		return fmt.Errorf("%w: the rotation has come to %s", ErrNotYet, now)
 	}
-	for _, kind := range s.PKI.Kinds() {
-		if !kind.IsCA() {
-			continue
-		}
+	for _, kind := range s.PKI.CAs() {
 		turned, err := pki.Turn(s.PKI, kind, from, action.Name, contents, a.Now())
 		if err != nil {
 			return err
 		}
-		if maps.EqualFunc(turned, contents[kind], func(x, y []byte) bool { return string(x) == string(y) }) {
+		if maps.EqualFunc(turned, contents[kind], bytes.Equal) {
 			continue
 		}
 		if err := a.writeSecret(ctx, s.Cluster, kind, turned, live[kind]); err != nil {

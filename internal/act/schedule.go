@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -32,7 +31,7 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 	switch d.Action {
 	case series.Make:
 		err := a.Client.Create(ctx, resource.ScheduledBackup(s.Schedule, d.Backup), client.FieldOwner(FieldManager))
-		if err != nil && !apierrors.IsAlreadyExists(err) {
+		if client.IgnoreAlreadyExists(err) != nil {
 			return fmt.Errorf("create EtcdBackup %q: %w", d.Backup, err)
 		}
 		return nil

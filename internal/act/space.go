@@ -19,16 +19,13 @@ func (a *Actor) compact(ctx context.Context, s *Situation, action plan.Compact) 
 // defragment has a member copy its database: the very one that was seen, as a
 // voter that does not lead any more, unless it is the only one.
 func (a *Actor) defragment(ctx context.Context, s *Situation, action plan.Defragment) error {
-	members, err := a.list(ctx, s)
+	_, members, err := a.listed(ctx, s, action.Name, action.ID)
 	if err != nil {
 		return err
 	}
-	if _, err := listed(s, members, action.Name, action.ID); err != nil {
-		return err
-	}
-	report, err := a.report(ctx, s, action.Name)
+	report, err := a.reportAgain(ctx, s, action.Name)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrNotYet, err) // it answered a moment ago
+		return err
 	}
 	switch {
 	case report.Etcd == nil || report.Etcd.MemberID != action.ID:

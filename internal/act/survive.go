@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -21,9 +20,9 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Situation, action plan.F
 	if err := a.recovering(ctx, s, action.Grant); err != nil {
 		return err
 	}
-	report, err := a.report(ctx, s, action.Name)
+	report, err := a.reportAgain(ctx, s, action.Name)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrNotYet, err) // it answered a moment ago
+		return err
 	}
 	v := report.Volume
 	switch {
@@ -57,7 +56,7 @@ func (a *Actor) createRestore(ctx context.Context, s *Situation, _ plan.CreateRe
 		return errors.New("spec.quorumLoss is not Survivor")
 	}
 	err := a.Client.Create(ctx, resource.SurvivorRestore(s.Cluster), client.FieldOwner(FieldManager))
-	if err != nil && !apierrors.IsAlreadyExists(err) {
+	if client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("create EtcdRestore: %w", err)
 	}
 	return nil

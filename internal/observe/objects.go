@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -55,7 +54,7 @@ func (o *Observer) comparing() client.Reader {
 // each pass.
 func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus []client.Object, s *Sight) error {
 	for _, unwanted := range surplus {
-		have := emptyLike(unwanted)
+		have := resource.EmptyLike(unwanted)
 		if err := o.comparing().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read %T %s: %w", have, unwanted.GetName(), err)
 		} else if err != nil {
@@ -212,17 +211,12 @@ func (o *Observer) counterpart(ctx context.Context, want client.Object, s *Sight
 		}
 		return s.set, nil
 	}
-	have := emptyLike(want)
+	have := resource.EmptyLike(want)
 	found, err := o.look(ctx, o.comparing(), true, client.ObjectKeyFromObject(want), have)
 	if err != nil || !found {
 		return nil, err
 	}
 	return have, nil
-}
-
-// emptyLike returns a new object of the same type.
-func emptyLike(o client.Object) client.Object {
-	return reflect.New(reflect.TypeOf(o).Elem()).Interface().(client.Object)
 }
 
 // belonging says whether a live object is this cluster's: its controller is

@@ -55,7 +55,7 @@ func parseAuthority(c Content, now time.Time) (*authority, error) {
 		return nil, errors.New(earlyMessage(KeyCert, pair.cert.NotBefore))
 	}
 	if now.After(pair.cert.NotAfter) {
-		return nil, fmt.Errorf("%s: expired at %s", KeyCert, pair.cert.NotAfter.UTC().Format(time.RFC3339))
+		return nil, errors.New(expiredMessage(KeyCert, pair.cert.NotAfter))
 	}
 	trusted, err := c.certificates(KeyBundle)
 	if err != nil {

@@ -103,15 +103,9 @@ func (p Plan) Kinds() []Kind {
 	return []Kind{PeerCA, ClientCA, ControlCA, MemberTLS, OperatorTLS, ClientTLS}
 }
 
-// CAs returns the CAs that sign the leaves of a Secret.
-func (p Plan) CAs(kind Kind) []Kind {
-	var cas []Kind
-	for _, l := range p.leaves(kind) {
-		if l.source == "" {
-			cas = append(cas, l.ca)
-		}
-	}
-	return cas
+// CAs returns those of them that hold a CA.
+func (p Plan) CAs() []Kind {
+	return slices.DeleteFunc(p.Kinds(), func(k Kind) bool { return !k.IsCA() })
 }
 
 func (p Plan) validity() time.Duration {

@@ -60,10 +60,8 @@ func (c Content) stage(rotation string) Stage {
 // them. Those that are further wait.
 func (p Plan) Stage(secrets map[Kind]Content, rotation string) Stage {
 	least := Rotated
-	for _, kind := range p.Kinds() {
-		if kind.IsCA() {
-			least = min(least, secrets[kind].stage(rotation))
-		}
+	for _, kind := range p.CAs() {
+		least = min(least, secrets[kind].stage(rotation))
 	}
 	return least
 }
@@ -72,9 +70,8 @@ func (p Plan) Stage(secrets map[Kind]Content, rotation string) Stage {
 // than others, and those that have not are as members were told of them.
 func (p Plan) Lagging(secrets map[Kind]Content, rotation string) bool {
 	least, further := p.Stage(secrets, rotation), false
-	for _, kind := range p.Kinds() {
+	for _, kind := range p.CAs() {
 		switch {
-		case !kind.IsCA():
 		case secrets[kind].stage(rotation) != least:
 			further = true
 		case !p.told(kind, secrets):
@@ -100,8 +97,8 @@ func (p Plan) told(kind Kind, secrets map[Kind]Content) bool {
 func (p Plan) StageSince(secrets map[Kind]Content, rotation string) time.Time {
 	var since time.Time
 	stage := p.Stage(secrets, rotation)
-	for _, kind := range p.Kinds() {
-		if !kind.IsCA() || secrets[kind].stage(rotation) != stage {
+	for _, kind := range p.CAs() {
+		if secrets[kind].stage(rotation) != stage {
 			continue
 		}
 		if at := secrets[kind].since(stage); at.After(since) {
@@ -130,10 +127,7 @@ func (c Content) since(stage Stage) time.Time {
 // none is. One whose Secret is gone is in none: that others have been through a
 // rotation begins no other.
 func (p Plan) Begun(secrets map[Kind]Content) string {
-	for _, kind := range p.Kinds() {
-		if !kind.IsCA() {
-			continue
-		}
+	for _, kind := range p.CAs() {
 		name := string(secrets[kind][KeyRotation])
 		if stage := secrets[kind].stage(name); stage == Announced || stage == Retiring {
 			return name
@@ -149,9 +143,9 @@ const agedSuffix = " before "
 // Obeyed reports whether what a person has asked for was begun already, be it that
 // a rotation by age has followed.
 func (p Plan) Obeyed(secrets map[Kind]Content, asked string) bool {
-	return slices.ContainsFunc(p.Kinds(), func(kind Kind) bool {
+	return slices.ContainsFunc(p.CAs(), func(kind Kind) bool {
 		name := string(secrets[kind][KeyRotation])
-		return kind.IsCA() && (name == asked || strings.HasPrefix(name, asked+agedSuffix))
+		return name == asked || strings.HasPrefix(name, asked+agedSuffix)
 	})
 }
 

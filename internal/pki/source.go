@@ -165,17 +165,18 @@ func (c Content) chain() (chain, trusted []*x509.Certificate, err error) {
 
 // verify checks a chain as Go's TLS does.
 func verify(chain, trusted []*x509.Certificate, at time.Time, usage x509.ExtKeyUsage) error {
-	roots, between := x509.NewCertPool(), x509.NewCertPool()
-	for _, c := range trusted {
-		roots.AddCert(c)
-	}
-	for _, c := range chain[1:] {
-		between.AddCert(c)
-	}
 	_, err := chain[0].Verify(x509.VerifyOptions{
-		Roots: roots, Intermediates: between, CurrentTime: at, KeyUsages: []x509.ExtKeyUsage{usage},
+		Roots: poolOf(trusted), Intermediates: poolOf(chain[1:]), CurrentTime: at, KeyUsages: []x509.ExtKeyUsage{usage},
 	})
 	return err
+}
+
+func poolOf(certs []*x509.Certificate) *x509.CertPool {
+	pool := x509.NewCertPool()
+	for _, c := range certs {
+		pool.AddCert(c)
+	}
+	return pool
 }
 
 // assessCopy judges what members or operator have been given of a source.

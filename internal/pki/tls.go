@@ -2,7 +2,6 @@ package pki
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 )
 
@@ -37,9 +36,5 @@ func clientConfig(c Content, bundle, certKey, keyKey string, minVersion uint16) 
 	if err != nil {
 		return nil, fmt.Errorf("read CA bundle: %w", err)
 	}
-	roots := x509.NewCertPool()
-	for _, ca := range trusted {
-		roots.AddCert(ca)
-	}
-	return &tls.Config{MinVersion: minVersion, RootCAs: roots, Certificates: []tls.Certificate{cert}}, nil
+	return &tls.Config{MinVersion: minVersion, RootCAs: poolOf(trusted), Certificates: []tls.Certificate{cert}}, nil
 }

@@ -1,6 +1,20 @@
 package resource
 
-import "sigs.k8s.io/controller-runtime/pkg/client" //nolint:depguard // for the interface below, and nothing that acts
+import (
+	"reflect"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client" //nolint:depguard // for the interface below, and nothing that acts
+)
 
 // Object is any Kubernetes object.
 type Object = client.Object
+
+// EmptyLike returns an object of the same type to read into.
+func EmptyLike(o Object) Object {
+	empty := reflect.New(reflect.TypeOf(o).Elem()).Interface().(Object)
+	if free, ok := empty.(*unstructured.Unstructured); ok {
+		free.SetGroupVersionKind(o.GetObjectKind().GroupVersionKind())
+	}
+	return empty
+}
