@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 )
 
@@ -40,14 +41,7 @@ func (v Version) Compare(w Version) int {
 var supportedLines = []string{"3.5", "3.6", "3.7"}
 
 // SupportedLines returns the release lines that this Quorate can run, oldest first.
-func SupportedLines() []string { return append([]string(nil), supportedLines...) }
+func SupportedLines() []string { return slices.Clone(supportedLines) }
 
 // Supported reports whether this Quorate can run the version.
-func (v Version) Supported() bool {
-	for _, line := range supportedLines {
-		if v.Line() == line {
-			return true
-		}
-	}
-	return false
-}
+func (v Version) Supported() bool { return slices.Contains(supportedLines, v.Line()) }

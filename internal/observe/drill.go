@@ -83,7 +83,7 @@ func askDrills(at *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.T
 	at.Drill = schedule.Drill{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: duration(s.Spec.Jitter, 0)}
 	slots, err := drillSlots(s)
 	if err != nil {
-		at.Malformed = err.Error()
+		at.Malformed = "drill." + err.Error()
 		return schedule.Terms{Slots: at.Malformed, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	}
 	at.Drill.Slots = slots
@@ -95,20 +95,12 @@ func askDrills(at *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.T
 	return terms
 }
 
+// drillSlots are of no use beside an error.
 func drillSlots(s *v1alpha1.EtcdBackupSchedule) (schedule.Slots, error) {
-	asked := s.Spec.Drill
-	if asked.Schedule != "" {
-		slots, err := schedule.Parse(asked.Schedule, s.Spec.TimeZone)
-		if err != nil {
-			return nil, fmt.Errorf("drill.%w", err)
-		}
-		return slots, nil
+	if cron := s.Spec.Drill.Schedule; cron != "" {
+		return schedule.Parse(cron, s.Spec.TimeZone)
 	}
-	slots, err := schedule.NewInterval(duration(asked.Interval, drillInterval), s.CreationTimestamp.Time)
-	if err != nil {
-		return nil, fmt.Errorf("drill.%w", err)
-	}
-	return slots, nil
+	return schedule.NewInterval(duration(s.Spec.Drill.Interval, drillInterval), s.CreationTimestamp.Time)
 }
 
 // drillClusters are the throw-away clusters of a schedule, and the names of all other

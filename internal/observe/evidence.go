@@ -121,12 +121,16 @@ func pinnedTo(volume *corev1.PersistentVolume) []pinned {
 		var nodes []pinned
 		for _, r := range term.MatchExpressions {
 			if r.Key == corev1.LabelHostname && r.Operator == corev1.NodeSelectorOpIn {
-				nodes = appendPinned(nodes, r.Values, true)
+				for _, v := range r.Values {
+					nodes = append(nodes, pinned{v, true})
+				}
 			}
 		}
 		for _, r := range term.MatchFields {
 			if r.Key == "metadata.name" && r.Operator == corev1.NodeSelectorOpIn {
-				nodes = appendPinned(nodes, r.Values, false)
+				for _, v := range r.Values {
+					nodes = append(nodes, pinned{v, false})
+				}
 			}
 		}
 		if len(nodes) == 0 {
@@ -135,13 +139,6 @@ func pinnedTo(volume *corev1.PersistentVolume) []pinned {
 		all = append(all, nodes...)
 	}
 	return all
-}
-
-func appendPinned(to []pinned, values []string, byLabel bool) []pinned {
-	for _, v := range values {
-		to = append(to, pinned{v, byLabel})
-	}
-	return to
 }
 
 // nodeFate says why a node does not come back; empty when it may.

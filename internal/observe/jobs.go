@@ -137,9 +137,7 @@ func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, err
 	if pod.Status.Phase == corev1.PodRunning || pod.Spec.NodeName == "" || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
 		return "", nil
 	}
-	return o.warning(ctx, pod, "Pod", func(e corev1.Event) bool {
-		return e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" || e.Reason == "FailedCreatePodSandBox"
-	})
+	return o.warning(ctx, pod, "Pod", setUpFailed)
 }
 
 // result is what a pod's containers have told: the first that failed, otherwise the

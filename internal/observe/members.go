@@ -128,7 +128,7 @@ func (o *Observer) unlabelledPods(ctx context.Context, c *v1alpha1.EtcdCluster, 
 // accepted reports whether a pod is one of the live StatefulSet's, or of none
 // while it is made anew around its running pods.
 func accepted(pod *corev1.Pod, live *appsv1.StatefulSet) bool {
-	return live == nil || metav1.GetControllerOf(pod) == nil || ownedByUID(pod, live.UID)
+	return live == nil || metav1.GetControllerOf(pod) == nil || metav1.IsControlledBy(pod, live)
 }
 
 func replicasOf(set *appsv1.StatefulSet) int { return int(ptr.Deref(set.Spec.Replicas, 1)) }
@@ -185,7 +185,7 @@ func listed(c *v1alpha1.EtcdCluster, list etcd.Members) int {
 }
 
 func memberName(c *v1alpha1.EtcdCluster, n int) etcd.MemberName {
-	return etcd.MemberName(fmt.Sprintf("%s-%d", c.Name, n))
+	return etcd.MemberName(resource.PodName(c.Name, n))
 }
 
 // ordinal reads the number behind a prefix.

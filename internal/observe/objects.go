@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -148,13 +147,7 @@ func (s *Sight) voters() int {
 		}
 		return len(all.Members.Voters())
 	}
-	formed := 0
-	for _, m := range s.Observation.Members {
-		if m.Claim != nil && m.Claim.Formed != 0 {
-			formed++
-		}
-	}
-	if formed > 0 {
+	if formed := s.Observation.FormedClaims(); formed > 0 {
 		return formed
 	}
 	return max(0, s.Observation.Pods)
@@ -250,12 +243,4 @@ func secretState(c *v1alpha1.EtcdCluster, kind pki.Kind, secret *corev1.Secret) 
 		return plan.ObjectCurrent, ""
 	}
 	return belonging(secret, c)
-}
-
-// ownedBy reports whether the object's controller is this EtcdCluster.
-func ownedBy(have client.Object, c *v1alpha1.EtcdCluster) bool { return ownedByUID(have, c.UID) }
-
-func ownedByUID(have client.Object, uid types.UID) bool {
-	owner := metav1.GetControllerOf(have)
-	return owner != nil && owner.UID == uid
 }

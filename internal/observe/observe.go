@@ -8,6 +8,8 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -268,7 +270,7 @@ func (o *Observer) statefulSet(ctx context.Context, c *v1alpha1.EtcdCluster, s *
 // live is the cluster's own StatefulSet, or nil. One of another owner counts
 // as none: it is reported among the objects.
 func (s *Sight) live(c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
-	if s.set == nil || !ownedBy(s.set, c) {
+	if s.set == nil || !metav1.IsControlledBy(s.set, c) {
 		return nil
 	}
 	return s.set
@@ -282,13 +284,13 @@ func (o *Observer) get(ctx context.Context, key client.ObjectKey, into client.Ob
 
 func (o *Observer) look(ctx context.Context, from client.Reader, cached bool, key client.ObjectKey, into client.Object) (bool, error) {
 	err := from.Get(ctx, key, into)
-	if client.IgnoreNotFound(err) == nil && err != nil && cached {
+	if apierrors.IsNotFound(err) && cached {
 		err = o.Live.Get(ctx, key, into)
 	}
 	switch {
 	case err == nil:
 		return true, nil
-	case client.IgnoreNotFound(err) == nil:
+	case apierrors.IsNotFound(err):
 		return false, nil
 	default:
 		return false, fmt.Errorf("read %T %s: %w", into, key, err)

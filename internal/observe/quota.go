@@ -2,14 +2,11 @@ package observe
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,8 +21,7 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 	}
 	quotas := &corev1.ResourceQuotaList{}
 	err := o.Live.List(ctx, quotas, client.InNamespace(c.Namespace), client.Limit(100))
-	var tooLong *http.MaxBytesError
-	if apierrors.IsForbidden(err) || errors.As(err, &tooLong) {
+	if unreadable(err) {
 		return "", nil // the API server says so when the claims are made
 	}
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -80,7 +81,8 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 	}
 	for i := range backups.Items {
 		b := &backups.Items[i]
-		if slot, ok := schedule.SlotOf(s.Name, b.Name); ok {
+		slot, made := schedule.SlotOf(s.Name, b.Name)
+		if made {
 			seen.Made = append(seen.Made, slot)
 		}
 		one := oneOf(b, o.Now())
@@ -88,7 +90,7 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 			seen.Look.Busy = append(seen.Look.Busy, b.Name)
 		}
 		// The label alone can be copied, with a backup's manifest.
-		if _, made := schedule.SlotOf(s.Name, b.Name); !made || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
+		if !made || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
 			continue
 		}
 		sight.Backups[b.Name] = b
@@ -106,12 +108,11 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 // backedUp is the cluster of a name, or nil.
 func (o *Observer) backedUp(ctx context.Context, namespace, name string) (*v1alpha1.EtcdCluster, error) {
 	cluster := &v1alpha1.EtcdCluster{}
-	err := o.Cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cluster)
-	if client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("read EtcdCluster %q: %w", name, err)
-	}
-	if err != nil {
+	switch err := o.Cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cluster); {
+	case apierrors.IsNotFound(err):
 		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("read EtcdCluster %q: %w", name, err)
 	}
 	return cluster, nil
 }
@@ -188,7 +189,7 @@ func oneOf(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
 			one.State = retention.Missing
 		}
 	case backup.OutcomeFailed:
-		one.State, one.Failure = retention.Failed, failure(b)
+		one.State, one.Failure = retention.Failed, meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed).Message
 	}
 	return one
 }
@@ -206,10 +207,6 @@ func leaving(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
 		return now // its controller has not seen it yet
 	}
 	return time.Time{}
-}
-
-func failure(b *v1alpha1.EtcdBackup) string {
-	return meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed).Message
 }
 
 // protects reports whether a backup is of this very cluster, and not of a former one

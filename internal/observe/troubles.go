@@ -169,9 +169,7 @@ func (o *Observer) pendingPod(ctx context.Context, pod *corev1.Pod) (*plan.Troub
 	if memberStarted(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
 		return nil, nil
 	}
-	message, err := o.warning(ctx, pod, "Pod", func(e corev1.Event) bool {
-		return e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" || e.Reason == "FailedCreatePodSandBox"
-	})
+	message, err := o.warning(ctx, pod, "Pod", setUpFailed)
 	if err != nil || message == "" {
 		return nil, err
 	}
@@ -182,6 +180,11 @@ func (o *Observer) pendingPod(ctx context.Context, pod *corev1.Pod) (*plan.Troub
 		Reason: plan.ReasonMountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, "."),
 		Passing: o.Now().Sub(pod.CreationTimestamp.Time) < mountPatience,
 	}, nil
+}
+
+// setUpFailed reports whether an Event says that a node cannot give a pod its volumes or its network.
+func setUpFailed(e corev1.Event) bool {
+	return e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" || e.Reason == "FailedCreatePodSandBox"
 }
 
 // nodePatience is how long a node may take to come for a pod: those who add nodes by need

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -30,7 +31,7 @@ func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *S
 	t := &s.Observation.Template
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		if !ownedBy(pod, c) || pod.DeletionTimestamp != nil {
+		if !metav1.IsControlledBy(pod, c) || pod.DeletionTimestamp != nil {
 			continue
 		}
 		state, message := verdict(pod)

@@ -58,6 +58,11 @@ func (w *Observation) HealthyVoters() (count int) {
 	return count
 }
 
+// FormedClaims counts the claims that are marked as those of a formed cluster.
+func (w *Observation) FormedClaims() int {
+	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))
+}
+
 // inQuorum reports whether a voter takes part in the quorum: it runs, follows the
 // leader that the others follow, its data is good, and it answers: not one that
 // copies its database. Kubernetes' own

@@ -1,6 +1,9 @@
 package plan
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // issuer asks cert-manager for what is missing or differs, before anything that
 // needs certificates. Where members have theirs, that is an object like any other.
@@ -8,12 +11,7 @@ func issuer(w *world) *Decision {
 	if w.formed() && !w.Certificates.Incomplete {
 		return nil
 	}
-	var targets []string
-	for _, o := range w.Objects {
-		if o.Kind == kindCertificate && (o.State == ObjectMissing || o.State == ObjectDrifted) {
-			targets = append(targets, o.Kind+"/"+o.Name)
-		}
-	}
+	targets := objectNames(keep(w.broken(), func(o Object) bool { return o.Kind == kindCertificate }))
 	if len(targets) == 0 {
 		return nil
 	}
@@ -42,17 +40,13 @@ func externalCertificates(w *world) *Decision {
 	if len(troubles) == 0 {
 		return nil
 	}
-	var messages []string
-	first := troubles[0]
-	for _, t := range troubles {
-		messages = append(messages, t.Message)
-		if first.Reason == ReasonNotIssued && t.Reason != ReasonNotIssued {
-			first = t
-		}
+	if i := slices.IndexFunc(troubles, func(t Source) bool { return t.Reason != ReasonNotIssued }); i >= 0 {
+		return blocked(troubles[i].Reason, w.Certificates.SourcesMessage())
 	}
-	message := strings.Join(messages, ". ") + "."
-	if first.Reason == ReasonNotIssued {
-		return wait(first.Reason, message)
-	}
-	return blocked(first.Reason, message)
+	return wait(ReasonNotIssued, w.Certificates.SourcesMessage())
+}
+
+// SourcesMessage says what is wrong with each of the Sources.
+func (c Certificates) SourcesMessage() string {
+	return strings.Join(collect(c.Sources, func(t Source) string { return t.Message }), ". ") + "."
 }

@@ -2,7 +2,6 @@ package status
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -54,15 +53,10 @@ func waitFor(d backup.Decision) string {
 }
 
 func setCondition(s *v1alpha1.EtcdBackupStatus, kind string, is bool, d backup.Decision, now metav1.Time) {
-	c := metav1.Condition{
-		Type: kind, Status: metav1.ConditionFalse, Reason: string(d.Reason), Message: d.Message,
+	meta.SetStatusCondition(&s.Conditions, metav1.Condition{
+		Type: kind, Status: statusOf(is), Reason: string(d.Reason), Message: d.Message,
 		ObservedGeneration: s.ObservedGeneration, LastTransitionTime: now,
-	}
-	if is {
-		c.Status = metav1.ConditionTrue
-	}
-	s.Conditions = slices.Clone(s.Conditions)
-	meta.SetStatusCondition(&s.Conditions, c)
+	})
 }
 
 // describe tells what is known of a backup that is complete.

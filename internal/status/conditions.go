@@ -40,6 +40,13 @@ func conditions(v View, before []metav1.Condition, now metav1.Time) []metav1.Con
 	return all
 }
 
+func statusOf(is bool) metav1.ConditionStatus {
+	if is {
+		return metav1.ConditionTrue
+	}
+	return metav1.ConditionFalse
+}
+
 // countsFromNow reports whether there is no quorum for another cause than before, of which it matters how long
 // it lasts: spec.quorumLossAfter counts from here, and the time that waking may take.
 func countsFromNow(was *metav1.Condition, is metav1.Condition) bool {
@@ -81,10 +88,7 @@ func (v View) fits(c *plan.Claim) bool {
 // ready carries the decision's reason and message, whatever its status: they
 // are what `kubectl get` shows.
 func ready(v View) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: v.Decision.Message}
-	if v.Served() {
-		c.Status = metav1.ConditionTrue
-	}
+	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: statusOf(v.Served()), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
 	if v.Failure != "" {
 		c.Reason, c.Message = failure(v)
 	}
@@ -192,16 +196,15 @@ func (v View) overdue() string {
 
 // failure names the cause of a failed action by what the API server said.
 func failure(v View) (reason, message string) {
+	text := strings.ReplaceAll(v.Failure, "\n", "; ")
 	reason = reasonActionFailed
-	switch text := strings.ReplaceAll(v.Failure, "\n", "; "); {
+	switch {
 	case strings.Contains(text, "exceeded quota"):
-		reason = v1alpha1.ReasonQuotaExceeded
-		text += ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
-		return reason, text
+		return v1alpha1.ReasonQuotaExceeded, text + ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
 	case strings.Contains(text, "is forbidden"):
 		reason = v1alpha1.ReasonForbidden
 	}
-	return reason, fmt.Sprintf("%s. Quorate tries again.", strings.TrimSuffix(strings.ReplaceAll(v.Failure, "\n", "; "), "."))
+	return reason, strings.TrimSuffix(text, ".") + ". Quorate tries again."
 }
 
 func certificatesValid(v View) metav1.Condition {
@@ -212,7 +215,7 @@ func certificatesValid(v View) metav1.Condition {
 		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost
 		c.Message = fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. See condition Ready.", plan.Quoted(certs.LostAuthorities))
 	case len(certs.Sources) > 0:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.Sources[0].Reason), sourceMessages(certs.Sources)
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.Sources[0].Reason), certs.SourcesMessage()
 	case len(certs.Problems) > 0 && len(certs.Wanted) == 0: // what is about to be issued anew is no fault
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonSecretInvalid, strings.Join(certs.Problems, "; ")
 	case len(certs.Wanted) > 0 && v.Decision.Reason == plan.ReasonPaused:
@@ -234,14 +237,6 @@ func certificatesValid(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid, fmt.Sprintf("All certificates are valid. The first expires %s and is renewed before that.", certs.Expiry)
 	}
 	return c
-}
-
-func sourceMessages(troubles []plan.Source) string {
-	messages := make([]string, len(troubles))
-	for i, t := range troubles {
-		messages[i] = t.Message
-	}
-	return strings.Join(messages, ". ") + "."
 }
 
 // healthy is a condition of how backups are.

@@ -40,8 +40,7 @@ func Restore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.Stan
 	if s.Complete {
 		out.ClusterID = cluster.Status.ClusterID
 		if record.CompletedAt != nil && record.Source == v1alpha1.RestoreFromBackup {
-			until := metav1.NewTime(record.CompletedAt.Add(keptOld(r)))
-			out.KeptUntil = &until
+			out.KeptUntil = new(metav1.NewTime(record.CompletedAt.Add(keptOld(r))))
 		}
 	}
 	return out

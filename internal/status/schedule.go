@@ -44,24 +44,17 @@ func Schedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v
 	}
 	if v.Made.Action == series.Record {
 		out.LastStoreCheckTime = moment(v.Observation.Look.Began)
-		tidy := metav1.Condition{
-			Type: v1alpha1.ConditionStoreChecked, Status: metav1.ConditionFalse, Reason: string(v.Made.Because), Message: bounds.Cut(v.Made.Why, maxMessage),
-			ObservedGeneration: s.Generation, LastTransitionTime: now,
-		}
-		if v.Made.Because == series.ReasonStoreChecked {
-			tidy.Status = metav1.ConditionTrue
-		}
-		meta.SetStatusCondition(&out.Conditions, tidy)
+		meta.SetStatusCondition(&out.Conditions, metav1.Condition{
+			Type: v1alpha1.ConditionStoreChecked, Status: statusOf(v.Made.Because == series.ReasonStoreChecked),
+			Reason: string(v.Made.Because), Message: bounds.Cut(v.Made.Why, maxMessage), ObservedGeneration: s.Generation, LastTransitionTime: now,
+		})
 	}
 	for _, b := range v.Backups {
 		if at := b.Status.CompletedAt; at != nil && (out.LastSuccessfulTime == nil || at.After(out.LastSuccessfulTime.Time)) {
 			out.LastSuccessfulTime = at.DeepCopy()
 		}
 	}
-	scheduled := metav1.Condition{Type: v1alpha1.ConditionScheduled, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: v.Decision.Message}
-	if v.Decision.Scheduled {
-		scheduled.Status = metav1.ConditionTrue
-	}
+	scheduled := metav1.Condition{Type: v1alpha1.ConditionScheduled, Status: statusOf(v.Decision.Scheduled), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
 	v.Drill.show(&out, now)
 	conditions := []metav1.Condition{scheduled, healthy(v1alpha1.ConditionHealthy, v.Health)}
 	if v.Drill.Observation.Asked {
@@ -106,6 +99,5 @@ func moment(t time.Time) *metav1.Time {
 	if t.IsZero() {
 		return nil
 	}
-	at := metav1.NewTime(t.Truncate(time.Second))
-	return &at
+	return new(metav1.NewTime(t.Truncate(time.Second)))
 }

@@ -62,13 +62,7 @@ func quorum(v View) string {
 // remembered is how many voters there are while the cluster cannot be asked:
 // as many as there are volumes of members, otherwise those that are asked for.
 func remembered(v View) int {
-	formed := 0
-	for _, m := range v.Observation.Members {
-		if m.Claim != nil && m.Claim.Formed != 0 {
-			formed++
-		}
-	}
-	switch bootstrap := v.Observation.Record.Bootstrap; {
+	switch formed, bootstrap := v.Observation.FormedClaims(), v.Observation.Record.Bootstrap; {
 	case formed > 0:
 		return formed
 	case v.Observation.Record.ClusterID == 0 && bootstrap != nil:

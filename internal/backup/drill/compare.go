@@ -50,7 +50,7 @@ func (d Data) judge(backup string, took time.Duration) (Result, string) {
 	case len(d.Members) == 0:
 		return NotComparable, served + ". No member said anything of its keys."
 	}
-	for _, name := range sorted(d.Members) {
+	for _, name := range slices.Sorted(maps.Keys(d.Members)) {
 		has := d.Members[name]
 		switch {
 		case has.CompactRevision != d.Promised.CompactRevision:
@@ -61,5 +61,3 @@ func (d Data) judge(backup string, took time.Duration) (Result, string) {
 	}
 	return Equal, fmt.Sprintf("%s, and up to revision %d its keys and their history are those that were backed up.", served, d.Promised.Revision)
 }
-
-func sorted(members map[string]Hash) []string { return slices.Sorted(maps.Keys(members)) }

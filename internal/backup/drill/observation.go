@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot/schedule"
@@ -72,7 +73,7 @@ func (o Observation) With(d Decision, now time.Time) Observation {
 	case Begin:
 		begun := Begun{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second)}
 		o.Current, o.Begun = &Current{Begun: begun}, &begun
-		o.Made = append(append([]time.Time(nil), o.Made...), d.Slot)
+		o.Made = append(slices.Clone(o.Made), d.Slot)
 	case Record:
 		o.Begun, o.Ended = nil, d.Name
 	case Remove:

@@ -1,6 +1,7 @@
 package series
 
 import (
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot/retention"
@@ -62,13 +63,7 @@ func (b Backup) Proven() bool {
 
 // staying are the backups that nobody has deleted.
 func staying(backups []Backup) []Backup {
-	var stay []Backup
-	for _, b := range backups {
-		if b.Leaving.IsZero() {
-			stay = append(stay, b)
-		}
-	}
-	return stay
+	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !b.Leaving.IsZero() })
 }
 
 // With is the observation after a backup was made by a decision.
@@ -79,8 +74,8 @@ func (o Observation) With(d Decision, now time.Time) Observation {
 	if d.Action != Make {
 		return o
 	}
-	o.Made = append(append([]time.Time(nil), o.Made...), d.Slot)
-	o.Backups = append(append([]Backup(nil), o.Backups...), Backup{Backup: retention.Backup{Name: d.Backup, Created: now, State: retention.Running}})
+	o.Made = append(slices.Clone(o.Made), d.Slot)
+	o.Backups = append(slices.Clone(o.Backups), Backup{Backup: retention.Backup{Name: d.Backup, Created: now, State: retention.Running}})
 	return o
 }
 

@@ -46,19 +46,11 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 		d.Action = Record
 		d.Because, d.Why = l.Found()
 	case len(l.Busy) > 0 || len(o.Running()) > 0 || len(staying(o.Backups)) < len(o.Backups):
-	case now.Before(o.lookAgain()):
+	case now.Before(latest(o.Created, l.Recorded).Add(storeCheckInterval)):
 	default:
 		d.Action, d.Because = CheckStore, ReasonCheckingStore
 		d.Why = "Checking the store for missing backups, and for data that failed attempts left behind."
 	}
-}
-
-func (o Observation) lookAgain() time.Time {
-	last := o.Created
-	if o.Look.Recorded.After(last) {
-		last = o.Look.Recorded
-	}
-	return last.Add(storeCheckInterval)
 }
 
 // mark says on the first backup that is known otherwise what was found of it.
