@@ -8,8 +8,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd"
@@ -29,11 +27,11 @@ const (
 	backupDeadline = 6 * time.Hour
 	// backupBytesPerSecond is how fast it reads unless spec.maxBytesPerSecond says so.
 	backupBytesPerSecond = 32 << 20
-	// backupRetries are few: the Job itself tries again what a store refuses for a
-	// moment.
-	backupRetries = 3
-	// backupKept is how long a finished Job stays for its log to be read.
-	backupKept = 24 * time.Hour
+	// jobRetries are few: a Job itself tries again what a store refuses for a moment, and
+	// after them a person decides.
+	jobRetries = 3
+	// jobKept is how long a finished Job stays for its log to be read.
+	jobKept = 24 * time.Hour
 
 	volumeStore     = "store"
 	volumeWork      = "work"
@@ -78,12 +76,12 @@ func BackupName(b *v1alpha1.EtcdBackup) string {
 
 func storeURL(b *v1alpha1.EtcdBackup) string { return strings.TrimSuffix(b.Spec.Store.URL, "/") + "/" }
 
-// BackupLabels are those of a backup's Jobs and pods. The cluster's own label is
+// backupLabels are those of the Jobs and pods of a backup or a schedule. The cluster's own label is
 // not among them: they are no objects of the cluster, and outlive it.
-func BackupLabels(backup string) map[string]string {
+func backupLabels(label, name string) map[string]string {
 	return map[string]string{
 		labelName: valueName, labelComponent: valueBackup, labelManagedBy: valueQuorate, labelPartOf: valueQuorate,
-		v1alpha1.LabelBackup: backup,
+		label: name,
 	}
 }
 
@@ -94,11 +92,7 @@ func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, images BackupImage
 	save := backupContainer(b, ContainerSave, images.Backup, append(saveArgs(b, c), storeArgs(b)...)...)
 	save.VolumeMounts = append(save.VolumeMounts, etcdMount(c)...)
 	pod := backupPod(b)
-	if e := b.Spec.Encryption; e != nil {
-		save.Args = append(save.Args, "--age="+mountAge)
-		save.VolumeMounts = append(save.VolumeMounts, corev1.VolumeMount{Name: volumeAge, MountPath: mountAge, ReadOnly: true})
-		pod.Volumes = append(pod.Volumes, secretVolume(volumeAge, e.SecretName))
-	}
+	pod.Volumes = append(pod.Volumes, ageKeys(b.Spec.Encryption, &save)...)
 	pod.Volumes = append(pod.Volumes, etcdVolume(c)...)
 	pod.Volumes = append(pod.Volumes, signing(b, &save)...)
 	if b.Spec.Verification != v1alpha1.VerificationRestore {
@@ -151,20 +145,7 @@ func deadline(b *v1alpha1.EtcdBackup) time.Duration {
 }
 
 func backupJob(b *v1alpha1.EtcdBackup, name string, pod corev1.PodSpec) *batchv1.Job {
-	labels := BackupLabels(b.Name)
-	return &batchv1.Job{
-		TypeMeta: typeMeta("batch/v1", "Job"),
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: b.Namespace, Name: name, Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(b, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdBackup))},
-		},
-		Spec: batchv1.JobSpec{
-			BackoffLimit:            ptr.To[int32](backupRetries),
-			ActiveDeadlineSeconds:   ptr.To(int64(deadline(b).Seconds())),
-			TTLSecondsAfterFinished: ptr.To(int32(backupKept.Seconds())),
-			Template:                corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod},
-		},
-	}
+	return storeJob(b, v1alpha1.KindEtcdBackup, name, backupLabels(v1alpha1.LabelBackup, b.Name), deadline(b), pod)
 }
 
 func backupPod(b *v1alpha1.EtcdBackup) corev1.PodSpec { return storePod(b.Spec.Store, b.Spec.Job) }

@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // changes says in one clause how two inputs differ, field by field. It quotes
@@ -35,7 +35,7 @@ func differences(path string, have, want map[string]any) []string {
 			continue
 		}
 		// Which part of a pod's affinity differs says nothing to anybody.
-		if inner := !strings.HasPrefix(at, "podTemplate."); inner && (isMap(a) || isMap(b)) {
+		if inner := !strings.HasPrefix(at, "podTemplate."); inner && (asMap(a) != nil || asMap(b) != nil) {
 			found = append(found, differences(at, asMap(a), asMap(b))...)
 			continue
 		}
@@ -79,23 +79,11 @@ func size(v any) string {
 	return resource.NewQuantity(int64(bytes), resource.BinarySI).String()
 }
 
-func isMap(v any) bool {
-	_, ok := v.(map[string]any)
-	return ok
-}
-
 func asMap(v any) map[string]any {
 	m, _ := v.(map[string]any)
 	return m
 }
 
 func union(a, b map[string]any) []string {
-	keys := sortedKeys(a)
-	for key := range b {
-		if _, both := a[key]; !both {
-			keys = append(keys, key)
-		}
-	}
-	slices.Sort(keys)
-	return keys
+	return sets.List(sets.KeySet(a).Union(sets.KeySet(b)))
 }

@@ -2,6 +2,7 @@ package resource
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -33,12 +34,7 @@ func staleClaims(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) string {
 // OfEpoch reports whether a StatefulSet makes volumes of the epoch that its cluster
 // is in. One without volumes is of any.
 func OfEpoch(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) bool {
-	for _, t := range live.Spec.VolumeClaimTemplates {
-		if t.Name != ClaimTemplate(Epoch(c)) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(live.Spec.VolumeClaimTemplates, func(t corev1.PersistentVolumeClaim) bool { return t.Name != ClaimTemplate(Epoch(c)) })
 }
 
 // ClaimOwned reports whether a claim has the owner that it shall have: the

@@ -48,11 +48,11 @@ func ClaimName(epoch int, pod etcd.PodName) string { return ClaimTemplate(epoch)
 // EpochOf returns of which epoch a cluster's claim is, by its name; zero when it is
 // none of its members'.
 func EpochOf(cluster, claim string) int {
-	head, ordinal, ok := cutLast(claim, "-")
-	if _, err := strconv.ParseUint(ordinal, 10, 8); !ok || err != nil {
+	dash := strings.LastIndexByte(claim, '-')
+	if _, err := strconv.ParseUint(claim[dash+1:], 10, 8); dash < 0 || err != nil {
 		return 0
 	}
-	template, ok := strings.CutSuffix(head, "-"+cluster)
+	template, ok := strings.CutSuffix(claim[:dash], "-"+cluster)
 	if template == claimTemplate {
 		return 1
 	}
@@ -62,14 +62,6 @@ func EpochOf(cluster, claim string) int {
 		return 0
 	}
 	return epoch
-}
-
-func cutLast(s, sep string) (before, after string, found bool) {
-	i := strings.LastIndex(s, sep)
-	if i < 0 {
-		return s, "", false
-	}
-	return s[:i], s[i+len(sep):], true
 }
 
 // PodHost returns the DNS name of a member, without the cluster domain: it

@@ -3,7 +3,9 @@ package resource
 import (
 	"encoding/json"
 	"errors"
+	"maps"
 	"regexp"
+	"slices"
 )
 
 // hugeExponent is a quantity that takes minutes and gigabytes to decode. None that Quorate writes has an
@@ -32,17 +34,9 @@ func isHuge(value any) bool {
 	case string:
 		return hugeExponent.MatchString(value)
 	case []any:
-		for _, below := range value {
-			if isHuge(below) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(value, isHuge)
 	case map[string]any:
-		for _, below := range value {
-			if isHuge(below) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(slices.Collect(maps.Values(value)), isHuge)
 	}
 	return false
 }

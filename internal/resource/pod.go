@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -61,14 +62,10 @@ func podSpec(in Inputs) corev1.PodSpec {
 
 func container(in Inputs) corev1.Container {
 	user := in.Cluster.Spec.PodTemplate
-	pull := user.ImagePullPolicy
-	if pull == "" {
-		pull = corev1.PullIfNotPresent
-	}
 	return corev1.Container{
 		Name:            ContainerName,
 		Image:           in.MemberImage,
-		ImagePullPolicy: pull,
+		ImagePullPolicy: cmp.Or(user.ImagePullPolicy, corev1.PullIfNotPresent),
 		Args:            memberArgs(in.Cluster),
 		Env:             environment(user),
 		Ports:           containerPorts(),
@@ -162,9 +159,7 @@ func probe(path string, period, timeout, failures int32) *corev1.Probe {
 
 // volumes returns the pod's own volumes. The StatefulSet adds the claim's.
 func volumes(in Inputs) []corev1.Volume {
-	all := []corev1.Volume{{Name: volumeTLS, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
-		SecretName: pki.MemberTLS.SecretName(in.Cluster.Name), DefaultMode: ptr.To[int32](secretMode),
-	}}}}
+	all := []corev1.Volume{secretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
 	if in.Cluster.Spec.Storage.Ephemeral != nil {
 		all = append(all, corev1.Volume{Name: ClaimTemplate(Epoch(in.Cluster)), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
 	}

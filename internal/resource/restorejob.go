@@ -9,7 +9,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -21,8 +20,6 @@ import (
 const (
 	valueRestore    = "restore"
 	restoreDeadline = 24 * time.Hour
-	// restoreRetries are few; after them a person decides.
-	restoreRetries = 3
 
 	volumeControl = "control-tls"
 	mountControl  = "/etc/quorate/control"
@@ -136,19 +133,9 @@ func ProofJob(r *v1alpha1.EtcdRestore, from RestoreFrom, images BackupImages) *b
 	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.which()...)
 	pod := storePod(from.Store, from.Job)
 	read := storeContainer(from.Store, from.Job, ContainerRead, images.Backup, append(args, whereArgs(from.Store)...)...)
-	pod.Volumes = append(pod.Volumes, from.keys(&read)...)
+	pod.Volumes = append(pod.Volumes, ageKeys(from.Encryption, &read)...)
 	pod.Containers = []corev1.Container{read}
 	return restoreJob(r, ProofJobName(r.Name), with(Labels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
-}
-
-// keys mounts what a backup is decrypted with.
-func (f RestoreFrom) keys(into *corev1.Container) []corev1.Volume {
-	if f.Encryption == nil {
-		return nil
-	}
-	into.Args = append(into.Args, "--age="+mountAge)
-	into.VolumeMounts = append(into.VolumeMounts, corev1.VolumeMount{Name: volumeAge, MountPath: mountAge, ReadOnly: true})
-	return []corev1.Volume{secretVolume(volumeAge, f.Encryption.SecretName)}
 }
 
 // restoreJob is a Job of an EtcdCluster or an EtcdRestore.
@@ -157,23 +144,12 @@ func restoreJob(by Object, name string, labels map[string]string, pod corev1.Pod
 	if _, inPlace := by.(*v1alpha1.EtcdRestore); inPlace {
 		kind = v1alpha1.KindEtcdRestore
 	}
-	return &batchv1.Job{
-		TypeMeta: typeMeta("batch/v1", "Job"),
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: by.GetNamespace(), Name: name, Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(by, v1alpha1.GroupVersion.WithKind(kind))},
-		},
-		Spec: batchv1.JobSpec{
-			BackoffLimit:            ptr.To[int32](restoreRetries),
-			ActiveDeadlineSeconds:   ptr.To(int64(restoreDeadline.Seconds())),
-			TTLSecondsAfterFinished: ptr.To(int32(backupKept.Seconds())),
-			PodFailurePolicy: &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{{
-				Action:      batchv1.PodFailurePolicyActionFailJob,
-				OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{snapshot.ExitRefused}},
-			}}},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod},
-		},
-	}
+	job := storeJob(by, kind, name, labels, restoreDeadline, pod)
+	job.Spec.PodFailurePolicy = &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{{
+		Action:      batchv1.PodFailurePolicyActionFailJob,
+		OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{snapshot.ExitRefused}},
+	}}}
+	return job
 }
 
 // SendJob builds the Job that brings a snapshot to the volumes of members, each
@@ -192,7 +168,7 @@ func SendJob(c *v1alpha1.EtcdCluster, by Object, from RestoreFrom, volumes map[e
 	send := storeContainer(from.Store, from.Job, ContainerSend, images.Backup, args...)
 	send.VolumeMounts = append(send.VolumeMounts, corev1.VolumeMount{Name: volumeControl, MountPath: mountControl, ReadOnly: true})
 	pod.Volumes = append(pod.Volumes, secretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt"))
-	pod.Volumes = append(pod.Volumes, from.keys(&send)...)
+	pod.Volumes = append(pod.Volumes, ageKeys(from.Encryption, &send)...)
 	pod.Containers = []corev1.Container{send}
 	return restoreJob(by, SendJobName(by), with(Labels(c.Name), restoreSelector(c.Name)), pod)
 }

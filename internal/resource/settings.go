@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -73,10 +74,7 @@ func defaultQuota(size resource.Quantity) int64 {
 }
 
 func compactionMode(mode v1alpha1.CompactionMode) v1alpha1.CompactionMode {
-	if mode == "" {
-		return v1alpha1.CompactionPeriodic
-	}
-	return mode
+	return cmp.Or(mode, v1alpha1.CompactionPeriodic)
 }
 
 func setMilliseconds(settings map[string]string, key string, d *metav1.Duration) {

@@ -46,7 +46,7 @@ func claimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 	return []corev1.PersistentVolumeClaim{{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:   ClaimTemplate(Epoch(in.Cluster)),
-			Labels: with(Selector(in.Cluster.Name), map[string]string{ManagedByLabel: ManagedByValue}),
+			Labels: CachedBy(in.Cluster.Name),
 		},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},

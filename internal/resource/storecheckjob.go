@@ -7,8 +7,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -51,23 +49,7 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, images B
 	}
 	pod := storePod(t.Store, t.Job)
 	pod.Containers = []corev1.Container{storeContainer(t.Store, t.Job, ContainerStoreCheck, images.Backup, append(args, whereArgs(t.Store)...)...)}
-	labels := map[string]string{
-		labelName: valueName, labelComponent: valueBackup, labelManagedBy: valueQuorate, labelPartOf: valueQuorate,
-		v1alpha1.LabelSchedule: s.Name,
-	}
-	return &batchv1.Job{
-		TypeMeta: typeMeta("batch/v1", "Job"),
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: s.Namespace, Name: StoreCheckJobName(s.Name), Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdBackupSchedule))},
-		},
-		Spec: batchv1.JobSpec{
-			BackoffLimit:            ptr.To[int32](backupRetries),
-			ActiveDeadlineSeconds:   ptr.To(int64(storeCheckDeadline.Seconds())),
-			TTLSecondsAfterFinished: ptr.To(int32(backupKept.Seconds())),
-			Template:                corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod},
-		},
-	}
+	return storeJob(s, v1alpha1.KindEtcdBackupSchedule, StoreCheckJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), storeCheckDeadline, pod)
 }
 
 // StoreCheckExpected are the EtcdBackups that a Job was asked for, in their places.

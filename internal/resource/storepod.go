@@ -3,13 +3,43 @@ package resource
 import (
 	"strconv"
 	"strings"
+	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
+
+// storeJob is a Job that reaches a store, and that goes with an owner of that kind.
+func storeJob(owner Object, kind, name string, labels map[string]string, deadline time.Duration, pod corev1.PodSpec) *batchv1.Job {
+	return &batchv1.Job{
+		TypeMeta: typeMeta("batch/v1", "Job"),
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: owner.GetNamespace(), Name: name, Labels: labels,
+			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(owner, v1alpha1.GroupVersion.WithKind(kind))},
+		},
+		Spec: batchv1.JobSpec{
+			BackoffLimit:            new(int32(jobRetries)),
+			ActiveDeadlineSeconds:   new(int64(deadline.Seconds())),
+			TTLSecondsAfterFinished: new(int32(jobKept.Seconds())),
+			Template:                corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod},
+		},
+	}
+}
+
+// ageKeys mounts what a backup is encrypted and decrypted with.
+func ageKeys(e *v1alpha1.BackupEncryption, into *corev1.Container) []corev1.Volume {
+	if e == nil {
+		return nil
+	}
+	into.Args = append(into.Args, "--age="+mountAge)
+	into.VolumeMounts = append(into.VolumeMounts, corev1.VolumeMount{Name: volumeAge, MountPath: mountAge, ReadOnly: true})
+	return []corev1.Volume{secretVolume(volumeAge, e.SecretName)}
+}
 
 // storePod is a pod that reaches a store.
 func storePod(store v1alpha1.BackupStore, job v1alpha1.JobTemplate) corev1.PodSpec {
