@@ -25,43 +25,32 @@ type voter struct {
 
 // AddLearner implements Changer.
 func (c *client) AddLearner(ctx context.Context, peerURL string) (id etcd.MemberID, err error) {
-	err = c.change(ctx, 0, func(ctx context.Context, v voter) error {
+	err = c.change(ctx, fmt.Sprintf("add %s as a learner", peerURL), 0, func(ctx context.Context, v voter) error {
 		resp, err := v.etcd.MemberAddAsLearner(ctx, []string{peerURL})
 		if err == nil {
 			id = etcd.MemberID(resp.Member.GetID())
 		}
 		return err
 	})
-	if err != nil {
-		return 0, fmt.Errorf("add %s as a learner: %w", peerURL, err)
-	}
-	return id, nil
+	return id, err
 }
 
 // Promote implements Changer. Only the leader knows how far a learner is;
 // others forward the question, and hang where the answer is no.
 func (c *client) Promote(ctx context.Context, id etcd.MemberID) error {
-	err := c.change(ctx, 0, func(ctx context.Context, v voter) error {
+	return c.change(ctx, fmt.Sprintf("promote %s", id), 0, func(ctx context.Context, v voter) error {
 		_, err := v.etcd.MemberPromote(ctx, uint64(id))
 		return err
 	})
-	if err != nil {
-		return fmt.Errorf("promote %s: %w", id, err)
-	}
-	return nil
 }
 
 // Remove implements Changer. The member itself is asked last: it may close its
 // connections before it has answered.
 func (c *client) Remove(ctx context.Context, id etcd.MemberID) error {
-	err := c.change(ctx, id, func(ctx context.Context, v voter) error {
+	return c.change(ctx, fmt.Sprintf("remove %s", id), id, func(ctx context.Context, v voter) error {
 		_, err := v.etcd.MemberRemove(ctx, uint64(id))
 		return err
 	})
-	if err != nil {
-		return fmt.Errorf("remove %s: %w", id, err)
-	}
-	return nil
 }
 
 // MoveLeader implements Changer. The leader alone takes it.
@@ -86,14 +75,10 @@ func (c *client) Disarm(ctx context.Context, id etcd.MemberID) error {
 
 // WriteNoOp implements Changer. To list the alarms is an entry like any other.
 func (c *client) WriteNoOp(ctx context.Context) error {
-	err := c.change(ctx, 0, func(ctx context.Context, v voter) error {
+	return c.change(ctx, "commit an entry that changes nothing", 0, func(ctx context.Context, v voter) error {
 		_, err := v.etcd.AlarmList(ctx)
 		return err
 	})
-	if err != nil {
-		return fmt.Errorf("commit an entry that changes nothing: %w", err)
-	}
-	return nil
 }
 
 // change asks the leader, and the other voters in turn while the one that was
@@ -101,7 +86,7 @@ func (c *client) WriteNoOp(ctx context.Context) error {
 // enough. Each judges by its own connections, and one that has just restarted
 // has none that are old. That refusal comes before anything was proposed;
 // after any other error the change may be made already, so nobody else is asked.
-func (c *client) change(ctx context.Context, last etcd.MemberID, do func(context.Context, voter) error) error {
+func (c *client) change(ctx context.Context, what string, last etcd.MemberID, do func(context.Context, voter) error) error {
 	ctx, cancel := context.WithTimeout(ctx, c.changing)
 	defer cancel()
 	err := errNobodyAnswers
@@ -109,8 +94,19 @@ func (c *client) change(ctx context.Context, last etcd.MemberID, do func(context
 	slices.SortStableFunc(voters, func(a, b voter) int { return after(a.id == last, b.id == last) })
 	for _, v := range voters {
 		if err = do(ctx, v); !errors.Is(err, rpctypes.ErrUnhealthy) {
-			return err
+			break
 		}
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", what, err)
+	}
+	return nil
+}
+
+// ignoring is err, unless that says that all is as it shall be already.
+func ignoring(err, already error) error {
+	if errors.Is(err, already) {
+		return nil
 	}
 	return err
 }

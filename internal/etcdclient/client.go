@@ -17,17 +17,12 @@ import (
 	"github.com/quorate/quorate/internal/fault"
 )
 
-// Lister answers with the cluster's member list.
-type Lister interface {
+// Changer asks and changes the cluster. An error may come after the change was made:
+// look at the member list again.
+type Changer interface {
 	// MemberList is linearizable: an answer proves that a quorum agreed at
 	// that moment.
 	MemberList(ctx context.Context) (MemberList, error)
-}
-
-// Changer changes the cluster. An error may come after the change was made:
-// look at the member list again.
-type Changer interface {
-	Lister
 	// AddLearner adds a member that does not vote and returns its new ID.
 	AddLearner(ctx context.Context, peerURL string) (etcd.MemberID, error)
 	// Promote makes a learner that has caught up a voter.
@@ -111,7 +106,7 @@ func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3
 	return c, nil
 }
 
-// MemberList implements Lister. Every member is asked at once and the first
+// MemberList implements Changer. Every member is asked at once and the first
 // answer counts: one that is cut off from its peers would hang.
 func (c *client) MemberList(ctx context.Context) (MemberList, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.asking)

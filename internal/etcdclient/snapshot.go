@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -126,10 +127,7 @@ func statusOf(ctx context.Context, member *clientv3.Client, endpoint string) (Me
 
 // Members is the linearizable member list: that it comes shows a quorum.
 func (r *Reader) Members(ctx context.Context) (MemberList, error) {
-	c := &client{asking: bounds.AskEtcd, changing: bounds.ChangeEtcd}
-	for _, member := range r.members {
-		c.members = append(c.members, member)
-	}
+	c := &client{members: slices.Collect(maps.Values(r.members)), asking: bounds.AskEtcd}
 	return c.MemberList(ctx)
 }
 

@@ -2,7 +2,6 @@ package etcdclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -16,14 +15,11 @@ import (
 // the space, if that does not take too long. A revision that is compacted
 // already is no error.
 func (c *client) Compact(ctx context.Context, revision int64) error {
-	err := c.change(ctx, 0, func(ctx context.Context, v voter) error {
+	err := c.change(ctx, fmt.Sprintf("compact to revision %d", revision), 0, func(ctx context.Context, v voter) error {
 		_, err := v.etcd.Compact(ctx, revision, clientv3.WithCompactPhysical())
 		return err
 	})
-	if err != nil && !errors.Is(err, rpctypes.ErrCompacted) {
-		return fmt.Errorf("compact to revision %d: %w", revision, err)
-	}
-	return nil
+	return ignoring(err, rpctypes.ErrCompacted)
 }
 
 // DisarmNoSpace implements Changer.
@@ -32,12 +28,8 @@ func (c *client) DisarmNoSpace(ctx context.Context, id etcd.MemberID) error {
 }
 
 func (c *client) disarm(ctx context.Context, id etcd.MemberID, kind etcdserverpb.AlarmType) error {
-	err := c.change(ctx, 0, func(ctx context.Context, v voter) error {
+	return c.change(ctx, fmt.Sprintf("disarm the %s alarm of %s", kind, id), 0, func(ctx context.Context, v voter) error {
 		_, err := v.etcd.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: uint64(id), Alarm: kind})
 		return err
 	})
-	if err != nil {
-		return fmt.Errorf("disarm the %s alarm of %s: %w", kind, id, err)
-	}
-	return nil
 }

@@ -157,12 +157,7 @@ func (c *Cluster) MoveLeader(_ context.Context, from, to etcd.MemberID) error {
 
 // WriteNoOp implements etcdclient.Changer.
 func (c *Cluster) WriteNoOp(context.Context) error {
-	return c.call("WriteNoOp", func() error {
-		if !c.hasQuorum() {
-			return rpctypes.ErrTimeout
-		}
-		return nil
-	})
+	return c.call("WriteNoOp", func() error { return nil })
 }
 
 // Disarm implements etcdclient.Changer.

@@ -2,16 +2,11 @@ package fake
 
 import (
 	"context"
-
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 )
 
 // Downgrade implements etcdclient.Changer.
 func (c *Cluster) Downgrade(_ context.Context, line string) error {
 	return c.call("Downgrade "+line, func() error {
-		if !c.hasQuorum() {
-			return rpctypes.ErrTimeout
-		}
 		c.lowers = line
 		return nil
 	})
@@ -20,9 +15,6 @@ func (c *Cluster) Downgrade(_ context.Context, line string) error {
 // CancelDowngrade implements etcdclient.Changer.
 func (c *Cluster) CancelDowngrade(context.Context) error {
 	return c.call("CancelDowngrade", func() error {
-		if !c.hasQuorum() {
-			return rpctypes.ErrTimeout
-		}
 		c.lowers = ""
 		return nil
 	})
