@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
@@ -24,7 +25,7 @@ func addMember(w *world) *Decision {
 	if len(missing) == 0 {
 		return nil
 	}
-	reason := w.entryReason(ordinalOf(w, missing[0]))
+	reason := w.entryReason(slices.IndexFunc(w.Members, func(m Member) bool { return m.Name == missing[0].Name }))
 	n, sound := len(w.voters()), len(w.inQuorumWithout(0))
 	if len(ready) == 0 && len(w.Full()) > 0 && (n == 1 || etcd.HasQuorum(sound-1, n)) {
 		return nil // nobody can write: that comes first, where one of the others can be done without
@@ -58,13 +59,4 @@ func misbound(missing []Member) string {
 func (m Member) enterable() bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.ID != "" &&
 		m.Agent.Volume.Contents == memberapi.ContentsEmpty && m.Agent.Volume.Authorization == nil && m.Claim != nil && !m.Claim.Deleting
-}
-
-func ordinalOf(w *world, m Member) int {
-	for i := range w.Members {
-		if w.Members[i].Name == m.Name {
-			return i
-		}
-	}
-	return -1
 }

@@ -1,6 +1,9 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Rotation is the replacement of a cluster's authorities by new ones.
 type Rotation struct {
@@ -49,10 +52,8 @@ func finishRotationStep(w *world) *Decision {
 	if r == nil || !r.Lagging || !w.Remembers() || len(w.Certificates.Foreign) > 0 {
 		return nil
 	}
-	for _, s := range w.voters() {
-		if s.at == nil || s.at.Trust != TrustLoaded {
-			return nil
-		}
+	if slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.at == nil || s.at.Trust != TrustLoaded }) {
+		return nil
 	}
 	return act(RotateAuthorities{r.Name, r.Stage}, ReasonRotatingAuthorities, rotationStep(r))
 }

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
@@ -85,25 +86,17 @@ func leftovers(w *world, candidates []Member) *Decision {
 // electable reports whether the members that hold data of one bootstrap are a
 // majority of it.
 func electable(holders []Member) bool {
-	running := 0
-	for _, m := range holders {
-		if m.Agent.Volume.Contents == memberapi.ContentsData {
-			running++
-		}
-	}
-	return etcd.HasQuorum(running, len(holders[0].Agent.Volume.Authorization.Members))
+	running := keep(holders, func(m Member) bool { return m.Agent.Volume.Contents == memberapi.ContentsData })
+	return etcd.HasQuorum(len(running), len(holders[0].Agent.Volume.Authorization.Members))
 }
 
 // sameBootstrap reports whether the candidates are exactly the members of the bootstrap
 // under that token.
 func sameBootstrap(candidates []Member, token string) bool {
-	for _, m := range candidates {
+	return !slices.ContainsFunc(candidates, func(m Member) bool {
 		a := m.Agent.Volume.Authorization
-		if a == nil || a.Token != token || len(a.Members) != len(candidates) {
-			return false
-		}
-	}
-	return true
+		return a == nil || a.Token != token || len(a.Members) != len(candidates)
+	})
 }
 
 // unready refuses a volume that does not itself report that it is empty.

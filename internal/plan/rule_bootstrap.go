@@ -135,7 +135,7 @@ func silent(candidates []Member) []Member {
 // refused stops a bootstrap in which an agent refuses its disk or configuration.
 func refused(candidates []Member) *Decision {
 	for _, m := range candidates {
-		if m.Agent != nil && m.Agent.State == memberapi.StateRefused {
+		if m.refuses() {
 			return blocked(ReasonMemberCannotStart, fmt.Sprintf("%s (%s).", m.Why(), m.Agent.Reason))
 		}
 	}
@@ -148,33 +148,29 @@ func awaitAgents(w *world, candidates, absent []Member) *Decision {
 	if len(absent) > 0 {
 		message += " Waiting for " + whys(absent) + "."
 	}
-	if reasonOf(absent, "") != "" {
+	if reasonOf(absent) != "" {
 		message += w.wayBack()
 	}
 	return await(absent, ReasonPodsStarting, message)
 }
 
-// await waits for members. A trouble that only a person can fix is Blocked,
-// so that it shows as Stalled.
+// await waits for members. A trouble that only a person can fix is Blocked, so that it shows as
+// Stalled: Kubernetes says what is missing, or the agent refuses to run.
 func await(absent []Member, reason Reason, message string) *Decision {
-	if d := hindered(absent, message); d != nil {
-		return d
-	}
-	return wait(reason, message)
-}
-
-// troubled tells the trouble of members, if there is any.
-func troubled(absent []Member, message string) *Decision {
-	reason := reasonOf(absent, "")
-	switch {
-	case reason == "":
-		return nil
-	case slices.ContainsFunc(absent, func(m Member) bool { return m.Trouble != nil && !m.Trouble.Passing }):
-		return blocked(reason, message)
+	switch trouble := reasonOf(absent); {
+	case trouble != "" && slices.ContainsFunc(absent, Member.held):
+		return blocked(trouble, message)
+	case trouble != "":
+		return wait(trouble, message)
+	case slices.ContainsFunc(absent, Member.refuses):
+		return blocked(ReasonMemberCannotStart, message)
 	default:
 		return wait(reason, message)
 	}
 }
+
+// held reports whether a member has a trouble that does not end by itself.
+func (m Member) held() bool { return m.Trouble != nil && !m.Trouble.Passing }
 
 // answering takes the quorum's own word: a cluster that these members were
 // authorized for and that gives a linearizable answer is formed.

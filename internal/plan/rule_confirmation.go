@@ -59,14 +59,10 @@ func (w *world) late() []Member {
 	if b == nil || b.Discarding || !w.HasQuorum(w.Record.ClusterID) || !w.foundedBy(b) {
 		return nil
 	}
-	var late []Member
-	for _, m := range authorizable(b, w.Members) {
+	return keep(authorizable(b, w.Members), func(m Member) bool {
 		entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
-		if listed && !entry.Started() {
-			late = append(late, m)
-		}
-	}
-	return late
+		return listed && !entry.Started()
+	})
 }
 
 // foundedBy reports whether the cluster is the one of that bootstrap, as a member says.

@@ -58,17 +58,8 @@ func (w *world) defragment(s listedMember, why string, reason Reason) *Decision 
 // nextDefragment picks the voter that is defragmented next, and says why. What
 // was begun with one is gone on with.
 func (w *world) nextDefragment() (next listedMember, why string, found bool) {
-	least := 0
-	for _, s := range w.voters() {
-		because := w.fragmented(s)
-		if because == "" {
-			continue
-		}
-		if turn := w.turn(s); !found || turn <= least { // of equals the highest ordinal
-			next, why, least, found = s, because, turn, true
-		}
-	}
-	return next, why, found
+	next, found = w.firstInTurn(func(s listedMember) bool { return w.fragmented(s) == "" })
+	return next, w.fragmented(next), found
 }
 
 // fragmented says why a voter is to be defragmented; empty when it is not.

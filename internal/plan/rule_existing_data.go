@@ -77,7 +77,7 @@ func (m Member) remembers() bool {
 func (w *world) unheard() []Member {
 	return keep(w.Members, func(m Member) bool {
 		marked := m.Claim != nil && m.Claim.Formed != 0 && !m.Claim.Deleting
-		return marked && m.Agent == nil && m.Loss == "" && (m.Trouble == nil || m.Trouble.Passing)
+		return marked && m.Agent == nil && m.Loss == "" && !m.held()
 	})
 }
 

@@ -11,7 +11,7 @@ import (
 
 // A database that has reached its quota raises the NOSPACE alarm, and then no
 // member of the cluster takes a write before the alarm is disarmed. Where there
-// is space to be had, space takes it. Where there is none, noSpace says so,
+// is space to be had, fullDatabase takes it. Where there is none, noSpace says so,
 // after all that may bring some: a rollout with a larger quota above all.
 
 // crowded reports whether so many bytes are too near to a quota to end the alarm:

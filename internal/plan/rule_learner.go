@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
@@ -56,10 +57,8 @@ func (w *world) bringUp(s listedMember) *Decision {
 // entryReason tells growth from replacement: a voter with a higher number
 // means that this one was there before.
 func (w *world) entryReason(ordinal int) Reason {
-	for _, s := range w.voters() {
-		if s.ordinal > ordinal {
-			return ReasonReplacing
-		}
+	if slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.ordinal > ordinal }) {
+		return ReasonReplacing
 	}
 	return ReasonScalingOut
 }

@@ -59,12 +59,7 @@ func (w *world) waitingFor(entries []listedMember) string {
 // othersServe reports whether clients are sent to another voter, so that their
 // Service does not become empty.
 func (w *world) othersServe(s listedMember) bool {
-	for _, other := range w.inQuorumWithout(s.entry.ID) {
-		if other.at.Clients == ClientsWelcome && other.at.Ready {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(w.inQuorumWithout(s.entry.ID), func(o listedMember) bool { return o.at.Clients == ClientsWelcome && o.at.Ready })
 }
 
 // handOver moves leadership away from a member, preferably to one that need not

@@ -20,22 +20,7 @@ func membersNotReady(w *world) *Decision {
 		return d
 	}
 	message := fmt.Sprintf("The cluster has a quorum. Waiting for %s.%s", whys(absent), w.declarable(entries))
-	if d := hindered(absent, message); d != nil {
-		return d
-	}
-	return wait(ReasonMemberNotReady, message)
-}
-
-// hindered answers members that will not come back before somebody does
-// something: Kubernetes says what is missing, or the agent refuses to run.
-func hindered(absent []Member, message string) *Decision {
-	if d := troubled(absent, message); d != nil {
-		return d
-	}
-	if slices.ContainsFunc(absent, Member.refuses) {
-		return blocked(ReasonMemberCannotStart, message)
-	}
-	return nil
+	return await(absent, ReasonMemberNotReady, message)
 }
 
 // steady says that all is as it shall be.

@@ -76,7 +76,7 @@ func (w *world) between(a, b int) []etcd.MemberName {
 func (w *world) misplaced(m Member) *Decision {
 	id, counted := w.foreignTo(m)
 	if m.Claim == nil || !counted || w.listed(m) || m.Claim.Foreign || m.hasForeignVolume() {
-		return nil // of a copy that its agent knows, entrances tells
+		return nil // of a copy that its agent knows, addMember tells
 	}
 	for _, s := range w.listedMembers() {
 		if s.entry.ID == id && s.at != nil && w.holds(*s.at) && s.at.Agent.Volume.Authorization.MemberID == id {

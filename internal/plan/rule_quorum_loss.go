@@ -34,7 +34,7 @@ func quorumLoss(w *world) *Decision {
 		return d
 	}
 	absent := keep(present, func(m Member) bool { return !m.Healthy() })
-	hindered := slices.ContainsFunc(absent, func(m Member) bool { return m.refuses() || m.Trouble != nil && !m.Trouble.Passing })
+	hindered := slices.ContainsFunc(absent, func(m Member) bool { return m.refuses() || m.held() })
 	if w.Waking && !hindered && len(absent) > 0 {
 		return wait(ReasonWaking, fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", whys(absent)))
 	}

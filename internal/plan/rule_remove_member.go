@@ -68,9 +68,7 @@ func (w *world) outgoing(s listedMember) string {
 		return why
 	}
 	switch {
-	case s.ordinal >= w.Replicas && !w.surges():
-		return fmt.Sprintf("spec.replicas is %d", w.Replicas)
-	case s.ordinal > w.Replicas:
+	case s.ordinal >= w.Replicas && !w.surges(), s.ordinal > w.Replicas:
 		return fmt.Sprintf("spec.replicas is %d", w.Replicas)
 	case w.wrongClass(*s.at):
 		return fmt.Sprintf("its volume has StorageClass %q and the spec asks for %q", s.at.Claim.Class, w.StorageClass)

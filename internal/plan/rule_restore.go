@@ -80,7 +80,7 @@ func bringing(w *world, candidates []Member) *Decision {
 	if src == nil {
 		return wait(ReasonRestoring, "The backup to restore is not known yet.")
 	}
-	staged := stagedEverywhere(candidates, src.SHA256)
+	staged := lacking(candidates, src.SHA256) == ""
 	switch {
 	case src.Sending == SendingDone && staged:
 		return unfitting(w, src)
@@ -123,10 +123,6 @@ func unfitting(w *world, src *Origin) *Decision {
 		return nil
 	}
 	return blocked(ReasonIncompatibleVersion, fmt.Sprintf("The backup %s was made by etcd %s, and etcd %s cannot read it. Set spec.version to a release of %s, or of the next minor version.", src.Where, src.Version, w.Version, from.Line()))
-}
-
-func stagedEverywhere(candidates []Member, sha256 string) bool {
-	return lacking(candidates, sha256) == ""
 }
 
 // hasSnapshot reports whether a snapshot lies on a volume, be it that it is restored.

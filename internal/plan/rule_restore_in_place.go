@@ -225,11 +225,16 @@ func complete(w *world, rec *Restoration) *Decision {
 	if w.withdrawn(rec) {
 		return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q was deleted after the cluster had formed again. The restored data stays.", rec.Name))
 	}
-	unwell := slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.at == nil || !s.at.Healthy() })
-	if unwell || !w.HasQuorum(w.Record.ClusterID) || len(w.learners()) > 0 || len(w.voters()) < w.Replicas {
+	if !w.HasQuorum(w.Record.ClusterID) || !w.allServe() {
 		return nil
 	}
 	return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q is complete: all %d members serve the restored data.", rec.Name, len(w.voters())))
+}
+
+// allServe reports whether the members are as many as the spec asks for or more, and all of them healthy voters.
+func (w *world) allServe() bool {
+	unwell := slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.at == nil || !s.at.Healthy() })
+	return !unwell && len(w.learners()) == 0 && len(w.voters()) >= w.Replicas
 }
 
 // formerVolumes deletes claims of other epochs: those whose time has passed, and those of

@@ -129,8 +129,7 @@ func (w *world) unapproved() *Decision {
 
 // mayBeFixed reports whether what the spec asks for now may be what a member that does not run lacks.
 func (m Member) mayBeFixed() bool {
-	held := m.Pod == PodPending && m.Trouble != nil && !m.Trouble.Passing
-	return m.Stale != "" && (m.refuses() || m.crashes() || held)
+	return m.Stale != "" && (m.refuses() || m.crashes() || m.Pod == PodPending && m.held())
 }
 
 func (w *world) awaitApproval(s listedMember, change string) *Decision {
@@ -147,12 +146,13 @@ func (w *world) nextRestart() (listedMember, bool) {
 
 // nextStale is the first of those that have to restart. A follower that was begun with is gone on with.
 func (w *world) nextStale() (listedMember, bool) {
-	var next listedMember
-	least, found := 0, false
-	for _, s := range w.voters() {
-		if s.at == nil || s.at.Stale == "" || w.outgoing(s) != "" {
-			continue
-		}
+	return w.firstInTurn(func(s listedMember) bool { return s.at == nil || s.at.Stale == "" || w.outgoing(s) != "" })
+}
+
+// firstInTurn is the voter whose turn comes first, but for those that are spared.
+func (w *world) firstInTurn(spared func(listedMember) bool) (next listedMember, found bool) {
+	least := 0
+	for _, s := range slices.DeleteFunc(w.voters(), spared) {
 		if turn := w.turn(s); !found || turn <= least { // of equals the highest ordinal
 			next, least, found = s, turn, true
 		}
@@ -160,7 +160,7 @@ func (w *world) nextStale() (listedMember, bool) {
 	return next, found
 }
 
-// turn orders the restarts.
+// turn orders restarts and defragmentations.
 func (w *world) turn(s listedMember) int {
 	switch {
 	case !w.inQuorum(s):
@@ -217,28 +217,17 @@ func (w *world) approval(s listedMember) string {
 // notReady are the voters other than one without which no other may be taken away,
 // even for a moment.
 func (w *world) notReady(but listedMember) []listedMember {
-	var found []listedMember
-	for _, s := range w.voters() {
-		fit := w.inQuorum(s) && s.at.Ready && w.caughtUp(s)
-		if s.entry.ID != but.entry.ID && !fit {
-			found = append(found, s)
-		}
-	}
-	return found
+	return slices.DeleteFunc(w.voters(), func(s listedMember) bool {
+		return s.entry.ID == but.entry.ID || w.inQuorum(s) && s.at.Ready && w.caughtUp(s)
+	})
 }
 
 // whyNotReady says of each what it lacks.
 func (w *world) whyNotReady(entries []listedMember) string {
-	var out string
-	for i, s := range entries {
-		if i > 0 {
-			out += "; "
-		}
+	return strings.Join(collect(entries, func(s listedMember) string {
 		if w.inQuorum(s) && !w.caughtUp(s) {
-			out += fmt.Sprintf("%s: it is catching up with the leader", s.at.Name)
-			continue
+			return fmt.Sprintf("%s: it is catching up with the leader", s.at.Name)
 		}
-		out += w.whyOutOfQuorum([]listedMember{s})
-	}
-	return out
+		return w.whyOutOfQuorum([]listedMember{s})
+	}), "; ")
 }

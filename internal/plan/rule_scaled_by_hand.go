@@ -7,7 +7,7 @@ import (
 )
 
 // scaledByHand starts the pods of members again that ended because somebody scaled the
-// StatefulSet, as tools do that save money at night. While a quorum answers, size does so by
+// StatefulSet, as tools do that save money at night. While a quorum answers, podCount does so by
 // the member list.
 func scaledByHand(w *world) *Decision {
 	if !w.formed() || w.Hibernated || w.Pods == NoStatefulSet || w.Etcd.Reached {

@@ -20,7 +20,7 @@ func staleClaims(w *world) *Decision {
 			continue
 		}
 		if w.misplaced(m) != nil {
-			continue // the others are cared for, and cleared or entrances tells it
+			continue // the others are cared for, and staleClaimProgress or addMember tells it
 		}
 		if m.Claim.Deleting && (i >= w.Pods || m.Pod == PodAbsent || m.Pod == PodTerminating) {
 			continue // it goes by itself; whoever needs its name waits
@@ -36,7 +36,7 @@ func (w *world) isLeftover(ordinal int, m Member) bool {
 	case m.Claim == nil, w.listed(m), m.Claim.ByHand && !w.heldFormer(m):
 		return false
 	case m.Claim.Foreign, m.hasForeignVolume() && w.countedElsewhere(m):
-		return false // entrances tells the way out
+		return false // addMember tells the way out
 	}
 	return ordinal >= w.Pods || ordinal < w.target() && w.used(m)
 }

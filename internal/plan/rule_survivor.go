@@ -116,7 +116,7 @@ func (w *world) recover(rec *Restoration) *Decision {
 // noCandidate reports whether nobody can survive any more: all members are known, and none that
 // has data is a voter.
 func (w *world) noCandidate(f survey) bool {
-	told := !slices.ContainsFunc(f.holders, func(m Member) bool { return len(m.Agent.Listed) == 0 && !m.follows() })
+	told := !slices.ContainsFunc(f.holders, Member.listsNobody)
 	return told && len(f.unknown) == 0 && len(f.foreign) == 0 && len(keep(f.holders, Member.votes)) == 0
 }
 
@@ -130,10 +130,15 @@ func (w *world) forget(rec *Restoration) *Decision {
 	if !w.withdrawn(rec) {
 		why = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", w.Request.Instead, rec.Name)
 	}
+	return w.cancel(rec, why, " Cancelling the recovery, which cannot be completed.")
+}
+
+// cancel lets etcd start again where it is halted, and then forgets the restore.
+func (w *world) cancel(rec *Restoration, why, more string) *Decision {
 	if halted := w.halted(""); len(halted) > 0 {
 		return w.release(halted, why)
 	}
-	return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, why+". Cancelling the recovery, which cannot be completed.")
+	return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, why+"."+more)
 }
 
 // survived reports whether a member says that it has become a cluster of its own.
@@ -160,16 +165,13 @@ func (w *world) again(rec *Restoration, f survey) *Decision {
 	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum was lost again after EtcdRestore %q. Bring the members back. If one will never run again, delete the EtcdRestore and apply another one.", rec.Name))
 }
 
-// undo lets etcd start again, and then forgets.
+// undo ends a restore from a survivor that was deleted, or is not needed.
 func (w *world) undo(rec *Restoration) *Decision {
 	why := fmt.Sprintf("EtcdRestore %q was deleted before the recovery", rec.Name)
 	if !w.withdrawn(rec) {
 		why = fmt.Sprintf("EtcdRestore %q is not needed: the members that are back are a quorum", rec.Name)
 	}
-	if halted := w.halted(""); len(halted) > 0 {
-		return w.release(halted, why)
-	}
-	return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, why+".")
+	return w.cancel(rec, why, "")
 }
 
 // forceNewCluster stops those that are there, picks the one that has most, puts the lost ones
@@ -231,18 +233,10 @@ func (f lostMember) ends() bool {
 // has survived.
 func (w *world) recovered(rec *Restoration) *Decision {
 	if rec.Chosen == 0 {
-		if halted := w.halted(""); len(halted) > 0 {
-			return w.release(halted, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", rec.Name))
-		}
-		return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum.", rec.Name))
+		return w.cancel(rec, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", rec.Name), "")
 	}
 	halted := keep(w.Members, func(m Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })
-	for _, s := range w.voters() {
-		if s.at == nil || !s.at.Healthy() {
-			return nil
-		}
-	}
-	if len(halted) > 0 || len(w.learners()) > 0 || len(w.voters()) < w.Replicas {
+	if len(halted) > 0 || !w.allServe() {
 		return nil
 	}
 	return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q is complete: all %d members serve the recovered data.", rec.Name, len(w.voters())))

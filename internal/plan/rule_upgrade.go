@@ -120,7 +120,7 @@ func (w *world) inTheWay(from, to etcd.Version, hasTo string) *Decision {
 	if learners := w.learners(); len(learners) > 0 {
 		return wait(ReasonRollingOut, fmt.Sprintf("%s once no member is a learner. Waiting for %s.", hasTo, w.whyOutOfQuorum(learners)))
 	}
-	returns := slices.ContainsFunc(w.Members, func(m Member) bool { return m.Agent != nil && lineOf(m.Agent.Binary) == to.Line() })
+	returns := w.anyRuns(to)
 	if unfit := w.notReady(listedMember{}); len(unfit) > 0 && !returns {
 		return awaitListed(unfit, ReasonRollingOut, fmt.Sprintf("%s once every voter is healthy and has caught up. Waiting for %s.", hasTo, w.whyNotReady(unfit)))
 	}

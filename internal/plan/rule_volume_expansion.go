@@ -29,7 +29,7 @@ func (w *world) small(m Member) bool {
 	return m.Claim != nil && !m.Claim.Deleting && m.Claim.Size < w.StorageSize && !w.wrongClass(m)
 }
 
-// volumes says which volumes cannot grow, and which have not grown yet.
+// volumeExpansionProgress says which volumes cannot grow, and which have not grown yet.
 func volumeExpansionProgress(w *world) *Decision {
 	var stuck, growing []string
 	for _, m := range w.Members {

@@ -67,7 +67,7 @@ func StandingOf(desired Desired, observation Observation, decision Decision) Sta
 	case w.Paused || ownership(w) != nil || nameConflicts(w) != nil:
 		return Standing{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case r.Survivor:
-		return w.survivorStanding(r, decision)
+		return w.survivorStanding(decision)
 	}
 	if t := w.hindrance(r); t != nil {
 		return Standing{Blocked: !t.Passing, Reason: t.Reason, Message: t.Message}

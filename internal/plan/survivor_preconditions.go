@@ -14,7 +14,7 @@ func (w *world) unrecoverable(f survey, restore string) *Decision {
 	if d := cmp.Or(w.quorumThere(f), w.silentWithWrites(f)); d != nil {
 		return d
 	}
-	silent := keep(f.holders, func(m Member) bool { return len(m.Agent.Listed) == 0 && !m.follows() })
+	silent := keep(f.holders, Member.listsNobody)
 	voters := keep(f.holders, Member.votes)
 	switch {
 	case w.Hibernated:
@@ -33,6 +33,9 @@ func (w *world) unrecoverable(f survey, restore string) *Decision {
 // follows reports whether a learner believes in a leader, as it does for ever: it
 // tells nobody's list, and is nobody's quorum.
 func (m Member) follows() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.IsLearner }
+
+// listsNobody reports whether a member has yet to say who is in its cluster.
+func (m Member) listsNobody() bool { return len(m.Agent.Listed) == 0 && !m.follows() }
 
 // quorumThere answers members that are a quorum, or have one.
 func (w *world) quorumThere(f survey) *Decision {

@@ -6,7 +6,7 @@ import (
 )
 
 // survivorStanding is how far a restore from a survivor is that has not begun.
-func (w *world) survivorStanding(_ *Request, d Decision) Standing {
+func (w *world) survivorStanding(d Decision) Standing {
 	if w.HasQuorum(w.Record.ClusterID) {
 		return Standing{Blocked: true, Reason: ReasonQuorumAvailable, Message: "The cluster has a quorum, so no recovery is needed, and nothing was changed. Delete the EtcdRestore: if it stays, it recovers the cluster unasked as soon as quorum is lost."}
 	}

@@ -62,7 +62,7 @@ func (w *world) verdictByEvidence(m Member) (verdict, string) {
 	case m.Claim == nil && m.Pod == PodAbsent && len(w.idsOf(m)) == 0:
 		return verdictEmpty, why
 	case w.Ephemeral && m.Pod == PodPending: // its volume is as new as the pod
-		if reasonOf([]Member{m}, "") == ReasonUnschedulable {
+		if reasonOf([]Member{m}) == ReasonUnschedulable {
 			return verdictEmpty, why
 		}
 		return verdictNew, why

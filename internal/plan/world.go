@@ -88,14 +88,14 @@ func (m Member) stateClause() string {
 	}
 }
 
-// reasonOf returns the first trouble's reason, or a fallback.
-func reasonOf(ms []Member, fallback Reason) Reason {
+// reasonOf returns the first trouble's reason; empty where there is none.
+func reasonOf(ms []Member) Reason {
 	for _, m := range ms {
 		if m.Trouble != nil {
 			return m.Trouble.Reason
 		}
 	}
-	return fallback
+	return ""
 }
 
 // withPods are the members that have a pod, in whatever state.
