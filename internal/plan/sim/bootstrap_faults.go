@@ -61,8 +61,7 @@ func (w *World) diesHaving(s *steps, v verb, i int, reached uint8) {
 	next, o := *w, w.pending
 	next.pending, o.members = order{}, reached
 	next.finish(o)
-	s.add(v, i, next)
-	(*s)[len(*s)-1].text = w.pending.String()
+	s.addTold(v, i, next, w.pending.String())
 }
 
 // judgeBootstrap says which rule of a bootstrap an action breaks, by nothing but what was
@@ -122,10 +121,8 @@ func judgeConfirm(a plan.ConfirmFormed, o *plan.Observation) Breach {
 			return "an empty volume is to serve clients"
 		}
 	}
-	switch {
-	case o.Record.ClusterID != a.ClusterID:
+	if o.Record.ClusterID != a.ClusterID {
 		return "clients are to be served before the cluster is recorded"
-	default:
-		return when(!etcd.HasQuorum(marked, len(o.Members)), "clients are to be served before the claims of a quorum are marked")
 	}
+	return when(!etcd.HasQuorum(marked, len(o.Members)), "clients are to be served before the claims of a quorum are marked")
 }

@@ -1,6 +1,10 @@
 package sim
 
-import "github.com/quorate/quorate/internal/etcd"
+import (
+	"math/bits"
+
+	"github.com/quorate/quorate/internal/etcd"
+)
 
 // elect makes a voter that runs the leader, if a quorum gives it its votes:
 // those whose log is not longer.
@@ -40,17 +44,19 @@ func (w *World) write(holders uint8) bool {
 }
 
 // commit writes a change of the membership to all voters that run.
-func (w *World) commit() {
-	var holders uint8
+func (w *World) commit() { w.write(w.upVoters()) }
+
+// upVoters is the set of the voters that run.
+func (w *World) upVoters() (set uint8) {
 	for i := range w.nodes {
 		if n := &w.nodes[i]; n.voter() && n.up() {
-			holders |= 1 << i
+			set |= 1 << i
 		}
 	}
-	w.write(holders)
+	return set
 }
 
-// no-op entry commits an entry that changes nothing.
+// nudge commits an entry that changes nothing.
 func (w *World) nudge() {
 	if w.reached() {
 		w.commit()
@@ -64,87 +70,71 @@ func (w *World) quorums() (sets []uint8) {
 	if !w.serves() || w.alarm.id != 0 || !served || w.only == surviving || w.simple() && w.bootstrap.wrote {
 		return nil
 	}
-	var up uint8
-	for i := range w.nodes {
-		if n := &w.nodes[i]; n.voter() && n.up() {
-			up |= 1 << i
-		}
-	}
+	up := w.upVoters()
 	if w.simple() {
 		return []uint8{up}
 	}
 	want := etcd.Quorum(w.size())
 	for set := uint8(1); set < 1<<ordinals; set++ {
-		if set&^up == 0 && set&(1<<w.leader) != 0 && ones(set) == want {
+		if set&^up == 0 && set&(1<<w.leader) != 0 && bits.OnesCount8(set) == want {
 			sets = append(sets, set)
 		}
 	}
 	return sets
 }
 
-func ones(set uint8) (count int) {
-	for ; set != 0; set &= set - 1 {
-		count++
-	}
-	return count
-}
-
 // addLearner is MemberAddAsLearner under StrictReconfigCheck. A world may be
 // told to forget what a learner is, to see that this is found.
-func (w *World) addLearner(i int) bool {
+func (w *World) addLearner(i int) {
 	n := &w.nodes[i]
 	voters := w.size()
 	enough := voters == 1 || w.connected() >= etcd.Quorum(voters+1)
 	if !w.reached() || n.id != 0 || w.learners() > 0 || !enough {
-		return false
+		return
 	}
 	w.commit()
 	n.id, n.learner, n.started, n.bootstrapped = fresh, !w.laws.AddsVoters, false, false
 	w.breach(!n.learner, "a member is added as a voter")
-	return true
 }
 
 // promote is MemberPromote: refused under 90 % of the leader's log.
-func (w *World) promote(i int, id uint8) bool {
+func (w *World) promote(i int, id uint8) {
 	n := &w.nodes[i]
 	if !w.reached() || n.id != id || !n.learner || !n.up() || n.log == far {
-		return false
+		return
 	}
 	started := w.voters(func(_ int, n *node) bool { return n.started }) + 1
 	if started < etcd.Quorum(w.size()+1) {
-		return false
+		return
 	}
 	w.commit()
 	n.learner = false
-	return true
 }
 
 // remove is MemberRemove under StrictReconfigCheck: one that is down may always
 // go, one that runs only if the rest is connected.
-func (w *World) remove(i int, id uint8) bool {
+func (w *World) remove(i int, id uint8) {
 	n := &w.nodes[i]
 	if !w.reached() || n.id != id {
-		return false
+		return
 	}
 	if n.voter() {
 		rest := w.size() - 1
 		started := w.voters(func(k int, n *node) bool { return k != i && n.started })
 		others := w.voters(func(k int, n *node) bool { return k != i && n.up() })
 		if rest == 0 || started < etcd.Quorum(rest) || n.up() && others < etcd.Quorum(rest) {
-			return false
+			return
 		}
 	}
 	w.commit()
 	n.id = 0
-	return true
 }
 
 // moveLeader hands leadership to a voter that runs: it catches up first.
-func (w *World) moveLeader(from, to ref) bool {
+func (w *World) moveLeader(from, to ref) {
 	n := &w.nodes[to.ordinal]
 	if w.leader != from.ordinal || w.nodes[from.ordinal].id != from.id || n.id != to.id || !n.voter() || !n.up() || w.nodes[from.ordinal].hidden {
-		return false
+		return
 	}
 	w.leader, n.log = to.ordinal, current
-	return true
 }

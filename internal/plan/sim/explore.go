@@ -42,12 +42,8 @@ type Options struct {
 	// Restores: nothing is explored but restores of a backup in place.
 	Restores bool
 	Laws     Laws
-	// Prepare changes the world at the beginning, as a user might.
-	Prepare func(*World)
 	// Stop ends the exploration early; nil: never.
 	Stop func() bool
-	// known are breaches that are let pass.
-	known []string
 }
 
 // Result is what an exploration found.
@@ -116,9 +112,6 @@ func (o Options) start() World {
 	if o.Rewinds {
 		w.backUp()
 	}
-	if o.Prepare != nil {
-		o.Prepare(&w)
-	}
 	return w.normal()
 }
 
@@ -143,7 +136,7 @@ func Explore(o Options) Result {
 		queue = queue[1:]
 		depth := edges[at].depth
 		r.Depth = int(depth)
-		if o.breaks(w, rests) != "" {
+		if w.firstBreach(rests) != "" {
 			r.States = len(edges)
 			r.Story = storyOf(start, edges, at)
 			r.Counterexample = o.Tell(r.Story)

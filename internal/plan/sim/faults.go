@@ -157,14 +157,10 @@ func (w *World) operatorFaults(s *steps) {
 	if o.kind == nothing {
 		return
 	}
-	named := func(v verb, next World) {
-		s.add(v, 0, next)
-		(*s)[len(*s)-1].text = o.String()
-	}
 	next := *w
 	next.pending = order{}
 	if w.only != surviving { // where that costs nothing: see chance
-		named(fails, next)
+		s.addTold(fails, 0, next, o.String())
 	}
 	if next.late.kind == nothing && !w.fleeting(o) {
 		hung := next
@@ -172,7 +168,7 @@ func (w *World) operatorFaults(s *steps) {
 		if w.only == surviving && o.members != 0 {
 			hung.late.members = o.members & -o.members // they are asked one after the other
 		}
-		named(hangs, hung)
+		s.addTold(hangs, 0, hung, o.String())
 	}
 	if o.kind == joinMember && o.step > 0 {
 		short := next
@@ -186,7 +182,7 @@ func (w *World) operatorFaults(s *steps) {
 		return
 	}
 	if rest := next.do(o); rest.kind != nothing {
-		named(dies, next)
+		s.addTold(dies, 0, next, o.String())
 	}
 }
 

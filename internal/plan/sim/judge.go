@@ -186,7 +186,7 @@ func (w *World) judgeExit(i int) Breach {
 	}
 }
 
-// to be replaced reports whether a member runs on a volume that ends with its pod.
+// replaced reports whether a member runs on a volume that ends with its pod.
 func (w *World) replaced(i int) bool {
 	return w.nodes[i].claim == deleting && w.sound(i) && !w.nodes[i].hidden
 }

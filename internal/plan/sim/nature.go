@@ -15,7 +15,7 @@ func (w *World) nature(s *steps) {
 	}
 	for i := range w.nodes {
 		w.kubernetes(s, i)
-		w.member1(s, i)
+		w.process(s, i)
 	}
 	if w.serves() {
 		return
@@ -87,8 +87,8 @@ func (w *World) claim(n *node) {
 	n.volume, n.noted = fresh, false
 }
 
-// member1 is what becomes of a process.
-func (w *World) member1(s *steps, i int) {
+// process is what becomes of a process.
+func (w *World) process(s *steps, i int) {
 	n := &w.nodes[i]
 	w.returns(s, i)
 	w.delivery(s, i)
@@ -134,15 +134,13 @@ func (w *World) chance(s *steps) {
 	if w.only == surviving && w.pending.kind != nothing {
 		next := *w
 		next.pending = order{}
-		s.add(fails, 0, next)
-		(*s)[len(*s)-1].text = w.pending.String()
+		s.addTold(fails, 0, next, w.pending.String())
 	}
 	if w.late.kind != nothing {
 		next, o := *w, w.late
 		next.late = order{}
 		next.arrive(o)
-		s.add(arrives, 0, next)
-		(*s)[len(*s)-1].text = o.String()
+		s.addTold(arrives, 0, next, o.String())
 	}
 }
 

@@ -24,8 +24,7 @@ func (w *World) operator(s *steps) {
 			next.finish(next.pending) // agents are asked at once: see reachesSome
 			next.pending = order{}
 		}
-		s.add(acts, 0, next)
-		(*s)[len(*s)-1].text = w.pending.String()
+		s.addTold(acts, 0, next, w.pending.String())
 		return
 	}
 	d := w.Decide(false)
@@ -50,11 +49,8 @@ func (w *World) operator(s *steps) {
 	} else if w.bootstrap.formed == 0 || w.simple() {
 		next.broken = judgeBootstrap(d.Action, w.observe(false))
 	}
-	if w.spec.paused {
-		next.breach(true, "a paused cluster is acted on")
-	}
-	s.add(decides, 0, next)
-	(*s)[len(*s)-1].text = d.Action.String()
+	next.breach(w.spec.paused, "a paused cluster is acted on")
+	s.addTold(decides, 0, next, d.Action.String())
 }
 
 // scope is what a world is about. What changes a formed cluster is explored from New, and left

@@ -105,13 +105,7 @@ func (o order) String() string {
 	case slices.Contains([]kind{disarm, renewClaims, apply, followSpec, validate, issue, rotate}, o.kind):
 		return kindNames[o.kind]
 	case o.members != 0:
-		var of []string
-		for i := range ordinals {
-			if o.members&(1<<i) != 0 {
-				of = append(of, string(names[i]))
-			}
-		}
-		return kindNames[o.kind] + " " + strings.Join(of, ", ")
+		return kindNames[o.kind] + " " + namesOf(o.members, ", ")
 	default:
 		return fmt.Sprintf("%s demo-%d", kindNames[o.kind], o.at)
 	}

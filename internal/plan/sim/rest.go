@@ -44,13 +44,8 @@ func (w World) comesToRest(rests visited) (broken, after string) {
 }
 
 // silent counts the members of which the operator hears nothing.
-func (w *World) silent() (count int) {
-	for i := range w.nodes {
-		if n := &w.nodes[i]; n.id != 0 && (n.down || n.hidden || n.reaches != everybody) {
-			count++
-		}
-	}
-	return count
+func (w *World) silent() int {
+	return w.count(func(n *node) bool { return n.id != 0 && (n.down || n.hidden || n.reaches != everybody) })
 }
 
 // goesOn follows a world to its end. Worlds known to rest are remembered.
@@ -189,7 +184,7 @@ func (w *World) imperfect(d plan.Decision) string {
 		if i >= replicas {
 			continue
 		}
-		if why := w.member2(i); why != "" {
+		if why := w.imperfectMember(i); why != "" {
 			return fmt.Sprintf("demo-%d %s", i, why)
 		}
 	}
@@ -209,7 +204,7 @@ func (s statefulSet) imperfect(spec spec) string {
 	}
 }
 
-func (w *World) member2(i int) string {
+func (w *World) imperfectMember(i int) string {
 	n := &w.nodes[i]
 	switch {
 	case !w.sound(i) || n.log != current || n.unapplied:

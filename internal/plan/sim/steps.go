@@ -1,6 +1,9 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Step is one thing that can happen next.
 type Step struct {
@@ -137,7 +140,7 @@ func (s Step) String() string {
 	case catchesUp, setDeleted, setScaled, unmarked, rewound, reapplied, withdrawn, asks, appliedAgain, timePasses, rotates, hibernates, wakes, pauses, resumes, decides, acts:
 		return text
 	case writes:
-		return fmt.Sprintf(text, setName(uint8(s.at))) //nolint:gosec // a set of ordinals
+		return fmt.Sprintf(text, namesOf(uint8(s.at), " and ")) //nolint:gosec // a set of ordinals
 	case arrives, fails, dies, hangs:
 		return fmt.Sprintf(text, s.text)
 	case reachesOne, missesOne:
@@ -147,18 +150,15 @@ func (s Step) String() string {
 	}
 }
 
-func setName(set uint8) string {
-	name := ""
+// namesOf joins the names of a set of ordinals.
+func namesOf(set uint8, between string) string {
+	var of []string
 	for i := range ordinals {
-		if set&(1<<i) == 0 {
-			continue
+		if set&(1<<i) != 0 {
+			of = append(of, string(names[i]))
 		}
-		if name != "" {
-			name += " and "
-		}
-		name += string(names[i])
 	}
-	return name
+	return strings.Join(of, between)
 }
 
 // steps gathers what may happen next.
@@ -167,6 +167,12 @@ type steps []Step
 func (s *steps) add(v verb, at int, to World) {
 	*s = append(*s, Step{verb: v, at: int8(at), to: to}) //nolint:gosec // a small number
 	(*s)[len(*s)-1].to.normalize()
+}
+
+// addTold adds a step with the text of what the operator does in it.
+func (s *steps) addTold(v verb, at int, to World, text string) {
+	s.add(v, at, to)
+	(*s)[len(*s)-1].text = text
 }
 
 // try adds a step that changes something.

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"math/rand/v2"
-	"strings"
+	"slices"
 )
 
 // Walk takes random ways from the start, each of so many steps, and shortens
@@ -31,7 +31,7 @@ func Walk(o Options, seed uint64, ways, steps int) Result {
 			w = s.to
 			seen.add(&w)
 			r.Depth = max(r.Depth, depth+1)
-			if o.breaks(w, rests) == "" {
+			if w.firstBreach(rests) == "" {
 				continue
 			}
 			r.States = len(seen.hashes)
@@ -82,17 +82,12 @@ func choose(random *rand.Rand, all []Step) (Step, bool) {
 	return from[random.IntN(len(from))], true
 }
 
-// breaks says which promise a world breaks, or will.
-func (o Options) breaks(w World, rests visited) string {
+// firstBreach says which promise a world breaks, or will.
+func (w World) firstBreach(rests visited) string {
 	if w.broken != "" {
 		return string(w.broken)
 	}
 	broken, _ := w.comesToRest(rests)
-	for _, known := range o.known {
-		if strings.Contains(broken, known) {
-			return ""
-		}
-	}
 	return broken
 }
 
@@ -101,7 +96,7 @@ func (o Options) shorten(story []string) []string {
 	rests := newVisited()
 	for size := len(story) / 2; size > 0; size /= 2 {
 		for at := 0; at+size <= len(story); {
-			without := append(append([]string(nil), story[:at]...), story[at+size:]...)
+			without := slices.Concat(story[:at], story[at+size:])
 			if shorter, ok := o.play(without, rests); ok {
 				story = shorter
 			} else {
@@ -122,7 +117,7 @@ func (o Options) play(story []string, rests visited) (played []string, broken bo
 		}
 		played = append(played, line)
 		w = s.to
-		if o.breaks(w, rests) != "" {
+		if w.firstBreach(rests) != "" {
 			return played, true
 		}
 	}

@@ -126,10 +126,8 @@ func (w *World) voters(pass func(int, *node) bool) (count int) {
 	return count
 }
 
-func any1(int, *node) bool { return true }
-
 // size is how many voters there are.
-func (w *World) size() int { return w.voters(any1) }
+func (w *World) size() int { return w.count((*node).voter) }
 
 // connected is how many voters run.
 func (w *World) connected() int { return w.voters(func(_ int, n *node) bool { return n.up() }) }
@@ -141,13 +139,8 @@ func (w *World) quorate() bool { return etcd.HasQuorum(w.connected(), w.size()) 
 func (w *World) serves() bool { return w.leader != nobody }
 
 // learners is how many learners there are.
-func (w *World) learners() (count int) {
-	for i := range w.nodes {
-		if n := &w.nodes[i]; n.id != 0 && n.learner {
-			count++
-		}
-	}
-	return count
+func (w *World) learners() int {
+	return w.count(func(n *node) bool { return n.id != 0 && n.learner })
 }
 
 // reached reports whether the operator gets a linearizable member list.
