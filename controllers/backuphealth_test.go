@@ -31,8 +31,8 @@ func TestBackupHealthy(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, nil)
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 */6 * * *" })
-	verified := func() float64 { return s.gauge("last_verified_backup_timestamp_seconds") }
-	well := func() float64 { return s.gauge("backup_healthy") }
+	verified := func() float64 { return gaugeOf(t, s.c, "quorate_cluster_last_verified_backup_timestamp_seconds") }
+	well := func() float64 { return gaugeOf(t, s.c, "quorate_cluster_backup_healthy") }
 	s.look()
 	s.healthy(metav1.ConditionUnknown, v1alpha1.ReasonNoBackup, `EtcdBackupSchedule "often" makes one at`)
 	if n := verified(); n != -1 {
@@ -64,12 +64,9 @@ func TestBackupHealthy(t *testing.T) {
 
 	// The backups of a former cluster of that name are none of this one's.
 	for _, name := range s.there() {
-		b := &v1alpha1.EtcdBackup{}
-		get(t, client.ObjectKey{Namespace: s.c.Namespace, Name: name}, b)
+		b := s.backupNow(name)
 		b.Status.ClusterID = "f0"
-		if err := apiServer.Status().Update(t.Context(), b); err != nil {
-			t.Fatal(err)
-		}
+		updateStatus(t, b)
 	}
 	s.healthy(metav1.ConditionUnknown, v1alpha1.ReasonNoBackup, "This cluster has no backups")
 	forgetMetrics(client.ObjectKeyFromObject(s.c))
@@ -78,12 +75,12 @@ func TestBackupHealthy(t *testing.T) {
 	}
 }
 
-// gauge reads a metric of the cluster; -1 when there is none.
-func (s *schedules) gauge(name string) float64 {
-	s.t.Helper()
+// gaugeOf reads a metric of an object; -1 when there is none.
+func gaugeOf(t *testing.T, o client.Object, name string) float64 {
+	t.Helper()
 	families, err := metrics.Registry.Gather()
 	if err != nil {
-		s.t.Fatal(err)
+		t.Fatal(err)
 	}
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
@@ -91,7 +88,7 @@ func (s *schedules) gauge(name string) float64 {
 			for _, label := range m.GetLabel() {
 				of[label.GetName()] = label.GetValue()
 			}
-			if f.GetName() == "quorate_cluster_"+name && of["namespace"] == s.c.Namespace && of["name"] == s.c.Name {
+			if f.GetName() == name && of["namespace"] == o.GetNamespace() && of["name"] == o.GetName() {
 				return m.GetGauge().GetValue()
 			}
 		}

@@ -119,14 +119,10 @@ func (f *formed) replace(o client.Object) {
 	again := o.DeepCopyObject().(client.Object)
 	o.SetFinalizers(nil)
 	update(f.t, o)
-	if err := apiServer.Delete(f.t.Context(), o, client.GracePeriodSeconds(0)); err != nil {
-		f.t.Fatal(err)
-	}
+	remove(f.t, o, client.GracePeriodSeconds(0))
 	again.SetUID("")
 	again.SetResourceVersion("")
-	if err := apiServer.Create(f.t.Context(), again); err != nil {
-		f.t.Fatal(err)
-	}
+	create(f.t, again)
 }
 
 // A pod is dropped by force only when its node does not exist.
@@ -134,16 +130,12 @@ func TestForceDeletePod(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 1, nil)
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: f.pod(0).Spec.NodeName}}
-	if err := apiServer.Create(t.Context(), node); err != nil {
-		t.Fatal(err)
-	}
+	create(t, node)
 	f.refuses(plan.ForceDeletePod{Name: "demo-0"}, "exists")
 	f.untouched(0)
-	if err := apiServer.Delete(t.Context(), node); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, node)
 	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
-	if err := apiServer.Get(t.Context(), client.ObjectKey{Namespace: f.c.Namespace, Name: "demo-0"}, &corev1.Pod{}); !apierrors.IsNotFound(err) {
+	if err := apiServer.Get(t.Context(), keyIn(f.c, "demo-0"), &corev1.Pod{}); !apierrors.IsNotFound(err) {
 		t.Errorf("the pod is still there: %v", err)
 	}
 	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -43,7 +42,7 @@ func TestStaleCacheDecidesNothing(t *testing.T) {
 	}
 	oldClaim := func(o any) { // one that was being deleted, and another is there since
 		if claims, ok := o.(*corev1.PersistentVolumeClaimList); ok {
-			claims.Items[2].DeletionTimestamp = ptrTo(metav1.Now())
+			claims.Items[2].DeletionTimestamp = new(metav1.Now())
 		}
 	}
 	for name, behind := range map[string]func(any){"spec": oldSpec, "claims": oldClaim} {
@@ -59,7 +58,7 @@ func TestStaleCacheDecidesNothing(t *testing.T) {
 				t.Fatalf("on the past is decided %+v, %v: the test shows nothing", seen.decision, err)
 			}
 			before := f.writes.Load()
-			result, err := f.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(f.c)})
+			result, err := f.Reconcile(t.Context(), requestFor(f.c))
 			if err != nil || result.RequeueAfter != conflictPause {
 				t.Errorf("got %+v, %v", result, err)
 			}
@@ -113,7 +112,7 @@ func TestLiveReadFails(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	f.scale(1)
 	f.Observer.Live = deny{apiServer}
-	_, err := f.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(f.c)})
+	_, err := f.Reconcile(t.Context(), requestFor(f.c))
 	if err == nil || errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}

@@ -10,9 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/act"
@@ -39,13 +37,10 @@ func newDrills(t *testing.T) *drills {
 	t.Helper()
 	s := &drills{schedules: newSchedules(t, nil)}
 	s.backup = s.run(true)
-	b := &v1alpha1.EtcdBackup{}
-	get(t, client.ObjectKey{Namespace: s.c.Namespace, Name: s.backup}, b)
+	b := s.backupNow(s.backup)
 	b.Status.SHA256 = restoredSHA256
 	b.Status.HashKV = &v1alpha1.BackupHashKV{Revision: promised.Revision, CompactRevision: promised.CompactRevision, Hash: int64(promised.Hash)}
-	if err := apiServer.Status().Update(t.Context(), b); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, b)
 	s.look()
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Schedule = "0 0 29 2 *" // no other backup comes between
@@ -58,9 +53,7 @@ func newDrills(t *testing.T) *drills {
 func (s *drills) clusters() (found []v1alpha1.EtcdCluster) {
 	s.t.Helper()
 	list := &v1alpha1.EtcdClusterList{}
-	if err := apiServer.List(s.t.Context(), list, client.InNamespace(s.c.Namespace)); err != nil {
-		s.t.Fatal(err)
-	}
+	listInto(s.t, list, client.InNamespace(s.c.Namespace))
 	return slices.DeleteFunc(list.Items, func(c v1alpha1.EtcdCluster) bool { return c.Name == s.c.Name })
 }
 
@@ -79,16 +72,14 @@ func (s *drills) begins() *v1alpha1.EtcdCluster {
 func (s *drills) serves(c *v1alpha1.EtcdCluster) {
 	s.t.Helper()
 	secret, own := &corev1.Secret{}, &corev1.Secret{}
-	get(s.t, client.ObjectKey{Namespace: s.c.Namespace, Name: pki.OperatorTLS.SecretName(s.c.Name)}, secret)
+	get(s.t, keyIn(s.c, pki.OperatorTLS.SecretName(s.c.Name)), secret)
 	own.Namespace, own.Name, own.Data = s.c.Namespace, pki.OperatorTLS.SecretName(c.Name), secret.Data
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "member", Image: "member"}}}}
 	pod.Namespace, pod.Name, pod.Labels = s.c.Namespace, string(builders.PodName(c.Name, 0)), builders.Selector(c.Name)
 	create(s.t, own)
 	create(s.t, pod)
 	pod.Status.PodIP, pod.Status.PodIPs = "127.0.0.9", []corev1.PodIP{{IP: "127.0.0.9"}}
-	if err := apiServer.Status().Update(s.t.Context(), pod); err != nil {
-		s.t.Fatal(err)
-	}
+	updateStatus(s.t, pod)
 	s.shows(c, v1alpha1.ConditionReady, "Steady", "It serves.", func(st *v1alpha1.EtcdClusterStatus) {
 		st.ClusterID = "d1"
 		st.Bootstrap = &v1alpha1.BootstrapRecord{Token: "t", Restore: &v1alpha1.BootstrapRestore{SHA256: restoredSHA256}}
@@ -106,9 +97,7 @@ func (s *drills) shows(c *v1alpha1.EtcdCluster, kind, reason, message string, ch
 		Type: kind, Status: metav1.ConditionTrue, Reason: reason, Message: message, ObservedGeneration: c.Generation,
 		LastTransitionTime: metav1.NewTime(c.CreationTimestamp.Add(42 * time.Second)),
 	})
-	if err := apiServer.Status().Update(s.t.Context(), c); err != nil {
-		s.t.Fatal(err)
-	}
+	updateStatus(s.t, c)
 }
 
 // ended wants that no throw-away cluster is left, and what the drill showed.
@@ -168,32 +157,14 @@ func TestDrillCycle(t *testing.T) {
 		t.Errorf("last_drill_success is %v", got)
 	}
 	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonDrillFailed, `The last drill of EtcdBackupSchedule "often" failed`)
-	if err := apiServer.Delete(t.Context(), s.read()); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, s.read())
 	if _, err := s.pass(); err != nil || s.drillGauge("last_drill_success") != -1 {
 		t.Errorf("the metrics of a schedule that is gone stay: %v", err)
 	}
 }
 
 func (s *drills) drillGauge(name string) float64 {
-	s.t.Helper()
-	families, err := metrics.Registry.Gather()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			of := map[string]string{}
-			for _, label := range m.GetLabel() {
-				of[label.GetName()] = label.GetValue()
-			}
-			if f.GetName() == "quorate_schedule_"+name && of["namespace"] == s.c.Namespace && of["name"] == s.s.Name {
-				return m.GetGauge().GetValue()
-			}
-		}
-	}
-	return -1
+	return gaugeOf(s.t, s.s, "quorate_schedule_"+name)
 }
 
 // A drill that gives no cluster says why: damaged data at once, whatever else in time.
@@ -234,24 +205,11 @@ func TestDrillInterrupted(t *testing.T) {
 	s := newDrills(t)
 	s.look()
 	s.etcd.Hash(promised)
-	harmed := 0
 	for n := range 8 {
-		harm, seen := n/2+1, 0 // the cluster, the status, what it showed, the deletion
-		fail := func(string, runtime.Object) error {
-			if seen++; seen == harm {
-				harmed++
-				return errors.New("harmed by the test")
-			}
-			return nil
-		}
 		if n > 0 {
 			s.now = s.now.Add(time.Hour)
 		}
-		if n%2 == 0 {
-			s.before = fail
-		} else {
-			s.after = fail
-		}
+		s.harm(n/2+1, n%2 == 1) // the cluster, the status, what it showed, the deletion
 		s.insist()
 		found := s.clusters()
 		if len(found) != 1 {
@@ -264,8 +222,8 @@ func TestDrillInterrupted(t *testing.T) {
 			t.Errorf("round %d: %s was made, and %s has ended", n, found[0].Name, end.Name)
 		}
 	}
-	if harmed != 8 {
-		t.Errorf("%d writes were harmed", harmed)
+	if s.harmed != 8 {
+		t.Errorf("%d writes were harmed", s.harmed)
 	}
 }
 
@@ -278,9 +236,7 @@ func TestDrillLeavesOthersAlone(t *testing.T) {
 	// Somebody keeps it, and another takes the label.
 	get(t, client.ObjectKeyFromObject(c), c)
 	c.OwnerReferences = nil
-	if err := apiServer.Update(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
+	update(t, c)
 	other := builders.DrillCluster(s.read(), s.c, "other", s.backup, "system/a")
 	other.OwnerReferences[0].UID = "another"
 	create(t, other)
@@ -307,7 +263,7 @@ func TestDrillLeavesOthersAlone(t *testing.T) {
 		t.Errorf("of %d clusters %d are left", len(taken), len(left))
 	}
 	for _, name := range []string{c.Name, other.Name} {
-		if err := apiServer.Get(t.Context(), client.ObjectKey{Namespace: s.c.Namespace, Name: name}, &v1alpha1.EtcdCluster{}); apierrors.IsNotFound(err) {
+		if err := apiServer.Get(t.Context(), keyIn(s.c, name), &v1alpha1.EtcdCluster{}); apierrors.IsNotFound(err) {
 			t.Errorf("EtcdCluster %s is gone", name)
 		}
 	}

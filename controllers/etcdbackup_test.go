@@ -9,9 +9,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -44,7 +42,7 @@ func newBackups(t *testing.T, change func(*v1alpha1.EtcdBackup)) *backups {
 // look lets the controller work until it has nothing more to do, and reads the backup.
 func (s *backups) look() *v1alpha1.EtcdBackup {
 	s.t.Helper()
-	request := ctrl.Request{NamespacedName: client.ObjectKeyFromObject(s.b)}
+	request := requestFor(s.b)
 	for range 6 {
 		if _, err := s.controller.Reconcile(s.t.Context(), request); err != nil {
 			s.t.Fatal(err)
@@ -63,10 +61,7 @@ func (s *backups) look() *v1alpha1.EtcdBackup {
 func (s *backups) says(kind string, status metav1.ConditionStatus, reason, words string) *v1alpha1.EtcdBackup {
 	s.t.Helper()
 	b := s.look()
-	c := meta.FindStatusCondition(b.Status.Conditions, kind)
-	if c == nil || c.Status != status || c.Reason != reason || !strings.Contains(c.Message, words) {
-		s.t.Fatalf("%s is %+v, want %s %s saying %q", kind, c, status, reason, words)
-	}
+	wantCondition(s.t, b.Status.Conditions, kind, status, reason, words)
 	return b
 }
 
@@ -80,7 +75,7 @@ func (s *backups) credentials() {
 // ends has the Job of a name end, with what its containers tell.
 func (s *backups) ends(name string, well bool, told snapshot.Result) {
 	s.t.Helper()
-	endJob(s.t, client.ObjectKey{Namespace: s.c.Namespace, Name: name}, well, told)
+	endJob(s.t, keyIn(s.c, name), well, told)
 }
 
 func endJob(t *testing.T, key client.ObjectKey, well bool, told snapshot.Result) {
@@ -101,17 +96,14 @@ func endJob(t *testing.T, key client.ObjectKey, well bool, told snapshot.Result)
 	for _, c := range conditions {
 		job.Status.Conditions = append(job.Status.Conditions, batchv1.JobCondition{Type: c, Status: corev1.ConditionTrue, LastTransitionTime: now})
 	}
-	if err := apiServer.Status().Update(t.Context(), job); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, job)
 }
 
 // madePod gives a Job a pod that runs, or has ended and told; of which the Job does not
 // tell yet.
 func madePod(t *testing.T, key client.ObjectKey, phase corev1.PodPhase, told snapshot.Result) (*batchv1.Job, *corev1.Pod) {
 	t.Helper()
-	job := &batchv1.Job{}
-	get(t, key, job)
+	job := getAs[batchv1.Job](t, key)
 	pod := &corev1.Pod{Spec: job.Spec.Template.Spec}
 	pod.Namespace, pod.GenerateName = job.Namespace, job.Name+"-"
 	pod.Labels = maps.Clone(job.Spec.Template.Labels)
@@ -131,9 +123,7 @@ func madePod(t *testing.T, key client.ObjectKey, phase corev1.PodPhase, told sna
 	}
 	pod.Status.Phase = phase
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "any", State: state}}
-	if err := apiServer.Status().Update(t.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, pod)
 	return job, pod
 }
 
@@ -155,8 +145,7 @@ func TestBackup(t *testing.T) {
 	if b.Status.StartedAt == nil || b.Status.Operator != s.Observer.Self {
 		t.Errorf("it has not begun: %+v", b.Status)
 	}
-	job := &batchv1.Job{}
-	get(t, client.ObjectKey{Namespace: b.Namespace, Name: builders.SaveJobName(b.Name)}, job)
+	job := getAs[batchv1.Job](t, keyIn(b, builders.SaveJobName(b.Name)))
 	if text, err := json.Marshal(job); err != nil || strings.Contains(string(text), "CANARY") {
 		t.Errorf("the Job has the credentials: %v", err)
 	}
@@ -172,9 +161,7 @@ func TestBackup(t *testing.T) {
 	}
 	// It outlives its cluster and its Job.
 	for _, o := range []client.Object{job, fresh(t, s.c)} {
-		if err := apiServer.Delete(t.Context(), o, client.PropagationPolicy(metav1.DeletePropagationBackground)); err != nil {
-			t.Fatal(err)
-		}
+		remove(t, o, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	}
 	if again := s.look(); again.ResourceVersion != b.ResourceVersion {
 		t.Errorf("without its cluster it became %+v", again.Status)
@@ -188,16 +175,14 @@ func TestBackupEndsWithItsPod(t *testing.T) {
 	s := newBackups(t, nil)
 	s.credentials()
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
-	job := client.ObjectKey{Namespace: s.c.Namespace, Name: builders.SaveJobName("nightly")}
+	job := keyIn(s.c, builders.SaveJobName("nightly"))
 	madePod(t, job, corev1.PodFailed, snapshot.Result{Reason: "BadCredentials", Message: "the store refuses the credentials"})
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	_, other := madePod(t, job, corev1.PodRunning, snapshot.Result{})
 	madePod(t, job, corev1.PodSucceeded, made())
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	other.Status.Phase = corev1.PodFailed
-	if err := apiServer.Status().Update(t.Context(), other); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, other)
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "revision 42")
 }
 
@@ -209,11 +194,8 @@ func TestBackupFails(t *testing.T) {
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	s.ends(builders.SaveJobName("nightly"), false, snapshot.Result{Reason: "BadCredentials", Message: "the store refuses the credentials"})
 	s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "The store refuses the credentials. Fix the cause")
-	job := &batchv1.Job{}
-	get(t, client.ObjectKey{Namespace: s.c.Namespace, Name: builders.SaveJobName("nightly")}, job)
-	if err := apiServer.Delete(t.Context(), job, client.PropagationPolicy(metav1.DeletePropagationBackground)); err != nil {
-		t.Fatal(err)
-	}
+	job := getAs[batchv1.Job](t, keyIn(s.c, builders.SaveJobName("nightly")))
+	remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	b := s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "")
 	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(job), job); !apierrors.IsNotFound(err) {
 		t.Errorf("another Job was made for %+v: %v", b.Status, err)
@@ -226,7 +208,7 @@ func TestBackupOnMembersVolume(t *testing.T) {
 	s := newBackups(t, func(b *v1alpha1.EtcdBackup) { b.Spec.Store = v1alpha1.BackupStore{URL: "volume://data-demo-1/backups"} })
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "MembersVolume", "Nothing was written")
 	s.says(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MembersVolume", "another PVC")
-	if err := apiServer.Get(t.Context(), client.ObjectKey{Namespace: s.c.Namespace, Name: builders.SaveJobName("nightly")}, &batchv1.Job{}); !apierrors.IsNotFound(err) {
+	if err := apiServer.Get(t.Context(), keyIn(s.c, builders.SaveJobName("nightly")), &batchv1.Job{}); !apierrors.IsNotFound(err) {
 		t.Errorf("a Job was made: %v", err)
 	}
 }
@@ -238,7 +220,7 @@ func TestBackupOfAnotherOperator(t *testing.T) {
 	s.credentials()
 	other := newOperator("system/b")
 	controller := &EtcdBackupReconciler{other.Operator}
-	if _, err := controller.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(s.b)}); err != nil {
+	if _, err := controller.Reconcile(t.Context(), requestFor(s.b)); err != nil {
 		t.Fatal(err)
 	}
 	if n := other.writes.Load(); n != 0 {
@@ -249,15 +231,15 @@ func TestBackupOfAnotherOperator(t *testing.T) {
 func podsOf(t *testing.T, job *batchv1.Job) *corev1.PodList {
 	t.Helper()
 	pods := &corev1.PodList{}
-	if err := apiServer.List(t.Context(), pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name}); err != nil {
-		t.Fatal(err)
-	}
+	listInto(t, pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name})
 	return pods
 }
 
-func create(t *testing.T, o client.Object) {
-	t.Helper()
-	if err := apiServer.Create(t.Context(), o); err != nil {
-		t.Fatalf("create %T: %v", o, err)
-	}
+// completes has the Job make the backup, and returns that.
+func (s *backups) completes() *v1alpha1.EtcdBackup {
+	s.t.Helper()
+	s.credentials()
+	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
+	s.ends(builders.SaveJobName(s.b.Name), true, made())
+	return s.look()
 }

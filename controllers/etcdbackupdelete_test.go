@@ -19,16 +19,11 @@ import (
 func TestBackupObjectDeleted(t *testing.T) {
 	t.Parallel()
 	s := newBackups(t, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
-	s.credentials()
-	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
-	s.ends(builders.SaveJobName("nightly"), true, made())
-	b := s.look()
+	b := s.completes()
 	if len(b.Finalizers) > 0 {
 		t.Errorf("the finalizers are %v", b.Finalizers)
 	}
-	if err := apiServer.Delete(t.Context(), b); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, b)
 	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(b), b); !apierrors.IsNotFound(err) {
 		t.Errorf("it waits for the operator: %v, %v", b.Finalizers, err)
 	}
@@ -39,7 +34,7 @@ func TestBackupObjectDeleted(t *testing.T) {
 func (s *backups) wantNoErasing() {
 	s.t.Helper()
 	job := &batchv1.Job{}
-	err := apiServer.Get(s.t.Context(), client.ObjectKey{Namespace: s.c.Namespace, Name: builders.EraseJobName(s.b.Name)}, job)
+	err := apiServer.Get(s.t.Context(), keyIn(s.c, builders.EraseJobName(s.b.Name)), job)
 	if !apierrors.IsNotFound(err) {
 		s.t.Errorf("a Job deletes the data: %v", err)
 	}
@@ -53,18 +48,11 @@ func TestBackupOfFormerRelease(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newBackups(t, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
-			s.credentials()
-			s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
-			s.ends(builders.SaveJobName("nightly"), true, made())
-			b := s.look()
+			b := s.completes()
 			b.Finalizers = []string{v1alpha1.FinalizerBackupData}
-			if err := apiServer.Update(t.Context(), b); err != nil {
-				t.Fatal(err)
-			}
+			update(t, b)
 			if deleted {
-				if err := apiServer.Delete(t.Context(), b); err != nil {
-					t.Fatal(err)
-				}
+				remove(t, b)
 			}
 			if b := s.look(); (b == nil) != deleted || b != nil && len(b.Finalizers) > 0 {
 				t.Errorf("it became %+v", b)
@@ -78,10 +66,7 @@ func TestBackupOfFormerRelease(t *testing.T) {
 func TestBackupDataDeleted(t *testing.T) {
 	t.Parallel()
 	s := newBackups(t, nil)
-	s.credentials()
-	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
-	s.ends(builders.SaveJobName("nightly"), true, made())
-	s.look()
+	s.completes()
 	s.asks("yes")
 	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "BadAnnotation", `Set it to "true"`)
 	s.wantNoErasing()
@@ -89,8 +74,7 @@ func TestBackupDataDeleted(t *testing.T) {
 	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
 	s.ends(builders.EraseJobName("nightly"), false, snapshot.Result{Message: "the store is read-only"})
 	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "the store is read-only")
-	job := &batchv1.Job{}
-	get(t, client.ObjectKey{Namespace: s.c.Namespace, Name: builders.EraseJobName("nightly")}, job)
+	job := getAs[batchv1.Job](t, keyIn(s.c, builders.EraseJobName("nightly")))
 	s.asks("") // a change of mind: once its Job is gone nothing is being deleted
 	removeJob(t, job)
 	if b := s.look(); meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted) != nil {
@@ -107,14 +91,11 @@ func TestBackupDataDeleted(t *testing.T) {
 // asks sets the annotation, or takes it off.
 func (s *backups) asks(value string) {
 	s.t.Helper()
-	b := &v1alpha1.EtcdBackup{}
-	get(s.t, client.ObjectKeyFromObject(s.b), b)
+	b := getAs[v1alpha1.EtcdBackup](s.t, client.ObjectKeyFromObject(s.b))
 	if delete(b.Annotations, v1alpha1.AnnotationDeleteData); value != "" {
 		metav1.SetMetaDataAnnotation(&b.ObjectMeta, v1alpha1.AnnotationDeleteData, value)
 	}
-	if err := apiServer.Update(s.t.Context(), b); err != nil {
-		s.t.Fatal(err)
-	}
+	update(s.t, b)
 }
 
 // Retention has the data of what it deletes deleted first; with Retain the object alone
@@ -140,9 +121,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 
 	kept := s.backupNow(second)
 	kept.Spec.DeletionPolicy = v1alpha1.DeletionRetain
-	if err := apiServer.Update(t.Context(), kept); err != nil {
-		t.Fatal(err)
-	}
+	update(t, kept)
 	s.look()
 	s.want(third)
 }

@@ -7,7 +7,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -41,8 +40,7 @@ func TestScheduleRuns(t *testing.T) {
 		!st.NextScheduleTime.Time.Equal(slot.Add(time.Hour)) || st.Operator != s.Observer.Self {
 		t.Errorf("the status is %+v", st)
 	}
-	b := &v1alpha1.EtcdBackup{}
-	get(t, client.ObjectKey{Namespace: s.c.Namespace, Name: first}, b)
+	b := s.backupNow(first)
 	if b.Labels[v1alpha1.LabelSchedule] != "often" || len(b.OwnerReferences) != 0 || b.Spec.ClusterName != s.c.Name ||
 		b.Spec.Store != s.s.Spec.Template.Store || b.Spec.Verification != v1alpha1.VerificationRestore || b.Spec.DeletionPolicy != v1alpha1.DeletionRetain {
 		t.Errorf("it made %+v", b)
@@ -80,9 +78,7 @@ func TestScheduleMissed(t *testing.T) {
 	s.want(name)
 	b := &v1alpha1.EtcdBackup{}
 	b.Namespace, b.Name = s.c.Namespace, name
-	if err := apiServer.Delete(t.Context(), b); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, b)
 	s.look()
 	s.want()
 }
@@ -101,7 +97,7 @@ func TestScheduleImmediate(t *testing.T) {
 	unformed := newCluster(t, nil)
 	o := newOperator("system/a")
 	unformed = o.settle(t, unformed)
-	other := &schedules{formed: &formed{t: t, operator: o, c: unformed}, s: scheduleOf(unformed), now: time.Now(), controller: controllerOf(o)}
+	other := &schedules{formed: &formed{t: t, operator: o, c: unformed}, s: scheduleOf(unformed), now: time.Now(), controller: &EtcdBackupScheduleReconciler{o.Operator}}
 	other.s.Spec.Immediate = true
 	create(t, other.s)
 	other.says(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ClusterNotReady", "is not formed yet")
@@ -189,17 +185,13 @@ func TestScheduleGone(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, nil)
 	names := []string{s.run(true), s.run(true)}
-	if err := apiServer.Delete(t.Context(), fresh(t, s.c)); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, fresh(t, s.c))
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.turn()
 	read := s.says(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ClusterNotFound", `no EtcdCluster "demo"`)
 	s.want(names...)
 	s.quiet()
-	if err := apiServer.Delete(t.Context(), read); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, read)
 	if _, err := s.pass(); err != nil {
 		t.Fatal(err)
 	}
@@ -214,7 +206,7 @@ func TestScheduleOfAnotherOperator(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
 	other := newOperator("system/b")
-	if _, err := controllerOf(other).Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(s.s)}); err != nil {
+	if _, err := (&EtcdBackupScheduleReconciler{other.Operator}).Reconcile(t.Context(), requestFor(s.s)); err != nil {
 		t.Fatal(err)
 	}
 	if n := other.writes.Load(); n != 0 {

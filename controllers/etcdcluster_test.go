@@ -16,7 +16,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -65,51 +64,45 @@ func TestDriftIsRepaired(t *testing.T) {
 	c := newCluster(t, nil)
 	o := newOperator("system/a")
 	o.settle(t, c)
-	key := func(name string) client.ObjectKey { return client.ObjectKey{Namespace: c.Namespace, Name: name} }
 
-	service := &corev1.Service{}
-	get(t, key("demo-client"), service)
+	service := getAs[corev1.Service](t, keyIn(c, "demo-client"))
 	clusterIP := service.Spec.ClusterIP
 	service.Spec.Ports[0].Port = 1234
 	service.Labels["app.kubernetes.io/managed-by"] = "me"
 	service.Annotations["example.com/theirs"] = "stays"
 	update(t, service)
-	pdb := &policyv1.PodDisruptionBudget{}
-	get(t, key("demo"), pdb)
-	pdb.Spec.MinAvailable = ptrTo(intstr.FromInt32(0))
+	pdb := getAs[policyv1.PodDisruptionBudget](t, keyIn(c, "demo"))
+	pdb.Spec.MinAvailable = new(intstr.FromInt32(0))
 	update(t, pdb)
-	sts := &appsv1.StatefulSet{}
-	get(t, key("demo"), sts)
+	sts := getAs[appsv1.StatefulSet](t, keyIn(c, "demo"))
 	sts.Spec.Template.Spec.Containers[0].Image = "elsewhere"
 	sts.Spec.Template.Spec.NodeSelector = map[string]string{"nobody": "asked"}
 	sts.Spec.Template.Spec.Containers = append(sts.Spec.Template.Spec.Containers, corev1.Container{Name: "proxy", Image: "missing"})
 	update(t, sts)
-	if err := apiServer.Delete(t.Context(), &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo"}}); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo"}})
 
 	o.settle(t, c)
-	get(t, key("demo-client"), service)
+	get(t, keyIn(c, "demo-client"), service)
 	if service.Spec.Ports[0].Port != 2379 || service.Spec.ClusterIP != clusterIP || service.Annotations["example.com/theirs"] != "stays" || service.Labels["app.kubernetes.io/managed-by"] != "quorate" {
 		t.Errorf("the client Service was not repaired: %+v", service)
 	}
-	get(t, key("demo"), pdb)
+	get(t, keyIn(c, "demo"), pdb)
 	if pdb.Spec.MinAvailable.IntValue() != 2 {
 		t.Errorf("the budget was not repaired: %+v", pdb.Spec)
 	}
-	get(t, key("demo"), sts)
+	get(t, keyIn(c, "demo"), sts)
 	if sts.Spec.Template.Spec.Containers[0].Image != "member:3.7.3" {
 		t.Errorf("the image was not repaired: %s", sts.Spec.Template.Spec.Containers[0].Image)
 	}
 	if spec := sts.Spec.Template.Spec; len(spec.Containers) != 1 || spec.NodeSelector != nil {
 		t.Errorf("what somebody has added to the pods stays: %+v", spec)
 	}
-	get(t, key("demo"), &networkingv1.NetworkPolicy{})
+	get(t, keyIn(c, "demo"), &networkingv1.NetworkPolicy{})
 
 	sts.Spec.Template.Spec.InitContainers = []corev1.Container{{Name: "wait", Image: "missing"}}
 	update(t, sts)
 	o.settle(t, c)
-	get(t, key("demo"), sts)
+	get(t, keyIn(c, "demo"), sts)
 	if len(sts.Spec.Template.Spec.InitContainers) != 0 {
 		t.Errorf("a container that somebody has added stays where nothing else differs: %+v", sts.Spec.Template.Spec)
 	}
@@ -124,8 +117,7 @@ func TestRemovedFieldGoes(t *testing.T) {
 	c.Spec.PodTemplate.NodeSelector = nil
 	update(t, c)
 	o.settle(t, c)
-	sts := &appsv1.StatefulSet{}
-	get(t, client.ObjectKeyFromObject(c), sts)
+	sts := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
 	if len(sts.Spec.Template.Spec.NodeSelector) != 0 {
 		t.Fatalf("the node selector is still %v", sts.Spec.Template.Spec.NodeSelector)
 	}
@@ -142,9 +134,7 @@ func TestNameTaken(t *testing.T) {
 		t.Run(taken.GetName(), func(t *testing.T) {
 			c := newCluster(t, nil)
 			taken.SetNamespace(c.Namespace)
-			if err := apiServer.Create(t.Context(), taken); err != nil {
-				t.Fatal(err)
-			}
+			create(t, taken)
 			version := taken.GetResourceVersion()
 			settled := newOperator("system/a").settle(t, c)
 			stalled := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionStalled)
@@ -222,7 +212,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 		}
 		died := false
 		for range 30 {
-			if _, err := o.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(c)}); err != nil {
+			if _, err := o.Reconcile(t.Context(), requestFor(c)); err != nil {
 				died = errors.Is(err, errDead)
 				break
 			}
@@ -266,15 +256,13 @@ func TestAuthorityIsNeverMintedTwice(t *testing.T) {
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: *c.Spec.Storage.Size}},
 		},
 	}
-	if err := apiServer.Create(t.Context(), claim); err != nil {
-		t.Fatal(err)
-	}
+	create(t, claim)
 	settled := newOperator("system/a").settle(t, c)
 	valid := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionCertificatesValid)
 	if valid.Status != metav1.ConditionFalse || valid.Reason != v1alpha1.ReasonCertificateAuthorityLost {
 		t.Errorf("CertificatesValid is %+v", valid)
 	}
-	err := apiServer.Get(t.Context(), client.ObjectKey{Namespace: c.Namespace, Name: "demo-peer-ca"}, &corev1.Secret{})
+	err := apiServer.Get(t.Context(), keyIn(c, "demo-peer-ca"), &corev1.Secret{})
 	if !apierrors.IsNotFound(err) {
 		t.Errorf("an authority was minted for a formed cluster: %v", err)
 	}
@@ -305,15 +293,6 @@ func (deny) List(context.Context, client.ObjectList, ...client.ListOption) error
 	return errors.New("list")
 }
 
-func update(t *testing.T, o client.Object) {
-	t.Helper()
-	if err := apiServer.Update(t.Context(), o); err != nil {
-		t.Fatalf("update %T: %v", o, err)
-	}
-}
-
-func ptrTo[T any](v T) *T { return &v }
-
 // Secrets are not watched. One that vanished between two readings must not
 // make the operator insist on what it remembers.
 func TestVanishedAuthorityIsNoticed(t *testing.T) {
@@ -326,11 +305,11 @@ func TestVanishedAuthorityIsNoticed(t *testing.T) {
 	}
 	for _, kind := range builders.PKIPlan(c, nil).Kinds() {
 		if !kind.IsCA() { // as after five minutes, but for the authorities
-			o.Observer.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: kind.SecretName(c.Name)})
+			o.Observer.Secrets.Forget(keyIn(c, kind.SecretName(c.Name)))
 		}
 	}
 	for range 5 { // the first pass may fail: it acts on what is not there any more
-		_, _ = o.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(c)})
+		_, _ = o.Reconcile(t.Context(), requestFor(c))
 	}
 	checkSettled(t, o.settle(t, c))
 }

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -31,7 +30,7 @@ func TestRestoreStatus(t *testing.T) {
 	create(t, other)
 	says := func(r *v1alpha1.EtcdRestore, reason, words string) {
 		t.Helper()
-		if _, err := restores.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(r)}); err != nil {
+		if _, err := restores.Reconcile(t.Context(), requestFor(r)); err != nil {
 			t.Fatal(err)
 		}
 		get(t, client.ObjectKeyFromObject(r), r)
@@ -50,26 +49,20 @@ func TestRestoreStatus(t *testing.T) {
 	later.Spec.Backup.BackupName = "second"
 	create(t, later)
 	says(later, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked: There is no EtcdBackup "first"`)
-	if err := apiServer.Delete(t.Context(), later); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, later)
 
 	c := fresh(t, f.c)
 	now := metav1.NewTime(f.Observer.Now().Truncate(time.Second))
 	c.Status.Restore = &v1alpha1.RestoreRecord{Name: "back", UID: string(r.UID), Source: v1alpha1.RestoreFromBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: "c0", LastRevision: 7, StartedAt: &now}
 	// The volumes remember it a moment before the cluster does.
 	c.Status.Restored = []string{builders.RestoreKey(r)}
-	if err := apiServer.Status().Update(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, c)
 	says(r, "StoppingForRestore", "")
 	c = fresh(t, f.c)
 	c.Status.Restore.CompletedAt = &now
-	if err := apiServer.Status().Update(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, c)
 	says(r, "Complete", "")
-	if s := r.Status; !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionComplete) || s.ClusterID != clusterID.String() || s.FormerClusterID != "c0" || !s.KeptUntil.Equal(ptrTo(metav1.NewTime(now.Add(168*time.Hour)))) {
+	if s := r.Status; !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionComplete) || s.ClusterID != clusterID.String() || s.FormerClusterID != "c0" || !s.KeptUntil.Equal(new(metav1.NewTime(now.Add(168*time.Hour)))) {
 		t.Errorf("the status is %+v", s)
 	}
 	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c == nil || strings.Contains(c.Message, "not checked") {
@@ -82,9 +75,7 @@ func TestRestoreStatus(t *testing.T) {
 	create(t, anyones)
 	c = fresh(t, f.c)
 	c.Status.Restore.Name, c.Status.Restore.UID = anyones.Name, string(anyones.UID)
-	if err := apiServer.Status().Update(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, c)
 	says(anyones, "Complete", "origin of the backup was not checked")
 }
 
@@ -97,16 +88,12 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	quota.Spec.Hard = corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: resource.MustParse("5")}
 	create(t, quota)
 	quota.Status = corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: resource.MustParse("3")}}
-	if err := apiServer.Status().Update(t.Context(), quota); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, quota)
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "first"}}
 	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "volume://backups"
 	create(t, b)
 	b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: "Complete", LastTransitionTime: metav1.Now()}}
-	if err := apiServer.Status().Update(t.Context(), b); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, b)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "first"}
 	create(t, r)
@@ -116,7 +103,7 @@ func TestRestoreNeedsRoom(t *testing.T) {
 		if c := f.settle(t, f.c); c.Status.Restore != nil {
 			t.Errorf("it begins: %+v", c.Status.Restore)
 		}
-		if _, err := restores.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(r)}); err != nil {
+		if _, err := restores.Reconcile(t.Context(), requestFor(r)); err != nil {
 			t.Fatal(err)
 		}
 		get(t, client.ObjectKeyFromObject(r), r)
@@ -125,12 +112,10 @@ func TestRestoreNeedsRoom(t *testing.T) {
 		}
 	}
 	says("QuotaExceeded", "leaves 2 of persistentvolumeclaims, and 3 is needed")
-	if err := apiServer.Delete(t.Context(), quota); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, quota)
 	f.settle(t, f.c)
 	told := made()
 	told.Plain = &snapshot.Content{Size: f.c.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
-	endJob(t, client.ObjectKey{Namespace: f.c.Namespace, Name: builders.ProofJobName("back")}, true, told)
+	endJob(t, keyIn(f.c, builders.ProofJobName("back")), true, told)
 	says("RestoreFailed", "does not fit on volumes")
 }

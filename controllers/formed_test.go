@@ -64,6 +64,21 @@ func newFormed(t *testing.T, replicas int, change func(*v1alpha1.EtcdCluster)) *
 	return f
 }
 
+// memberPod is the pod of an ordinal as the StatefulSet controller makes it.
+func memberPod(t *testing.T, c *v1alpha1.EtcdCluster, n int) *corev1.Pod {
+	t.Helper()
+	set := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: c.Namespace, Name: string(builders.PodName(c.Name, n)), Labels: set.Spec.Template.Labels, Annotations: set.Spec.Template.Annotations,
+			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
+		},
+		Spec: set.Spec.Template.Spec,
+	}
+	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: builders.ClaimTemplate(1), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+	return pod
+}
+
 // pool reaches the fake, once there is one.
 func (f *formed) pool() *etcdclient.Pool {
 	return etcdclient.PoolOf(func(string, etcdclient.Target) (etcdclient.Changer, error) { return f.etcd, nil })
@@ -98,20 +113,9 @@ func waiting(name etcd.MemberName, volume string) memberapi.Report {
 // its agent.
 func (f *formed) addPod(n int, report memberapi.Report) *corev1.Pod {
 	f.t.Helper()
-	set := &appsv1.StatefulSet{}
-	get(f.t, client.ObjectKeyFromObject(f.c), set)
-	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: f.c.Namespace, Name: string(f.name(n)), Labels: set.Spec.Template.Labels, Annotations: set.Spec.Template.Annotations,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
-		},
-		Spec: *set.Spec.Template.Spec.DeepCopy(),
-	}
+	pod := memberPod(f.t, f.c, n)
 	pod.Spec.NodeName = fmt.Sprintf("node-%s-%d", f.c.Namespace, n)
-	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: builders.ClaimTemplate(1), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
-	if err := apiServer.Create(f.t.Context(), pod); err != nil {
-		f.t.Fatal(err)
-	}
+	create(f.t, pod)
 	a := newAgent(f.t, f.c.Namespace, report)
 	f.agents = append(f.agents, a)
 	pod.Status = corev1.PodStatus{
@@ -119,9 +123,7 @@ func (f *formed) addPod(n int, report memberapi.Report) *corev1.Pod {
 		Conditions:        []corev1.PodCondition{{Type: corev1.PodReady, Status: condition(report.State == memberapi.StateRunning)}},
 		ContainerStatuses: []corev1.ContainerStatus{{Name: builders.ContainerName, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}},
 	}
-	if err := apiServer.Status().Update(f.t.Context(), pod); err != nil {
-		f.t.Fatal(err)
-	}
+	updateStatus(f.t, pod)
 	return pod
 }
 
@@ -135,31 +137,24 @@ func condition(is bool) corev1.ConditionStatus {
 // addClaim makes the claim of an ordinal as the StatefulSet controller does.
 func (f *formed) addClaim(n int, annotations map[string]string) *corev1.PersistentVolumeClaim {
 	f.t.Helper()
-	set := &appsv1.StatefulSet{}
-	get(f.t, client.ObjectKeyFromObject(f.c), set)
+	set := getAs[appsv1.StatefulSet](f.t, client.ObjectKeyFromObject(f.c))
 	template := set.Spec.VolumeClaimTemplates[0]
 	claim := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: builders.ClaimName(1, builders.PodName("demo", n)), Labels: template.Labels, Annotations: annotations},
 		Spec:       template.Spec,
 	}
-	if err := apiServer.Create(f.t.Context(), claim); err != nil {
-		f.t.Fatal(err)
-	}
+	create(f.t, claim)
 	return claim
 }
 
 func (f *formed) claim(n int) *corev1.PersistentVolumeClaim {
 	f.t.Helper()
-	claim := &corev1.PersistentVolumeClaim{}
-	get(f.t, client.ObjectKey{Namespace: f.c.Namespace, Name: builders.ClaimName(1, builders.PodName("demo", n))}, claim)
-	return claim
+	return getAs[corev1.PersistentVolumeClaim](f.t, keyIn(f.c, builders.ClaimName(1, builders.PodName("demo", n))))
 }
 
 func (f *formed) pod(n int) *corev1.Pod {
 	f.t.Helper()
-	pod := &corev1.Pod{}
-	get(f.t, client.ObjectKey{Namespace: f.c.Namespace, Name: string(f.name(n))}, pod)
-	return pod
+	return getAs[corev1.Pod](f.t, keyIn(f.c, string(f.name(n))))
 }
 
 // look observes through an operator, as a reconcile does.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/pki"
 	"github.com/quorate/quorate/test/hostile"
@@ -21,7 +20,7 @@ func TestHostilePod(t *testing.T) {
 	f := &formed{t: t, operator: newOperator("system/a"), c: newCluster(t, nil)}
 	f.settle(t, f.c)
 	secret, folder := &corev1.Secret{}, t.TempDir()
-	get(t, client.ObjectKey{Namespace: f.c.Namespace, Name: pki.MemberTLS.SecretName("demo")}, secret)
+	get(t, keyIn(f.c, pki.MemberTLS.SecretName("demo")), secret)
 	for name, content := range secret.Data {
 		if err := os.WriteFile(filepath.Join(folder, name), content, 0o600); err != nil {
 			t.Fatal(err)
@@ -30,9 +29,7 @@ func TestHostilePod(t *testing.T) {
 	const address = "127.20.0.1"
 	pod := f.addPod(0, waiting("demo-0", "v"))
 	pod.Status.PodIP, pod.Status.PodIPs = address, []corev1.PodIP{{IP: address}}
-	if err := apiServer.Status().Update(t.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, pod)
 	go func() { t.Error(hostile.Pod(folder, address, "demo-0")) }() // it never returns
 	said := map[string]bool{}
 	for range 2 * len(hostile.Lies) { // every second answer is a lie, and etcd is asked when the agent tells none

@@ -113,16 +113,13 @@ func TestIssuer(t *testing.T) {
 	if n := o.writes.Load() - before; n != 0 {
 		t.Errorf("a settled cluster cost %d writes", n)
 	}
-	user := &corev1.Secret{}
-	get(t, client.ObjectKey{Namespace: c.Namespace, Name: "demo-client-tls"}, user)
+	user := getAs[corev1.Secret](t, keyIn(c, "demo-client-tls"))
 	if _, err := pki.UserTLS(user.Data); err != nil {
 		t.Errorf("the users' Secret: %v", err)
 	}
 
-	if err := apiServer.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo-server-cert"}}); err != nil {
-		t.Fatal(err)
-	}
-	o.Observer.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: "demo-server-cert"}) // as after five minutes
+	remove(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo-server-cert"}})
+	o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // as after five minutes
 	deadline := time.Now().Add(time.Minute)
 	for bytes.Equal(first, o.servedBy(t, c)) {
 		if time.Now().After(deadline) {
@@ -159,9 +156,7 @@ func newIssuer(t *testing.T, c *v1alpha1.EtcdCluster, name string) {
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Type: corev1.SecretTypeTLS, Data: authority},
 		issuerObject(c.Namespace, name, map[string]any{"ca": map[string]any{"secretName": name}}),
 	} {
-		if err := apiServer.Create(t.Context(), object); err != nil {
-			t.Fatal(err)
-		}
+		create(t, object)
 	}
 }
 
@@ -170,18 +165,15 @@ func newIssuer(t *testing.T, c *v1alpha1.EtcdCluster, name string) {
 func (o *operator) changesIssuer(t *testing.T, c *v1alpha1.EtcdCluster, ref *v1alpha1.IssuerReference) string {
 	t.Helper()
 	before := o.servedBy(t, c)
-	live := &v1alpha1.EtcdCluster{}
-	get(t, client.ObjectKeyFromObject(c), live)
+	live := getAs[v1alpha1.EtcdCluster](t, client.ObjectKeyFromObject(c))
 	live.Spec.TLS.IssuerRef = ref
-	if err := apiServer.Update(t.Context(), live); err != nil {
-		t.Fatal(err)
-	}
+	update(t, live)
 	deadline := time.Now().Add(time.Minute)
 	for bytes.Equal(before, o.servedBy(t, c)) {
 		if time.Now().After(deadline) {
 			t.Fatal("members show the same certificate as before")
 		}
-		o.Observer.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: "demo-server-cert"}) // as after five minutes
+		o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // as after five minutes
 		_ = o.settle(t, c)
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -197,8 +189,7 @@ func (o *operator) changesIssuer(t *testing.T, c *v1alpha1.EtcdCluster, ref *v1a
 // servedBy is the certificate that members show to clients.
 func (o *operator) servedBy(t *testing.T, c *v1alpha1.EtcdCluster) []byte {
 	t.Helper()
-	member := &corev1.Secret{}
-	get(t, client.ObjectKey{Namespace: c.Namespace, Name: "demo-member-tls"}, member)
+	member := getAs[corev1.Secret](t, keyIn(c, "demo-member-tls"))
 	return member.Data["server.crt"]
 }
 

@@ -47,8 +47,7 @@ func newNature(f *formed) *nature {
 func (n *nature) step() bool {
 	n.t.Helper()
 	n.clock = n.clock.Add(time.Second)
-	set := &appsv1.StatefulSet{}
-	get(n.t, client.ObjectKeyFromObject(n.c), set)
+	set := getAs[appsv1.StatefulSet](n.t, client.ObjectKeyFromObject(n.c))
 	replicas := int(*set.Spec.Replicas)
 	changed := n.endPods(replicas)
 	changed = n.endClaims() || changed
@@ -180,9 +179,7 @@ func (n *nature) live() (changed bool) {
 		})
 		if pod.Status.Conditions[0].Status != condition(ready) {
 			pod.Status.Conditions[0].Status = condition(ready)
-			if err := apiServer.Status().Update(n.t.Context(), &pod); err != nil {
-				n.t.Fatal(err)
-			}
+			updateStatus(n.t, &pod)
 			changed = true
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -35,9 +34,7 @@ func growing(t *testing.T) *formed {
 		t.Fatalf("the StatefulSet runs %d pods: %+v", *set.Spec.Replicas, fresh(t, f.c).Status)
 	}
 	set.Spec.Replicas = ptr.To[int32](5)
-	if err := apiServer.Update(t.Context(), set); err != nil {
-		t.Fatal(err)
-	}
+	update(t, set)
 	f.reconcile(t, f.c) // what was applied is applied again, for that number
 	for n := 3; n < 5; n++ {
 		f.addClaim(n, nil)
@@ -55,7 +52,7 @@ func TestNotYetIsNoFailure(t *testing.T) {
 		f.etcd.SetFresh(m.ID, true)
 	}
 	for range 3 {
-		result, err := f.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(f.c)})
+		result, err := f.Reconcile(t.Context(), requestFor(f.c))
 		if err != nil || result.RequeueAfter != notYetPause {
 			t.Fatalf("got %+v, %v", result, err)
 		}
@@ -118,7 +115,7 @@ func TestJoiningIsRecordedFirst(t *testing.T) {
 		recorded = fresh(t, f.c).Status.Joining
 		return errors.New("the disk is full")
 	}
-	_, err := f.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(f.c)})
+	_, err := f.Reconcile(t.Context(), requestFor(f.c))
 	if err == nil || errors.Is(err, act.ErrNotYet) || !strings.Contains(err.Error(), "the disk is full") {
 		t.Errorf("a refusal of the agent gave %v", err)
 	}

@@ -23,26 +23,21 @@ func TestOrphansAreTakenBack(t *testing.T) {
 	c := newCluster(t, nil)
 	o := newOperator("system/a")
 	o.settle(t, c)
-	key := func(name string) client.ObjectKey { return client.ObjectKey{Namespace: c.Namespace, Name: name} }
 	objects := []client.Object{&appsv1.StatefulSet{}, &corev1.Service{}, &corev1.Secret{}}
 	uids := map[string]string{}
 	for i, name := range []string{"demo", "demo-client", "demo-member-tls"} {
-		get(t, key(name), objects[i])
+		get(t, keyIn(c, name), objects[i])
 		uids[name] = string(objects[i].GetUID())
 	}
 	// The garbage collector does this; there is none here.
 	orphan(t, c)
-	if err := apiServer.Delete(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, c)
 	o.reconcile(t, c)
 	again := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}, Spec: c.Spec}
-	if err := apiServer.Create(t.Context(), again); err != nil {
-		t.Fatal(err)
-	}
+	create(t, again)
 	o.settle(t, again)
 	for i, name := range []string{"demo", "demo-client", "demo-member-tls"} {
-		get(t, key(name), objects[i])
+		get(t, keyIn(c, name), objects[i])
 		owner := metav1.GetControllerOf(objects[i])
 		if string(objects[i].GetUID()) != uids[name] || owner == nil || owner.UID != again.UID {
 			t.Errorf("%s is another one, or has the owner %+v", name, owner)
@@ -64,9 +59,7 @@ func orphan(t *testing.T, c *v1alpha1.EtcdCluster) {
 	for _, list := range []client.ObjectList{
 		&appsv1.StatefulSetList{}, &corev1.ServiceList{}, &corev1.SecretList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{},
 	} {
-		if err := apiServer.List(t.Context(), list, client.InNamespace(c.Namespace)); err != nil {
-			t.Fatal(err)
-		}
+		listInto(t, list, client.InNamespace(c.Namespace))
 		items, err := meta.ExtractList(list)
 		if err != nil {
 			t.Fatal(err)

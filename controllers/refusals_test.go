@@ -50,9 +50,7 @@ func refusedObject(t *testing.T, denied error, why string) {
 		if _, service := o.(*corev1.Service); service {
 			o.SetName("demo-client")
 		}
-		if err := apiServer.Delete(t.Context(), o); err != nil {
-			t.Fatal(err)
-		}
+		remove(t, o)
 	}
 	c := f.settle(t, f.c)
 	get(t, client.ObjectKeyFromObject(c), &networkingv1.NetworkPolicy{})

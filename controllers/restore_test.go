@@ -42,13 +42,10 @@ func TestBeginWithABackup(t *testing.T) {
 	wantCondition(t, waits, v1alpha1.ConditionReady, metav1.ConditionFalse, "BackupMissing", "not complete")
 	wantCondition(t, waits, v1alpha1.ConditionStalled, metav1.ConditionFalse, "BackupMissing", "")
 	meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: "Complete"})
-	if err := apiServer.Status().Update(t.Context(), b); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, b)
 	f.settle(t, c)
-	key := client.ObjectKey{Namespace: c.Namespace, Name: builders.SendJobName(c)}
-	job := &batchv1.Job{}
-	get(t, key, job)
+	key := keyIn(c, builders.SendJobName(c))
+	job := getAs[batchv1.Job](t, key)
 	args := strings.Join(job.Spec.Template.Spec.Containers[0].Args, " ")
 	for _, want := range []string{"--name=" + c.Namespace + "/old/nightly", "=vol-demo-0,", "=vol-demo-2 ", "--control-tls="} {
 		if !strings.Contains(args, want) {
@@ -109,15 +106,13 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	f.addClaim(0, nil)
 	f.addPod(0, waiting(f.name(0), "vol-demo-0"))
 	f.stalls(f.settle(t, c), "SecretInvalid", "annotate serviceaccount cloud")
-	key, job := client.ObjectKey{Namespace: c.Namespace, Name: builders.SendJobName(c)}, &batchv1.Job{}
+	key, job := keyIn(c, builders.SendJobName(c)), &batchv1.Job{}
 	if err := apiServer.Get(t.Context(), key, job); !apierrors.IsNotFound(err) {
 		t.Fatalf("there is a Job before the ServiceAccount allows it (%v)", err)
 	}
 
 	account.Annotations = map[string]string{v1alpha1.AnnotationBackups: "true"}
-	if err := apiServer.Update(t.Context(), account); err != nil {
-		t.Fatal(err)
-	}
+	update(t, account)
 	f.settle(t, c)
 	get(t, key, job)
 	if got := job.Spec.Template.Spec.ServiceAccountName; got != account.Name {

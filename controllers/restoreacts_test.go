@@ -38,9 +38,7 @@ func TestRestoreActsLookAgain(t *testing.T) {
 	now := metav1.NewTime(f.Observer.Now().Truncate(time.Second))
 	c := fresh(t, f.c)
 	c.Status.Restore = &v1alpha1.RestoreRecord{Name: "back", UID: "u1", Source: v1alpha1.RestoreFromBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: c.Status.ClusterID, StartedAt: &now}
-	if err := apiServer.Status().Update(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, c)
 	f.refuses(plan.SwitchEpoch{From: 1, To: 2}, "is still there")
 	former := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "data-7-demo-0", Labels: f.claim(0).Labels, Annotations: map[string]string{
 		v1alpha1.AnnotationFormed: "c7", v1alpha1.AnnotationKeptUntil: now.Add(time.Hour).UTC().Format(time.RFC3339),
@@ -50,9 +48,7 @@ func TestRestoreActsLookAgain(t *testing.T) {
 	// A time that somebody gave to a claim in use does not end the volume after the restore.
 	live := f.claim(0)
 	live.Annotations[v1alpha1.AnnotationKeptUntil] = now.UTC().Format(time.RFC3339)
-	if err := apiServer.Update(t.Context(), live); err != nil {
-		t.Fatal(err)
-	}
+	update(t, live)
 	if err := f.do(plan.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"}); err != nil {
 		t.Fatal(err)
 	}
@@ -65,9 +61,7 @@ func TestRestoreActsLookAgain(t *testing.T) {
 	// Taken back, nothing is left of it, nor of an earlier EtcdRestore whose record was lost and that this one went on with.
 	earlier := f.claim(1)
 	earlier.Annotations[v1alpha1.AnnotationSuperseded], earlier.Annotations[v1alpha1.AnnotationSupersededBy] = "2", "u0"
-	if err := apiServer.Update(t.Context(), earlier); err != nil {
-		t.Fatal(err)
-	}
+	update(t, earlier)
 	if err := f.do(plan.RollBackRestore{To: 1}); err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/memberapi"
@@ -17,8 +16,7 @@ import (
 // content is what a Secret of the cluster holds.
 func (f *formed) content(kind pki.Kind) pki.Content {
 	f.t.Helper()
-	secret := &corev1.Secret{}
-	get(f.t, client.ObjectKey{Namespace: f.c.Namespace, Name: kind.SecretName(f.c.Name)}, secret)
+	secret := getAs[corev1.Secret](f.t, keyIn(f.c, kind.SecretName(f.c.Name)))
 	return secret.Data
 }
 

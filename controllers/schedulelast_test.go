@@ -1,10 +1,8 @@
 package controllers
 
 import (
-	"errors"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
@@ -19,18 +17,7 @@ func TestScheduleTellsWhatWasMade(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
-			seen := 0
-			fail := func(string, runtime.Object) error {
-				if seen++; seen == harm {
-					return errors.New("harmed by the test")
-				}
-				return nil
-			}
-			if harm == 1 {
-				s.after = fail
-			} else {
-				s.before = fail
-			}
+			s.harm(harm, harm == 1)
 			s.insist()
 			s.before, s.after = nil, nil
 			slot := s.read().CreationTimestamp.UTC().Truncate(60e9)
@@ -43,9 +30,7 @@ func TestScheduleTellsWhatWasMade(t *testing.T) {
 			// Whoever deletes it does not make the schedule forget that it was made.
 			b := &v1alpha1.EtcdBackup{}
 			b.Namespace, b.Name = s.c.Namespace, first
-			if err := apiServer.Delete(t.Context(), b); err != nil {
-				t.Fatal(err)
-			}
+			remove(t, b)
 			if st := s.look().Status; st.LastBackup != first {
 				t.Errorf("it forgets the last backup: %+v", st)
 			}

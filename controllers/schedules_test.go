@@ -22,6 +22,7 @@ type schedules struct {
 	controller *EtcdBackupScheduleReconciler
 	s          *v1alpha1.EtcdBackupSchedule
 	now        time.Time
+	harmed     int // writes
 }
 
 func newSchedules(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule)) *schedules {
@@ -33,12 +34,8 @@ func newSchedules(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule)) *sche
 	}
 	create(t, s.s)
 	s.Observer.Now = func() time.Time { return s.now }
-	s.controller = controllerOf(f.operator)
+	s.controller = &EtcdBackupScheduleReconciler{f.Operator}
 	return s
-}
-
-func controllerOf(o *operator) *EtcdBackupScheduleReconciler {
-	return &EtcdBackupScheduleReconciler{o.Operator}
 }
 
 func scheduleOf(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdBackupSchedule {
@@ -53,7 +50,7 @@ func scheduleOf(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdBackupSchedule {
 
 // pass lets the controller look once.
 func (s *schedules) pass() (ctrl.Result, error) {
-	return s.controller.Reconcile(s.t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(s.s)})
+	return s.controller.Reconcile(s.t.Context(), requestFor(s.s))
 }
 
 // look lets the controller work until it writes nothing more, and reads the schedule.
@@ -74,18 +71,14 @@ func (s *schedules) look() *v1alpha1.EtcdBackupSchedule {
 
 func (s *schedules) read() *v1alpha1.EtcdBackupSchedule {
 	s.t.Helper()
-	read := &v1alpha1.EtcdBackupSchedule{}
-	get(s.t, client.ObjectKeyFromObject(s.s), read)
-	return read
+	return getAs[v1alpha1.EtcdBackupSchedule](s.t, client.ObjectKeyFromObject(s.s))
 }
 
 func (s *schedules) change(change func(*v1alpha1.EtcdBackupSchedule)) {
 	s.t.Helper()
 	read := s.read()
 	change(read)
-	if err := apiServer.Update(s.t.Context(), read); err != nil {
-		s.t.Fatal(err)
-	}
+	update(s.t, read)
 }
 
 // says looks, and wants a condition.
@@ -119,9 +112,7 @@ func (s *schedules) turn() time.Time {
 func (s *schedules) there() []string {
 	s.t.Helper()
 	list := &v1alpha1.EtcdBackupList{}
-	if err := apiServer.List(s.t.Context(), list, client.InNamespace(s.c.Namespace)); err != nil {
-		s.t.Fatal(err)
-	}
+	listInto(s.t, list, client.InNamespace(s.c.Namespace))
 	var names []string
 	for _, b := range list.Items {
 		names = append(names, b.Name)
@@ -140,8 +131,7 @@ func (s *schedules) want(names ...string) {
 // ends has a backup end as its controller would show it.
 func (s *schedules) ends(name string, well bool) {
 	s.t.Helper()
-	b := &v1alpha1.EtcdBackup{}
-	get(s.t, client.ObjectKey{Namespace: s.c.Namespace, Name: name}, b)
+	b := s.backupNow(name)
 	at := metav1.NewTime(s.now)
 	b.Status.StartedAt = &at
 	reason, complete := "Full", metav1.ConditionFalse
@@ -153,9 +143,7 @@ func (s *schedules) ends(name string, well bool) {
 	if !well {
 		meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: reason, Message: "The store is full."})
 	}
-	if err := apiServer.Status().Update(s.t.Context(), b); err != nil {
-		s.t.Fatal(err)
-	}
+	updateStatus(s.t, b)
 }
 
 // run lets the next backup be made and end, and returns its name.

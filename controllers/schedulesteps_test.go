@@ -24,13 +24,9 @@ func TestScheduleConfirms(t *testing.T) {
 	s := newSchedules(t, nil)
 	names := []string{s.run(true), s.run(true)}
 	past := &v1alpha1.EtcdBackupList{}
-	if err := apiServer.List(t.Context(), past, client.InNamespace(s.c.Namespace)); err != nil {
-		t.Fatal(err)
-	}
+	listInto(t, past, client.InNamespace(s.c.Namespace))
 	newest := past.Items[slices.IndexFunc(past.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == names[1] })]
-	if err := apiServer.Delete(t.Context(), &newest); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, &newest)
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.Observer.Cached = behind{apiServer, past}
 	for range 3 {
@@ -74,22 +70,9 @@ func TestScheduleInterrupted(t *testing.T) {
 		s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 2}
 	})
 	s.look()
-	harmed := 0
 	var kept []string
 	for n := range 6 {
-		harm, seen := n/2+1, 0 // the backup, the status; from the third on: the deletion comes first
-		fail := func(string, runtime.Object) error {
-			if seen++; seen == harm {
-				harmed++
-				return errors.New("harmed by the test")
-			}
-			return nil
-		}
-		if n%2 == 0 {
-			s.before = fail
-		} else {
-			s.after = fail
-		}
+		s.harm(n/2+1, n%2 == 1) // the backup, the status; from the third on: the deletion comes first
 		name := schedule.Name("often", s.turn())
 		s.insist()
 		s.ends(name, true)
@@ -101,8 +84,24 @@ func TestScheduleInterrupted(t *testing.T) {
 		s.want(kept...)
 		s.quiet()
 	}
-	if harmed != 6 {
-		t.Errorf("%d writes were harmed", harmed)
+	if s.harmed != 6 {
+		t.Errorf("%d writes were harmed", s.harmed)
+	}
+}
+
+// harm has the nth write from now on fail: it is not sent, or its reply is lost.
+func (s *schedules) harm(nth int, sent bool) {
+	fail := func(string, runtime.Object) error {
+		if nth--; nth == 0 {
+			s.harmed++
+			return errors.New("harmed by the test")
+		}
+		return nil
+	}
+	if sent {
+		s.after = fail
+	} else {
+		s.before = fail
 	}
 }
 
@@ -133,8 +132,7 @@ func TestScheduleActs(t *testing.T) {
 	if err := s.Actor.Schedule(t.Context(), situation, deletes); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("one that nobody observed: %v", err)
 	}
-	seen := &v1alpha1.EtcdBackup{}
-	get(t, client.ObjectKey{Namespace: s.c.Namespace, Name: makes.Backup}, seen)
+	seen := s.backupNow(makes.Backup)
 	situation.Backups = map[string]*v1alpha1.EtcdBackup{seen.Name: seen.DeepCopy()}
 	s.ends(makes.Backup, true)
 	if err := s.Actor.Schedule(t.Context(), situation, deletes); !apierrors.IsConflict(err) {

@@ -93,13 +93,11 @@ func TestScheduleChecksTheStore(t *testing.T) {
 
 func (s *schedules) backupNow(name string) *v1alpha1.EtcdBackup {
 	s.t.Helper()
-	b := &v1alpha1.EtcdBackup{}
-	get(s.t, client.ObjectKey{Namespace: s.c.Namespace, Name: name}, b)
-	return b
+	return getAs[v1alpha1.EtcdBackup](s.t, keyIn(s.c, name))
 }
 
 func (s *schedules) tidyKey() client.ObjectKey {
-	return client.ObjectKey{Namespace: s.c.Namespace, Name: resource.StoreCheckJobName(s.s.Name)}
+	return keyIn(s.c, resource.StoreCheckJobName(s.s.Name))
 }
 
 func (s *schedules) wantNoTidy() {
@@ -122,30 +120,24 @@ func (s *schedules) has(ago time.Duration) string {
 	return name
 }
 
-// checks the store lets the controller begin to look through the store, in more than a week. A
+// checksStore lets the controller begin to look through the store, in more than a week. A
 // Job's own time is the API server's: so that is the time afterwards.
 func (s *schedules) checksStore() *batchv1.Job {
 	s.t.Helper()
 	s.now = time.Now().Add(8 * 24 * time.Hour)
 	s.look()
 	s.now = time.Now()
-	job := &batchv1.Job{}
-	get(s.t, s.tidyKey(), job)
-	return job
+	return getAs[batchv1.Job](s.t, s.tidyKey())
 }
 
 // again does so once the Job of the last time is gone, which was a while ago.
 func (s *schedules) again(last *batchv1.Job) *batchv1.Job {
 	s.t.Helper()
-	if err := apiServer.Delete(s.t.Context(), last, client.PropagationPolicy(metav1.DeletePropagationBackground)); err != nil {
-		s.t.Fatal(err)
-	}
+	remove(s.t, last, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	read := s.read()
 	before := metav1.NewTime(read.Status.LastStoreCheckTime.Add(-time.Hour))
 	read.Status.LastStoreCheckTime = &before
-	if err := apiServer.Status().Update(s.t.Context(), read); err != nil {
-		s.t.Fatal(err)
-	}
+	updateStatus(s.t, read)
 	return s.checksStore()
 }
 

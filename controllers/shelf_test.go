@@ -11,7 +11,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	builders "github.com/quorate/quorate/internal/resource"
@@ -50,9 +49,8 @@ func newShelf(t *testing.T, program string, change func(*v1alpha1.EtcdBackup)) *
 // does what a Job asks for, and has it end.
 func (s *shelf) does(name string) {
 	s.t.Helper()
-	key := client.ObjectKey{Namespace: s.c.Namespace, Name: name}
-	job := &batchv1.Job{}
-	get(s.t, key, job)
+	key := keyIn(s.c, name)
+	job := getAs[batchv1.Job](s.t, key)
 	told, err := s.runs(job.Spec.Template.Spec.Containers[0].Args...)
 	if err != nil {
 		s.t.Fatalf("Job %s: %v: %+v", name, err, told)
@@ -122,11 +120,8 @@ func TestReappliedBackup(t *testing.T) {
 	t.Parallel()
 	s := newShelf(t, backupProgram(t), nil)
 	first := s.made()
-	if err := apiServer.Delete(t.Context(), first); err != nil {
-		t.Fatal(err)
-	}
-	job := &batchv1.Job{}
-	get(t, client.ObjectKey{Namespace: first.Namespace, Name: builders.SaveJobName(first.Name)}, job)
+	remove(t, first)
+	job := getAs[batchv1.Job](t, keyIn(first, builders.SaveJobName(first.Name)))
 	removeJob(t, job) // there is no garbage collector here
 
 	again := &v1alpha1.EtcdBackup{Spec: first.Spec}

@@ -80,8 +80,7 @@ func TestOwnSecrets(t *testing.T) {
 	c := newCluster(t, ownSecrets)
 	o := newOperator("system/a")
 	o.says(t, c, plan.ReasonSecretInvalid, `Secret "my-peer" (spec.tls.secretRefs.peer): it does not exist`, "spec.tls.secretRefs.server")
-	key := func(name string) client.ObjectKey { return client.ObjectKey{Namespace: c.Namespace, Name: name} }
-	if err := apiServer.Get(t.Context(), key("demo"), &appsv1.StatefulSet{}); client.IgnoreNotFound(err) != nil || err == nil {
+	if err := apiServer.Get(t.Context(), keyIn(c, "demo"), &appsv1.StatefulSet{}); client.IgnoreNotFound(err) != nil || err == nil {
 		t.Fatalf("there is a StatefulSet without certificates (%v)", err)
 	}
 	contents := ownAuthority(t, c)
@@ -90,14 +89,11 @@ func TestOwnSecrets(t *testing.T) {
 		if name == "my-server" {
 			secret.Data = map[string][]byte{"tls.crt": content["tls.crt"], "ca.crt": content["ca.crt"]}
 		}
-		if err := apiServer.Create(t.Context(), secret); err != nil {
-			t.Fatal(err)
-		}
+		create(t, secret)
 	}
 	o.says(t, c, plan.ReasonSecretInvalid, `Secret "my-server" (spec.tls.secretRefs.server): the key tls.key is missing`)
 
-	server := &corev1.Secret{}
-	get(t, key("my-server"), server)
+	server := getAs[corev1.Secret](t, keyIn(c, "my-server"))
 	server.Data = contents["my-server"]
 	update(t, server)
 	settled := o.settle(t, c)
@@ -105,9 +101,9 @@ func TestOwnSecrets(t *testing.T) {
 		t.Fatalf("CertificatesValid is %s: %s", condition.Status, condition.Message)
 	}
 	member, operatorTLS, set := &corev1.Secret{}, &corev1.Secret{}, &appsv1.StatefulSet{}
-	get(t, key("demo-member-tls"), member)
-	get(t, key("demo-operator-tls"), operatorTLS)
-	get(t, key("demo"), set)
+	get(t, keyIn(c, "demo-member-tls"), member)
+	get(t, keyIn(c, "demo-operator-tls"), operatorTLS)
+	get(t, keyIn(c, "demo"), set)
 	if !bytes.Equal(member.Data["server.crt"], contents["my-server"]["tls.crt"]) || !bytes.Equal(operatorTLS.Data["client.key"], contents["my-client"]["tls.key"]) {
 		t.Error("what the Secrets hold was not copied")
 	}
@@ -115,7 +111,7 @@ func TestOwnSecrets(t *testing.T) {
 		t.Error("members take any peer of an authority that is not theirs alone")
 	}
 	for _, name := range []string{"demo-peer-ca", "demo-client-ca", "demo-client-tls"} {
-		if err := apiServer.Get(t.Context(), key(name), &corev1.Secret{}); err == nil {
+		if err := apiServer.Get(t.Context(), keyIn(c, name), &corev1.Secret{}); err == nil {
 			t.Errorf("there is a Secret %s, which nobody uses", name)
 		}
 	}
@@ -128,24 +124,20 @@ func TestOwnSecretsAreFollowed(t *testing.T) {
 	c := newCluster(t, ownSecrets)
 	o := newOperator("system/a")
 	for name, content := range ownAuthority(t, c) {
-		if err := apiServer.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Data: content}); err != nil {
-			t.Fatal(err)
-		}
+		create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Data: content})
 	}
 	o.settle(t, c)
-	key := client.ObjectKey{Namespace: c.Namespace, Name: "my-peer"}
+	key := keyIn(c, "my-peer")
 	replace := func(content map[string][]byte) {
 		t.Helper()
-		secret := &corev1.Secret{}
-		get(t, key, secret)
+		secret := getAs[corev1.Secret](t, key)
 		secret.Data = content
 		update(t, secret)
 		o.Observer.Secrets.Forget(key) // as after five minutes
 	}
 	copied := func(want []byte) bool {
 		t.Helper()
-		member := &corev1.Secret{}
-		get(t, client.ObjectKey{Namespace: c.Namespace, Name: "demo-member-tls"}, member)
+		member := getAs[corev1.Secret](t, keyIn(c, "demo-member-tls"))
 		return bytes.Equal(member.Data["peer.crt"], want)
 	}
 	another := ownAuthority(t, c)["my-peer"]
@@ -157,9 +149,7 @@ func TestOwnSecretsAreFollowed(t *testing.T) {
 
 	formed := fresh(t, c)
 	formed.Status.ClusterID = "abc"
-	if err := apiServer.Status().Update(t.Context(), formed); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, formed)
 	runPod(t, c)
 	replace(ownAuthority(t, c)["my-peer"])
 	o.says(t, c, plan.ReasonAuthorityChanged, `Secret "my-peer" (spec.tls.secretRefs.peer)`, "spec.hibernated")
@@ -172,20 +162,8 @@ func TestOwnSecretsAreFollowed(t *testing.T) {
 // kubelet would.
 func runPod(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
-	set := &appsv1.StatefulSet{}
-	get(t, client.ObjectKeyFromObject(c), set)
-	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: "demo-0", Labels: set.Spec.Template.Labels, Annotations: set.Spec.Template.Annotations,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
-		},
-		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: builders.ContainerName, Image: "member:3.7.3"}}},
-	}
-	if err := apiServer.Create(t.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
+	pod := memberPod(t, c, 0)
+	create(t, pod)
 	pod.Status.Phase = corev1.PodRunning
-	if err := apiServer.Status().Update(t.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, pod)
 }

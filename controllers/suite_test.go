@@ -164,32 +164,21 @@ func (o *operator) settle(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdC
 
 func (o *operator) reconcile(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
-	if _, err := o.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(c)}); err != nil {
+	if _, err := o.Reconcile(t.Context(), requestFor(c)); err != nil {
 		t.Fatalf("reconcile: %v", err)
 	}
 }
 
 func fresh(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	t.Helper()
-	read := &v1alpha1.EtcdCluster{}
-	get(t, client.ObjectKeyFromObject(c), read)
-	return read
-}
-
-func get(t *testing.T, key client.ObjectKey, into client.Object) {
-	t.Helper()
-	if err := apiServer.Get(t.Context(), key, into); err != nil {
-		t.Fatalf("get %T %s: %v", into, key, err)
-	}
+	return getAs[v1alpha1.EtcdCluster](t, client.ObjectKeyFromObject(c))
 }
 
 // newCluster creates an EtcdCluster in a namespace of its own.
 func newCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "controllers-"}}
-	if err := apiServer.Create(t.Context(), ns); err != nil {
-		t.Fatalf("create namespace: %v", err)
-	}
+	create(t, ns)
 	size := resource.MustParse("2Gi")
 	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: "demo"},
@@ -198,8 +187,6 @@ func newCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.Etcd
 	if change != nil {
 		change(c)
 	}
-	if err := apiServer.Create(t.Context(), c); err != nil {
-		t.Fatalf("create EtcdCluster: %v", err)
-	}
+	create(t, c)
 	return c
 }

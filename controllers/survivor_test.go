@@ -39,9 +39,7 @@ func newLost(t *testing.T) (*formed, *v1alpha1.EtcdRestore) {
 	f := newFormed(t, 3, nil)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromSurvivor}
-	if err := apiServer.Create(t.Context(), r); err != nil {
-		t.Fatal(err)
-	}
+	create(t, r)
 	return f, r
 }
 
@@ -117,7 +115,7 @@ func TestSurvivorSteps(t *testing.T) {
 		t.Error("the claim stays")
 	}
 	pod := &corev1.Pod{}
-	if err := apiServer.Get(t.Context(), client.ObjectKey{Namespace: f.c.Namespace, Name: "demo-1"}, pod); err == nil && pod.DeletionTimestamp == nil {
+	if err := apiServer.Get(t.Context(), keyIn(f.c, "demo-1"), pod); err == nil && pod.DeletionTimestamp == nil {
 		t.Error("the pod stays")
 	}
 	f.untouched(2)
@@ -148,9 +146,7 @@ func TestCreateRestore(t *testing.T) {
 	f.succeeds(plan.CreateRestore{})
 	f.succeeds(plan.CreateRestore{})
 	list := &v1alpha1.EtcdRestoreList{}
-	if err := apiServer.List(t.Context(), list, client.InNamespace(f.c.Namespace)); err != nil {
-		t.Fatal(err)
-	}
+	listInto(t, list, client.InNamespace(f.c.Namespace))
 	if len(list.Items) != 1 || !metav1.IsControlledBy(&list.Items[0], f.c) || list.Items[0].Spec.Source != v1alpha1.RestoreFromSurvivor || !strings.HasPrefix(list.Items[0].Name, "demo-survivor-") {
 		t.Errorf("made: %+v", list.Items)
 	}

@@ -14,7 +14,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -149,7 +148,7 @@ func (r *run) settle() {
 		}
 		moved := r.step()
 		before := r.op.writes.Load()
-		_, err := r.op.Reconcile(r.t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(r.c)})
+		_, err := r.op.Reconcile(r.t.Context(), requestFor(r.c))
 		if r.writes.dead {
 			r.start()
 			quiet = 0

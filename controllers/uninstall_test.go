@@ -13,8 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -47,9 +45,7 @@ func TestUninstallWithBackups(t *testing.T) {
 			b := s.made()
 			if c.held {
 				b.Finalizers = []string{v1alpha1.FinalizerBackupData}
-				if err := apiServer.Update(t.Context(), b); err != nil {
-					t.Fatal(err)
-				}
+				update(t, b)
 			}
 			if err := envtest.UninstallCRDs(server.Config, kinds()); err != nil {
 				t.Fatal(err)
@@ -86,14 +82,12 @@ func (s *shelf) kindsGone(operator bool) {
 	crds.SetGroupVersionKind(schema.GroupVersionKind{Group: "apiextensions.k8s.io", Version: "v1", Kind: "CustomResourceDefinitionList"})
 	for deadline := time.Now().Add(time.Minute); ; {
 		if operator {
-			_, err := s.controller.Reconcile(s.t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(s.b)})
+			_, err := s.controller.Reconcile(s.t.Context(), requestFor(s.b))
 			if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsMethodNotSupported(err) && !meta.IsNoMatchError(err) {
 				s.t.Fatal(err)
 			}
 		}
-		if err := apiServer.List(s.t.Context(), crds); err != nil {
-			s.t.Fatal(err)
-		}
+		listInto(s.t, crds)
 		ours := slices.DeleteFunc(crds.Items, func(crd metav1.PartialObjectMetadata) bool {
 			return !strings.HasSuffix(crd.Name, "."+v1alpha1.GroupName)
 		})

@@ -19,9 +19,7 @@ import (
 func (f *formed) validators() []corev1.Pod {
 	f.t.Helper()
 	pods := &corev1.PodList{}
-	if err := apiServer.List(f.t.Context(), pods, client.InNamespace(f.c.Namespace), client.MatchingLabels(builders.ValidatorSelector(f.c.Name))); err != nil {
-		f.t.Fatal(err)
-	}
+	listInto(f.t, pods, client.InNamespace(f.c.Namespace), client.MatchingLabels(builders.ValidatorSelector(f.c.Name)))
 	return pods.Items
 }
 
@@ -50,9 +48,7 @@ func TestValidatorOfALostNode(t *testing.T) {
 	}
 	// As the taint eviction controller does. With a grace of 0 s nobody waits for
 	// the node to confirm it.
-	if err := apiServer.Delete(t.Context(), &first); err != nil {
-		t.Fatal(err)
-	}
+	remove(t, &first)
 	f.settle(t, c)
 	pods = f.validators()
 	if len(pods) != 1 || pods[0].UID == first.UID || pods[0].DeletionTimestamp != nil {
@@ -75,9 +71,7 @@ func TestValidatorWithinLimits(t *testing.T) {
 	quota := &corev1.ResourceQuota{ObjectMeta: in, Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{limits: resource.MustParse("3500Mi")}}}
 	create(t, quota)
 	quota.Status = corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: corev1.ResourceList{limits: resource.MustParse("3Gi")}}
-	if err := apiServer.Status().Update(t.Context(), quota); err != nil {
-		t.Fatal(err)
-	}
+	updateStatus(t, quota)
 	bare := &corev1.Pod{ObjectMeta: in, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "bare", Image: "bare"}}}}
 	for apiServer.Create(t.Context(), bare.DeepCopy(), client.DryRunAll) == nil {
 		time.Sleep(10 * time.Millisecond) // the API server does not know the LimitRange yet

@@ -27,8 +27,7 @@ func TestResize(t *testing.T) {
 	f.refuses(plan.ScaleStatefulSet{From: 3, To: 2}, "still shows a2 of ordinal 2")
 	f.refuses(plan.ScaleStatefulSet{From: 3, To: 0}, "still shows a0 of ordinal 0")
 	f.succeeds(plan.ScaleStatefulSet{From: 3, To: 5})
-	set := &appsv1.StatefulSet{}
-	get(t, client.ObjectKeyFromObject(f.c), set)
+	set := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(f.c))
 	if *set.Spec.Replicas != 5 {
 		t.Fatalf("the StatefulSet runs %d pods", *set.Spec.Replicas)
 	}
@@ -61,8 +60,7 @@ func TestRecreateStatefulSet(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	before := f.pod(1).ResourceVersion
 	f.succeeds(plan.RecreateStatefulSet{})
-	set := &appsv1.StatefulSet{}
-	get(t, client.ObjectKeyFromObject(f.c), set) // there is no garbage collector to end it
+	set := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(f.c)) // there is no garbage collector to end it
 	if set.DeletionTimestamp == nil || !slices.Contains(set.Finalizers, metav1.FinalizerOrphanDependents) {
 		t.Errorf("the StatefulSet is %+v", set.ObjectMeta)
 	}
@@ -75,10 +73,8 @@ func TestRecreateStatefulSet(t *testing.T) {
 // Claims grow and never shrink.
 func TestExpandVolumes(t *testing.T) {
 	t.Parallel()
-	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "grows"}, Provisioner: "example.com/none", AllowVolumeExpansion: ptrTo(true)}
-	if err := apiServer.Create(t.Context(), class); err != nil {
-		t.Fatal(err)
-	}
+	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "grows"}, Provisioner: "example.com/none", AllowVolumeExpansion: new(true)}
+	create(t, class)
 	f := newFormed(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = &class.Name })
 	bound(t, f)
 	f.succeeds(plan.ExpandVolumes{Claims: []string{"data-demo-0", "data-demo-2"}, Size: 3 << 30})
@@ -102,9 +98,7 @@ func bound(t *testing.T, f *formed) {
 		update(t, claim)
 		claim.Status.Phase = corev1.ClaimBound
 		claim.Status.Capacity = claim.Spec.Resources.Requests
-		if err := apiServer.Status().Update(t.Context(), claim); err != nil {
-			t.Fatal(err)
-		}
+		updateStatus(t, claim)
 	}
 }
 
@@ -155,9 +149,7 @@ func TestPrune(t *testing.T) {
 	_, sight := f.look()
 	sight.Wanted = slices.DeleteFunc(sight.Wanted, func(o client.Object) bool { _, ok := o.(*policyv1.PodDisruptionBudget); return ok })
 	theirs := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "theirs"}}
-	if err := apiServer.Create(t.Context(), theirs); err != nil {
-		t.Fatal(err)
-	}
+	create(t, theirs)
 	f.refusesOn(fresh(t, f.c), sight, plan.DeleteObjects{Objects: []string{"PodDisruptionBudget/theirs"}}, "not this cluster's")
 	if err := f.doOn(fresh(t, f.c), sight, plan.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo", "PodDisruptionBudget/none"}}); err != nil {
 		t.Fatal(err)
