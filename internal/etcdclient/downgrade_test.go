@@ -3,29 +3,18 @@ package etcdclient
 import (
 	"testing"
 	"time"
-
-	"go.etcd.io/etcd/server/v3/embed"
-
-	"github.com/quorate/quorate/test/realetcd"
 )
 
 // A real cluster is told to go back a release line, and not to: each once more
 // than it takes. What etcd refuses is an error.
 func TestDowngradeOfARealCluster(t *testing.T) {
 	t.Parallel()
-	m := realetcd.New(t, "a")
-	m.Start(t, t.TempDir(), embed.ClusterStateFlagNew, "a="+m.Peer)
+	m, c := alone(t)
 	for deadline := time.Now().Add(time.Minute); m.Server.ClusterVersion() == nil || m.Server.StorageVersion() == nil; {
 		if time.Now().After(deadline) {
 			t.Fatal("the cluster has no version")
 		}
 		<-time.After(20 * time.Millisecond)
-	}
-	pool := NewPool()
-	defer pool.Drop("x")
-	c, err := pool.Get("x", Target{Endpoints: []string{m.Client}}, "1")
-	if err != nil {
-		t.Fatal(err)
 	}
 	if err := c.Downgrade(t.Context(), "3.5"); err == nil || NotYet(err) {
 		t.Errorf("going back two lines gave %v", err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
 
 	"github.com/quorate/quorate/internal/etcd"
@@ -29,6 +30,42 @@ func insist(t *testing.T, change func() error) (refused int) {
 		}
 		<-time.After(20 * time.Millisecond)
 	}
+}
+
+// alone starts a cluster of one, and connects to it.
+func alone(t *testing.T) (*realetcd.Member, Changer) {
+	t.Helper()
+	m := realetcd.New(t, "a")
+	m.Start(t, t.TempDir(), embed.ClusterStateFlagNew, "a="+m.Peer)
+	return m, connect(t, m.Client)
+}
+
+// connect returns a client of these endpoints, for as long as the test lasts.
+func connect(t *testing.T, endpoints ...string) Changer {
+	t.Helper()
+	pool := NewPool()
+	t.Cleanup(func() { pool.Drop("x") })
+	c, err := pool.Get("x", Target{Endpoints: endpoints}, "1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// overwrite writes a key ten times, and returns the last revision.
+func overwrite(t *testing.T, m *realetcd.Member) int64 {
+	t.Helper()
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = client.Close() }()
+	for i := range 10 {
+		if _, err := client.Put(t.Context(), "key", fmt.Sprint(i)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return m.Server.KV().Rev()
 }
 
 // A cluster of one grows to two and moves onto the second member, with every

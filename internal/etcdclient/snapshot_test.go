@@ -101,25 +101,8 @@ func trailed(t *testing.T, reader *Reader, endpoint string) {
 // told apart from a member that does not answer.
 func TestHashKVsOfARealCluster(t *testing.T) {
 	t.Parallel()
-	m := realetcd.New(t, "one")
-	m.Start(t, t.TempDir(), "new", "one="+m.Peer)
-	pool := NewPool()
-	defer pool.Drop("x")
-	c, err := pool.Get("x", Target{Endpoints: []string{m.Client}}, "1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = client.Close() }()
-	for n := range 10 {
-		if _, err := client.Put(t.Context(), "key", fmt.Sprint(n)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	revision := m.Server.KV().Rev()
+	m, c := alone(t)
+	revision := overwrite(t, m)
 	if err := c.Compact(t.Context(), revision-5); err != nil {
 		t.Fatal(err)
 	}
@@ -136,11 +119,7 @@ func TestHashKVsOfARealCluster(t *testing.T) {
 	if _, err := c.HashKVs(t.Context(), revision-6); !errors.Is(err, ErrCompacted) {
 		t.Errorf("of what is compacted: %v", err)
 	}
-	gone, err := pool.Get("y", Target{Endpoints: []string{realetcd.New(t, "two").Client}}, "1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer pool.Drop("y")
+	gone := connect(t, realetcd.New(t, "two").Client)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	if _, err := gone.HashKVs(ctx, revision); err == nil || errors.Is(err, ErrAhead) || errors.Is(err, ErrCompacted) {

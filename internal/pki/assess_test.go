@@ -37,11 +37,7 @@ func TestFindings(t *testing.T) {
 		{
 			name: "a leaf was issued while the clock was ahead",
 			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
-				early, err := pki.Issue(*p, pki.MemberTLS, s, bootstrap.Add(70*24*time.Hour))
-				if err != nil {
-					t.Fatal(err)
-				}
-				s[pki.MemberTLS] = early
+				s[pki.MemberTLS] = issue(t, *p, pki.MemberTLS, s, bootstrap.Add(70*day))
 			},
 			want: []want{{pki.MemberTLS, pki.RenewDue, true, "is not valid before"}},
 		},

@@ -38,20 +38,12 @@ func newPKI(t *testing.T, p pki.Plan, now time.Time) map[pki.Kind]pki.Content {
 
 func mint(t *testing.T, p pki.Plan, kind pki.Kind, now time.Time) pki.Content {
 	t.Helper()
-	content, err := pki.MintCA(p, kind, now)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return content
+	return must(pki.MintCA(p, kind, now))(t)
 }
 
 func issue(t *testing.T, p pki.Plan, kind pki.Kind, secrets map[pki.Kind]pki.Content, now time.Time) pki.Content {
 	t.Helper()
-	content, err := pki.Issue(p, kind, secrets, now)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return content
+	return must(pki.Issue(p, kind, secrets, now))(t)
 }
 
 func TestKeysOfSecrets(t *testing.T) {

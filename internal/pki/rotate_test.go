@@ -1,6 +1,7 @@
 package pki_test
 
 import (
+	"bytes"
 	"crypto/tls"
 	"maps"
 	"testing"
@@ -13,10 +14,8 @@ import (
 // operator does.
 func turn(t *testing.T, p pki.Plan, s secretsMap, from pki.Stage, now time.Time) {
 	t.Helper()
-	for _, kind := range p.Kinds() {
-		if kind.IsCA() {
-			s[kind] = must(pki.Turn(p, kind, from, "r1", s, now))(t)
-		}
+	for _, kind := range p.CAs() {
+		s[kind] = must(pki.Turn(p, kind, from, "r1", s, now))(t)
 	}
 	reissue(t, p, s, now)
 }
@@ -102,12 +101,9 @@ func TestRotation(t *testing.T) {
 	}
 	meet(s, first, false)
 	meet(first, s, false)
-	for _, kind := range p.Kinds() {
-		if !kind.IsCA() {
-			continue
-		}
+	for _, kind := range p.CAs() {
 		for from := pki.NotBegun; from <= pki.Rotated; from++ {
-			if again := must(pki.Turn(p, kind, from, "r1", s, bootstrap))(t); !maps.EqualFunc(again, s[kind], func(a, b []byte) bool { return string(a) == string(b) }) {
+			if again := must(pki.Turn(p, kind, from, "r1", s, bootstrap))(t); !maps.EqualFunc(again, s[kind], bytes.Equal) {
 				t.Errorf("%s turns once more at %s", kind, from)
 			}
 		}
@@ -194,10 +190,8 @@ func TestObeyed(t *testing.T) {
 	}
 	for _, name := range []string{"r1", pki.AgedRotation("r1", bootstrap)} {
 		for from := pki.NotBegun; from <= pki.Retiring; from++ {
-			for _, kind := range p.Kinds() {
-				if kind.IsCA() {
-					s[kind] = must(pki.Turn(p, kind, from, name, s, bootstrap))(t)
-				}
+			for _, kind := range p.CAs() {
+				s[kind] = must(pki.Turn(p, kind, from, name, s, bootstrap))(t)
 			}
 		}
 		if !p.Obeyed(s, "r1") || p.Obeyed(s, "r") || p.Obeyed(s, "r2") {

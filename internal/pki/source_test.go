@@ -36,11 +36,7 @@ func (i issuer) fill(t *testing.T, into secretsMap, now time.Time) {
 	t.Helper()
 	made := maps.Clone(i.secrets)
 	for _, kind := range []pki.Kind{pki.MemberTLS, pki.OperatorTLS} {
-		content, err := pki.Issue(i.plan, kind, made, now)
-		if err != nil {
-			t.Fatal(err)
-		}
-		made[kind] = content
+		made[kind] = issue(t, i.plan, kind, made, now)
 	}
 	source := func(c pki.Content, cert, ca string) pki.Content {
 		return pki.Content{"tls.crt": c[cert+".crt"], "tls.key": c[cert+".key"], "ca.crt": c[ca]}
