@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -33,7 +32,7 @@ func growing(t *testing.T) *formed {
 	if *set.Spec.Replicas != 4 {
 		t.Fatalf("the StatefulSet runs %d pods: %+v", *set.Spec.Replicas, fresh(t, f.c).Status)
 	}
-	set.Spec.Replicas = ptr.To[int32](5)
+	set.Spec.Replicas = new(int32(5))
 	update(t, set)
 	f.reconcile(t, f.c) // what was applied is applied again, for that number
 	for n := 3; n < 5; n++ {

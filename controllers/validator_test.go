@@ -29,7 +29,7 @@ func TestValidatorOfALostNode(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
 	c := fresh(t, f.c)
-	c.Spec.Etcd.SnapshotCount = ptr.To[int64](5000)
+	c.Spec.Etcd.SnapshotCount = new(int64(5000))
 	update(t, c)
 	f.settle(t, c)
 	pods := f.validators()
@@ -77,7 +77,7 @@ func TestValidatorWithinLimits(t *testing.T) {
 		time.Sleep(10 * time.Millisecond) // the API server does not know the LimitRange yet
 	}
 	c := fresh(t, f.c)
-	c.Spec.Etcd.SnapshotCount = ptr.To[int64](5000)
+	c.Spec.Etcd.SnapshotCount = new(int64(5000))
 	update(t, c)
 	f.settle(t, c)
 	if pods := f.validators(); len(pods) != 1 {

@@ -8,7 +8,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -61,8 +60,8 @@ func TestGrowable(t *testing.T) {
 		objects   []client.Object
 		want      bool
 	}{
-		{"it may", 3 << 30, nil, []client.Object{class(ptr.To(true))}, true},
-		{"it may not", 3 << 30, nil, []client.Object{class(ptr.To(false))}, false},
+		{"it may", 3 << 30, nil, []client.Object{class(new(true))}, true},
+		{"it may not", 3 << 30, nil, []client.Object{class(new(false))}, false},
 		{"it does not say", 3 << 30, nil, []client.Object{class(nil)}, false},
 		{"no such class", 3 << 30, nil, nil, false},
 		{"not to be read: it is tried", 3 << 30, []string{"StorageClass"}, nil, true},

@@ -8,7 +8,6 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -24,7 +23,7 @@ func endpoints(service string, conditions discoveryv1.EndpointConditions, ref *c
 }
 
 func TestClients(t *testing.T) {
-	no, yes := ptr.To(false), ptr.To(true)
+	no, yes := new(false), new(true)
 	ready := discoveryv1.EndpointConditions{Ready: yes, Serving: yes}
 	ref := func(uid types.UID) *corev1.ObjectReference { return &corev1.ObjectReference{Kind: "Pod", UID: uid} }
 	withdrawn := func(ago time.Duration) func(*corev1.Pod) {
@@ -76,10 +75,10 @@ func TestConnectedClients(t *testing.T) {
 		agent *memberapi.Report
 		want  plan.Clients
 	}{
-		{"it has told nobody", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: ptr.To("")}}, plan.ClientsConnected},
-		{"it told them another time", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: ptr.To("once")}}, plan.ClientsConnected},
-		{"it has told them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: ptr.To(at)}}, plan.ClientsGone},
-		{"it does not run", &memberapi.Report{State: memberapi.StateStarting, Etcd: &memberapi.Etcd{Drained: ptr.To("")}}, plan.ClientsGone},
+		{"it has told nobody", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("")}}, plan.ClientsConnected},
+		{"it told them another time", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("once")}}, plan.ClientsConnected},
+		{"it has told them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new(at)}}, plan.ClientsGone},
+		{"it does not run", &memberapi.Report{State: memberapi.StateStarting, Etcd: &memberapi.Etcd{Drained: new("")}}, plan.ClientsGone},
 		{"it cannot tell them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{}}, plan.ClientsGone},
 		{"it is not reached", nil, plan.ClientsGone},
 	} {

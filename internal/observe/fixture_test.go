@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -81,7 +80,7 @@ func cluster(change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"},
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: 3, Version: "3.7.3",
-			Storage: v1alpha1.Storage{Size: ptr.To(quantity.MustParse("2Gi"))},
+			Storage: v1alpha1.Storage{Size: new(quantity.MustParse("2Gi"))},
 		},
 	}
 	for _, f := range change {
@@ -97,7 +96,7 @@ func owned[T client.Object](o T, owner types.UID) T {
 	o.SetNamespace("prod")
 	o.SetLabels(resource.Labels("demo"))
 	if owner != "" {
-		o.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "Owner", Name: "demo", UID: owner, Controller: ptr.To(true)}})
+		o.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "Owner", Name: "demo", UID: owner, Controller: new(true)}})
 	}
 	return o
 }
@@ -105,7 +104,7 @@ func owned[T client.Object](o T, owner types.UID) T {
 func statefulSet(replicas int32) *appsv1.StatefulSet {
 	return owned(&appsv1.StatefulSet{
 		ObjectMeta: metav1.ObjectMeta{Name: "demo", UID: "set", CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))},
-		Spec:       appsv1.StatefulSetSpec{Replicas: ptr.To(replicas)},
+		Spec:       appsv1.StatefulSetSpec{Replicas: new(replicas)},
 	}, "cluster")
 }
 
@@ -123,7 +122,7 @@ func claimOf(name string, change ...func(*corev1.PersistentVolumeClaim)) *corev1
 		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"}},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			VolumeName:       "pv",
-			StorageClassName: ptr.To("fast"),
+			StorageClassName: new("fast"),
 			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: quantity.MustParse("2Gi")}},
 		},
 		Status: corev1.PersistentVolumeClaimStatus{

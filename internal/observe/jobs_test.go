@@ -8,7 +8,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/backup"
 	"github.com/quorate/quorate/internal/snapshot"
@@ -39,7 +38,7 @@ func TestCauseOutlivesTheDeadline(t *testing.T) {
 	if got := says(); got != snapshot.Interrupted {
 		t.Errorf("the connection was lost, and it says %s", got)
 	}
-	last.DeletionTimestamp, last.Finalizers = ptr.To(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
+	last.DeletionTimestamp, last.Finalizers = new(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
 	if got := says(); got != snapshot.Unreachable {
 		t.Errorf("nothing could be reached, and it says %s", got)
 	}
@@ -51,9 +50,9 @@ func TestPodOnADeadNode(t *testing.T) {
 	for _, phase := range []corev1.PodPhase{corev1.PodPending, corev1.PodRunning} {
 		after := func(age time.Duration, next corev1.PodPhase) backup.Job {
 			job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
-			job.UID, job.Spec.ActiveDeadlineSeconds, job.Status.StartTime = "job", ptr.To[int64](60), ptr.To(metav1.NewTime(now.Add(-age)))
+			job.UID, job.Spec.ActiveDeadlineSeconds, job.Status.StartTime = "job", new(int64(60)), new(metav1.NewTime(now.Add(-age)))
 			pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: phase}}
-			pod.DeletionTimestamp, pod.Finalizers = ptr.To(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
+			pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
 			second := &corev1.Pod{ObjectMeta: ofSave("b", job, "Job"), Status: corev1.PodStatus{Phase: next}}
 			second.CreationTimestamp = metav1.NewTime(now)
 			_, found, err := observer(nil, job, pod, second).job(t.Context(), b, "save")
@@ -75,6 +74,6 @@ func TestPodOnADeadNode(t *testing.T) {
 func ofSave(name string, by metav1.Object, kind string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Name: name, Namespace: "prod", Labels: map[string]string{batchv1.JobNameLabel: "save"},
-		OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: by.GetName(), UID: by.GetUID(), Controller: ptr.To(true)}},
+		OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: by.GetName(), UID: by.GetUID(), Controller: new(true)}},
 	}
 }

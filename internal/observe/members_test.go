@@ -10,7 +10,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -111,7 +110,7 @@ func TestListedOrdinals(t *testing.T) {
 // Pods are the live StatefulSet's, or orphans while it is made anew.
 func TestWhosePods(t *testing.T) {
 	leaving := statefulSet(3)
-	leaving.DeletionTimestamp, leaving.Finalizers = ptr.To(metav1.NewTime(now)), []string{"orphan"}
+	leaving.DeletionTimestamp, leaving.Finalizers = new(metav1.NewTime(now)), []string{"orphan"}
 	for _, tc := range []struct {
 		name  string
 		set   *appsv1.StatefulSet
@@ -189,7 +188,7 @@ func TestSurplusBudget(t *testing.T) {
 func TestDesired(t *testing.T) {
 	c := cluster(hibernated, func(c *v1alpha1.EtcdCluster) {
 		c.Annotations = map[string]string{v1alpha1.AnnotationReplace: " 8e9e05c52164694d\n"}
-		c.Spec.Storage.StorageClassName = ptr.To("fast")
+		c.Spec.Storage.StorageClassName = new("fast")
 		c.Status.Joining = &v1alpha1.Joining{Name: "demo-3", ID: "a3", VolumeID: "v"}
 	})
 	d := desired(c, time.Now())

@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -19,7 +18,7 @@ func TestShortage(t *testing.T) {
 			Hard: corev1.ResourceList{name: quantity.MustParse(hard)}, Used: corev1.ResourceList{name: quantity.MustParse(used)},
 		}}
 	}
-	fast := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = ptr.To("fast") })
+	fast := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("fast") })
 	for _, tc := range []struct {
 		name      string
 		quota     *corev1.ResourceQuota

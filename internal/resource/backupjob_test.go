@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -45,7 +44,7 @@ func TestGoldenBackups(t *testing.T) {
 	cloud := least.DeepCopy()
 	cloud.Spec.Store = v1alpha1.BackupStore{URL: "gs://bucket"}
 	cloud.Spec.Job.ServiceAccountName, cloud.Spec.Verification = "backups", v1alpha1.VerificationRestore
-	cloud.Spec.MaxBytesPerSecond = ptr.To(apiresource.MustParse("100Mi"))
+	cloud.Spec.MaxBytesPerSecond = new(apiresource.MustParse("100Mi"))
 
 	golden(t, "backup-least", []client.Object{resource.SaveJob(least, cluster, images), resource.EraseJob(least, images)})
 	golden(t, "backup-most", []client.Object{resource.SaveJob(most, cluster, images), resource.EraseJob(most, images)})
@@ -114,7 +113,7 @@ func TestGoldenDrill(t *testing.T) {
 	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000002"}}
 	s.Spec.Drill = &v1alpha1.BackupDrill{}
 	plain := resource.DrillCluster(s, inputs().Cluster, "drill-nightly-202611280000", "nightly-202611270230", "system/a")
-	s.Spec.Drill = &v1alpha1.BackupDrill{Replicas: 3, Storage: v1alpha1.DrillStorage{Size: amount("2Gi"), StorageClassName: ptr.To("cheap")}}
+	s.Spec.Drill = &v1alpha1.BackupDrill{Replicas: 3, Storage: v1alpha1.DrillStorage{Size: amount("2Gi"), StorageClassName: new("cheap")}}
 	most := resource.DrillCluster(s, like, "drill-nightly-202611290000", "nightly-202611280230", "system/a")
 	golden(t, "drill", []client.Object{plain, most})
 

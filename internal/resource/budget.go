@@ -3,7 +3,6 @@ package resource
 import (
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -23,10 +22,10 @@ func PodDisruptionBudget(in Inputs) *policyv1.PodDisruptionBudget {
 		TypeMeta:   typeMeta("policy/v1", "PodDisruptionBudget"),
 		ObjectMeta: meta(in, in.Cluster.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
-			MinAvailable: ptr.To(intstr.FromInt(etcd.Quorum(in.Voters))),
+			MinAvailable: new(intstr.FromInt(etcd.Quorum(in.Voters))),
 			Selector:     labelSelector(in.Cluster.Name),
 			// A member that is not ready may be drained while the others are a quorum.
-			UnhealthyPodEvictionPolicy: ptr.To(policyv1.IfHealthyBudget),
+			UnhealthyPodEvictionPolicy: new(policyv1.IfHealthyBudget),
 		},
 	})
 }

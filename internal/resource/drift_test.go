@@ -13,7 +13,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -87,14 +86,14 @@ func TestDriftOfStatefulSet(t *testing.T) {
 			member(s).Resources.Requests[corev1.ResourceMemory] = kresource.MustParse("268435456")
 			s.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests[corev1.ResourceStorage] = kresource.MustParse("8192Mi")
 		}, ""},
-		{"replicas", func(s set) { s.Spec.Replicas = ptr.To[int32](1) }, "spec.replicas is 1, not 3"},
+		{"replicas", func(s set) { s.Spec.Replicas = new(int32(1)) }, "spec.replicas is 1, not 3"},
 		{"replicas gone", func(s set) { s.Spec.Replicas = nil }, "spec.replicas"},
 		{"image", func(s set) { member(s).Image = "evil" }, "spec.template.spec.containers[member].image"},
 		{"arguments", func(s set) { member(s).Args = append(member(s).Args, "--etcd=force-new-cluster=true") }, "spec.template.spec.containers[member].args"},
 		{"container gone", func(s set) { member(s).Name = "other" }, "spec.template.spec.containers[member]"},
 		{"env gone", func(s set) { member(s).Env = member(s).Env[1:] }, "spec.template.spec.containers[member].env[POD_NAME]"},
 		{"probe", func(s set) { member(s).ReadinessProbe.PeriodSeconds = 60 }, "spec.template.spec.containers[member].readinessProbe.periodSeconds is 60, not 1"},
-		{"security", func(s set) { member(s).SecurityContext.ReadOnlyRootFilesystem = ptr.To(false) }, "spec.template.spec.containers[member].securityContext.readOnlyRootFilesystem is false, not true"},
+		{"security", func(s set) { member(s).SecurityContext.ReadOnlyRootFilesystem = new(false) }, "spec.template.spec.containers[member].securityContext.readOnlyRootFilesystem is false, not true"},
 		{"amount", func(s set) { member(s).Resources.Requests[corev1.ResourceCPU] = kresource.MustParse("2") }, "spec.template.spec.containers[member].resources.requests.cpu"},
 		{"volume", func(s set) { s.Spec.Template.Spec.Volumes[0].Secret = nil }, "spec.template.spec.volumes[tls].secret"},
 		{"spread", func(s set) { s.Spec.Template.Spec.TopologySpreadConstraints[0].MaxSkew = 3 }, "spec.template.spec.topologySpreadConstraints[kubernetes.io/hostname,DoNotSchedule].maxSkew is 3, not 1"},
@@ -173,11 +172,11 @@ func TestDriftOfTheOthers(t *testing.T) {
 			return p
 		}, "spec.ingress"},
 		{"budget", func(o []client.Object) client.Object {
-			o[3].(*policyv1.PodDisruptionBudget).Spec.MinAvailable = ptr.To(intstr.FromInt32(1))
+			o[3].(*policyv1.PodDisruptionBudget).Spec.MinAvailable = new(intstr.FromInt32(1))
 			return o[3]
 		}, "spec.minAvailable is 1, not 2"},
 		{"budget in percent", func(o []client.Object) client.Object {
-			o[3].(*policyv1.PodDisruptionBudget).Spec.MinAvailable = ptr.To(intstr.FromString("50%"))
+			o[3].(*policyv1.PodDisruptionBudget).Spec.MinAvailable = new(intstr.FromString("50%"))
 			return o[3]
 		}, "spec.minAvailable is 50%, not 2"},
 		{"another kind", func([]client.Object) client.Object { return &corev1.Pod{} }, "kind"},
@@ -220,7 +219,7 @@ func TestImmutableDrift(t *testing.T) {
 	}{
 		{"replicas and image", func(in *resource.Inputs) { in.Replicas, in.MemberImage = 9, "other" }, ""},
 		{"the size grows", func(in *resource.Inputs) { in.Cluster.Spec.Storage.Size = amount("9Gi") }, "spec.volumeClaimTemplates[0].spec.resources.requests.storage"},
-		{"another class", func(in *resource.Inputs) { in.Cluster.Spec.Storage.StorageClassName = ptr.To("fast") }, "spec.volumeClaimTemplates[0].spec.storageClassName"},
+		{"another class", func(in *resource.Inputs) { in.Cluster.Spec.Storage.StorageClassName = new("fast") }, "spec.volumeClaimTemplates[0].spec.storageClassName"},
 		{"no volume", func(in *resource.Inputs) {
 			in.Cluster.Spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
 		}, "spec.volumeClaimTemplates"},

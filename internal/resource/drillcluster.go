@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -36,7 +35,7 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, like *v1alpha1.EtcdCluster, na
 	c.Annotations = map[string]string{v1alpha1.AnnotationOperator: operator}
 	// Nobody waits for the drill as the schedule is deleted.
 	owner := metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdBackupSchedule))
-	owner.BlockOwnerDeletion = ptr.To(false)
+	owner.BlockOwnerDeletion = new(false)
 	c.OwnerReferences = []metav1.OwnerReference{*owner}
 
 	from := like.DeepCopy().Spec
@@ -48,13 +47,13 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, like *v1alpha1.EtcdCluster, na
 	c.Spec.Storage = v1alpha1.Storage{Size: from.Storage.Size, StorageClassName: from.Storage.StorageClassName, Ephemeral: from.Storage.Ephemeral, WhenDeleted: v1alpha1.RetentionDelete}
 	asked := s.Spec.Drill.Storage
 	if asked.Size != nil {
-		c.Spec.Storage.Size, c.Spec.Storage.Ephemeral = ptr.To(asked.Size.DeepCopy()), nil
+		c.Spec.Storage.Size, c.Spec.Storage.Ephemeral = new(asked.Size.DeepCopy()), nil
 		if quota := c.Spec.Etcd.QuotaBackend; quota != nil && quota.Value()+quotaReserve > asked.Size.Value() {
 			c.Spec.Etcd.QuotaBackend = nil // the API server would refuse it
 		}
 	}
 	if asked.StorageClassName != nil {
-		c.Spec.Storage.StorageClassName = ptr.To(*asked.StorageClassName)
+		c.Spec.Storage.StorageClassName = new(*asked.StorageClassName)
 	}
 	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: backup}}
 	return c

@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -59,12 +58,12 @@ func everything() resource.Inputs {
 	in.Replicas, in.Voters = 4, 5 // on the way from 5 to 3
 	spec := &in.Cluster.Spec
 	spec.TLS.Disabled = true
-	spec.Storage.StorageClassName = ptr.To("fast")
+	spec.Storage.StorageClassName = new("fast")
 	spec.Storage.WhenDeleted = v1alpha1.RetentionDelete
 	spec.Etcd = v1alpha1.EtcdConfiguration{
 		QuotaBackend:      amount("2Gi"),
 		AutoCompaction:    &v1alpha1.AutoCompaction{Mode: v1alpha1.CompactionRevision, Retention: "10000"},
-		SnapshotCount:     ptr.To[int64](50000),
+		SnapshotCount:     new(int64(50000)),
 		HeartbeatInterval: &metav1.Duration{Duration: 250 * time.Millisecond},
 		ElectionTimeout:   &metav1.Duration{Duration: 2500 * time.Millisecond},
 		MaxRequestBytes:   amount("3Mi"),
@@ -96,9 +95,9 @@ func everything() resource.Inputs {
 			{Name: "GODEBUG", Value: "madvdontneed=1"}, {Name: "POD_NAME", Value: "not-mine-to-set"},
 			{Name: "ZONE", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.labels['zone']"}}},
 		},
-		SecurityContext:               &corev1.PodSecurityContext{RunAsUser: ptr.To[int64](1000), SupplementalGroups: []int64{7}},
-		TerminationGracePeriodSeconds: ptr.To[int64](60),
-		RuntimeClassName:              ptr.To("gvisor"),
+		SecurityContext:               &corev1.PodSecurityContext{RunAsUser: new(int64(1000)), SupplementalGroups: []int64{7}},
+		TerminationGracePeriodSeconds: new(int64(60)),
+		RuntimeClassName:              new("gvisor"),
 	}
 	return in
 }

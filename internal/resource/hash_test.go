@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/pki"
@@ -33,7 +32,7 @@ func TestRestartHash(t *testing.T) {
 		restarts bool
 	}{
 		{"version", func(s *v1alpha1.EtcdClusterSpec) { s.Version = "3.7.4" }, true},
-		{"snapshot count", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.SnapshotCount = ptr.To[int64](5000) }, true},
+		{"snapshot count", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.SnapshotCount = new(int64(5000)) }, true},
 		{"extra config", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.ExtraConfig = map[string]string{"max-txn-ops": "9"} }, true},
 		{"quota", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = amount("1Gi") }, true},
 		{"quota as it was by default", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = amount("3840Mi") }, false},

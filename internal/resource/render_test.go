@@ -62,7 +62,7 @@ func podOf(s *appsv1.StatefulSet) *corev1.Pod {
 func TestRenderKeepsTheNumberOfPods(t *testing.T) {
 	c, p := formed(t)
 	for _, n := range []int32{0, 1, 4, 9} {
-		p.StatefulSet.Spec.Replicas = ptr.To(n)
+		p.StatefulSet.Spec.Replicas = new(n)
 		c.Spec.Replicas, c.Spec.Hibernated, p.Replicas = 5, n == 0, 7
 		if got := *set(t, renderer.Render(c, p)).Spec.Replicas; got != n {
 			t.Errorf("%d pods, want %d", got, n)
@@ -94,7 +94,7 @@ func TestRenderBudget(t *testing.T) {
 	} {
 		c, p := formed(t)
 		c.Spec.Replicas, c.Spec.Hibernated, p.Voters = tc.replicas, tc.hibernated, tc.voters
-		p.StatefulSet.Spec.Replicas = ptr.To(tc.pods)
+		p.StatefulSet.Spec.Replicas = new(tc.pods)
 		r := renderer.Render(c, p)
 		got := 0
 		if pdb, ok := find[*policyv1.PodDisruptionBudget](r.Objects); ok {
@@ -117,9 +117,9 @@ func TestStaleClaims(t *testing.T) {
 		{"nothing", func(*v1alpha1.Storage) {}, nil, nil},
 		{"the same, written otherwise", func(s *v1alpha1.Storage) { s.Size = amount("8192Mi") }, nil, nil},
 		{"size", func(s *v1alpha1.Storage) { s.Size = amount("9Gi") }, nil, []string{"storage.size is 9Gi, the template says 8Gi"}},
-		{"no class is asked for", func(*v1alpha1.Storage) {}, ptr.To("fast"), nil},
-		{"class", func(s *v1alpha1.Storage) { s.StorageClassName = ptr.To("slow") }, ptr.To("fast"), []string{"storage.storageClassName is slow, the template says fast"}},
-		{"both", func(s *v1alpha1.Storage) { s.Size, s.StorageClassName = amount("9Gi"), ptr.To("slow") }, nil, []string{"size is 9Gi", "storageClassName is slow, the template says none"}},
+		{"no class is asked for", func(*v1alpha1.Storage) {}, new("fast"), nil},
+		{"class", func(s *v1alpha1.Storage) { s.StorageClassName = new("slow") }, new("fast"), []string{"storage.storageClassName is slow, the template says fast"}},
+		{"both", func(s *v1alpha1.Storage) { s.Size, s.StorageClassName = amount("9Gi"), new("slow") }, nil, []string{"size is 9Gi", "storageClassName is slow, the template says none"}},
 		{"what becomes of it", func(s *v1alpha1.Storage) { s.WhenDeleted = v1alpha1.RetentionDelete }, nil, nil},
 	} {
 		c, p := formed(t)
@@ -156,13 +156,13 @@ func TestChanges(t *testing.T) {
 		{"nothing", func(*v1alpha1.EtcdClusterSpec) {}, ""},
 		{"the size of the cluster", func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = 5 }, ""},
 		{"the size of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = amount("12Gi") }, ""},
-		{"the class of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("slow") }, ""},
+		{"the class of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new("slow") }, ""},
 		{"hibernation", func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = true }, ""},
 		{"the version", func(s *v1alpha1.EtcdClusterSpec) { s.Version = "3.7.2" }, "spec.version 3.7.3 -> 3.7.2"},
 		{"the version, and the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Version, s.Storage.Size = "3.7.2", amount("12Gi") }, "spec.version 3.7.3 -> 3.7.2"},
 		{"a quota of its own", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = amount("1Gi") }, "spec.etcd.quotaBackend 3840Mi -> 1Gi"},
 		{"a larger quota of its own", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = amount("5Gi") }, "spec.etcd.quotaBackend 3840Mi -> 5Gi"},
-		{"a setting", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.SnapshotCount = ptr.To[int64](5000) }, "spec.etcd.snapshotCount default -> 5000"},
+		{"a setting", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.SnapshotCount = new(int64(5000)) }, "spec.etcd.snapshotCount default -> 5000"},
 		{"other settings", func(s *v1alpha1.EtcdClusterSpec) {
 			s.Etcd.ExtraConfig = map[string]string{"max-snapshots": "3", "log-level": "debug"}
 		}, "spec.etcd.extraConfig.log-level default -> debug; spec.etcd.extraConfig.max-snapshots default -> 3"},

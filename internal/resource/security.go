@@ -2,7 +2,6 @@ package resource
 
 import (
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 )
 
 // nonRoot is the user and group of both images.
@@ -28,8 +27,8 @@ func podSecurity(user *corev1.PodSecurityContext) *corev1.PodSecurityContext {
 // containerSecurity leaves users and groups to the pod.
 func containerSecurity() *corev1.SecurityContext {
 	return &corev1.SecurityContext{
-		AllowPrivilegeEscalation: ptr.To(false),
-		ReadOnlyRootFilesystem:   ptr.To(true),
+		AllowPrivilegeEscalation: new(false),
+		ReadOnlyRootFilesystem:   new(true),
 		Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 	}
 }

@@ -3,7 +3,6 @@ package resource
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/utils/ptr"
 )
 
 // PeersServiceObject builds the headless Service of the peers. It publishes
@@ -16,7 +15,7 @@ func PeersServiceObject(in Inputs) *corev1.Service {
 		Spec: corev1.ServiceSpec{
 			Type:                     corev1.ServiceTypeClusterIP,
 			ClusterIP:                corev1.ClusterIPNone,
-			IPFamilyPolicy:           ptr.To(corev1.IPFamilyPolicyPreferDualStack),
+			IPFamilyPolicy:           new(corev1.IPFamilyPolicyPreferDualStack),
 			PublishNotReadyAddresses: true,
 			Selector:                 Selector(in.Cluster.Name),
 			Ports: []corev1.ServicePort{
@@ -35,7 +34,7 @@ func ClientServiceObject(in Inputs) *corev1.Service {
 		ObjectMeta: meta(in, ClientService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
 			Type:           corev1.ServiceTypeClusterIP,
-			IPFamilyPolicy: ptr.To(corev1.IPFamilyPolicyPreferDualStack),
+			IPFamilyPolicy: new(corev1.IPFamilyPolicyPreferDualStack),
 			Selector:       servingSelector(in.Cluster.Name),
 			Ports:          []corev1.ServicePort{servicePort(portNameClient, PortClient)},
 		},

@@ -8,7 +8,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/resource"
@@ -77,7 +76,7 @@ func TestEtcdSettings(t *testing.T) {
 			HeartbeatInterval: &metav1.Duration{Duration: 200 * time.Millisecond},
 			ElectionTimeout:   &metav1.Duration{Duration: 2 * time.Second},
 		}, "election-timeout=2000 heartbeat-interval=200"},
-		{"numbers", v1alpha1.EtcdConfiguration{SnapshotCount: ptr.To[int64](10), MaxRequestBytes: amount("1536Ki")},
+		{"numbers", v1alpha1.EtcdConfiguration{SnapshotCount: new(int64(10)), MaxRequestBytes: amount("1536Ki")},
 			"max-request-bytes=1572864 snapshot-count=10"},
 		{"extra, and nothing that the kubelet would expand", v1alpha1.EtcdConfiguration{ExtraConfig: map[string]string{
 			"max-txn-ops": "256", "cors": "$(POD_NAME) $$(POD_NAME) $5"}}, "cors=$$(POD_NAME) $$$$(POD_NAME) $$5 max-txn-ops=256"},

@@ -20,7 +20,7 @@ func spread(in Inputs) []corev1.TopologySpreadConstraint {
 	}
 	apart := corev1.TopologySpreadConstraint{
 		TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule,
-		NodeTaintsPolicy: ptr.To(corev1.NodeInclusionPolicyHonor),
+		NodeTaintsPolicy: new(corev1.NodeInclusionPolicyHonor),
 	}
 	zones := corev1.TopologySpreadConstraint{TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, WhenUnsatisfiable: corev1.ScheduleAnyway}
 	if !in.Apart {
@@ -29,7 +29,7 @@ func spread(in Inputs) []corev1.TopologySpreadConstraint {
 		}
 		return counted(cluster.Name, []corev1.TopologySpreadConstraint{apart, zones})
 	}
-	apart.MaxSkew, apart.MinDomains = perNode(cluster.Spec.Replicas), ptr.To(cluster.Spec.Replicas)
+	apart.MaxSkew, apart.MinDomains = perNode(cluster.Spec.Replicas), new(cluster.Spec.Replicas)
 	evenly := corev1.TopologySpreadConstraint{TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.ScheduleAnyway}
 	return counted(cluster.Name, []corev1.TopologySpreadConstraint{apart, evenly, zones})
 }

@@ -5,7 +5,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -23,7 +22,7 @@ func TestApart(t *testing.T) {
 	kept := &appsv1.StatefulSet{}
 	kept.Spec.Template.Spec.TopologySpreadConstraints = spread(Inputs{Cluster: &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Replicas: 3}}, Apart: true})
 	before := &appsv1.StatefulSet{}
-	before.Spec.Replicas = ptr.To[int32](3)
+	before.Spec.Replicas = new(int32(3))
 	for name, c := range map[string]struct {
 		replicas int32
 		present  Present

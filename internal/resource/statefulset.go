@@ -4,7 +4,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 )
 
 // revisionHistory is short: a rollback is a change of the spec.
@@ -18,12 +17,12 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 		TypeMeta:   typeMeta("apps/v1", "StatefulSet"),
 		ObjectMeta: meta(in, name),
 		Spec: appsv1.StatefulSetSpec{
-			Replicas:             ptr.To(in.Replicas),
+			Replicas:             new(in.Replicas),
 			ServiceName:          PeersService(name),
 			Selector:             labelSelector(name),
 			PodManagementPolicy:  appsv1.ParallelPodManagement,
 			UpdateStrategy:       appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType},
-			RevisionHistoryLimit: ptr.To[int32](revisionHistory),
+			RevisionHistoryLimit: new(int32(revisionHistory)),
 			// Kubernetes never deletes a volume of ours: see RetainedOwners.
 			PersistentVolumeClaimRetentionPolicy: &appsv1.StatefulSetPersistentVolumeClaimRetentionPolicy{
 				WhenDeleted: appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
@@ -51,7 +50,7 @@ func claimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			StorageClassName: storage.StorageClassName,
-			VolumeMode:       ptr.To(corev1.PersistentVolumeFilesystem),
+			VolumeMode:       new(corev1.PersistentVolumeFilesystem),
 			Resources: corev1.VolumeResourceRequirements{
 				Requests: corev1.ResourceList{corev1.ResourceStorage: *storage.Size},
 			},

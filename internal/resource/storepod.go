@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -46,9 +45,9 @@ func storePod(store v1alpha1.BackupStore, job v1alpha1.JobTemplate) corev1.PodSp
 	pod := corev1.PodSpec{
 		RestartPolicy:                 corev1.RestartPolicyNever,
 		SecurityContext:               podSecurity(nil),
-		AutomountServiceAccountToken:  ptr.To(job.ServiceAccountName != "" && store.SecretName == ""),
-		EnableServiceLinks:            ptr.To(false),
-		TerminationGracePeriodSeconds: ptr.To[int64](10),
+		AutomountServiceAccountToken:  new(job.ServiceAccountName != "" && store.SecretName == ""),
+		EnableServiceLinks:            new(false),
+		TerminationGracePeriodSeconds: new(int64(10)),
 		NodeSelector:                  job.NodeSelector,
 		Tolerations:                   job.Tolerations,
 		ServiceAccountName:            job.ServiceAccountName,
@@ -66,7 +65,7 @@ func storePod(store v1alpha1.BackupStore, job v1alpha1.JobTemplate) corev1.PodSp
 }
 
 func secretVolume(name, secret string, keys ...string) corev1.Volume {
-	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: ptr.To[int32](secretMode)}
+	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: new(int32(secretMode))}
 	for _, key := range keys {
 		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})
 	}

@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -40,10 +39,10 @@ func Validator(c *v1alpha1.EtcdCluster, wanted string, next *appsv1.StatefulSet)
 	if spec.Affinity != nil {
 		spec.Affinity = &corev1.Affinity{NodeAffinity: spec.Affinity.NodeAffinity} // it runs beside the members
 	}
-	spec.TerminationGracePeriodSeconds = ptr.To[int64](0)
+	spec.TerminationGracePeriodSeconds = new(int64(0))
 	for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
 		spec.Tolerations = append(spec.Tolerations, corev1.Toleration{
-			Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute, TolerationSeconds: ptr.To[int64](0),
+			Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute, TolerationSeconds: new(int64(0)),
 		})
 	}
 	return &corev1.Pod{
