@@ -47,7 +47,6 @@ type HashKV struct {
 
 // Reader reads whole databases, member by member.
 type Reader struct {
-	target  Target
 	members map[string]*clientv3.Client
 }
 
@@ -57,7 +56,7 @@ func NewReader(target Target) (*Reader, error) {
 	if len(target.Endpoints) == 0 {
 		return nil, errors.New("create etcd client: no endpoint is given")
 	}
-	r := &Reader{target: target, members: map[string]*clientv3.Client{}}
+	r := &Reader{members: map[string]*clientv3.Client{}}
 	for _, endpoint := range target.Endpoints {
 		member, err := dial(target, endpoint)
 		if err != nil {

@@ -90,10 +90,7 @@ func TestUntil(t *testing.T) {
 	t.Parallel()
 	p := pki.Plan{Cluster: "demo", Grace: 24 * time.Hour}
 	secrets := map[pki.Kind]pki.Content{}
-	for _, kind := range p.Kinds() {
-		if !kind.IsCA() {
-			continue
-		}
+	for _, kind := range p.CAs() {
 		authority, err := pki.MintCA(p, kind, now)
 		if err == nil {
 			secrets[kind] = authority
