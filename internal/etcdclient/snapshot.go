@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -46,7 +47,6 @@ type HashKV struct {
 
 // Reader reads whole databases, member by member.
 type Reader struct {
-	target  Target
 	members map[string]*clientv3.Client
 }
 
@@ -56,7 +56,7 @@ func NewReader(target Target) (*Reader, error) {
 	if len(target.Endpoints) == 0 {
 		return nil, errors.New("create etcd client: no endpoint is given")
 	}
-	r := &Reader{target: target, members: map[string]*clientv3.Client{}}
+	r := &Reader{members: map[string]*clientv3.Client{}}
 	for _, endpoint := range target.Endpoints {
 		member, err := dial(target, endpoint)
 		if err != nil {
@@ -126,10 +126,7 @@ func statusOf(ctx context.Context, member *clientv3.Client, endpoint string) (Me
 
 // Members is the linearizable member list: that it comes shows a quorum.
 func (r *Reader) Members(ctx context.Context) (MemberList, error) {
-	c := &client{asking: bounds.AskEtcd, changing: bounds.ChangeEtcd}
-	for _, member := range r.members {
-		c.members = append(c.members, member)
-	}
+	c := &client{members: slices.Collect(maps.Values(r.members)), asking: bounds.AskEtcd}
 	return c.MemberList(ctx)
 }
 

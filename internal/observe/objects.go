@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -11,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -55,7 +53,7 @@ func (o *Observer) comparing() client.Reader {
 // each pass.
 func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus []client.Object, s *Sight) error {
 	for _, unwanted := range surplus {
-		have := emptyLike(unwanted)
+		have := resource.EmptyLike(unwanted)
 		if err := o.comparing().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read %T %s: %w", have, unwanted.GetName(), err)
 		} else if err != nil {
@@ -149,13 +147,7 @@ func (s *Sight) voters() int {
 		}
 		return len(all.Members.Voters())
 	}
-	formed := 0
-	for _, m := range s.Observation.Members {
-		if m.Claim != nil && m.Claim.Formed != 0 {
-			formed++
-		}
-	}
-	if formed > 0 {
+	if formed := s.Observation.FormedClaims(); formed > 0 {
 		return formed
 	}
 	return max(0, s.Observation.Pods)
@@ -212,17 +204,12 @@ func (o *Observer) counterpart(ctx context.Context, want client.Object, s *Sight
 		}
 		return s.set, nil
 	}
-	have := emptyLike(want)
+	have := resource.EmptyLike(want)
 	found, err := o.look(ctx, o.comparing(), true, client.ObjectKeyFromObject(want), have)
 	if err != nil || !found {
 		return nil, err
 	}
 	return have, nil
-}
-
-// emptyLike returns a new object of the same type.
-func emptyLike(o client.Object) client.Object {
-	return reflect.New(reflect.TypeOf(o).Elem()).Interface().(client.Object)
 }
 
 // belonging says whether a live object is this cluster's: its controller is
@@ -256,12 +243,4 @@ func secretState(c *v1alpha1.EtcdCluster, kind pki.Kind, secret *corev1.Secret) 
 		return plan.ObjectCurrent, ""
 	}
 	return belonging(secret, c)
-}
-
-// ownedBy reports whether the object's controller is this EtcdCluster.
-func ownedBy(have client.Object, c *v1alpha1.EtcdCluster) bool { return ownedByUID(have, c.UID) }
-
-func ownedByUID(have client.Object, uid types.UID) bool {
-	owner := metav1.GetControllerOf(have)
-	return owner != nil && owner.UID == uid
 }
