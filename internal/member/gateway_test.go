@@ -190,7 +190,7 @@ func TestGatewayDrain(t *testing.T) {
 			for _, lines := range watches {
 				wantLine(t, lines, `"value":"djE="`)
 			}
-			_, err = p.control().Drain(t.Context(), drainRequest(p, withdrawal))
+			_, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
 			must(t, err)
 			for name, lines := range watches {
 				wantLine(t, lines, "member is stopping")

@@ -5,8 +5,6 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/client/pkg/v3/types"
-
-	"github.com/quorate/quorate/internal/member/server"
 )
 
 // What the planner's rule "idle" and docs/decisions/0026 rest on: a member that gets

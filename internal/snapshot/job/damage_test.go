@@ -122,7 +122,7 @@ func found(t *testing.T, what string, source *cluster, st Store, o SaveOptions, 
 }
 
 // noFile holds Fetch to refusing, for one of some reasons, and leaving nothing.
-func noFile(t *testing.T, what string, st Store, ids stream.Identities, want ...Reason) {
+func noFile(t *testing.T, what string, st Store, ids stream.Identities, want ...snapshot.Reason) {
 	t.Helper()
 	_, to, err := fetchTo(t, st, Which{Name: "good"}, ids)
 	if err == nil || !slices.Contains(want, ReasonOf(err)) {

@@ -35,7 +35,7 @@ func TestSavePhases(t *testing.T) {
 		}
 		o := saving("b2")
 		o.Verification = snapshot.VerificationNone
-		saved, err = Save(t.Context(), threeMembers(), slow, o)
+		saved, err := Save(t.Context(), threeMembers(), slow, o)
 		if err != nil || saved.Manifest.ReadBackMillis != 0 || saved.Manifest.Saved() != 3*time.Second {
 			t.Errorf("without reading back: %+v, %v", saved.Manifest, err)
 		}

@@ -199,12 +199,11 @@ func TestCommitFindsReplacedData(t *testing.T) {
 	o := saving("b1")
 	o.Keep = filepath.Join(t.TempDir(), "snapshot.db")
 	saved := save(t, source, st, o)
-	var data []byte
 	replace := func(string, string) error {
-		data, err = st.GetBytes(t.Context(), "b1.db.zst", 1<<20)
+		data, err := st.GetBytes(t.Context(), "b1.db.zst", 1<<20)
 		return errors.Join(err, st.PutBytes(t.Context(), "b1.db.zst", false, data))
 	}
-	_, err = Commit(t.Context(), &damaging{Store: st, before: func(call, key string) error {
+	_, err := Commit(t.Context(), &damaging{Store: st, before: func(call, key string) error {
 		if call == "put" {
 			return replace(call, key)
 		}
