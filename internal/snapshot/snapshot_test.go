@@ -35,13 +35,9 @@ func TestManifestComesBack(t *testing.T) {
 		want := manifest()
 		want.Encryption = encryption
 		text, err := Encode(want)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		got, err := Decode(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)
 		}
@@ -55,13 +51,9 @@ func TestManifestComesBack(t *testing.T) {
 // Every field is written: one that json could not see would be lost.
 func TestManifestHasNoZeroField(t *testing.T) {
 	text, err := Encode(manifest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var fields map[string]any
-	if err := json.Unmarshal(text, &fields); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal(text, &fields))
 	if len(fields) != 19 {
 		t.Errorf("%d fields: is a new one in manifest() of this test?", len(fields))
 	}
@@ -69,9 +61,7 @@ func TestManifestHasNoZeroField(t *testing.T) {
 
 func TestManifestRefused(t *testing.T) {
 	good, err := Encode(manifest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	replace := func(old, by string) string {
 		t.Helper()
 		if !strings.Contains(string(good), old) {
@@ -157,17 +147,17 @@ func TestNotABackup(t *testing.T) {
 }
 
 func TestListing(t *testing.T) {
-	at := func(name, cluster string, hour int) Backup {
+	at := func(name, cluster string, hour int) Manifest {
 		m := manifest()
 		m.Name, m.Cluster.Name = name, cluster
 		m.CreatedAt = time.Date(2026, 11, 28, hour, 0, 0, 0, time.UTC)
-		return Backup{m}
+		return m
 	}
-	l := Listing{Backups: []Backup{at("b", "demo", 3), at("c", "other", 9), at("a", "demo", 3), at("d", "demo", 5)}}
+	l := Listing{Backups: []Manifest{at("b", "demo", 3), at("c", "other", 9), at("a", "demo", 3), at("d", "demo", 5)}}
 	l.Sort()
 	var order []string
 	for _, b := range l.Backups {
-		order = append(order, b.Manifest.Name)
+		order = append(order, b.Name)
 	}
 	if diff := cmp.Diff([]string{"c", "d", "a", "b"}, order); diff != "" {
 		t.Error(diff)
@@ -186,7 +176,7 @@ func TestListing(t *testing.T) {
 		}
 		var names []string
 		for _, b := range l.Latest(Cluster{Namespace: c.namespace, Name: c.cluster}, when) {
-			names = append(names, b.Manifest.Name)
+			names = append(names, b.Name)
 		}
 		if got := strings.Join(names, " "); got != c.want {
 			t.Errorf("%+v: %q", c, got)
@@ -220,5 +210,12 @@ func TestSeries(t *testing.T) {
 	}
 	if !Series("").Has("anything") || s.Folder() != "prod/demo/" || Series("").Folder() != "" || Series("nightly-").Folder() != "" {
 		t.Error("the folders are other ones")
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -12,41 +12,32 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/store"
 	"github.com/quorate/quorate/internal/snapshot/stream"
 )
 
 func TestList(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	for _, name := range []string{"prod/demo/b1", "prod/demo/b2", "x"} {
-		if _, err := Save(t.Context(), source, st, saving(name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(name))
 	}
 	good, err := st.GetBytes(t.Context(), "x.json", 1<<20)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for key, text := range map[string]string{
 		"orphan.db.zst": "half", "b.json": "{}", "b.db": "whose?", "copy.json": string(good), "later.json": strings.Replace(string(good), `"formatVersion": 1`, `"formatVersion": 7`, 1),
 		"readme.txt": "not ours", "snapshots/plain.db": "not ours, or an orphan",
 		"x.db": "a second form of x",
 	} {
-		if err := st.PutBytes(t.Context(), key, true, []byte(text)); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, []byte(text)))
 	}
 	young, err := List(t.Context(), st, "", time.Now().Add(-time.Hour))
 	if err != nil || len(young.Orphans) != 0 {
 		t.Errorf("young orphans: %v, %v", young.Orphans, err)
 	}
 	listing, err := List(t.Context(), st, "", time.Now().Add(time.Hour))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var names []string
 	for _, b := range listing.Backups {
-		names = append(names, b.Manifest.Name)
+		names = append(names, b.Name)
 	}
 	if got := strings.Join(names, " "); got != "x prod/demo/b2 prod/demo/b1" {
 		t.Errorf("listed %s", got)
@@ -84,9 +75,7 @@ func TestCleanSeries(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	const series = snapshot.Series("prod/demo/nightly-")
 	for _, name := range []string{"prod/demo/nightly-202611280300", "prod/demo/by-hand", "prod/other/nightly-202611280300"} {
-		if _, err := Save(t.Context(), source, st, saving(name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(name))
 	}
 	for _, key := range []string{
 		"prod/demo/nightly-202611270300.db.zst", // the only one that is left behind
@@ -94,9 +83,7 @@ func TestCleanSeries(t *testing.T) {
 		"prod/other/nightly-202611270300.db.zst", "nightly-202611270300.db", "prod/demo/nightly-202611260300.json",
 		"prod/demo/nightly-202611260300.db", // its manifest cannot be read
 	} {
-		if err := st.PutBytes(t.Context(), key, true, []byte("{}")); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, []byte("{}")))
 	}
 	before := everything(t, st)
 	if n, err := Clean(t.Context(), st, series, time.Now().Add(-24*time.Hour)); n != 0 || err != nil {
@@ -121,18 +108,12 @@ func TestMissing(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	names := []string{"a", "b", "c", "d", "e"}
 	for _, name := range names[:4] {
-		if _, err := Save(t.Context(), source, st, saving(name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(name))
 	}
 	for _, key := range []string{"b.json", "c.db.zst", "d.json"} {
-		if err := st.Delete(t.Context(), key); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.Delete(t.Context(), key))
 	}
-	if err := st.PutBytes(t.Context(), "d.json", true, []byte("{}")); err != nil {
-		t.Fatal(err)
-	}
+	must(t, st.PutBytes(t.Context(), "d.json", true, []byte("{}")))
 	if missing, err := Missing(t.Context(), st, names); err != nil || !slices.Equal(missing, []int{1, 2, 4}) {
 		t.Errorf("missing are %v, %v", missing, err)
 	}
@@ -149,9 +130,7 @@ func TestDelete(t *testing.T) {
 	own := Owned{Name: "b1.u1", UID: "u1"}
 	died := errors.New("killed")
 	for dies := range 6 {
-		if _, err := Save(t.Context(), source, st, saving(own.Name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(own.Name))
 		calls := 0
 		err := Delete(t.Context(), &damaging{Store: st, before: func(string, string) error {
 			if calls++; calls > dies {
@@ -176,7 +155,7 @@ func TestDelete(t *testing.T) {
 			t.Errorf("left: %v", left)
 		}
 	}
-	wantReason(t, Delete(t.Context(), st, Owned{Name: "../b1.u1", UID: "u1"}), BadRequest)
+	wantReason(t, Delete(t.Context(), st, Owned{Name: "../b1.u1", UID: "u1"}), snapshot.BadRequest)
 }
 
 // Two Kubernetes clusters have the same manifests and the same store: both back up, and
@@ -187,13 +166,11 @@ func TestDeleteLeavesOthers(t *testing.T) {
 	for _, uid := range []string{"u1", "u2"} {
 		o := saving(snapshot.OwnedName("prod", "demo", "nightly-202601010300", uid))
 		o.Cluster.UID = "cluster of " + uid
-		if _, err := Save(t.Context(), source, st, o); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, o)
 		names = append(names, o.Name)
 	}
 	before := everything(t, st)
-	wantReason(t, Delete(t.Context(), st, Owned{Name: names[0], UID: "u2"}), NameTaken)
+	wantReason(t, Delete(t.Context(), st, Owned{Name: names[0], UID: "u2"}), snapshot.NameTaken)
 	if left := everything(t, st); len(left) != len(before) {
 		t.Errorf("of %v are left %v", before, left)
 	}
@@ -208,12 +185,9 @@ func TestDeleteLeavesOthers(t *testing.T) {
 // A backup of a former release has no UID in its name: it is known by what is in it.
 func TestDeleteOfFormerRelease(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
-	saved, err := Save(t.Context(), source, st, saving("prod/demo/nightly"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	saved := save(t, source, st, saving("prod/demo/nightly"))
 	for _, sha256 := range []string{"", strings.Repeat("0", 64)} {
-		wantReason(t, Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: sha256}), NameTaken)
+		wantReason(t, Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: sha256}), snapshot.NameTaken)
 	}
 	if err := Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: saved.Manifest.Plain.SHA256}); err != nil {
 		t.Error(err)
@@ -230,10 +204,7 @@ func TestFetchLatest(t *testing.T) {
 		o := saving(fmt.Sprintf("b%d", i))
 		o.Cluster.UID = uid
 		source.content = taken(int64(i), 512*10)
-		saved, err := Save(t.Context(), source, st, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		saved := save(t, source, st, o)
 		at = append(at, saved.Manifest.CreatedAt)
 	}
 	demo := snapshot.Cluster{Namespace: "prod", Name: "demo"}
@@ -247,14 +218,14 @@ func TestFetchLatest(t *testing.T) {
 		}
 	}
 	_, _, err := fetchTo(t, st, Which{Of: demo}, stream.Identities{})
-	wantReason(t, err, SeveralClusters)
+	wantReason(t, err, snapshot.SeveralClusters)
 	if said := fmt.Sprint(err); !strings.Contains(said, "clusterUID u2 (prod/demo, newest b2 of") || !strings.Contains(said, "clusterUID u1 (prod/demo, newest b1 of") {
 		t.Errorf("it does not list them: %s", said)
 	}
 	_, _, err = fetchTo(t, st, Which{Of: demo, At: at[0].Add(-time.Hour)}, stream.Identities{})
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 	_, _, err = fetchTo(t, st, Which{Name: "b9"}, stream.Identities{})
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 }
 
 // A file of etcdctl snapshot save has no manifest: its own end is the proof.
@@ -262,9 +233,7 @@ func TestFetchPlainFile(t *testing.T) {
 	st := newStore(t)
 	good := taken(5, 512*50)
 	for key, b := range map[string][]byte{"old backups/monday.db": good, "cut.db": good[:512*20], "flipped.snapshot": append([]byte{good[0] ^ 1}, good[1:]...)} {
-		if err := st.PutBytes(t.Context(), key, true, b); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, b))
 	}
 	fetched, to, err := fetchTo(t, st, Which{Key: "old backups/monday.db"}, stream.Identities{})
 	if err != nil || fetched.Manifest != nil || fetched.Plain.Size != int64(len(good)) || len(fetched.Plain.SHA256) != 64 {
@@ -275,17 +244,15 @@ func TestFetchPlainFile(t *testing.T) {
 	}
 	for _, key := range []string{"cut.db", "flipped.snapshot"} {
 		_, _, err := fetchTo(t, st, Which{Key: key}, stream.Identities{})
-		wantReason(t, err, stream.Damaged)
+		wantReason(t, err, snapshot.Damaged)
 	}
 	_, _, err = fetchTo(t, st, Which{Key: "not there"}, stream.Identities{})
-	wantReason(t, err, store.NotFound)
+	wantReason(t, err, snapshot.NotFound)
 }
 
 func TestFetchToAFullDisk(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
-	if _, err := Save(t.Context(), source, st, saving("b1")); err != nil {
-		t.Fatal(err)
-	}
+	save(t, source, st, saving("b1"))
 	_, err := Fetch(t.Context(), st, Which{Name: "b1"}, stream.Identities{}, "/quorate-no-such-folder/x.db")
-	wantReason(t, err, DiskFailed)
+	wantReason(t, err, snapshot.DiskFailed)
 }

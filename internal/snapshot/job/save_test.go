@@ -36,10 +36,7 @@ func TestSaveAndFetch(t *testing.T) {
 			source, st := threeMembers(), newStore(t)
 			o := saving("prod/demo/b1")
 			o.Stream, o.Identities = c.stream, c.ids
-			saved, err := Save(t.Context(), source, st, o)
-			if err != nil {
-				t.Fatal(err)
-			}
+			saved := save(t, source, st, o)
 			for _, key := range c.objects {
 				if everything(t, st)[key] == 0 {
 					t.Errorf("no %s among %v", key, everything(t, st))
@@ -55,9 +52,7 @@ func TestSaveAndFetch(t *testing.T) {
 				want.Encryption = &snapshot.Encryption{Type: "age", Recipients: recipients.Names()}
 			}
 			read, err := Manifest(t.Context(), st, "prod/demo/b1")
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if diff := cmp.Diff(want, read, cmpopts.IgnoreFields(snapshot.Manifest{}, "CreatedAt", "DurationMillis", "SavedMillis", "ReadBackMillis", "Plain", "Stored")); diff != "" {
 				t.Error(diff)
 			}
@@ -68,9 +63,7 @@ func TestSaveAndFetch(t *testing.T) {
 				t.Errorf("created at %v", read.CreatedAt)
 			}
 			fetched, to, err := fetchTo(t, st, Which{Name: "prod/demo/b1"}, ids)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			got, err := os.ReadFile(to)
 			if err != nil || !bytes.Equal(got, source.content) {
 				t.Errorf("another snapshot comes back: %v", err)
@@ -84,10 +77,7 @@ func TestSaveAndFetch(t *testing.T) {
 
 func TestSaveIsRepeatable(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
-	first, err := Save(t.Context(), source, st, saving("b1"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	first := save(t, source, st, saving("b1"))
 	source.content = taken(2, 512*100)
 	second, err := Save(t.Context(), source, st, saving("b1"))
 	if err != nil || !second.Existing || second.Manifest.Stored != first.Manifest.Stored || len(source.read) != 1 {
@@ -96,29 +86,22 @@ func TestSaveIsRepeatable(t *testing.T) {
 	other := saving("b1")
 	other.Cluster.UID = "u2"
 	_, err = Save(t.Context(), source, st, other)
-	wantReason(t, err, NameTaken)
+	wantReason(t, err, snapshot.NameTaken)
 	// Data that somebody has deleted behind our back are no backup.
-	if err := st.Delete(t.Context(), "b1.db.zst"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, st.Delete(t.Context(), "b1.db.zst"))
 	_, err = Save(t.Context(), source, st, saving("b1"))
-	wantReason(t, err, store.NotFound)
+	wantReason(t, err, snapshot.NotFound)
 	_, _, err = fetchTo(t, st, Which{Name: "b1"}, stream.Identities{})
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 }
 
 // Killed after the upload, with another compression even: its data go.
 func TestSaveReplacesWhatWasLeft(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	for _, key := range []string{"b1.db.zst", "b1.db.age", "b10.db"} {
-		if err := st.PutBytes(t.Context(), key, true, []byte("half")); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, []byte("half")))
 	}
-	saved, err := Save(t.Context(), source, st, saving("b1"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	saved := save(t, source, st, saving("b1"))
 	found := everything(t, st)
 	if len(found) != 3 || found["b10.db"] != 4 || found["b1.db.zst"] != saved.Manifest.Stored.Size || found["b1.json"] == 0 {
 		t.Errorf("%v", found)
@@ -133,7 +116,7 @@ func TestSaveTriesAgain(t *testing.T) {
 	}
 	source.broken, source.read = 100, nil
 	_, err := Save(t.Context(), source, st, saving("b2"))
-	wantReason(t, err, SnapshotFailed)
+	wantReason(t, err, snapshot.SnapshotFailed)
 	if len(source.read) != 5 {
 		t.Errorf("%d attempts", len(source.read))
 	}
@@ -142,8 +125,8 @@ func TestSaveTriesAgain(t *testing.T) {
 	}
 	// What will not pass by itself is not tried again.
 	source.broken, source.read = 0, nil
-	_, err = Save(t.Context(), source, &damaging{Store: st, before: func(string, string) error { return &store.Error{Reason: store.AccessDenied} }}, saving("b3"))
-	wantReason(t, err, store.AccessDenied)
+	_, err = Save(t.Context(), source, &damaging{Store: st, before: func(string, string) error { return &store.Error{Reason: snapshot.AccessDenied} }}, saving("b3"))
+	wantReason(t, err, snapshot.AccessDenied)
 	if len(source.read) != 0 {
 		t.Errorf("%d snapshots", len(source.read))
 	}
@@ -155,7 +138,7 @@ func TestSaveFindsAHangingMember(t *testing.T) {
 	o := saving("b1")
 	o.Attempts, o.Stall = 2, 20*time.Millisecond
 	_, err := Save(t.Context(), source, st, o)
-	wantReason(t, err, SnapshotFailed)
+	wantReason(t, err, snapshot.SnapshotFailed)
 	if err != nil && !strings.Contains(err.Error(), errStalled.Error()) {
 		t.Error(err)
 	}
@@ -163,7 +146,7 @@ func TestSaveFindsAHangingMember(t *testing.T) {
 	defer cancel()
 	o.Stall = time.Hour
 	_, err = Save(ctx, source, st, o)
-	wantReason(t, err, TimedOut)
+	wantReason(t, err, snapshot.TimedOut)
 }
 
 func TestSaveKeepsAndCommits(t *testing.T) {
@@ -173,26 +156,19 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 	o := saving("b1")
 	o.Stream.Recipients, o.Keep = recipients, filepath.Join(dir, "snapshot.db")
 	_, err := Save(t.Context(), source, st, o)
-	wantReason(t, err, BadRequest)
+	wantReason(t, err, snapshot.BadRequest)
 	o.Identities = ids
-	saved, err := Save(t.Context(), source, st, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	saved := save(t, source, st, o)
 	kept, err := os.ReadFile(o.Keep)
 	if err != nil || !bytes.Equal(kept, source.content) {
 		t.Errorf("another snapshot is kept: %v", err)
 	}
 	_, err = Manifest(t.Context(), st, "b1")
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 	draft := filepath.Join(dir, "manifest.json")
-	if err := WriteDraft(draft, saved); err != nil {
-		t.Fatal(err)
-	}
+	must(t, WriteDraft(draft, saved))
 	read, err := ReadDraft(draft)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if diff := cmp.Diff(saved, read); diff != "" {
 		t.Error(diff)
 	}
@@ -205,9 +181,7 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 		t.Errorf("%+v: %v", again, err)
 	}
 	// The Pod is made anew on another node: its volume is empty, the backup is there.
-	if err := os.Remove(o.Keep); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Remove(o.Keep))
 	if saved, err = Save(t.Context(), source, st, o); err != nil || !saved.Existing {
 		t.Errorf("%+v: %v", saved, err)
 	}
@@ -224,25 +198,21 @@ func TestCommitFindsReplacedData(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	o := saving("b1")
 	o.Keep = filepath.Join(t.TempDir(), "snapshot.db")
-	saved, err := Save(t.Context(), source, st, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var data []byte
+	saved := save(t, source, st, o)
 	replace := func(string, string) error {
-		data, err = st.GetBytes(t.Context(), "b1.db.zst", 1<<20)
+		data, err := st.GetBytes(t.Context(), "b1.db.zst", 1<<20)
 		return errors.Join(err, st.PutBytes(t.Context(), "b1.db.zst", false, data))
 	}
-	_, err = Commit(t.Context(), &damaging{Store: st, before: func(call, key string) error {
+	_, err := Commit(t.Context(), &damaging{Store: st, before: func(call, key string) error {
 		if call == "put" {
 			return replace(call, key)
 		}
 		return nil
 	}}, saved, snapshot.VerificationRestore)
-	wantReason(t, err, store.Exists)
+	wantReason(t, err, snapshot.Exists)
 	_, err = Commit(t.Context(), st, saved, snapshot.VerificationRestore)
-	wantReason(t, err, store.Exists)
-	if _, err := Manifest(t.Context(), st, "b1"); ReasonOf(err) != NoBackup {
+	wantReason(t, err, snapshot.Exists)
+	if _, err := Manifest(t.Context(), st, "b1"); ReasonOf(err) != snapshot.NoBackup {
 		t.Errorf("a manifest of other data is left: %v", err)
 	}
 }
@@ -253,7 +223,7 @@ func TestChoose(t *testing.T) {
 		change   func(*cluster)
 		survivor bool
 		want     string
-		reason   Reason
+		reason   snapshot.Reason
 	}{
 		"a follower":                   {func(*cluster) {}, false, "2", ""},
 		"none that is behind":          {func(c *cluster) { status(c, 1).Applied = 8000; status(c, 0).Applied = 9500 }, false, "1", ""},
@@ -265,10 +235,10 @@ func TestChoose(t *testing.T) {
 		"none without a leader":        {func(c *cluster) { status(c, 1).Leader = 0 }, false, "1", ""},
 		"none that is corrupt":         {func(c *cluster) { status(c, 1).Problems = []string{"memberID:2 alarm:CORRUPT "} }, false, "1", ""},
 		"one that is full":             {func(c *cluster) { status(c, 1).Problems = []string{"memberID:2 alarm:NOSPACE "} }, false, "2", ""},
-		"nobody answers":               {func(c *cluster) { c.statuses = nil }, false, "", NoMember},
-		"only learners":                {func(c *cluster) { c.statuses = c.statuses[:1]; status(c, 0).IsLearner = true }, false, "", NoMember},
-		"another cluster":              {func(c *cluster) { status(c, 0).ClusterID = 0xbad }, false, "", WrongCluster},
-		"no quorum":                    {func(c *cluster) { c.listErr = errors.New("no leader") }, false, "", NoQuorum},
+		"nobody answers":               {func(c *cluster) { c.statuses = nil }, false, "", snapshot.NoMember},
+		"only learners":                {func(c *cluster) { c.statuses = c.statuses[:1]; status(c, 0).IsLearner = true }, false, "", snapshot.NoMember},
+		"another cluster":              {func(c *cluster) { status(c, 0).ClusterID = 0xbad }, false, "", snapshot.WrongCluster},
+		"no quorum":                    {func(c *cluster) { c.listErr = errors.New("no leader") }, false, "", snapshot.NoQuorum},
 		"a survivor": {func(c *cluster) {
 			c.listErr = errors.New("no leader")
 			for i := range c.statuses {

@@ -39,17 +39,11 @@ type keyPair struct {
 func newKey(t *testing.T) keyPair {
 	t.Helper()
 	identity, err := age.GenerateX25519Identity()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	recipients, err := ParseRecipients([]byte("# a comment\n\n" + identity.Recipient().String() + "\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	ids, err := ParseIdentities([]byte("# created: now\n" + identity.String() + "\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return keyPair{recipients, ids, identity.String()}
 }
 
@@ -88,9 +82,7 @@ func TestRoundTrip(t *testing.T) {
 				want := taken(int64(pages), pages)
 				var stored bytes.Buffer
 				sums, err := Encode(&stored, iotest.HalfReader(bytes.NewReader(want)), o)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				if sums.Plain != content(want) || sums.Stored != content(stored.Bytes()) {
 					t.Errorf("sums %+v are not those of what was read and written", sums)
 				}
@@ -99,14 +91,10 @@ func TestRoundTrip(t *testing.T) {
 					t.Error(err)
 				}
 				r, err := NewReader(iotest.HalfReader(&stored), m, key.identities)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				defer r.Close()
 				got, err := io.ReadAll(r)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				if !bytes.Equal(got, want) || r.Sums() != sums {
 					t.Error("another snapshot comes back")
 				}
@@ -139,10 +127,10 @@ func TestEncodeChecksTheTrailer(t *testing.T) {
 	flipped[700] ^= 1
 	for name, bad := range map[string][]byte{"flip": flipped, "empty": {}, "trailer only": good[len(good)-32:], "cut to pages": good[:10*page], "cut": good[:10*page+32], "longer": append(bytes.Clone(good), 0)} {
 		var fault *Error
-		if _, err := Encode(io.Discard, bytes.NewReader(bad), Options{Compression: snapshot.CompressionZstd}); !errors.As(err, &fault) || fault.Fault != Damaged {
+		if _, err := Encode(io.Discard, bytes.NewReader(bad), Options{Compression: snapshot.CompressionZstd}); !errors.As(err, &fault) || fault.Fault != snapshot.Damaged {
 			t.Errorf("%s: %v", name, err)
 		}
-		if _, err := io.Copy(io.Discard, NewPlainReader(bytes.NewReader(bad))); !errors.As(err, &fault) || fault.Fault != Damaged {
+		if _, err := io.Copy(io.Discard, NewPlainReader(bytes.NewReader(bad))); !errors.As(err, &fault) || fault.Fault != snapshot.Damaged {
 			t.Errorf("%s as a plain file: %v", name, err)
 		}
 	}
@@ -182,9 +170,7 @@ func TestErrorsOfTheEnds(t *testing.T) {
 	for name, o := range ways(key) {
 		var stored bytes.Buffer
 		sums, err := Encode(&stored, bytes.NewReader(taken(1, 2000)), o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for _, at := range []int{0, 10, stored.Len() / 2, stored.Len() - 1, stored.Len()} {
 			err := readBack(io.MultiReader(bytes.NewReader(stored.Bytes()[:at]), iotest.ErrReader(broken)), described(o, sums), key.identities)
 			if !errors.Is(err, broken) {
@@ -218,18 +204,14 @@ func TestDamage(t *testing.T) {
 	for name, o := range ways(key) {
 		var stored, foreign bytes.Buffer
 		sums, err := Encode(&stored, bytes.NewReader(taken(seed, 3000)), o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		foreignSums, err := Encode(&foreign, bytes.NewReader(taken(seed+1, 3000)), o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		m, good := described(o, sums), stored.Bytes()
 		if err := readBack(bytes.NewReader(good), m, key.identities); err != nil {
 			t.Fatalf("%s: undamaged: %v", name, err)
 		}
-		want := func(what string, bytesOf []byte, m snapshot.Manifest, ids Identities, fault Fault) {
+		want := func(what string, bytesOf []byte, m snapshot.Manifest, ids Identities, fault snapshot.Reason) {
 			t.Helper()
 			err := readBack(bytes.NewReader(bytesOf), m, ids)
 			var e *Error
@@ -241,24 +223,24 @@ func TestDamage(t *testing.T) {
 			place, bit := random.Intn(len(good)), random.Intn(8)
 			flipped := bytes.Clone(good)
 			flipped[place] ^= 1 << bit
-			want(fmt.Sprintf("bit %d of byte %d flipped", bit, place), flipped, m, key.identities, Damaged)
-			want(fmt.Sprintf("cut to %d bytes", place), good[:place], m, key.identities, Damaged)
-			want(fmt.Sprintf("%d bytes more", place+1), append(bytes.Clone(good), good[:place+1]...), m, key.identities, Damaged)
+			want(fmt.Sprintf("bit %d of byte %d flipped", bit, place), flipped, m, key.identities, snapshot.Damaged)
+			want(fmt.Sprintf("cut to %d bytes", place), good[:place], m, key.identities, snapshot.Damaged)
+			want(fmt.Sprintf("%d bytes more", place+1), append(bytes.Clone(good), good[:place+1]...), m, key.identities, snapshot.Damaged)
 			if swapped, what := swap(random, good); swapped != nil {
-				want(what, swapped, m, key.identities, Damaged)
+				want(what, swapped, m, key.identities, snapshot.Damaged)
 			}
 		}
-		want("another backup's manifest", good, described(o, foreignSums), key.identities, Damaged)
-		want("another backup's data", foreign.Bytes(), m, key.identities, Damaged)
+		want("another backup's manifest", good, described(o, foreignSums), key.identities, snapshot.Damaged)
+		want("another backup's data", foreign.Bytes(), m, key.identities, snapshot.Damaged)
 		unlike := m
 		unlike.Plain = foreignSums.Plain
-		want("a manifest of two backups", good, unlike, key.identities, Damaged)
+		want("a manifest of two backups", good, unlike, key.identities, snapshot.Damaged)
 		if o.Encrypted() {
-			want("the wrong key", good, m, other.identities, WrongKey)
-			want("no key", good, m, Identities{}, WrongKey)
+			want("the wrong key", good, m, other.identities, snapshot.WrongKey)
+			want("no key", good, m, Identities{}, snapshot.WrongKey)
 			bad := bytes.Clone(good)
 			bad[len(bad)-1] ^= 1
-			want("the wrong key to damaged data", bad, m, other.identities, Damaged)
+			want("the wrong key to damaged data", bad, m, other.identities, snapshot.Damaged)
 		}
 	}
 }
@@ -284,7 +266,7 @@ func TestKeysAreNotTold(t *testing.T) {
 	var fault *Error
 	check := func(err error) {
 		t.Helper()
-		if !errors.As(err, &fault) || fault.Fault != BadKey {
+		if !errors.As(err, &fault) || fault.Fault != snapshot.BadKey {
 			t.Errorf("error %v", err)
 		}
 		if err != nil && strings.Contains(strings.ToUpper(err.Error()), strings.ToUpper(key.private[:30])) {
@@ -304,5 +286,12 @@ func TestKeysAreNotTold(t *testing.T) {
 func TestUnknownCompression(t *testing.T) {
 	if _, err := Encode(io.Discard, bytes.NewReader(taken(1, 1)), Options{Compression: "gzip"}); err == nil {
 		t.Error("accepted")
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }
