@@ -14,7 +14,7 @@ func (a ReplaceAuthorities) String() string { return "ReplaceAuthorities for " +
 // asks for new ones. It is the way out where the operator's own certificate went with them.
 func authorityReplacement(w *world) *Decision {
 	r := w.Certificates.Rotation
-	if r == nil || r.Stage == RotationOver || len(w.Certificates.LostAuthorities) == 0 || !w.Remembers() || !w.asleep() {
+	if r == nil || r.Stage == RotationOver || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() || !w.asleep() {
 		return nil
 	}
 	if r.Stage != RotationNotBegun && !w.Certificates.Blind && !w.Certificates.Unsigned {

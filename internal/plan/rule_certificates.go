@@ -6,12 +6,18 @@ import (
 	"strings"
 )
 
+// trusted reports whether clients may trust the cluster's authorities. During a restore in place they still do,
+// although nothing is formed on the new volumes.
+func (w *world) trusted() bool {
+	return w.Remembers() || w.Record.Restore.active() || len(w.givenUp()) > 0
+}
+
 // certificates issues what is missing or due. An authority is minted only
 // while no volume of the cluster was ever formed: a second authority would
 // lock every client and peer out.
 func certificates(w *world) *Decision {
 	lost := w.Certificates.LostAuthorities
-	if len(lost) > 0 && w.Remembers() {
+	if len(lost) > 0 && w.trusted() {
 		switch replaced := w.Certificates.Rotation.under(); {
 		case replaced, w.Etcd.Reached:
 		case w.Hibernated && w.Pods > 0:
@@ -24,7 +30,7 @@ func certificates(w *world) *Decision {
 		lost = nil // what the others can sign is signed
 	}
 	secrets := slices.Concat(lost, w.Certificates.Wanted, w.Certificates.Misowned)
-	if !w.Remembers() {
+	if !w.trusted() {
 		secrets = append(secrets, w.Certificates.Foreign...)
 	}
 	if len(secrets) == 0 {
@@ -53,7 +59,7 @@ func blind(w *world) *Decision {
 // missingCertificates keeps members running that could not start again, and says so: nothing below is done that
 // restarts one, or needs another one.
 func missingCertificates(w *world) *Decision {
-	if !w.Certificates.Unsigned || len(w.Certificates.LostAuthorities) == 0 || !w.Remembers() {
+	if !w.Certificates.Unsigned || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() {
 		return nil
 	}
 	return blocked(ReasonAuthorityLost, fmt.Sprintf("The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. Running members keep serving, but none could start again: none is restarted, added or replaced. %s", Quoted(w.Certificates.LostAuthorities), renewalAdvice))
