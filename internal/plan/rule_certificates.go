@@ -94,3 +94,15 @@ func certificatePropagation(w *world) *Decision {
 	}
 	return wait(ReasonCertificates, fmt.Sprintf("New certificates were issued. Waiting until the kubelet has updated them in %s, which takes up to two minutes.", strings.Join(without, ", ")))
 }
+
+// withoutCertificates says why members that are stopped would not come back; nil if they would.
+func (w *world) withoutCertificates() *Decision {
+	switch c := w.Certificates; {
+	case c.Incomplete:
+		return externalCertificates(w)
+	case c.Blind && len(c.LostAuthorities) > 0:
+		return blind(w)
+	default:
+		return missingCertificates(w)
+	}
+}

@@ -100,7 +100,7 @@ func (w *world) hindrance(r *Request) *Trouble {
 	case r.Shortage != "" && w.formed():
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := cmp.Or(w.unstartable(), unfitting(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
+	if d := cmp.Or(w.unstartable(), w.withoutCertificates(), unfitting(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
 	return w.tooSmall(r.Proof.Size)
