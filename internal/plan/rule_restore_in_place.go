@@ -100,7 +100,7 @@ func (w *world) hindrance(r *Request) *Trouble {
 	case r.Shortage != "" && w.formed():
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := cmp.Or(w.unstartable(), w.withoutCertificates(), unfitting(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
+	if d := cmp.Or(w.unstartable(), w.withoutCertificates(), w.unkept(), unfitting(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
 	return w.tooSmall(r.Proof.Size)
@@ -121,6 +121,20 @@ func (w *world) unstartable() *Decision {
 		return nil // a check that cannot be begun holds up no restore
 	}
 	return w.unvalidated()
+}
+
+// unkept says which data would end with its pod, and so be neither kept nor there to roll back to.
+func (w *world) unkept() *Decision {
+	held := keep(w.Members, func(m Member) bool { return claimLeaves(m) && m.remembers() && !m.dataGone() })
+	if len(held) == 0 {
+		return nil
+	}
+	message := fmt.Sprintf("The PVCs of %s are being deleted. Their data would be lost when the pods stop, and the restore could not be rolled back.", join(memberNames(held)))
+	const giveUp = "To give that data up, delete these pods: the restore then begins."
+	if w.HasQuorum(w.Record.ClusterID) {
+		return wait(ReasonReplacing, message+" Waiting until the members have moved to new volumes. "+giveUp)
+	}
+	return blocked(ReasonQuorumLost, message+" To save it first, make an EtcdBackup with spec.withoutQuorum. "+giveUp)
 }
 
 // logRoom is what a member's log takes beside its database: two files of etcd, and as
