@@ -56,10 +56,36 @@ func (f survey) beyond() (more []Member) {
 	return more
 }
 
+// learnerAhead is a learner that has applied what no voter that is left has. It cannot survive, and only
+// committed writes are applied.
+func (f survey) learnerAhead() (ahead Member, found bool) {
+	best, ok := f.furthest()
+	for _, m := range f.holders {
+		d := m.Agent.Database
+		if !ok || m.votes() || m.Claim == nil || d == nil || best.includes(*d) {
+			continue
+		}
+		if !found || d.Index > ahead.Agent.Database.Index {
+			ahead, found = m, true
+		}
+	}
+	return ahead, found
+}
+
+// losesWrites reports whether a database is known to hold more than any member that could survive.
+func (f survey) losesWrites() bool {
+	_, ahead := f.learnerAhead()
+	return ahead || len(f.beyond()) > 0
+}
+
 // restorable says how the cluster comes back with what a member's database holds.
 func (m Member) restorable() string {
-	return fmt.Sprintf("%s. Its database can be read, up to revision %d. To bring the cluster back with that data, apply an EtcdRestore with source: backup and backup: {store: {url: \"volume://%s\"}, file: data/member/snap/db}.",
-		m.Why(), m.Agent.Database.Revision, m.Claim.Name)
+	return m.Why() + ". " + m.databaseAdvice()
+}
+
+func (m Member) databaseAdvice() string {
+	return fmt.Sprintf("Its database can be read, up to revision %d. To bring the cluster back with that data, apply an EtcdRestore with source: backup and backup: {store: {url: \"volume://%s\"}, file: data/member/snap/db}.",
+		m.Agent.Database.Revision, m.Claim.Name)
 }
 
 // loses refuses a survivor that lacks what a whole database holds.
@@ -67,12 +93,21 @@ func (w *world) loses(f survey, best Member) *Decision {
 	more := f.beyond()
 	m, found := furthestDatabase(more)
 	if !found {
-		return nil
+		return f.losesToLearner(best)
 	}
 	if unmarked := keep(more, func(m Member) bool { return !m.hasUniqueWrites() }); len(unmarked) > 0 {
 		return act(MarkUniqueWrites{memberNames(unmarked)}, ReasonRecovering, fmt.Sprintf("Noting on the PVCs of %s that they hold acknowledged writes which %s lacks.", join(memberNames(unmarked)), best.Name))
 	}
 	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s has the most complete log, and the database of %s goes further. %s To give these writes up instead, delete the PVCs and the pods of %s.", best.Name, m.Name, m.restorable(), join(memberNames(more))))
+}
+
+// losesToLearner refuses a survivor that lacks what a learner holds.
+func (f survey) losesToLearner(best Member) *Decision {
+	m, found := f.learnerAhead()
+	if !found {
+		return nil
+	}
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s is the voter with the most complete log, and the learner %s has more. %s To give these writes up instead, delete the PVC and the pod of %s.", best.Name, m.Name, m.databaseAdvice(), m.Name))
 }
 
 // silentWithWrites refuses a survivor while a member is silent that had more than any other.

@@ -104,7 +104,7 @@ func (w *world) recover(rec *Restoration) *Decision {
 	if w.noCandidate(f) && w.givesWay(rec) {
 		return w.forget(rec)
 	}
-	if len(f.beyond()) > 0 && rec.Chosen == 0 && w.Request.Instead != "" { // who is halted starts again then
+	if f.losesWrites() && rec.Chosen == 0 && w.Request.Instead != "" { // who is halted starts again then
 		return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which would lose acknowledged writes.", w.Request.Instead, rec.Name))
 	}
 	if d := w.unrecoverable(f, rec.Name); d != nil {
