@@ -93,6 +93,7 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 		if !made || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
 			continue
 		}
+		one.Outdated = outdatedBackup(b, s)
 		sight.Backups[b.Name] = b
 		seen.Backups = append(seen.Backups, one)
 		if protects(b, cluster) {

@@ -44,6 +44,8 @@ const (
 const (
 	// ReasonRetention: (Event only) A backup is deleted that spec.retention does not keep.
 	ReasonRetention Reason = "Retention"
+	// ReasonTemplateChanged: (Event only) A backup that could not begin is deleted, because spec.template has changed.
+	ReasonTemplateChanged Reason = "TemplateChanged"
 )
 
 // What goes with the steps of a look through the store.

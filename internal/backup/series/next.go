@@ -36,6 +36,9 @@ func Next(o Observation, now time.Time) Decision {
 	}
 	d := o.due(now)
 	if d.Action == None {
+		o.dropOutdated(&d)
+	}
+	if d.Action == None {
 		o.prune(&d, now)
 	}
 	if d.Action == None {
@@ -55,6 +58,17 @@ func (o Observation) due(now time.Time) Decision {
 		d.Action, d.Backup, d.Slot, d.Why, d.Because = Make, s.Name, s.Slot, s.Message, d.Reason
 	}
 	return d
+}
+
+// dropOutdated deletes a backup that waits for what the template no longer names: where it is to be written cannot
+// be changed, and it would hold up all later ones.
+func (o Observation) dropOutdated(d *Decision) {
+	for _, b := range staying(o.Backups) {
+		if b.Outdated {
+			d.Action, d.Backup, d.Because = Delete, b.Name, ReasonTemplateChanged
+			d.Why = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template has changed since. It has no data.", b.Name)
+		}
+	}
 }
 
 // prune deletes the oldest backup that no rule keeps. One goes at a time, because

@@ -52,6 +52,8 @@ type Backup struct {
 	Leaving time.Time
 	// Retained: retention deletes the object alone, and the data stays in the store.
 	Retained bool
+	// Outdated: it cannot begin as it is, and the schedule's template has changed since.
+	Outdated bool
 	// Failure is why it failed, as sentences.
 	Failure string
 }
