@@ -28,15 +28,16 @@ func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 	slices.SortFunc(s.Restores, func(a, b v1alpha1.EtcdRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	s.Restore = next(slices.DeleteFunc(slices.Clone(s.Restores), func(r v1alpha1.EtcdRestore) bool {
+	fresh := slices.DeleteFunc(slices.Clone(s.Restores), func(r v1alpha1.EtcdRestore) bool {
 		repeats, _ := s.Repeats(c, &r)
 		return repeats
-	}), c.Status.Restore)
+	})
+	s.Restore = next(fresh, c.Status.Restore)
 	if s.Restore == nil {
 		return nil
 	}
 	r, from, err := o.Request(ctx, c, s.Restore)
-	if later := fromBackup(s.Restores, s.Restore); r != nil && later != nil {
+	if later := fromBackup(fresh, s.Restore); r != nil && later != nil {
 		r.Instead = later.Name
 	}
 	s.Observation.Request, s.From = r, from

@@ -25,17 +25,19 @@ func TestBackupAfterSurvivor(t *testing.T) {
 		record        *v1alpha1.RestoreRecord
 		age           time.Duration // of the EtcdRestore from a backup
 		dryRun        bool
+		restored      []string
 		want, instead string
 	}{
 		{name: "the recovery is under way", record: underWay, want: "survivor", instead: "backup"},
 		{name: "the recovery is canceled, or never began", want: "backup"},
 		{name: "a dry run replaces nothing", record: underWay, dryRun: true, want: "survivor"},
 		{name: "an older one replaces nothing", record: underWay, age: 2 * time.Hour, want: "survivor"},
+		{name: "one whose name was used before replaces nothing", record: underWay, restored: []string{"backup/0a"}, want: "survivor"},
 	} {
 		o := observer(nil,
 			restore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
 			restore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
-		s := &Sight{}
+		s := &Sight{Restored: c.restored}
 		if err := o.request(t.Context(), cluster(recordFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), s); err != nil {
 			t.Fatal(err)
 		}
