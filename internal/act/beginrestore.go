@@ -30,13 +30,10 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 	record := &v1alpha1.RestoreRecord{
 		Name: action.Name, UID: action.UID, Source: asked.Spec.Source, Epoch: int32(action.Epoch), //nolint:gosec // one more with each restore
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: was.ClusterID, //nolint:gosec // the same
-		LastRevision: a.lastRevision(ctx, s), StartedAt: a.moment(),
+		LastRevision: max(a.lastRevision(ctx, s), recordedRevision(was)), StartedAt: a.moment(),
 	}
 	if s.From != nil && s.Restore != nil && s.Restore.UID == asked.UID {
 		record.Backup, record.SHA256 = s.From.Name, s.From.SHA256
-	}
-	if was.Restore != nil {
-		record.LastRevision = max(record.LastRevision, was.Restore.LastRevision, was.Restore.Revision)
 	}
 	if old, err := a.givenUp(ctx, s, action.Epoch); err != nil {
 		return err
@@ -45,6 +42,18 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 		record.FormerClusterID = old.Annotations[v1alpha1.AnnotationFormed]
 	}
 	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
+}
+
+// recordedRevision is a revision that the cluster has reached, by its status alone.
+func recordedRevision(status v1alpha1.EtcdClusterStatus) int64 {
+	last := int64(0)
+	if r := status.Restore; r != nil {
+		last = max(r.LastRevision, r.Revision)
+	}
+	if b := status.Bootstrap; b != nil && b.Restore != nil {
+		last = max(last, b.Restore.BumpRevisions)
+	}
+	return last
 }
 
 // givenUp is a claim that was superseded by an epoch; nil when none was.
