@@ -45,10 +45,14 @@ func (a *Actor) completeRestore(ctx context.Context, s *Situation, action plan.C
 		}
 	}
 	revision := a.lastRevision(ctx, s)
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) {
+	err = a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) {
 		status.Restore.CompletedAt, status.Restore.Revision = a.moment(), revision
 		status.Restored = restored
 	})
+	if err != nil {
+		return err
+	}
+	return a.deleteProofJobs(ctx, s.Restore)
 }
 
 // restored are the keys of the EtcdRestores whose data the cluster's volumes have had, that of the one

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
@@ -26,6 +27,24 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Situation, _ plan.VerifyBac
 		job.Name = resource.SecondProofJobName(s.Restore.Name)
 	}
 	return a.createJob(ctx, job)
+}
+
+// deleteProofJobs deletes the Jobs that have verified the backup: their pods would keep a volume that they have read.
+func (a *Actor) deleteProofJobs(ctx context.Context, r *v1alpha1.EtcdRestore) error {
+	if r == nil || r.Spec.Source != v1alpha1.RestoreFromBackup {
+		return nil
+	}
+	for _, name := range []string{resource.ProofJobName(r.Name), resource.SecondProofJobName(r.Name)} {
+		job := &batchv1.Job{}
+		found, err := a.found(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, job)
+		if found && metav1.IsControlledBy(job, r) {
+			err = a.exactly(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // lastRevision asks all agents. One that does not answer is asked in vain: the bump

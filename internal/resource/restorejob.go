@@ -128,14 +128,17 @@ func restoreSelector(cluster string) map[string]string {
 	return map[string]string{labelComponent: valueRestore, v1alpha1.LabelCluster: cluster}
 }
 
-// ProofJob builds the Job that reads through what an EtcdRestore is to restore.
+// ProofJob builds the Job that reads through what an EtcdRestore is to restore. It does not expire:
+// another one would take its place unasked, and may find a newer backup.
 func ProofJob(r *v1alpha1.EtcdRestore, from RestoreFrom, images BackupImages) *batchv1.Job {
 	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.which()...)
 	pod := storePod(from.Store, from.Job)
 	read := storeContainer(from.Store, from.Job, ContainerRead, images.Backup, append(args, whereArgs(from.Store)...)...)
 	pod.Volumes = append(pod.Volumes, ageKeys(from.Encryption, &read)...)
 	pod.Containers = []corev1.Container{read}
-	return restoreJob(r, ProofJobName(r.Name), with(Labels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
+	job := restoreJob(r, ProofJobName(r.Name), with(Labels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
+	job.Spec.TTLSecondsAfterFinished = nil
+	return job
 }
 
 // restoreJob is a Job of an EtcdCluster or an EtcdRestore.

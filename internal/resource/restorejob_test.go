@@ -42,3 +42,11 @@ func TestCorrectedJobIsTheSameRestore(t *testing.T) {
 		t.Errorf("its key is %s, it was %s; its job is %v", after, before, r.Spec.Backup.Job)
 	}
 }
+
+// TestProofJobStays: a Job that Kubernetes deleted would be made again, and replace the cluster's data a day after
+// the EtcdRestore has said that it failed.
+func TestProofJobStays(t *testing.T) {
+	if ttl := ProofJob(&v1alpha1.EtcdRestore{}, RestoreFrom{}, BackupImages{}).Spec.TTLSecondsAfterFinished; ttl != nil {
+		t.Errorf("it is deleted after %d seconds", *ttl)
+	}
+}

@@ -87,7 +87,6 @@ spec:
         secret:
           defaultMode: 288
           secretName: age
-  ttlSecondsAfterFinished: 86400
 status: {}
 ---
 apiVersion: batch/v1
