@@ -121,12 +121,15 @@ func (f survey) enough() []Member {
 }
 
 // furthest is the voter whose log goes furthest: it holds all that any of those that
-// are there could have acknowledged. Of equals the lowest ordinal.
+// are there could have acknowledged. Of equals the lowest ordinal whose claim stays.
 func (f survey) furthest() (Member, bool) {
 	var best Member
 	found := false
 	for _, m := range f.holders {
-		if m.votes() && m.Agent.Log != nil && (!found || beyond(*m.Agent.Log, *best.Agent.Log)) {
+		if !m.votes() || m.Agent.Log == nil {
+			continue
+		}
+		if !found || beyond(*m.Agent.Log, *best.Agent.Log) || !beyond(*best.Agent.Log, *m.Agent.Log) && claimLeaves(best) && !claimLeaves(m) {
 			best, found = m, true
 		}
 	}

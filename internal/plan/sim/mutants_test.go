@@ -168,7 +168,7 @@ var mutants = []mutant{
 		`if d := w.outOfReach(rec, f, best); d != nil {`, `if d := w.outOfReach(rec, f, best); d != nil && !planted("survives-at-once") {`,
 		"-members 3 -faults 4 -survives", "a quorum of old members runs"},
 	{"first-one-survives", "survivor_verdicts.go",
-		`(!found || beyond(*m.Agent.Log, *best.Agent.Log))`, `(!found || beyond(*m.Agent.Log, *best.Agent.Log) && !planted("first-one-survives"))`,
+		`!found || beyond(*m.Agent.Log, *best.Agent.Log)`, `!found || beyond(*m.Agent.Log, *best.Agent.Log) && !planted("first-one-survives")`,
 		"-members 5 -faults 3 -survives", "has less than another member"},
 	{"silence-is-a-loss", "verdict.go",
 		`case m.Claim != nil && m.Claim.Unused && (m.Pod`, `case planted("silence-is-a-loss"): return verdictLost, "it is silent"; case m.Claim != nil && m.Claim.Unused && (m.Pod`,
