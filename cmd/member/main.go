@@ -15,7 +15,6 @@ import (
 
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/member"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/server"
@@ -92,7 +91,7 @@ func parse(args []string, usage io.Writer) (server.Config, error) {
 	config := server.Config{Listen: server.DefaultListen()}
 	flags := flag.NewFlagSet("member run", flag.ContinueOnError)
 	flags.SetOutput(usage)
-	name := flags.String("name", "", "name of this member: the pod's name")
+	flags.StringVar((*string)(&config.Name), "name", "", "name of this member: the pod's name")
 	flags.StringVar(&config.Namespace, "namespace", "", "namespace of the pod")
 	flags.StringVar(&config.Cluster, "cluster", "", "name of the EtcdCluster")
 	flags.StringVar(&config.PeersService, "peers-service", "", "headless Service that names the pods")
@@ -114,7 +113,6 @@ func parse(args []string, usage io.Writer) (server.Config, error) {
 	if rest := flags.Args(); len(rest) > 0 {
 		return server.Config{}, fmt.Errorf("unexpected arguments: %s", strings.Join(rest, " "))
 	}
-	config.Name = etcd.MemberName(*name)
 	return config, nil
 }
 

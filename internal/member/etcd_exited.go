@@ -36,10 +36,8 @@ func (m *Member) watch(s *server.Server, began time.Time) {
 
 // settle forgets earlier crashes once etcd has lived for a while.
 func (m *Member) settle(s *server.Server) {
-	timer := time.NewTimer(settledAfter)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(settledAfter):
 		m.ForgetCrashes()
 	case <-s.Server.StopNotify():
 	case <-s.Ended:

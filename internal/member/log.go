@@ -3,7 +3,6 @@ package member
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
@@ -66,12 +65,10 @@ func (c tapCore) Sync() error { return nil }
 
 // sentence puts a log line's message and its error into one string.
 func sentence(e zapcore.Entry, fields []zapcore.Field) string {
-	var s strings.Builder
-	s.WriteString(e.Message)
 	if err := errorField(fields); err != nil {
-		fmt.Fprintf(&s, ": %v", err)
+		return fmt.Sprintf("%s: %v", e.Message, err)
 	}
-	return s.String()
+	return e.Message
 }
 
 func errorField(fields []zapcore.Field) error {

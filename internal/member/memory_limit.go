@@ -19,13 +19,12 @@ func FollowMemoryLimit(ctx context.Context) {
 	if os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
-	for tick := time.NewTicker(30 * time.Second); ; {
+	for {
 		debug.SetMemoryLimit(memoryLimit(memoryLimits))
 		select {
 		case <-ctx.Done():
-			tick.Stop()
 			return
-		case <-tick.C:
+		case <-time.After(30 * time.Second):
 		}
 	}
 }

@@ -31,10 +31,8 @@ func (m *Member) stop() error {
 	}
 	m.Log.Info("draining", zap.Stringer("leadershipTo", successor), zap.Duration("handOverTook", time.Since(began)),
 		zap.Duration("drain", m.Config.Drain))
-	drain := time.NewTimer(m.Config.Drain)
-	defer drain.Stop()
 	select {
-	case <-drain.C:
+	case <-time.After(m.Config.Drain):
 	case <-m.hurry:
 	case err := <-m.exited:
 		return fmt.Errorf("while draining: %w", err)

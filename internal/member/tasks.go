@@ -112,10 +112,8 @@ func (m *Member) Do(ctx context.Context, task control.Task) (memberapi.Report, e
 // retryAfter has the volume read again later, unless the member has ended.
 func (m *Member) retryAfter(d time.Duration) {
 	go func() {
-		timer := time.NewTimer(d)
-		defer timer.Stop()
 		select {
-		case <-timer.C:
+		case <-time.After(d):
 			select {
 			case m.retry <- struct{}{}:
 			default:

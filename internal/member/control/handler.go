@@ -117,9 +117,8 @@ func (h *Handler) ForgetCrashes() {
 // and the database go, and, of a halted member, whom the database lists. By that the operator
 // chooses a survivor.
 func (h *Handler) FoundStopped(wal volume.WAL, db volume.Database) {
-	database := db.End()
 	h.Change(func(v *View) {
-		v.LogEnd, v.Database, v.Members = wal.End(), &database, nil
+		v.LogEnd, v.Database, v.Members = wal.End(), new(db.End()), nil
 		if v.Record.Halted != "" {
 			v.Members = db.Members
 		}

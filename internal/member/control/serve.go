@@ -50,9 +50,8 @@ func serveTask[T any](h *Handler, run func(T) (follows func() error, err error))
 
 // answer writes what became of a request.
 func (h *Handler) answer(w http.ResponseWriter, r *http.Request, body any, err error) {
-	var refused *memberapi.Refusal
-	switch {
-	case errors.As(err, &refused):
+	switch refused, ok := errors.AsType[*memberapi.Refusal](err); {
+	case ok:
 		h.Log.Info("request refused", zap.String("path", r.URL.Path), zap.String("message", refused.Message))
 		writeJSON(w, http.StatusConflict, refused)
 	case err != nil:

@@ -21,7 +21,7 @@ const silence = time.Minute
 
 var hexSHA256 = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
-// putSnapshot serves control.PathSnapshot.
+// putSnapshot serves memberapi.PathSnapshot.
 func (h *Handler) putSnapshot(w http.ResponseWriter, r *http.Request) {
 	req, err := snapshotRequest(r)
 	if err != nil {

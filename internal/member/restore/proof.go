@@ -47,7 +47,7 @@ const (
 	ComparedHashKV Compared = "HashKV"
 )
 
-// The reasons for which a snapshot is not verified, beside those of package control.
+// The reasons for which a snapshot is not verified, beside those of package memberapi.
 const (
 	ReasonDifferent     memberapi.Reason = "Different"     // it holds other data than the cluster
 	ReasonDoesNotStart  memberapi.Reason = "DoesNotStart"  // etcd does not start on it

@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,14 +43,11 @@ func unwritable(err error) bool {
 	return false
 }
 
-// unproven is why a snapshot is not verified; any other error is why that could not
-// be found out.
-type unproven struct {
-	reason  memberapi.Reason
-	message string
+// unproven says why a snapshot is not verified, as any refusal does; another error is why
+// that could not be found out.
+func unproven(reason memberapi.Reason, format string, args ...any) error {
+	return memberapi.Refuse(reason, "%s", volume.Clip(fmt.Sprintf(format, args...)))
 }
-
-func (u *unproven) Error() string { return u.message }
 
 // Run returns an error where nothing was found out about the snapshot.
 func (p Prove) Run(ctx context.Context, log *zap.Logger) (Proof, error) {
@@ -57,12 +55,8 @@ func (p Prove) Run(ctx context.Context, log *zap.Logger) (Proof, error) {
 	proof := Proof{Etcd: etcdline.BinaryVersion().String()}
 	err := p.run(ctx, &proof, log)
 	proof.Seconds.Total = time.Since(began).Seconds()
-	var bad *unproven
-	var refused *memberapi.Refusal
-	switch {
-	case errors.As(err, &bad):
-		proof.Reason, proof.Message = bad.reason, volume.Clip(bad.message)
-	case errors.As(err, &refused):
+	switch refused, ok := errors.AsType[*memberapi.Refusal](err); {
+	case ok:
 		proof.Reason, proof.Message = refused.Reason, refused.Message
 	case err != nil:
 		return Proof{}, err
@@ -83,7 +77,7 @@ func (p Prove) run(ctx context.Context, proof *Proof, log *zap.Logger) (err erro
 	}
 	facts, err := ReadSnapshot(p.Snapshot)
 	if err != nil {
-		return &unproven{memberapi.ReasonCorruptSnapshot, fmt.Sprintf("The snapshot cannot be read: %v.", err)}
+		return unproven(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be read: %v.", err)
 	}
 	if r := facts.refuse(etcdline.BinaryVersion()); r != nil {
 		return r
@@ -112,9 +106,9 @@ func (p Prove) checkFile(proof *Proof) error {
 	proof.Size = size
 	switch {
 	case sum != p.SHA256:
-		return &unproven{memberapi.ReasonCorruptSnapshot, fmt.Sprintf("The file has the SHA-256 %s and not %s.", sum, p.SHA256)}
+		return unproven(memberapi.ReasonCorruptSnapshot, "The file has the SHA-256 %s and not %s.", sum, p.SHA256)
 	case !IsSnapshotSize(size):
-		return &unproven{memberapi.ReasonCorruptSnapshot, fmt.Sprintf("A file of %d bytes is no snapshot of etcd.", size)}
+		return unproven(memberapi.ReasonCorruptSnapshot, "A file of %d bytes is no snapshot of etcd.", size)
 	}
 	proof.Compared = ComparedSHA256
 	return nil
@@ -136,7 +130,7 @@ func (p Prove) restore(l volume.Layout, log *zap.Logger) error {
 		if unwritable(err) {
 			return err
 		}
-		return &unproven{memberapi.ReasonCorruptSnapshot, fmt.Sprintf("The snapshot cannot be restored: %v.", err)}
+		return unproven(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be restored: %v.", err)
 	}
 	return nil
 }
@@ -162,15 +156,15 @@ func copyFile(from, to string) error {
 func (p Prove) compare(ctx context.Context, l volume.Layout, facts snapshotFacts, proof *Proof, log *zap.Logger) error {
 	s, err := p.start(ctx, l, log)
 	if err != nil {
-		return &unproven{ReasonDoesNotStart, fmt.Sprintf("etcd does not start on the restored data: %v.", err)}
+		return unproven(ReasonDoesNotStart, "etcd does not start on the restored data: %v.", err)
 	}
 	defer s.Close()
 	if proof.TotalKeys, err = etcdline.CountKeys(ctx, s, facts.Revision); err != nil {
-		return &unproven{ReasonDifferent, fmt.Sprintf("The keys at revision %d cannot be counted: %v.", facts.Revision, err)}
+		return unproven(ReasonDifferent, "The keys at revision %d cannot be counted: %v.", facts.Revision, err)
 	}
 	want := p.Expected
 	if want.Revision > facts.Revision {
-		return &unproven{ReasonDifferent, fmt.Sprintf("The snapshot ends at revision %d, before revision %d.", facts.Revision, want.Revision)}
+		return unproven(ReasonDifferent, "The snapshot ends at revision %d, before revision %d.", facts.Revision, want.Revision)
 	}
 	proof.Compared = ComparedRevision
 	at := want.Revision
@@ -189,11 +183,11 @@ func (p Prove) compare(ctx context.Context, l volume.Layout, facts snapshotFacts
 			want.CompactRevision)
 		return nil
 	case err != nil:
-		return &unproven{ReasonDifferent, fmt.Sprintf("HashKV at revision %d: %v.", at, err)}
+		return unproven(ReasonDifferent, "HashKV at revision %d: %v.", at, err)
 	case got.CompactRevision < want.CompactRevision:
-		return &unproven{ReasonDifferent, fmt.Sprintf("The history begins at revision %d, and in the cluster it began at %d.", got.CompactRevision, want.CompactRevision)}
+		return unproven(ReasonDifferent, "The history begins at revision %d, and in the cluster it began at %d.", got.CompactRevision, want.CompactRevision)
 	case got.Hash != want.Hash:
-		return &unproven{ReasonDifferent, fmt.Sprintf("HashKV at revision %d is %d and not %d.", at, got.Hash, want.Hash)}
+		return unproven(ReasonDifferent, "HashKV at revision %d is %d and not %d.", at, got.Hash, want.Hash)
 	}
 	proof.Compared = ComparedHashKV
 	return nil
@@ -212,9 +206,5 @@ func (p Prove) start(ctx context.Context, l volume.Layout, log *zap.Logger) (*em
 	config.InitialCluster, config.ClusterState = "", embed.ClusterStateFlagExisting
 	config.EnableGRPCGateway = false
 	config.QuotaBackendBytes = -1 // it was full, perhaps; nothing is written
-	patience := p.Patience
-	if patience == 0 {
-		patience = 2 * time.Minute
-	}
-	return server.StartAlone(ctx, config, patience, log.Named("etcd"))
+	return server.StartAlone(ctx, config, cmp.Or(p.Patience, 2*time.Minute), log.Named("etcd"))
 }

@@ -93,7 +93,7 @@ func writeStub(from *bbolt.Tx, path string) (err error) {
 }
 
 // putChanged puts what after has and before has not, or has otherwise. All that a
-// restore deletes is members, and removeOldCluster deletes those.
+// restore deletes is members, and RemoveOldCluster deletes those.
 func putChanged(into, before, after *bbolt.Tx) error {
 	return after.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		to, err := into.CreateBucketIfNotExists(name)

@@ -29,8 +29,7 @@ func (s *Staging) Look() *memberapi.Snapshot {
 	if s.snapshot == nil {
 		return nil
 	}
-	snapshot := *s.snapshot
-	return &snapshot
+	return new(*s.snapshot)
 }
 
 func (s *Staging) settle(snapshot *memberapi.Snapshot) {
@@ -102,8 +101,7 @@ func (s *Staging) Find(contents memberapi.Contents, log *zap.Logger) {
 	if sha256 != "" && contents != memberapi.ContentsData {
 		facts, err := ReadSnapshot(s.Layout.StagedFile(sha256))
 		if err == nil {
-			snapshot := facts.Describe(sha256, facts.size)
-			found = &snapshot
+			found = new(facts.Describe(sha256, facts.size))
 		} else {
 			log.Warn("a staged snapshot cannot be read and is deleted", zap.Error(err))
 		}

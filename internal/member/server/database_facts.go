@@ -83,11 +83,9 @@ func (d *inDatabase) close() {
 const forGood = time.Hour
 
 func waitAtMost(done <-chan struct{}, atMost time.Duration) {
-	timer := time.NewTimer(atMost)
-	defer timer.Stop()
 	select {
 	case <-done:
-	case <-timer.C:
+	case <-time.After(atMost):
 	}
 }
 

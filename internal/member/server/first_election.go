@@ -94,12 +94,7 @@ func (s *Server) pause(ctx context.Context, d time.Duration, enough func() bool)
 
 // hasLowestID reports whether this member has the lowest ID.
 func (s *Server) hasLowestID() bool {
-	for _, m := range s.Members() {
-		if m.ID < s.ID() {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(s.Members(), func(m etcd.Member) bool { return m.ID < s.ID() })
 }
 
 // awaitPeers waits until all other members accept connections from peers.

@@ -22,13 +22,10 @@ const listedPoll = 10 * time.Millisecond
 // AwaitJoined returns whether the member has joined; false if it ended first.
 // One that was never listed as started has joined once it is.
 func (s *Server) AwaitJoined() bool {
-	var poll <-chan time.Time
+	var poll, grace <-chan time.Time
 	if !s.listed() {
-		tick := time.NewTicker(listedPoll)
-		defer tick.Stop()
-		poll = tick.C
+		poll = time.Tick(listedPoll)
 	}
-	var grace <-chan time.Time
 	for {
 		select {
 		case <-s.Server.ReadyNotify():
@@ -41,9 +38,7 @@ func (s *Server) AwaitJoined() bool {
 			return true
 		case <-poll:
 			if grace == nil && s.listed() {
-				timer := time.NewTimer(serveGrace)
-				defer timer.Stop()
-				grace = timer.C
+				grace = time.After(serveGrace)
 			}
 		}
 	}

@@ -20,15 +20,13 @@ func StartAlone(ctx context.Context, config *embed.Config, patience time.Duratio
 	if err != nil {
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
-	timer := time.NewTimer(patience)
-	defer timer.Stop()
 	select {
 	case <-e.Server.ReadyNotify():
 		return e, nil
 	case err = <-e.Err():
 	case <-e.Server.StopNotify():
 		err = errors.New("etcd stopped")
-	case <-timer.C:
+	case <-time.After(patience):
 		err = fmt.Errorf("etcd did not serve within %s", patience)
 	case <-ctx.Done():
 		err = ctx.Err()

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"slices"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -30,7 +31,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		AppliedIndex: e.AppliedIndex(),
 		Revision:     facts.revision,
 		Compacted:    facts.compacted,
-		Quota:        e.Cfg.QuotaBackendBytes,
+		Quota:        cmp.Or(e.Cfg.QuotaBackendBytes, etcdline.DefaultQuota),
 		Ready:        ready,
 		Voters:       len(s.Members().Voters()),
 		Drained:      &drained,
@@ -42,9 +43,6 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		raised := e.Alarms()
 		status.Alarms = alarms(raised)
 		status.Corrupt, status.NoSpace = named(raised, etcdserverpb.AlarmType_CORRUPT), named(raised, etcdserverpb.AlarmType_NOSPACE)
-	}
-	if status.Quota == 0 {
-		status.Quota = etcdline.DefaultQuota
 	}
 	if v := e.ClusterVersion(); v != nil {
 		status.Version = v.String()

@@ -34,8 +34,7 @@ func (p *Preparation) Look() (*memberapi.Step, string) {
 	if p.step.To == "" {
 		return nil, p.kept
 	}
-	step := p.step
-	return &step, p.kept
+	return new(p.step), p.kept
 }
 
 // Found remembers for which upgrade there is a kept snapshot.

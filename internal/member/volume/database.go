@@ -50,7 +50,7 @@ func ReadDatabase(l Layout) Database {
 	if db.Received, err = receivedDatabases(l); err != nil {
 		return Database{Condition: Unread, Problem: err.Error()}
 	}
-	if err := readBolt(l.Database(), stat.Size(), &db); err != nil {
+	if err := ViewBolt(l.Database(), stat.Size(), func(tx *bbolt.Tx) error { return ReadMeta(tx, &db) }); err != nil {
 		db.Condition, db.Problem = Corrupt, err.Error()
 		if err := readThrough(l.Database()); err != nil {
 			db.Condition, db.Problem = Unread, err.Error()
@@ -72,10 +72,6 @@ func readThrough(path string) error {
 		return fmt.Errorf("read %s: %w", filepath.Base(path), err)
 	}
 	return nil
-}
-
-func readBolt(path string, size int64, into *Database) error {
-	return ViewBolt(path, size, func(tx *bbolt.Tx) error { return ReadMeta(tx, into) })
 }
 
 // ViewBolt reads from a database whose buckets have their edges.

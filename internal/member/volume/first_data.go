@@ -21,13 +21,9 @@ import (
 // together cannot answer each other, and so wait for N-1 seconds. The volume's
 // authorization answers that question, at once and reliably.
 func (l Layout) WriteFounder(authorized memberapi.Authorization, log *zap.Logger) error {
-	urls, err := PeerURLs(authorized.Members)
+	cluster, err := FoundingCluster(authorized, log)
 	if err != nil {
 		return err
-	}
-	cluster, err := membership.NewClusterFromURLsMap(log, authorized.Token, urls)
-	if err != nil {
-		return fmt.Errorf("derive the members: %w", err)
 	}
 	additions, err := FoundingAdditions(cluster)
 	if err != nil {

@@ -35,15 +35,24 @@ func Identity(name etcd.MemberName, token string, members []memberapi.Peer) (mem
 	}, nil
 }
 
-// FoundingIDs are the members of a bootstrap, as the database names them.
-func FoundingIDs(authorized memberapi.Authorization) (map[string]bool, error) {
+// FoundingCluster is the members of a bootstrap, as etcd derives them.
+func FoundingCluster(authorized memberapi.Authorization, log *zap.Logger) (*membership.RaftCluster, error) {
 	urls, err := PeerURLs(authorized.Members)
 	if err != nil {
 		return nil, err
 	}
-	cluster, err := membership.NewClusterFromURLsMap(zap.NewNop(), authorized.Token, urls)
+	cluster, err := membership.NewClusterFromURLsMap(log, authorized.Token, urls)
 	if err != nil {
 		return nil, fmt.Errorf("derive the members: %w", err)
+	}
+	return cluster, nil
+}
+
+// FoundingIDs are those members, as the database names them.
+func FoundingIDs(authorized memberapi.Authorization) (map[string]bool, error) {
+	cluster, err := FoundingCluster(authorized, zap.NewNop())
+	if err != nil {
+		return nil, err
 	}
 	ids := map[string]bool{}
 	for _, id := range cluster.MemberIDs() {

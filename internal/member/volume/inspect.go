@@ -60,6 +60,5 @@ func probeWritable(l Layout) error {
 
 // isFailure reports whether the system failed to read, which says nothing of what is there.
 func isFailure(err error) bool {
-	var errno syscall.Errno
-	return errors.As(err, &errno)
+	return errors.As(err, new(syscall.Errno))
 }

@@ -48,7 +48,7 @@ type SuspectedLoss struct {
 	Start  string           `json:"start"`
 }
 
-// SurvivorGrant is a control.SurviveRequest that was granted and is not done.
+// SurvivorGrant is a memberapi.SurviveRequest that was granted and is not done.
 type SurvivorGrant struct {
 	Grant string                `json:"grant"`
 	Log   memberapi.LogPosition `json:"log"`
