@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -58,11 +59,9 @@ func parse(command string, args []string, usage io.Writer) (*options, error) {
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
 		o.bindSave(flags)
 	case "read":
-		flags.StringVar(&name, "name", "", "name of the backup in the store; the newest where neither name nor key is given")
-		o.bindFetch(flags)
+		o.bindFetch(flags, &name)
 	case "fetch":
-		flags.StringVar(&name, "name", "", "name of the backup in the store; the newest where neither name nor key is given")
-		o.bindFetch(flags)
+		o.bindFetch(flags, &name)
 		flags.StringVar(&o.to, "to", "", "file that gets the plain snapshot")
 	case "commit":
 		flags.StringVar(&name, "name", "", "name of the backup in the store, as the manifest to be has it")
@@ -73,8 +72,7 @@ func parse(command string, args []string, usage io.Writer) (*options, error) {
 		flags.StringVar(&o.owned.UID, "uid", "", "UID of the EtcdBackup whose data it must be")
 		flags.StringVar(&o.owned.SHA256, "sha256", "", "SHA-256 of its database, by which a backup is known whose name has no UID")
 	case "send":
-		flags.StringVar(&name, "name", "", "name of the backup in the store; the newest where neither name nor key is given")
-		o.bindFetch(flags)
+		o.bindFetch(flags, &name)
 		flags.Func("volumes", "where the snapshot goes: HOST:PORT=VOLUME of each member, with commas between", func(s string) (err error) {
 			o.volumes, err = parseVolumes(s)
 			return err
@@ -188,16 +186,17 @@ func (o *options) signer() (ed25519.PrivateKey, error) {
 	}
 	text, err := os.ReadFile(filepath.Join(o.signing, "private-key"))
 	if err != nil {
-		return nil, &stream.Error{Fault: stream.BadKey, Message: fmt.Sprintf("read the signing key: %v: fix the Secret", err)}
+		return nil, &stream.Error{Fault: snapshot.BadKey, Message: fmt.Sprintf("read the signing key: %v: fix the Secret", err)}
 	}
 	key, err := snapshot.ParsePrivateKey(text)
 	if err != nil {
-		return nil, &stream.Error{Fault: stream.BadKey, Message: err.Error()}
+		return nil, &stream.Error{Fault: snapshot.BadKey, Message: err.Error()}
 	}
 	return key, nil
 }
 
-func (o *options) bindFetch(flags *flag.FlagSet) {
+func (o *options) bindFetch(flags *flag.FlagSet, name *string) {
+	flags.StringVar(name, "name", "", "name of the backup in the store; the newest where neither name nor key is given")
 	flags.StringVar(&o.which.Key, "key", "", "an object that etcdctl snapshot save wrote, without manifest")
 	flags.StringVar(&o.which.Of.Namespace, "namespace", "", "the newest of a cluster in this namespace")
 	flags.StringVar(&o.which.Of.Name, "cluster", "", "the newest of a cluster of this name")
@@ -216,10 +215,8 @@ func (o *options) bindFetch(flags *flag.FlagSet) {
 }
 
 func oneOf(s string, of ...string) error {
-	for _, o := range of {
-		if s == o {
-			return nil
-		}
+	if slices.Contains(of, s) {
+		return nil
 	}
 	return fmt.Errorf("want %s", strings.Join(of, " or "))
 }
@@ -233,7 +230,7 @@ func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities
 	text, err := os.ReadFile(filepath.Join(o.age, "recipients"))
 	switch {
 	case encrypt && err != nil:
-		return r, ids, &stream.Error{Fault: stream.BadKey, Message: fmt.Sprintf("read the recipients: %v: fix the Secret", err)}
+		return r, ids, &stream.Error{Fault: snapshot.BadKey, Message: fmt.Sprintf("read the recipients: %v: fix the Secret", err)}
 	case encrypt:
 		if r, err = stream.ParseRecipients(text); err != nil {
 			return r, ids, err
@@ -244,7 +241,7 @@ func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities
 		return r, ids, nil
 	}
 	if err != nil {
-		return r, ids, &stream.Error{Fault: stream.BadKey, Message: fmt.Sprintf("read the identities: %v: fix the Secret", err)}
+		return r, ids, &stream.Error{Fault: snapshot.BadKey, Message: fmt.Sprintf("read the identities: %v: fix the Secret", err)}
 	}
 	ids, err = stream.ParseIdentities(text)
 	return r, ids, err

@@ -111,21 +111,15 @@ func ParseObject(key string) Object {
 		}
 		return Object{Kind: KindManifest, Name: name}
 	}
-	o := Object{Kind: KindData, Compression: CompressionNone}
 	rest, encrypted := strings.CutSuffix(key, ageSuffix)
-	o.Encrypted = encrypted
-	if rest, ok := strings.CutSuffix(rest, zstdSuffix); ok {
-		o.Compression = CompressionZstd
-		return o.named(rest)
-	}
-	return o.named(rest)
-}
-
-func (o Object) named(rest string) Object {
+	rest, compressed := strings.CutSuffix(rest, zstdSuffix)
 	name, ok := strings.CutSuffix(rest, dataSuffix)
 	if !ok || CheckName(name) != nil {
 		return Object{}
 	}
-	o.Name = name
+	o := Object{Kind: KindData, Name: name, Compression: CompressionNone, Encrypted: encrypted}
+	if compressed {
+		o.Compression = CompressionZstd
+	}
 	return o
 }

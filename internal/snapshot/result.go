@@ -55,8 +55,7 @@ type Item struct {
 // Fill adds what a list has found.
 func (r *Result) Fill(l Listing) {
 	r.Orphans, r.Broken = len(l.Orphans), len(l.Broken)
-	for _, b := range l.Backups {
-		m := b.Manifest
+	for _, m := range l.Backups {
 		r.Backups = append(r.Backups, Item{m.Name, m.CreatedAt, m.Revision, m.Verification})
 	}
 }

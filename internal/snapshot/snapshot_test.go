@@ -157,17 +157,17 @@ func TestNotABackup(t *testing.T) {
 }
 
 func TestListing(t *testing.T) {
-	at := func(name, cluster string, hour int) Backup {
+	at := func(name, cluster string, hour int) Manifest {
 		m := manifest()
 		m.Name, m.Cluster.Name = name, cluster
 		m.CreatedAt = time.Date(2026, 11, 28, hour, 0, 0, 0, time.UTC)
-		return Backup{m}
+		return m
 	}
-	l := Listing{Backups: []Backup{at("b", "demo", 3), at("c", "other", 9), at("a", "demo", 3), at("d", "demo", 5)}}
+	l := Listing{Backups: []Manifest{at("b", "demo", 3), at("c", "other", 9), at("a", "demo", 3), at("d", "demo", 5)}}
 	l.Sort()
 	var order []string
 	for _, b := range l.Backups {
-		order = append(order, b.Manifest.Name)
+		order = append(order, b.Name)
 	}
 	if diff := cmp.Diff([]string{"c", "d", "a", "b"}, order); diff != "" {
 		t.Error(diff)
@@ -186,7 +186,7 @@ func TestListing(t *testing.T) {
 		}
 		var names []string
 		for _, b := range l.Latest(Cluster{Namespace: c.namespace, Name: c.cluster}, when) {
-			names = append(names, b.Manifest.Name)
+			names = append(names, b.Name)
 		}
 		if got := strings.Join(names, " "); got != c.want {
 			t.Errorf("%+v: %q", c, got)

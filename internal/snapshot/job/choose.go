@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/etcdclient"
+	"github.com/quorate/quorate/internal/snapshot"
 )
 
 // caughtUp is how many entries behind the newest log a member may be that is
@@ -21,19 +22,19 @@ const caughtUp = 1000
 func choose(ctx context.Context, source Source, clusterID string, survivor bool) ([]etcdclient.MemberStatus, error) {
 	statuses, err := source.Statuses(ctx)
 	if err != nil {
-		return nil, fail(NoMember, err, "choose a member to read")
+		return nil, fail(snapshot.NoMember, err, "choose a member to read")
 	}
 	list, quorum := source.Members(ctx)
 	if quorum != nil && !survivor {
-		return nil, fail(NoQuorum, quorum, "the cluster has no quorum: %d of its members answer; recover it, or ask for what a survivor has", len(statuses))
+		return nil, fail(snapshot.NoQuorum, quorum, "the cluster has no quorum: %d of its members answer; recover it, or ask for what a survivor has", len(statuses))
 	}
 	voters := readable(statuses, list, quorum == nil)
 	if len(voters) == 0 {
-		return nil, fail(NoMember, nil, "choose a member to read: none of the %d that answer is a voter with a database that can be relied on", len(statuses))
+		return nil, fail(snapshot.NoMember, nil, "choose a member to read: none of the %d that answer is a voter with a database that can be relied on", len(statuses))
 	}
 	for _, v := range voters {
 		if clusterID != "" && v.ClusterID.String() != clusterID {
-			return nil, fail(WrongCluster, nil, "cluster %s answers at %s, and the backup is of cluster %s", v.ClusterID, v.Endpoint, clusterID)
+			return nil, fail(snapshot.WrongCluster, nil, "cluster %s answers at %s, and the backup is of cluster %s", v.ClusterID, v.Endpoint, clusterID)
 		}
 	}
 	if quorum != nil {

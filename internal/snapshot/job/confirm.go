@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcdclient"
+	"github.com/quorate/quorate/internal/snapshot"
 )
 
 // etcd does not notice a byte that changes on a disk, and serves it. So the member
@@ -56,7 +57,7 @@ func confirm(ctx context.Context, asked *hashes, voters []etcdclient.MemberStatu
 	}
 	first := voters[0]
 	if err != nil {
-		return witness{}, nil, fail(SnapshotFailed, err, "hash the keys of member %s", first.ID)
+		return witness{}, nil, fail(snapshot.SnapshotFailed, err, "hash the keys of member %s", first.ID)
 	}
 	heard := []witness{{first, hash}}
 	for _, other := range voters[1:] {
@@ -82,7 +83,7 @@ func confirm(ctx context.Context, asked *hashes, voters []etcdclient.MemberStatu
 	}
 	for _, w := range heard[1:] {
 		if heard[0].against(w) && !survivor {
-			return witness{}, nil, fail(KeysDiffer, nil, "the keys of members %s and %s differ at revision %d, and no two members agree: nobody knows which are right. The condition KeysDiffer of the EtcdCluster says what to do; spec.withoutQuorum: true saves what one of them has",
+			return witness{}, nil, fail(snapshot.KeysDiffer, nil, "the keys of members %s and %s differ at revision %d, and no two members agree: nobody knows which are right. The condition KeysDiffer of the EtcdCluster says what to do; spec.withoutQuorum: true saves what one of them has",
 				first.Name, w.member.Name, asked.revision)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/etcdclient"
+	"github.com/quorate/quorate/internal/snapshot"
 )
 
 // TestConfirm: what is read is what two members have; who reads from one alone says so.
@@ -18,7 +19,7 @@ func TestConfirm(t *testing.T) {
 		change   func(*cluster)
 		survivor bool
 		read, by string
-		reason   Reason
+		reason   snapshot.Reason
 	}{
 		"all agree":                        {read: "demo-2", by: "demo-1"},
 		"the first is wrong":               {hashes: map[string]etcdclient.HashKV{two: other}, read: "demo-1", by: "demo-3"},
@@ -26,9 +27,9 @@ func TestConfirm(t *testing.T) {
 		"one does not answer":              {hashes: map[string]etcdclient.HashKV{one: silent}, read: "demo-2", by: "demo-3"},
 		"only one answers":                 {hashes: map[string]etcdclient.HashKV{one: silent, three: silent}, read: "demo-2"},
 		"the one to be read does not":      {hashes: map[string]etcdclient.HashKV{two: silent}, read: "demo-1", by: "demo-3"},
-		"nobody answers":                   {hashes: map[string]etcdclient.HashKV{one: silent, two: silent, three: silent}, reason: SnapshotFailed},
-		"nobody agrees":                    {hashes: map[string]etcdclient.HashKV{one: other, three: another}, reason: KeysDiffer},
-		"two that differ":                  {hashes: map[string]etcdclient.HashKV{one: other, three: silent}, reason: KeysDiffer},
+		"nobody answers":                   {hashes: map[string]etcdclient.HashKV{one: silent, two: silent, three: silent}, reason: snapshot.SnapshotFailed},
+		"nobody agrees":                    {hashes: map[string]etcdclient.HashKV{one: other, three: another}, reason: snapshot.KeysDiffer},
+		"two that differ":                  {hashes: map[string]etcdclient.HashKV{one: other, three: silent}, reason: snapshot.KeysDiffer},
 		"two that differ, whichever it is": {hashes: map[string]etcdclient.HashKV{one: other, three: silent}, survivor: true, read: "demo-2"},
 		"compacted in between":             {hashes: map[string]etcdclient.HashKV{one: {Revision: 92, CompactRevision: 50, Hash: 8}}, read: "demo-2", by: "demo-3"},
 		"a cluster of one":                 {change: func(c *cluster) { c.statuses, c.list.Members = c.statuses[:1], c.list.Members[:1] }, read: "demo-1"},

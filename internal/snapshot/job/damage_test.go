@@ -65,7 +65,7 @@ func TestDamage(t *testing.T) {
 				if err := st.PutBytes(t.Context(), "good.json", false, text); err != nil {
 					t.Fatal(err)
 				}
-				noFile(t, "the manifest of "+name, st, ids, BrokenManifest, stream.Damaged)
+				noFile(t, "the manifest of "+name, st, ids, snapshot.BrokenManifest, snapshot.Damaged)
 			}
 			if o.Encrypted() {
 				if err := st.Delete(t.Context(), "good.json"); err != nil {
@@ -74,8 +74,8 @@ func TestDamage(t *testing.T) {
 				if _, err := Commit(t.Context(), st, saved, snapshot.VerificationHash); err != nil {
 					t.Fatal(err)
 				}
-				noFile(t, "the wrong key", st, wrong, stream.WrongKey)
-				noFile(t, "no key", st, stream.Identities{}, stream.WrongKey)
+				noFile(t, "the wrong key", st, wrong, snapshot.WrongKey)
+				noFile(t, "no key", st, stream.Identities{}, snapshot.WrongKey)
 			}
 		})
 	}
@@ -122,11 +122,11 @@ func found(t *testing.T, what string, source *cluster, st Store, o SaveOptions, 
 		}
 		return out
 	}}
-	noFile(t, what, bad, o.Identities, stream.Damaged)
+	noFile(t, what, bad, o.Identities, snapshot.Damaged)
 	o.Name = "fresh"
 	_, err := Save(t.Context(), source, bad, o)
-	wantReason(t, err, stream.Damaged)
-	if _, err := Manifest(t.Context(), st, "fresh"); ReasonOf(err) != NoBackup {
+	wantReason(t, err, snapshot.Damaged)
+	if _, err := Manifest(t.Context(), st, "fresh"); ReasonOf(err) != snapshot.NoBackup {
 		t.Errorf("%s: it is called a backup: %v", what, err)
 	}
 	if t.Failed() {

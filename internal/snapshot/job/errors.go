@@ -10,31 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/snapshot/stream"
 )
 
-// Reason says why a Job failed.
-type Reason = snapshot.Reason
-
-// What a Job says of itself; see internal/snapshot.
-const (
-	NoQuorum        = snapshot.NoQuorum
-	NoMember        = snapshot.NoMember
-	SnapshotFailed  = snapshot.SnapshotFailed
-	KeysDiffer      = snapshot.KeysDiffer
-	WrongCluster    = snapshot.WrongCluster
-	NameTaken       = snapshot.NameTaken
-	BrokenManifest  = snapshot.BrokenManifest
-	NoBackup        = snapshot.NoBackup
-	SeveralClusters = snapshot.SeveralClusters
-	NotTrusted      = snapshot.NotTrusted
-	NotTaken        = snapshot.NotTaken
-	DiskFailed      = snapshot.DiskFailed
-	BadRequest      = snapshot.BadRequest
-	TimedOut        = snapshot.TimedOut
-	Failed          = snapshot.Failed
-)
-
 // Error is a failure with its reason.
 type Error struct {
-	Reason  Reason
+	Reason  snapshot.Reason
 	Message string
 	cause   error
 }
@@ -50,38 +28,34 @@ func (e *Error) Error() string {
 // Unwrap gives the cause.
 func (e *Error) Unwrap() error { return e.cause }
 
-func fail(reason Reason, cause error, format string, args ...any) error {
+func fail(reason snapshot.Reason, cause error, format string, args ...any) error {
 	return &Error{reason, fmt.Sprintf(format, args...), cause}
 }
 
 // ReasonOf gives the reason of any error of this package.
-func ReasonOf(err error) Reason {
-	var own *Error
-	if errors.As(err, &own) {
+func ReasonOf(err error) snapshot.Reason {
+	if own, ok := errors.AsType[*Error](err); ok {
 		return own.Reason
 	}
-	var fault *stream.Error
-	if errors.As(err, &fault) {
+	if fault, ok := errors.AsType[*stream.Error](err); ok {
 		return fault.Fault
 	}
-	var source *stream.SourceError
-	if errors.As(err, &source) {
-		return SnapshotFailed
+	if _, ok := errors.AsType[*stream.SourceError](err); ok {
+		return snapshot.SnapshotFailed
 	}
-	var of *store.Error
-	if errors.As(err, &of) {
+	if of, ok := errors.AsType[*store.Error](err); ok {
 		return of.Reason
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return TimedOut
+		return snapshot.TimedOut
 	}
-	return Failed
+	return snapshot.Failed
 }
 
 // passing is true for what another attempt may not meet.
 func passing(err error) bool {
 	switch ReasonOf(err) {
-	case NoQuorum, NoMember, SnapshotFailed, stream.Damaged, store.Exists:
+	case snapshot.NoQuorum, snapshot.NoMember, snapshot.SnapshotFailed, snapshot.Damaged, snapshot.Exists:
 		return true
 	}
 	return store.Passing(err)

@@ -210,7 +210,7 @@ func fetchTo(t *testing.T, st Store, which Which, ids stream.Identities) (Fetche
 	return fetched, to, err
 }
 
-func wantReason(t *testing.T, err error, want Reason) {
+func wantReason(t *testing.T, err error, want snapshot.Reason) {
 	t.Helper()
 	if err == nil || ReasonOf(err) != want {
 		t.Errorf("error %v with reason %s, want %s", err, ReasonOf(err), want)

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"fmt"
@@ -42,11 +43,11 @@ type Trust struct {
 func (t Trust) refuse(st Store, m snapshot.Manifest) error {
 	switch {
 	case t.SHA256 != "" && m.Plain.SHA256 != t.SHA256:
-		return fail(NotTrusted, nil, "%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: somebody has replaced it. Restore another backup, and find out who can write to the store", st.Where(m.Name), m.Plain.SHA256, t.SHA256)
+		return fail(snapshot.NotTrusted, nil, "%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: somebody has replaced it. Restore another backup, and find out who can write to the store", st.Where(m.Name), m.Plain.SHA256, t.SHA256)
 	case t.Encrypted && m.Encryption == nil:
-		return fail(NotTrusted, nil, "%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. Restore another backup, or ask for one without encryption if you know that it is yours", st.Where(m.Name))
+		return fail(snapshot.NotTrusted, nil, "%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. Restore another backup, or ask for one without encryption if you know that it is yours", st.Where(m.Name))
 	case t.SignedBy != nil && !m.SignedBy(t.SignedBy):
-		return fail(NotTrusted, nil, "%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or correct publicKey if you know that it is yours", st.Where(m.Name))
+		return fail(snapshot.NotTrusted, nil, "%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or correct publicKey if you know that it is yours", st.Where(m.Name))
 	}
 	return nil
 }
@@ -106,8 +107,8 @@ func Open(ctx context.Context, st Store, which Which, ids stream.Identities) (*P
 		return nil, Fetched{}, err
 	}
 	from, data, err := st.Get(ctx, m.Data())
-	if store.ReasonOf(err) == store.NotFound {
-		return nil, Fetched{}, fail(NoBackup, err, "backup %s has a manifest and no data: somebody has deleted them; delete the backup", st.Where(m.Name))
+	if store.ReasonOf(err) == snapshot.NotFound {
+		return nil, Fetched{}, fail(snapshot.NoBackup, err, "backup %s has a manifest and no data: somebody has deleted them; delete the backup", st.Where(m.Name))
 	}
 	if err != nil {
 		return nil, Fetched{}, err
@@ -137,11 +138,9 @@ func (w Which) manifest(ctx context.Context, st Store) (snapshot.Manifest, error
 		return snapshot.Manifest{}, err
 	}
 	var distrusted error
-	listing.Backups = slices.DeleteFunc(listing.Backups, func(b snapshot.Backup) bool {
-		why := w.refuse(st, b.Manifest)
-		if distrusted == nil {
-			distrusted = why
-		}
+	listing.Backups = slices.DeleteFunc(listing.Backups, func(m snapshot.Manifest) bool {
+		why := w.refuse(st, m)
+		distrusted = cmp.Or(distrusted, why)
 		return why != nil
 	})
 	switch latest := listing.Latest(w.Of, w.At); len(latest) {
@@ -149,15 +148,14 @@ func (w Which) manifest(ctx context.Context, st Store) (snapshot.Manifest, error
 		if distrusted != nil {
 			return snapshot.Manifest{}, distrusted
 		}
-		return snapshot.Manifest{}, fail(NoBackup, nil, "none of the %d backups in %s is of the cluster and the time asked for", len(listing.Backups), st.Where(""))
+		return snapshot.Manifest{}, fail(snapshot.NoBackup, nil, "none of the %d backups in %s is of the cluster and the time asked for", len(listing.Backups), st.Where(""))
 	case 1:
-		return latest[0].Manifest, nil
+		return latest[0], nil
 	default:
 		var each []string
-		for _, b := range latest {
-			m := b.Manifest
+		for _, m := range latest {
 			each = append(each, fmt.Sprintf("clusterUID %s (%s/%s, newest %s of %s, revision %d)", m.Cluster.UID, m.Cluster.Namespace, m.Cluster.Name, m.Name, m.CreatedAt.Format(time.RFC3339), m.Revision))
 		}
-		return snapshot.Manifest{}, fail(SeveralClusters, nil, "%s has backups of %d clusters that match, and which is meant must be said: apply the object anew with one of these beside store: %s", st.Where(""), len(latest), strings.Join(each, "; "))
+		return snapshot.Manifest{}, fail(snapshot.SeveralClusters, nil, "%s has backups of %d clusters that match, and which is meant must be said: apply the object anew with one of these beside store: %s", st.Where(""), len(latest), strings.Join(each, "; "))
 	}
 }

@@ -41,17 +41,17 @@ func List(ctx context.Context, st Store, of snapshot.Series, orphansBefore time.
 	for _, name := range names {
 		m, err := Manifest(ctx, st, name)
 		switch ReasonOf(err) {
-		case BrokenManifest:
+		case snapshot.BrokenManifest:
 			broken(name, err.Error())
 			continue
-		case NoBackup: // deleted meanwhile
+		case snapshot.NoBackup: // deleted meanwhile
 			continue
 		}
 		if err != nil {
 			return listing, err
 		}
 		owned[m.Data()] = true
-		listing.Backups = append(listing.Backups, snapshot.Backup{Manifest: m})
+		listing.Backups = append(listing.Backups, m)
 	}
 	for _, d := range data {
 		if !owned[d.Key] && d.ModTime.Before(orphansBefore) {
@@ -74,18 +74,18 @@ type Owned struct {
 // that it never exists without its data. What is not there is no error.
 func Delete(ctx context.Context, st Store, o Owned) error {
 	if err := snapshot.CheckName(o.Name); err != nil {
-		return fail(BadRequest, err, "delete")
+		return fail(snapshot.BadRequest, err, "delete")
 	}
 	m, err := Manifest(ctx, st, o.Name)
 	reason := ReasonOf(err)
 	switch owner := snapshot.Owner(o.Name); {
-	case owner != "" && owner == o.UID && (err == nil || reason == NoBackup || reason == BrokenManifest):
-	case reason == NoBackup:
+	case owner != "" && owner == o.UID && (err == nil || reason == snapshot.NoBackup || reason == snapshot.BrokenManifest):
+	case reason == snapshot.NoBackup:
 		return nil // without a manifest nobody can say whose it was
 	case err != nil:
 		return err
 	case owner != "" || m.Plain.SHA256 != o.SHA256:
-		return fail(NameTaken, nil, "%s is the backup of another EtcdBackup, of %s", st.Where(o.Name), m.CreatedAt.Format(time.RFC3339))
+		return fail(snapshot.NameTaken, nil, "%s is the backup of another EtcdBackup, of %s", st.Where(o.Name), m.CreatedAt.Format(time.RFC3339))
 	}
 	for _, key := range append([]string{snapshot.ManifestName(o.Name)}, snapshot.DataNames(o.Name)...) {
 		if err := st.Delete(ctx, key); err != nil {
@@ -106,7 +106,7 @@ func Clean(ctx context.Context, st Store, of snapshot.Series, before time.Time) 
 	for _, orphan := range listing.Orphans {
 		if m, err := Manifest(ctx, st, orphan.Name); err == nil && m.Data() == orphan.Key {
 			continue
-		} else if err != nil && ReasonOf(err) != NoBackup {
+		} else if err != nil && ReasonOf(err) != snapshot.NoBackup {
 			return cleaned, err
 		}
 		if err := st.Delete(ctx, orphan.Key); err != nil {
@@ -132,9 +132,9 @@ func Missing(ctx context.Context, st Store, names []string) ([]int, error) {
 			continue
 		}
 		switch ReasonOf(err) {
-		case NoBackup, snapshot.NotFound:
+		case snapshot.NoBackup, snapshot.NotFound:
 			missing = append(missing, i)
-		case BrokenManifest:
+		case snapshot.BrokenManifest:
 		default:
 			if o, gone := st.Stat(ctx, snapshot.ManifestName(name)); gone == nil && o.Size > snapshot.MaxManifestSize {
 				continue // it is there, and broken

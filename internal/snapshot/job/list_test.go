@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/store"
 	"github.com/quorate/quorate/internal/snapshot/stream"
 )
 
@@ -46,7 +45,7 @@ func TestList(t *testing.T) {
 	}
 	var names []string
 	for _, b := range listing.Backups {
-		names = append(names, b.Manifest.Name)
+		names = append(names, b.Name)
 	}
 	if got := strings.Join(names, " "); got != "x prod/demo/b2 prod/demo/b1" {
 		t.Errorf("listed %s", got)
@@ -176,7 +175,7 @@ func TestDelete(t *testing.T) {
 			t.Errorf("left: %v", left)
 		}
 	}
-	wantReason(t, Delete(t.Context(), st, Owned{Name: "../b1.u1", UID: "u1"}), BadRequest)
+	wantReason(t, Delete(t.Context(), st, Owned{Name: "../b1.u1", UID: "u1"}), snapshot.BadRequest)
 }
 
 // Two Kubernetes clusters have the same manifests and the same store: both back up, and
@@ -193,7 +192,7 @@ func TestDeleteLeavesOthers(t *testing.T) {
 		names = append(names, o.Name)
 	}
 	before := everything(t, st)
-	wantReason(t, Delete(t.Context(), st, Owned{Name: names[0], UID: "u2"}), NameTaken)
+	wantReason(t, Delete(t.Context(), st, Owned{Name: names[0], UID: "u2"}), snapshot.NameTaken)
 	if left := everything(t, st); len(left) != len(before) {
 		t.Errorf("of %v are left %v", before, left)
 	}
@@ -213,7 +212,7 @@ func TestDeleteOfFormerRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, sha256 := range []string{"", strings.Repeat("0", 64)} {
-		wantReason(t, Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: sha256}), NameTaken)
+		wantReason(t, Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: sha256}), snapshot.NameTaken)
 	}
 	if err := Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: saved.Manifest.Plain.SHA256}); err != nil {
 		t.Error(err)
@@ -247,14 +246,14 @@ func TestFetchLatest(t *testing.T) {
 		}
 	}
 	_, _, err := fetchTo(t, st, Which{Of: demo}, stream.Identities{})
-	wantReason(t, err, SeveralClusters)
+	wantReason(t, err, snapshot.SeveralClusters)
 	if said := fmt.Sprint(err); !strings.Contains(said, "clusterUID u2 (prod/demo, newest b2 of") || !strings.Contains(said, "clusterUID u1 (prod/demo, newest b1 of") {
 		t.Errorf("it does not list them: %s", said)
 	}
 	_, _, err = fetchTo(t, st, Which{Of: demo, At: at[0].Add(-time.Hour)}, stream.Identities{})
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 	_, _, err = fetchTo(t, st, Which{Name: "b9"}, stream.Identities{})
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 }
 
 // A file of etcdctl snapshot save has no manifest: its own end is the proof.
@@ -275,10 +274,10 @@ func TestFetchPlainFile(t *testing.T) {
 	}
 	for _, key := range []string{"cut.db", "flipped.snapshot"} {
 		_, _, err := fetchTo(t, st, Which{Key: key}, stream.Identities{})
-		wantReason(t, err, stream.Damaged)
+		wantReason(t, err, snapshot.Damaged)
 	}
 	_, _, err = fetchTo(t, st, Which{Key: "not there"}, stream.Identities{})
-	wantReason(t, err, store.NotFound)
+	wantReason(t, err, snapshot.NotFound)
 }
 
 func TestFetchToAFullDisk(t *testing.T) {
@@ -287,5 +286,5 @@ func TestFetchToAFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Fetch(t.Context(), st, Which{Name: "b1"}, stream.Identities{}, "/quorate-no-such-folder/x.db")
-	wantReason(t, err, DiskFailed)
+	wantReason(t, err, snapshot.DiskFailed)
 }

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -48,26 +49,18 @@ type SaveOptions struct {
 
 func (o *SaveOptions) check() error {
 	if err := snapshot.CheckName(o.Name); err != nil {
-		return fail(BadRequest, err, "save")
+		return fail(snapshot.BadRequest, err, "save")
 	}
 	if o.Keep != "" && o.Stream.Encrypted() && o.Identities.Empty() {
-		return fail(BadRequest, nil, "save %s: to prove an encrypted backup by restoring it, the Secret must have identities as well as recipients", o.Name)
+		return fail(snapshot.BadRequest, nil, "save %s: to prove an encrypted backup by restoring it, the Secret must have identities as well as recipients", o.Name)
 	}
 	if o.Verification == "" || o.Keep != "" {
 		o.Verification = snapshot.VerificationHash
 	}
-	if o.Attempts == 0 {
-		o.Attempts = 5
-	}
-	if o.Backoff == 0 {
-		o.Backoff = time.Second
-	}
-	if o.Stall == 0 {
-		o.Stall = time.Minute
-	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.Attempts = cmp.Or(o.Attempts, 5)
+	o.Backoff = cmp.Or(o.Backoff, time.Second)
+	o.Stall = cmp.Or(o.Stall, time.Minute)
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	return nil
 }
 
@@ -118,7 +111,7 @@ func Save(ctx context.Context, source Source, st Store, o SaveOptions) (Saved, e
 // ended tells the time that is over from what happened in it last.
 func ended(ctx context.Context, last error) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fail(TimedOut, last, "the time for the Job is over")
+		return fail(snapshot.TimedOut, last, "the time for the Job is over")
 	}
 	return last
 }
@@ -155,20 +148,20 @@ func saveOnce(ctx context.Context, source Source, st Store, o SaveOptions) (Save
 // earlier finds what an earlier attempt has completed.
 func earlier(ctx context.Context, st Store, o SaveOptions) (Saved, error) {
 	m, err := Manifest(ctx, st, o.Name)
-	if ReasonOf(err) == NoBackup {
+	if ReasonOf(err) == snapshot.NoBackup {
 		return Saved{}, nil
 	}
 	if err != nil {
 		return Saved{}, err
 	}
 	if m.Cluster.UID != o.Cluster.UID || m.Cluster.Namespace != o.Cluster.Namespace || m.Cluster.Name != o.Cluster.Name {
-		return Saved{}, fail(NameTaken, nil, "%s is a backup of cluster %s/%s with UID %s: choose another name or prefix", st.Where(o.Name), m.Cluster.Namespace, m.Cluster.Name, m.Cluster.UID)
+		return Saved{}, fail(snapshot.NameTaken, nil, "%s is a backup of cluster %s/%s with UID %s: choose another name or prefix", st.Where(o.Name), m.Cluster.Namespace, m.Cluster.Name, m.Cluster.UID)
 	}
 	if err := signedBy(st, m, o.Signer); err != nil {
 		return Saved{}, err
 	}
 	if o.Stream.Encrypted() && m.Encryption == nil {
-		return Saved{}, fail(NotTrusted, nil, "%s has a manifest of a backup that is not encrypted, and this one shall be: somebody else has written it; look who may write to the store", st.Where(o.Name))
+		return Saved{}, fail(snapshot.NotTrusted, nil, "%s has a manifest of a backup that is not encrypted, and this one shall be: somebody else has written it; look who may write to the store", st.Where(o.Name))
 	}
 	tag, err := prove(ctx, st, m, o) // another attempt may have written its own data since
 	if err != nil {
@@ -181,15 +174,15 @@ func earlier(ctx context.Context, st Store, o SaveOptions) (Saved, error) {
 func clean(ctx context.Context, st Store, name string) error {
 	for _, key := range snapshot.DataNames(name) {
 		_, err := st.Stat(ctx, key)
-		if store.ReasonOf(err) == store.NotFound {
+		if store.ReasonOf(err) == snapshot.NotFound {
 			continue
 		}
 		if err != nil {
 			return err
 		}
 		// Another Job of this name may have become complete in between.
-		if _, err := Manifest(ctx, st, name); ReasonOf(err) != NoBackup {
-			return fail(store.Exists, err, "another Job has written %s meanwhile", st.Where(name))
+		if _, err := Manifest(ctx, st, name); ReasonOf(err) != snapshot.NoBackup {
+			return fail(snapshot.Exists, err, "another Job has written %s meanwhile", st.Where(name))
 		}
 		if err := st.Delete(ctx, key); err != nil {
 			return fmt.Errorf("remove what an earlier attempt has left: %w", err)

@@ -96,15 +96,15 @@ func TestSaveIsRepeatable(t *testing.T) {
 	other := saving("b1")
 	other.Cluster.UID = "u2"
 	_, err = Save(t.Context(), source, st, other)
-	wantReason(t, err, NameTaken)
+	wantReason(t, err, snapshot.NameTaken)
 	// Data that somebody has deleted behind our back are no backup.
 	if err := st.Delete(t.Context(), "b1.db.zst"); err != nil {
 		t.Fatal(err)
 	}
 	_, err = Save(t.Context(), source, st, saving("b1"))
-	wantReason(t, err, store.NotFound)
+	wantReason(t, err, snapshot.NotFound)
 	_, _, err = fetchTo(t, st, Which{Name: "b1"}, stream.Identities{})
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 }
 
 // Killed after the upload, with another compression even: its data go.
@@ -133,7 +133,7 @@ func TestSaveTriesAgain(t *testing.T) {
 	}
 	source.broken, source.read = 100, nil
 	_, err := Save(t.Context(), source, st, saving("b2"))
-	wantReason(t, err, SnapshotFailed)
+	wantReason(t, err, snapshot.SnapshotFailed)
 	if len(source.read) != 5 {
 		t.Errorf("%d attempts", len(source.read))
 	}
@@ -142,8 +142,8 @@ func TestSaveTriesAgain(t *testing.T) {
 	}
 	// What will not pass by itself is not tried again.
 	source.broken, source.read = 0, nil
-	_, err = Save(t.Context(), source, &damaging{Store: st, before: func(string, string) error { return &store.Error{Reason: store.AccessDenied} }}, saving("b3"))
-	wantReason(t, err, store.AccessDenied)
+	_, err = Save(t.Context(), source, &damaging{Store: st, before: func(string, string) error { return &store.Error{Reason: snapshot.AccessDenied} }}, saving("b3"))
+	wantReason(t, err, snapshot.AccessDenied)
 	if len(source.read) != 0 {
 		t.Errorf("%d snapshots", len(source.read))
 	}
@@ -155,7 +155,7 @@ func TestSaveFindsAHangingMember(t *testing.T) {
 	o := saving("b1")
 	o.Attempts, o.Stall = 2, 20*time.Millisecond
 	_, err := Save(t.Context(), source, st, o)
-	wantReason(t, err, SnapshotFailed)
+	wantReason(t, err, snapshot.SnapshotFailed)
 	if err != nil && !strings.Contains(err.Error(), errStalled.Error()) {
 		t.Error(err)
 	}
@@ -163,7 +163,7 @@ func TestSaveFindsAHangingMember(t *testing.T) {
 	defer cancel()
 	o.Stall = time.Hour
 	_, err = Save(ctx, source, st, o)
-	wantReason(t, err, TimedOut)
+	wantReason(t, err, snapshot.TimedOut)
 }
 
 func TestSaveKeepsAndCommits(t *testing.T) {
@@ -173,7 +173,7 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 	o := saving("b1")
 	o.Stream.Recipients, o.Keep = recipients, filepath.Join(dir, "snapshot.db")
 	_, err := Save(t.Context(), source, st, o)
-	wantReason(t, err, BadRequest)
+	wantReason(t, err, snapshot.BadRequest)
 	o.Identities = ids
 	saved, err := Save(t.Context(), source, st, o)
 	if err != nil {
@@ -184,7 +184,7 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 		t.Errorf("another snapshot is kept: %v", err)
 	}
 	_, err = Manifest(t.Context(), st, "b1")
-	wantReason(t, err, NoBackup)
+	wantReason(t, err, snapshot.NoBackup)
 	draft := filepath.Join(dir, "manifest.json")
 	if err := WriteDraft(draft, saved); err != nil {
 		t.Fatal(err)
@@ -239,10 +239,10 @@ func TestCommitFindsReplacedData(t *testing.T) {
 		}
 		return nil
 	}}, saved, snapshot.VerificationRestore)
-	wantReason(t, err, store.Exists)
+	wantReason(t, err, snapshot.Exists)
 	_, err = Commit(t.Context(), st, saved, snapshot.VerificationRestore)
-	wantReason(t, err, store.Exists)
-	if _, err := Manifest(t.Context(), st, "b1"); ReasonOf(err) != NoBackup {
+	wantReason(t, err, snapshot.Exists)
+	if _, err := Manifest(t.Context(), st, "b1"); ReasonOf(err) != snapshot.NoBackup {
 		t.Errorf("a manifest of other data is left: %v", err)
 	}
 }
@@ -253,7 +253,7 @@ func TestChoose(t *testing.T) {
 		change   func(*cluster)
 		survivor bool
 		want     string
-		reason   Reason
+		reason   snapshot.Reason
 	}{
 		"a follower":                   {func(*cluster) {}, false, "2", ""},
 		"none that is behind":          {func(c *cluster) { status(c, 1).Applied = 8000; status(c, 0).Applied = 9500 }, false, "1", ""},
@@ -265,10 +265,10 @@ func TestChoose(t *testing.T) {
 		"none without a leader":        {func(c *cluster) { status(c, 1).Leader = 0 }, false, "1", ""},
 		"none that is corrupt":         {func(c *cluster) { status(c, 1).Problems = []string{"memberID:2 alarm:CORRUPT "} }, false, "1", ""},
 		"one that is full":             {func(c *cluster) { status(c, 1).Problems = []string{"memberID:2 alarm:NOSPACE "} }, false, "2", ""},
-		"nobody answers":               {func(c *cluster) { c.statuses = nil }, false, "", NoMember},
-		"only learners":                {func(c *cluster) { c.statuses = c.statuses[:1]; status(c, 0).IsLearner = true }, false, "", NoMember},
-		"another cluster":              {func(c *cluster) { status(c, 0).ClusterID = 0xbad }, false, "", WrongCluster},
-		"no quorum":                    {func(c *cluster) { c.listErr = errors.New("no leader") }, false, "", NoQuorum},
+		"nobody answers":               {func(c *cluster) { c.statuses = nil }, false, "", snapshot.NoMember},
+		"only learners":                {func(c *cluster) { c.statuses = c.statuses[:1]; status(c, 0).IsLearner = true }, false, "", snapshot.NoMember},
+		"another cluster":              {func(c *cluster) { status(c, 0).ClusterID = 0xbad }, false, "", snapshot.WrongCluster},
+		"no quorum":                    {func(c *cluster) { c.listErr = errors.New("no leader") }, false, "", snapshot.NoQuorum},
 		"a survivor": {func(c *cluster) {
 			c.listErr = errors.New("no leader")
 			for i := range c.statuses {

@@ -104,7 +104,7 @@ func TestSendFails(t *testing.T) {
 	full := &volume{name: "demo-1", refuses: errors.New("there is no room")}
 	a, c := &volume{name: "a"}, &volume{name: "c"}
 	_, err := Send(t.Context(), st, Which{Name: "good"}, ids, targets(a, full, c))
-	if ReasonOf(err) != NotTaken || !strings.Contains(err.Error(), "demo-1 does not take it: there is no room") {
+	if ReasonOf(err) != snapshot.NotTaken || !strings.Contains(err.Error(), "demo-1 does not take it: there is no room") {
 		t.Errorf("with a full volume: %v", err)
 	}
 	flipped := &damaging{Store: st, damage: func(_ string, b []byte) []byte {
@@ -112,7 +112,7 @@ func TestSendFails(t *testing.T) {
 		b[len(b)/2] ^= 1
 		return b
 	}}
-	reasons := map[string]Reason{"damaged": snapshot.Damaged, "wrong key": snapshot.WrongKey, "none": NoBackup}
+	reasons := map[string]snapshot.Reason{"damaged": snapshot.Damaged, "wrong key": snapshot.WrongKey, "none": snapshot.NoBackup}
 	for name, try := range map[string]func(*volume) error{
 		"damaged, read through": func(*volume) error {
 			_, err := Read(t.Context(), flipped, Which{Name: "good"}, ids)

@@ -61,13 +61,13 @@ func TestTrust(t *testing.T) {
 		t.Errorf("another pod of it: %+v, %v", again, err)
 	}
 	job.Signer = snapshot.JobKey("j2")
-	if _, err := Save(t.Context(), source, st, job); ReasonOf(err) != NotTrusted {
+	if _, err := Save(t.Context(), source, st, job); ReasonOf(err) != snapshot.NotTrusted {
 		t.Errorf("what was there before it counts as its own: %v", err)
 	}
 
 	// A Job that is tried again does not take what somebody else has put in its place.
 	own.Name = "newer"
-	if _, err := Save(t.Context(), source, st, own); ReasonOf(err) != NotTrusted {
+	if _, err := Save(t.Context(), source, st, own); ReasonOf(err) != snapshot.NotTrusted {
 		t.Errorf("what others have written counts as its own: %v", err)
 	}
 }
@@ -86,13 +86,13 @@ func TestTrustOfWhatIsKept(t *testing.T) {
 	}
 	own := saving("good")
 	own.Signer, own.Keep = private, t.TempDir()+"/snapshot.db"
-	if _, err := Save(t.Context(), source, st, own); ReasonOf(err) != NotTrusted {
+	if _, err := Save(t.Context(), source, st, own); ReasonOf(err) != snapshot.NotTrusted {
 		t.Errorf("it is kept and would be signed: %v", err)
 	}
 	own.Signer, own.Identities = nil, stream.Identities{}
 	recipients, ids := ageKey(t)
 	own.Stream, own.Identities = stream.Options{Compression: snapshot.CompressionZstd, Recipients: recipients}, ids
-	if _, err := Save(t.Context(), source, st, own); ReasonOf(err) != NotTrusted {
+	if _, err := Save(t.Context(), source, st, own); ReasonOf(err) != snapshot.NotTrusted {
 		t.Errorf("a plain one counts as encrypted: %v", err)
 	}
 }

@@ -1,7 +1,9 @@
 package retention
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -38,12 +40,9 @@ func Judge(backups []Backup, policy Policy, now time.Time) []Verdict {
 type reasons map[string][]string
 
 func (r reasons) add(b Backup, reason string) {
-	for _, known := range r[b.Name] {
-		if known == reason {
-			return
-		}
+	if !slices.Contains(r[b.Name], reason) {
+		r[b.Name] = append(r[b.Name], reason)
 	}
-	r[b.Name] = append(r[b.Name], reason)
 }
 
 // protect keeps what no policy may delete. The backups are the newest first.
@@ -84,7 +83,7 @@ func (r reasons) apply(policy Policy, backups, verified []Backup) {
 	for _, rule := range policy.periods() {
 		seen := map[string]bool{}
 		for _, b := range backups {
-			name := rule.of(b.Created.In(policy.zone()))
+			name := rule.of(b.Created.In(cmp.Or(policy.Zone, time.UTC)))
 			if seen[name] || len(seen) >= rule.keep {
 				continue
 			}

@@ -54,13 +54,6 @@ func (p Policy) periods() []period {
 	}
 }
 
-func (p Policy) zone() *time.Location {
-	if p.Zone == nil {
-		return time.UTC
-	}
-	return p.Zone
-}
-
 // rules names what a complete backup can be kept by, for the reason of those
 // that are not: empty where nothing is to be deleted.
 func (p Policy) rules() string {

@@ -34,8 +34,7 @@ var (
 
 // told makes an error of an SDK one that can be shown.
 func (s *Store) told(what, key string, err error) error {
-	var done *Error
-	if err == nil || errors.As(err, &done) {
+	if _, done := errors.AsType[*Error](err); done || err == nil {
 		return err
 	}
 	reason, detail := classify(err)
@@ -100,23 +99,19 @@ func classify(err error) (Reason, string) {
 
 // answer finds the HTTP status and the store's own code for what it refused.
 func answer(err error) (status int, code string, ok bool) {
-	var google *googleapi.Error
-	if errors.As(err, &google) {
+	if google, ok := errors.AsType[*googleapi.Error](err); ok {
 		for _, item := range google.Errors {
 			return google.Code, item.Reason, true
 		}
 		return google.Code, "", true
 	}
-	var azure *azcore.ResponseError
-	if errors.As(err, &azure) {
+	if azure, ok := errors.AsType[*azcore.ResponseError](err); ok {
 		return azure.StatusCode, azure.ErrorCode, true
 	}
-	var amazon smithy.APIError
-	if errors.As(err, &amazon) {
+	if amazon, ok := errors.AsType[smithy.APIError](err); ok {
 		code = amazon.ErrorCode()
 	}
-	var response *awshttp.ResponseError
-	if errors.As(err, &response) && response.HTTPStatusCode() >= 300 {
+	if response, ok := errors.AsType[*awshttp.ResponseError](err); ok && response.HTTPStatusCode() >= 300 {
 		return response.HTTPStatusCode(), code, true
 	}
 	return 0, code, code != ""
@@ -171,8 +166,7 @@ func byAnswer(status int, code string) Reason {
 
 // byIdentity is about who gives out tokens.
 func byIdentity(err error) (Reason, string, bool) {
-	var token *oauth2.RetrieveError
-	if errors.As(err, &token) && token.Response != nil {
+	if token, ok := errors.AsType[*oauth2.RetrieveError](err); ok && token.Response != nil {
 		return BadCredentials, fmt.Sprintf("the token's server answers HTTP %d %s", token.Response.StatusCode, token.ErrorCode), true
 	}
 	// Google's package for tokens keeps of an error only its text.
@@ -212,12 +206,10 @@ func byNetwork(err error) (Reason, string, bool) {
 	if errors.As(err, &record) || strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
 		return Unreachable, "the server does not speak TLS: is the endpoint http:// instead of https://", true
 	}
-	var dns *net.DNSError
-	if errors.As(err, &dns) {
+	if dns, ok := errors.AsType[*net.DNSError](err); ok {
 		return Unreachable, "no address for " + dns.Name, true
 	}
-	var operation *net.OpError
-	if errors.As(err, &operation) {
+	if operation, ok := errors.AsType[*net.OpError](err); ok {
 		if operation.Op == "dial" {
 			return Unreachable, innermost(operation).Error(), true
 		}
@@ -238,8 +230,7 @@ func byNetwork(err error) (Reason, string, bool) {
 // bySystem is about a directory.
 func bySystem(err error) (Reason, string, bool) {
 	detail := ""
-	var number syscall.Errno
-	if errors.As(err, &number) {
+	if number, ok := errors.AsType[syscall.Errno](err); ok {
 		detail = number.Error()
 	}
 	switch {
@@ -265,8 +256,7 @@ func bySystem(err error) (Reason, string, bool) {
 
 // innermost drops what wraps a cause, URLs above all.
 func innermost(err error) error {
-	var in *url.Error
-	if errors.As(err, &in) {
+	if in, ok := errors.AsType[*url.Error](err); ok {
 		err = in.Err
 	}
 	for {

@@ -84,8 +84,6 @@ func (c *cloud) sweep(ctx context.Context, prefix string, before time.Time) (int
 }
 
 func (c *cloud) close() error {
-	if c.closer != nil {
-		c.closer()
-	}
+	c.closer()
 	return c.bucket.Close()
 }

@@ -31,12 +31,10 @@ const (
 const maxCredential = 1 << 20
 
 // secret has the files of a mounted Secret.
-type secret struct {
-	files map[string][]byte
-}
+type secret map[string][]byte
 
 func readCredentials(dir string) (secret, error) {
-	c := secret{files: map[string][]byte{}}
+	c := secret{}
 	if dir == "" {
 		return c, nil
 	}
@@ -51,12 +49,12 @@ func readCredentials(dir string) (secret, error) {
 		if text = bytes.TrimSpace(text); len(text) == 0 || len(text) > maxCredential {
 			return c, &Error{Reason: BadCredentials, Message: fmt.Sprintf("read credentials: %s is empty or too large: fix the Secret", name)}
 		}
-		c.files[name] = text
+		c[name] = text
 	}
 	return c, nil
 }
 
-func (c secret) get(name string) string { return string(c.files[name]) }
+func (c secret) get(name string) string { return string(c[name]) }
 
 // pair gives two files of which neither goes without the other.
 func (c secret) pair(first, second string) (a, b string, err error) {
@@ -71,14 +69,15 @@ func (c secret) pair(first, second string) (a, b string, err error) {
 	return a, b, nil
 }
 
-// secrets are the texts that no message may hold, in each form in which they
+// redactor takes out the texts that no message may hold, in each form in which they
 // travel. Names of accounts and certificates are no secrets.
-func (c secret) secrets() []string {
-	var all []string
+func (c secret) redactor() *strings.Replacer {
+	const redacted = "[redacted]"
+	var pairs []string
 	add := func(text string) {
 		// What is this short would turn up by chance.
 		if len(text) >= 6 {
-			all = append(all, text, url.QueryEscape(text), url.PathEscape(text))
+			pairs = append(pairs, text, redacted, url.QueryEscape(text), redacted, url.PathEscape(text), redacted)
 		}
 	}
 	for _, name := range []string{fileAccessKey, fileSecretKey, fileSessionToken, fileAccountKey, fileSAS} {
@@ -88,7 +87,7 @@ func (c secret) secrets() []string {
 		add(query.Get("sig"))
 	}
 	var account map[string]any
-	if json.Unmarshal(c.files[fileGCS], &account) == nil {
+	if json.Unmarshal(c[fileGCS], &account) == nil {
 		for _, field := range []string{"private_key", "private_key_id"} {
 			if text, ok := account[field].(string); ok {
 				add(text)
@@ -97,15 +96,6 @@ func (c secret) secrets() []string {
 				}
 			}
 		}
-	}
-	return all
-}
-
-// redactor takes secrets out of texts.
-func (c secret) redactor() *strings.Replacer {
-	var pairs []string
-	for _, text := range c.secrets() {
-		pairs = append(pairs, text, "[redacted]")
 	}
 	return strings.NewReplacer(pairs...)
 }

@@ -45,8 +45,7 @@ func (e *Error) Unwrap() error { return e.cause }
 
 // ReasonOf gives the reason that an error of a store has; Unknown for others.
 func ReasonOf(err error) Reason {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Reason
 	}
 	return Unknown
@@ -54,17 +53,11 @@ func ReasonOf(err error) Reason {
 
 // Passing is true for errors that another attempt may not meet.
 func Passing(err error) bool {
-	if errors.Is(err, context.Canceled) {
+	e, ok := errors.AsType[*Error](err)
+	if !ok || errors.Is(err, context.Canceled) {
 		return false
 	}
-	switch ReasonOf(err) {
-	case Unreachable, Interrupted:
-		return true
-	case Unknown:
-		var e *Error
-		return errors.As(err, &e)
-	}
-	return false
+	return e.Reason == Unreachable || e.Reason == Interrupted || e.Reason == Unknown
 }
 
 // fixes say what to do about a reason.

@@ -60,7 +60,7 @@ func impatient(stall time.Duration) func(func(any) bool) error {
 func gcsTokens(ctx context.Context, c secret) (oauth2.TokenSource, error) {
 	// The tokens outlive the call that opens the store.
 	ctx = context.WithoutCancel(ctx)
-	text := c.files[fileGCS]
+	text := c[fileGCS]
 	if text == nil {
 		found, err := google.FindDefaultCredentials(ctx, storage.ScopeReadWrite)
 		if err != nil {

@@ -122,10 +122,7 @@ func (r *resuming) again(cause error) error {
 		return told
 	}
 	_ = r.body.Close()
-	if err := r.connect(); err != nil {
-		return err
-	}
-	return nil
+	return r.connect()
 }
 
 // Close implements io.Closer.

@@ -56,18 +56,6 @@ type location struct {
 	endpoint string
 }
 
-// String names the place in messages.
-func (l location) String() string {
-	text := string(l.scheme) + "://" + l.bucket + "/" + l.prefix
-	if l.scheme == schemeFile {
-		text = "file://" + path.Join(l.bucket, l.prefix)
-	}
-	if l.endpoint != "" {
-		text += " at " + l.endpoint
-	}
-	return text
-}
-
 func parse(o Options) (location, error) {
 	// What cannot be parsed is not told: it may hold a password.
 	u, err := url.Parse(o.URL)

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
@@ -51,12 +52,8 @@ func s3Config(ctx context.Context, o Options, c secret, client *http.Client) (aw
 	}
 	if key != "" {
 		// Nothing of the environment counts then.
-		region := o.Region
-		if region == "" {
-			region = defaultRegion
-		}
 		return aws.Config{
-			Region: region, HTTPClient: client, Logger: logging.Nop{}, Retryer: retryer,
+			Region: cmp.Or(o.Region, defaultRegion), HTTPClient: client, Logger: logging.Nop{}, Retryer: retryer,
 			Credentials: credentials.NewStaticCredentialsProvider(key, secret, c.get(fileSessionToken)),
 		}, nil
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -33,7 +34,7 @@ type Store struct {
 // backend is one kind of store. Keys are whole, with the prefix; errors are the
 // SDK's own.
 type backend interface {
-	// put writes all of from, or nothing. It calls abandon before from fails.
+	// put writes all of from, or nothing.
 	put(ctx context.Context, key string, absent bool, from io.Reader) error
 	// open reads length bytes from offset on, all where length is negative.
 	open(ctx context.Context, key string, offset, length int64) (io.ReadCloser, error)
@@ -53,9 +54,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	if own := creds.get(fileEndpoint); own != "" {
-		o.Endpoint = own
-	}
+	o.Endpoint = cmp.Or(creds.get(fileEndpoint), o.Endpoint)
 	at, err := parse(o)
 	if err != nil {
 		return nil, err
@@ -92,7 +91,7 @@ func (s *Store) Close() error { return s.told("close", "", s.backend.close()) }
 // Where names an object, or the store where the key is empty, in messages.
 func (s *Store) Where(key string) string {
 	l := s.at
-	text := strings.TrimSuffix(location{scheme: l.scheme, bucket: l.bucket, prefix: l.prefix}.String(), "/")
+	text := strings.TrimSuffix(string(l.scheme)+"://"+l.bucket+"/"+l.prefix, "/")
 	if key != "" {
 		text += "/" + key
 	}
@@ -105,11 +104,9 @@ func (s *Store) Where(key string) string {
 // Check asks the store for one object: bucket, credentials and certificate are
 // then known to be good for reading.
 func (s *Store) Check(ctx context.Context) error {
-	return s.told("reach", "", s.brief(ctx, func(ctx context.Context) error { return s.check(ctx) }))
-}
-
-func (s *Store) check(ctx context.Context) error {
-	return s.backend.list(ctx, s.at.prefix, 1, func(Object) bool { return false })
+	return s.told("reach", "", s.brief(ctx, func(ctx context.Context) error {
+		return s.backend.list(ctx, s.at.prefix, 1, func(Object) bool { return false })
+	}))
 }
 
 // Stat describes an object.
@@ -174,10 +171,7 @@ func (s *Store) full(key string) (string, error) {
 func (s *Store) brief(ctx context.Context, call func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, 3*s.stall, errStalled)
 	defer cancel()
-	if err := call(ctx); err != nil {
-		return withCause(ctx, err)
-	}
-	return nil
+	return withCause(ctx, call(ctx))
 }
 
 // missing finds out what is the matter where an answer does not say: not every
@@ -185,16 +179,8 @@ func (s *Store) brief(ctx context.Context, call func(context.Context) error) err
 // what it refuses to describe.
 func (s *Store) missing(ctx context.Context, what, key string, err error) error {
 	told := s.told(what, key, err)
-	switch ReasonOf(told) {
-	case NotFound, AccessDenied, Unknown:
-		if told == nil {
-			return nil
-		}
-	default:
+	if reason := ReasonOf(told); told == nil || reason != NotFound && reason != AccessDenied && reason != Unknown {
 		return told
 	}
-	if err := s.Check(ctx); err != nil {
-		return err
-	}
-	return told
+	return cmp.Or(s.Check(ctx), told)
 }

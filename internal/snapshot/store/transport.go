@@ -18,7 +18,7 @@ var pause = 5 * time.Second
 // newClient makes what all SDKs speak through: it trusts the system's
 // authorities and the given ones, and ends what makes no progress.
 func newClient(o Options, c secret, moved *atomic.Int64) (*http.Client, error) {
-	roots, err := trusted(o.CABundle, c.files[fileCA])
+	roots, err := trusted(o.CABundle, c[fileCA])
 	if err != nil {
 		return nil, err
 	}

@@ -38,7 +38,7 @@ func NewReader(src io.Reader, m snapshot.Manifest, ids Identities) (*Reader, err
 	r.source.unhashed = m.Encryption == nil && m.Compression == snapshot.CompressionNone
 	if m.Encryption != nil {
 		if ids.Empty() {
-			return nil, &Error{WrongKey, fmt.Sprintf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s", strings.Join(m.Encryption.Recipients, ", "))}
+			return nil, &Error{snapshot.WrongKey, fmt.Sprintf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s", strings.Join(m.Encryption.Recipients, ", "))}
 		}
 		opened, err := age.Decrypt(r.source, ids.keys...)
 		if err != nil {
@@ -127,8 +127,7 @@ func (r *Reader) told(err error) error {
 
 // unopened reads the rest: only if all bytes are as they were is the key wrong.
 func (r *Reader) unopened(err error) error {
-	var none *age.NoIdentityMatchError
-	if !errors.As(err, &none) {
+	if _, ok := errors.AsType[*age.NoIdentityMatchError](err); !ok {
 		return r.told(err)
 	}
 	if _, err := io.Copy(io.Discard, r.source); err != nil {
@@ -137,7 +136,7 @@ func (r *Reader) unopened(err error) error {
 	if got := r.source.sum.content(); got != r.want.Stored {
 		return differs("stored", got, r.want.Stored)
 	}
-	return &Error{WrongKey, fmt.Sprintf("none of the identities opens the snapshot: give that of one of its recipients, %s", strings.Join(r.want.Encryption.Recipients, ", "))}
+	return &Error{snapshot.WrongKey, fmt.Sprintf("none of the identities opens the snapshot: give that of one of its recipients, %s", strings.Join(r.want.Encryption.Recipients, ", "))}
 }
 
 // source hashes what is read, no more than limit bytes, and keeps the error

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"filippo.io/age"
 	"github.com/klauspost/compress/zstd"
@@ -84,8 +85,8 @@ func chain(dst io.Writer, o Options) (out io.Writer, end func() error, err error
 		return nil, nil, fmt.Errorf("compression %q: want zstd or none", o.Compression)
 	}
 	return out, func() error {
-		for i := len(closers) - 1; i >= 0; i-- {
-			if err := closers[i].Close(); err != nil {
+		for _, c := range slices.Backward(closers) {
+			if err := c.Close(); err != nil {
 				return err
 			}
 		}

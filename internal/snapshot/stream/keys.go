@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"filippo.io/age"
+
+	"github.com/quorate/quorate/internal/snapshot"
 )
 
 // Recipients are public keys of age; the zero value encrypts nothing.
@@ -25,14 +27,14 @@ func ParseRecipients(text []byte) (Recipients, error) {
 	err := eachLine(text, func(n int, line string) error {
 		keys, err := age.ParseRecipients(strings.NewReader(line))
 		if err != nil {
-			return &Error{BadKey, fmt.Sprintf("line %d of the recipients is no public key of age: want one that begins with age1", n)}
+			return &Error{snapshot.BadKey, fmt.Sprintf("line %d of the recipients is no public key of age: want one that begins with age1", n)}
 		}
 		r.keys = append(r.keys, keys...)
 		r.names = append(r.names, line)
 		return nil
 	})
 	if err == nil && len(r.keys) == 0 {
-		err = &Error{BadKey, "the recipients are empty: want a public key of age on each line"}
+		err = &Error{snapshot.BadKey, "the recipients are empty: want a public key of age on each line"}
 	}
 	return r, err
 }
@@ -46,13 +48,13 @@ func ParseIdentities(text []byte) (Identities, error) {
 	err := eachLine(text, func(n int, line string) error {
 		keys, err := age.ParseIdentities(strings.NewReader(line))
 		if err != nil {
-			return &Error{BadKey, fmt.Sprintf("line %d of the identities is no private key of age: want one that begins with AGE-SECRET-KEY-", n)}
+			return &Error{snapshot.BadKey, fmt.Sprintf("line %d of the identities is no private key of age: want one that begins with AGE-SECRET-KEY-", n)}
 		}
 		ids.keys = append(ids.keys, keys...)
 		return nil
 	})
 	if err == nil && len(ids.keys) == 0 {
-		err = &Error{BadKey, "the identities are empty: want a private key of age on each line"}
+		err = &Error{snapshot.BadKey, "the identities are empty: want a private key of age on each line"}
 	}
 	return ids, err
 }
@@ -74,7 +76,7 @@ func eachLine(text []byte, do func(n int, line string) error) error {
 		}
 	}
 	if lines.Err() != nil {
-		return &Error{BadKey, fmt.Sprintf("line %d of the keys is too long for a key of age", n+1)}
+		return &Error{snapshot.BadKey, fmt.Sprintf("line %d of the keys is too long for a key of age", n+1)}
 	}
 	return nil
 }

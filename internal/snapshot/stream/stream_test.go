@@ -139,10 +139,10 @@ func TestEncodeChecksTheTrailer(t *testing.T) {
 	flipped[700] ^= 1
 	for name, bad := range map[string][]byte{"flip": flipped, "empty": {}, "trailer only": good[len(good)-32:], "cut to pages": good[:10*page], "cut": good[:10*page+32], "longer": append(bytes.Clone(good), 0)} {
 		var fault *Error
-		if _, err := Encode(io.Discard, bytes.NewReader(bad), Options{Compression: snapshot.CompressionZstd}); !errors.As(err, &fault) || fault.Fault != Damaged {
+		if _, err := Encode(io.Discard, bytes.NewReader(bad), Options{Compression: snapshot.CompressionZstd}); !errors.As(err, &fault) || fault.Fault != snapshot.Damaged {
 			t.Errorf("%s: %v", name, err)
 		}
-		if _, err := io.Copy(io.Discard, NewPlainReader(bytes.NewReader(bad))); !errors.As(err, &fault) || fault.Fault != Damaged {
+		if _, err := io.Copy(io.Discard, NewPlainReader(bytes.NewReader(bad))); !errors.As(err, &fault) || fault.Fault != snapshot.Damaged {
 			t.Errorf("%s as a plain file: %v", name, err)
 		}
 	}
@@ -229,7 +229,7 @@ func TestDamage(t *testing.T) {
 		if err := readBack(bytes.NewReader(good), m, key.identities); err != nil {
 			t.Fatalf("%s: undamaged: %v", name, err)
 		}
-		want := func(what string, bytesOf []byte, m snapshot.Manifest, ids Identities, fault Fault) {
+		want := func(what string, bytesOf []byte, m snapshot.Manifest, ids Identities, fault snapshot.Reason) {
 			t.Helper()
 			err := readBack(bytes.NewReader(bytesOf), m, ids)
 			var e *Error
@@ -241,24 +241,24 @@ func TestDamage(t *testing.T) {
 			place, bit := random.Intn(len(good)), random.Intn(8)
 			flipped := bytes.Clone(good)
 			flipped[place] ^= 1 << bit
-			want(fmt.Sprintf("bit %d of byte %d flipped", bit, place), flipped, m, key.identities, Damaged)
-			want(fmt.Sprintf("cut to %d bytes", place), good[:place], m, key.identities, Damaged)
-			want(fmt.Sprintf("%d bytes more", place+1), append(bytes.Clone(good), good[:place+1]...), m, key.identities, Damaged)
+			want(fmt.Sprintf("bit %d of byte %d flipped", bit, place), flipped, m, key.identities, snapshot.Damaged)
+			want(fmt.Sprintf("cut to %d bytes", place), good[:place], m, key.identities, snapshot.Damaged)
+			want(fmt.Sprintf("%d bytes more", place+1), append(bytes.Clone(good), good[:place+1]...), m, key.identities, snapshot.Damaged)
 			if swapped, what := swap(random, good); swapped != nil {
-				want(what, swapped, m, key.identities, Damaged)
+				want(what, swapped, m, key.identities, snapshot.Damaged)
 			}
 		}
-		want("another backup's manifest", good, described(o, foreignSums), key.identities, Damaged)
-		want("another backup's data", foreign.Bytes(), m, key.identities, Damaged)
+		want("another backup's manifest", good, described(o, foreignSums), key.identities, snapshot.Damaged)
+		want("another backup's data", foreign.Bytes(), m, key.identities, snapshot.Damaged)
 		unlike := m
 		unlike.Plain = foreignSums.Plain
-		want("a manifest of two backups", good, unlike, key.identities, Damaged)
+		want("a manifest of two backups", good, unlike, key.identities, snapshot.Damaged)
 		if o.Encrypted() {
-			want("the wrong key", good, m, other.identities, WrongKey)
-			want("no key", good, m, Identities{}, WrongKey)
+			want("the wrong key", good, m, other.identities, snapshot.WrongKey)
+			want("no key", good, m, Identities{}, snapshot.WrongKey)
 			bad := bytes.Clone(good)
 			bad[len(bad)-1] ^= 1
-			want("the wrong key to damaged data", bad, m, other.identities, Damaged)
+			want("the wrong key to damaged data", bad, m, other.identities, snapshot.Damaged)
 		}
 	}
 }
@@ -284,7 +284,7 @@ func TestKeysAreNotTold(t *testing.T) {
 	var fault *Error
 	check := func(err error) {
 		t.Helper()
-		if !errors.As(err, &fault) || fault.Fault != BadKey {
+		if !errors.As(err, &fault) || fault.Fault != snapshot.BadKey {
 			t.Errorf("error %v", err)
 		}
 		if err != nil && strings.Contains(strings.ToUpper(err.Error()), strings.ToUpper(key.private[:30])) {
