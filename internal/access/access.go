@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -58,8 +59,6 @@ func read(ctx context.Context, from client.Reader, c *v1alpha1.EtcdCluster, name
 		return nil, fmt.Errorf("read the Secret %s, which has certificates of the cluster: %w", name, err)
 	}
 	content := pki.Content{}
-	for key, value := range secret.Data {
-		content[key] = value
-	}
+	maps.Copy(content, secret.Data)
 	return content, nil
 }

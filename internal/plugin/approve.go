@@ -6,7 +6,6 @@ import (
 	"regexp"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -38,8 +37,8 @@ and waits until that member is back.`,
 var asked = regexp.MustCompile(regexp.QuoteMeta(v1alpha1.AnnotationApprove) + `=([a-z0-9-]+@([0-9A-Za-z]+))`)
 
 func approvalAsked(c *v1alpha1.EtcdCluster) (approval, change, message string) {
-	s := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if s == nil || s.Status != metav1.ConditionTrue {
+	s := holds(c.Status.Conditions, v1alpha1.ConditionStalled)
+	if s == nil {
 		return "", "", ""
 	}
 	if found := asked.FindStringSubmatch(s.Message); found != nil {
@@ -65,7 +64,7 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 		return nil
 	}
 	for {
-		if err := k.annotate(ctx, c, v1alpha1.AnnotationApprove, approval); err != nil {
+		if err := k.change(ctx, c, func() { metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationApprove, approval) }); err != nil {
 			return err
 		}
 		fmt.Fprintf(k.Out, "Approved: %s.\n", approval)
@@ -75,7 +74,7 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 			case approval:
 				return false, nil // not seen yet
 			case "":
-				return isReady(c), stalled(c)
+				return untilReady(c)
 			default:
 				return true, nil
 			}

@@ -119,7 +119,7 @@ func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBack
 		if err := k.Get(ctx, client.ObjectKeyFromObject(b), b); err != nil {
 			return "", false, err
 		}
-		if failed := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil && failed.Status == metav1.ConditionTrue {
+		if failed := holds(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
 			return "", false, endWith(exitFailed, "EtcdBackup %s has failed (%s): %s Then make another one", b.Name, failed.Reason, failed.Message)
 		}
 		if refused = refusedBackup(b); refused != nil {

@@ -2,11 +2,13 @@ package plugin
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -22,13 +24,7 @@ func (k *kube) complete(names func(context.Context) ([]string, error), typed str
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	all, _ := names(ctx)
-	var fitting []string
-	for _, name := range all {
-		if strings.HasPrefix(name, typed) {
-			fitting = append(fitting, name)
-		}
-	}
-	return fitting, cobra.ShellCompDirectiveNoFileComp
+	return slices.DeleteFunc(all, func(name string) bool { return !strings.HasPrefix(name, typed) }), cobra.ShellCompDirectiveNoFileComp
 }
 
 func (k *kube) completeClusters(_ *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
@@ -36,13 +32,8 @@ func (k *kube) completeClusters(_ *cobra.Command, args []string, typed string) (
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return k.complete(func(ctx context.Context) ([]string, error) {
-		list := &v1alpha1.EtcdClusterList{}
-		err := k.List(ctx, list, client.InNamespace(k.namespace))
-		names := make([]string, len(list.Items))
-		for i, c := range list.Items {
-			names[i] = c.Name
-		}
-		return names, err
+		all, err := k.clusters(ctx)
+		return namesOf(all, (*v1alpha1.EtcdCluster).GetName), err
 	}, typed)
 }
 
@@ -67,11 +58,7 @@ func (k *kube) completeBackups(_ *cobra.Command, args []string, typed string) ([
 			return nil, err
 		}
 		backups, err := k.backupsOf(ctx, c)
-		names := make([]string, len(backups))
-		for i, b := range backups {
-			names[i] = b.Name
-		}
-		return names, err
+		return namesOf(backups, (*v1alpha1.EtcdBackup).GetName), err
 	}, typed)
 }
 
@@ -80,23 +67,16 @@ func (k *kube) completeFlags(root *cobra.Command) {
 	_ = root.RegisterFlagCompletionFunc("context", func(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 		return k.complete(func(context.Context) ([]string, error) {
 			config, err := k.flags.ToRawKubeConfigLoader().RawConfig()
-			var names []string
-			for name := range config.Contexts {
-				names = append(names, name)
-			}
-			return names, err
+			return slices.Collect(maps.Keys(config.Contexts)), err
 		}, typed)
 	})
 	_ = root.RegisterFlagCompletionFunc("namespace", func(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 		return k.complete(func(ctx context.Context) ([]string, error) {
 			list, err := k.clientset.CoreV1().Namespaces().List(ctx, listAll)
-			var names []string
-			if err == nil {
-				for _, n := range list.Items {
-					names = append(names, n.Name)
-				}
+			if err != nil {
+				return nil, err
 			}
-			return names, err
+			return namesOf(list.Items, (*corev1.Namespace).GetName), nil
 		}, typed)
 	})
 }

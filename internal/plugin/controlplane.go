@@ -119,7 +119,7 @@ func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error)
 		if pod.Status.Phase != corev1.PodRunning {
 			return k.whyNot(ctx, pod, time.Since(began))
 		}
-		log, err := k.clientset.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: ownContainer(pod)}).DoRaw(ctx)
+		log, err := k.podLog(ctx, pod, corev1.PodLogOptions{})
 		if err != nil {
 			return "", false, err
 		}
@@ -135,7 +135,7 @@ func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error)
 // whyNot says why a pod does not run yet, or that it never will.
 func (k *kube) whyNot(ctx context.Context, pod *corev1.Pod, waited time.Duration) (string, bool, error) {
 	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
-		log, _ := k.clientset.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: ownContainer(pod)}).DoRaw(ctx)
+		log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{})
 		return "", false, endWith(exitFailed, "the pod has ended: %s %s", pod.Status.Message, strings.TrimSpace(string(log)))
 	}
 	for _, c := range pod.Status.ContainerStatuses {

@@ -65,17 +65,18 @@ func (k *kube) etcdctl(ctx context.Context, c *v1alpha1.EtcdCluster, args []stri
 		return err
 	}
 	forget("API", "ENDPOINTS", "CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY", "DISCOVERY_SRV")
-	if _, set := os.LookupEnv("ETCDCTL_DIAL_TIMEOUT"); !set { // two seconds are little for a login through the API server
-		args = append([]string{"--dial-timeout=10s"}, args...)
-	}
-	os.Args = append([]string{"etcdctl"}, args...)
-	if !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
-		os.Args = append(os.Args[:1:1], append([]string{"--endpoints=" + target.Endpoints[0]}, args...)...)
-	}
+	own := []string{"etcdctl"}
 	if target.TLS != nil {
 		// The proxy checks whom it speaks to. Between it and etcdctl is this process alone.
-		os.Args = append(os.Args[:1:1], append([]string{"--insecure-transport=false", "--insecure-skip-tls-verify"}, os.Args[1:]...)...)
+		own = append(own, "--insecure-transport=false", "--insecure-skip-tls-verify")
 	}
+	if !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
+		own = append(own, "--endpoints="+target.Endpoints[0])
+	}
+	if _, set := os.LookupEnv("ETCDCTL_DIAL_TIMEOUT"); !set { // two seconds are little for a login through the API server
+		own = append(own, "--dial-timeout=10s")
+	}
+	os.Args = append(own, args...)
 	if lostQuorum(c) { // etcdctl ends the process, and says only that time is up
 		fmt.Fprintf(k.ErrOut, "%s has no quorum, so most requests end with \"context deadline exceeded\". What to do: kubectl quorate status %s\n", c.Name, c.Name)
 	}

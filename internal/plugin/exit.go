@@ -41,11 +41,10 @@ func endWith(code int, format string, args ...any) error {
 func badUsage(format string, args ...any) error { return endWith(exitUsage, format, args...) }
 
 func exitCode(err error) int {
-	var own exitError
-	switch {
+	switch own, ok := errors.AsType[exitError](err); {
 	case err == nil:
 		return exitDone
-	case errors.As(err, &own):
+	case ok:
 		return own.code
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

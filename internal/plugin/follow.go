@@ -131,19 +131,29 @@ func conditionText(conditions []metav1.Condition, kind string) string {
 	return c.Reason + ": " + c.Message
 }
 
-// stalled is an error where Quorate cannot go on by itself; it says what to do.
-func stalled(c *v1alpha1.EtcdCluster) error {
-	s := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if s == nil || s.Status != metav1.ConditionTrue {
+// holds returns a condition where it is true, and otherwise nil.
+func holds(conditions []metav1.Condition, kind string) *metav1.Condition {
+	if !meta.IsStatusConditionTrue(conditions, kind) {
 		return nil
 	}
-	return endWith(exitStalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
+	return meta.FindStatusCondition(conditions, kind)
 }
+
+// stalled is an error where Quorate cannot go on by itself; it says what to do.
+func stalled(c *v1alpha1.EtcdCluster) error {
+	if s := holds(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
+		return endWith(exitStalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
+	}
+	return nil
+}
+
+// untilReady has followCluster wait until the cluster is Ready, or stalled.
+func untilReady(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stalled(c) }
 
 // isReady reports whether the present generation is served.
 func isReady(c *v1alpha1.EtcdCluster) bool {
-	r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
-	return r != nil && r.Status == metav1.ConditionTrue && r.ObservedGeneration == c.Generation
+	r := holds(c.Status.Conditions, v1alpha1.ConditionReady)
+	return r != nil && r.ObservedGeneration == c.Generation
 }
 
 // lostQuorum reports whether a cluster that should serve is known to have no quorum.

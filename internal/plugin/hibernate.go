@@ -83,5 +83,5 @@ func rests(c *v1alpha1.EtcdCluster, hibernated bool) (bool, error) {
 		r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 		return r != nil && r.Reason == reasonHibernated && r.ObservedGeneration == c.Generation, stalled(c)
 	}
-	return isReady(c), stalled(c)
+	return untilReady(c)
 }

@@ -109,7 +109,7 @@ func (k *kube) makeSuccessor(ctx context.Context, old *source, made *v1alpha1.Et
 		return err
 	}
 	goesOn := fmt.Sprintf("%s is made without you, too. %s still refuses writes. To go back to it: %s", made.Name, old.set.Name, old.wayBack())
-	err := k.followCluster(ctx, w, made, goesOn, func(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stalled(c) })
+	err := k.followCluster(ctx, w, made, goesOn, untilReady)
 	if exitCode(err) == exitStalled {
 		return endWith(exitStalled, "%w %s still refuses writes. To go back to it: %s", err, old.set.Name, old.wayBack())
 	}

@@ -94,7 +94,7 @@ func (k *kube) copyOnce(ctx context.Context, old *source, pod *corev1.Pod, timeo
 		case corev1.PodSucceeded:
 			return "", true, nil
 		case corev1.PodFailed:
-			log, _ := k.clientset.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: ownContainer(pod), TailLines: ptr.To[int64](1)}).DoRaw(ctx)
+			log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{TailLines: new(int64(1))})
 			return "", false, endWith(exitFailed, "etcdctl could not take the copy: %s", strings.TrimSpace(string(log)))
 		}
 		if err := k.sameAddress(ctx, old.pod); err != nil {

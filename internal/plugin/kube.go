@@ -110,21 +110,33 @@ func (k *kube) cluster(ctx context.Context, args []string) (*v1alpha1.EtcdCluste
 		}
 		return c, err
 	}
-	list := &v1alpha1.EtcdClusterList{}
-	if err := k.List(ctx, list, client.InNamespace(k.namespace)); err != nil {
+	all, err := k.clusters(ctx)
+	if err != nil {
 		return nil, err
 	}
-	switch len(list.Items) {
-	case 1:
-		return &list.Items[0], nil
-	case 0:
-		return nil, fmt.Errorf("there is no EtcdCluster in the namespace %s. Name another one with -n; `kubectl quorate status -A` lists all", k.namespace)
+	if len(all) > 1 {
+		names := namesOf(all, (*v1alpha1.EtcdCluster).GetName)
+		return nil, badUsage("there are %d etcd clusters in the namespace %s. Name one of them: %s", len(names), k.namespace, strings.Join(names, ", "))
 	}
-	names := make([]string, len(list.Items))
-	for i, c := range list.Items {
-		names[i] = c.Name
+	return &all[0], nil
+}
+
+// clusters are those of the namespace; it is an error that there is none.
+func (k *kube) clusters(ctx context.Context) ([]v1alpha1.EtcdCluster, error) {
+	list := &v1alpha1.EtcdClusterList{}
+	err := k.List(ctx, list, client.InNamespace(k.namespace))
+	if err == nil && len(list.Items) == 0 {
+		err = fmt.Errorf("there is no EtcdCluster in the namespace %s. Name another one with -n; `kubectl quorate status -A` lists all", k.namespace)
 	}
-	return nil, badUsage("there are %d etcd clusters in the namespace %s. Name one of them: %s", len(names), k.namespace, strings.Join(names, ", "))
+	return list.Items, err
+}
+
+func namesOf[T any](items []T, name func(*T) string) []string {
+	names := make([]string, len(items))
+	for i := range items {
+		names[i] = name(&items[i])
+	}
+	return names
 }
 
 // clusterName takes a name as `kubectl get` prints it, too.

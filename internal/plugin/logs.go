@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -101,12 +102,10 @@ func (o logOptions) query() *corev1.PodLogOptions {
 	return query
 }
 
-// ownContainer is the one whose log people want, whatever was injected beside it: the API server does not choose.
-func ownContainer(pod *corev1.Pod) string {
-	if named := pod.Annotations["kubectl.kubernetes.io/default-container"]; named != "" {
-		return named
-	}
-	return pod.Spec.Containers[0].Name
+// podLog reads the log that people want, whatever was injected beside that container: the API server does not choose.
+func (k *kube) podLog(ctx context.Context, pod *corev1.Pod, options corev1.PodLogOptions) ([]byte, error) {
+	options.Container = cmp.Or(pod.Annotations["kubectl.kubernetes.io/default-container"], pod.Spec.Containers[0].Name)
+	return k.clientset.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, &options).DoRaw(ctx)
 }
 
 func (k *kube) logStream(ctx context.Context, namespace, pod string, options *corev1.PodLogOptions) (io.ReadCloser, error) {
@@ -159,10 +158,8 @@ func (k *kube) followLogs(ctx context.Context, c *v1alpha1.EtcdCluster, last map
 	defer look.Stop()
 	defer flush.Stop()
 	var held []logLine
-	for first := true; ; first = false {
-		if first {
-			k.followNew(ctx, c, followed, last, began, lines)
-		}
+	k.followNew(ctx, c, followed, last, began, lines)
+	for {
 		select {
 		case l := <-lines:
 			held = append(held, l)

@@ -45,7 +45,7 @@ others copy their data. Quorate does so by itself where it can prove that the da
 func (k *kube) replace(ctx context.Context, c *v1alpha1.EtcdCluster, name string, agreed consent, w waiting) error {
 	member := memberOf(c, name)
 	if member == nil {
-		return badUsage("%s has no member %s. It has %s", c.Name, name, strings.Join(memberNames(c), ", "))
+		return noMember(c, name)
 	}
 	if member.ID == "" {
 		return fmt.Errorf("%s has no ID, so it is no member of the cluster yet, and there is nothing to replace: %s", name, member.Message)
@@ -152,21 +152,11 @@ func memberOf(c *v1alpha1.EtcdCluster, name string) *v1alpha1.MemberStatus {
 }
 
 func memberNames(c *v1alpha1.EtcdCluster) []string {
-	names := make([]string, len(c.Status.Members))
-	for i, m := range c.Status.Members {
-		names[i] = m.Name
-	}
-	return names
+	return namesOf(c.Status.Members, func(m *v1alpha1.MemberStatus) string { return m.Name })
 }
 
-// annotate sets an annotation of an EtcdCluster, whatever it was.
-func (k *kube) annotate(ctx context.Context, c *v1alpha1.EtcdCluster, name, value string) error {
-	return k.change(ctx, c, func() {
-		if c.Annotations == nil {
-			c.Annotations = map[string]string{}
-		}
-		c.Annotations[name] = value
-	})
+func noMember(c *v1alpha1.EtcdCluster, name string) error {
+	return badUsage("%s has no member %s. It has %s", c.Name, name, strings.Join(memberNames(c), ", "))
 }
 
 // change writes what edit changes of an EtcdCluster, and nothing else.

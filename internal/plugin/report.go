@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -149,8 +148,7 @@ const logLimit = 4 << 20
 
 func (k *kube) reportLogs(ctx context.Context, pod *corev1.Pod, a *archive) {
 	for _, previous := range []bool{false, true} {
-		options := &corev1.PodLogOptions{Container: ownContainer(pod), Timestamps: true, Previous: previous, LimitBytes: ptr.To(int64(logLimit)), TailLines: ptr.To(int64(20000))}
-		text, err := k.clientset.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, options).DoRaw(ctx)
+		text, err := k.podLog(ctx, pod, corev1.PodLogOptions{Timestamps: true, Previous: previous, LimitBytes: new(int64(logLimit)), TailLines: new(int64(20000))})
 		switch {
 		case err == nil && previous:
 			a.add("logs/"+pod.Name+".previous.log", text)
@@ -174,7 +172,7 @@ func (k *kube) reportOperator(ctx context.Context, c *v1alpha1.EtcdCluster, a *a
 		return
 	}
 	for _, p := range pods.Items {
-		text, err := k.clientset.CoreV1().Pods(namespace).GetLogs(p.Name, &corev1.PodLogOptions{Container: ownContainer(&p), TailLines: ptr.To(int64(50000))}).DoRaw(ctx)
+		text, err := k.podLog(ctx, &p, corev1.PodLogOptions{TailLines: new(int64(50000))})
 		if err != nil {
 			a.lacks("the operator's log", err)
 			continue

@@ -62,7 +62,7 @@ A change of the spec needs no restart by hand: Quorate restarts the members for 
 func restartOrder(c *v1alpha1.EtcdCluster, wanted []string) ([]string, error) {
 	for _, name := range wanted {
 		if memberOf(c, name) == nil {
-			return nil, badUsage("%s has no member %s. It has %s", c.Name, name, strings.Join(memberNames(c), ", "))
+			return nil, noMember(c, name)
 		}
 	}
 	order := slices.DeleteFunc(memberNames(c), func(name string) bool { return len(wanted) > 0 && !slices.Contains(wanted, name) })

@@ -127,7 +127,5 @@ func (k *kube) restoreInto(ctx context.Context, c *v1alpha1.EtcdCluster, options
 	} else if err != nil {
 		return err
 	}
-	return k.followCluster(ctx, w, made, "The new cluster is made without you, too.", func(c *v1alpha1.EtcdCluster) (bool, error) {
-		return isReady(c), stalled(c)
-	})
+	return k.followCluster(ctx, w, made, "The new cluster is made without you, too.", untilReady)
 }

@@ -84,9 +84,8 @@ func stalledRestore(r *v1alpha1.EtcdRestore) error {
 	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == reasonNextUp {
 		return endWith(exitStalled, "the restore does not begin: %s", c.Message)
 	}
-	s := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionStalled)
-	if s == nil || s.Status != metav1.ConditionTrue {
-		return nil
+	if s := holds(r.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
+		return endWith(exitStalled, "the restore cannot go on (%s): %s", s.Reason, s.Message)
 	}
-	return endWith(exitStalled, "the restore cannot go on (%s): %s", s.Reason, s.Message)
+	return nil
 }

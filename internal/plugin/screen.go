@@ -69,15 +69,11 @@ func (s Summary) printMembers(out io.Writer) {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(table, "MEMBER\tROLE\tVERSION\tDATABASE\tREADY\tID")
 	for _, m := range s.Members {
-		serves := "yes"
-		if !m.Ready {
-			serves = "no"
-		}
 		database := "-"
 		if m.Size > 0 {
 			database = fmt.Sprintf("%s, %s in use", amount(m.Size), amount(m.InUse))
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, cmp.Or(m.Role, "-"), cmp.Or(m.Version, "-"), database, serves, cmp.Or(m.ID, "-"))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, cmp.Or(m.Role, "-"), cmp.Or(m.Version, "-"), database, yesNo(m.Ready), cmp.Or(m.ID, "-"))
 	}
 	_ = table.Flush()
 	for _, m := range s.Members {
@@ -98,15 +94,11 @@ func printAll(out io.Writer, all []Summary, namespaces bool) {
 	}
 	row("NAMESPACE", "NAME", "READY", "QUORUM", "LEADER", "VERSION", "REASON")
 	for _, s := range all {
-		ready := "yes"
-		if !s.Ready {
-			ready = "no"
-		}
 		now := s.Reason
 		if s.Stalled {
 			now += " (stalled)"
 		}
-		row(s.Namespace, s.Name, ready, cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), now)
+		row(s.Namespace, s.Name, yesNo(s.Ready), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), now)
 	}
 	_ = table.Flush()
 	for _, s := range all {
@@ -124,6 +116,13 @@ func printAll(out io.Writer, all []Summary, namespaces bool) {
 	}
 }
 
+func yesNo(is bool) string {
+	if is {
+		return "yes"
+	}
+	return "no"
+}
+
 // paragraph prints a word and what belongs to it, in lines that fit.
 func paragraph(out io.Writer, head, text string) {
 	if text == "" {
@@ -134,7 +133,7 @@ func paragraph(out io.Writer, head, text string) {
 	if len(head) >= indent {
 		line = head + " "
 	}
-	used := line == ""
+	used := false
 	for _, word := range words(text) {
 		if used && len(line)+1+len(word) > width {
 			fmt.Fprintln(out, line)

@@ -64,9 +64,7 @@ func (k *kube) showOne(ctx context.Context, args []string, asJSON, watch bool) e
 		return alarming(c)
 	}
 	fmt.Fprintln(k.Out)
-	return k.followCluster(ctx, waiting{wait: true}, c, "Quorate goes on without you.", func(c *v1alpha1.EtcdCluster) (bool, error) {
-		return isReady(c), stalled(c)
-	})
+	return k.followCluster(ctx, waiting{wait: true}, c, "Quorate goes on without you.", untilReady)
 }
 
 // unasked is why etcd was not asked, without the advice to type the command that says so.

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -69,7 +68,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); r != nil {
 		s.Reason, s.Message = r.Reason, r.Message
 	}
-	if st := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled); st != nil && st.Status == metav1.ConditionTrue {
+	if st := holds(c.Status.Conditions, v1alpha1.ConditionStalled); st != nil {
 		s.Stalled, s.Reason, s.Message = true, st.Reason, st.Message
 	}
 	for _, m := range c.Status.Members {

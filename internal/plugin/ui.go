@@ -10,7 +10,6 @@ import (
 
 	"github.com/pkg/browser"
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer"
@@ -83,31 +82,27 @@ objects, on minikube, kind and kubeadm: a pod on a control-plane node serves it,
 
 // places are the clusters that are shown: the one that is named, or all of the namespace.
 func (k *kube) places(ctx context.Context, args []string, options uiOptions) ([]explorer.Place, error) {
-	list := &v1alpha1.EtcdClusterList{}
+	place := func(c *v1alpha1.EtcdCluster) explorer.Place {
+		return explorer.Place{
+			Target:  options.target(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
+			Connect: func(ctx context.Context) (*keyspace.Client, error) { return k.open(ctx, c) },
+		}
+	}
 	if len(args) > 0 {
 		c, err := k.cluster(ctx, args)
 		if err != nil {
 			return nil, err
 		}
 		// Now, while there is somebody to read it, and not in the browser.
-		if _, err := k.target(ctx, c); err != nil {
-			return nil, err
-		}
-		list.Items = append(list.Items, *c)
-	} else if err := k.List(ctx, list, client.InNamespace(k.namespace)); err != nil {
-		return nil, err
+		_, err = k.target(ctx, c)
+		return []explorer.Place{place(c)}, err
 	}
-	if len(list.Items) == 0 {
-		return nil, fmt.Errorf("there is no EtcdCluster in the namespace %s. Name another one with -n; `kubectl quorate status -A` lists all", k.namespace)
-	}
+	all, err := k.clusters(ctx)
 	var places []explorer.Place
-	for _, c := range list.Items {
-		places = append(places, explorer.Place{
-			Target:  options.target(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
-			Connect: func(ctx context.Context) (*keyspace.Client, error) { return k.open(ctx, &c) },
-		})
+	for i := range all {
+		places = append(places, place(&all[i]))
 	}
-	return places, nil
+	return places, err
 }
 
 func (o uiOptions) target(id, title string) explorer.Target {
