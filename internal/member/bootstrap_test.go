@@ -37,11 +37,7 @@ func TestThreeMembersBootstrap(t *testing.T) {
 			t.Errorf("%s is ready before the cluster is confirmed as formed", p.config.Name)
 		}
 	}
-	for _, p := range pods {
-		_, err := p.formed()
-		must(t, err)
-		waitFor(t, "readiness", p.ready)
-	}
+	confirm(t, pods)
 	checkAgreement(t, pods)
 	restartsByItself(t, pods)
 }
@@ -49,8 +45,7 @@ func TestThreeMembersBootstrap(t *testing.T) {
 // checkAgreement holds the members to one view of the cluster.
 func checkAgreement(t *testing.T, pods []*pod) {
 	t.Helper()
-	_, err := etcdClient(t, pods[0].as, pods...).Put(t.Context(), "k", "v")
-	must(t, err)
+	putKey(t, etcdClient(t, pods[0].as, pods...), "k", "v")
 	list, err := pods[0].etcd().MemberList(t.Context())
 	must(t, err)
 	if len(list.Members) != len(pods) {
@@ -84,11 +79,8 @@ func restartsByItself(t *testing.T, pods []*pod) {
 		ids[p.config.Name] = p.report().Etcd.MemberID
 	}
 	must(t, stop(pods...))
+	startReady(pods...)
 	for _, p := range pods {
-		p.start()
-	}
-	for _, p := range pods {
-		waitFor(t, "readiness after a restart", p.ready)
 		if got := p.report(); got.Etcd.MemberID != ids[p.config.Name] || got.State != memberapi.StateRunning {
 			t.Errorf("after a restart: %+v", got)
 		}
@@ -121,9 +113,7 @@ func TestAuthorization(t *testing.T) {
 	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: volume, Token: "one", Members: good.Members[1:]}), "do not include")
 	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: volume, Token: "one",
 		Members: []memberapi.Peer{{Name: p.config.Name, PeerURL: "http://elsewhere:2380"}}}), "another peer URL")
-	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil {
-		t.Fatalf("a refused authorization left its mark: %+v", r)
-	}
+	p.wantUntouched()
 	must(t, send(good))
 	must(t, send(good))
 	must(t, send(turned))
@@ -151,9 +141,7 @@ func refusedWith(t *testing.T, err error, says string) {
 // the same authorization makes it a member.
 func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 	t.Parallel()
-	as := newAuthorities(t)
-	p := newPod(t, as, "demo-0")
-	plain(&p.config)
+	p := newPod(t, newAuthorities(t), "demo-0", plain)
 	authorization, err := volume.Identity("demo-0", "token", []memberapi.Peer{p.peer()})
 	must(t, err)
 	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorized: &authorization}.Write(p.layout()))
@@ -166,15 +154,8 @@ func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 	refusedWith(t, err, "no data yet")
 	_, err = p.authorize("other", []memberapi.Peer{p.peer()})
 	refusedWith(t, err, "another token")
-	form2(t, p, "token")
-}
-
-func form2(t *testing.T, p *pod, token string) {
-	t.Helper()
-	bootstrap(t, []*pod{p}, token)
-	_, err := p.formed()
-	must(t, err)
-	waitFor(t, "readiness", p.ready)
+	bootstrap(t, []*pod{p}, "token")
+	confirm(t, []*pod{p})
 }
 
 // A bootstrap without a quorum is discarded and begun anew under another token.
@@ -183,29 +164,24 @@ func TestDiscard(t *testing.T) {
 	pods := newCluster(t, 3, plain)
 	p := pods[0]
 	volume := p.report().Volume.ID
-	discard := func(token string) error {
-		_, err := p.control().Discard(t.Context(), memberapi.DiscardRequest{VolumeID: volume, Token: token})
-		return err
-	}
-	must(t, discard("nothing to discard")) // idempotent: a reply may have been lost
+	must(t, p.discard("nothing to discard")) // idempotent: a reply may have been lost
 	_, err := p.authorize("one", peersOf(pods))
 	must(t, err)
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
-	refusedWith(t, discard("two"), "another token")
-	must(t, discard("one"))
-	must(t, discard("one"))
+	refusedWith(t, p.discard("two"), "another token")
+	must(t, p.discard("one"))
+	must(t, p.discard("one"))
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Contents != memberapi.ContentsEmpty ||
 		r.Volume.Authorization != nil || r.Volume.ID != volume || r.Etcd != nil {
 		t.Fatalf("after discard: %+v", r)
 	}
 	bootstrap(t, pods, "two")
-	_, err = etcdClient(t, p.as, pods...).Put(t.Context(), "k", "v")
-	must(t, err)
+	putKey(t, etcdClient(t, p.as, pods...), "k", "v")
 	waitFor(t, "the write", func() bool { return p.report().Etcd.Revision > 1 })
-	refusedWith(t, discard("two"), "Keys were written")
+	refusedWith(t, p.discard("two"), "Keys were written")
 	_, err = p.formed()
 	must(t, err)
-	refusedWith(t, discard("two"), "formed cluster")
+	refusedWith(t, p.discard("two"), "formed cluster")
 }
 
 // A volume that was bootstrapped and then emptied, before its cluster was formed, may
@@ -226,8 +202,7 @@ func TestEmptiedDuringBootstrap(t *testing.T) {
 	}
 	_, err = p.authorize("one", peersOf(pods))
 	refusedWith(t, err, "Discard this bootstrap")
-	_, err = p.control().Discard(t.Context(), memberapi.DiscardRequest{VolumeID: r.Volume.ID, Token: "one"})
-	must(t, err)
+	must(t, p.discard("one"))
 	bootstrap(t, pods, "two")
 }
 
@@ -239,9 +214,7 @@ func TestAuthorizationThatCannotBeRecordedStartsNothing(t *testing.T) {
 	obstruct(t, p, func() {
 		_, err := p.authorize("token", peersOf([]*pod{p}))
 		refusedWith(t, err, "cannot be recorded")
-		if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Volume.Contents != memberapi.ContentsEmpty {
-			t.Fatalf("after the refused authorization: %+v", r)
-		}
+		p.wantUntouched()
 	})
 	bootstrap(t, []*pod{p}, "token")
 }

@@ -77,8 +77,7 @@ func TestControlCertificatesAreReadAtEachHandshake(t *testing.T) {
 
 func TestMalformedRequestsAreRefusedAsSuch(t *testing.T) {
 	t.Parallel()
-	p := newPod(t, newAuthorities(t), "demo-0")
-	p.start()
+	p := newCluster(t, 1)[0]
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: p.as.operator()}}
 	defer client.CloseIdleConnections()
 	for path, want := range map[string]int{
@@ -98,14 +97,10 @@ func TestMalformedRequestsAreRefusedAsSuch(t *testing.T) {
 // Clients and peers without the cluster's certificates get nowhere.
 func TestEtcdPortsNeedCertificates(t *testing.T) {
 	t.Parallel()
-	as := newAuthorities(t)
-	p := newPod(t, as, "demo-0")
-	p.start()
-	form(t, []*pod{p})
-	_, err := p.etcd().Put(t.Context(), "k", "v")
-	must(t, err)
+	p := formedOne(t)
+	putKey(t, p.etcd(), "k", "v")
 	for _, u := range []string{p.config.ClientURL + "/health", p.config.PeerURL + "/members"} {
-		for _, config := range []*tls.Config{{InsecureSkipVerify: true}, as.control.client("root")} {
+		for _, config := range []*tls.Config{{InsecureSkipVerify: true}, p.as.control.client("root")} {
 			config.InsecureSkipVerify = true // it is the server that must refuse
 			client := &http.Client{Transport: &http.Transport{TLSClientConfig: config}, Timeout: 5 * time.Second}
 			resp, err := client.Get(u)
@@ -130,10 +125,8 @@ func TestBadConfigIsSaidAndNotStarted(t *testing.T) {
 	} {
 		t.Run(option, func(t *testing.T) {
 			t.Parallel()
-			p := newPod(t, newAuthorities(t), "demo-0")
-			p.config.Options = []string{option}
-			p.start()
-			waitFor(t, "refusal", func() bool { return p.report().State == memberapi.StateRefused })
+			p := newCluster(t, 1, setting(option))[0]
+			p.await(memberapi.StateRefused)
 			r := p.report()
 			if r.Reason != memberapi.ReasonBadConfig || !strings.Contains(r.Message, says) {
 				t.Errorf("got %+v", r)

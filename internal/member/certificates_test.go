@@ -12,8 +12,7 @@ import (
 // restart: until then a client of the new authority is refused, as it says.
 func TestTrustIsReported(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1)[0]
-	form(t, []*pod{p})
+	p := formedOne(t)
 	first := *p.report().Trust
 	if first.Loaded == "" || first.Loaded != first.OnDisk {
 		t.Fatalf("at first: %+v", first)
@@ -28,9 +27,7 @@ func TestTrustIsReported(t *testing.T) {
 	if p.takes(next) {
 		t.Error("etcd takes the new authority before it says so: then no restart was needed")
 	}
-	must(t, p.stop())
-	p.start()
-	waitFor(t, "readiness", p.ready)
+	p.restart()
 	if now := *p.report().Trust; now.Loaded != told.OnDisk || now.OnDisk != told.OnDisk {
 		t.Errorf("after the restart: %+v", now)
 	}

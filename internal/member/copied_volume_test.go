@@ -22,8 +22,7 @@ func copyOf(t *testing.T, p *pod) *pod {
 // included: the copies would find the original's members in their databases, and vote there.
 func TestCopyOfAVolumeNeverStarts(t *testing.T) {
 	t.Parallel()
-	original := newCluster(t, 3, calm)
-	form(t, original)
+	original := formedCluster(t, 3, calm)
 	joined := newPod(t, original[0].as, "demo-3")
 	joined.start()
 	joinAsVoter(t, original, joined)
@@ -45,19 +44,13 @@ func TestCopyOfAVolumeNeverStarts(t *testing.T) {
 			must(t, c.stop())
 		}
 	}
-	for _, p := range original {
-		p.start()
-	}
-	for _, p := range original {
-		waitFor(t, "the original", p.ready)
-	}
+	startReady(original...)
 }
 
 // A copy of a volume that holds nothing is an empty volume, and another one.
 func TestCopyOfAnEmptyVolumeIsAnother(t *testing.T) {
 	t.Parallel()
-	p := newPod(t, newAuthorities(t), "demo-0")
-	p.start()
+	p := newCluster(t, 1)[0]
 	was := p.report().Volume
 	must(t, p.stop())
 	c := copyOf(t, p)

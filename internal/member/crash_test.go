@@ -119,14 +119,24 @@ func (p *pod) spawnFrom(binary string) *process {
 	return member
 }
 
+// spawnUntil runs the member as a process, and waits until that reports a state.
+func (p *pod) spawnUntil(state memberapi.State) *process {
+	p.t.Helper()
+	member := p.spawn()
+	waitFor(p.t, fmt.Sprintf("the process of %s to be %s", p.config.Name, state), func() bool {
+		r, err := p.control().Report(p.t.Context())
+		return err == nil && r.State == state
+	})
+	return member
+}
+
 // damageDeepDown spoils a record where only reading all of the database finds it.
 func damageDeepDown(t *testing.T, p *pod) {
 	t.Helper()
 	p.start()
 	c := p.etcd()
 	for i := range 60 {
-		_, err := c.Put(t.Context(), fmt.Sprintf("deep-%d", i), strings.Repeat("v", 4000))
-		must(t, err)
+		putKey(t, c, fmt.Sprintf("deep-%d", i), strings.Repeat("v", 4000))
 	}
 	must(t, p.stop())
 	edit(t, p.layout().Database(), func(b []byte) []byte {
@@ -148,18 +158,12 @@ func TestCrashesAreReportedNotOnlyRepeated(t *testing.T) {
 			t.Fatalf("run %d: %v", i, err)
 		}
 	}
-	member := p.spawn()
-	waitFor(t, "the report", func() bool {
-		c := p.control()
-		r, err := c.Report(t.Context())
-		return err == nil && r.State == memberapi.StateRefused
-	})
+	member := p.spawnUntil(memberapi.StateRefused)
 	r := p.report()
 	if r.Reason != memberapi.ReasonCrashed || !strings.Contains(r.Message, "failed to unmarshal mvccpb.KeyValue") {
 		t.Errorf("got %+v", r)
 	}
-	must(t, member.Process.Signal(syscall.SIGTERM))
-	must(t, member.Wait())
+	member.terminate(t)
 }
 
 // A member that is killed comes back by itself, as often as it is killed, once
@@ -169,14 +173,12 @@ func TestKilledMemberComesBack(t *testing.T) {
 	p := grown(t)
 	for range 2 {
 		member := p.spawn()
-		waitFor(t, "readiness", p.ready)
-		must(t, member.Process.Kill())
-		_ = member.Wait()
+		awaitReady(p)
+		member.kill(t)
 	}
 	member := p.spawn()
-	waitFor(t, "readiness", p.ready)
-	must(t, member.Process.Signal(syscall.SIGTERM))
-	must(t, member.Wait())
+	awaitReady(p)
+	member.terminate(t)
 	if got := p.inspect().Crashes; got != 0 {
 		t.Errorf("%d failures are counted after a good stop", got)
 	}

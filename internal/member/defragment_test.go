@@ -8,9 +8,6 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-
-	"github.com/quorate/quorate/internal/member/server"
-
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 
@@ -51,13 +48,11 @@ func (p *pod) defragment() memberapi.Etcd {
 // A defragmented database is smaller and holds the same.
 func TestDefragment(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	fillFast(t, p, 800, 64<<10)
 	_, err := p.etcd().Delete(t.Context(), "filled-", clientv3.WithPrefix())
 	must(t, err)
-	_, err = p.etcd().Put(t.Context(), "left", "v")
-	must(t, err)
+	putKey(t, p.etcd(), "left", "v")
 	_, err = p.etcd().Compact(t.Context(), p.report().Etcd.Revision, clientv3.WithCompactPhysical())
 	must(t, err)
 	before := *p.report().Etcd
@@ -84,8 +79,7 @@ func TestDefragment(t *testing.T) {
 // it work all the same, and then the alarm may end.
 func TestNoSpace(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain, func(c *server.Config) { c.Options = []string{"quota-backend-bytes=16777216"} })[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain, setting("quota-backend-bytes=16777216"))
 	var err error
 	c := p.etcd()
 	for i := 0; err == nil; i++ {
@@ -105,8 +99,7 @@ func TestNoSpace(t *testing.T) {
 	}
 	_, err = p.etcd().AlarmDisarm(t.Context(), &clientv3.AlarmMember{MemberID: uint64(e.MemberID), Alarm: etcdserverpb.AlarmType_NOSPACE})
 	must(t, err)
-	_, err = p.etcd().Put(t.Context(), "again", "v")
-	must(t, err)
+	putKey(t, p.etcd(), "again", "v")
 	if e := p.report().Etcd; len(e.NoSpace) != 0 {
 		t.Errorf("it still reports %v", e.NoSpace)
 	}
@@ -115,8 +108,7 @@ func TestNoSpace(t *testing.T) {
 // A report comes at any moment of a stop, and does not bring the process down.
 func TestReportsWhileStopping(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	for range 5 {
 		a, stopped, done := p.member, make(chan struct{}), make(chan struct{})
 		go func() {
@@ -133,7 +125,6 @@ func TestReportsWhileStopping(t *testing.T) {
 		must(t, p.stop())
 		close(stopped)
 		<-done
-		p.start()
-		waitFor(t, "readiness", p.ready)
+		startReady(p)
 	}
 }

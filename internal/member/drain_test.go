@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/member/server"
-
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/connectivity"
 
@@ -26,58 +24,50 @@ func drainRequest(p *pod, withdrawal string) memberapi.DrainRequest {
 // still comes is served. So it goes again and again.
 func TestDrain(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": plain} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			p := newCluster(t, 1, change)[0]
-			form(t, []*pod{p})
-			c := p.etcd()
-			watching, stop := context.WithCancel(t.Context())
-			defer stop()
-			events := c.Watch(watching, "k", clientv3.WithCreatedNotify())
-			<-events
-			p.silent()
-			w := startWriter(c, 10*time.Second) // an answer that is lost would take so long
-			for _, withdrawal := range []string{"first", "second"} {
-				moved := reconnects(t, c)
-				r, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
-				must(t, err)
-				if d := *r.Etcd.Drained; d != withdrawal {
-					t.Errorf("it reports %q as drained", d)
-				}
-				moved()
-				_, err = c.Put(t.Context(), "k", withdrawal)
-				must(t, err)
-				told := time.Now()
-				if e := <-events; e.Err() != nil || len(e.Events) != 1 || string(e.Events[0].Kv.Value) != withdrawal {
-					t.Errorf("the watch did not go on: %+v", e)
-				}
-				if took := time.Since(told); took > 20*time.Second {
-					t.Errorf("the watch went on after %s, beside a client that says nothing", took)
-				}
-				_, err = p.control().Drain(t.Context(), drainRequest(p, withdrawal))
-				must(t, err)
+	bothWays(t, func(t *testing.T, p *pod) {
+		c := p.etcd()
+		watching, stop := context.WithCancel(t.Context())
+		defer stop()
+		events := c.Watch(watching, "k", clientv3.WithCreatedNotify())
+		<-events
+		p.silent()
+		w := startWriter(c, 10*time.Second) // an answer that is lost would take so long
+		for _, withdrawal := range []string{"first", "second"} {
+			moved := reconnects(t, c)
+			r, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
+			must(t, err)
+			if d := *r.Etcd.Drained; d != withdrawal {
+				t.Errorf("it reports %q as drained", d)
 			}
-			w.stop()
-			w.done.Wait()
-			if w.failed > 1 { // the one that was under way when it was stopped
-				t.Errorf("%d writes failed", w.failed)
+			moved()
+			putKey(t, c, "k", withdrawal)
+			told := time.Now()
+			if e := <-events; e.Err() != nil || len(e.Events) != 1 || string(e.Events[0].Kv.Value) != withdrawal {
+				t.Errorf("the watch did not go on: %+v", e)
 			}
-			if !p.ready() {
-				t.Error("it is not ready any more")
+			if took := time.Since(told); took > 20*time.Second {
+				t.Errorf("the watch went on after %s, beside a client that says nothing", took)
 			}
-			other := drainRequest(p, "third")
-			other.MemberID++
-			_, err := p.control().Drain(t.Context(), other)
-			refusedWith(t, err, "This is member")
-			must(t, p.stop())
-			p.start() // a new process has sent nobody away
-			waitFor(t, "readiness", p.ready)
-			if d := *p.report().Etcd.Drained; d != "" {
-				t.Errorf("after a restart it reports %q as drained", d)
-			}
-		})
-	}
+			_, err = p.control().Drain(t.Context(), drainRequest(p, withdrawal))
+			must(t, err)
+		}
+		w.stop()
+		w.done.Wait()
+		if w.failed > 1 { // the one that was under way when it was stopped
+			t.Errorf("%d writes failed", w.failed)
+		}
+		if !p.ready() {
+			t.Error("it is not ready any more")
+		}
+		other := drainRequest(p, "third")
+		other.MemberID++
+		_, err := p.control().Drain(t.Context(), other)
+		refusedWith(t, err, "This is member")
+		p.restart() // a new process has sent nobody away
+		if d := *p.report().Etcd.Drained; d != "" {
+			t.Errorf("after a restart it reports %q as drained", d)
+		}
+	})
 }
 
 // silent connects as gRPC does, and says nothing more.

@@ -102,8 +102,7 @@ func bothWays(t *testing.T, test func(t *testing.T, p *pod), change ...func(*ser
 	for name, way := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": plain} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newCluster(t, 1, append(change, way)...)[0]
-			form(t, []*pod{p})
+			p := formedOne(t, append(change, way)...)
 			test(t, p)
 		})
 	}
@@ -135,8 +134,7 @@ func TestGateway(t *testing.T) {
 		if p.config.ClientTLS { // some gRPC clients offer HTTP/1.1 too
 			secure := p.as.client.client("root")
 			secure.NextProtos = []string{"h2", "http/1.1"}
-			_, err := etcdClientWith(t, secure, p).Put(t.Context(), "k", "v")
-			must(t, err)
+			putKey(t, etcdClientWith(t, secure, p), "k", "v")
 		}
 	})
 }
@@ -158,8 +156,7 @@ func TestGatewayWebSocket(t *testing.T) {
 			if err != nil || !strings.Contains(string(line), want) {
 				t.Errorf("got %s %v, want %s", line, err, want)
 			}
-			_, err = p.etcd().Put(t.Context(), "k", "v1")
-			must(t, err)
+			putKey(t, p.etcd(), "k", "v1")
 		}
 	})
 }
@@ -189,12 +186,11 @@ func TestGatewayDrain(t *testing.T) {
 			for name, c := range p.callers() {
 				watches[name] = c.watch(t.Context())
 			}
-			_, err := p.etcd().Put(t.Context(), "k", "v1")
-			must(t, err)
+			putKey(t, p.etcd(), "k", "v1")
 			for _, lines := range watches {
 				wantLine(t, lines, `"value":"djE="`)
 			}
-			_, err = p.control().Drain(t.Context(), drainRequest(p, withdrawal))
+			_, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
 			must(t, err)
 			for name, lines := range watches {
 				wantLine(t, lines, "member is stopping")
@@ -240,8 +236,7 @@ func TestGatewayAuth(t *testing.T) {
 			for _, offers := range [][]string{{"h2"}, {"h2", "http/1.1"}} {
 				secure := p.as.client.client("root")
 				secure.NextProtos = offers
-				_, err := etcdClientWith(t, secure, p).Put(t.Context(), "k", "v")
-				must(t, err)
+				putKey(t, etcdClientWith(t, secure, p), "k", "v")
 			}
 		}
 	})
@@ -270,9 +265,7 @@ func TestGatewayHosts(t *testing.T) {
 				t.Errorf("%s: allowed origin %q", host, origin)
 			}
 		}
-	}, func(c *server.Config) {
-		c.Options = []string{"host-whitelist=listed.example", "cors=https://app.example:443"}
-	})
+	}, setting("host-whitelist=listed.example", "cors=https://app.example:443"))
 }
 
 // Whoever connects and says nothing, or nonsense, holds up neither others nor the end.

@@ -17,8 +17,7 @@ import (
 // deleted and compacted.
 func TestHashKV(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	client, s := p.etcd(), p.member.View().Server
 	seed := time.Now().UnixNano()
 	t.Log("seed", seed)
@@ -40,9 +39,7 @@ func TestHashKV(t *testing.T) {
 				must(t, err)
 				last = r.Header.Revision
 			default:
-				r, err := client.Put(t.Context(), key, fmt.Sprint(random.Int()))
-				must(t, err)
-				last = r.Header.Revision
+				last = putKey(t, client, key, fmt.Sprint(random.Int()))
 			}
 		}
 		if round%10 == 9 { // nothing is left
@@ -70,11 +67,9 @@ func TestHashKV(t *testing.T) {
 // TestHashKVOfNothing: a history that ends with the deletion of the last key has a hash too.
 func TestHashKVOfNothing(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	client := p.etcd()
-	_, err := client.Put(t.Context(), "k", "v")
-	must(t, err)
+	putKey(t, client, "k", "v")
 	last, err := client.Delete(t.Context(), "k")
 	must(t, err)
 	_, err = client.Compact(t.Context(), last.Header.Revision, clientv3.WithCompactPhysical())
@@ -87,13 +82,11 @@ func TestHashKVOfNothing(t *testing.T) {
 // anew each time; and the member reports those that the operator has asked for.
 func TestHashKVIsAnswered(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
-	put, err := p.etcd().Put(t.Context(), "k", "v")
-	must(t, err)
+	p := formedOne(t, plain)
+	revision := putKey(t, p.etcd(), "k", "v")
 	answer, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, 0)
 	must(t, err)
-	want := memberapi.KeysHash{Revision: put.Header.Revision, CompactRevision: answer.CompactRevision, Hash: answer.Hash, Round: 1}
+	want := memberapi.KeysHash{Revision: revision, CompactRevision: answer.CompactRevision, Hash: answer.Hash, Round: 1}
 	if answer.Header.Revision != want.Revision || answer.Header.MemberId != uint64(p.member.View().Server.ID()) {
 		t.Errorf("the answer's header is %v", answer.Header)
 	}
@@ -124,16 +117,14 @@ func TestHashKVIsAnswered(t *testing.T) {
 // keys were the same as those of the others before a byte has changed on its disk.
 func TestHashesOutliveARestart(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	told := func(hashes int) *memberapi.Etcd {
 		waitFor(t, fmt.Sprint(hashes, " hashes"), func() bool { now := p.report().Etcd; return !now.Comparing.Runs && len(now.Hashes) == hashes })
 		return p.report().Etcd
 	}
 	compact := func() {
-		put, err := p.etcd().Put(t.Context(), "k", "v")
-		must(t, err)
-		_, err = p.etcd().Compact(t.Context(), put.Header.Revision, clientv3.WithCompactPhysical())
+		revision := putKey(t, p.etcd(), "k", "v")
+		_, err := p.etcd().Compact(t.Context(), revision, clientv3.WithCompactPhysical())
 		must(t, err)
 	}
 	compact()
@@ -142,9 +133,7 @@ func TestHashesOutliveARestart(t *testing.T) {
 	must(t, err)
 	before = told(2)
 	for range 2 {
-		must(t, p.stop())
-		p.start()
-		waitFor(t, "readiness", p.ready)
+		p.restart()
 		if now := p.report().Etcd; !slices.Equal(now.Hashes, before.Hashes) || now.Comparing.Round != 7 {
 			t.Fatalf("after a restart it tells %+v and %+v, before %+v", now.Hashes, now.Comparing, before.Hashes)
 		}
@@ -158,8 +147,7 @@ func TestHashesOutliveARestart(t *testing.T) {
 // TestHashKVEnds: etcd that is told to end does not wait for a hash, nor crash.
 func TestHashKVEnds(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	fillFast(t, p, 2000, 16<<10)
 	s, done := p.member.View().Server, make(chan struct{})
 	go func() {

@@ -5,8 +5,6 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/client/pkg/v3/types"
-
-	"github.com/quorate/quorate/internal/member/server"
 )
 
 // What the planner's rule "idle" and docs/decisions/0026 rest on: a member that gets
@@ -16,15 +14,8 @@ import (
 func TestWholeDatabaseCountsWithTheNextEntry(t *testing.T) {
 	t.Parallel()
 	// etcd 3.5 shortens its log only as it takes a snapshot.
-	often := func(c *server.Config) { c.Options = []string{"snapshot-count=100"}; calm(c) }
-	pods := newCluster(t, 1, often)
-	form(t, pods)
-	for range 2 {
-		p := newMember(t, pods, often)
-		p.start()
-		joinAsVoter(t, pods, p)
-		pods = append(pods, p)
-	}
+	often := setting("snapshot-count=100")
+	pods := grow(t, formedCluster(t, 1, often, calm), often, calm)
 	leader, away := pods[0], pods[2]
 	waitFor(t, "readiness", func() bool { return away.ready() && pods[1].ready() })
 	if e := leader.report().Etcd; e.Leader != e.MemberID {
@@ -51,6 +42,5 @@ func TestWholeDatabaseCountsWithTheNextEntry(t *testing.T) {
 		e := away.report().Etcd
 		return e.AppliedIndex == e.Index
 	})
-	_, err = through.Put(t.Context(), "k", "v")
-	must(t, err)
+	putKey(t, through, "k", "v")
 }

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"io/fs"
@@ -9,7 +10,6 @@ import (
 	"slices"
 	"testing"
 
-	"go.etcd.io/bbolt"
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
@@ -32,12 +32,10 @@ func plain(c *server.Config) {
 // grown returns the stopped pod of a formed cluster of one that holds keys.
 func grown(t *testing.T) *pod {
 	t.Helper()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	c := p.etcd()
 	for i := range 50 {
-		_, err := c.Put(t.Context(), fmt.Sprintf("key-%d", i), "value")
-		must(t, err)
+		putKey(t, c, fmt.Sprintf("key-%d", i), "value")
 	}
 	must(t, p.stop())
 	return p
@@ -52,10 +50,12 @@ func (p *pod) inspect() volume.Disk {
 	return disk
 }
 
-func (p *pod) segment() string {
-	p.t.Helper()
-	names, err := filepath.Glob(filepath.Join(p.layout().WALDir(), "*.wal"))
-	must(p.t, err)
+func (p *pod) segment() string { return lastSegment(p.t, p.layout()) }
+
+func lastSegment(t *testing.T, l volume.Layout) string {
+	t.Helper()
+	names, err := filepath.Glob(filepath.Join(l.WALDir(), "*.wal"))
+	must(t, err)
 	return names[len(names)-1]
 }
 
@@ -69,10 +69,7 @@ func edit(t *testing.T, path string, f func([]byte) []byte) {
 
 // used returns how much of a preallocated segment holds records.
 func used(content []byte) int {
-	end := len(content)
-	for end > 0 && content[end-1] == 0 {
-		end--
-	}
+	end := len(bytes.TrimRight(content, "\x00"))
 	return (end + 7) / 8 * 8
 }
 
@@ -135,10 +132,10 @@ func TestInspectDamage(t *testing.T) {
 		}, memberapi.ReasonCorruptDatabase},
 		"no database": {func(t *testing.T, p *pod) { must(t, os.Remove(p.layout().Database())) }, memberapi.ReasonCorruptDatabase},
 		"a newer storage version": {func(t *testing.T, p *pod) {
-			putMeta(t, p, volume.MetaBucket, []byte("storageVersion"), "3.8.0")
+			update(t, p.layout().Database(), putting(volume.MetaBucket, "storageVersion", "3.8.0"))
 		}, memberapi.ReasonNewerData},
 		"a newer cluster version": {func(t *testing.T, p *pod) {
-			putMeta(t, p, volume.ClusterBucket, []byte("clusterVersion"), "3.8.0")
+			update(t, p.layout().Database(), putting(volume.ClusterBucket, "clusterVersion", "3.8.0"))
 		}, memberapi.ReasonNewerData},
 		"the data of another cluster": {func(t *testing.T, p *pod) {
 			other := grown(t)
@@ -162,10 +159,10 @@ func TestInspectDamage(t *testing.T) {
 				p.start()
 			}
 			if c.want == "" {
-				waitFor(t, "readiness", p.ready)
+				awaitReady(p)
 				return
 			}
-			waitFor(t, "refusal", func() bool { return p.report().State == memberapi.StateRefused })
+			p.await(memberapi.StateRefused)
 			if r := p.report(); r.Reason != c.want || r.Confirmed != evidence || r.Message == "" || r.Etcd != nil {
 				t.Errorf("got %+v, want %s", r, c.want)
 			}
@@ -178,16 +175,6 @@ func TestInspectDamage(t *testing.T) {
 			}
 		})
 	}
-}
-
-func putMeta(t *testing.T, p *pod, bucket, key []byte, value string) {
-	t.Helper()
-	db, err := bbolt.Open(p.layout().Database(), 0o600, nil)
-	must(t, err)
-	must(t, db.Update(func(tx *bbolt.Tx) error {
-		return tx.Bucket(bucket).Put(key, []byte(value))
-	}))
-	must(t, db.Close())
 }
 
 // A read-only mount shows as such, not as a crash of etcd.
@@ -206,21 +193,13 @@ func TestInspectReadOnlyVolume(t *testing.T) {
 // or complete: there is no state in between that would hang or be refused.
 func TestEveryPrefixOfAFirstLog(t *testing.T) {
 	t.Parallel()
-	l := volume.Layout(t.TempDir())
-	authorization, err := volume.Identity("a", "token", []memberapi.Peer{{Name: "a", PeerURL: "http://a:1"}, {Name: "b", PeerURL: "http://b:1"}})
-	must(t, err)
-	must(t, l.WriteFounder(authorization, zap.NewNop()))
-	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorized: &authorization}.Write(l))
-	names, err := filepath.Glob(filepath.Join(l.WALDir(), "*.wal"))
-	must(t, err)
-	whole, err := os.ReadFile(names[0])
-	must(t, err)
+	l, segment, whole := firstLog(t)
 	must(t, os.RemoveAll(l.SnapDir())) // the database is what may be missing first
 	var unbornSeen, startSeen bool
 	for _, end := range cuts(whole, headEnd(t, whole)) {
 		cut := make([]byte, used(whole)+4096)
 		copy(cut, whole[:end])
-		must(t, os.WriteFile(names[0], cut, 0o600))
+		must(t, os.WriteFile(segment, cut, 0o600))
 		log := volume.ScanWAL(l.WALDir())
 		if log.Condition != volume.Readable {
 			t.Fatalf("cut at %d: %+v", end, log)
@@ -233,6 +212,19 @@ func TestEveryPrefixOfAFirstLog(t *testing.T) {
 	if !unbornSeen || !startSeen {
 		t.Errorf("unstarted seen: %t, complete seen: %t", unbornSeen, startSeen)
 	}
+}
+
+// firstLog is a volume as a bootstrap leaves it, and the name and content of its log's one segment.
+func firstLog(t *testing.T) (l volume.Layout, segment string, whole []byte) {
+	t.Helper()
+	l = volume.Layout(t.TempDir())
+	authorization, err := volume.Identity("a", "token", []memberapi.Peer{{Name: "a", PeerURL: "http://a:1"}, {Name: "b", PeerURL: "http://b:1"}})
+	must(t, err)
+	must(t, l.WriteFounder(authorization, zap.NewNop()))
+	segment = lastSegment(t, l)
+	whole, err = os.ReadFile(segment)
+	must(t, err)
+	return l, segment, whole
 }
 
 // cuts are the ends that a crash can leave: a whole number of sectors, which a
@@ -254,15 +246,9 @@ func cuts(whole []byte, from int) []int {
 // etcd syncs that before the log gets its name.
 func headEnd(t *testing.T, whole []byte) int {
 	t.Helper()
-	dir := t.TempDir()
-	metadata, err := etcdline.EncodeMetadata(1<<63, 1<<63)
-	must(t, err)
-	w, err := etcdline.CreateWAL(zap.NewNop(), filepath.Join(dir, "wal"), metadata)
-	must(t, err)
-	must(t, w.Close())
-	names, err := filepath.Glob(filepath.Join(dir, "wal", "*.wal"))
-	must(t, err)
-	head, err := os.ReadFile(names[0])
+	l := volume.Layout(t.TempDir())
+	metadataOnly(t, l, memberapi.Authorization{ClusterID: 1 << 63, MemberID: 1 << 63})
+	head, err := os.ReadFile(lastSegment(t, l))
 	must(t, err)
 	if used(head) >= used(whole) {
 		t.Fatal("the bootstrap wrote nothing after the head")

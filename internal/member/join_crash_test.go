@@ -9,15 +9,11 @@ import (
 	"os"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
-	"go.etcd.io/etcd/client/pkg/v3/types"
-	"go.etcd.io/etcd/server/v3/etcdserver/api/membership"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
 )
@@ -78,7 +74,7 @@ func TestJoinCutShort(t *testing.T) {
 				must(t, err)
 			}
 			promote(t, []*pod{voter}, req.MemberID)
-			waitFor(t, "readiness", p.ready)
+			awaitReady(p)
 			_, err := p.join(req) // its reply may have been lost
 			must(t, err)
 			_, err = p.formed()
@@ -113,7 +109,7 @@ func TestLearnerEmptied(t *testing.T) {
 func TestLearnerThatKnowsOneMember(t *testing.T) {
 	t.Parallel()
 	voter, p, req := learner(t, plain)
-	founding, err := membership.NewClusterFromURLsMap(zap.NewNop(), "token-of-bootstrap", mustURLs(t, voter))
+	founding, err := volume.FoundingCluster(voter.authorization(), zap.NewNop())
 	must(t, err)
 	additions, err := volume.FoundingAdditions(founding)
 	must(t, err)
@@ -131,13 +127,6 @@ func TestLearnerThatKnowsOneMember(t *testing.T) {
 	voter.start()
 	promote(t, []*pod{voter}, req.MemberID)
 	sameKeys(t, []*pod{voter, p})
-}
-
-func mustURLs(t *testing.T, pods ...*pod) map[string]types.URLs {
-	t.Helper()
-	urls, err := volume.PeerURLs(peersOf(pods))
-	must(t, err)
-	return urls
 }
 
 // fillFast puts keys from many clients at once.
@@ -192,11 +181,10 @@ func caught(d volume.Disk) string {
 func TestJoinKilledAtAnyTime(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		change     func(*server.Config)
 		keys, size int
 	}{
-		"the log":            {plain, 80, 200_000},
-		"the whole database": {plain, 400, 100_000},
+		"the log":            {80, 200_000},
+		"the whole database": {400, 100_000},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -209,8 +197,7 @@ func TestJoinKilledAtAnyTime(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Duration(rand.IntN(int(600*time.Millisecond))))
 				p.insist(ctx, req)
 				cancel()
-				must(t, member.Process.Kill())
-				_ = member.Wait()
+				member.kill(t)
 				disk := p.inspect()
 				seen[caught(disk)]++
 				must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
@@ -222,10 +209,9 @@ func TestJoinKilledAtAnyTime(t *testing.T) {
 			go p.insist(ctx, req)
 			promote(t, []*pod{voter}, req.MemberID)
 			cancel()
-			waitFor(t, "readiness", p.ready)
+			awaitReady(p)
 			sameKeys(t, []*pod{voter, p})
-			must(t, member.Process.Signal(syscall.SIGTERM))
-			must(t, member.Wait())
+			member.terminate(t)
 		})
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"net"
 	"testing"
 	"time"
-
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // A learner joins by what the leader sends: peers that cannot be reached, or
@@ -23,8 +21,7 @@ func TestJoinBesideAPeerThatIsOut(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			pods := newCluster(t, 3, plain)
-			form(t, pods)
+			pods := formedCluster(t, 3, plain)
 			fill(t, pods[0], c.writes, 100)
 			p := newMember(t, pods, plain)
 			p.start()
@@ -36,9 +33,7 @@ func TestJoinBesideAPeerThatIsOut(t *testing.T) {
 			c.spoil(t, out, leader, id)
 
 			began := time.Now()
-			_, err := p.join(req)
-			must(t, err)
-			waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+			p.joinAndRun(req)
 			runs := time.Since(began)
 			promote(t, stay, req.MemberID)
 			votes := time.Since(began)

@@ -1,7 +1,6 @@
 package member
 
 import (
-	"context"
 	"slices"
 	"testing"
 
@@ -40,9 +39,7 @@ func TestJoinRefusals(t *testing.T) {
 	} {
 		refusedWith(t, send(change), says)
 	}
-	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Volume.Contents != memberapi.ContentsEmpty {
-		t.Fatalf("a refused authorization left its mark: %+v", r)
-	}
+	p.wantUntouched()
 	must(t, send(func(*memberapi.JoinRequest) {}))
 	must(t, send(func(*memberapi.JoinRequest) {}))
 	must(t, send(func(r *memberapi.JoinRequest) { r.Members[self].Name = "demo-1"; slices.Reverse(r.Members) }))
@@ -50,8 +47,7 @@ func TestJoinRefusals(t *testing.T) {
 	refusedWith(t, send(func(r *memberapi.JoinRequest) { r.ClusterID++ }), "cannot become another")
 	_, err := p.authorize("token", []memberapi.Peer{p.peer()})
 	refusedWith(t, err, "formed cluster")
-	_, err = p.control().Discard(t.Context(), memberapi.DiscardRequest{VolumeID: good.VolumeID})
-	refusedWith(t, err, "formed cluster")
+	refusedWith(t, p.discard(""), "formed cluster")
 	promote(t, []*pod{voter}, good.MemberID)
 	must(t, send(func(*memberapi.JoinRequest) {}))
 
@@ -84,9 +80,7 @@ func TestJoinThatCannotBeRecordedStartsNothing(t *testing.T) {
 	obstruct(t, p, func() {
 		_, err := p.join(req)
 		refusedWith(t, err, "cannot be recorded")
-		if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Volume.Contents != memberapi.ContentsEmpty {
-			t.Fatalf("after the refused authorization: %+v", r)
-		}
+		p.wantUntouched()
 	})
 	_, err := p.join(req)
 	must(t, err)
@@ -96,21 +90,13 @@ func TestJoinThatCannotBeRecordedStartsNothing(t *testing.T) {
 // The members that a CORRUPT alarm names are said; other alarms name nobody.
 func TestCorruptMembersAreNamed(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
-	raise := func(kind etcdserverpb.AlarmType, member etcd.MemberID) {
-		t.Helper()
-		api := etcdserverpb.NewMaintenanceClient(p.etcd().ActiveConnection())
-		_, err := api.Alarm(context.Background(), &etcdserverpb.AlarmRequest{
-			Action: etcdserverpb.AlarmRequest_ACTIVATE, Alarm: kind, MemberID: uint64(member)})
-		must(t, err)
-	}
-	raise(etcdserverpb.AlarmType_NOSPACE, 7)
+	p := formedOne(t, plain)
+	raise(t, p, etcdserverpb.AlarmType_NOSPACE, 7)
 	if r := p.report(); r.Etcd.Corrupt != nil || !slices.Equal(r.Etcd.Alarms, []string{"NOSPACE"}) {
 		t.Errorf("got %+v", r.Etcd)
 	}
-	raise(etcdserverpb.AlarmType_CORRUPT, 9)
-	raise(etcdserverpb.AlarmType_CORRUPT, 3)
+	raise(t, p, etcdserverpb.AlarmType_CORRUPT, 9)
+	raise(t, p, etcdserverpb.AlarmType_CORRUPT, 3)
 	if r := p.report(); !slices.Equal(r.Etcd.Corrupt, []etcd.MemberID{3, 9}) || p.ready() {
 		t.Errorf("got %+v", r.Etcd)
 	}

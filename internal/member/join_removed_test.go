@@ -10,11 +10,10 @@ import (
 )
 
 // learner adds a learner, that does not run yet, to a formed cluster of one.
-func learner(t *testing.T, change func(*server.Config)) (voter, p *pod, req memberapi.JoinRequest) {
+func learner(t *testing.T, change ...func(*server.Config)) (voter, p *pod, req memberapi.JoinRequest) {
 	t.Helper()
-	pods := newCluster(t, 1, change)
-	form(t, pods)
-	p = newMember(t, pods, change)
+	pods := formedCluster(t, 1, change...)
+	p = newMember(t, pods, change...)
 	return pods[0], p, addLearner(t, pods, p)
 }
 
@@ -29,15 +28,11 @@ func TestLearnerRemoved(t *testing.T) {
 	type course func(t *testing.T, voter, p *pod, req memberapi.JoinRequest)
 	for name, run := range map[string]course{
 		"while it runs": func(t *testing.T, voter, p *pod, req memberapi.JoinRequest) {
-			_, err := p.join(req)
-			must(t, err)
-			waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+			p.joinAndRun(req)
 			remove(t, voter, req)
 		},
 		"while it is down": func(t *testing.T, voter, p *pod, req memberapi.JoinRequest) {
-			_, err := p.join(req)
-			must(t, err)
-			waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+			p.joinAndRun(req)
 			must(t, p.stop())
 			remove(t, voter, req)
 			p.start()
@@ -53,15 +48,14 @@ func TestLearnerRemoved(t *testing.T) {
 			must(t, err)
 			waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 			must(t, p.stop())
-			voter.start()
-			waitFor(t, "the voter", voter.ready)
+			startReady(voter)
 			remove(t, voter, req)
 			p.start()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			voter, p, req := learner(t, func(*server.Config) {})
+			voter, p, req := learner(t)
 			p.start()
 			run(t, voter, p, req)
 			checkRemoved(t, p)
@@ -75,14 +69,12 @@ func TestLearnerRemoved(t *testing.T) {
 // is told otherwise would serve on. Nobody but that very member heeds it.
 func TestLeave(t *testing.T) {
 	t.Parallel()
-	_, p, req := learner(t, func(*server.Config) {})
+	_, p, req := learner(t)
 	p.start()
 	leave := memberapi.LeaveRequest{ClusterID: req.ClusterID, MemberID: req.MemberID}
 	_, err := p.control().Leave(t.Context(), leave)
 	refusedWith(t, err, "never authorized")
-	_, err = p.join(req)
-	must(t, err)
-	waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+	p.joinAndRun(req)
 	_, err = p.control().Leave(t.Context(), memberapi.LeaveRequest{ClusterID: req.ClusterID, MemberID: req.MemberID + 1})
 	refusedWith(t, err, "This is member")
 	if r := p.report(); r.State != memberapi.StateRunning {

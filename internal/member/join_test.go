@@ -20,22 +20,14 @@ import (
 // newMember makes another pod of the cluster, on an empty volume.
 func newMember(t *testing.T, of []*pod, change ...func(*server.Config)) *pod {
 	t.Helper()
-	p := newPod(t, of[0].as, fmt.Sprintf("demo-%d", len(of)))
-	for _, f := range change {
-		f(&p.config)
-	}
-	return p
+	return newPod(t, of[0].as, fmt.Sprintf("demo-%d", len(of)), change...)
 }
 
 // addLearner adds p to the cluster, as the operator does before it lets it
 // join, and returns what to send to p.
 func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 	t.Helper()
-	return addLearnerAt(t, members, p.config.PeerURL)
-}
-
-func addLearnerAt(t *testing.T, members []*pod, peerURL string) memberapi.JoinRequest {
-	t.Helper()
+	peerURL := p.config.PeerURL
 	c := etcdClient(t, members[0].as, members...)
 	waitFor(t, "the learner to be added", func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
@@ -61,9 +53,16 @@ func (p *pod) join(req memberapi.JoinRequest) (memberapi.Report, error) {
 	return p.control().Join(p.t.Context(), req)
 }
 
-// promote makes a voter of p once the leader finds it caught up, and returns
-// how long that took.
-func promote(t *testing.T, members []*pod, id etcd.MemberID) time.Duration {
+// joinAndRun sends the request, and waits until etcd runs.
+func (p *pod) joinAndRun(req memberapi.JoinRequest) {
+	p.t.Helper()
+	_, err := p.join(req)
+	must(p.t, err)
+	p.await(memberapi.StateRunning)
+}
+
+// promote makes a voter of a member once the leader finds it caught up.
+func promote(t *testing.T, members []*pod, id etcd.MemberID) {
 	t.Helper()
 	c, began := etcdClient(t, members[0].as, members...), time.Now()
 	var refused string
@@ -77,7 +76,6 @@ func promote(t *testing.T, members []*pod, id etcd.MemberID) time.Duration {
 		}
 		return err == nil || errors.Is(err, rpctypes.ErrMemberNotLearner) // the answer came too late
 	})
-	return time.Since(began)
 }
 
 // joinAsVoter adds p to the members, lets it join and promotes it.
@@ -88,7 +86,7 @@ func joinAsVoter(t *testing.T, members []*pod, p *pod) {
 	_, err := p.join(req)
 	must(t, err)
 	listed := awaitListed(t, members[0], req.MemberID)
-	waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+	p.await(memberapi.StateRunning)
 	running := time.Since(began)
 	t.Logf("%s runs %v after the cluster lists it as started; etcd alone may take seven seconds", p.config.Name, time.Since(listed))
 	if s := p.member.View().Server; s == nil || !s.Joined() {
@@ -100,10 +98,22 @@ func joinAsVoter(t *testing.T, members []*pod, p *pod) {
 	}
 	promote(t, members, req.MemberID)
 	t.Logf("%s runs %v after it was told to join, and votes after %v", p.config.Name, running, time.Since(began))
-	waitFor(t, "readiness of "+string(p.config.Name), p.ready)
+	awaitReady(p)
 	if r := p.report(); r.Etcd.IsLearner {
 		t.Errorf("as a voter: %+v", r.Etcd)
 	}
+}
+
+// grow adds two voters, one after the other, and returns all members.
+func grow(t *testing.T, pods []*pod, change ...func(*server.Config)) []*pod {
+	t.Helper()
+	for range 2 {
+		p := newMember(t, pods, change...)
+		p.start()
+		joinAsVoter(t, pods, p)
+		pods = append(pods, p)
+	}
+	return pods
 }
 
 // awaitListed returns when the cluster lists the member as started.
@@ -122,15 +132,14 @@ func awaitListed(t *testing.T, through *pod, id etcd.MemberID) time.Time {
 // sameKeys holds the members to one key space.
 func sameKeys(t *testing.T, pods []*pod) {
 	t.Helper()
-	put, err := etcdClient(t, pods[0].as, pods[0]).Put(t.Context(), "last", "one")
-	must(t, err)
+	last := putKey(t, pods[0].etcd(), "last", "one")
 	hashes := map[uint32]int{}
 	for _, p := range pods {
 		waitFor(t, "the last write at "+string(p.config.Name), func() bool {
 			r := p.report()
-			return r.Etcd != nil && r.Etcd.Revision >= put.Header.Revision
+			return r.Etcd != nil && r.Etcd.Revision >= last
 		})
-		h, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, put.Header.Revision)
+		h, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, last)
 		must(t, err)
 		hashes[h.Hash]++
 	}
@@ -141,15 +150,9 @@ func sameKeys(t *testing.T, pods []*pod) {
 
 func TestClusterGrowsUnderLoad(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 1)
-	form(t, pods)
+	pods := formedCluster(t, 1)
 	w := startWriter(pods[0].etcd(), brief)
-	for range 2 {
-		p := newMember(t, pods)
-		p.start()
-		joinAsVoter(t, pods, p)
-		pods = append(pods, p)
-	}
+	pods = grow(t, pods)
 	w.stop()
 	w.done.Wait()
 	t.Logf("the writer's longest gap was %v, %d writes failed", w.gap, w.failed)
@@ -170,22 +173,15 @@ func fill(t *testing.T, p *pod, keys, size int) {
 	c := p.etcd()
 	value := make([]byte, size)
 	for i := range keys {
-		_, err := c.Put(t.Context(), fmt.Sprintf("filled-%d", i), string(value))
-		must(t, err)
+		putKey(t, c, fmt.Sprintf("filled-%d", i), string(value))
 	}
 }
 
 func TestJoinByTheWholeDatabase(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 1)
-	form(t, pods)
+	pods := formedCluster(t, 1)
 	fill(t, pods[0], ofDatabase, 100)
-	for range 2 {
-		p := newMember(t, pods)
-		p.start()
-		joinAsVoter(t, pods, p)
-		pods = append(pods, p)
-	}
+	pods = grow(t, pods)
 	sameKeys(t, pods)
 	restartsByItself(t, pods)
 }
@@ -197,16 +193,14 @@ func TestJoinByALargeDatabase(t *testing.T) {
 	voter, p, req := learner(t, plain)
 	fillFast(t, voter, 1+server.QuickRestart/100_000, 100_000)
 	p.start()
-	_, err := p.join(req)
-	must(t, err)
-	waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+	p.joinAndRun(req)
 	first := p.member.View().Server
 	began := time.Now()
 	promote(t, []*pod{voter}, req.MemberID)
 	if took := time.Since(began); took > 6*time.Second { // etcd publishes it again after seven
 		t.Errorf("promoted %v after it runs", took)
 	}
-	waitFor(t, "readiness", p.ready)
+	awaitReady(p)
 	if p.member.View().Server != first {
 		t.Error("etcd was started again")
 	}

@@ -4,7 +4,6 @@ package member
 
 import (
 	"errors"
-	"fmt"
 	"testing"
 
 	"github.com/quorate/quorate/internal/memberapi"
@@ -48,19 +47,4 @@ func TestLinesRestore(t *testing.T) {
 			}
 		})
 	}
-}
-
-// idleCrew is three members of a line that wait.
-func idleCrew(t *testing.T, line string) *crew {
-	t.Helper()
-	as := newAuthorities(t)
-	cluster := &crew{t: t, running: map[*pod]*process{}}
-	for i := range 3 {
-		p := newPod(t, as, fmt.Sprintf("demo-%d", i))
-		plain(&p.config)
-		cluster.pods = append(cluster.pods, p)
-		cluster.restart(p, line)
-		waitFor(t, "the volume", func() bool { return p.report().State == memberapi.StateWaiting })
-	}
-	return cluster
 }

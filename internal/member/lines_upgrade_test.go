@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -42,8 +41,7 @@ func binaryOf(t *testing.T, line string) string {
 func (c *crew) restart(p *pod, line string) {
 	c.t.Helper()
 	if member := c.running[p]; member != nil {
-		must(c.t, member.Process.Signal(syscall.SIGTERM))
-		must(c.t, member.Wait())
+		member.terminate(c.t)
 	}
 	c.running[p] = p.spawnFrom(binaryOf(c.t, line))
 	waitFor(c.t, "the member of "+string(p.config.Name), func() bool {
@@ -61,8 +59,7 @@ func (c *crew) roll(line string) {
 	for i, p := range c.pods {
 		c.restart(p, line)
 		waitFor(c.t, fmt.Sprintf("readiness of %s on %s", p.config.Name, line), p.ready)
-		_, err := etcdClient(c.t, p.as, c.pods...).Put(c.t.Context(), fmt.Sprintf("during-%s-%d", line, i), "v")
-		must(c.t, err)
+		putKey(c.t, etcdClient(c.t, p.as, c.pods...), fmt.Sprintf("during-%s-%d", line, i), "v")
 	}
 	for _, p := range c.pods {
 		waitFor(c.t, "the cluster's version", func() bool { return strings.HasPrefix(p.report().Etcd.Version, line+".") })
@@ -74,15 +71,9 @@ func (c *crew) roll(line string) {
 func (c *crew) prepare(to string) {
 	c.t.Helper()
 	for _, p := range c.pods {
-		waitFor(c.t, "readiness", p.ready)
-		e := p.report().Etcd
-		req := memberapi.PrepareRequest{ClusterID: e.ClusterID, MemberID: e.MemberID, To: to}
-		_, err := p.control().Prepare(c.t.Context(), req)
-		must(c.t, err)
-		var step *memberapi.Step
-		waitFor(c.t, "the preparation", func() bool { step = p.report().Step; return step != nil && step.State != memberapi.StepWorking })
-		if step.State != memberapi.StepReady || p.report().Volume.Kept != to {
-			c.t.Fatalf("%s is not prepared for %s: %+v, kept before %q", p.config.Name, to, *step, p.report().Volume.Kept)
+		awaitReady(p)
+		if _, r := p.prepareFor(to); r.Step.State != memberapi.StepReady || r.Volume.Kept != to {
+			c.t.Fatalf("%s is not prepared for %s: %+v, kept before %q", p.config.Name, to, *r.Step, r.Volume.Kept)
 		}
 	}
 }
@@ -110,7 +101,7 @@ func (c *crew) refuses(line, why string) {
 	c.t.Helper()
 	p := c.pods[0]
 	c.restart(p, line)
-	waitFor(c.t, "the refusal", func() bool { return p.report().State == memberapi.StateRefused })
+	p.await(memberapi.StateRefused)
 	if r := p.report(); r.Reason != memberapi.ReasonOlderData || !strings.Contains(r.Message, why) {
 		c.t.Errorf("on %s it says %s: %s", line, r.Reason, r.Message)
 	}
@@ -199,17 +190,24 @@ func TestLinesBack(t *testing.T) {
 	}
 }
 
-// newCrew forms a cluster of three on a line.
-func newCrew(t *testing.T, line string) *crew {
+// idleCrew is three members of a line that wait.
+func idleCrew(t *testing.T, line string) *crew {
 	t.Helper()
 	as := newAuthorities(t)
 	cluster := &crew{t: t, running: map[*pod]*process{}}
 	for i := range 3 {
-		p := newPod(t, as, fmt.Sprintf("demo-%d", i))
-		plain(&p.config)
+		p := newPod(t, as, fmt.Sprintf("demo-%d", i), plain)
 		cluster.pods = append(cluster.pods, p)
 		cluster.restart(p, line)
+		p.await(memberapi.StateWaiting)
 	}
+	return cluster
+}
+
+// newCrew forms a cluster of three on a line.
+func newCrew(t *testing.T, line string) *crew {
+	t.Helper()
+	cluster := idleCrew(t, line)
 	form(t, cluster.pods)
 	return cluster
 }
@@ -220,10 +218,8 @@ func (c *crew) join(line string) {
 	p := newMember(c.t, c.pods, plain)
 	c.restart(p, line)
 	req := addLearner(c.t, c.pods, p)
-	_, err := p.join(req)
-	must(c.t, err)
-	waitFor(c.t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+	p.joinAndRun(req)
 	promote(c.t, c.pods, req.MemberID)
-	waitFor(c.t, "readiness", p.ready)
+	awaitReady(p)
 	c.pods = append(c.pods, p)
 }

@@ -52,8 +52,7 @@ func underLoad(t *testing.T, writers int, pods ...*pod) *atomic.Int64 {
 // still writes to it. Nothing is judged before that has ended, and then nothing is lost.
 func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	p := pods[2]
 	must(t, p.stop())
 	old := p.spawn()
@@ -79,9 +78,8 @@ func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	if status, body := next.probe("/readyz"); status != 503 || !strings.Contains(body, "Another process") {
 		t.Errorf("while it waits: %d %s", status, body)
 	}
-	must(t, old.Process.Kill())
-	_ = old.Wait()
-	waitFor(t, "the next process", func() bool { return next.report().State == memberapi.StateRunning })
+	old.kill(t)
+	next.await(memberapi.StateRunning)
 	if r := next.report(); r.Etcd.MemberID != before {
 		t.Errorf("it was member %s and is %s", before, r.Etcd.MemberID)
 	}
@@ -116,7 +114,7 @@ func TestLocksOfEtcdAreAwaited(t *testing.T) {
 				t.Errorf("while it is held: %+v", r)
 			}
 			must(t, release())
-			waitFor(t, "readiness", p.ready)
+			awaitReady(p)
 		})
 	}
 }
@@ -153,7 +151,7 @@ func TestVolumeWithoutLocks(t *testing.T) {
 	}
 	must(t, os.Remove(p.layout().LockFile()))
 	p.member.retry <- struct{}{}
-	waitFor(t, "readiness", p.ready)
+	awaitReady(p)
 }
 
 // What cannot be read is not lost: directories in place of files fail as a bad disk does.
@@ -214,11 +212,9 @@ func aheadOfLog(t *testing.T, p *pod, by uint64) {
 // leader and ends with the same keys.
 func TestDatabaseAheadOfItsLog(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	for i := range 40 {
-		_, err := pods[0].etcd().Put(t.Context(), fmt.Sprintf("key-%d", i%7), fmt.Sprint(i))
-		must(t, err)
+		putKey(t, pods[0].etcd(), fmt.Sprintf("key-%d", i%7), fmt.Sprint(i))
 	}
 	for _, by := range []uint64{1, 20} {
 		waitFor(t, "the last write", func() bool { return pods[2].report().Etcd.Revision == pods[0].report().Etcd.Revision })
@@ -226,12 +222,7 @@ func TestDatabaseAheadOfItsLog(t *testing.T) {
 			must(t, p.stop())
 		}
 		aheadOfLog(t, pods[2], by)
-		for _, p := range pods {
-			p.start()
-		}
-		for _, p := range pods {
-			waitFor(t, "readiness", p.ready)
-		}
+		startReady(pods...)
 		sameKeys(t, pods)
 	}
 }
@@ -240,8 +231,7 @@ func TestDatabaseAheadOfItsLog(t *testing.T) {
 func TestDatabaseAheadOfTheOnlyLog(t *testing.T) {
 	t.Parallel()
 	p := grown(t)
-	p.start()
-	waitFor(t, "readiness", p.ready)
+	startReady(p)
 	aheadOfLog(t, p, 5)
 	p.startTwice()
 	if r := p.report(); r.Reason != memberapi.ReasonCorruptWAL || !r.Confirmed || !strings.Contains(r.Message, "nobody has what is missing") {
@@ -262,8 +252,7 @@ func TestFindingIsForgotten(t *testing.T) {
 		}
 		must(t, p.stop())
 		must(t, os.Rename(aside, p.layout().WALDir()))
-		p.start()
-		waitFor(t, "readiness", p.ready)
+		startReady(p)
 		must(t, p.stop())
 	}
 }
@@ -272,11 +261,9 @@ func TestFindingIsForgotten(t *testing.T) {
 // writes that come next.
 func TestSurviveAheadOfTheLog(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	for i := range 40 {
-		_, err := pods[0].etcd().Put(t.Context(), fmt.Sprintf("before-%d", i), "v")
-		must(t, err)
+		putKey(t, pods[0].etcd(), fmt.Sprintf("before-%d", i), "v")
 	}
 	p := pods[2]
 	waitFor(t, "the last write", func() bool { return p.report().Etcd.Revision == pods[0].report().Etcd.Revision })
@@ -289,12 +276,9 @@ func TestSurviveAheadOfTheLog(t *testing.T) {
 	must(t, err)
 	p.survive("g")
 	for i := range 30 {
-		_, err := p.etcd().Put(t.Context(), fmt.Sprintf("after-%d", i), "v")
-		must(t, err)
+		putKey(t, p.etcd(), fmt.Sprintf("after-%d", i), "v")
 	}
-	must(t, p.stop())
-	p.start()
-	waitFor(t, "readiness", p.ready)
+	p.restart()
 	for prefix, want := range map[string]int64{"before-": 40, "after-": 30} {
 		got, err := p.etcd().Get(t.Context(), prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
 		must(t, err)

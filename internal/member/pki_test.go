@@ -65,9 +65,9 @@ func (a authority) pem() []byte {
 }
 
 // client is a TLS configuration for a client of that name.
-func (a authority) client(name string) *tls.Config {
+func (a authority) client(name string, ips ...net.IP) *tls.Config {
 	a.t.Helper()
-	certPEM, keyPEM := a.leaf(name)
+	certPEM, keyPEM := a.leaf(name, ips...)
 	pair, err := tls.X509KeyPair(certPEM, keyPEM)
 	must(a.t, err)
 	roots := x509.NewCertPool()

@@ -111,7 +111,7 @@ func (o *output) last(n int) string {
 	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }
 
-func newPod(t *testing.T, as authorities, name string) *pod {
+func newPod(t *testing.T, as authorities, name string, change ...func(*server.Config)) *pod {
 	t.Helper()
 	p := &pod{t: t, host: newHost(t), as: as, said: &output{}, calls: &calls{}}
 	p.log = NewLogger(p.said, zap.NewAtomicLevel())
@@ -129,6 +129,9 @@ func newPod(t *testing.T, as authorities, name string) *pod {
 		Name: etcd.MemberName(name), Namespace: "test", Cluster: "demo", PeersService: "demo-peers",
 		Dir: t.TempDir(), TLSDir: as.mount(t, p.host), PeerTLS: true, ClientTLS: true, Listen: listen,
 		PeerURL: "https://" + p.host + ":2380", ClientURL: "https://" + p.host + ":2379",
+	}
+	for _, f := range change {
+		f(&p.config)
 	}
 	return p
 }
@@ -197,6 +200,35 @@ func (p *pod) end() error {
 	return err
 }
 
+// startReady starts the members, and waits until all are ready.
+func startReady(pods ...*pod) {
+	pods[0].t.Helper()
+	for _, p := range pods {
+		p.start()
+	}
+	awaitReady(pods...)
+}
+
+func awaitReady(pods ...*pod) {
+	for _, p := range pods {
+		p.t.Helper()
+		waitFor(p.t, "readiness of "+string(p.config.Name), p.ready)
+	}
+}
+
+// restart stops the member, and has it ready again.
+func (p *pod) restart() {
+	p.t.Helper()
+	must(p.t, p.stop())
+	startReady(p)
+}
+
+// await waits until the member reports a state.
+func (p *pod) await(state memberapi.State) {
+	p.t.Helper()
+	waitFor(p.t, fmt.Sprintf("%s to be %s", p.config.Name, state), func() bool { return p.report().State == state })
+}
+
 // startTwice is what it takes to find that data is lost.
 func (p *pod) startTwice() {
 	p.t.Helper()
@@ -232,6 +264,19 @@ func (p *pod) report() memberapi.Report {
 
 func (p *pod) authorize(token string, members []memberapi.Peer) (memberapi.Report, error) {
 	return p.control().Authorize(p.t.Context(), memberapi.AuthorizeRequest{VolumeID: p.report().Volume.ID, Token: token, Members: members})
+}
+
+func (p *pod) discard(token string) error {
+	_, err := p.control().Discard(p.t.Context(), memberapi.DiscardRequest{VolumeID: p.report().Volume.ID, Token: token})
+	return err
+}
+
+// wantUntouched checks that the member still waits on an empty volume that nobody has authorized.
+func (p *pod) wantUntouched() {
+	p.t.Helper()
+	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Volume.Contents != memberapi.ContentsEmpty {
+		p.t.Fatalf("a refused authorization left its mark: %+v", r)
+	}
 }
 
 func (p *pod) formed() (memberapi.Report, error) {
@@ -279,58 +324,6 @@ func etcdClientWith(t *testing.T, secure *tls.Config, pods ...*pod) *clientv3.Cl
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
-}
-
-// cluster is a set of pods that are bootstrapped together.
-func newCluster(t *testing.T, n int, change ...func(*server.Config)) []*pod {
-	t.Helper()
-	as := newAuthorities(t)
-	pods := make([]*pod, n)
-	for i := range pods {
-		pods[i] = newPod(t, as, fmt.Sprintf("demo-%d", i))
-		for _, f := range change {
-			f(&pods[i].config)
-		}
-		pods[i].start()
-	}
-	return pods
-}
-
-// calm lets no member stand for election because a busy machine holds up the leader, where a
-// test counts elections or needs one leader throughout.
-func calm(c *server.Config) { c.Options = append(c.Options, "election-timeout=10000") }
-
-func peersOf(pods []*pod) []memberapi.Peer {
-	var peers []memberapi.Peer
-	for _, p := range pods {
-		peers = append(peers, p.peer())
-	}
-	return peers
-}
-
-// bootstrap authorizes all pods under one token and waits until all are running.
-func bootstrap(t *testing.T, pods []*pod, token string) {
-	t.Helper()
-	for _, p := range pods {
-		_, err := p.authorize(token, peersOf(pods))
-		must(t, err)
-	}
-	for _, p := range pods {
-		waitFor(t, "bootstrap of "+string(p.config.Name), func() bool { return p.report().State == memberapi.StateRunning })
-	}
-}
-
-// form bootstraps the pods and confirms them.
-func form(t *testing.T, pods []*pod) {
-	t.Helper()
-	bootstrap(t, pods, "token-of-bootstrap")
-	for _, p := range pods {
-		_, err := p.formed()
-		must(t, err)
-	}
-	for _, p := range pods {
-		waitFor(t, "readiness of "+string(p.config.Name), p.ready)
-	}
 }
 
 // waitFor polls: what is waited for happens in another process's terms. What takes a moment

@@ -9,17 +9,18 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
-// raise raises an alarm as a member would.
-func raise(t *testing.T, p *pod, kind etcdserverpb.AlarmType) {
+// raise raises an alarm that names a member, as a member would.
+func raise(t *testing.T, p *pod, kind etcdserverpb.AlarmType, member etcd.MemberID) {
 	t.Helper()
 	conn := p.etcd().ActiveConnection()
 	_, err := etcdserverpb.NewMaintenanceClient(conn).Alarm(t.Context(), &etcdserverpb.AlarmRequest{
-		Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: uint64(p.report().Etcd.MemberID), Alarm: kind,
+		Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: uint64(member), Alarm: kind,
 	})
 	must(t, err)
 }
@@ -27,14 +28,13 @@ func raise(t *testing.T, p *pod, kind etcdserverpb.AlarmType) {
 // NOSPACE still lets clients read; CORRUPT lets them do nothing.
 func TestReadinessUnderAlarms(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
-	raise(t, p, etcdserverpb.AlarmType_NOSPACE)
+	p := formedOne(t, plain)
+	raise(t, p, etcdserverpb.AlarmType_NOSPACE, p.report().Etcd.MemberID)
 	waitFor(t, "the alarm", func() bool { return len(p.report().Etcd.Alarms) == 1 })
 	if !p.ready() {
 		t.Error("NOSPACE took a member that can be read out of service")
 	}
-	raise(t, p, etcdserverpb.AlarmType_CORRUPT)
+	raise(t, p, etcdserverpb.AlarmType_CORRUPT, p.report().Etcd.MemberID)
 	waitFor(t, "unreadiness", func() bool { return !p.ready() })
 	if _, body := p.probe("/readyz"); !strings.Contains(body, "CORRUPT") {
 		t.Errorf("readyz says %q", body)
@@ -51,8 +51,7 @@ func TestReadinessUnderAlarms(t *testing.T) {
 // then neither a probe nor a report calls the member ready.
 func TestReadyMeansRunning(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	p.member.Change(func(v *control.View) { v.State, v.Message = memberapi.StateStarting, "not seen yet" })
 	if _, body := p.probe("/readyz"); p.report().Etcd.Ready || !strings.Contains(body, "not seen yet") {
 		t.Errorf("it is starting, and readyz says %q, the report %+v", body, p.report().Etcd)
@@ -79,8 +78,7 @@ func TestMetricsAreServedBeforeAndAfterBootstrap(t *testing.T) {
 // starts it again.
 func TestDeathOfEtcdEndsTheMember(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	p.member.View().Server.Server.HardStop()
 	if err := <-p.ended; err == nil {
 		t.Error("the member ended as if it had been told to")
@@ -90,8 +88,7 @@ func TestDeathOfEtcdEndsTheMember(t *testing.T) {
 	if disk := p.inspect(); disk.Crashes != 1 || disk.LastError == "" {
 		t.Errorf("got %d %q", disk.Crashes, disk.LastError)
 	}
-	p.start()
-	waitFor(t, "readiness", p.ready)
+	startReady(p)
 }
 
 // A volume that can be used again is found without deleting the pod.
@@ -105,7 +102,7 @@ func TestVolumeIsTriedAgain(t *testing.T) {
 	}
 	must(t, os.Remove(p.layout().RecordFile()))
 	p.member.retry <- struct{}{}
-	waitFor(t, "another look", func() bool { return p.report().State == memberapi.StateWaiting })
+	p.await(memberapi.StateWaiting)
 }
 
 func TestAnyHostCanBeReachedOverIPv4(t *testing.T) {
@@ -126,7 +123,7 @@ func TestLogIsJSON(t *testing.T) {
 	t.Parallel()
 	p := grown(t)
 	member := p.spawn()
-	waitFor(t, "readiness", p.ready)
+	awaitReady(p)
 	must(t, member.Process.Signal(os.Interrupt))
 	_ = member.Wait()
 	if len(member.ErrOut) == 0 {

@@ -19,11 +19,7 @@ import (
 // left of it.
 func (s snapshotOf) prove(t *testing.T, want restore.Expected) (restore.Proof, error) {
 	t.Helper()
-	dir := t.TempDir()
-	file := filepath.Join(dir, "snapshot.db")
-	must(t, os.WriteFile(file, s.content, 0o600))
-	tmp := filepath.Join(dir, "tmp")
-	must(t, os.Mkdir(tmp, 0o700))
+	file, tmp := s.file(t), t.TempDir()
 	must(t, os.MkdirAll(filepath.Join(tmp, "prove", "data"), 0o700)) // of one that was killed
 	log := zap.NewNop()
 	if os.Getenv("MEMBER_TEST_LOG") != "" {
@@ -64,9 +60,7 @@ func TestProve(t *testing.T) {
 		return c.Delete()
 	})
 	noMeta := l.edited(t, func(tx *bbolt.Tx) error { return tx.DeleteBucket(volume.KeyBucket) })
-	newer := l.edited(t, func(tx *bbolt.Tx) error {
-		return tx.Bucket(volume.ClusterBucket).Put([]byte("clusterVersion"), []byte("3.8.0"))
-	})
+	newer := l.edited(t, putting(volume.ClusterBucket, "clusterVersion", "3.8.0"))
 	for name, c := range map[string]struct {
 		s        snapshotOf
 		want     restore.Expected
@@ -135,9 +129,7 @@ func TestProveDamaged(t *testing.T) {
 func TestProveNotTried(t *testing.T) {
 	t.Parallel()
 	s := source(t)
-	dir := t.TempDir()
-	file := filepath.Join(dir, "snapshot.db")
-	must(t, os.WriteFile(file, s.content, 0o600))
+	file, dir := s.file(t), t.TempDir()
 	for name, p := range map[string]restore.Prove{
 		"no file":          {Snapshot: file + "x", SHA256: s.sha256, Dir: dir},
 		"no directory":     {Snapshot: file, SHA256: s.sha256, Dir: filepath.Join(dir, "missing")},

@@ -48,8 +48,7 @@ func TestRaiseCommit(t *testing.T) {
 					t.Errorf("afterwards: %+v", after)
 				}
 			}
-			p.start()
-			waitFor(t, "readiness", p.ready)
+			startReady(p)
 		})
 	}
 }

@@ -12,17 +12,13 @@ import (
 // dropped them from memory by then, and raft panics for want of them.
 func TestTheOnlyMemberRestarts(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	client := p.etcd()
 	for i := range 300 {
-		_, err := client.Put(t.Context(), fmt.Sprintf("k%d", i), "v")
-		must(t, err)
+		putKey(t, client, fmt.Sprintf("k%d", i), "v")
 	}
 	for range 10 {
-		must(t, p.stop())
-		p.start()
-		waitFor(t, "readiness", p.ready)
+		p.restart()
 	}
 	got, err := p.etcd().Get(t.Context(), "k299")
 	must(t, err)

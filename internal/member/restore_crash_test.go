@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -82,8 +81,7 @@ func (what restoring) begin(a *Member, volume string) error {
 func TestRestoreKilledAtEachChange(t *testing.T) {
 	t.Parallel()
 	s := source(t)
-	file := filepath.Join(t.TempDir(), "snapshot.db")
-	must(t, os.WriteFile(file, s.content, 0o600))
+	file := s.file(t)
 	sweep(t, 6, func(t *testing.T, n int) bool {
 		at := restoreKilled(t, s, file, traced{At: n}, 1+n%17)
 		return !strings.Contains(at, " data/") // by then etcd runs, and changes its data itself
@@ -102,8 +100,7 @@ func TestRestoreKilledAtEachChange(t *testing.T) {
 // finishes it.
 func restoreKilled(t *testing.T, s snapshotOf, file string, first traced, second int) (at string) {
 	t.Helper()
-	p := newPod(t, newAuthorities(t), "demo-0")
-	plain(&p.config)
+	p := newPod(t, newAuthorities(t), "demo-0", plain)
 	variable := restoreVariable + "=" + encode(t, restoring{
 		Config: p.config, File: file, Request: s.request(""),
 		Authorize: memberapi.AuthorizeRequest{Token: "token", Members: []memberapi.Peer{p.peer()}, Restore: s.restore()},

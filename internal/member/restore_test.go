@@ -53,13 +53,9 @@ func restoreInto(t *testing.T, some, all []*pod, s snapshotOf, restore *memberap
 		must(t, err)
 	}
 	for _, p := range some {
-		waitFor(t, "restored "+string(p.config.Name), func() bool { return p.report().State == memberapi.StateRunning })
-		_, err := p.formed()
-		must(t, err)
+		p.await(memberapi.StateRunning)
 	}
-	for _, p := range some {
-		waitFor(t, "readiness of "+string(p.config.Name), p.ready)
-	}
+	confirm(t, some)
 }
 
 // lived is a cluster of one that has seen everything there is to see.
@@ -75,8 +71,7 @@ type lived struct {
 
 func live(t *testing.T) lived {
 	t.Helper()
-	p := newCluster(t, 1)[0] // with TLS: a certificate of root is root where auth is enabled
-	form(t, []*pod{p})
+	p := formedOne(t) // with TLS: a certificate of root is root where auth is enabled
 	c := p.etcd()
 	fill(t, p, 40, 100)
 	_, err := c.Delete(t.Context(), "filled-7")
@@ -188,7 +183,7 @@ func checkRestored(t *testing.T, pods []*pod, l lived, first int64) {
 	if left.TTL < 3000 || len(left.Keys) != 1 || string(left.Keys[0]) != "leased" {
 		t.Errorf("the lease is %+v", left)
 	}
-	stranger := etcdClientAs(t, "stranger", pods[0])
+	stranger := etcdClientWith(t, pods[0].as.client.client("stranger"), pods[0])
 	if _, err := stranger.Get(t.Context(), "leased"); err == nil {
 		t.Error("a stranger is served, so authentication is off")
 	}
@@ -206,21 +201,9 @@ func checkRevisions(t *testing.T, p *pod, l lived) {
 	if _, err := c.Get(t.Context(), "leased", clientv3.WithRev(l.revision)); !errors.Is(err, rpctypes.ErrCompacted) {
 		t.Errorf("a read of before: %v", err)
 	}
-	put, err := c.Put(t.Context(), "after", "v")
-	must(t, err)
-	if put.Header.Revision != l.revision+bump+1 {
-		t.Errorf("the next write has revision %d", put.Header.Revision)
+	if next := putKey(t, c, "after", "v"); next != l.revision+bump+1 {
+		t.Errorf("the next write has revision %d", next)
 	}
-}
-
-func etcdClientAs(t *testing.T, name string, p *pod) *clientv3.Client {
-	t.Helper()
-	c, err := clientv3.New(clientv3.Config{
-		Endpoints: []string{p.config.ClientURL}, DialTimeout: 5 * time.Second, Logger: zap.NewNop(), TLS: p.as.client.client(name),
-	})
-	must(t, err)
-	t.Cleanup(func() { _ = c.Close() })
-	return c
 }
 
 // The restored cluster has the old one's names and addresses. A member of the old
@@ -228,8 +211,7 @@ func etcdClientAs(t *testing.T, name string, p *pod) *clientv3.Client {
 // place may be restored later.
 func TestRestoredClusterTurnsTheOldAway(t *testing.T) {
 	t.Parallel()
-	old := newCluster(t, 3, plain)
-	form(t, old)
+	old := formedCluster(t, 3, plain)
 	fill(t, old[0], 10, 10)
 	s := take(t, old[0])
 	must(t, stop(old...))
@@ -247,8 +229,7 @@ func TestRestoredClusterTurnsTheOldAway(t *testing.T) {
 	}
 	restoreInto(t, pods[:2], pods, s, s.restore())
 	waitFor(t, "the old member to be turned away", func() bool { return says(logged, "cluster ID mismatch") })
-	_, err := pods[0].etcd().Put(t.Context(), "new", "v")
-	must(t, err)
+	putKey(t, pods[0].etcd(), "new", "v")
 	if r := old[2].report(); r.Etcd == nil || r.Etcd.Leader != 0 || r.Etcd.Revision != 11 {
 		t.Errorf("the old member: %+v", r.Etcd)
 	}
@@ -301,7 +282,7 @@ func TestRestoreRefused(t *testing.T) {
 	refusedWith(t, grant(func(r *memberapi.Restore) { r.BumpRevisions++ }), "other data")
 	_, err = p.authorizeTo("token", pods, nil)
 	refusedWith(t, err, "other data")
-	waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+	p.await(memberapi.StateRunning)
 	_, err = p.stage(s)
 	refusedWith(t, err, "in use")
 }
@@ -314,18 +295,14 @@ func TestRestoreOfOtherReleases(t *testing.T) {
 	p := newCluster(t, 1, plain)[0]
 	_, err := p.stage(s)
 	must(t, err)
-	newer := s.edited(t, func(tx *bbolt.Tx) error {
-		return tx.Bucket(volume.ClusterBucket).Put([]byte("clusterVersion"), []byte("3.8.0"))
-	})
+	newer := s.edited(t, putting(volume.ClusterBucket, "clusterVersion", "3.8.0"))
 	edit(t, p.layout().SnapshotFile(s.sha256), func([]byte) []byte { return newer.content })
 	_, err = p.authorizeTo("token", []*pod{p}, s.restore())
 	var refused *memberapi.Refusal
 	if !errors.As(err, &refused) || refused.Reason != memberapi.ReasonNewerData {
 		t.Errorf("got %v", err)
 	}
-	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Volume.Contents != memberapi.ContentsEmpty {
-		t.Errorf("got %+v", r)
-	}
+	p.wantUntouched()
 }
 
 // A file that was spoilt where it lay while no member ran is found by its sum, nothing
@@ -345,8 +322,7 @@ func TestRestoreOfAChangedFile(t *testing.T) {
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Snapshot != nil || r.Volume.Contents != memberapi.ContentsEmpty || r.Etcd != nil {
 		t.Errorf("got %+v", r)
 	}
-	_, err = p.control().Discard(t.Context(), memberapi.DiscardRequest{VolumeID: p.report().Volume.ID, Token: "token"})
-	must(t, err)
+	must(t, p.discard("token"))
 	_, err = p.stage(s)
 	must(t, err)
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil {
@@ -354,7 +330,7 @@ func TestRestoreOfAChangedFile(t *testing.T) {
 	}
 	_, err = p.authorizeTo("token", []*pod{p}, s.restore())
 	must(t, err)
-	waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+	p.await(memberapi.StateRunning)
 }
 
 // A restored bootstrap can be discarded until something is written to it.
@@ -362,20 +338,16 @@ func TestRestoredBootstrapIsDiscarded(t *testing.T) {
 	t.Parallel()
 	s := source(t)
 	p := newCluster(t, 1, plain)[0]
-	discard := func() error {
-		_, err := p.control().Discard(t.Context(), memberapi.DiscardRequest{VolumeID: p.report().Volume.ID, Token: "token"})
-		return err
-	}
 	begin := func() {
 		t.Helper()
 		_, err := p.stage(s)
 		must(t, err)
 		_, err = p.authorizeTo("token", []*pod{p}, s.restore())
 		must(t, err)
-		waitFor(t, "etcd to run", func() bool { return p.report().State == memberapi.StateRunning })
+		p.await(memberapi.StateRunning)
 	}
 	begin()
-	must(t, discard())
+	must(t, p.discard("token"))
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Snapshot != nil {
 		t.Errorf("after the discard: %+v", r)
 	}
@@ -384,5 +356,5 @@ func TestRestoredBootstrapIsDiscarded(t *testing.T) {
 	defer cancel()
 	_, err := p.etcd().Put(ctx, "k", "v")
 	must(t, err)
-	refusedWith(t, discard(), "Keys were written")
+	refusedWith(t, p.discard("token"), "Keys were written")
 }

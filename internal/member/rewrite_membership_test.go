@@ -12,7 +12,6 @@ import (
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/etcdutl/v3/snapshot"
-	"go.etcd.io/etcd/server/v3/etcdserver/api/membership"
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/etcd"
@@ -60,11 +59,7 @@ func applied(tx *bbolt.Tx, authorized memberapi.Authorization) error {
 
 // theSame makes a database list the members of a bootstrap, and no others.
 func theSame(tx *bbolt.Tx, authorized memberapi.Authorization) error {
-	urls, err := volume.PeerURLs(authorized.Members)
-	if err != nil {
-		return err
-	}
-	cluster, err := membership.NewClusterFromURLsMap(zap.NewNop(), authorized.Token, urls)
+	cluster, err := volume.FoundingCluster(authorized, zap.NewNop())
 	if err != nil {
 		return err
 	}
@@ -91,8 +86,7 @@ func founding(t *testing.T, n int, how memberapi.Restore) memberapi.Authorizatio
 func checkRewritten(t *testing.T, s snapshotOf, authorized memberapi.Authorization) {
 	t.Helper()
 	peer, log := volume.Layout(t.TempDir()), zap.NewNop()
-	file := filepath.Join(peer.Root(), "snapshot.db")
-	must(t, os.WriteFile(file, s.content, 0o600))
+	file := s.file(t)
 	urls, err := volume.PeerURLs(authorized.Members)
 	must(t, err)
 	name := string(authorized.Members[0].Name)
@@ -103,10 +97,7 @@ func checkRewritten(t *testing.T, s snapshotOf, authorized memberapi.Authorizati
 	}))
 	members, err := volume.FoundingIDs(authorized)
 	must(t, err)
-	db, err := bbolt.Open(peer.Database(), 0o600, nil)
-	must(t, err)
-	must(t, db.Update(func(tx *bbolt.Tx) error { return restore.RemoveOldCluster(tx, members) }))
-	must(t, db.Close())
+	update(t, peer.Database(), func(tx *bbolt.Tx) error { return restore.RemoveOldCluster(tx, members) })
 	want := everything(t, peer, len(members))
 	for _, turn := range []string{"at once", "after it was cut short"} {
 		l := volume.Layout(t.TempDir())
@@ -143,7 +134,7 @@ func everything(t *testing.T, l volume.Layout, members int) map[string]string {
 		entries, err := os.ReadDir(dir)
 		must(t, err)
 		for _, e := range entries {
-			if path := filepath.Join(dir, e.Name()); !e.IsDir() && path != l.Database() && filepath.Ext(path) != ".tmp" && e.Name() != "snapshot.db" {
+			if path := filepath.Join(dir, e.Name()); !e.IsDir() && path != l.Database() && filepath.Ext(path) != ".tmp" {
 				content, err := os.ReadFile(path)
 				must(t, err)
 				if filepath.Ext(path) == ".snap" && members > 1 { // etcd lists them in the order of a map

@@ -2,7 +2,6 @@ package member
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"net"
 	"testing"
 
@@ -46,12 +45,7 @@ func TestSharedAuthority(t *testing.T) {
 			if tc.peer {
 				ips = append(ips, net.ParseIP(p.host))
 			}
-			certPEM, keyPEM := as.peer.leaf("somebody", ips...)
-			pair, err := tls.X509KeyPair(certPEM, keyPEM)
-			must(t, err)
-			roots := x509.NewCertPool()
-			roots.AddCert(as.peer.cert)
-			conn, err := tls.Dial("tcp", listener.Addr().String(), &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, Certificates: []tls.Certificate{pair}})
+			conn, err := tls.Dial("tcp", listener.Addr().String(), as.peer.client("somebody", ips...))
 			if err == nil {
 				_ = conn.Close()
 			}

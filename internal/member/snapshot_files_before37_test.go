@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -29,8 +28,7 @@ func TestSnapshotFilesDamaged(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newCluster(t, 1, plain, func(c *server.Config) { c.Options = []string{"snapshot-count=10"} })[0]
-			form(t, []*pod{p})
+			p := formedOne(t, plain, setting("snapshot-count=10"))
 			fill(t, p, 60, 10)
 			must(t, p.stop())
 			files, err := filepath.Glob(filepath.Join(p.layout().SnapDir(), "*.snap"))
@@ -39,8 +37,7 @@ func TestSnapshotFilesDamaged(t *testing.T) {
 				t.Fatalf("it made %d snapshots", len(files))
 			}
 			spoil(t, files)
-			p.start()
-			waitFor(t, "readiness", p.ready)
+			startReady(p)
 			got, err := p.etcd().Get(t.Context(), fmt.Sprintf("filled-%d", 59))
 			must(t, err)
 			if len(got.Kvs) != 1 {

@@ -17,7 +17,6 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
-	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/memberclient"
@@ -45,18 +44,37 @@ func take(t *testing.T, p *pod) snapshotOf {
 	return sealed(content)
 }
 
+// file writes the snapshot into a directory of its own.
+func (s snapshotOf) file(t *testing.T) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "snapshot.db")
+	must(t, os.WriteFile(path, s.content, 0o600))
+	return path
+}
+
 // edited is the snapshot with another database, sealed anew as etcd does it.
 func (s snapshotOf) edited(t *testing.T, edit func(*bbolt.Tx) error) snapshotOf {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "db")
 	must(t, os.WriteFile(path, s.content[:len(s.content)-sha256.Size], 0o600))
+	update(t, path, edit)
+	content, err := os.ReadFile(path)
+	must(t, err)
+	return resealed(content)
+}
+
+// update changes a database that nobody has open.
+func update(t *testing.T, path string, edit func(*bbolt.Tx) error) {
+	t.Helper()
 	db, err := bbolt.Open(path, 0o600, nil)
 	must(t, err)
 	must(t, db.Update(edit))
 	must(t, db.Close())
-	content, err := os.ReadFile(path)
-	must(t, err)
-	return resealed(content)
+}
+
+// putting is the change that writes one entry.
+func putting(bucket []byte, key, value string) func(*bbolt.Tx) error {
+	return func(tx *bbolt.Tx) error { return tx.Bucket(bucket).Put([]byte(key), []byte(value)) }
 }
 
 func resealed(content []byte) snapshotOf {
@@ -85,10 +103,9 @@ func (p *pod) snapshotFiles() []string {
 }
 
 // source returns a snapshot of a cluster of one that holds keys.
-func source(t *testing.T, change ...func(*server.Config)) snapshotOf {
+func source(t *testing.T) snapshotOf {
 	t.Helper()
-	p := newCluster(t, 1, append(change, plain)...)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	fill(t, p, 50, 100)
 	s := take(t, p)
 	must(t, p.stop())
@@ -108,7 +125,7 @@ func (u unread) Read([]byte) (int, error) {
 func TestSnapshotIsStaged(t *testing.T) {
 	t.Parallel()
 	s := source(t)
-	other := s.edited(t, func(tx *bbolt.Tx) error { return tx.Bucket([]byte("alarm")).Put([]byte("k"), []byte("v")) })
+	other := s.edited(t, putting([]byte("alarm"), "k", "v"))
 	p := newCluster(t, 1, plain)[0]
 	check := func(want snapshotOf) {
 		t.Helper()
@@ -230,15 +247,10 @@ func TestSnapshotCutShort(t *testing.T) {
 	nothing()
 
 	must(t, p.stop())
-	member := p.spawn()
-	waitFor(t, "the member", func() bool {
-		r, err := p.control().Report(t.Context())
-		return err == nil && r.State == memberapi.StateWaiting
-	})
+	member := p.spawnUntil(memberapi.StateWaiting)
 	body = s.gated()
 	ended = p.beginToStage(s, body)
-	must(t, member.Process.Kill())
-	_ = member.Wait()
+	member.kill(t)
 	body.half <- nil
 	if err := <-ended; err == nil {
 		t.Error("a kill was no failure")
@@ -255,9 +267,6 @@ func TestSnapshotCutShort(t *testing.T) {
 func TestSnapshotRefused(t *testing.T) {
 	t.Parallel()
 	s := source(t)
-	put := func(bucket, key []byte, value string) func(*bbolt.Tx) error {
-		return func(tx *bbolt.Tx) error { return tx.Bucket(bucket).Put(key, []byte(value)) }
-	}
 	spoilt := bytes.Clone(s.content)
 	spoilt[len(spoilt)/2] ^= 1
 	garbage := bytes.Repeat([]byte("garbage!"), 4096)
@@ -277,9 +286,9 @@ func TestSnapshotRefused(t *testing.T) {
 		"cut short and sealed":    {resealed(bytes.Clone(s.content[:8192])), nil, memberapi.ReasonCorruptSnapshot, "cannot be read"},
 		"no keys": {s.edited(t, func(tx *bbolt.Tx) error { return tx.DeleteBucket(volume.KeyBucket) }), nil,
 			memberapi.ReasonCorruptSnapshot, "it has no keys"},
-		"a newer storage version": {s.edited(t, put(volume.MetaBucket, []byte("storageVersion"), "3.8.0")), nil, memberapi.ReasonNewerData, "written by etcd 3.8"},
-		"a newer cluster version": {s.edited(t, put(volume.ClusterBucket, []byte("clusterVersion"), "3.8.0")), nil, memberapi.ReasonNewerData, "written by etcd 3.8"},
-		"a much older one":        {s.edited(t, put(volume.ClusterBucket, []byte("clusterVersion"), "3.3.0")), nil, memberapi.ReasonOlderData, "written by etcd 3.3"},
+		"a newer storage version": {s.edited(t, putting(volume.MetaBucket, "storageVersion", "3.8.0")), nil, memberapi.ReasonNewerData, "written by etcd 3.8"},
+		"a newer cluster version": {s.edited(t, putting(volume.ClusterBucket, "clusterVersion", "3.8.0")), nil, memberapi.ReasonNewerData, "written by etcd 3.8"},
+		"a much older one":        {s.edited(t, putting(volume.ClusterBucket, "clusterVersion", "3.3.0")), nil, memberapi.ReasonOlderData, "written by etcd 3.3"},
 		"no room":                 {s, func(r *memberapi.SnapshotRequest) { r.Size = 1<<40 + sha256.Size }, memberapi.ReasonNoRoom, "it takes 1048576 MiB"},
 	} {
 		req := c.s.request(p.report().Volume.ID)

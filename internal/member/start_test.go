@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"sync"
+	"syscall"
 	"testing"
 )
 
@@ -137,6 +138,20 @@ func launch(t *testing.T, binary string, variables ...string) *process {
 type exitCode int
 
 func (c exitCode) Error() string { return fmt.Sprintf("exit code %d", int(c)) }
+
+// terminate ends the process as the kubelet does. It has to end well.
+func (p *process) terminate(t *testing.T) {
+	t.Helper()
+	must(t, p.Signal(syscall.SIGTERM))
+	must(t, p.Wait())
+}
+
+// kill ends the process at once.
+func (p *process) kill(t *testing.T) {
+	t.Helper()
+	must(t, p.Kill())
+	_ = p.Wait() // it was killed
+}
 
 // Wait returns once the process has ended. What it said is known from then on.
 func (p *process) Wait() error {

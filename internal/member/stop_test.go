@@ -73,8 +73,7 @@ func TestStopHandsLeadershipOver(t *testing.T) {
 	for name, change := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": plain} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			pods := newCluster(t, 3, change, calm, func(c *server.Config) { c.Drain = 200 * time.Millisecond })
-			form(t, pods)
+			pods := formedCluster(t, 3, change, calm, func(c *server.Config) { c.Drain = 200 * time.Millisecond })
 			stopsAsLeader(t, pods)
 		})
 	}
@@ -109,8 +108,7 @@ func stopsAsLeader(t *testing.T, pods []*pod) {
 	if took > 6*time.Second { // etcd alone takes seven
 		t.Errorf("the open watch held the stop up for %v", took)
 	}
-	_, err := others[0].etcd().Put(t.Context(), "watched", "after")
-	must(t, err)
+	putKey(t, others[0].etcd(), "watched", "after")
 	if event := <-watch; event.Err() != nil || len(event.Events) != 1 {
 		t.Errorf("the watch did not go on at another member: %+v", event)
 	}
@@ -135,8 +133,7 @@ func watchThrough(t *testing.T, ctx context.Context, p *pod, others []*pod) clie
 
 func TestSecondSignalEndsTheDrain(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain, func(c *server.Config) { c.Drain = time.Hour })[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain, func(c *server.Config) { c.Drain = time.Hour })
 	p.cancel()
 	waitFor(t, "the drain", func() bool { return p.member.Report().State == memberapi.StateStopping })
 	if _, err := p.etcd().Put(t.Context(), "k", "v"); err != nil {
@@ -152,8 +149,7 @@ func TestSecondSignalEndsTheDrain(t *testing.T) {
 // Without a quorum a member is live and not ready, and stops at once.
 func TestWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	must(t, stop(pods[1:]...))
 	p := pods[0]
 	waitFor(t, "unreadiness", func() bool { return !p.ready() })
@@ -195,8 +191,7 @@ func removeByID(t *testing.T, id uint64, through *pod) {
 
 func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	_, followers := leaderOf(t, pods)
 	removeMember(t, followers[0], followers[1])
 	checkRemoved(t, followers[0])
@@ -208,8 +203,7 @@ func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 // One that was down when it was removed learns it from its peers.
 func TestMemberRemovedWhileDown(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	_, followers := leaderOf(t, pods)
 	gone := followers[0]
 	id := uint64(gone.report().Etcd.MemberID)
@@ -221,7 +215,7 @@ func TestMemberRemovedWhileDown(t *testing.T) {
 
 func checkRemoved(t *testing.T, p *pod) {
 	t.Helper()
-	waitFor(t, "the removal to be seen", func() bool { return p.report().State == memberapi.StateRemoved })
+	p.await(memberapi.StateRemoved)
 	if r := p.report(); r.Etcd != nil || r.Message == "" {
 		t.Errorf("got %+v", r)
 	}

@@ -9,11 +9,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/quorate/quorate/internal/member/server"
-	"github.com/quorate/quorate/internal/member/volume"
-
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/test/promise"
 )
@@ -69,23 +67,15 @@ func (k *acknowledged) write(ctx context.Context, t *testing.T, p *pod) {
 
 // crashed is a cluster of three whose processes were killed at once, while clients
 // wrote through the first one.
-func crashed(t *testing.T, change ...func(*server.Config)) ([]*pod, *acknowledged) {
+func crashed(t *testing.T) ([]*pod, *acknowledged) {
 	t.Helper()
 	as := newAuthorities(t)
 	pods, processes := make([]*pod, 3), make([]*process, 3)
 	for i := range pods {
-		pods[i] = newPod(t, as, fmt.Sprintf("demo-%d", i))
-		for _, f := range append(change, plain) {
-			f(&pods[i].config)
-		}
 		// etcd starts alone from what the database has applied, if that is more than what
 		// the log says is committed: here it never is.
-		pods[i].config.Options = []string{"backend-batch-interval=10m", "backend-batch-limit=10000000"}
-		processes[i] = pods[i].spawn()
-		waitFor(t, "the member", func() bool {
-			r, err := pods[i].control().Report(t.Context())
-			return err == nil && r.State == memberapi.StateWaiting
-		})
+		pods[i] = newPod(t, as, fmt.Sprintf("demo-%d", i), plain, setting("backend-batch-interval=10m", "backend-batch-limit=10000000"))
+		processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
 	}
 	form(t, pods)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -165,8 +155,7 @@ func (p *pod) authorization() memberapi.Authorization {
 // restart, and the same grant again changes nothing.
 func TestSurviveOnce(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	p := pods[0]
 	must(t, stop(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
@@ -184,24 +173,20 @@ func TestSurviveOnce(t *testing.T) {
 	waitFor(t, "readiness of the new member", joined.ready)
 	_, err = p.control().ForceNewCluster(t.Context(), req)
 	must(t, err)
-	must(t, p.stop())
-	p.start()
-	waitFor(t, "readiness after a restart", p.ready)
+	p.restart()
 	list, err := p.etcd().MemberList(t.Context())
 	must(t, err)
 	if len(list.Members) != 2 || p.report().Volume.Survived != "lost" {
 		t.Errorf("members %v", list.Members)
 	}
-	_, err = p.etcd().Put(t.Context(), "k", "v")
-	must(t, err)
+	putKey(t, p.etcd(), "k", "v")
 	sameKeys(t, []*pod{p, joined})
 }
 
 // Halted is for as long as the operator wants, and only without a quorum.
 func TestHalt(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
-	form(t, pods)
+	pods := formedCluster(t, 3, plain)
 	p := pods[0]
 	_, err := p.halt("lost")
 	refusedWith(t, err, "has a quorum")
@@ -246,7 +231,7 @@ func TestHalt(t *testing.T) {
 	for _, other := range pods[1:] {
 		other.start()
 	}
-	waitFor(t, "readiness", p.ready)
+	awaitReady(p)
 	if r := p.report(); r.Volume.Halted != "" || r.Log != nil || r.Listed != nil || r.Etcd.Voters != 3 {
 		t.Errorf("after the halt: %+v", r)
 	}
@@ -317,9 +302,7 @@ type casualty struct {
 // and finishes it. It returns false once the first kill comes too late.
 func (c *casualty) survivesKill(t *testing.T, first traced, second int) bool {
 	t.Helper()
-	p := newPod(t, c.as, string(c.config.Name))
-	plain(&p.config)
-	p.config.Options = c.config.Options
+	p := newPod(t, c.as, string(c.config.Name), plain, setting(c.config.Options...))
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))
 	record := volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Owner: volume.HostOf(p.config.PeerURL), Authorized: &c.authorization, HadData: true, Halted: "lost",
 		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: memberapi.LogPosition{Term: c.log.LastTerm, Index: c.log.Last}}}

@@ -28,8 +28,7 @@ func (p *pod) prepareFor(to string) (memberapi.PrepareRequest, memberapi.Report)
 // It outlives the member, and goes when the step is over.
 func TestPrepare(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	fill(t, p, 20, 100)
 	req, r := p.prepareFor("3.9")
 	if r.Step.State != memberapi.StepReady || r.Volume.Kept != "3.9" {
@@ -56,8 +55,7 @@ func TestPrepare(t *testing.T) {
 
 	must(t, p.stop())
 	must(t, os.WriteFile(p.layout().KeptFile("3.9")+".tmp", []byte("cut short"), 0o600))
-	p.start()
-	waitFor(t, "readiness", p.ready)
+	startReady(p)
 	if r := p.report(); r.Step != nil || r.Volume.Kept != "3.9" {
 		t.Errorf("after a restart it reports %+v, kept before %q", r.Step, r.Volume.Kept)
 	}

@@ -17,8 +17,7 @@ func init() { wal.SegmentSizeBytes = segmentSize }
 // On data of the v2 API 3.6 does not start: no step there begins.
 func TestDataOfTheV2API(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	form(t, []*pod{p})
+	p := formedOne(t, plain)
 	server := p.member.View().Server.Server
 	put := func(method string) {
 		_, err := server.Do(t.Context(), etcdserverpb.Request{Method: method, Path: "/1/old", Val: "v"})
