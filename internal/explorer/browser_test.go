@@ -68,9 +68,7 @@ func serve(t *testing.T, door *Local) *browser {
 		}
 	})
 	jar, err := cookiejar.New(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return &browser{t, &http.Client{Jar: jar}, door, "http://" + door.Listener.Addr().String(), log}
 }
 
@@ -82,6 +80,13 @@ func open(t *testing.T, door *Local) *browser {
 		t.Fatalf("the link: %d\n%s", status, text)
 	}
 	return b
+}
+
+// browse runs an etcd of one member, and has a visitor at its door.
+func browse(t *testing.T) (*browser, *clientv3.Client) {
+	t.Helper()
+	place, etcd, _ := cluster(t, "a")
+	return open(t, &Local{Places: []Place{place}}), etcd
 }
 
 // ask sends a request and gives its answer. Headers are written as "Name: value".
@@ -101,15 +106,11 @@ func (b *browser) begin(method, path string, body any, headers ...string) *http.
 	var sent io.Reader
 	if body != nil {
 		text, err := json.Marshal(body)
-		if err != nil {
-			b.Fatal(err)
-		}
+		must(b.T, err)
 		sent = bytes.NewReader(text)
 	}
 	request, err := http.NewRequestWithContext(b.Context(), method, b.base+path, sent)
-	if err != nil {
-		b.Fatal(err)
-	}
+	must(b.T, err)
 	for _, header := range headers {
 		name, value, _ := strings.Cut(header, ": ")
 		request.Header.Set(name, value)
@@ -170,6 +171,13 @@ func linesOf[T any](b *browser, what string, pairs ...string) []T {
 	return all
 }
 
+// change sends a request that must change a key.
+func (b *browser) change(method, what string, body any) {
+	b.Helper()
+	status, text := b.ask(method, at(what), body)
+	decoded[Changed](b, status, text)
+}
+
 // refused is the Error of a request that must fail.
 func (b *browser) refused(method, path string, body any) Error {
 	b.Helper()
@@ -193,9 +201,7 @@ func cluster(t *testing.T, names ...string) (Place, *clientv3.Client, []*realetc
 		endpoints = append(endpoints, m.Client)
 	}
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: endpoints})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(func() { _ = etcd.Close() })
 	return Place{Target: Target{ID: "etcd", Title: "etcd", Reveals: true}, Connect: func(ctx context.Context) (*keyspace.Client, error) {
 		return keyspace.Open(ctx, keyspace.Target{Endpoints: endpoints})
@@ -209,4 +215,11 @@ func putKey(t *testing.T, etcd *clientv3.Client, key, value string) int64 {
 		t.Fatalf("write %.60q: %v", key, err)
 	}
 	return answer.Header.Revision
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -103,8 +103,7 @@ func (c *call) answer(right Right, answer func(*call) error) (err error) {
 	}
 	// Whoever closes a page says nothing of etcd.
 	release(err == nil || ctx.Err() != nil || errorOf(err).Code != Unavailable)
-	var conflict *keyspace.Conflict
-	if errors.As(err, &conflict) {
+	if conflict, ok := errors.AsType[*keyspace.Conflict](err); ok {
 		return c.conflict(conflict)
 	}
 	return err
@@ -128,8 +127,7 @@ func (c *call) review(ctx context.Context, end context.CancelCauseFunc) {
 		if err == nil {
 			_, err = visitor.Place(ctx, c.place.ID, Read)
 		}
-		var refused *Error
-		if errors.As(err, &refused) && refused.Code != Unavailable {
+		if refused, ok := errors.AsType[*Error](err); ok && refused.Code != Unavailable {
 			end(refused)
 			return
 		}
@@ -138,8 +136,7 @@ func (c *call) review(ctx context.Context, end context.CancelCauseFunc) {
 
 // endedBy says why a request was ended from here; nil if it was not.
 func (c *call) endedBy() error {
-	var refused *Error
-	if errors.As(context.Cause(c.r.Context()), &refused) {
+	if refused, ok := errors.AsType[*Error](context.Cause(c.r.Context())); ok {
 		return refused
 	}
 	return nil

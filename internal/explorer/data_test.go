@@ -20,8 +20,7 @@ import (
 // Any bytes come through as they are, as keys and as values.
 func TestAnyBytes(t *testing.T) {
 	t.Parallel()
-	place, etcd, _ := cluster(t, "a")
-	b := open(t, &Local{Places: []Place{place}})
+	b, etcd := browse(t)
 	large := strings.Repeat("x\x00", 3<<18-200) // as large as etcd takes it
 	for name, value := range map[string]string{
 		"\x00\xff": "\x00\x01\xff", "empty": "", "large": large, "a b?&#%2F": "ä\r\n", `<img src=x onerror=alert(1)>`: `</script><script>alert(1)</script>`, "json": "[\"\xff\"]",
@@ -46,8 +45,7 @@ func TestAnyBytes(t *testing.T) {
 			continue
 		}
 		edit := Edit{Key: v.Key, Modified: v.Modified, Bytes: encode("\x00" + value)}
-		status, text := b.ask("PUT", at("value"), edit)
-		decoded[Changed](b, status, text)
+		b.change("PUT", "value", edit)
 		if v = get[Value](b, "value", "key", key); v.Bytes != edit.Bytes || v.Format != "binary" {
 			t.Errorf("%.40q became %.300v", key, v)
 		}
@@ -64,8 +62,7 @@ func TestAnyBytes(t *testing.T) {
 // A key may be as large as etcd takes it.
 func TestLargestKey(t *testing.T) {
 	t.Parallel()
-	place, etcd, _ := cluster(t, "a")
-	b := open(t, &Local{Places: []Place{place}})
+	b, etcd := browse(t)
 	key := "large/" + strings.Repeat("\xff", 3<<19-100)
 	putKey(t, etcd, key, "1")
 	if lines := linesOf[LevelLine](b, "level", "prefix", "large/"); len(lines) != 2 || lines[0].Row == nil || encode(key[6:]) != lines[0].Row.Name {
@@ -79,15 +76,11 @@ func TestLargestKey(t *testing.T) {
 // A new key may end with a lease, if that has not ended before.
 func TestCreateWithLease(t *testing.T) {
 	t.Parallel()
-	place, etcd, _ := cluster(t, "a")
-	b := open(t, &Local{Places: []Place{place}})
+	b, etcd := browse(t)
 	lease, err := etcd.Grant(t.Context(), 600)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	edit := Edit{Key: encode("a"), Text: "1", Lease: leaseID(int64(lease.ID))}
-	status, text := b.ask("POST", at("value"), edit)
-	decoded[Changed](b, status, text)
+	b.change("POST", "value", edit)
 	if v := get[Value](b, "value", "key", "a"); v.Lease != edit.Lease {
 		t.Errorf("it ends with the lease %q", v.Lease)
 	}
@@ -102,8 +95,7 @@ func TestCreateWithLease(t *testing.T) {
 		t.Errorf("with two leases: %v", e)
 	}
 	edit.Lease = ""
-	status, text = b.ask("POST", at("value"), edit)
-	decoded[Changed](b, status, text)
+	b.change("POST", "value", edit)
 	b.refused("POST", at("value"), edit) // it is there: no lease stays of this attempt
 	v, all := get[Value](b, "value", "key", "a"), linesOf[Lease](b, "leases")
 	if len(all) != 1 || all[0].ID != v.Lease || all[0].Granted != 500 {
@@ -114,8 +106,7 @@ func TestCreateWithLease(t *testing.T) {
 // A level comes in pages of one revision, until that is compacted.
 func TestPages(t *testing.T) {
 	t.Parallel()
-	place, etcd, _ := cluster(t, "a")
-	b := open(t, &Local{Places: []Place{place}})
+	b, etcd := browse(t)
 	for i := range 150 {
 		putKey(t, etcd, fmt.Sprintf("k/%03d/x", i), "")
 	}
@@ -126,9 +117,7 @@ func TestPages(t *testing.T) {
 	}
 	now := putKey(t, etcd, "k/new", "")
 	next, err := decode("", end.Next)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	rest := func() (int, int64) {
 		t.Helper()
 		page := linesOf[LevelLine](b, "level", "prefix", "k/", "from", next, "revision", fmt.Sprint(end.Revision))
@@ -155,8 +144,7 @@ func TestPages(t *testing.T) {
 // Two people edit the same key.
 func TestConflict(t *testing.T) {
 	t.Parallel()
-	place, etcd, _ := cluster(t, "a")
-	b := open(t, &Local{Places: []Place{place}})
+	b, etcd := browse(t)
 	first := putKey(t, etcd, "a", "1")
 	edit := Edit{Key: encode("a"), Modified: first, Text: "2"}
 	status, text := b.ask("POST", at("preview"), edit)
@@ -169,8 +157,7 @@ func TestConflict(t *testing.T) {
 			t.Errorf("%s: %v", method, e)
 		}
 	}
-	status, text = b.ask("POST", at("rename"), Move{Key: encode("a"), Modified: second, Name: encode("b")})
-	decoded[Changed](b, status, text)
+	b.change("POST", "rename", Move{Key: encode("a"), Modified: second, Name: encode("b")})
 	if e := b.refused("PUT", at("value"), edit); e.Code != Conflict || e.Present != nil {
 		t.Errorf("what is gone: %v", e)
 	}
@@ -182,8 +169,7 @@ func TestConflict(t *testing.T) {
 // A deleted key is told from one that never was: its last value and its history are still there.
 func TestDeletedKey(t *testing.T) {
 	t.Parallel()
-	place, etcd, _ := cluster(t, "a")
-	b := open(t, &Local{Places: []Place{place}})
+	b, etcd := browse(t)
 	putKey(t, etcd, "a", "1")
 	last := putKey(t, etcd, "a", "2")
 	if _, err := etcd.Delete(t.Context(), "a"); err != nil {

@@ -22,8 +22,7 @@ func (c *call) body(into any) error {
 	from := json.NewDecoder(http.MaxBytesReader(c.w, c.r.Body, maxBody))
 	from.DisallowUnknownFields()
 	err := from.Decode(into)
-	var large *http.MaxBytesError
-	if errors.As(err, &large) {
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
 		return Refuse(Refused, "This is too large: a request has %d MiB at most here.", maxBody>>20)
 	}
 	if err != nil {

@@ -25,8 +25,7 @@ import (
 // Changes are told as they happen; of many, some, and how many others there were.
 func TestWatch(t *testing.T) {
 	t.Parallel()
-	place, etcd, _ := cluster(t, "a")
-	b := open(t, &Local{Places: []Place{place}})
+	b, etcd := browse(t)
 	from := putKey(t, etcd, "a/", "")
 	const many = 2000
 	for range many / 100 {
@@ -51,9 +50,7 @@ func TestWatch(t *testing.T) {
 			continue
 		}
 		var change Change
-		if err := json.Unmarshal([]byte(text), &change); err != nil {
-			t.Fatal(err)
-		}
+		must(t, json.Unmarshal([]byte(text), &change))
 		told, all = told+1, all+1+change.More
 		if change.Deleted {
 			break
@@ -86,9 +83,7 @@ func TestVisitorIsForgotten(t *testing.T) {
 	visitor := door.Client()
 	visitor.Timeout = 5 * reviewing
 	answer, err := visitor.Get(door.URL + at("watch"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = answer.Body.Close() }()
 	isForgotten.Store(true)
 	if text, err := io.ReadAll(answer.Body); err != nil || !strings.Contains(string(text), "event: failed\ndata: {\"code\":\"unknown\"") {
@@ -149,9 +144,7 @@ func TestDoorCloses(t *testing.T) {
 	t.Parallel()
 	for address, opens := range map[string]bool{"127.0.0.1:0": true, "0.0.0.0:0": false} {
 		listener, err := net.Listen("tcp", address)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		err = (&Local{Listener: listener, Idle: time.Millisecond}).Serve(t.Context())
 		if (err == nil) != opens {
 			t.Errorf("at %s: %v", address, err)
@@ -209,29 +202,19 @@ func TestSlowReaders(t *testing.T) {
 	t.Parallel()
 	place, etcd, _ := cluster(t, "a")
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	b := open(t, &Local{Places: []Place{place}, Listener: narrow{listener}})
 	putKey(t, etcd, "large", strings.Repeat("x", maxShown))
 	putKey(t, etcd, "small", "1")
 	address, err := url.Parse(b.base)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for range 2 * maxRead {
 		conn, err := net.Dial("tcp", address.Host)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		defer func() { _ = conn.Close() }()
-		if err := errors.Join(conn.SetDeadline(time.Now().Add(writing/2)), conn.(*net.TCPConn).SetReadBuffer(4<<10)); err != nil {
-			t.Fatal(err)
-		}
+		must(t, errors.Join(conn.SetDeadline(time.Now().Add(writing/2)), conn.(*net.TCPConn).SetReadBuffer(4<<10)))
 		_, err = fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: localhost\r\nCookie: %s\r\n\r\n", at("value", "key", "large"), b.Jar.Cookies(address)[0])
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if _, err := conn.Read(make([]byte, 1)); err != nil { // its answer has begun
 			t.Fatal(err)
 		}

@@ -47,7 +47,7 @@ func (c *call) level() error {
 	c.tell("list", page.Prefix)
 	shown, isLate := 0, false
 	look := func() {
-		ctx, cancel := c.within(levelTime)
+		ctx, cancel := context.WithTimeout(c.r.Context(), levelTime)
 		defer cancel()
 		page, err = c.Level(ctx, page, func(r keyspace.Row) {
 			if bad != nil {

@@ -1,10 +1,8 @@
 package explorer
 
 import (
-	"context"
 	"encoding/base64"
 	"strconv"
-	"time"
 )
 
 // encode writes any bytes in JSON and in URLs.
@@ -41,9 +39,4 @@ func (c *call) number(name string) (int64, error) {
 		return 0, Refuse(Invalid, "%s is no number.", name)
 	}
 	return n, nil
-}
-
-// within bounds a question in time.
-func (c *call) within(long time.Duration) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(c.r.Context(), long)
 }

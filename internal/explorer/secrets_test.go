@@ -77,8 +77,7 @@ func TestSecretsAreMasked(t *testing.T) {
 	if log := b.log.String(); !strings.Contains(log, `verb=reveal`) || !strings.Contains(log, folder+"secret") {
 		t.Errorf("the log does not say that it was revealed:\n%s", log)
 	}
-	status, text := b.ask("PUT", at("value"), Edit{Key: v.Key, Modified: v.Modified, Text: strings.ReplaceAll(v.Text, "aHVudGVyMg==", "bmV3")})
-	decoded[Changed](b, status, text)
+	b.change("PUT", "value", Edit{Key: v.Key, Modified: v.Modified, Text: strings.ReplaceAll(v.Text, "aHVudGVyMg==", "bmV3")})
 }
 
 // tells is how a text has "hunter" in it: as it is, or in base64, also within longer one and twice.
@@ -118,8 +117,6 @@ func secret(t *testing.T, value string, size int) string {
 func stored(t *testing.T, object runtime.Object) string {
 	t.Helper()
 	stored, err := runtime.Encode(protobuf.NewSerializer(scheme.Scheme, scheme.Scheme), object)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return string(stored)
 }

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -65,9 +66,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 // Handler is the page and its API.
 func (s *Server) Handler() http.Handler {
 	s.begin.Do(func() {
-		if s.Log == nil {
-			s.Log = slog.New(slog.DiscardHandler)
-		}
+		s.Log = cmp.Or(s.Log, slog.New(slog.DiscardHandler))
 		s.limits.init()
 	})
 	all := http.NewServeMux()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -223,10 +224,6 @@ func leaseID(id int64) string {
 
 // isRegistry reports whether a Kubernetes API server keeps this key. OpenShift's has other folders.
 func isRegistry(key string) bool {
-	for _, folder := range []string{"/registry/", "/kubernetes.io/", "/openshift.io/"} {
-		if strings.HasPrefix(key, folder) {
-			return true
-		}
-	}
-	return false
+	folders := []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(key, folder) })
 }

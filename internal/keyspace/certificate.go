@@ -65,10 +65,9 @@ func shakeHands(ctx context.Context, target Target, endpoint string) (isReached 
 	_ = conn.SetDeadline(time.Now().Add(2 * time.Second)) // one that is content waits for us
 	config := target.TLS.Clone()
 	config.NextProtos = []string{"h2"}
-	config.ServerName = cmp.Or(target.ServerName, config.ServerName, at.Hostname())
+	config.ServerName = cmp.Or(config.ServerName, at.Hostname())
 	_, err = tls.Client(conn, config).Read(make([]byte, 1))
-	var alert *net.OpError
-	if errors.As(err, &alert) && alert.Op == "remote error" {
+	if alert, ok := errors.AsType[*net.OpError](err); ok && alert.Op == "remote error" {
 		return true, alert.Err
 	}
 	return true, nil

@@ -27,9 +27,6 @@ type Target struct {
 	Endpoints []string
 	// TLS is nil for a cluster without it.
 	TLS *tls.Config
-	// ServerName is the name that the members' certificates are checked for, where the endpoints do
-	// not say it.
-	ServerName string
 	// Username and Password are for clusters with etcd's own users.
 	Username, Password string
 	// Dial connects to an endpoint's address; nil does so directly.
@@ -118,9 +115,6 @@ var soon = backoff.Config{BaseDelay: 500 * time.Millisecond, Multiplier: 1.6, Ji
 
 func open(target Target, config clientv3.Config) (*clientv3.Client, error) {
 	options := append([]grpc.DialOption{grpc.WithInitialWindowSize(window), grpc.WithInitialConnWindowSize(1 << 20)}, config.DialOptions...)
-	if target.ServerName != "" {
-		options = append(options, grpc.WithAuthority(target.ServerName))
-	}
 	if target.Dial != nil {
 		options = append(options, grpc.WithContextDialer(target.Dial))
 	}
@@ -233,8 +227,7 @@ func (c *Client) ask(ctx context.Context, question func(context.Context, *member
 
 // isAway tells a member that does not answer, or not yet, from one that refuses.
 func isAway(err error) bool {
-	var said rpctypes.EtcdError
-	if errors.As(err, &said) {
+	if said, ok := errors.AsType[rpctypes.EtcdError](err); ok {
 		return said.Code() == codes.Unavailable || errors.Is(err, rpctypes.Error(rpctypes.ErrGRPCNotSupportedForLearner))
 	}
 	return errors.Is(err, context.DeadlineExceeded) || status.Code(err) == codes.Unavailable

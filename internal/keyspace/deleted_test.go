@@ -15,9 +15,7 @@ func TestDeleted(t *testing.T) {
 	do := func(op clientv3.Op) int64 {
 		t.Helper()
 		answer, err := etcd.Do(ctx, op)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if op.IsPut() {
 			return answer.Put().Header.Revision
 		}

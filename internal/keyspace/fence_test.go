@@ -18,9 +18,7 @@ func TestFence(t *testing.T) {
 	if _, err := etcdserverpb.NewMaintenanceClient(c.whole.ActiveConnection()).Alarm(t.Context(), damaged); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Unfence(t.Context(), NewFence()); err != nil {
-		t.Fatal(err)
-	}
+	must(t, c.Unfence(t.Context(), NewFence()))
 	if alarms, err := c.Alarms(t.Context()); err != nil || len(alarms) != 1 || isFence(alarms[0]) {
 		t.Errorf("the alarms are %v, %v", alarms, err)
 	}
@@ -51,20 +49,14 @@ func fenced(t *testing.T, c *Client) {
 		theirs++
 	}
 	for range 2 { // whoever was not told that it stands does it again
-		if err := c.Fence(t.Context(), mine); err != nil {
-			t.Fatal(err)
-		}
+		must(t, c.Fence(t.Context(), mine))
 	}
 	puts(rpctypes.ErrCorrupt)
 	if alarms, err := c.Alarms(t.Context()); err != nil || len(alarms) != 1 || !isFence(alarms[0]) {
 		t.Errorf("the alarms are %v, %v", alarms, err)
 	}
-	if err := c.Unfence(t.Context(), theirs); err != nil {
-		t.Fatal(err)
-	}
+	must(t, c.Unfence(t.Context(), theirs))
 	puts(rpctypes.ErrCorrupt) // another import's end does not end this one's
-	if err := c.Unfence(t.Context(), mine); err != nil {
-		t.Fatal(err)
-	}
+	must(t, c.Unfence(t.Context(), mine))
 	puts(nil)
 }

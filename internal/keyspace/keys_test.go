@@ -24,9 +24,7 @@ func TestEdit(t *testing.T) {
 	ctx := t.Context()
 	c, etcd, _ := opened(t, "a")
 	lease, err := etcd.Grant(ctx, 600)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	get := func(key string) KeyValue {
 		t.Helper()
 		v, err := c.Get(ctx, key, 0)
@@ -35,11 +33,9 @@ func TestEdit(t *testing.T) {
 		}
 		return v
 	}
-	must := func(_ int64, err error) {
+	done := func(_ int64, err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 	}
 	conflict := func(present string) func(int64, error) {
 		return func(_ int64, err error) {
@@ -51,16 +47,16 @@ func TestEdit(t *testing.T) {
 		}
 	}
 
-	must(c.Create(ctx, "a", "1", int64(lease.ID)))
+	done(c.Create(ctx, "a", "1", int64(lease.ID)))
 	conflict("1")(c.Create(ctx, "a", "2", 0))
 	read := get("a")
-	must(c.Put(ctx, read, "2"))
+	done(c.Put(ctx, read, "2"))
 	conflict("2")(c.Put(ctx, read, "3"))
 	conflict("2")(c.Delete(ctx, read))
-	must(c.Create(ctx, "b", "other", 0))
+	done(c.Create(ctx, "b", "other", 0))
 	conflict("other")(c.Rename(ctx, get("a"), "b"))
 	read = get("a")
-	must(c.Rename(ctx, read, "c"))
+	done(c.Rename(ctx, read, "c"))
 	conflict("")(c.Put(ctx, read, "3"))
 	if _, err := c.Get(ctx, "a", 0); !errors.Is(err, ErrNoKey) {
 		t.Errorf("the former name: %v", err)
@@ -87,54 +83,10 @@ func TestEdit(t *testing.T) {
 	}
 }
 
-func TestHistory(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	c, etcd, _ := opened(t, "a")
-	revisions := map[string]int64{}
-	for _, value := range []string{"1", "2", "3", "4"} {
-		answer, err := etcd.Put(ctx, "a", value)
-		if err != nil {
-			t.Fatal(err)
-		}
-		revisions[value] = answer.Header.Revision
-	}
-	history := func(revision int64, limit int) string {
-		t.Helper()
-		all, err := c.History(ctx, "a", revision, limit)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var values []string
-		for _, v := range all {
-			values = append(values, v.Value)
-		}
-		return strings.Join(values, " ")
-	}
-	if got := history(0, 9); got != "4 3 2 1" {
-		t.Errorf("all: %s", got)
-	}
-	if got := history(revisions["3"], 2); got != "3 2" {
-		t.Errorf("two from the third one on: %s", got)
-	}
-	if _, err := etcd.Compact(ctx, revisions["3"]); err != nil {
-		t.Fatal(err)
-	}
-	if got := history(0, 9); got != "4 3" {
-		t.Errorf("what was compacted is gone: %s", got)
-	}
-	if _, err := c.History(ctx, "a", revisions["1"], 9); !errors.Is(err, ErrCompacted) {
-		t.Errorf("from a compacted revision on: %v", err)
-	}
-}
-
 func TestWatch(t *testing.T) {
 	t.Parallel()
 	c, etcd, _ := opened(t, "a")
-	first, err := etcd.Put(t.Context(), "a/1", "x")
-	if err != nil {
-		t.Fatal(err)
-	}
+	first := putKey(t, etcd, "a/1", "x")
 	for _, op := range []clientv3.Op{clientv3.OpPut("a/2", "y"), clientv3.OpPut("b", "z"), clientv3.OpDelete("a/1")} {
 		if _, err := etcd.Do(t.Context(), op); err != nil {
 			t.Fatal(err)
@@ -142,7 +94,7 @@ func TestWatch(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var seen []string
-	err = c.Watch(ctx, "a/", first.Header.Revision, func(events []Event) {
+	err := c.Watch(ctx, "a/", first, func(events []Event) {
 		for _, e := range events {
 			seen = append(seen, e.Key+"="+e.Value)
 			if e.Deleted {
@@ -153,11 +105,8 @@ func TestWatch(t *testing.T) {
 	if got := strings.Join(seen, " "); !errors.Is(err, context.Canceled) || got != "a/2=y a/1=" {
 		t.Errorf("seen %s, %v", got, err)
 	}
-	last, err := etcd.Put(t.Context(), "b", "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := etcd.Compact(t.Context(), last.Header.Revision); err != nil {
+	last := putKey(t, etcd, "b", "")
+	if _, err := etcd.Compact(t.Context(), last); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Watch(t.Context(), "", 1, func([]Event) {}); !errors.Is(err, ErrCompacted) {
@@ -170,9 +119,7 @@ func TestMemberGoesAway(t *testing.T) {
 	t.Parallel()
 	c, etcd, members := opened(t, "a", "b", "c")
 	for _, key := range []string{"a", "b/c"} {
-		if _, err := etcd.Put(t.Context(), key, "x"); err != nil {
-			t.Fatal(err)
-		}
+		putKey(t, etcd, key, "x")
 	}
 	for range 2 {
 		all := c.Members(t.Context())
@@ -197,11 +144,7 @@ func TestMemberEndsWithinALevel(t *testing.T) {
 	const folders = 50
 	var last int64 // a follower may be a write behind
 	for i := range folders {
-		put, err := etcd.Put(t.Context(), fmt.Sprintf("k/%02d/x", i), "")
-		if err != nil {
-			t.Fatal(err)
-		}
-		last = put.Header.Revision
+		last = putKey(t, etcd, fmt.Sprintf("k/%02d/x", i), "")
 	}
 	asked, _ := c.Answering()
 	var rows []string

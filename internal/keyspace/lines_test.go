@@ -24,9 +24,7 @@ func TestLinesLevels(t *testing.T) {
 		t.Run(filepath.Base(program), func(t *testing.T) {
 			t.Parallel()
 			c, err := Open(t.Context(), Target{Endpoints: []string{serve(t, program)}})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			t.Cleanup(c.Close)
 			for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 				m := c.Members(t.Context())[0]
@@ -54,14 +52,10 @@ func serve(t *testing.T, program string) string {
 	text := fmt.Sprintf("name: a\ndata-dir: %[1]s/data\nlog-level: error\nunsafe-no-fsync: true\n"+
 		"listen-client-urls: %[2]s\nadvertise-client-urls: %[2]s\n"+
 		"listen-peer-urls: %[3]s\ninitial-advertise-peer-urls: %[3]s\ninitial-cluster: a=%[3]s\n", dir, client, peer)
-	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(config, []byte(text), 0o600))
 	etcd := exec.Command(program, config)
 	etcd.Stderr = os.Stderr
-	if err := etcd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, etcd.Start())
 	t.Cleanup(func() {
 		_ = etcd.Process.Kill()
 		_ = etcd.Wait()

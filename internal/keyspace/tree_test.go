@@ -25,11 +25,16 @@ func opened(t *testing.T, names ...string) (*Client, *clientv3.Client, []*realet
 		endpoints = append(endpoints, m.Client)
 	}
 	c, err := Open(t.Context(), Target{Endpoints: endpoints})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(c.Close)
 	return c, c.whole, members
+}
+
+func putKey(t *testing.T, etcd *clientv3.Client, key, value string) int64 {
+	t.Helper()
+	answer, err := etcd.Put(t.Context(), key, value)
+	must(t, err)
+	return answer.Header.Revision
 }
 
 // names are hard to order, to cut and to count past.
@@ -110,9 +115,7 @@ func agreeOnTrees(t *testing.T, c *Client, trees uint64, ways ...bool) {
 		}
 		keys := randomKeys(r)
 		for _, key := range keys {
-			if _, err := etcd.Put(t.Context(), key, "x"); err != nil {
-				t.Fatal(err)
-			}
+			putKey(t, etcd, key, "x")
 		}
 		for _, counts := range ways {
 			c.members[0].counts.Store(counts)
@@ -131,9 +134,7 @@ func found(t *testing.T, c *Client, prefix, text string, keys []string) {
 	t.Helper()
 	var got, want []string
 	seen := 0
-	if err := c.Search(t.Context(), prefix, text, func(f Found) { got, seen = append(got, f.Keys...), f.Seen }); err != nil {
-		t.Fatal(err)
-	}
+	must(t, c.Search(t.Context(), prefix, text, func(f Found) { got, seen = append(got, f.Keys...), f.Seen }))
 	for _, key := range keys {
 		if strings.Contains(key, text) {
 			want = append(want, key)
@@ -148,13 +149,7 @@ func found(t *testing.T, c *Client, prefix, text string, keys []string) {
 func TestPagesAreOfOneRevision(t *testing.T) {
 	t.Parallel()
 	c, etcd, _ := opened(t, "a")
-	put := func(key string) int64 {
-		answer, err := etcd.Put(t.Context(), key, "x")
-		if err != nil {
-			t.Fatal(err)
-		}
-		return answer.Header.Revision
-	}
+	put := func(key string) int64 { return putKey(t, etcd, key, "x") }
 	for i := range 10 {
 		put(fmt.Sprintf("k/%d", 2*i))
 	}
@@ -197,9 +192,7 @@ func TestMillionSiblings(t *testing.T) {
 			return err
 		})
 	}
-	if err := group.Wait(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, group.Wait())
 	// To tell what has happened since, etcd would read all of it.
 	soon, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
@@ -216,5 +209,12 @@ func TestMillionSiblings(t *testing.T) {
 				t.Errorf("counts %t, from %d: %d rows, %+v, %v", counts, at, len(rows), after, err)
 			}
 		}
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -36,24 +36,3 @@ func (c *Client) Get(ctx context.Context, key string, revision int64) (KeyValue,
 	}
 	return valueOf(answer.Kvs[0]), nil
 }
-
-// History gives the values that a key had up to a revision, the last one first: so many, or as far back
-// as etcd has them. It does not look for what the key was before it was deleted.
-func (c *Client) History(ctx context.Context, key string, revision int64, limit int) ([]KeyValue, error) {
-	var all []KeyValue
-	for len(all) < limit {
-		value, err := c.Get(ctx, key, revision)
-		if len(all) > 0 && errors.Is(err, ErrCompacted) {
-			break
-		}
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, value)
-		if value.Writes == 1 {
-			break
-		}
-		revision = value.Modified - 1
-	}
-	return all, nil
-}

@@ -36,10 +36,7 @@ func (c *Client) Watch(ctx context.Context, prefix string, revision int64, see f
 	}
 	// With progress, a watch of quiet keys goes on from not long ago when its member ends.
 	options := []clientv3.OpOption{clientv3.WithRange(after(prefix)), clientv3.WithRev(revision), clientv3.WithFragment(), clientv3.WithProgressNotify()}
-	if prefix == "" {
-		prefix = first
-	}
-	for answer := range c.whole.Watch(clientv3.WithRequireLeader(ctx), prefix, options...) {
+	for answer := range c.whole.Watch(clientv3.WithRequireLeader(ctx), cmp.Or(prefix, first), options...) {
 		if err := answer.Err(); errors.Is(err, rpctypes.ErrCompacted) {
 			return ErrCompacted
 		} else if err != nil {
