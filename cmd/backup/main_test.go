@@ -20,12 +20,8 @@ func TestResults(t *testing.T) {
 	volume := t.TempDir()
 	database := bytes.Repeat([]byte("etcd"), 512)
 	sum := sha256.Sum256(database)
-	if err := os.WriteFile(filepath.Join(volume, "by-hand.db"), append(database, sum[:]...), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(volume, "cut.db"), database, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(filepath.Join(volume, "by-hand.db"), append(database, sum[:]...), 0o600))
+	must(t, os.WriteFile(filepath.Join(volume, "cut.db"), database, 0o600))
 	at := "--store=file://" + volume
 	for name, c := range map[string]struct {
 		args   []string
@@ -50,9 +46,7 @@ func TestResults(t *testing.T) {
 				t.Errorf("it ends with %d, want %d: %s", code, c.code, stderr.String())
 			}
 			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			result, err := snapshot.DecodeResult(text)
 			// A Go program holds a few MiB, and no test here more than a gigabyte.
 			if result.PeakBytes < 1<<20 || result.PeakBytes > 1<<30 {
@@ -96,18 +90,12 @@ func TestFlags(t *testing.T) {
 func TestListExpects(t *testing.T) {
 	volume := t.TempDir()
 	folder := filepath.Join(volume, "etcd/prod/demo")
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.MkdirAll(folder, 0o700))
 	left, own := filepath.Join(folder, "nightly-202611270300.db.zst"), filepath.Join(folder, "snapshot.db")
 	for _, file := range []string{left, own} {
-		if err := os.WriteFile(file, []byte("x"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(file, []byte("x"), 0o600))
 		old := time.Now().Add(-25 * time.Hour)
-		if err := os.Chtimes(file, old, old); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.Chtimes(file, old, old))
 	}
 	told := filepath.Join(t.TempDir(), "termination-log")
 	args := []string{
@@ -119,9 +107,7 @@ func TestListExpects(t *testing.T) {
 		t.Fatalf("it ends with %d: %s", code, stderr.String())
 	}
 	text, err := os.ReadFile(told)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	result, err := snapshot.DecodeResult(text)
 	if err != nil || result.Cleaned != 1 || !slices.Equal(result.Missing, []int{0, 1}) {
 		t.Errorf("the result is %s: %v", text, err)
@@ -142,18 +128,19 @@ func TestRefusedForGood(t *testing.T) {
 		Revision: 5, HashKV: snapshot.HashKV{Revision: 5}, Plain: snapshot.Content{Size: 1, SHA256: sum}, Stored: snapshot.Content{Size: 1, SHA256: sum},
 		Compression: snapshot.CompressionNone, Verification: snapshot.VerificationHash, CreatedAt: time.Now(),
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.MkdirAll(filepath.Join(volume, "prod/demo"), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(volume, "prod/demo/nightly.json"), manifest, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
+	must(t, os.MkdirAll(filepath.Join(volume, "prod/demo"), 0o700))
+	must(t, os.WriteFile(filepath.Join(volume, "prod/demo/nightly.json"), manifest, 0o600))
 	var stderr bytes.Buffer
 	code := run(t.Context(), []string{"read", "--store=file://" + volume, "--name=prod/demo/nightly", "--sha256=" + strings.Repeat("0f", 32)}, &stderr)
 	if code != snapshot.ExitRefused || !strings.Contains(stderr.String(), string(snapshot.NotTrusted)) {
 		t.Errorf("it ends with %d: %s", code, stderr.String())
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -13,9 +13,7 @@ func TestParse(t *testing.T) {
 		"--data=/data", "--tls=/tls", "--client-tls=disabled", "--peer-tls=mtls", "--drain=5s",
 		"--etcd=snapshot-count=10000", "--etcd=feature-gates=A=true,B=false",
 	}, io.Discard)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if c.Name != "demo-0" || c.Namespace != "ns" || c.Cluster != "demo" || c.PeersService != "demo-peers" ||
 		c.ClientService != "demo-client" || c.Dir != "/data" || c.TLSDir != "/tls" || c.ClientTLS || !c.PeerTLS || c.Drain != 5*time.Second {
 		t.Errorf("got %+v", c)
@@ -27,9 +25,7 @@ func TestParse(t *testing.T) {
 
 func TestParseIsSecureByDefault(t *testing.T) {
 	c, err := parse([]string{"--name=demo-0"}, io.Discard)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if !c.ClientTLS || !c.PeerTLS || c.Drain != 2*time.Second || c.Dir != "/var/lib/etcd" || c.TLSDir != "/etc/quorate/tls" {
 		t.Errorf("got %+v", c)
 	}

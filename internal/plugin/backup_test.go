@@ -51,7 +51,7 @@ func TestBackupRefused(t *testing.T) {
 				}
 			}, c)
 			wantError(t, k.backup(t.Context(), c, backupOptions{store: "s3://x"}, waiting{wait: true}), exitStalled, reason, "It is refused")
-			if stays := backups(t, k) > 0; stays != begun {
+			if stays := count(t, k, &v1alpha1.EtcdBackupList{}) > 0; stays != begun {
 				t.Errorf("%s, begun %v: the EtcdBackup stays: %v", reason, begun, stays)
 			}
 		}
@@ -89,7 +89,7 @@ func TestBackupWrongStore(t *testing.T) {
 			} else if err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
-			if made := backups(t, k); made > 0 != (test.code == exitDone && !dryRun) {
+			if made := count(t, k, &v1alpha1.EtcdBackupList{}); made > 0 != (test.code == exitDone && !dryRun) {
 				t.Errorf("%s, dry run %v: %d EtcdBackups were made", name, dryRun, made)
 			}
 		}

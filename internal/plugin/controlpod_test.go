@@ -14,21 +14,13 @@ import (
 func TestControlPlanePod(t *testing.T) {
 	for folder, certificates := range map[string]string{"kubeadm": kubeadmCertificates, "kind": kubeadmCertificates, "minikube": minikubeCertificates} {
 		built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../../config/explorer/"+folder)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		text, err := built.AsYaml()
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		want := &corev1.Pod{}
-		if err := yaml.UnmarshalStrict(text, want); err != nil {
-			t.Fatal(err)
-		}
+		must(t, yaml.UnmarshalStrict(text, want))
 		pod, err := controlPlanePod("mine", "", certificates)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if difference := cmp.Diff(want.Spec, pod.Spec); difference != "" || pod.Namespace != want.Namespace || pod.Name != "mine" {
 			t.Errorf("on %s it is another pod: %s %s", folder, pod.Namespace, difference)
 		}

@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/uuid"
@@ -24,9 +25,7 @@ import (
 func fakeKube(t *testing.T, operator func(client.Client, client.Object), objects ...client.Object) *kube {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := errors.Join(appsv1.AddToScheme(scheme), corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
-		t.Fatal(err)
-	}
+	must(t, errors.Join(appsv1.AddToScheme(scheme), corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
 	for _, o := range objects {
 		o.SetNamespace("prod")
 	}
@@ -44,22 +43,10 @@ func fakeKube(t *testing.T, operator func(client.Client, client.Object), objects
 }
 
 // count is how many objects there are.
-func count[L client.ObjectList](t *testing.T, k *kube, list L, items func(L) int) int {
+func count(t *testing.T, k *kube, list client.ObjectList) int {
 	t.Helper()
-	if err := k.List(t.Context(), list); err != nil {
-		t.Fatal(err)
-	}
-	return items(list)
-}
-
-func restores(t *testing.T, k *kube) int {
-	t.Helper()
-	return count(t, k, &v1alpha1.EtcdRestoreList{}, func(l *v1alpha1.EtcdRestoreList) int { return len(l.Items) })
-}
-
-func backups(t *testing.T, k *kube) int {
-	t.Helper()
-	return count(t, k, &v1alpha1.EtcdBackupList{}, func(l *v1alpha1.EtcdBackupList) int { return len(l.Items) })
+	must(t, k.List(t.Context(), list))
+	return meta.LenList(list)
 }
 
 func condition(kind string, is metav1.ConditionStatus, reason, message string) metav1.Condition {
@@ -76,5 +63,12 @@ func wantError(t *testing.T, err error, code int, parts ...string) {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("the error lacks %q: %v", part, err)
 		}
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -54,15 +54,11 @@ func written(t *testing.T, cluster string) (folder string) {
 		} else {
 			secrets[kind], err = pki.Issue(plan, kind, secrets, time.Now())
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 	}
 	for _, kind := range []pki.Kind{pki.MemberTLS, pki.ClientTLS} {
 		for name, text := range secrets[kind] {
-			if err := os.WriteFile(filepath.Join(folder, name), text, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			must(t, os.WriteFile(filepath.Join(folder, name), text, 0o600))
 		}
 	}
 	return folder
@@ -85,9 +81,7 @@ func TestCertificates(t *testing.T) {
 			files.cert, files.key = filepath.Join(cert, "tls.crt"), filepath.Join(cert, "tls.key")
 		}
 		place, err := (&kube{}).filePlace(t.Context(), uiOptions{files: files})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		return place.Connect(t.Context())
 	}
 	for name, cert := range map[string]string{"none": "", "that of another cluster": foreign} {
@@ -96,9 +90,7 @@ func TestCertificates(t *testing.T) {
 		}
 	}
 	c, err := connect(own)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer c.Close()
 	if _, err := c.Create(t.Context(), "mine/a", "1", 0); err != nil {
 		t.Error(err)
@@ -118,13 +110,9 @@ func restrict(t *testing.T, m *realetcd.Member, folder string) {
 	t.Helper()
 	files := fileTarget{endpoints: []string{m.Client}, cacert: filepath.Join(folder, "ca.crt"), cert: filepath.Join(folder, "tls.crt"), key: filepath.Join(folder, "tls.key")}
 	config, err := files.tls()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: files.endpoints, TLS: config})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = etcd.Close() }()
 	realetcd.OnlyReads(t, etcd, config.Certificates[0].Leaf.Subject.CommonName, "mine/")
 }
@@ -135,9 +123,7 @@ func TestPassword(t *testing.T) {
 	m := realetcd.New(t, "a")
 	m.Start(t, t.TempDir(), "new", "a="+m.Peer)
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = etcd.Close() }()
 	if _, err := etcd.Put(t.Context(), "mine/a", "1"); err != nil {
 		t.Fatal(err)
@@ -147,13 +133,9 @@ func TestPassword(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "password")
 	files := fileTarget{endpoints: []string{m.Client}, user: "reader", passwordFile: file}
 	for password, want := range map[string]string{realetcd.Password + "\n": "", "guessed": "authentication failed"} {
-		if err := os.WriteFile(file, []byte(password), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(file, []byte(password), 0o600))
 		place, err := (&kube{}).filePlace(t.Context(), uiOptions{files: files})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		c, err := place.Connect(t.Context())
 		if err == nil {
 			_, err = c.Get(t.Context(), "mine/a", 0)

@@ -21,9 +21,7 @@ func TestReleases(t *testing.T) {
 	server := regexp.MustCompile(`go\.etcd\.io/etcd/server/v3 v(\S+)`)
 	for line, file := range map[string]string{"3.5": "../../hack/etcd/3.5/go.mod", "3.6": "../../hack/etcd/3.6/go.mod", "3.7": "../../go.mod"} {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if built := server.FindSubmatch(text); built == nil || string(built[1]) != releases[line] {
 			t.Errorf("for etcd %s an import takes %s, and %s has %s", line, releases[line], file, built)
 		}
@@ -58,9 +56,7 @@ func TestSuccessor(t *testing.T) {
 				wantError(t, err, exitStalled, c.fail)
 				return
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if got := made.Spec; got.Replicas != c.wantReplicas || got.Version != c.wantRelease || got.Storage.Size.String() != c.wantVolume {
 				t.Errorf("it gets %d members of etcd %s on %s", got.Replicas, got.Version, got.Storage.Size)
 			}
@@ -82,9 +78,7 @@ func TestNewPodsRunWhereOldOnesDo(t *testing.T) {
 		Containers: []corev1.Container{{Name: "proxy"}, {Name: "etcd", Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{"memory": resource.MustParse("3Gi")}}}},
 	})
 	made, err := s.successor("new")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for who, pod := range map[string]any{"copy": s.copyPod("claim", ""), "restore": made.Spec.Bootstrap.Restore.Job, "member": made.Spec.PodTemplate} {
 		text, err := yaml.Marshal(pod)
 		for _, want := range []string{"name: registry", "pool: storage", "key: dedicated", "memory: 3Gi"} {

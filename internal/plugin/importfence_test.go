@@ -13,19 +13,13 @@ import (
 // TestStillFenced: an import finds out that somebody has let the old etcd accept writes again, also behind its back.
 func TestStillFenced(t *testing.T) {
 	etcd, err := keyspace.Open(t.Context(), keyspace.Target{Endpoints: []string{realetcd.Cluster(t, "etcd-0")[0].Client}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(etcd.Close)
 	s := &source{set: &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "etcd"}}, etcd: etcd, fence: keyspace.NewFence(), login: &login{}}
-	if err := s.stopWrites(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	must(t, s.stopWrites(t.Context()))
 	if err := s.stillFenced(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if err := s.unfence(t.Context()); err != nil { // as --undo does
-		t.Fatal(err)
-	}
+	must(t, s.unfence(t.Context())) // as --undo does
 	wantError(t, s.stillFenced(t.Context()), exitFailed, "accept writes again")
 }

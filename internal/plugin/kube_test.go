@@ -34,9 +34,7 @@ func TestContext(t *testing.T) {
 	text := fmt.Sprintf(`{apiVersion: v1, kind: Config, current-context: present,
 clusters: [{name: present, cluster: {server: %q}}, {name: other, cluster: {server: %q}}],
 contexts: [{name: present, context: {cluster: present}}, {name: other, context: {cluster: other, namespace: team}}]}`, present, other)
-	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(config, []byte(text), 0o600))
 	for _, of := range []struct{ context, want string }{{"other", "no EtcdCluster in the namespace team"}, {"gone", "context was not found for specified context: gone"}} {
 		said := &bytes.Buffer{}
 		code := Run(t.Context(), []string{"ui", "--kubeconfig", config, "--context", of.context}, genericiooptions.IOStreams{In: said, Out: said, ErrOut: said})

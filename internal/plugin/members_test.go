@@ -78,9 +78,7 @@ func TestReplaced(t *testing.T) {
 func TestAskReplacement(t *testing.T) {
 	c := clusterOf("", voter("a", true), voter("b", true))
 	k := fakeKube(t, nil, c)
-	if err := k.askReplacement(t.Context(), c, "id-a"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, k.askReplacement(t.Context(), c, "id-a"))
 	wantError(t, k.askReplacement(t.Context(), c, "id-b"), exitStalled, "a (id-a)") // c is as before
 }
 

@@ -18,9 +18,7 @@ func TestProxy(t *testing.T) {
 		go func() { _, _ = io.WriteString(far, "this is "+address+"\n"); _ = far.Close() }()
 		return near, nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer g.close()
 	at, _ := url.Parse(g.url())
 	for name, visit := range map[string]struct {
@@ -36,9 +34,7 @@ func TestProxy(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			conn, err := net.Dial("tcp", at.Host)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			defer func() { _ = conn.Close() }()
 			request := &http.Request{Method: visit.method, URL: &url.URL{Host: "demo-0.demo-peers:2379", Path: "/"}, Host: "demo-0.demo-peers:2379", Header: http.Header{}}
 			if visit.method == http.MethodConnect {
@@ -49,9 +45,7 @@ func TestProxy(t *testing.T) {
 				request.Header.Set("Proxy-Authorization", request.Header.Get("Authorization"))
 				request.Header.Del("Authorization")
 			}
-			if err := request.Write(conn); err != nil {
-				t.Fatal(err)
-			}
+			must(t, request.Write(conn))
 			from := bufio.NewReader(conn)
 			answer, err := http.ReadResponse(from, request)
 			if err != nil || answer.StatusCode != visit.want {

@@ -33,7 +33,7 @@ func TestRestoreInTheWay(t *testing.T) {
 			c.Namespace = "prod"
 			err := k.restoreInPlace(t.Context(), c, fromFirst, agreed, waiting{wait: true})
 			wantError(t, err, exitStalled, "EtcdRestore bad", "BackupMissing", "kubectl delete etcdrestore bad")
-			if n := restores(t, k); n != 2 {
+			if n := count(t, k, &v1alpha1.EtcdRestoreList{}); n != 2 {
 				t.Errorf("there are %d EtcdRestores", n)
 			}
 		})
@@ -69,7 +69,7 @@ func TestRestoreWithdrawn(t *testing.T) {
 			}, c)
 			err := k.restoreInPlace(t.Context(), c, fromFirst, consent{yes: true}, waiting{wait: true})
 			wantError(t, err, exitStalled, "The backup is no good", test.says)
-			if n := restores(t, k); n != test.stay {
+			if n := count(t, k, &v1alpha1.EtcdRestoreList{}); n != test.stay {
 				t.Errorf("%d EtcdRestores stay", n)
 			}
 		})

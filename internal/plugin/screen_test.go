@@ -19,9 +19,7 @@ func TestScreens(t *testing.T) {
 		var all []Summary
 		for text := range strings.SplitSeq(d.Input, "\n---\n") {
 			c := &v1alpha1.EtcdCluster{}
-			if err := yaml.UnmarshalStrict([]byte(text), c); err != nil {
-				t.Fatal(err)
-			}
+			must(t, yaml.UnmarshalStrict([]byte(text), c))
 			s := summarize(c)
 			if d.HasArg("sizes") {
 				for i := range s.Members {
@@ -65,13 +63,9 @@ func TestUnasked(t *testing.T) {
 // TestDocumentedStatus: the documentation shows what `status` prints.
 func TestDocumentedStatus(t *testing.T) {
 	page, err := os.ReadFile("../../docs/kubectl-quorate.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	printed, err := os.ReadFile("testdata/status.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	_, shown, _ := strings.Cut(string(page), "```text\n")
 	shown, _, _ = strings.Cut(shown, "```")
 	if shown = strings.Replace(shown, "namespace default", "namespace prod", 1); shown == "" || !strings.Contains(string(printed), shown) {

@@ -14,9 +14,7 @@ import (
 func TestPortInUse(t *testing.T) {
 	t.Parallel()
 	other, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = other.Close() }()
 	listener, err := uiOptions{port: other.Addr().(*net.TCPAddr).Port}.listen()
 	if err == nil || !strings.Contains(err.Error(), "Choose another --port") {
@@ -38,9 +36,7 @@ func TestControlPlaneHasNoName(t *testing.T) {
 func TestNoCertificates(t *testing.T) {
 	t.Parallel()
 	pod, err := controlPlanePod("mine", "", "/etc/kubernetes/pki")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	pod.Spec.NodeName, pod.Status.Phase = "node-1", corev1.PodPending
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
 	if said, _, err := (&kube{}).whyNot(t.Context(), pod, creating/2); err != nil || said != "" {

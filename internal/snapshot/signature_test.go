@@ -13,22 +13,16 @@ import (
 func TestSignature(t *testing.T) {
 	t.Parallel()
 	public, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	other, _, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	m := manifest()
 	if m.SignedBy(public) {
 		t.Error("signed by nobody")
 	}
 	m.Sign(private)
 	text, err := Encode(m)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if m, err = Decode(text); err != nil || !m.SignedBy(public) || m.SignedBy(other) || m.SignedBy(nil) {
 		t.Errorf("read back: %v, signed: %t, by another: %t", err, m.SignedBy(public), m.SignedBy(other))
 	}
@@ -50,17 +44,11 @@ func TestSignature(t *testing.T) {
 func TestKeysOfOpenSSL(t *testing.T) {
 	t.Parallel()
 	public, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	secret, err := x509.MarshalPKCS8PrivateKey(private)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	told, err := x509.MarshalPKIXPublicKey(public)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	privateText := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})
 	publicText := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: told})
 	if got, err := ParsePrivateKey(privateText); err != nil || !got.Equal(private) {

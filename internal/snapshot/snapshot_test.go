@@ -35,13 +35,9 @@ func TestManifestComesBack(t *testing.T) {
 		want := manifest()
 		want.Encryption = encryption
 		text, err := Encode(want)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		got, err := Decode(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)
 		}
@@ -55,13 +51,9 @@ func TestManifestComesBack(t *testing.T) {
 // Every field is written: one that json could not see would be lost.
 func TestManifestHasNoZeroField(t *testing.T) {
 	text, err := Encode(manifest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var fields map[string]any
-	if err := json.Unmarshal(text, &fields); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal(text, &fields))
 	if len(fields) != 19 {
 		t.Errorf("%d fields: is a new one in manifest() of this test?", len(fields))
 	}
@@ -69,9 +61,7 @@ func TestManifestHasNoZeroField(t *testing.T) {
 
 func TestManifestRefused(t *testing.T) {
 	good, err := Encode(manifest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	replace := func(old, by string) string {
 		t.Helper()
 		if !strings.Contains(string(good), old) {
@@ -220,5 +210,12 @@ func TestSeries(t *testing.T) {
 	}
 	if !Series("").Has("anything") || s.Folder() != "prod/demo/" || Series("").Folder() != "" || Series("nightly-").Folder() != "" {
 		t.Error("the folders are other ones")
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -51,9 +51,7 @@ func TestConfirm(t *testing.T) {
 				wantReason(t, err, c.reason)
 				return
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if m := saved.Manifest; m.Member.Name != c.read || m.ConfirmedBy != c.by {
 				t.Errorf("%s is read, confirmed by %q; want %s and %q", m.Member.Name, m.ConfirmedBy, c.read, c.by)
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -32,17 +33,11 @@ func TestDamage(t *testing.T) {
 			source, st := threeMembers(), newStore(t)
 			options := saving("good")
 			options.Stream, options.Identities, options.Attempts = o, ids, 1
-			saved, err := Save(t.Context(), source, st, options)
-			if err != nil {
-				t.Fatal(err)
-			}
+			saved := save(t, source, st, options)
 			other := options
 			other.Name = "other"
 			source.content = taken(9, 512*400)
-			foreign, err := Save(t.Context(), source, st, other)
-			if err != nil {
-				t.Fatal(err)
-			}
+			foreign := save(t, source, st, other)
 			source.content = taken(1, 512*400)
 			for range places {
 				for _, damage := range damages(random, int(saved.Manifest.Stored.Size)) {
@@ -50,27 +45,19 @@ func TestDamage(t *testing.T) {
 				}
 			}
 			swapped, err := st.GetBytes(t.Context(), foreign.Manifest.Data(), 1<<30)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			found(t, "another backup's data", source, st, options, func([]byte) []byte { return swapped })
 			// The other's manifest under this name, as it is and with the name fixed.
 			manifest := foreign.Manifest
 			for _, name := range []string{"other", "good"} {
 				manifest.Name = name
 				text, err := snapshot.Encode(manifest)
-				if err != nil {
-					t.Fatal(err)
-				}
-				if err := st.PutBytes(t.Context(), "good.json", false, text); err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
+				must(t, st.PutBytes(t.Context(), "good.json", false, text))
 				noFile(t, "the manifest of "+name, st, ids, snapshot.BrokenManifest, snapshot.Damaged)
 			}
 			if o.Encrypted() {
-				if err := st.Delete(t.Context(), "good.json"); err != nil {
-					t.Fatal(err)
-				}
+				must(t, st.Delete(t.Context(), "good.json"))
 				if _, err := Commit(t.Context(), st, saved, snapshot.VerificationHash); err != nil {
 					t.Fatal(err)
 				}
@@ -135,14 +122,10 @@ func found(t *testing.T, what string, source *cluster, st Store, o SaveOptions, 
 }
 
 // noFile holds Fetch to refusing, for one of some reasons, and leaving nothing.
-func noFile(t *testing.T, what string, st Store, ids stream.Identities, want ...Reason) {
+func noFile(t *testing.T, what string, st Store, ids stream.Identities, want ...snapshot.Reason) {
 	t.Helper()
 	_, to, err := fetchTo(t, st, Which{Name: "good"}, ids)
-	ok := false
-	for _, reason := range want {
-		ok = ok || err != nil && ReasonOf(err) == reason
-	}
-	if !ok {
+	if err == nil || !slices.Contains(want, ReasonOf(err)) {
 		t.Errorf("%s: %v with reason %s, want %v", what, err, ReasonOf(err), want)
 	}
 	if _, err := os.Stat(to); !errors.Is(err, os.ErrNotExist) {

@@ -133,39 +133,31 @@ func (d *damaging) Get(ctx context.Context, key string) (io.ReadCloser, store.Ob
 	return io.NopCloser(bytes.NewReader(b)), o, nil
 }
 
-func (d *damaging) Put(ctx context.Context, key string, absent bool, write func(io.Writer) error) error {
+func (d *damaging) change(call, key string, do func() error) error {
 	if d.before != nil {
-		if err := d.before("put", key); err != nil {
+		if err := d.before(call, key); err != nil {
 			return err
 		}
 	}
-	return d.Store.Put(ctx, key, absent, write)
+	return do()
+}
+
+func (d *damaging) Put(ctx context.Context, key string, absent bool, write func(io.Writer) error) error {
+	return d.change("put", key, func() error { return d.Store.Put(ctx, key, absent, write) })
 }
 
 func (d *damaging) PutBytes(ctx context.Context, key string, absent bool, text []byte) error {
-	if d.before != nil {
-		if err := d.before("put", key); err != nil {
-			return err
-		}
-	}
-	return d.Store.PutBytes(ctx, key, absent, text)
+	return d.change("put", key, func() error { return d.Store.PutBytes(ctx, key, absent, text) })
 }
 
 func (d *damaging) Delete(ctx context.Context, key string) error {
-	if d.before != nil {
-		if err := d.before("delete", key); err != nil {
-			return err
-		}
-	}
-	return d.Store.Delete(ctx, key)
+	return d.change("delete", key, func() error { return d.Store.Delete(ctx, key) })
 }
 
 func newStore(t *testing.T) *store.Store {
 	t.Helper()
 	s, err := store.Open(t.Context(), store.Options{URL: "file://" + t.TempDir()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
 	return s
 }
@@ -177,29 +169,29 @@ func saving(name string) SaveOptions {
 	}
 }
 
+// save is a Save that has to succeed.
+func save(t *testing.T, source Source, st Store, o SaveOptions) Saved {
+	t.Helper()
+	saved, err := Save(t.Context(), source, st, o)
+	must(t, err)
+	return saved
+}
+
 func ageKey(t *testing.T) (stream.Recipients, stream.Identities) {
 	t.Helper()
 	identity, err := age.GenerateX25519Identity()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	recipients, err := stream.ParseRecipients([]byte(identity.Recipient().String()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	ids, err := stream.ParseIdentities([]byte(identity.String()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return recipients, ids
 }
 
 func everything(t *testing.T, st Store) map[string]int64 {
 	t.Helper()
 	found := map[string]int64{}
-	if err := st.List(t.Context(), "", func(o store.Object) bool { found[o.Key] = o.Size; return true }); err != nil {
-		t.Fatal(err)
-	}
+	must(t, st.List(t.Context(), "", func(o store.Object) bool { found[o.Key] = o.Size; return true }))
 	return found
 }
 
@@ -214,5 +206,12 @@ func wantReason(t *testing.T, err error, want snapshot.Reason) {
 	t.Helper()
 	if err == nil || ReasonOf(err) != want {
 		t.Errorf("error %v with reason %s, want %s", err, ReasonOf(err), want)
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

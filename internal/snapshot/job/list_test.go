@@ -18,31 +18,23 @@ import (
 func TestList(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	for _, name := range []string{"prod/demo/b1", "prod/demo/b2", "x"} {
-		if _, err := Save(t.Context(), source, st, saving(name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(name))
 	}
 	good, err := st.GetBytes(t.Context(), "x.json", 1<<20)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for key, text := range map[string]string{
 		"orphan.db.zst": "half", "b.json": "{}", "b.db": "whose?", "copy.json": string(good), "later.json": strings.Replace(string(good), `"formatVersion": 1`, `"formatVersion": 7`, 1),
 		"readme.txt": "not ours", "snapshots/plain.db": "not ours, or an orphan",
 		"x.db": "a second form of x",
 	} {
-		if err := st.PutBytes(t.Context(), key, true, []byte(text)); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, []byte(text)))
 	}
 	young, err := List(t.Context(), st, "", time.Now().Add(-time.Hour))
 	if err != nil || len(young.Orphans) != 0 {
 		t.Errorf("young orphans: %v, %v", young.Orphans, err)
 	}
 	listing, err := List(t.Context(), st, "", time.Now().Add(time.Hour))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var names []string
 	for _, b := range listing.Backups {
 		names = append(names, b.Name)
@@ -83,9 +75,7 @@ func TestCleanSeries(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	const series = snapshot.Series("prod/demo/nightly-")
 	for _, name := range []string{"prod/demo/nightly-202611280300", "prod/demo/by-hand", "prod/other/nightly-202611280300"} {
-		if _, err := Save(t.Context(), source, st, saving(name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(name))
 	}
 	for _, key := range []string{
 		"prod/demo/nightly-202611270300.db.zst", // the only one that is left behind
@@ -93,9 +83,7 @@ func TestCleanSeries(t *testing.T) {
 		"prod/other/nightly-202611270300.db.zst", "nightly-202611270300.db", "prod/demo/nightly-202611260300.json",
 		"prod/demo/nightly-202611260300.db", // its manifest cannot be read
 	} {
-		if err := st.PutBytes(t.Context(), key, true, []byte("{}")); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, []byte("{}")))
 	}
 	before := everything(t, st)
 	if n, err := Clean(t.Context(), st, series, time.Now().Add(-24*time.Hour)); n != 0 || err != nil {
@@ -120,18 +108,12 @@ func TestMissing(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	names := []string{"a", "b", "c", "d", "e"}
 	for _, name := range names[:4] {
-		if _, err := Save(t.Context(), source, st, saving(name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(name))
 	}
 	for _, key := range []string{"b.json", "c.db.zst", "d.json"} {
-		if err := st.Delete(t.Context(), key); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.Delete(t.Context(), key))
 	}
-	if err := st.PutBytes(t.Context(), "d.json", true, []byte("{}")); err != nil {
-		t.Fatal(err)
-	}
+	must(t, st.PutBytes(t.Context(), "d.json", true, []byte("{}")))
 	if missing, err := Missing(t.Context(), st, names); err != nil || !slices.Equal(missing, []int{1, 2, 4}) {
 		t.Errorf("missing are %v, %v", missing, err)
 	}
@@ -148,9 +130,7 @@ func TestDelete(t *testing.T) {
 	own := Owned{Name: "b1.u1", UID: "u1"}
 	died := errors.New("killed")
 	for dies := range 6 {
-		if _, err := Save(t.Context(), source, st, saving(own.Name)); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, saving(own.Name))
 		calls := 0
 		err := Delete(t.Context(), &damaging{Store: st, before: func(string, string) error {
 			if calls++; calls > dies {
@@ -186,9 +166,7 @@ func TestDeleteLeavesOthers(t *testing.T) {
 	for _, uid := range []string{"u1", "u2"} {
 		o := saving(snapshot.OwnedName("prod", "demo", "nightly-202601010300", uid))
 		o.Cluster.UID = "cluster of " + uid
-		if _, err := Save(t.Context(), source, st, o); err != nil {
-			t.Fatal(err)
-		}
+		save(t, source, st, o)
 		names = append(names, o.Name)
 	}
 	before := everything(t, st)
@@ -207,10 +185,7 @@ func TestDeleteLeavesOthers(t *testing.T) {
 // A backup of a former release has no UID in its name: it is known by what is in it.
 func TestDeleteOfFormerRelease(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
-	saved, err := Save(t.Context(), source, st, saving("prod/demo/nightly"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	saved := save(t, source, st, saving("prod/demo/nightly"))
 	for _, sha256 := range []string{"", strings.Repeat("0", 64)} {
 		wantReason(t, Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: sha256}), snapshot.NameTaken)
 	}
@@ -229,10 +204,7 @@ func TestFetchLatest(t *testing.T) {
 		o := saving(fmt.Sprintf("b%d", i))
 		o.Cluster.UID = uid
 		source.content = taken(int64(i), 512*10)
-		saved, err := Save(t.Context(), source, st, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		saved := save(t, source, st, o)
 		at = append(at, saved.Manifest.CreatedAt)
 	}
 	demo := snapshot.Cluster{Namespace: "prod", Name: "demo"}
@@ -261,9 +233,7 @@ func TestFetchPlainFile(t *testing.T) {
 	st := newStore(t)
 	good := taken(5, 512*50)
 	for key, b := range map[string][]byte{"old backups/monday.db": good, "cut.db": good[:512*20], "flipped.snapshot": append([]byte{good[0] ^ 1}, good[1:]...)} {
-		if err := st.PutBytes(t.Context(), key, true, b); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, b))
 	}
 	fetched, to, err := fetchTo(t, st, Which{Key: "old backups/monday.db"}, stream.Identities{})
 	if err != nil || fetched.Manifest != nil || fetched.Plain.Size != int64(len(good)) || len(fetched.Plain.SHA256) != 64 {
@@ -282,9 +252,7 @@ func TestFetchPlainFile(t *testing.T) {
 
 func TestFetchToAFullDisk(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
-	if _, err := Save(t.Context(), source, st, saving("b1")); err != nil {
-		t.Fatal(err)
-	}
+	save(t, source, st, saving("b1"))
 	_, err := Fetch(t.Context(), st, Which{Name: "b1"}, stream.Identities{}, "/quorate-no-such-folder/x.db")
 	wantReason(t, err, snapshot.DiskFailed)
 }

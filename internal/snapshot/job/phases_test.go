@@ -29,16 +29,13 @@ func TestSavePhases(t *testing.T) {
 				return b
 			},
 		}
-		saved, err := Save(t.Context(), threeMembers(), slow, saving("b1"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		saved := save(t, threeMembers(), slow, saving("b1"))
 		if m := saved.Manifest; m.Saved() != 3*time.Second || m.ReadBack() != 2*time.Second || m.Duration() != 5*time.Second {
 			t.Errorf("saved in %v, read back in %v, of %v", m.Saved(), m.ReadBack(), m.Duration())
 		}
 		o := saving("b2")
 		o.Verification = snapshot.VerificationNone
-		saved, err = Save(t.Context(), threeMembers(), slow, o)
+		saved, err := Save(t.Context(), threeMembers(), slow, o)
 		if err != nil || saved.Manifest.ReadBackMillis != 0 || saved.Manifest.Saved() != 3*time.Second {
 			t.Errorf("without reading back: %+v, %v", saved.Manifest, err)
 		}
@@ -52,10 +49,7 @@ func TestSavePace(t *testing.T) {
 		source.content = taken(1, 4<<20)
 		o := saving("b1")
 		o.Stream.Compression, o.Pace = snapshot.CompressionNone, stream.NewPace(1<<20)
-		saved, err := Save(t.Context(), source, newStore(t), o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		saved := save(t, source, newStore(t), o)
 		// The first quarter of a MiB waits for nobody.
 		for what, took := range map[string]time.Duration{"saving": saved.Manifest.Saved(), "reading back": saved.Manifest.ReadBack()} {
 			if took < 3700*time.Millisecond || took > 4300*time.Millisecond {

@@ -36,10 +36,7 @@ func TestSaveAndFetch(t *testing.T) {
 			source, st := threeMembers(), newStore(t)
 			o := saving("prod/demo/b1")
 			o.Stream, o.Identities = c.stream, c.ids
-			saved, err := Save(t.Context(), source, st, o)
-			if err != nil {
-				t.Fatal(err)
-			}
+			saved := save(t, source, st, o)
 			for _, key := range c.objects {
 				if everything(t, st)[key] == 0 {
 					t.Errorf("no %s among %v", key, everything(t, st))
@@ -55,9 +52,7 @@ func TestSaveAndFetch(t *testing.T) {
 				want.Encryption = &snapshot.Encryption{Type: "age", Recipients: recipients.Names()}
 			}
 			read, err := Manifest(t.Context(), st, "prod/demo/b1")
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if diff := cmp.Diff(want, read, cmpopts.IgnoreFields(snapshot.Manifest{}, "CreatedAt", "DurationMillis", "SavedMillis", "ReadBackMillis", "Plain", "Stored")); diff != "" {
 				t.Error(diff)
 			}
@@ -68,9 +63,7 @@ func TestSaveAndFetch(t *testing.T) {
 				t.Errorf("created at %v", read.CreatedAt)
 			}
 			fetched, to, err := fetchTo(t, st, Which{Name: "prod/demo/b1"}, ids)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			got, err := os.ReadFile(to)
 			if err != nil || !bytes.Equal(got, source.content) {
 				t.Errorf("another snapshot comes back: %v", err)
@@ -84,10 +77,7 @@ func TestSaveAndFetch(t *testing.T) {
 
 func TestSaveIsRepeatable(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
-	first, err := Save(t.Context(), source, st, saving("b1"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	first := save(t, source, st, saving("b1"))
 	source.content = taken(2, 512*100)
 	second, err := Save(t.Context(), source, st, saving("b1"))
 	if err != nil || !second.Existing || second.Manifest.Stored != first.Manifest.Stored || len(source.read) != 1 {
@@ -98,9 +88,7 @@ func TestSaveIsRepeatable(t *testing.T) {
 	_, err = Save(t.Context(), source, st, other)
 	wantReason(t, err, snapshot.NameTaken)
 	// Data that somebody has deleted behind our back are no backup.
-	if err := st.Delete(t.Context(), "b1.db.zst"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, st.Delete(t.Context(), "b1.db.zst"))
 	_, err = Save(t.Context(), source, st, saving("b1"))
 	wantReason(t, err, snapshot.NotFound)
 	_, _, err = fetchTo(t, st, Which{Name: "b1"}, stream.Identities{})
@@ -111,14 +99,9 @@ func TestSaveIsRepeatable(t *testing.T) {
 func TestSaveReplacesWhatWasLeft(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	for _, key := range []string{"b1.db.zst", "b1.db.age", "b10.db"} {
-		if err := st.PutBytes(t.Context(), key, true, []byte("half")); err != nil {
-			t.Fatal(err)
-		}
+		must(t, st.PutBytes(t.Context(), key, true, []byte("half")))
 	}
-	saved, err := Save(t.Context(), source, st, saving("b1"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	saved := save(t, source, st, saving("b1"))
 	found := everything(t, st)
 	if len(found) != 3 || found["b10.db"] != 4 || found["b1.db.zst"] != saved.Manifest.Stored.Size || found["b1.json"] == 0 {
 		t.Errorf("%v", found)
@@ -175,10 +158,7 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 	_, err := Save(t.Context(), source, st, o)
 	wantReason(t, err, snapshot.BadRequest)
 	o.Identities = ids
-	saved, err := Save(t.Context(), source, st, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	saved := save(t, source, st, o)
 	kept, err := os.ReadFile(o.Keep)
 	if err != nil || !bytes.Equal(kept, source.content) {
 		t.Errorf("another snapshot is kept: %v", err)
@@ -186,13 +166,9 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 	_, err = Manifest(t.Context(), st, "b1")
 	wantReason(t, err, snapshot.NoBackup)
 	draft := filepath.Join(dir, "manifest.json")
-	if err := WriteDraft(draft, saved); err != nil {
-		t.Fatal(err)
-	}
+	must(t, WriteDraft(draft, saved))
 	read, err := ReadDraft(draft)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if diff := cmp.Diff(saved, read); diff != "" {
 		t.Error(diff)
 	}
@@ -205,9 +181,7 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 		t.Errorf("%+v: %v", again, err)
 	}
 	// The Pod is made anew on another node: its volume is empty, the backup is there.
-	if err := os.Remove(o.Keep); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Remove(o.Keep))
 	if saved, err = Save(t.Context(), source, st, o); err != nil || !saved.Existing {
 		t.Errorf("%+v: %v", saved, err)
 	}
@@ -224,16 +198,12 @@ func TestCommitFindsReplacedData(t *testing.T) {
 	source, st := threeMembers(), newStore(t)
 	o := saving("b1")
 	o.Keep = filepath.Join(t.TempDir(), "snapshot.db")
-	saved, err := Save(t.Context(), source, st, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var data []byte
+	saved := save(t, source, st, o)
 	replace := func(string, string) error {
-		data, err = st.GetBytes(t.Context(), "b1.db.zst", 1<<20)
+		data, err := st.GetBytes(t.Context(), "b1.db.zst", 1<<20)
 		return errors.Join(err, st.PutBytes(t.Context(), "b1.db.zst", false, data))
 	}
-	_, err = Commit(t.Context(), &damaging{Store: st, before: func(call, key string) error {
+	_, err := Commit(t.Context(), &damaging{Store: st, before: func(call, key string) error {
 		if call == "put" {
 			return replace(call, key)
 		}

@@ -59,12 +59,8 @@ func TestSend(t *testing.T) {
 	recipients, ids := ageKey(t)
 	o := saving("good")
 	o.Stream, o.Identities = stream.Options{Compression: snapshot.CompressionZstd, Recipients: recipients}, ids
-	if _, err := Save(t.Context(), source, st, o); err != nil {
-		t.Fatal(err)
-	}
-	if err := st.PutBytes(t.Context(), "by-hand.db", true, source.content); err != nil {
-		t.Fatal(err)
-	}
+	save(t, source, st, o)
+	must(t, st.PutBytes(t.Context(), "by-hand.db", true, source.content))
 	for name, which := range map[string]Which{"a backup": {Name: "good"}, "a plain file": {Key: "by-hand.db"}} {
 		t.Run(name, func(t *testing.T) {
 			read, err := Read(t.Context(), st, which, ids)
@@ -74,9 +70,7 @@ func TestSend(t *testing.T) {
 			a, b, c := &volume{name: "a"}, &volume{name: "b", has: source.content}, &volume{name: "c"}
 			for range 2 {
 				sent, err := Send(t.Context(), st, which, ids, targets(a, b, c))
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				if sent.Plain.Size != int64(len(source.content)) || len(sent.Plain.SHA256) != 64 {
 					t.Errorf("it tells %+v", sent.Plain)
 				}
@@ -98,9 +92,7 @@ func TestSendFails(t *testing.T) {
 	_, wrong := ageKey(t)
 	o := saving("good")
 	o.Stream, o.Identities = stream.Options{Compression: snapshot.CompressionNone, Recipients: recipients}, ids
-	if _, err := Save(t.Context(), source, st, o); err != nil {
-		t.Fatal(err)
-	}
+	save(t, source, st, o)
 	full := &volume{name: "demo-1", refuses: errors.New("there is no room")}
 	a, c := &volume{name: "a"}, &volume{name: "c"}
 	_, err := Send(t.Context(), st, Which{Name: "good"}, ids, targets(a, full, c))
@@ -131,9 +123,7 @@ func TestSendFails(t *testing.T) {
 			return err
 		},
 		"plain": func(v *volume) error {
-			if err := st.PutBytes(t.Context(), "cut.db", true, source.content[:512*20]); err != nil {
-				t.Fatal(err)
-			}
+			must(t, st.PutBytes(t.Context(), "cut.db", true, source.content[:512*20]))
 			_, err := Send(t.Context(), st, Which{Key: "cut.db"}, ids, targets(v))
 			return err
 		},

@@ -15,23 +15,15 @@ func TestTrust(t *testing.T) {
 	t.Parallel()
 	st, source := newStore(t), threeMembers()
 	public, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	recipients, ids := ageKey(t)
 	own := saving("good")
 	own.Signer, own.Identities, own.Stream = private, ids, stream.Options{Compression: snapshot.CompressionZstd, Recipients: recipients}
-	made, err := Save(t.Context(), source, st, own)
-	if err != nil {
-		t.Fatal(err)
-	}
+	made := save(t, source, st, own)
 	source.content = taken(9, 512*20)
 	forged := saving("newer")
 	forged.Cluster = own.Cluster
-	theirs, err := Save(t.Context(), source, st, forged)
-	if err != nil {
-		t.Fatal(err)
-	}
+	theirs := save(t, source, st, forged)
 	for name, c := range map[string]struct {
 		which Which
 		want  string // of whom the backup is; empty: refused
@@ -54,9 +46,7 @@ func TestTrust(t *testing.T) {
 	// The pods of a Job without a key recognize what one of them has written, and nothing else.
 	job := saving("unsigned")
 	job.Signer = snapshot.JobKey("j1")
-	if _, err := Save(t.Context(), source, st, job); err != nil {
-		t.Fatal(err)
-	}
+	save(t, source, st, job)
 	if again, err := Save(t.Context(), source, st, job); err != nil || !again.Existing {
 		t.Errorf("another pod of it: %+v, %v", again, err)
 	}
@@ -78,12 +68,8 @@ func TestTrustOfWhatIsKept(t *testing.T) {
 	t.Parallel()
 	st, source := newStore(t), threeMembers()
 	_, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Save(t.Context(), source, st, saving("good")); err != nil { // by whoever can write there
-		t.Fatal(err)
-	}
+	must(t, err)
+	save(t, source, st, saving("good")) // by whoever can write there
 	own := saving("good")
 	own.Signer, own.Keep = private, t.TempDir()+"/snapshot.db"
 	if _, err := Save(t.Context(), source, st, own); ReasonOf(err) != snapshot.NotTrusted {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/iotest"
 	"time"
 )
 
@@ -31,9 +32,7 @@ func (p place) opened(t *testing.T, change ...func(*Options)) *Store {
 		c(&o)
 	}
 	s, err := Open(t.Context(), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
 	return s
 }
@@ -64,22 +63,16 @@ func content(seed int64, size int) []byte {
 
 func put(t *testing.T, s *Store, key string, b []byte) {
 	t.Helper()
-	if err := s.PutBytes(t.Context(), key, false, b); err != nil {
-		t.Fatal(err)
-	}
+	must(t, s.PutBytes(t.Context(), key, false, b))
 }
 
 func get(t *testing.T, s *Store, key string) []byte {
 	t.Helper()
 	r, o, err := s.Get(t.Context(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = r.Close() }()
 	b, err := io.ReadAll(r)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if o.Size != int64(len(b)) || o.Key != key {
 		t.Errorf("%+v describes %d bytes of %s", o, len(b), key)
 	}
@@ -218,13 +211,9 @@ func testOverwrite(t *testing.T, p place) {
 	for _, size := range []int{10, 20 << 20} {
 		key := fmt.Sprintf("object-%d", size)
 		first, second := content(1, size), content(2, size)
-		if err := s.PutBytes(t.Context(), key, true, first); err != nil {
-			t.Fatal(err)
-		}
+		must(t, s.PutBytes(t.Context(), key, true, first))
 		before, err := s.Stat(t.Context(), key)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		p.refuses(t, s.PutBytes(t.Context(), key, true, second), Exists)
 		if !bytes.Equal(get(t, s, key), first) {
 			t.Errorf("size %d: what was refused has replaced", size)
@@ -381,12 +370,8 @@ func (b breaking) open(ctx context.Context, key string, offset, length int64) (i
 	return struct {
 		io.Reader
 		io.Closer
-	}{io.MultiReader(io.LimitReader(r, b.after), failing{}), r}, nil
+	}{io.MultiReader(io.LimitReader(r, b.after), iotest.ErrReader(io.ErrUnexpectedEOF)), r}, nil
 }
-
-type failing struct{}
-
-func (failing) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
 
 func testResumed(t *testing.T, p place) {
 	s := p.opened(t)
@@ -398,10 +383,15 @@ func testResumed(t *testing.T, p place) {
 	}
 	s.backend = breaking{s.backend, 0}
 	r, _, err := s.Get(t.Context(), "object")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = r.Close() }()
 	_, err = io.ReadAll(r)
 	p.refuses(t, err, Interrupted)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -15,23 +15,12 @@ func TestDirectory(t *testing.T) {
 // Volumes without hard links have no way to give a name only once but this.
 func TestDirectoryWithoutLinks(t *testing.T) {
 	p := place{options: Options{URL: "file://" + t.TempDir()}}
-	for name, test := range map[string]func(*testing.T, *Store){
-		"overwrite": func(t *testing.T, s *Store) {
-			if err := s.PutBytes(t.Context(), "a", true, []byte("1")); err != nil {
-				t.Fatal(err)
-			}
-			p.refuses(t, s.PutBytes(t.Context(), "a", true, []byte("2")), Exists)
-			if got := get(t, s, "a"); string(got) != "1" {
-				t.Errorf("%q", got)
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := p.opened(t)
-			d := s.backend.(*directory)
-			d.link = func(string, string) error { return &os.LinkError{Op: "link", Err: syscall.EPERM} }
-			test(t, s)
-		})
+	s := p.opened(t)
+	s.backend.(*directory).link = func(string, string) error { return &os.LinkError{Op: "link", Err: syscall.EPERM} }
+	must(t, s.PutBytes(t.Context(), "a", true, []byte("1")))
+	p.refuses(t, s.PutBytes(t.Context(), "a", true, []byte("2")), Exists)
+	if got := get(t, s, "a"); string(got) != "1" {
+		t.Errorf("%q", got)
 	}
 }
 
@@ -57,14 +46,10 @@ func TestDirectorySweepsPartials(t *testing.T) {
 	put(t, s, "sub/whole.db", []byte("1"))
 	old, young := filepath.Join(dir, "sub", ".killed.db.ABCDEFGH.partial"), filepath.Join(dir, ".running.db.ABCDEFGH.partial")
 	for _, name := range []string{old, young} {
-		if err := os.WriteFile(name, []byte("half"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(name, []byte("half"), 0o600))
 	}
 	yesterday := time.Now().Add(-24 * time.Hour)
-	if err := os.Chtimes(old, yesterday, yesterday); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Chtimes(old, yesterday, yesterday))
 	if got := keys(t, s, ""); len(got) != 1 || got[0] != "sub/whole.db" {
 		t.Errorf("listed: %v", got)
 	}

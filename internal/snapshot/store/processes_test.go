@@ -20,9 +20,7 @@ import (
 func built(t *testing.T, name string) string {
 	t.Helper()
 	path, err := filepath.Abs(filepath.Join("../../../dist", name))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if _, err := os.Stat(path); err != nil {
 		t.Fatalf("%v: run make store-servers, or make test-stores for the tests too", err)
 	}
@@ -116,9 +114,7 @@ func run(t *testing.T, port, tmpfs string, env []string, args ...string) {
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if tmpfs != "" {
 		self, err := os.Executable()
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		command = exec.Command(self, args...)
 		command.Env = append(os.Environ(), append(env, inTmpfs+"="+tmpfs)...)
 		command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Cloneflags: syscall.CLONE_NEWNS}
@@ -129,9 +125,7 @@ func run(t *testing.T, port, tmpfs string, env []string, args ...string) {
 		}
 	}
 	command.Stdout, command.Stderr = said, said
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, command.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- command.Wait() }()
 	t.Cleanup(func() {

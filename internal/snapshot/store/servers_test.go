@@ -29,14 +29,10 @@ func wrong(t *testing.T, p place) {
 		o := p.options
 		files := map[string]string{}
 		entries, err := os.ReadDir(o.Credentials)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for _, e := range entries {
 			text, err := os.ReadFile(filepath.Join(o.Credentials, e.Name()))
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			files[e.Name()] = strings.TrimSpace(string(text))
 		}
 		files[fileCA] = newAuthority(t).pem
@@ -83,9 +79,7 @@ func versitygw(t *testing.T, root, tmpfs string, a *authority, flags ...string) 
 func s3Root(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
-	if err := os.Mkdir(filepath.Join(root, "bucket"), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Mkdir(filepath.Join(root, "bucket"), 0o755))
 	return root
 }
 
@@ -134,9 +128,7 @@ func TestS3(t *testing.T) {
 func caOf(t *testing.T, p place) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(p.options.Credentials, fileCA))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return string(text)
 }
 
@@ -170,13 +162,9 @@ func TestGoogle(t *testing.T) {
 		canaries: canaries,
 	}
 	creds, err := readCredentials(p.options.Credentials)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	client, err := newClient(Options{Stall: time.Minute}, creds, &(&Store{}).moved)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	resp, err := client.Post(endpoint+"/storage/v1/b?project=test", "application/json", strings.NewReader(`{"name":"bucket"}`))
 	if err != nil || resp.StatusCode != http.StatusOK {
 		t.Fatalf("make the bucket: %v", err)
@@ -218,9 +206,7 @@ func TestAzure(t *testing.T) {
 	} {
 		t.Run("signature that allows "+name, func(t *testing.T) {
 			signed, err := made.GetSASURL(permissions, time.Now().Add(time.Hour), nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			_, token, _ := strings.Cut(signed, "?")
 			q := p
 			q.options.Credentials = secretDir(t, map[string]string{fileSAS: token, fileCA: a.pem})
@@ -243,21 +229,13 @@ func TestAzure(t *testing.T) {
 func azureContainer(t *testing.T, p place) *container.Client {
 	t.Helper()
 	creds, err := readCredentials(p.options.Credentials)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	client, err := newClient(Options{Stall: time.Minute}, creds, &(&Store{}).moved)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	shared, err := azblob.NewSharedKeyCredential(azureAccount, canaryAzure)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	made, err := container.NewClientWithSharedKeyCredential(p.options.Endpoint+"/bucket", shared, &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: client}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if _, err := made.Create(t.Context(), nil); err != nil {
 		t.Fatal(err)
 	}
@@ -280,9 +258,7 @@ func TestServerGoes(t *testing.T) {
 	q.options.Endpoint = "http://" + cutAfter(t, strings.TrimPrefix(p.options.Endpoint, "http://"), 12<<20)
 	s = q.opened(t, prefix)
 	r, _, err := s.Get(t.Context(), "large")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = r.Close() }()
 	_, err = io.Copy(io.Discard, r)
 	p.refuses(t, err, Interrupted, Unreachable)
@@ -292,9 +268,7 @@ func TestServerGoes(t *testing.T) {
 func cutAfter(t *testing.T, address string, bytes int64) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	t.Cleanup(cancel)
 	var mu sync.Mutex

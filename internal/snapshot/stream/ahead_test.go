@@ -70,9 +70,7 @@ func TestAheadClosedEarly(t *testing.T) {
 	if _, err := io.ReadFull(a, make([]byte, 2*bufferSize)); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.Close(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, a.Close())
 	if err := <-ended; !errors.Is(err, io.ErrClosedPipe) {
 		t.Error(err)
 	}

@@ -87,9 +87,7 @@ func peak(t *testing.T, o Options, ids Identities, pages int) (most uint64) {
 	}()
 	// The manifest is known only after the whole stream, so it goes twice.
 	sums, err := Encode(io.Discard, generate(pages), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	reader, writer := io.Pipe()
 	go func() {
 		// An encrypted stream differs each time; what is held does not.
@@ -97,9 +95,7 @@ func peak(t *testing.T, o Options, ids Identities, pages int) (most uint64) {
 		writer.CloseWithError(err)
 	}()
 	r, err := NewReader(reader, described(o, sums), ids)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	n, err := io.Copy(io.Discard, r)
 	r.Close()
 	if n != int64(pages*page+sha256.Size) {

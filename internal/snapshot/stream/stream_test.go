@@ -39,17 +39,11 @@ type keyPair struct {
 func newKey(t *testing.T) keyPair {
 	t.Helper()
 	identity, err := age.GenerateX25519Identity()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	recipients, err := ParseRecipients([]byte("# a comment\n\n" + identity.Recipient().String() + "\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	ids, err := ParseIdentities([]byte("# created: now\n" + identity.String() + "\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return keyPair{recipients, ids, identity.String()}
 }
 
@@ -88,9 +82,7 @@ func TestRoundTrip(t *testing.T) {
 				want := taken(int64(pages), pages)
 				var stored bytes.Buffer
 				sums, err := Encode(&stored, iotest.HalfReader(bytes.NewReader(want)), o)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				if sums.Plain != content(want) || sums.Stored != content(stored.Bytes()) {
 					t.Errorf("sums %+v are not those of what was read and written", sums)
 				}
@@ -99,14 +91,10 @@ func TestRoundTrip(t *testing.T) {
 					t.Error(err)
 				}
 				r, err := NewReader(iotest.HalfReader(&stored), m, key.identities)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				defer r.Close()
 				got, err := io.ReadAll(r)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				if !bytes.Equal(got, want) || r.Sums() != sums {
 					t.Error("another snapshot comes back")
 				}
@@ -182,9 +170,7 @@ func TestErrorsOfTheEnds(t *testing.T) {
 	for name, o := range ways(key) {
 		var stored bytes.Buffer
 		sums, err := Encode(&stored, bytes.NewReader(taken(1, 2000)), o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for _, at := range []int{0, 10, stored.Len() / 2, stored.Len() - 1, stored.Len()} {
 			err := readBack(io.MultiReader(bytes.NewReader(stored.Bytes()[:at]), iotest.ErrReader(broken)), described(o, sums), key.identities)
 			if !errors.Is(err, broken) {
@@ -218,13 +204,9 @@ func TestDamage(t *testing.T) {
 	for name, o := range ways(key) {
 		var stored, foreign bytes.Buffer
 		sums, err := Encode(&stored, bytes.NewReader(taken(seed, 3000)), o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		foreignSums, err := Encode(&foreign, bytes.NewReader(taken(seed+1, 3000)), o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		m, good := described(o, sums), stored.Bytes()
 		if err := readBack(bytes.NewReader(good), m, key.identities); err != nil {
 			t.Fatalf("%s: undamaged: %v", name, err)
@@ -304,5 +286,12 @@ func TestKeysAreNotTold(t *testing.T) {
 func TestUnknownCompression(t *testing.T) {
 	if _, err := Encode(io.Discard, bytes.NewReader(taken(1, 1)), Options{Compression: "gzip"}); err == nil {
 		t.Error("accepted")
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }
