@@ -99,7 +99,7 @@ func (r Result) Encode() []byte {
 		switch {
 		case len(r.Backups) > 0:
 			r.Backups, r.More = r.Backups[:len(r.Backups)-1], r.More+1
-		case len(r.Message) > 4:
+		case utf8.RuneCountInString(r.Message) > 2*len(" ..."): // a shorter one would not get shorter
 			// Quotes and signs that JSON writes longer.
 			r.Message = string([]rune(r.Message)[:utf8.RuneCountInString(r.Message)/2]) + " ..."
 		default:

@@ -197,6 +197,14 @@ func TestMissingFits(t *testing.T) {
 	}
 }
 
+// A result that is too long whatever is left of its message says so.
+func TestResultTooLong(t *testing.T) {
+	r := Result{Command: "fetch", Location: strings.Repeat("x", MaxResult), Reason: Damaged, Message: "The snapshot is damaged."}
+	if got, err := DecodeResult(r.Encode()); err != nil || got.Reason != Failed || got.Message != "the result is too long" {
+		t.Errorf("it says %+v, %v", got, err)
+	}
+}
+
 func TestSeries(t *testing.T) {
 	s := Series("prod/demo/nightly-")
 	for name, want := range map[string]bool{
