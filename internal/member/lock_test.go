@@ -22,6 +22,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/test/promise"
 )
 
 // underLoad writes to the members until the end of the test, and returns how many
@@ -283,7 +284,7 @@ func TestSurviveAheadOfTheLog(t *testing.T) {
 		got, err := p.etcd().Get(t.Context(), prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
 		must(t, err)
 		if got.Count != want {
-			t.Errorf("%d of %d keys %s are there", got.Count, want, prefix)
+			promise.Broken(t, "%d of %d keys %s are there", got.Count, want, prefix)
 		}
 	}
 	if r := p.report(); r.Etcd.Voters != 1 {

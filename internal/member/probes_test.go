@@ -124,8 +124,7 @@ func TestLogIsJSON(t *testing.T) {
 	p := grown(t)
 	member := p.spawn()
 	awaitReady(p)
-	must(t, member.Process.Signal(os.Interrupt))
-	_ = member.Wait()
+	member.terminate(t)
 	if len(member.ErrOut) == 0 {
 		t.Error("nothing is logged")
 	}
