@@ -43,7 +43,7 @@ func TestDrain(t *testing.T) {
 			putKey(t, c, "k", withdrawal)
 			told := time.Now()
 			if e := <-events; e.Err() != nil || len(e.Events) != 1 || string(e.Events[0].Kv.Value) != withdrawal {
-				t.Errorf("the watch did not go on: %+v", e)
+				t.Errorf("the watch did not go on: %v: %+v", e.Err(), e)
 			}
 			if took := time.Since(told); took > 20*time.Second {
 				t.Errorf("the watch went on after %s, beside a client that says nothing", took)
