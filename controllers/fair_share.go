@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"sync"
 	"time"
@@ -44,14 +45,32 @@ func (f *fair) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 		return ctrl.Result{RequeueAfter: pollBlocked}, nil
 	}
 	if missing := f.room.missing(req.Namespace); missing != "" {
-		if f.withheld != nil {
-			if err := f.withheld(ctx, req.NamespacedName, missing); err != nil {
-				return ctrl.Result{}, err
-			}
-		}
-		return ctrl.Result{RequeueAfter: pollSteady}, nil
+		return f.withhold(ctx, req, missing)
 	}
+	result, err := f.pass(ctx, req)
+	if errors.Is(err, bounds.ErrTooMuchRead) && f.withheld != nil {
+		return f.withhold(ctx, req, "all pods, PVCs and other objects that name this cluster")
+	}
+	return result, err
+}
+
+// pass reconciles within what the namespace may read from the API server.
+func (f *fair) pass(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	if f.room == nil {
+		return f.Reconciler.Reconcile(ctx, req)
+	}
+	ctx, end := f.room.reads.Begin(ctx, req.Namespace)
+	defer end()
 	return f.Reconciler.Reconcile(ctx, req)
+}
+
+func (f *fair) withhold(ctx context.Context, req ctrl.Request, missing string) (ctrl.Result, error) {
+	if f.withheld != nil {
+		if err := f.withheld(ctx, req.NamespacedName, missing); err != nil {
+			return ctrl.Result{}, err
+		}
+	}
+	return ctrl.Result{RequeueAfter: pollSteady}, nil
 }
 
 // enter begins a pass, or says how long that has to wait.

@@ -3,11 +3,19 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -91,4 +99,41 @@ func TestPassesOfOneCluster(t *testing.T) {
 			t.Errorf("%d clusters are remembered", len(f.passes))
 		}
 	})
+}
+
+// A tenant gives pods of a megabyte the labels of members, but not the one by which caches take them. The list
+// that confirms an action has them all. It is not read to its end, and the cluster says why.
+func TestLongListsAreNotRead(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		pods, large := 1, strings.Repeat("x", 1<<20)
+		if strings.Contains(r.URL.Path, "/tenant/") {
+			pods = 2 * bounds.MaxReads >> 20
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, `{"kind": "PodList", "apiVersion": "v1", "items": [{}`)
+		for range pods {
+			_, _ = fmt.Fprintf(w, `, {"status": {"message": "%s"}}`, large)
+		}
+		_, _ = io.WriteString(w, "]}")
+	}))
+	defer server.Close()
+	api := corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL, WrapTransport: bounds.Events, QPS: -1})
+	var told []string
+	f := fairly(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+		_, err := api.Pods(req.Namespace).List(ctx, metav1.ListOptions{})
+		return ctrl.Result{}, err
+	}), NewRoom(), func(_ context.Context, name types.NamespacedName, _ string) error {
+		told = append(told, name.Namespace)
+		return nil
+	})
+	// What a pass has read counts no longer than it runs.
+	for _, namespace := range append([]string{"tenant"}, slices.Repeat([]string{"other"}, 2*bounds.MaxReads>>20)...) {
+		if _, err := f.Reconcile(t.Context(), request(namespace, 0)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if !slices.Equal(told, []string{"tenant"}) {
+		t.Errorf("these were told that their namespace is too large: %v", told)
+	}
 }

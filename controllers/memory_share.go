@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/resource"
 )
 
@@ -41,6 +42,8 @@ type Room struct {
 	left map[string]map[held]bool
 	// forbidden is the other cause for which the caches lack objects.
 	forbidden forbidden
+	// reads are what passes read beside the caches.
+	reads bounds.Reads
 }
 
 type held struct {

@@ -6,7 +6,7 @@ import (
 )
 
 // Events wraps the transport to the API server: reading a list of Events, or of ResourceQuotas, fails
-// with an http.MaxBytesError where that is longer than MaxEvents.
+// with an http.MaxBytesError where that is longer than MaxEvents. What a pass reads counts for its Reads.
 func Events(next http.RoundTripper) http.RoundTripper { return events{next} }
 
 type events struct{ http.RoundTripper }
@@ -14,10 +14,16 @@ type events struct{ http.RoundTripper }
 // RoundTrip implements http.RoundTripper.
 func (e events) RoundTrip(req *http.Request) (*http.Response, error) {
 	answer, err := e.RoundTripper.RoundTrip(req)
-	if err == nil && req.Method == http.MethodGet && (strings.HasSuffix(req.URL.Path, "/events") || strings.HasSuffix(req.URL.Path, "/resourcequotas")) {
+	if err != nil || req.Method != http.MethodGet {
+		return answer, err
+	}
+	if strings.HasSuffix(req.URL.Path, "/events") || strings.HasSuffix(req.URL.Path, "/resourcequotas") {
 		answer.Body = http.MaxBytesReader(nil, answer.Body, MaxEvents)
 	}
-	return answer, err
+	if p, ok := req.Context().Value(passKey{}).(*pass); ok && strings.Contains(req.URL.Path, "/namespaces/") {
+		answer.Body = counted{answer.Body, p}
+	}
+	return answer, nil
 }
 
 // WrappedRoundTripper tells client-go what is below.
