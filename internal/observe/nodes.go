@@ -41,31 +41,40 @@ func (o *Observer) nodes(ctx context.Context, c *v1alpha1.EtcdCluster) int {
 	return o.Nodes.count(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.Fits(c, node) })
 }
 
-// count reads on until enough nodes fit. Fewer are an answer only where all nodes were read.
+// count reads on until enough nodes fit. Fewer are an answer only where all nodes were read. No lock is held
+// while fits runs: a tenant's affinity decides how long that takes.
 func (n *Nodes) count(ctx context.Context, live client.Reader, now time.Time, enough int, fits func(*corev1.Node) bool) int {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if now.Sub(n.at) >= nodesAge {
-		n.at, n.list, n.next, n.all, n.fail = now, nil, "", false, false
-	}
-	count := 0
-	for seen := 0; ; {
-		for ; seen < len(n.list); seen++ {
-			if fits(&n.list[seen]) {
+	for count, seen := 0, 0; ; {
+		nodes, all := n.after(ctx, live, now, seen)
+		switch {
+		case len(nodes) == 0 && all:
+			return count
+		case len(nodes) == 0:
+			return 0
+		}
+		for i := range nodes {
+			if fits(&nodes[i]) {
 				count++
 			}
 			if count == enough {
 				return count
 			}
 		}
-		switch {
-		case n.all:
-			return count
-		case n.fail || len(n.list) >= nodesMost:
-			return 0
-		}
+		seen += len(nodes)
+	}
+}
+
+// after returns the nodes that follow those seen, and whether the list is complete.
+func (n *Nodes) after(ctx context.Context, live client.Reader, now time.Time, seen int) (nodes []corev1.Node, all bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if now.Sub(n.at) >= nodesAge {
+		n.at, n.list, n.next, n.all, n.fail = now, nil, "", false, false
+	}
+	for len(n.list) <= seen && len(n.list) < nodesMost && !n.all && !n.fail {
 		n.read(ctx, live)
 	}
+	return n.list[min(seen, len(n.list)):], n.all
 }
 
 // read adds the next page.

@@ -77,3 +77,16 @@ func TestNodesAreCounted(t *testing.T) {
 		}
 	}
 }
+
+// TestSlowAffinityHoldsUpNobody: a tenant's affinity may have thousands of terms, and is matched with each node.
+func TestSlowAffinityHoldsUpNobody(t *testing.T) {
+	t.Parallel()
+	nodes := &Nodes{}
+	nodes.count(t.Context(), &manyNodes{nodes: 1}, now, 1, func(*corev1.Node) bool {
+		if !nodes.mu.TryLock() {
+			t.Fatal("the clusters of all other tenants wait while a node is matched")
+		}
+		nodes.mu.Unlock()
+		return true
+	})
+}
