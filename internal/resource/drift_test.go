@@ -89,6 +89,7 @@ func TestDriftOfStatefulSet(t *testing.T) {
 		}, ""},
 		{"replicas", func(s set) { s.Spec.Replicas = ptr.To[int32](1) }, "spec.replicas is 1, not 3"},
 		{"replicas gone", func(s set) { s.Spec.Replicas = nil }, "spec.replicas"},
+		{"ordinals", func(s set) { s.Spec.Ordinals = &appsv1.StatefulSetOrdinals{Start: 1} }, "spec.ordinals.start is 1, not 0"},
 		{"image", func(s set) { member(s).Image = "evil" }, "spec.template.spec.containers[member].image"},
 		{"arguments", func(s set) { member(s).Args = append(member(s).Args, "--etcd=force-new-cluster=true") }, "spec.template.spec.containers[member].args"},
 		{"container gone", func(s set) { member(s).Name = "other" }, "spec.template.spec.containers[member]"},

@@ -24,6 +24,8 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 			PodManagementPolicy:  appsv1.ParallelPodManagement,
 			UpdateStrategy:       appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType},
 			RevisionHistoryLimit: ptr.To[int32](revisionHistory),
+			// Said, so that another start is repaired: members are named after their ordinals.
+			Ordinals: &appsv1.StatefulSetOrdinals{Start: 0},
 			// Kubernetes never deletes a volume of ours: see RetainedOwners.
 			PersistentVolumeClaimRetentionPolicy: &appsv1.StatefulSetPersistentVolumeClaimRetentionPolicy{
 				WhenDeleted: appsv1.RetainPersistentVolumeClaimRetentionPolicyType,

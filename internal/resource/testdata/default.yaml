@@ -177,7 +177,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 4d18dc420b4d126ec17d22c99a65f791
+    etcd.quorate.dev/applied-hash: ff3796d238f538f7896efe9f9498e319
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -195,6 +195,8 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
 spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

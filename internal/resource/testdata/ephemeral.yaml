@@ -177,7 +177,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: ef508880ba77a0804ab792755a976117
+    etcd.quorate.dev/applied-hash: da2032739c151488ec56322c2f18a869
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -195,6 +195,8 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
 spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

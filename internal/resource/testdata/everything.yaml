@@ -177,7 +177,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: a25ba4ad1fd542176779beafc5e5f279
+    etcd.quorate.dev/applied-hash: 21a5e50c3bc66a57d1aaeffaf2e6f780
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -195,6 +195,8 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
 spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

@@ -177,7 +177,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: ee10cb88f812e6584b6ee645efec83e6
+    etcd.quorate.dev/applied-hash: cd88bcaa8b7acd1c6555aad54bd6403c
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -195,6 +195,8 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
 spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

@@ -143,7 +143,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 62c17e97c204781bf430ddc4225db02d
+    etcd.quorate.dev/applied-hash: 6020ba142faee7febc580564af1aba3b
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -161,6 +161,8 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
 spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

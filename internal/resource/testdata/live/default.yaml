@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:40Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "215"
-  uid: fec0c742-0e8b-45e2-9956-6054afee4db0
+  resourceVersion: "216"
+  uid: a8b201aa-e715-4da7-a0b4-1ffd621e4e9e
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:40Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "217"
-  uid: 95f1b7b7-a50b-4d79-bd7d-26b44fb67bfd
+  resourceVersion: "218"
+  uid: 9b2c9046-af38-493b-a814-871c85fd6018
 spec:
-  clusterIP: 10.0.0.88
+  clusterIP: 10.0.0.250
   clusterIPs:
-  - 10.0.0.88
+  - 10.0.0.250
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:40Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "218"
-  uid: f0e15d8b-7bab-4570-9945-c65b1854bc56
+  resourceVersion: "219"
+  uid: eb310ec3-8b35-4427-8000-542a0217ad26
 spec:
   ingress:
   - from:
@@ -159,43 +159,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2026-12-21T04:26:09Z"
-  generation: 1
-  labels:
-    app.kubernetes.io/component: member
-    app.kubernetes.io/instance: demo
-    app.kubernetes.io/managed-by: quorate
-    app.kubernetes.io/name: etcd
-    app.kubernetes.io/part-of: quorate
-    etcd.quorate.dev/cluster: demo
-  name: demo
-  namespace: live-default
-  ownerReferences:
-  - apiVersion: etcd.quorate.dev/v1alpha1
-    blockOwnerDeletion: true
-    controller: true
-    kind: EtcdCluster
-    name: demo
-    uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "219"
-  uid: f488def6-f7dc-4eb5-b49f-527e58d61751
-spec:
-  minAvailable: 2
-  selector:
-    matchLabels:
-      app.kubernetes.io/component: member
-      etcd.quorate.dev/cluster: demo
-  unhealthyPodEvictionPolicy: IfHealthyBudget
-status:
-  currentHealthy: 0
-  desiredHealthy: 0
-  disruptionsAllowed: 0
-  expectedPods: 0
----
-metadata:
-  annotations:
-    etcd.quorate.dev/applied-hash: 4d18dc420b4d126ec17d22c99a65f791
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:40Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -214,8 +178,46 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "220"
-  uid: 98bcfb8b-cb9b-4cfe-af4f-daa269b1debd
+  uid: c0979bfe-aeae-4f85-97d8-53a86f19df77
 spec:
+  minAvailable: 2
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: member
+      etcd.quorate.dev/cluster: demo
+  unhealthyPodEvictionPolicy: IfHealthyBudget
+status:
+  currentHealthy: 0
+  desiredHealthy: 0
+  disruptionsAllowed: 0
+  expectedPods: 0
+---
+metadata:
+  annotations:
+    etcd.quorate.dev/applied-hash: ff3796d238f538f7896efe9f9498e319
+  creationTimestamp: "2026-12-25T19:17:40Z"
+  generation: 1
+  labels:
+    app.kubernetes.io/component: member
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: quorate
+    app.kubernetes.io/name: etcd
+    app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/cluster: demo
+  name: demo
+  namespace: live-default
+  ownerReferences:
+  - apiVersion: etcd.quorate.dev/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: EtcdCluster
+    name: demo
+    uid: 0a1b2c3d-0000-4000-8000-000000000001
+  resourceVersion: "221"
+  uid: b52669eb-e5d8-481c-8091-0f27971e8ee1
+spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:42Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "228"
-  uid: 6a1d0ff8-4073-42ea-9434-719544b6611d
+  resourceVersion: "229"
+  uid: f3529420-dfda-4d58-a32d-83bac340cd3e
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:42Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "230"
-  uid: 6cf5b849-872b-4df9-8286-dcb3cfc617c1
+  resourceVersion: "231"
+  uid: b6bc7754-a1ba-4946-9c55-cd3cbd0bd5c3
 spec:
-  clusterIP: 10.0.0.53
+  clusterIP: 10.0.0.96
   clusterIPs:
-  - 10.0.0.53
+  - 10.0.0.96
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:42Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "231"
-  uid: 6dbd0a4c-755a-4d7b-af7f-871179cf43da
+  resourceVersion: "232"
+  uid: 4e37b61e-6e31-4af4-80c7-99dda0b321be
 spec:
   ingress:
   - from:
@@ -159,43 +159,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: f8c6f659b22703bc5a3990dfd063997f
-  creationTimestamp: "2026-12-21T04:26:09Z"
-  generation: 1
-  labels:
-    app.kubernetes.io/component: member
-    app.kubernetes.io/instance: demo
-    app.kubernetes.io/managed-by: quorate
-    app.kubernetes.io/name: etcd
-    app.kubernetes.io/part-of: quorate
-    etcd.quorate.dev/cluster: demo
-  name: demo
-  namespace: live-ephemeral
-  ownerReferences:
-  - apiVersion: etcd.quorate.dev/v1alpha1
-    blockOwnerDeletion: true
-    controller: true
-    kind: EtcdCluster
-    name: demo
-    uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "232"
-  uid: 426df636-ea18-44a5-a494-3847ba1522aa
-spec:
-  minAvailable: 1
-  selector:
-    matchLabels:
-      app.kubernetes.io/component: member
-      etcd.quorate.dev/cluster: demo
-  unhealthyPodEvictionPolicy: IfHealthyBudget
-status:
-  currentHealthy: 0
-  desiredHealthy: 0
-  disruptionsAllowed: 0
-  expectedPods: 0
----
-metadata:
-  annotations:
-    etcd.quorate.dev/applied-hash: ef508880ba77a0804ab792755a976117
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:42Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -214,8 +178,46 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "233"
-  uid: 79adb8f2-35e9-4071-a0c6-7fd8f59c7ff6
+  uid: 7e824774-7903-4df5-be7d-967ae9997028
 spec:
+  minAvailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: member
+      etcd.quorate.dev/cluster: demo
+  unhealthyPodEvictionPolicy: IfHealthyBudget
+status:
+  currentHealthy: 0
+  desiredHealthy: 0
+  disruptionsAllowed: 0
+  expectedPods: 0
+---
+metadata:
+  annotations:
+    etcd.quorate.dev/applied-hash: da2032739c151488ec56322c2f18a869
+  creationTimestamp: "2026-12-25T19:17:42Z"
+  generation: 1
+  labels:
+    app.kubernetes.io/component: member
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: quorate
+    app.kubernetes.io/name: etcd
+    app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/cluster: demo
+  name: demo
+  namespace: live-ephemeral
+  ownerReferences:
+  - apiVersion: etcd.quorate.dev/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: EtcdCluster
+    name: demo
+    uid: 0a1b2c3d-0000-4000-8000-000000000001
+  resourceVersion: "234"
+  uid: b96a45b9-e9e7-4e8b-9792-47860f1016d6
+spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

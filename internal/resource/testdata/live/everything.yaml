@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:43Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "242"
-  uid: 03974292-0a57-482c-8d18-ccddf3fff017
+  resourceVersion: "243"
+  uid: 91f15fba-8f83-41b7-8f16-33b04a0d93c4
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:43Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "244"
-  uid: eee5da21-478c-4be0-88cc-6640dad7f1bb
+  resourceVersion: "246"
+  uid: 78be98c1-01a1-4774-9650-30617feb42dd
 spec:
-  clusterIP: 10.0.0.198
+  clusterIP: 10.0.0.235
   clusterIPs:
-  - 10.0.0.198
+  - 10.0.0.235
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:44Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "246"
-  uid: c0611101-3b82-47a5-9661-ecbf7a0acb4f
+  resourceVersion: "247"
+  uid: ee177448-f572-4bce-9002-e95b8bea0446
 spec:
   ingress:
   - from:
@@ -159,43 +159,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 585590a9d823699ea447af5bae25127d
-  creationTimestamp: "2026-12-21T04:26:09Z"
-  generation: 1
-  labels:
-    app.kubernetes.io/component: member
-    app.kubernetes.io/instance: demo
-    app.kubernetes.io/managed-by: quorate
-    app.kubernetes.io/name: etcd
-    app.kubernetes.io/part-of: quorate
-    etcd.quorate.dev/cluster: demo
-  name: demo
-  namespace: live-everything
-  ownerReferences:
-  - apiVersion: etcd.quorate.dev/v1alpha1
-    blockOwnerDeletion: true
-    controller: true
-    kind: EtcdCluster
-    name: demo
-    uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "247"
-  uid: d803fe09-d9b0-4e68-9ebc-b6d5f95be6e0
-spec:
-  minAvailable: 3
-  selector:
-    matchLabels:
-      app.kubernetes.io/component: member
-      etcd.quorate.dev/cluster: demo
-  unhealthyPodEvictionPolicy: IfHealthyBudget
-status:
-  currentHealthy: 0
-  desiredHealthy: 0
-  disruptionsAllowed: 0
-  expectedPods: 0
----
-metadata:
-  annotations:
-    etcd.quorate.dev/applied-hash: a25ba4ad1fd542176779beafc5e5f279
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:44Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -214,8 +178,46 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "248"
-  uid: 2138cc2b-5443-4491-863d-a2b72be720ac
+  uid: 20e72c50-80eb-4f73-b5cb-eecbccda7f7c
 spec:
+  minAvailable: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: member
+      etcd.quorate.dev/cluster: demo
+  unhealthyPodEvictionPolicy: IfHealthyBudget
+status:
+  currentHealthy: 0
+  desiredHealthy: 0
+  disruptionsAllowed: 0
+  expectedPods: 0
+---
+metadata:
+  annotations:
+    etcd.quorate.dev/applied-hash: 21a5e50c3bc66a57d1aaeffaf2e6f780
+  creationTimestamp: "2026-12-25T19:17:44Z"
+  generation: 1
+  labels:
+    app.kubernetes.io/component: member
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: quorate
+    app.kubernetes.io/name: etcd
+    app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/cluster: demo
+  name: demo
+  namespace: live-everything
+  ownerReferences:
+  - apiVersion: etcd.quorate.dev/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: EtcdCluster
+    name: demo
+    uid: 0a1b2c3d-0000-4000-8000-000000000001
+  resourceVersion: "249"
+  uid: 4a0e6e45-b366-484d-9e89-45d57cc758bf
+spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:43Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "235"
-  uid: e94396ed-7b0b-45c0-be78-754c9f554558
+  resourceVersion: "236"
+  uid: dd7da496-1112-4413-bec3-a965637fb6b6
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:43Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "237"
-  uid: 0b15a809-33c8-450a-8558-be3009543517
+  resourceVersion: "238"
+  uid: f398ae82-2b8c-43a2-8928-29122097bb47
 spec:
-  clusterIP: 10.0.0.24
+  clusterIP: 10.0.0.236
   clusterIPs:
-  - 10.0.0.24
+  - 10.0.0.236
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:43Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "238"
-  uid: 05686751-5a8f-4f36-aa70-8b915f19c9fe
+  resourceVersion: "239"
+  uid: 162c0c1d-37f4-4c7f-9477-8c8521b1b6f0
 spec:
   ingress:
   - from:
@@ -159,43 +159,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2026-12-21T04:26:09Z"
-  generation: 1
-  labels:
-    app.kubernetes.io/component: member
-    app.kubernetes.io/instance: demo
-    app.kubernetes.io/managed-by: quorate
-    app.kubernetes.io/name: etcd
-    app.kubernetes.io/part-of: quorate
-    etcd.quorate.dev/cluster: demo
-  name: demo
-  namespace: live-hibernated
-  ownerReferences:
-  - apiVersion: etcd.quorate.dev/v1alpha1
-    blockOwnerDeletion: true
-    controller: true
-    kind: EtcdCluster
-    name: demo
-    uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "239"
-  uid: c7c48bb7-92a9-4f82-a1f5-40bd07c9d6ea
-spec:
-  minAvailable: 2
-  selector:
-    matchLabels:
-      app.kubernetes.io/component: member
-      etcd.quorate.dev/cluster: demo
-  unhealthyPodEvictionPolicy: IfHealthyBudget
-status:
-  currentHealthy: 0
-  desiredHealthy: 0
-  disruptionsAllowed: 0
-  expectedPods: 0
----
-metadata:
-  annotations:
-    etcd.quorate.dev/applied-hash: ee10cb88f812e6584b6ee645efec83e6
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:43Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -214,8 +178,46 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "240"
-  uid: df4ded27-889b-4457-9046-f60449b8cec9
+  uid: 71348b39-2159-45d2-a86b-96b305be04e3
 spec:
+  minAvailable: 2
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: member
+      etcd.quorate.dev/cluster: demo
+  unhealthyPodEvictionPolicy: IfHealthyBudget
+status:
+  currentHealthy: 0
+  desiredHealthy: 0
+  disruptionsAllowed: 0
+  expectedPods: 0
+---
+metadata:
+  annotations:
+    etcd.quorate.dev/applied-hash: cd88bcaa8b7acd1c6555aad54bd6403c
+  creationTimestamp: "2026-12-25T19:17:43Z"
+  generation: 1
+  labels:
+    app.kubernetes.io/component: member
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: quorate
+    app.kubernetes.io/name: etcd
+    app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/cluster: demo
+  name: demo
+  namespace: live-hibernated
+  ownerReferences:
+  - apiVersion: etcd.quorate.dev/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: EtcdCluster
+    name: demo
+    uid: 0a1b2c3d-0000-4000-8000-000000000001
+  resourceVersion: "241"
+  uid: 18ab4477-601e-4b4e-8bff-ec9954e7fd0d
+spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

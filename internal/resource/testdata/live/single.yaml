@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:41Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "222"
-  uid: 33a82551-7072-44ea-bb1d-d25cf0c350ae
+  resourceVersion: "223"
+  uid: 40e4cdb6-f2ef-4512-b796-acdaf65d76bb
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:41Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "224"
-  uid: c92647b0-76b9-4e7e-a3cc-af972d91dda2
+  resourceVersion: "225"
+  uid: 72307633-5f4e-4465-a20a-5a98bd2b5149
 spec:
-  clusterIP: 10.0.0.186
+  clusterIP: 10.0.0.54
   clusterIPs:
-  - 10.0.0.186
+  - 10.0.0.54
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-21T04:26:09Z"
+  creationTimestamp: "2026-12-25T19:17:41Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "225"
-  uid: 71107758-95f7-45d8-852b-b19a64451017
+  resourceVersion: "226"
+  uid: c6a1fbd5-2938-43a0-b699-34b0f78e0a8c
 spec:
   ingress:
   - from:
@@ -158,8 +158,8 @@ spec:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 62c17e97c204781bf430ddc4225db02d
-  creationTimestamp: "2026-12-21T04:26:09Z"
+    etcd.quorate.dev/applied-hash: 6020ba142faee7febc580564af1aba3b
+  creationTimestamp: "2026-12-25T19:17:41Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -177,9 +177,11 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "226"
-  uid: b2bac744-8427-46e0-9e80-8995cb310a61
+  resourceVersion: "227"
+  uid: fb2a3848-994c-4bf1-904b-250a2fba0117
 spec:
+  ordinals:
+    start: 0
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
