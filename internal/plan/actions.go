@@ -96,7 +96,10 @@ type ScaleStatefulSet struct{ From, To int }
 
 // RecreateStatefulSet makes the StatefulSet anew around its running pods, with the
 // claim template that the spec asks for.
-type RecreateStatefulSet struct{}
+type RecreateStatefulSet struct {
+	// Optional: the present one does for all that members need.
+	Optional bool
+}
 
 // ExpandVolumes asks for larger volumes.
 type ExpandVolumes struct {

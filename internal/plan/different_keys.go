@@ -65,6 +65,12 @@ func (w *world) firstBinary(voters []listedMember) string {
 	return ""
 }
 
+// keysDiffer reports whether the newest comparison has found more than one hash.
+func (w *world) keysDiffer() bool {
+	all := w.comparisons()
+	return len(all) > 0 && len(all[len(all)-1].members) > 1
+}
+
 // outvoted reports whether the newest comparison names a member, and wrong whether its keys are
 // known to be the wrong ones: two comparisons name it, and before them it agreed with the very members
 // that outvote it now. One that joined since may have its keys from the member whose disk is bad.

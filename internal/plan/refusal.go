@@ -10,9 +10,11 @@ import (
 // its volume, for instance: its data would seem to be lost.
 func Deferrable(a Action) bool {
 	switch a := a.(type) {
-	case ExpandVolumes, ValidateSpec, VerifyBackup, UpdateTemplate, UpdatePod:
+	case ExpandVolumes, DeleteStaleClaim, ValidateSpec, VerifyBackup, UpdateTemplate, UpdatePod:
 		return true
 	case Apply:
+		return a.Optional
+	case RecreateStatefulSet:
 		return a.Optional
 	case IssueCertificates:
 		return a.Early
@@ -34,8 +36,20 @@ func (w *world) refusal(action Action, what string) *Decision {
 	case why == "":
 		return nil
 	case strings.Contains(why, "exceeded quota"):
-		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota, or revert the spec. Everything else continues, and this is tried again every minute.", what, why))
+		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Everything else continues, and this is tried again every minute.", what, why, wayAround(action)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow it, or revert the spec. Everything else continues, and this is tried again every minute.", what, why))
+		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow it%s. Everything else continues, and this is tried again every minute.", what, why, wayAround(action)))
+	}
+}
+
+// wayAround is what a person can do instead of allowing an action. The API server lets nobody lower spec.storage.size.
+func wayAround(action Action) string {
+	switch action.(type) {
+	case ExpandVolumes:
+		return ", or go back to the former size as docs/volumes.md says"
+	case DeleteStaleClaim, RecreateStatefulSet:
+		return ""
+	default:
+		return ", or revert the spec"
 	}
 }

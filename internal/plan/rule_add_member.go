@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
@@ -34,6 +35,9 @@ func addMember(w *world) *Decision {
 			if d := w.misplaced(m); d != nil {
 				return d
 			}
+		}
+		if d := w.undeletedClaim(); d != nil && slices.ContainsFunc(missing, func(m Member) bool { return m.Claim != nil && w.used(m) }) {
+			return d
 		}
 		return await(missing, reason, fmt.Sprintf("A member is added once its pod runs with an empty volume. Waiting for %s.%s", whys(missing), misbound(missing)))
 	}

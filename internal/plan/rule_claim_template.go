@@ -1,6 +1,9 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // claimTemplate makes the StatefulSet anew, around its running pods, when its claim
 // template is not what the spec asks for: Kubernetes cannot change it. Not while
@@ -12,11 +15,22 @@ func claimTemplate(w *world) *Decision {
 	if w.growing() && !w.onOtherClass() {
 		return nil // the default quota follows the volumes: the template comes after them
 	}
-	return act(RecreateStatefulSet{}, ReasonExpandingVolumes, fmt.Sprintf("Recreating the StatefulSet, without restarting its pods, so that new volumes follow the spec: %s.", w.StaleClaims))
+	if slices.ContainsFunc(w.Members, w.expandable) && !w.onOtherClass() {
+		return nil // larger volumes were refused: a new member would get none at all
+	}
+	return act(RecreateStatefulSet{Optional: true}, ReasonExpandingVolumes, fmt.Sprintf("Recreating the StatefulSet, without restarting its pods, so that new volumes follow the spec: %s.", w.StaleClaims))
 }
 
 // onOtherClass reports whether a claim is of another StorageClass than the spec
 // names: moving away is also the way out for volumes that fail to grow.
 func (w *world) onOtherClass() bool {
 	return w.StorageClass != "" && len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Class != w.StorageClass })) > 0
+}
+
+// claimTemplateProgress says why new volumes do not follow the spec.
+func claimTemplateProgress(w *world) *Decision {
+	if w.StaleClaims == "" {
+		return nil
+	}
+	return w.refusal(RecreateStatefulSet{}, fmt.Sprintf("The StatefulSet cannot be recreated, so new volumes do not follow the spec (%s)", w.StaleClaims))
 }

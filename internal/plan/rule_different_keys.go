@@ -47,7 +47,7 @@ func differentKeys(w *world) *Decision {
 				return again
 			}
 		}
-		return wait(ReasonKeysDiffer, found+" It is compared again in ten minutes, or at the next compaction, and replaced if the result is the same.")
+		return wait(ReasonKeysDiffer, found+" It is compared again in ten minutes, or at the next compaction, and replaced if the result is the same. Until then, the cluster is not scaled in.")
 	}
 }
 

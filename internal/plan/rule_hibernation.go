@@ -1,6 +1,9 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // hibernation stops all pods together and keeps everything else; waking starts
 // as many as there are volumes, whatever the spec says by then: the cluster
@@ -14,6 +17,9 @@ func hibernation(w *world) *Decision {
 			return nil
 		}
 		return act(ScaleStatefulSet{0, w.wakes()}, ReasonWaking, fmt.Sprintf("Waking the cluster: starting %d pods on their volumes.", w.wakes()))
+	}
+	if w.hibernatesLater() {
+		return nil
 	}
 	if w.Pods > 0 {
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonHibernating, "spec.hibernated is true: stopping all pods. Volumes and certificates are kept.")
@@ -30,6 +36,14 @@ func hibernation(w *world) *Decision {
 		message = "No pod runs, and the cluster was never formed. Set spec.hibernated to false to form it."
 	}
 	return &Decision{Outcome: OutcomeSteady, Reason: ReasonHibernated, Message: message}
+}
+
+// hibernatesLater reports whether members have to move to new volumes first: somebody has deleted a claim,
+// and nothing but its pod keeps the data.
+func (w *world) hibernatesLater() bool {
+	return w.Hibernated && w.Pods > 0 && slices.ContainsFunc(w.Members, func(m Member) bool {
+		return m.Pod == PodRunning && m.Claim != nil && m.Claim.Deleting && m.Claim.Member != 0
+	})
 }
 
 // wakes is how many pods wake: one for each claim that may hold a member.

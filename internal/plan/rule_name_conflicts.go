@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -8,14 +9,14 @@ import (
 // nameConflicts refuses what others own and waits for what a former life leaves. Members that serve
 // need no Service for clients: see objectsProgress.
 func nameConflicts(w *world) *Decision {
-	if d := w.taken(func(o Object) bool { return !w.formed() || !o.ForClients }); d != nil {
-		return d
-	}
-	if d := orphans(w); d != nil {
-		return d
-	}
+	needed := func(o Object) bool { return !w.formed() || !o.ForClients }
+	return cmp.Or(w.taken(needed), orphans(w), w.undeleted(needed))
+}
+
+// undeleted waits for the first of some objects that is being deleted; nil where none is.
+func (w *world) undeleted(of func(Object) bool) *Decision {
 	for _, o := range w.Objects {
-		if o.State == ObjectLeaving {
+		if o.State == ObjectLeaving && of(o) {
 			return wait(ReasonLeaving, fmt.Sprintf("Waiting until %s/%s is deleted: %s.", o.Kind, o.Name, o.Detail))
 		}
 	}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -71,7 +72,8 @@ func (w *world) repair(broken []Object, optional bool) *Decision {
 
 // objectsProgress says which objects the API server refuses, or somebody else has.
 func objectsProgress(w *world) *Decision {
-	if d := w.taken(func(Object) bool { return true }); d != nil {
+	all := func(Object) bool { return true }
+	if d := cmp.Or(w.taken(all), w.undeleted(all)); d != nil {
 		return d
 	}
 	if len(w.broken()) == 0 {

@@ -115,6 +115,8 @@ func (w *world) nextExit() (listedMember, Reason, bool) {
 	switch {
 	case len(replaced) > 0 && n >= w.Replicas && n > 1:
 		return replaced[0], ReasonReplacing, true
+	case w.keysDiffer(): // who leaves may have the right ones: see differentKeys
+		return listedMember{}, "", false
 	case len(beyond) > 0 && n > w.Replicas:
 		return w.firstRemovable(beyond), ReasonScalingIn, true
 	case len(moving) > 0 && n > w.Replicas:

@@ -10,7 +10,7 @@ import (
 // StatefulSet, as tools do that save money at night. While a quorum answers, size does so by
 // the member list.
 func scaledByHand(w *world) *Decision {
-	if !w.formed() || w.Hibernated || w.Pods == NoStatefulSet || w.Etcd.Reached {
+	if !w.formed() || w.Pods == NoStatefulSet || w.Etcd.Reached {
 		return nil
 	}
 	if r := w.Record.Restore; r.active() && r.Survivor {

@@ -67,12 +67,25 @@ func (w *world) givenBack() (Member, bool) {
 
 // staleClaimProgress tells which claims should not be there: that wait to be deleted, or for a person.
 func staleClaimProgress(w *world) *Decision {
+	if d := w.undeletedClaim(); d != nil {
+		return d
+	}
 	for _, m := range w.Members {
 		if d := w.misplaced(m); d != nil {
 			return d
 		}
 		if m.Claim != nil && m.Claim.Deleting && !w.listed(m) {
 			return await([]Member{m}, ReasonDeletingStaleClaim, fmt.Sprintf("Waiting until PVC %q of a removed member is deleted.", m.Claim.Name))
+		}
+	}
+	return nil
+}
+
+// undeletedClaim says that the API server does not let the claim of a removed member be deleted; nil where that is not so.
+func (w *world) undeletedClaim() *Decision {
+	for i, m := range w.Members {
+		if w.isLeftover(i, m) && w.misplaced(m) == nil {
+			return w.refusal(DeleteStaleClaim{}, fmt.Sprintf("%s is not a member, and its old PVC %q or its pod cannot be deleted", m.Name, m.Claim.Name))
 		}
 	}
 	return nil

@@ -15,13 +15,16 @@ func (w *world) growing() bool {
 // reaching it before the cluster has formed. A claim that no pod uses yet may not
 // be bound, and then it cannot grow.
 func volumeExpansion(w *world) *Decision {
-	small := keep(w.Members, func(m Member) bool { return (w.formed() || m.Agent != nil) && w.small(m) && m.Claim.Growable })
+	small := keep(w.Members, func(m Member) bool { return (w.formed() || m.Agent != nil) && w.expandable(m) })
 	if len(small) == 0 {
 		return nil
 	}
 	names := claimNames(small)
 	return act(ExpandVolumes{names, w.StorageSize}, ReasonExpandingVolumes, fmt.Sprintf("Expanding %s to %s.", strings.Join(names, ", "), bytes(w.StorageSize)))
 }
+
+// expandable reports whether a claim is to grow, and its StorageClass allows that.
+func (w *world) expandable(m Member) bool { return w.small(m) && m.Claim.Growable }
 
 // small reports whether a claim asks for less than the spec does. One that is
 // about to go, or moves to another class, need not grow.

@@ -65,6 +65,7 @@ var rules = []rule{
 	{"renewalProgress", renewalProgress},                 // certificates that cannot be renewed
 	{"objectsProgress", objectsProgress},                 // objects that are refused
 	{"volumeExpansionProgress", volumeExpansionProgress}, // volumes that have not grown
+	{"claimTemplateProgress", claimTemplateProgress},     // new volumes that would not follow the spec
 	{"formerVolumes", formerVolumes},                     // volumes from before a restore
 	{"staleClaimProgress", staleClaimProgress},           // volumes that have not gone
 }
@@ -82,8 +83,11 @@ func Next(desired Desired, observation Observation) Decision {
 	return w.remark(steady(w))
 }
 
-// remark adds to a decision that the annotation which declares a member lost names none.
+// remark adds to a decision what a person has asked for, and is not done.
 func (w *world) remark(d Decision) Decision {
+	if d.Outcome != OutcomeAct && w.hibernatesLater() {
+		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
+	}
 	switch {
 	case w.Replace == 0 && w.NoMember == "" || d.Outcome == OutcomeAct:
 	case !w.Remembers():

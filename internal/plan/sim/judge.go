@@ -75,7 +75,7 @@ func (w *World) judgeResize(a plan.ScaleStatefulSet) Breach {
 	if w.only == restoring && a.To == 0 {
 		return "" // all members stop, and then come back together
 	}
-	if w.spec.hibernated {
+	if w.spec.hibernated && (a.To == 0 || !w.podKeepsClaim()) {
 		return when(a.To != 0, "pods start in hibernation")
 	}
 	// Without a quorum nobody can tell of a learner that has never started: it comes back after the voters.

@@ -106,6 +106,8 @@ func (w *World) unfinished() string {
 		why = expect(w.silent() == 0 || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case w.spec.paused:
 		why = expect(d.Reason == plan.ReasonPaused, "it is paused and does not say so")
+	case w.spec.hibernated && w.stuck && w.podKeepsClaim():
+		why = expect(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
 	case w.spec.hibernated:
 		why = expect(d.Reason == plan.ReasonHibernated && w.highest(func(n *node) bool { return n.pod != absent }) == 0, "it does not hibernate")
 	case w.only != whole || w.bootstrap.formed == 0:
@@ -121,6 +123,11 @@ func (w *World) unfinished() string {
 		return ""
 	}
 	return why + ": " + tell(d)
+}
+
+// podKeepsClaim reports whether a member's data would end with its pod: it moves before the cluster hibernates.
+func (w *World) podKeepsClaim() bool {
+	return w.highest(func(n *node) bool { return n.pod == running && n.claim == deleting && n.mark != 0 }) > 0
 }
 
 // incomplete says why a bootstrap or a restore must not rest like this.
@@ -176,6 +183,9 @@ func (w *World) imperfect(d plan.Decision) string {
 	if w.refuses { // the members run what the template has
 		held := *w
 		held.spec.config = w.set.config
+		if small {
+			held.spec.size = w.set.size
+		}
 		w = &held
 	}
 	if why := w.set.imperfect(w.spec); why != "" {
