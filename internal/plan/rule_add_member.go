@@ -36,6 +36,9 @@ func addMember(w *world) *Decision {
 				return d
 			}
 		}
+		if d := w.undeletedClaim(); d != nil && slices.ContainsFunc(missing, func(m Member) bool { return m.Claim != nil && w.used(m) }) {
+			return d
+		}
 		return await(missing, reason, fmt.Sprintf("A member is added once its pod runs with an empty volume. Waiting for %s.%s", whys(missing), misbound(missing)))
 	}
 	if n > 1 && !etcd.HasQuorum(sound, n+1) || sound == 0 {
