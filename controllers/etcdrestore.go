@@ -139,7 +139,7 @@ func (r *EtcdRestoreReconciler) publish(ctx context.Context, restore *v1alpha1.E
 // SetupWithManager registers the reconciler and what it watches.
 func (r *EtcdRestoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
-		For(&v1alpha1.EtcdRestore{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		For(&v1alpha1.EtcdRestore{}, builder.WithPredicates(specChange())).
 		Watches(&v1alpha1.EtcdCluster{}, r.ofCluster(&v1alpha1.EtcdRestoreList{}, "restores", nil), builder.WithPredicates(recordChange())).
 		WithOptions(limits()).
 		Complete(fairly(r, r.Room, nil))

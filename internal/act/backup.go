@@ -69,7 +69,7 @@ func (a *Actor) backup(ctx context.Context, s *BackupSituation, action backup.Ac
 	case backup.Remove:
 		return client.IgnoreNotFound(a.Client.Delete(ctx, b, client.Preconditions{UID: &b.UID, ResourceVersion: &b.ResourceVersion}))
 	default:
-		return fmt.Errorf("nobody knows how")
+		return fmt.Errorf("unsupported action")
 	}
 }
 
