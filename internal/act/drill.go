@@ -57,7 +57,7 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 	case drill.Record:
 		return nil
 	default:
-		return fmt.Errorf("unsupported action to %s", d.Action)
+		return fmt.Errorf("unsupported action %s", d.Action)
 	}
 }
 

@@ -51,7 +51,7 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 	case series.Record:
 		return nil
 	default:
-		return fmt.Errorf("unsupported action to %s", d.Action)
+		return fmt.Errorf("unsupported action %s", d.Action)
 	}
 }
 

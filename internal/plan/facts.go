@@ -58,6 +58,13 @@ func (w *Observation) HealthyVoters() (count int) {
 	return count
 }
 
+// LacksClientService reports whether the Service for clients is missing, being deleted, or somebody else's.
+func (w *Observation) LacksClientService() bool {
+	return slices.ContainsFunc(w.Objects, func(o Object) bool {
+		return o.ForClients && (o.State == ObjectMissing || o.State == ObjectLeaving || o.State == ObjectTaken)
+	})
+}
+
 // FormedClaims counts the claims that are marked as those of a formed cluster.
 func (w *Observation) FormedClaims() int {
 	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))

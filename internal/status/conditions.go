@@ -59,7 +59,7 @@ func countsFromNow(was *metav1.Condition, is metav1.Condition) bool {
 // about to leave, no learner on its way, and no wish left open.
 func (v View) Served() bool {
 	o := v.Observation
-	if o.Record.ClusterID == 0 || !o.HasQuorum(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated {
+	if o.Record.ClusterID == 0 || !o.HasQuorum(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
 	if o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 {
