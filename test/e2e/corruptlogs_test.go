@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +41,16 @@ func TestCorruptLogs(t *testing.T) {
 	load.stop()
 	before := three.volumes()
 	three.corruptLogs(1, 2)
+	// The old processes serve on for a moment, and would let the first member catch up.
+	three.await("has found both logs corrupt", func(o *v1alpha1.EtcdCluster) error {
+		found := slices.DeleteFunc(slices.Clone(o.Status.Members), func(m v1alpha1.MemberStatus) bool {
+			return !strings.Contains(m.Message, "log cannot be read")
+		})
+		if len(found) < 2 {
+			return fmt.Errorf("the members are %+v", o.Status.Members)
+		}
+		return nil
+	})
 	letGo()
 	only := one.write("load", 20)
 	one.corruptLogs(0)
