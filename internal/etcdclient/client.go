@@ -96,7 +96,7 @@ func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3
 		DialKeepAliveTime:    10 * time.Second,
 		DialKeepAliveTimeout: 5 * time.Second,
 		MaxUnaryRetries:      2,
-		MaxCallRecvMsgSize:   bounds.MaxAnswer, // a snapshot comes in pieces of half that
+		MaxCallRecvMsgSize:   bounds.MaxAnswer,
 		DialOptions:          options,
 		Logger:               zap.NewNop(), // errors are returned; its own lines repeat them
 	})

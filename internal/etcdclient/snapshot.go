@@ -9,8 +9,11 @@ import (
 	"slices"
 	"strings"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/etcd"
@@ -174,23 +177,47 @@ func hashKV(ctx context.Context, member *clientv3.Client, endpoint string, revis
 // Snapshot streams the database of the member at an endpoint, and the SHA-256
 // of it at the end. Closing the stream ends it.
 func (r *Reader) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	resp, err := r.members[endpoint].SnapshotWithVersion(ctx)
+	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, etcd.LargePieces, "true"))
+	stream, err := etcdserverpb.NewMaintenanceClient(r.members[endpoint].ActiveConnection()).
+		Snapshot(ctx, &etcdserverpb.SnapshotRequest{}, grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(etcd.MaxPiece))
+	p := &pieces{stream: stream, cancel: cancel}
+	if err == nil {
+		err = p.next() // a refusal comes in place of the first piece
+	}
 	if err != nil {
 		cancel()
-		return nil, fmt.Errorf("begin a snapshot on %s: %w", endpoint, err)
+		return nil, fmt.Errorf("begin a snapshot on %s: %w", endpoint, rpctypes.Error(err))
 	}
-	return &cancelling{resp.Snapshot, cancel}, nil
+	return p, nil
 }
 
-// cancelling ends the stream behind a reader too.
-type cancelling struct {
-	io.ReadCloser
+// pieces reads the messages of a snapshot as one stream of bytes.
+type pieces struct {
+	stream etcdserverpb.Maintenance_SnapshotClient
 	cancel context.CancelFunc
+	unread []byte
+}
+
+func (p *pieces) next() error {
+	piece, err := p.stream.Recv()
+	p.unread = piece.GetBlob()
+	return err
+}
+
+// Read implements io.Reader.
+func (p *pieces) Read(b []byte) (int, error) {
+	for len(p.unread) == 0 {
+		if err := p.next(); err != nil {
+			return 0, rpctypes.Error(err)
+		}
+	}
+	n := copy(b, p.unread)
+	p.unread = p.unread[n:]
+	return n, nil
 }
 
 // Close implements io.Closer.
-func (c *cancelling) Close() error {
-	c.cancel()
-	return c.ReadCloser.Close()
+func (p *pieces) Close() error {
+	p.cancel()
+	return nil
 }

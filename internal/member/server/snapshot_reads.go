@@ -25,7 +25,7 @@ func (r *snapshotReads) counts() grpc.ServerOption {
 		}
 		counted := &countedRead{ServerStream: stream, of: r}
 		defer counted.end()
-		return next(srv, counted)
+		return next(srv, inPieces(counted))
 	})
 }
 
