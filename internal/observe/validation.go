@@ -47,22 +47,27 @@ func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *S
 	return nil
 }
 
-// verdict is what a validating pod has found; empty when it ended without any.
+// verdict is what a validating pod has found; empty when it ended without any. The container tells it: the
+// pod's phase follows a second later, and never where a webhook has added a container that goes on.
 func verdict(pod *corev1.Pod) (plan.Validation, string) {
-	switch pod.Status.Phase {
-	case corev1.PodSucceeded:
-		return plan.ValidationPassed, ""
-	case corev1.PodFailed:
-		for _, status := range pod.Status.ContainerStatuses {
-			if end := status.State.Terminated; end != nil && (end.ExitCode == refusedCode || end.ExitCode == crashedCode) {
-				message := strings.TrimSpace(end.Message)
-				return plan.ValidationFailed, strings.TrimPrefix(message[strings.LastIndexByte(message, '\n')+1:], "member: ")
-			}
+	for _, status := range pod.Status.ContainerStatuses {
+		end := status.State.Terminated
+		if status.Name != resource.ContainerName || end == nil {
+			continue
+		}
+		switch end.ExitCode {
+		case 0:
+			return plan.ValidationPassed, ""
+		case refusedCode, crashedCode:
+			message := strings.TrimSpace(end.Message)
+			return plan.ValidationFailed, strings.TrimPrefix(message[strings.LastIndexByte(message, '\n')+1:], "member: ")
 		}
 		return "", ""
-	default:
-		return plan.ValidationRuns, ""
 	}
+	if finished(pod) {
+		return "", ""
+	}
+	return plan.ValidationRuns, ""
 }
 
 // held says why a validating pod does not run.

@@ -1,0 +1,34 @@
+package observe
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/resource"
+)
+
+// TestVerdict: the member's container decides, whatever a webhook has put beside it.
+func TestVerdict(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		phase     corev1.PodPhase
+		container string
+		code      int32
+		want      plan.Validation
+	}{
+		"accepted, and a sidecar goes on": {corev1.PodRunning, resource.ContainerName, 0, plan.ValidationPassed},
+		"refused, and a sidecar goes on":  {corev1.PodRunning, resource.ContainerName, refusedCode, plan.ValidationFailed},
+		"only the sidecar has ended":      {corev1.PodRunning, "proxy", 0, plan.ValidationRuns},
+		"killed":                          {corev1.PodFailed, resource.ContainerName, 137, ""},
+		"evicted before it ran":           {corev1.PodFailed, "proxy", refusedCode, ""},
+	} {
+		pod := &corev1.Pod{Status: corev1.PodStatus{Phase: c.phase, ContainerStatuses: []corev1.ContainerStatus{{
+			Name: c.container, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: c.code}},
+		}}}}
+		if got, _ := verdict(pod); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
