@@ -69,10 +69,10 @@ func (o *Observer) jobPods(ctx context.Context, job *batchv1.Job, out *backup.Jo
 		if r := result(pod); r != nil && (out.Result == nil || !wasStopped(pod, r, over)) {
 			out.Result = r
 		}
-		switch pod.Status.Phase {
-		case corev1.PodSucceeded:
+		switch phase := pod.Status.Phase; {
+		case succeeded(pod):
 			well = pod
-		case corev1.PodRunning, corev1.PodPending: // one that saves in an init container is Pending meanwhile
+		case phase == corev1.PodRunning || phase == corev1.PodPending: // one that saves in an init container is Pending meanwhile
 			if pod.DeletionTimestamp != nil && over {
 				continue // its node does not answer, and its process has ended itself
 			}
@@ -87,6 +87,14 @@ func (o *Observer) jobPods(ctx context.Context, job *batchv1.Job, out *backup.Jo
 		out.Result = result(well)
 	}
 	return o.conclude(ctx, job, out, pastPods{own, well != nil, busy, over})
+}
+
+// succeeded reports whether all containers of a pod have ended well. Its phase says so a second later.
+func succeeded(pod *corev1.Pod) bool {
+	all := pod.Status.ContainerStatuses
+	return pod.Status.Phase == corev1.PodSucceeded || len(all) > 0 && !slices.ContainsFunc(all, func(c corev1.ContainerStatus) bool {
+		return c.State.Terminated == nil || c.State.Terminated.ExitCode != 0
+	})
 }
 
 // wasStopped reports whether a pod failed only because its Job's time was over: an earlier one knows the cause.

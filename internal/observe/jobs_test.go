@@ -70,6 +70,23 @@ func TestPodOnADeadNode(t *testing.T) {
 	}
 }
 
+// A Job has succeeded when the last container of its pod has, and no sooner.
+func TestContainersEndBeforeTheirPod(t *testing.T) {
+	b := cluster()
+	job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
+	job.UID = "job"
+	exited := func(code int32) corev1.ContainerStatus {
+		return corev1.ContainerStatus{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code}}}
+	}
+	for i, containers := range [][]corev1.ContainerStatus{{exited(0)}, nil, {{}}, {exited(1)}, {exited(0), {}}} {
+		pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: containers}}
+		_, found, err := observer(nil, job, pod).job(t.Context(), b, "save")
+		if err != nil || (found.State == backup.JobSucceeded) != (i == 0) {
+			t.Errorf("with the containers %v the Job is %v: %v", containers, found.State, err)
+		}
+	}
+}
+
 // ofSave is the metadata of the Job "save" and of its pods.
 func ofSave(name string, by metav1.Object, kind string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{

@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"bufio"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -21,7 +22,11 @@ func Receive(l volume.Layout, req memberapi.SnapshotRequest, body io.Reader, pro
 		return snapshotFacts{}, fmt.Errorf("create file for the snapshot: %w", err)
 	}
 	out := writeback.New(f)
-	err = copySnapshot(out, body, req, progress)
+	buffered := bufio.NewWriterSize(out, 1<<20) // TLS gives 16 KiB at a time
+	err = copySnapshot(buffered, body, req, progress)
+	if err == nil {
+		err = buffered.Flush()
+	}
 	if err := errors.Join(err, out.Finish(), f.Close()); err != nil {
 		return snapshotFacts{}, fmt.Errorf("take the snapshot: %w", err)
 	}
@@ -40,7 +45,7 @@ func Receive(l volume.Layout, req memberapi.SnapshotRequest, body io.Reader, pro
 func copySnapshot(to io.Writer, from io.Reader, req memberapi.SnapshotRequest, progress io.Writer) error {
 	hash := sha256.New()
 	out := io.MultiWriter(to, hash, progress)
-	buffer := make([]byte, 1<<20)
+	buffer := make([]byte, 32<<10)
 	if _, err := io.CopyBuffer(out, io.LimitReader(from, req.Size-sha256.Size), buffer); err != nil {
 		return err
 	}
