@@ -121,12 +121,30 @@ func (w *world) caughtUp(s listedMember) bool {
 	return has+maxGap >= newest && has*10 >= newest*9
 }
 
+// livesElsewhere is the pod that has a listed member's data, where the member's peer URL is not that
+// pod's; nil otherwise. The list has the name under which the member last started. The pod's agent must
+// confirm it or, while that does not answer, the claim.
+func (w *world) livesElsewhere(s listedMember) *Member {
+	if s.at != nil && s.at.Name == s.entry.Name {
+		return nil
+	}
+	for i, m := range w.Members {
+		if m.Name != s.entry.Name || slices.Contains(s.entry.PeerURLs, m.PeerURL) {
+			continue
+		}
+		if w.holds(m) && authorizedMember(m) == s.entry.ID || m.Agent == nil && claimMember(m) == s.entry.ID {
+			return &w.Members[i]
+		}
+	}
+	return nil
+}
+
 // loss is the evidence that a listed member's data is gone for good, as a
 // clause for people; empty when there is none. Unknown is not dead: silence,
 // however long, is no evidence.
 func (w *world) loss(s listedMember) string {
 	switch m := s.at; {
-	case m == nil:
+	case m == nil, w.livesElsewhere(s) != nil:
 		return ""
 	case w.namedCorrupt(s.entry.ID):
 		return "a CORRUPT alarm names it"

@@ -177,6 +177,10 @@ const (
 	// or removed.
 	// Next: Remove it: etcdctl member remove ID, with the ID from the message.
 	ReasonUnknownMember Reason = "UnknownMember"
+	// ReasonWrongPeerURL: somebody has changed the peer URL of a member to one that is not its pod's. Until it is
+	// corrected, no member is added, removed or restarted.
+	// Next: Do not remove the member. Correct its URL with the command from the message.
+	ReasonWrongPeerURL Reason = "WrongPeerURL"
 	// ReasonDeletingStaleClaim: the PVC of a removed member is being deleted, so that nothing starts on its old data.
 	// Next: None. If the PVC stays, a pod or a finalizer holds it: kubectl describe pvc.
 	ReasonDeletingStaleClaim Reason = "DeletingStaleClaim"

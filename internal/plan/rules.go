@@ -36,6 +36,7 @@ var rules = []rule{
 	{"scaledByHand", scaledByHand},                       // pods of members that somebody stopped
 	{"survivor", survivor},                               // one member's data becomes the cluster
 	{"quorumLoss", quorumLoss},                           // without a quorum nothing else is decided
+	{"wrongPeerURL", wrongPeerURL},                       // nor while a member is listed at another pod
 	{"noOpEntry", noOpEntry},                             // what came whole is applied once another entry is
 	{"lostMembers", lostMembers},                         // members whose data is gone leave first
 	{"corruptAlarms", corruptAlarms},                     // and their alarms with them

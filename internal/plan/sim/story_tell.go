@@ -155,6 +155,7 @@ type toldEtcd struct {
 	answer plan.EtcdView
 	// unknown are listed, and none of the pods.
 	unknown etcd.Members
+	urls    toldURLs
 }
 
 func (s *Story) etcdWords() words {
@@ -164,6 +165,7 @@ func (s *Story) etcdWords() words {
 	}
 	return words{
 		"revision":     &s.keys.revision,
+		"update":       e.urls.update,
 		"leader":       member(func(r ref) { w.leader = r.ordinal }),
 		"corrupt":      member(func(r ref) { w.alarm = r }),
 		"full":         member(func(r ref) { s.keys.full = append(s.keys.full, r.memberID()) }),

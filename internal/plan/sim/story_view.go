@@ -49,6 +49,7 @@ func (s *Story) Observe() plan.Observation {
 		s.overlayMember(i, &o.Members[i])
 	}
 	s.overlayRestore(&o)
+	s.etcd.urls.overlay(&o)
 	return o
 }
 
