@@ -88,6 +88,11 @@ type EtcdClusterStatus struct {
 	// +optional
 	Restore *RestoreRecord `json:"restore,omitempty"`
 
+	// A revision that the cluster has reached, kept from a restore that was rolled back.
+	// A later restore begins above it, also when no member can be asked.
+	// +optional
+	RevisionFloor int64 `json:"revisionFloor,omitempty"`
+
 	// The EtcdRestores that are complete, each as its name and a hash of its spec.
 	// Applied again, they change nothing: to restore again, use another name.
 	// +kubebuilder:validation:MaxItems=32

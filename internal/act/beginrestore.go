@@ -46,9 +46,9 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 
 // recordedRevision is a revision that the cluster has reached, by its status alone.
 func recordedRevision(status v1alpha1.EtcdClusterStatus) int64 {
-	last := int64(0)
+	last := status.RevisionFloor
 	if r := status.Restore; r != nil {
-		last = max(r.LastRevision, r.Revision)
+		last = max(last, r.LastRevision, r.Revision)
 	}
 	if b := status.Bootstrap; b != nil && b.Restore != nil {
 		last = max(last, b.Restore.BumpRevisions)

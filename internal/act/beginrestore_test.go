@@ -21,3 +21,15 @@ func TestRecordedRevision(t *testing.T) {
 		}
 	}
 }
+
+// TestRevisionOutlivesRollback: so must one that follows restores that were rolled back.
+func TestRevisionOutlivesRollback(t *testing.T) {
+	status := v1alpha1.EtcdClusterStatus{Restore: &v1alpha1.RestoreRecord{LastRevision: 7, Revision: 1007}}
+	for _, c := range []struct{ seen, want int64 }{{0, 1007}, {2000, 2000}, {0, 2000}} {
+		status.Restore = &v1alpha1.RestoreRecord{LastRevision: max(c.seen, recordedRevision(status))}
+		forgetRestore(&status)
+		if got := recordedRevision(status); got != c.want || status.Restore != nil {
+			t.Errorf("members were seen at %d: the revision is %d, want %d; the record is %v", c.seen, got, c.want, status.Restore)
+		}
+	}
+}

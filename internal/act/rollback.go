@@ -45,8 +45,16 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.R
 		if switched {
 			status.Bootstrap = nil
 		}
-		status.Epoch, status.ClusterID, status.Restore = r.FormerEpoch, r.FormerClusterID, nil
+		status.Epoch, status.ClusterID = r.FormerEpoch, r.FormerClusterID
+		forgetRestore(status)
 	})
+}
+
+// forgetRestore drops the record of a restore that came to nothing. The revision that it began with stays:
+// the records that told it before have made way for this one.
+func forgetRestore(status *v1alpha1.EtcdClusterStatus) {
+	status.RevisionFloor = max(status.RevisionFloor, status.Restore.LastRevision)
+	status.Restore = nil
 }
 
 // neverServed fails unless the present epoch has neither a pod nor a cluster: agents

@@ -46,7 +46,7 @@ func (a *Actor) cancelRestore(ctx context.Context, s *Situation, action plan.Can
 	if r == nil || r.Name != action.Name || r.Source != v1alpha1.RestoreFromSurvivor || r.CompletedAt != nil {
 		return errors.New("there is no restore from a survivor to forget")
 	}
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = nil })
+	return a.record(ctx, s, action, forgetRestore)
 }
 
 // createRestore makes the EtcdRestore of spec.quorumLoss. Its name tells the one loss

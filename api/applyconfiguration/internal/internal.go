@@ -605,6 +605,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: revisionFloor
+      type:
+        scalar: numeric
     - name: selector
       type:
         scalar: string

@@ -3166,6 +3166,14 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: atomic
+              revisionFloor:
+                description: |-
+                  A revision that the cluster has reached, kept from a restore that was rolled back.
+                  A later restore begins above it, also when no member can be asked.
+                format: int64
+                maximum: 9007199254740991
+                minimum: -9007199254740991
+                type: integer
               selector:
                 description: Label selector of the member pods, for `kubectl scale`
                   and autoscalers.

@@ -48,6 +48,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Epoch *int32 `json:"epoch,omitempty"`
 	// The EtcdRestore that is in progress, or was the last one.
 	Restore *RestoreRecordApplyConfiguration `json:"restore,omitempty"`
+	// A revision that the cluster has reached, kept from a restore that was rolled back.
+	// A later restore begins above it, also when no member can be asked.
+	RevisionFloor *int64 `json:"revisionFloor,omitempty"`
 	// The EtcdRestores that are complete, each as its name and a hash of its spec.
 	// Applied again, they change nothing: to restore again, use another name.
 	Restored []string `json:"restored,omitempty"`
@@ -196,6 +199,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithEpoch(value int32) *EtcdCluste
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithRestore(value *RestoreRecordApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithRevisionFloor sets the RevisionFloor field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RevisionFloor field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithRevisionFloor(value int64) *EtcdClusterStatusApplyConfiguration {
+	b.RevisionFloor = &value
 	return b
 }
 
