@@ -12,6 +12,9 @@ import (
 // they are empty and were never authorized.
 func beginBootstrap(w *world) *Decision {
 	candidates := w.founders()
+	if d := awaitRestore(w); d != nil {
+		return d
+	}
 	if d := leaving(w); d != nil {
 		return d
 	}
@@ -34,6 +37,20 @@ func beginBootstrap(w *world) *Decision {
 		return act(BeginBootstrap{asBootstrapMembers(candidates), w.restore()}, ReasonRestoring, fmt.Sprintf("The snapshot of %s is on all %d volumes. They may form a cluster with it.", w.Origin.Where, len(candidates)))
 	}
 	return act(BeginBootstrap{asBootstrapMembers(candidates), nil}, ReasonForming, fmt.Sprintf("All %d volumes are empty. They may form a cluster.", len(candidates)))
+}
+
+// awaitRestore keeps the new volumes for a restore that has lost its record, until its EtcdRestore may go on.
+// Whatever formed on them before would be served in the place of the cluster's data.
+func awaitRestore(w *world) *Decision {
+	r, old := w.Request, w.givenUp()
+	if r == nil || w.Record.Restore.active() || len(old) == 0 {
+		return nil
+	}
+	message := fmt.Sprintf("The restore of cluster %s was interrupted. The old volumes are still there.", old[0].Formed)
+	if w.hindrance(r) == nil && !w.proving(r).Blocked {
+		return wait(ReasonVerifyingBackup, fmt.Sprintf("%s EtcdRestore %q goes on once its backup is verified.", message, r.Name))
+	}
+	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot go on: its condition Complete says why. Fix that, or delete the EtcdRestore: this message then says how to return to the old data.", message, r.Name))
 }
 
 // leaving waits for claims that are being deleted: what lies on them ends.
