@@ -266,6 +266,15 @@ func formerVolumes(w *world) *Decision {
 	return act(DeleteOldVolumes{claims(past)}, ReasonDeletingOldVolumes, fmt.Sprintf("Deleting PVC %s from before a restore: the time to keep them is over.", Quoted(claims(past))))
 }
 
+// keptForEver names the claims of other epochs that nothing will delete; empty where there are none.
+func (w *world) keptForEver() string {
+	left := keep(w.Former, func(v Volume) bool { return !v.Kept && !v.Deleting && (v.Epoch < w.Record.Epoch || v.Formed != 0) })
+	if len(left) == 0 || w.Record.Restore.active() {
+		return ""
+	}
+	return fmt.Sprintf(" PVC %s from before a restore are kept without a time limit. Delete them when nobody needs their data.", Quoted(claims(left)))
+}
+
 func claims(volumes []Volume) []string {
 	return collect(volumes, func(v Volume) string { return v.Claim })
 }

@@ -109,7 +109,7 @@ func (w *World) replace(r *replacement, o order) {
 	case completeRestore:
 		r.completed = true
 		for e := range r.volumes {
-			r.volumes[e].kept = r.volumes[e].kept || r.volumes[e].by == r.by
+			r.volumes[e].kept = r.volumes[e].kept || slices.Contains(r.volumes[e].superseded[:], r.to) || int(r.from) < e && e < int(r.to)
 		}
 		if r.asked == r.by {
 			r.asked = 0

@@ -58,9 +58,9 @@ func (r *replacement) former(o *plan.Observation) {
 			if e == int(r.epoch) || n.claim == noClaim {
 				continue
 			}
-			volume := plan.Volume{Claim: epochClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i])}
+			volume := plan.Volume{Claim: epochClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due}
 			if volume.Superseded != 0 {
-				volume.SupersededBy, volume.Kept, volume.Due = restoreName(v.by), v.kept, v.due
+				volume.SupersededBy = restoreName(v.by)
 			}
 			o.Former = append(o.Former, volume)
 		}
