@@ -2,8 +2,8 @@ package v1alpha1
 
 // Types of the conditions of an EtcdCluster.
 const (
-	// ConditionReady: True: the members that the spec asks for are healthy, etcd answers, and the Service for clients exists.
-	// False: not yet, or no longer. Reason and message say what Quorate does or waits for.
+	// ConditionReady: True: the members that the spec asks for are healthy, none is known to have other data, etcd answers,
+	// and the Service for clients exists. False: not yet, or no longer. Reason and message say what Quorate does or waits for.
 	ConditionReady = "Ready"
 	// ConditionQuorumAvailable: True: a quorum of voters answers linearizable reads. False: there is no quorum. Unknown: the
 	// operator cannot reach the members.

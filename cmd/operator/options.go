@@ -57,7 +57,7 @@ func (o *options) bind(f *pflag.FlagSet) {
 	f.StringSliceVar(&o.domains, "cluster-domain", o.domains, "Cluster domains that certificates cover besides the names without one. Read from /etc/resolv.conf unless given.")
 	f.BoolVar(&o.leaderElect, "leader-elect", false, "Let one of several replicas act.")
 	f.DurationVar(&o.secretInterval, "secret-interval", o.secretInterval, "How often Secrets are read again: they are never watched.")
-	f.DurationVar(&o.compareInterval, "compare-interval", o.compareInterval, "How often the keys of a cluster's members are compared; 0 for only when etcd is compacted.")
+	f.DurationVar(&o.compareInterval, "compare-interval", o.compareInterval, "How often the keys of a cluster's members are compared; 0 for only when etcd is compacted, and once more if they differ.")
 	f.StringVar(&o.metricsAddress, "metrics-bind-address", o.metricsAddress, "Where metrics are served; 0 for nowhere.")
 	f.BoolVar(&o.metricsSecure, "metrics-secure", o.metricsSecure, "Serve metrics over TLS, to those whom the API server authenticates and authorizes.")
 	f.StringVar(&o.probeAddress, "health-probe-bind-address", o.probeAddress, "Where /healthz and /readyz are served.")

@@ -17,6 +17,8 @@ import (
 type comparison struct {
 	memberapi.KeysHash
 	members map[uint32][]listedMember
+	// repeated: a later one was made, and lacks the hash of a member that this one found to differ.
+	repeated bool
 }
 
 // comparisons are the latest in which a majority agrees, or all that run have told, oldest
@@ -35,7 +37,7 @@ func (w *world) comparisons() []comparison {
 		for _, h := range s.at.Agent.Etcd.Hashes {
 			at := memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Round: h.Round}
 			if found[at] == nil {
-				found[at] = &comparison{at, map[uint32][]listedMember{}}
+				found[at] = &comparison{KeysHash: at, members: map[uint32][]listedMember{}}
 			}
 			found[at].members[h.Hash] = append(found[at].members[h.Hash], s)
 		}
@@ -53,7 +55,23 @@ func (w *world) comparisons() []comparison {
 	slices.SortFunc(all, func(a, b comparison) int {
 		return cmp.Or(cmp.Compare(a.Revision, b.Revision), cmp.Compare(a.Round, b.Round), cmp.Compare(a.CompactRevision, b.CompactRevision))
 	})
-	return all
+	return conclusive(all, len(voters))
+}
+
+// conclusive leaves out the comparisons in which all agree, but for a member that differed before and has no
+// hash in them: it may only be the slowest.
+func conclusive(all []comparison, voters int) (kept []comparison) {
+	for _, c := range all {
+		if len(kept) > 0 && len(c.members) == 1 {
+			last := &kept[len(kept)-1]
+			if odd, _ := last.odd(voters); !c.agree(collect(odd, func(s listedMember) etcd.MemberID { return s.entry.ID })) {
+				last.repeated = true
+				continue
+			}
+		}
+		kept = append(kept, c)
+	}
+	return kept
 }
 
 func (w *world) firstBinary(voters []listedMember) string {
@@ -64,6 +82,9 @@ func (w *world) firstBinary(voters []listedMember) string {
 	}
 	return ""
 }
+
+// KeysDiffer reports whether clients may get different values from different members.
+func (w *Observation) KeysDiffer() bool { return (&world{Observation: *w}).keysDiffer() }
 
 // keysDiffer reports whether the newest comparison has found more than one hash.
 func (w *world) keysDiffer() bool {

@@ -194,8 +194,8 @@ const (
 	// ReasonNoSpace: the database has reached its quota, and etcd refuses all writes.
 	// Next: Free space or raise the quota, as the message says: docs/maintenance.md.
 	ReasonNoSpace Reason = "NoSpace"
-	// ReasonKeysDiffer: a member has other data than the rest: its disk has probably changed a byte. It is replaced
-	// if a second comparison finds the same.
+	// ReasonKeysDiffer: a member has other data than the rest: its disk has probably changed a byte. Clients may read
+	// wrong values from it, so Ready is False. It is replaced if a second comparison, ten seconds later, finds the same.
 	// Next: Only if the message asks for it: compare what the members serve, and declare the wrong one lost.
 	ReasonKeysDiffer Reason = "KeysDiffer"
 	// ReasonComparing: the members hash their data to compare it, once a day. Clients are served meanwhile.

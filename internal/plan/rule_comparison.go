@@ -23,13 +23,30 @@ func (a CompareKeys) String() string {
 	return fmt.Sprintf("CompareKeys %s at revision %d", join(a.Members), a.Revision)
 }
 
-// soon is how long after a comparison that has found a difference the next one follows,
-// in seconds.
-const soon = 600
+// How long after a comparison that has named a member the next one follows, in seconds: soon, for that
+// member still serves clients; later, where it has given no hash when it was asked again.
+const soon, later = 10, 600
+
+// secondComparison has all keys hashed again once a majority has named a member for the first time.
+func secondComparison(w *world) *Decision {
+	all, voters := w.comparisons(), len(w.voters())
+	if len(all) == 0 || namedTwice(all, voters) {
+		return nil
+	}
+	c, after := all[len(all)-1], float64(soon)
+	if c.repeated {
+		after = later
+	}
+	odd, named := c.odd(voters)
+	if !named || len(odd) == 0 || !w.comparesAfter(after) {
+		return nil
+	}
+	return w.compare(ReasonKeysDiffer, differs(odd, c)+" Comparing it again.")
+}
 
 // dailyComparison has all keys hashed where no compaction has done it for a day.
 func dailyComparison(w *world) *Decision {
-	if !w.comparesAfter(w.CompareEvery) {
+	if w.CompareEvery <= 0 || !w.comparesAfter(w.CompareEvery) {
 		return nil
 	}
 	return w.compare(ReasonComparing, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
@@ -37,7 +54,7 @@ func dailyComparison(w *world) *Decision {
 
 // comparesAfter reports whether no voter has hashed its keys for so many seconds.
 func (w *world) comparesAfter(seconds float64) bool {
-	return w.CompareEvery > 0 && !slices.ContainsFunc(w.voters(), func(s listedMember) bool {
+	return !slices.ContainsFunc(w.voters(), func(s listedMember) bool {
 		return !s.runs() || s.at.Agent.Etcd.Comparing == nil || float64(s.at.Agent.Etcd.Comparing.Seconds) < seconds
 	})
 }

@@ -38,17 +38,21 @@ func differentKeys(w *world) *Decision {
 		return nil
 	case !named:
 		return w.undecidedKeys()
-	case len(all) > 1 && slices.ContainsFunc(odd, func(s listedMember) bool { return all[len(all)-2].names(s.entry.ID, voters) }):
+	case namedTwice(all, voters):
 		return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of %s differs from that of the other members: two comparisons found it. Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: etcdctl get / --prefix --consistency=s. If it is this one that is wrong, annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.", listedNames(odd), odd[0].entry.ID))
 	default:
-		found := fmt.Sprintf("The data of %s differs from that of the other members (comparison at revision %d).", listedNames(odd), c.Revision)
-		if w.comparesAfter(min(w.CompareEvery, soon)) {
-			if again := w.compare(ReasonKeysDiffer, found+" Comparing it again."); again != nil {
-				return again
-			}
-		}
-		return wait(ReasonKeysDiffer, found+" It is compared again in ten minutes, or at the next compaction, and replaced if the result is the same. Until then, the cluster is not scaled in.")
+		return wait(ReasonKeysDiffer, differs(odd, c)+" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. Until then, the cluster is not scaled in.")
 	}
+}
+
+// namedTwice reports whether the two newest comparisons name the same member.
+func namedTwice(all []comparison, voters int) bool {
+	odd, _ := all[len(all)-1].odd(voters)
+	return len(all) > 1 && slices.ContainsFunc(odd, func(s listedMember) bool { return all[len(all)-2].names(s.entry.ID, voters) })
+}
+
+func differs(odd []listedMember, c comparison) string {
+	return fmt.Sprintf("The data of %s differs from that of the other members (comparison at revision %d).", listedNames(odd), c.Revision)
 }
 
 // undecidedKeys says that members have different keys, and nobody knows whose are right; nil where that is not so.

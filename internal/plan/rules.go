@@ -41,6 +41,7 @@ var rules = []rule{
 	{"lostMembers", lostMembers},                         // members whose data is gone leave first
 	{"corruptAlarms", corruptAlarms},                     // and their alarms with them
 	{"outvotedLeader", outvotedLeader},                   // nobody leads whose keys are others
+	{"secondComparison", secondComparison},               // nor serves for longer than it must
 	{"unknownMembers", unknownMembers},                   // members that are none of our pods
 	{"missingCertificates", missingCertificates},         // no member could start: those that run stay
 	{"claimTemplate", claimTemplate},                     // new volumes follow the spec
@@ -84,10 +85,15 @@ func Next(desired Desired, observation Observation) Decision {
 	return w.remark(steady(w))
 }
 
-// remark adds to a decision what a person has asked for, and is not done.
+// remark adds to a decision what a person has asked for and is not done, and that members have different data.
 func (w *world) remark(d Decision) Decision {
 	if d.Outcome != OutcomeAct && w.hibernatesLater() {
 		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
+	}
+	if d.Outcome != OutcomeAct && d.Reason != ReasonKeysDiffer {
+		if keys := differentKeys(w); keys != nil {
+			d.Message += " " + keys.Message
+		}
 	}
 	switch {
 	case w.Replace == 0 && w.NoMember == "" || d.Outcome == OutcomeAct:

@@ -62,7 +62,7 @@ func (v View) Served() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorum(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 {
+	if o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer() {
 		return false
 	}
 	for i, m := range o.Members {
@@ -183,6 +183,8 @@ func (v View) neglected() string {
 		return "No quorum answers"
 	case len(v.Observation.Full()) > 0:
 		return "etcd refuses writes, because a database has reached its quota"
+	case v.Observation.KeysDiffer():
+		return "The data of the members differs"
 	default:
 		return ""
 	}
