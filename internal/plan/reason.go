@@ -108,6 +108,11 @@ const (
 	// under another name. They do not start, because they would join that cluster.
 	// Next: Make a new cluster of them: docs/restore.md#from-a-copied-volume.
 	ReasonVolumesCopied Reason = "VolumesCopied"
+	// ReasonTLSMismatch: the volumes hold a cluster that was made with TLS, and spec.tls.disabled is true, or the
+	// reverse. No data is lost.
+	// Next: With spec.storage.whenDeleted set to Retain, delete the EtcdCluster. Apply it again with the spec.tls that it
+	// had before.
+	ReasonTLSMismatch Reason = "TLSMismatch"
 	// ReasonMarking: the PVCs are being annotated with the cluster's ID, before clients are served.
 	ReasonMarking Reason = "MarkingVolumes"
 	// ReasonQuorumLost: too few members run to elect a leader. Reads and writes fail.

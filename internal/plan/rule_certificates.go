@@ -53,7 +53,11 @@ const renewalAdvice = "Restore the Secrets from a backup of the namespace. If th
 
 // blind says that the operator cannot look after a cluster any more.
 func blind(w *world) *Decision {
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. Running members keep serving, but the operator cannot reach them. %s", Quoted(w.Certificates.LostAuthorities), renewalAdvice))
+	advice := renewalAdvice
+	if !w.formed() && !w.TLSDisabled { // a new object on old volumes, which no agent can be asked about
+		advice = fmt.Sprintf("If these volumes are of a cluster with spec.tls.disabled, it never had authorities for TLS, and nothing is lost. %s with spec.tls.disabled: true. If the cluster had TLS: %s", applyAgain, advice)
+	}
+	return blocked(ReasonAuthorityLost, fmt.Sprintf("The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. Running members keep serving, but the operator cannot reach them. %s", Quoted(w.Certificates.LostAuthorities), advice))
 }
 
 // missingCertificates keeps members running that could not start again, and says so: nothing below is done that

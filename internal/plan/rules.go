@@ -34,6 +34,7 @@ var rules = []rule{
 	{"bootstrap", bootstrap},                             // form a cluster, once
 	{"confirmation", confirmation},                       // formed: serve clients, mark the volumes
 	{"scaledByHand", scaledByHand},                       // pods of members that somebody stopped
+	{"tlsMismatch", tlsMismatch},                         // members that cannot meet are not lost
 	{"survivor", survivor},                               // one member's data becomes the cluster
 	{"quorumLoss", quorumLoss},                           // without a quorum nothing else is decided
 	{"wrongPeerURL", wrongPeerURL},                       // nor while a member is listed at another pod

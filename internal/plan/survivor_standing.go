@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -19,7 +20,7 @@ func (w *world) survivorPreview(r *Request) Standing {
 		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
 	f := w.surveyMembers(r.Lost)
-	if d := w.unrecoverable(f, r.Name); d != nil {
+	if d := cmp.Or(tlsMismatch(w), w.unrecoverable(f, r.Name)); d != nil {
 		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + d.Message}
 	}
 	voters := keep(f.holders, Member.votes)

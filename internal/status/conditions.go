@@ -111,6 +111,8 @@ func quorumAvailable(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonVolumeMismatch), v.mismatch()+"."
 	case o.Etcd.Reached:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonQuorumHealthy, fmt.Sprintf("%s voters are healthy, and etcd answers linearizable reads.", quorum(v))
+	case v.Decision.Reason == plan.ReasonTLSMismatch:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonTLSMismatch), "The members do not reach each other. See condition Ready."
 	case o.Etcd.Unauthorized:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(plan.ReasonUnauthorized), "etcd refuses the operator: "+o.Etcd.Error+"."
 	case v.Decision.Reason == plan.ReasonQuorumLost || v.Decision.Rule == "survivor" && v.Decision.Reason != plan.ReasonUnreachable:

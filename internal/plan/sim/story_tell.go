@@ -166,6 +166,8 @@ func (s *Story) etcdWords() words {
 	return words{
 		"revision":     &s.keys.revision,
 		"update":       e.urls.update,
+		"pods":         &e.urls.pods,
+		"data":         &e.urls.data,
 		"leader":       member(func(r ref) { w.leader = r.ordinal }),
 		"corrupt":      member(func(r ref) { w.alarm = r }),
 		"full":         member(func(r ref) { s.keys.full = append(s.keys.full, r.memberID()) }),

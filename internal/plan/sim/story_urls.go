@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -13,6 +14,8 @@ import (
 type toldURLs struct {
 	// updated are those that somebody gave to members, by their names.
 	updated map[etcd.MemberName]string
+	// pods is the scheme that the spec gives to pods, data the one that their volumes have; empty: both https.
+	pods, data string
 }
 
 // update reads "demo-2:demo-3", for etcdctl member update. What is no pod's name is a host elsewhere.
@@ -25,6 +28,9 @@ func (u *toldURLs) update(value string) {
 }
 
 func (u *toldURLs) overlay(o *plan.Observation) {
+	if u.pods != "" {
+		u.overlaySchemes(o)
+	}
 	for i, entry := range o.Etcd.Members {
 		url, updated := u.updated[entry.Name]
 		if !updated {
@@ -33,6 +39,24 @@ func (u *toldURLs) overlay(o *plan.Observation) {
 		o.Etcd.Members[i].PeerURLs = []string{url}
 		for n := len(o.Members); n <= slices.Index(peerURLs[:], url); n++ {
 			o.Members = append(o.Members, plan.Member{Name: names[n], PeerURL: peerURLs[n], Pod: plan.PodAbsent, Clients: plan.ClientsGone})
+		}
+	}
+}
+
+func (u *toldURLs) overlaySchemes(o *plan.Observation) {
+	with := func(scheme, url string) string { return scheme + strings.TrimPrefix(url, "https") }
+	lists := []etcd.Members{o.Etcd.Members}
+	for i := range o.Members {
+		m := &o.Members[i]
+		if m.Agent != nil && m.Agent.Volume.Authorization != nil {
+			m.Agent.Volume.Authorization.Members = []memberapi.Peer{{Name: m.Name, PeerURL: with(u.data, m.PeerURL)}}
+			lists = append(lists, m.Agent.Listed)
+		}
+		m.PeerURL = with(u.pods, m.PeerURL)
+	}
+	for _, list := range lists {
+		for i := range list {
+			list[i].PeerURLs = []string{with(u.data, list[i].PeerURLs[0])}
 		}
 	}
 }
