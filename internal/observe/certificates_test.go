@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // What is issued early may wait while it is refused; what is missing or has expired may not.
@@ -25,5 +26,18 @@ func TestRenewedEarly(t *testing.T) {
 		if got := assess(pki.Assessment{Reports: c.reports}, pki.Plan{Cluster: "demo"}, now).Early; got != c.early {
 			t.Errorf("%s: early is %t", name, got)
 		}
+	}
+}
+
+// A manifest with TLS over a cluster that had none finds only the authority of the control port. The operator
+// is then without a certificate, and no pod starts: that is where the planner tells the cause.
+func TestTLSOverPlaintext(t *testing.T) {
+	p := resource.PKIPlan(cluster(), []string{"cluster.local"})
+	ca, err := pki.MintCA(p, pki.ControlCA, now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := assess(pki.Assess(p, map[pki.Kind]pki.Content{pki.ControlCA: ca}, now), p, now); !got.Blind || len(got.LostAuthorities) != 2 {
+		t.Errorf("%+v", got)
 	}
 }
