@@ -49,6 +49,12 @@ type asked struct {
 	fix     string
 }
 
+// begun reports whether it is the restore in place for which the cluster is stopped.
+func (a asked) begun() bool {
+	r := a.cluster.Status.Restore
+	return r != nil && r.CompletedAt == nil && r.UID == string(a.by.GetUID())
+}
+
 // originOf finds a backup, and how far it has come to the members.
 func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a asked) (*plan.Origin, *resource.RestoreFrom, error) {
 	src := &plan.Origin{Unchecked: resource.OriginUnchecked(&a.source)}
@@ -112,7 +118,13 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 	}
 	b := &v1alpha1.EtcdBackup{}
 	err := o.Cached.Get(ctx, types.NamespacedName{Namespace: a.cluster.Namespace, Name: a.source.BackupName}, b)
+	complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 	switch {
+	case a.begun() && client.IgnoreNotFound(err) == nil && !complete: // it was complete when the restore began
+		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot go on. "+
+			"A new EtcdBackup of that name does not help: a stopped cluster makes no backup. Roll back first. "+
+			"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", a.source.BackupName)}
+		return nil, nil
 	case apierrors.IsNotFound(err):
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("There is no EtcdBackup %q in this namespace (%s.backupName). %s once there is one.", a.source.BackupName, a.field, a.begins)}
 		return nil, nil
@@ -120,7 +132,7 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 		return nil, fmt.Errorf("read EtcdBackup %q: %w", a.source.BackupName, err)
 	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backup.Asked:
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q is being deleted. %s again with another one.", b.Name, a.fix)}
-	case !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete):
+	case !complete:
 		src.Missing = &plan.Trouble{
 			Reason: plan.ReasonBackupMissing, Passing: !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed),
 			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, a.begins),

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
 )
@@ -45,6 +47,38 @@ func TestOriginUnchecked(t *testing.T) {
 		said := plan.StandingOf(plan.Desired{}, seen, plan.Decision{})
 		if !said.Complete || strings.Contains(said.Message, "was not checked") != c.unchecked {
 			t.Errorf("restored from %s: %+v", c.name, said)
+		}
+	}
+}
+
+// TestBackupGoneDuringRestore: a stopped cluster makes no backup, so the restore that stopped it must not wait for one.
+func TestBackupGoneDuringRestore(t *testing.T) {
+	r := &v1alpha1.EtcdRestore{}
+	r.Namespace, r.Name, r.UID = "prod", "back", "u1"
+	r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "nightly"}
+	again := &v1alpha1.EtcdBackup{}
+	again.Namespace, again.Name = "prod", "nightly"
+	account := &corev1.ServiceAccount{}
+	account.Namespace, account.Name = "prod", "default"
+	account.Annotations = map[string]string{"etcd.quorate.dev/backups": "true"}
+	again.Spec.Store.URL = "s3://b"
+	stopped := cluster(func(c *v1alpha1.EtcdCluster) { c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1"} })
+	for name, c := range map[string]struct {
+		observer *Observer
+		cluster  *v1alpha1.EtcdCluster
+		passing  bool
+		says     string
+	}{
+		"applied again before the restore begins": {observer(nil, again, account), cluster(recordFormed), true, "once it is"},
+		"applied again after it has begun":        {observer(nil, again, account), stopped, false, "was deleted after the restore had begun"},
+		"deleted after it has begun":              {observer(nil), stopped, false, "was deleted after the restore had begun"},
+	} {
+		request, _, err := c.observer.Request(t.Context(), c.cluster, r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if m := request.Origin.Missing; m == nil || m.Passing != c.passing || !strings.Contains(m.Message, c.says) {
+			t.Errorf("%s: %+v", name, m)
 		}
 	}
 }
