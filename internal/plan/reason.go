@@ -128,7 +128,7 @@ const (
 	// ReasonMemberLost: the data of a member is gone, and it cannot be replaced yet: the other members are no safe
 	// quorum, or there is no other member.
 	// Next: Bring the other members back that the message names. If there is no other member, restore a backup:
-	// docs/restore.md.
+	// docs/restore.md. If CORRUPT alarms name most members, disarm them as the message says.
 	ReasonMemberLost Reason = "MemberLost"
 	// ReasonMemberNotReady: the cluster has a quorum, but a member is not healthy. However long that lasts, its data
 	// does not count as lost.

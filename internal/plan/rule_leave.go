@@ -110,6 +110,9 @@ func (w *world) cannotRemove(s listedMember, reason Reason, why string) *Decisio
 	if remaining == 0 {
 		return blocked(ReasonMemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with source backup (docs/restore.md).", s, why))
 	}
+	if d := w.tooManyAlarms(); d != nil {
+		return d
+	}
 	others := slices.DeleteFunc(w.voters(), func(o listedMember) bool {
 		return o.entry.ID == s.entry.ID || slices.ContainsFunc(sound, func(good listedMember) bool { return good.entry.ID == o.entry.ID })
 	})

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -39,6 +40,17 @@ func corruptAlarms(w *world) *Decision {
 		}
 	}
 	return nil
+}
+
+// tooManyAlarms answers CORRUPT alarms on so many voters that none of them can ever be removed; nil where
+// they are fewer. Alarms end one by one, and the last ones would have their members replaced: hence the pause.
+func (w *world) tooManyAlarms() *Decision {
+	voters := w.voters()
+	named := keep(voters, func(s listedMember) bool { return w.namedCorrupt(s.entry.ID) })
+	if len(named) < 2 || etcd.HasQuorum(len(voters)-len(named), len(voters)-1) {
+		return nil
+	}
+	return blocked(ReasonMemberLost, fmt.Sprintf("CORRUPT alarms name %d of %d voters (%s), so etcd serves no client. Too few others are left to replace them. Set spec.paused to true, so that no member is replaced meanwhile. Run `etcdctl alarm disarm`, then compare the members: `etcdctl endpoint hashkv --cluster --rev=<a recent revision>`. If they differ, annotate the EtcdCluster with etcd.quorate.dev/replace=<ID of the wrong member>, or apply an EtcdRestore (docs/restore.md). Then set spec.paused to false.", len(named), len(voters), strings.Join(collect(named, listedMember.String), ", ")))
 }
 
 // foreignTo is the ID that a claim names and that the list counts elsewhere.

@@ -15,6 +15,8 @@ type keyspace struct {
 	revision, compacted int64
 	// full are the members that a NOSPACE alarm names.
 	full []etcd.MemberID
+	// alarms are the IDs that CORRUPT alarms name: a World has one at most.
+	alarms []string
 	// hashes are the comparisons that members remember, without the hash itself.
 	hashes []memberapi.KeysHash
 	// comparing is nil where agents hash nothing by themselves.
@@ -92,6 +94,11 @@ func (s *Story) doKeys(a plan.Action) {
 func (k *keyspace) report(i int, v *toldVolume, e *memberapi.Etcd) {
 	e.Revision, e.Compacted, e.NoSpace, e.Comparing = k.revision, k.compacted, k.full, k.comparing
 	e.DBSize, e.DBSizeInUse, e.Quota, e.Defragmented = v.db.size<<20, v.db.inUse<<20, v.db.quota<<20, v.db.last
+	for _, text := range k.alarms {
+		if id := etcd.MemberID(0); assign(&id, text) == nil {
+			e.Corrupt = append(e.Corrupt, id)
+		}
+	}
 	for _, h := range k.hashes {
 		which := fmt.Sprint(h.Revision)
 		if h.Round > 0 {

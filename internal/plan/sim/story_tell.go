@@ -170,6 +170,7 @@ func (s *Story) etcdWords() words {
 		"data":         &e.urls.data,
 		"leader":       member(func(r ref) { w.leader = r.ordinal }),
 		"corrupt":      member(func(r ref) { w.alarm = r }),
+		"alarms":       &s.keys.alarms,
 		"full":         member(func(r ref) { s.keys.full = append(s.keys.full, r.memberID()) }),
 		"error":        func(why string) { e.answer = plan.EtcdView{Error: why} },
 		"unauthorized": func(why string) { e.answer = plan.EtcdView{Error: why, Unauthorized: true} },
