@@ -108,6 +108,11 @@ const (
 	// under another name. They do not start, because they would join that cluster.
 	// Next: Make a new cluster of them: docs/restore.md#from-a-copied-volume.
 	ReasonVolumesCopied Reason = "VolumesCopied"
+	// ReasonTLSMismatch: the volumes hold a cluster that was made with TLS, and spec.tls.disabled is true, or the
+	// reverse. No data is lost.
+	// Next: With spec.storage.whenDeleted set to Retain, delete the EtcdCluster. Apply it again with the spec.tls that it
+	// had before.
+	ReasonTLSMismatch Reason = "TLSMismatch"
 	// ReasonMarking: the PVCs are being annotated with the cluster's ID, before clients are served.
 	ReasonMarking Reason = "MarkingVolumes"
 	// ReasonQuorumLost: too few members run to elect a leader. Reads and writes fail.
@@ -123,7 +128,7 @@ const (
 	// ReasonMemberLost: the data of a member is gone, and it cannot be replaced yet: the other members are no safe
 	// quorum, or there is no other member.
 	// Next: Bring the other members back that the message names. If there is no other member, restore a backup:
-	// docs/restore.md.
+	// docs/restore.md. If CORRUPT alarms name most members, disarm them as the message says.
 	ReasonMemberLost Reason = "MemberLost"
 	// ReasonMemberNotReady: the cluster has a quorum, but a member is not healthy. However long that lasts, its data
 	// does not count as lost.
@@ -177,6 +182,10 @@ const (
 	// or removed.
 	// Next: Remove it: etcdctl member remove ID, with the ID from the message.
 	ReasonUnknownMember Reason = "UnknownMember"
+	// ReasonWrongPeerURL: somebody has changed the peer URL of a member to one that is not its pod's. Until it is
+	// corrected, no member is added, removed or restarted.
+	// Next: Do not remove the member. Correct its URL with the command from the message.
+	ReasonWrongPeerURL Reason = "WrongPeerURL"
 	// ReasonDeletingStaleClaim: the PVC of a removed member is being deleted, so that nothing starts on its old data.
 	// Next: None. If the PVC stays, a pod or a finalizer holds it: kubectl describe pvc.
 	ReasonDeletingStaleClaim Reason = "DeletingStaleClaim"
@@ -190,8 +199,8 @@ const (
 	// ReasonNoSpace: the database has reached its quota, and etcd refuses all writes.
 	// Next: Free space or raise the quota, as the message says: docs/maintenance.md.
 	ReasonNoSpace Reason = "NoSpace"
-	// ReasonKeysDiffer: a member has other data than the rest: its disk has probably changed a byte. It is replaced
-	// if a second comparison finds the same.
+	// ReasonKeysDiffer: a member has other data than the rest: its disk has probably changed a byte. Clients may read
+	// wrong values from it, so Ready is False. It is replaced if a second comparison, ten seconds later, finds the same.
 	// Next: Only if the message asks for it: compare what the members serve, and declare the wrong one lost.
 	ReasonKeysDiffer Reason = "KeysDiffer"
 	// ReasonComparing: the members hash their data to compare it, once a day. Clients are served meanwhile.

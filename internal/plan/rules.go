@@ -34,12 +34,15 @@ var rules = []rule{
 	{"bootstrap", bootstrap},                             // form a cluster, once
 	{"confirmation", confirmation},                       // formed: serve clients, mark the volumes
 	{"scaledByHand", scaledByHand},                       // pods of members that somebody stopped
+	{"tlsMismatch", tlsMismatch},                         // members that cannot meet are not lost
 	{"survivor", survivor},                               // one member's data becomes the cluster
 	{"quorumLoss", quorumLoss},                           // without a quorum nothing else is decided
+	{"wrongPeerURL", wrongPeerURL},                       // nor while a member is listed at another pod
 	{"noOpEntry", noOpEntry},                             // what came whole is applied once another entry is
 	{"lostMembers", lostMembers},                         // members whose data is gone leave first
 	{"corruptAlarms", corruptAlarms},                     // and their alarms with them
 	{"outvotedLeader", outvotedLeader},                   // nobody leads whose keys are others
+	{"secondComparison", secondComparison},               // nor serves for longer than it must
 	{"unknownMembers", unknownMembers},                   // members that are none of our pods
 	{"missingCertificates", missingCertificates},         // no member could start: those that run stay
 	{"claimTemplate", claimTemplate},                     // new volumes follow the spec
@@ -83,10 +86,15 @@ func Next(desired Desired, observation Observation) Decision {
 	return w.remark(steady(w))
 }
 
-// remark adds to a decision what a person has asked for, and is not done.
+// remark adds to a decision what a person has asked for and is not done, and that members have different data.
 func (w *world) remark(d Decision) Decision {
 	if d.Outcome != OutcomeAct && w.hibernatesLater() {
 		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
+	}
+	if d.Outcome != OutcomeAct && d.Reason != ReasonKeysDiffer {
+		if keys := differentKeys(w); keys != nil {
+			d.Message += " " + keys.Message
+		}
 	}
 	switch {
 	case w.Replace == 0 && w.NoMember == "" || d.Outcome == OutcomeAct:

@@ -62,7 +62,7 @@ func (v View) Served() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorum(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 {
+	if o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer() {
 		return false
 	}
 	for i, m := range o.Members {
@@ -111,6 +111,8 @@ func quorumAvailable(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonVolumeMismatch), v.mismatch()+"."
 	case o.Etcd.Reached:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonQuorumHealthy, fmt.Sprintf("%s voters are healthy, and etcd answers linearizable reads.", quorum(v))
+	case v.Decision.Reason == plan.ReasonTLSMismatch:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonTLSMismatch), "The members do not reach each other. See condition Ready."
 	case o.Etcd.Unauthorized:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(plan.ReasonUnauthorized), "etcd refuses the operator: "+o.Etcd.Error+"."
 	case v.Decision.Reason == plan.ReasonQuorumLost || v.Decision.Rule == "survivor" && v.Decision.Reason != plan.ReasonUnreachable:
@@ -183,6 +185,8 @@ func (v View) neglected() string {
 		return "No quorum answers"
 	case len(v.Observation.Full()) > 0:
 		return "etcd refuses writes, because a database has reached its quota"
+	case v.Observation.KeysDiffer():
+		return "The data of the members differs"
 	default:
 		return ""
 	}
