@@ -65,6 +65,9 @@ func (a *Actor) backup(ctx context.Context, s *BackupSituation, action backup.Ac
 		if live.UID != b.UID || live.DeletionTimestamp != nil || live.Annotations[v1alpha1.AnnotationDeleteData] != backup.Asked {
 			return fmt.Errorf("%w: nobody asks any more for the data of EtcdBackup %q to be deleted", ErrNotYet, b.Name)
 		}
+		if live.Spec.Job.ServiceAccountName != b.Spec.Job.ServiceAccountName {
+			return fmt.Errorf("%w: EtcdBackup %q names another ServiceAccount than the one that was checked", ErrNotYet, b.Name)
+		}
 		return a.createJob(ctx, resource.EraseJob(live, s.Images))
 	case backup.Remove:
 		return client.IgnoreNotFound(a.Client.Delete(ctx, b, client.Preconditions{UID: &b.UID, ResourceVersion: &b.ResourceVersion}))
