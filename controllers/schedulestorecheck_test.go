@@ -29,6 +29,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Schedule, s.Spec.Retention = "0 0 1 "+slot+" *", &v1alpha1.BackupRetention{KeepLast: 2}
 	})
+	(&backups{formed: s.formed}).credentials()
 	older, newer := s.has(time.Hour), s.has(time.Minute)
 	running := s.has(0)
 	s.now = time.Now().Add(8 * 24 * time.Hour)

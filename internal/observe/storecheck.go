@@ -56,11 +56,12 @@ func (o *Observer) storeLook(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 	return nil
 }
 
-// mayLook holds the Job back where it may not run under its ServiceAccount: each backup of the schedule says so.
+// mayLook holds the Job back where it lacks credentials, or may not run under its ServiceAccount: each backup of
+// the schedule says so. Without credentials it would use the cloud identity of a ServiceAccount that nobody has checked.
 func (o *Observer) mayLook(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, sight *ScheduleSight) error {
-	forbidden, err := o.forbidden(ctx, s.Namespace, s.Spec.Template.Store, s.Spec.Template.Job)
-	if forbidden != "" {
-		sight.Observation.Look.Busy = append(sight.Observation.Look.Busy, forbidden)
+	missing, err := o.needs(ctx, s.Namespace, s.Spec.Template.Store, s.Spec.Template.Job)
+	if missing != "" {
+		sight.Observation.Look.Busy = append(sight.Observation.Look.Busy, missing)
 	}
 	return err
 }
