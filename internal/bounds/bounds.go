@@ -23,6 +23,10 @@ const (
 // is smaller.
 const MaxSecret = 256 << 10
 
+// MaxSecrets is how many bytes of one namespace's Secrets are kept, with their keys and annotations:
+// enough for hundreds of clusters. Further ones are read each time they are needed.
+const MaxSecrets = 16 << 20
+
 // How long a call may take as a whole, whatever arrives meanwhile: one hung cluster
 // must not hold a worker. What changes something is answered once it is durable on a
 // disk, or on a quorum of disks, and may have been done when it fails: it is given

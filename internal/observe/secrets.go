@@ -30,6 +30,7 @@ type Secrets struct {
 type readSecret struct {
 	secret   *corev1.Secret
 	at, seen time.Time // read, and last found unchanged
+	bytes    int       // in memory
 }
 
 // glance is how long after one look at a Secret the next one is worth a request.
@@ -65,8 +66,26 @@ func (s *Secrets) Get(ctx context.Context, name types.NamespacedName) (*corev1.S
 	if size(secret) > bounds.MaxSecret {
 		secret.Data = nil
 	}
-	s.read[name] = readSecret{secret, s.now(), s.now()}
+	if bytes := memory(secret); s.kept(name.Namespace)+bytes <= bounds.MaxSecrets {
+		s.read[name] = readSecret{secret, s.now(), s.now(), bytes}
+	}
 	return secret, nil
+}
+
+// kept is how many bytes the Secrets of a namespace take.
+func (s *Secrets) kept(namespace string) (n int) {
+	for name, r := range s.read {
+		if name.Namespace == namespace {
+			n += r.bytes
+		}
+	}
+	return n
+}
+
+// memory estimates the bytes that a Secret takes: an entry of a map takes some even if it is empty.
+func memory(s *corev1.Secret) int {
+	const entry = 64
+	return s.Size() + entry*(len(s.Data)+len(s.Labels)+len(s.Annotations))
 }
 
 // Glance asks for one of these Secrets, the one that was seen longest ago, and forgets it where it has

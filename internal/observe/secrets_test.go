@@ -111,3 +111,30 @@ func TestSecretsAreForgotten(t *testing.T) {
 		t.Error("a Secret that is too large was kept")
 	}
 }
+
+// annotated has a Secret of every name, with no data and with annotations as large as Kubernetes accepts.
+type annotated struct{ client.Reader }
+
+func (annotated) Get(_ context.Context, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+	o.SetAnnotations(map[string]string{"x": string(make([]byte, 256<<10))})
+	return nil
+}
+
+// Each EtcdBackup may name three Secrets. However many a namespace has, it fills only its own share of memory.
+func TestSecretsOfOneNamespaceAreBounded(t *testing.T) {
+	for name, server := range map[string]client.Reader{"data": filled{bytes: bounds.MaxSecret}, "annotations": annotated{}} {
+		s := NewSecrets(server, time.Hour)
+		for i := range 300 {
+			if secret, err := s.Get(t.Context(), types.NamespacedName{Namespace: "tenant", Name: fmt.Sprint(i)}); secret == nil || err != nil {
+				t.Fatalf("%s: Secret %d is not returned: %v", name, i, err)
+			}
+		}
+		if kept := len(s.read) / 4; kept > 16 {
+			t.Errorf("%s: %d MiB of one namespace are kept", name, kept)
+		}
+		other := types.NamespacedName{Namespace: "other", Name: "a"}
+		if _, err := s.Get(t.Context(), other); err != nil || s.read[other].secret == nil {
+			t.Errorf("%s: the Secret of another namespace is not kept: %v", name, err)
+		}
+	}
+}
