@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot/retention"
@@ -139,14 +140,14 @@ func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Hea
 // due is when there should be another backup, and what to say of that then. What one schedule makes is not
 // what another one is to make, perhaps in another store.
 func due(sources []Source, backups []Backup) (at time.Time, late string) {
-	active, since := false, time.Time{}
+	active, since, maker := false, time.Time{}, makers(backups, sources)
 	for _, s := range sources {
 		since = latest(since, s.Since)
 		if s.Idle != "" {
 			continue
 		}
 		active = true
-		own, _ := newest(backups, func(b Backup) bool { return b.Proven() && !madeByAnother(b, s, sources) })
+		own, _ := newest(backups, func(b Backup) bool { return b.Proven() && cmp.Or(maker[b.Name], s.Name) == s.Name })
 		if until, why := s.overdue(own.Created); at.IsZero() || until.Before(at) {
 			at, late = until, why
 		}
@@ -161,11 +162,21 @@ func due(sources []Source, backups []Backup) (at time.Time, late string) {
 	return at, late
 }
 
-func madeByAnother(b Backup, s Source, sources []Source) bool {
-	return slices.ContainsFunc(sources, func(other Source) bool {
-		_, made := schedule.SlotOf(other.Name, b.Name)
-		return made && other.Name != s.Name
-	})
+// makers has for each backup that a schedule has made the name of that schedule.
+func makers(backups []Backup, sources []Source) map[string]string {
+	maker := map[string]string{}
+	for _, s := range sources {
+		prefix := schedule.Before(s.Name)
+		for _, b := range backups {
+			if !strings.HasPrefix(b.Name, prefix) {
+				continue
+			}
+			if _, made := schedule.SlotOf(s.Name, b.Name); made {
+				maker[b.Name] = s.Name
+			}
+		}
+	}
+	return maker
 }
 
 // unknown says what is to come.
