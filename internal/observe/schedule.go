@@ -100,7 +100,7 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 			sight.protecting = append(sight.protecting, one)
 		}
 	}
-	if seen.Wanted, err = o.wanted(ctx, s.Namespace); err != nil {
+	if seen.Wanted, err = o.wanted(ctx, s.Namespace, sight.Backups); err != nil {
 		return nil, err
 	}
 	return sight, o.storeLook(ctx, s, sight)
