@@ -67,8 +67,8 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 			return ctrl.Result{RequeueAfter: conflictPause}, nil
 		}
 	}
+	failure := r.actOrStepBack(ctx, seen)
 	made, drilled := seen.decision, seen.drill
-	failure := r.act(ctx, seen)
 	if made.Action != series.None {
 		drilled = drill.Decision{} // one change in each pass
 	} else if failure == nil {
@@ -125,6 +125,18 @@ func (r *EtcdBackupScheduleReconciler) confirm(ctx context.Context, seen *schedu
 		return nil, err
 	}
 	return now, nil
+}
+
+// actOrStepBack acts. Where Kubernetes refuses a new backup, it decides again without it, and does that.
+func (r *EtcdBackupScheduleReconciler) actOrStepBack(ctx context.Context, seen *scheduleLook) error {
+	err := r.act(ctx, seen)
+	answer, ok := errors.AsType[*apierrors.StatusError](err)
+	if seen.decision.Action != series.Make || !ok || !refused(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+		return err
+	}
+	seen.sight.Observation.Refused = answer.Error()
+	seen.decision = series.Next(seen.sight.Observation, r.Observer.Now())
+	return r.act(ctx, seen)
 }
 
 func (r *EtcdBackupScheduleReconciler) act(ctx context.Context, seen *scheduleLook) error {

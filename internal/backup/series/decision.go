@@ -39,6 +39,9 @@ const (
 	// ReasonClusterNotReady: the cluster is not formed yet, or is hibernated.
 	// Next: Wait, or wake the cluster.
 	ReasonClusterNotReady Reason = "ClusterNotReady"
+	// ReasonBackupRefused: Kubernetes refuses the EtcdBackup that is due, for example because of a ResourceQuota.
+	// Next: Fix what the message names. For a quota: raise it, or let spec.retention keep fewer backups.
+	ReasonBackupRefused Reason = "BackupRefused"
 )
 
 const (

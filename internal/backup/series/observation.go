@@ -27,6 +27,8 @@ type Observation struct {
 	Look    Look
 	// Wanted names those that are about to be restored, also by a drill; they stay as long.
 	Wanted []string
+	// Refused is why Kubernetes has just refused the EtcdBackup that is due; empty where it has not.
+	Refused string
 }
 
 // Cluster is what is known of the cluster to back up.
