@@ -50,6 +50,8 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 		return ctrl.Result{}, nil // nothing can be made any more, and the data stays
 	case decision.Action == backup.Start && (apierrors.IsInvalid(failure) || apierrors.IsForbidden(failure)):
 		decision = backup.Refused(failure.Error(), apierrors.IsInvalid(failure))
+	case decision.Action == backup.Erase && refused(failure):
+		decision = sight.Observation.EraseRefused(failure.Error())
 	case failure != nil:
 		return ctrl.Result{}, failure
 	case decision.Action == backup.Unhold, decision.Action == backup.Remove:

@@ -1,12 +1,15 @@
 package controllers
 
 import (
+	"errors"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -124,4 +127,32 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 	update(t, kept)
 	s.look()
 	s.want(third)
+}
+
+// A policy refuses the Job that deletes the data. The EtcdBackup says so, and holds up retention for a while only.
+func TestRefusedDeletionStopsNoRetention(t *testing.T) {
+	t.Parallel()
+	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete })
+	first, second, _ := s.run(true), s.run(true), s.run(true)
+	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	s.look()
+	s.before = func(verb string, o runtime.Object) error {
+		if job, ok := o.(*batchv1.Job); ok && verb == "create" {
+			return apierrors.NewForbidden(batchv1.Resource("jobs"), job.Name, errors.New("limits are required"))
+		}
+		return nil
+	}
+	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
+	b.credentials()
+	if _, err := b.controller.Reconcile(t.Context(), requestFor(b.b)); err != nil {
+		t.Errorf("a pass returns %v", err)
+	}
+	s.now = s.now.Add(30 * time.Minute)
+	s.look()
+	if s.backupNow(second).Annotations[v1alpha1.AnnotationDeleteData] != "true" {
+		t.Error("retention still waits for the first one")
+	}
+	b.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "limits are required")
+	b.asks("") // nothing was deleted
+	b.says(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
 }

@@ -136,13 +136,23 @@ func (o Observation) erase() Decision {
 		return waiting(ReasonErasing, "The data at %s could not be deleted: %s. Fix the cause, then delete the Job to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why)
 	}
 	if o.Missing != "" {
-		reason := ReasonDeletingData
-		if o.Touched {
-			reason = ReasonErasing
-		}
-		return waiting(reason, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", o.Missing, o.Location)
+		return o.cannotErase(o.Missing)
 	}
 	return Decision{Action: Erase, Reason: ReasonErasing, Message: fmt.Sprintf("A Job deletes the data at %s.", o.Location)}
+}
+
+// EraseRefused is what to show when Kubernetes refuses the Job that deletes the data.
+func (o Observation) EraseRefused(why string) Decision {
+	return o.cannotErase("Kubernetes refuses the Job: " + strings.TrimSuffix(why, "."))
+}
+
+// cannotErase keeps the reason that says whether a part of the data may be gone.
+func (o Observation) cannotErase(why string) Decision {
+	reason := ReasonDeletingData
+	if o.Touched {
+		reason = ReasonErasing
+	}
+	return waiting(reason, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", why, o.Location)
 }
 
 // Refused is what to show of a Job that Kubernetes does not take: for good, or for now.
