@@ -68,7 +68,8 @@ func (w *world) firstBinary(voters []listedMember) string {
 // keysDiffer reports whether the newest comparison has found more than one hash.
 func (w *world) keysDiffer() bool {
 	all := w.comparisons()
-	return len(all) > 0 && len(all[len(all)-1].members) > 1
+	_, open := w.openDifference()
+	return open || len(all) > 0 && len(all[len(all)-1].members) > 1
 }
 
 // outvoted reports whether the newest comparison names a member, and wrong whether its keys are

@@ -72,6 +72,19 @@ func (w *world) present() []Member {
 	return present
 }
 
+// vanished are members that the others list, and of which nothing is left: their claims were deleted
+// while the cluster was hibernated, so no pod wakes for them.
+func (w *world) vanished() []Member {
+	var vanished []Member
+	for i, m := range w.Members {
+		if i >= w.Pods && m.Pod == PodAbsent && m.Claim == nil && len(w.idsOf(m)) > 0 {
+			m.Trouble = &Trouble{Reason: ReasonMemberLost, Message: m.volumeGone()}
+			vanished = append(vanished, m)
+		}
+	}
+	return vanished
+}
+
 // leaderless reports whether a member is up and finds no quorum, by its own
 // word: then it is no fault of the operator's view that none answers. One that
 // starts may be the only member, and be there in a moment: unless it knows of
@@ -89,8 +102,10 @@ func leaderless(m Member) bool {
 // hold data are up, and the others have lost theirs. An empty volume alone
 // proves nothing: it may never have held a member.
 func (w *world) lostForGood(present []Member) *Decision {
-	gone := keep(present, w.emptied)
+	vanished := w.vanished()
+	gone := append(keep(present, w.emptied), vanished...)
 	awaited := keep(present, func(m Member) bool { return !w.emptied(m) && !leaderless(m) })
+	present = slices.Concat(present, vanished)
 	if len(gone) == 0 || len(awaited) > 0 || len(w.surveyMembers(nil).enough()) > 0 {
 		return nil // the last: those that have data elect a leader by themselves
 	}

@@ -57,6 +57,7 @@ var rules = []rule{
 	{"membersNotReady", membersNotReady},                 // absent members are waited for
 	{"dailyComparison", dailyComparison},                 // nobody else would notice
 	{"differentKeys", differentKeys},                     // members whose keys are others
+	{"incompleteComparison", incompleteComparison},       // also where a new member took no part
 	{"defragmentation", defragmentation},                 // give space back
 	{"authorityRotation", authorityRotation},             // new authorities in place of the old
 	{"certificatePropagation", certificatePropagation},   // nodes that have not brought certificates
@@ -94,6 +95,9 @@ func (w *world) remark(d Decision) Decision {
 		d.Message += " The annotation etcd.quorate.dev/replace has no effect: the cluster has not formed yet, so no member can be replaced."
 	case w.NoMember != "":
 		d.Message += fmt.Sprintf(" The annotation etcd.quorate.dev/replace has no effect: %q is no member ID. The IDs are in status.members.", w.NoMember)
+	}
+	if d.Outcome != OutcomeAct {
+		d.Message += w.displacement()
 	}
 	return d
 }

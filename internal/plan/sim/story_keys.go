@@ -97,6 +97,9 @@ func (k *keyspace) report(i int, v *toldVolume, e *memberapi.Etcd) {
 		if h.Round > 0 {
 			which = fmt.Sprint("r", h.Round)
 		}
+		if slices.Contains(v.untold, which) {
+			continue
+		}
 		if h.Hash = 1; slices.Contains(v.odd, which) {
 			h.Hash = 2 + uint32(names[i][len(names[i])-1]) // each in its own way
 		}

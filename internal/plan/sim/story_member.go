@@ -41,7 +41,7 @@ type toldVolume struct {
 	stuck, byHand, cannotGrow, staged bool
 	evidence, growing, blocks, kept   string
 	ahead, whole                      uint64
-	odd                               []string
+	odd, untold                       []string
 	db                                database
 	// damage words what the World knows as a corrupt log.
 	damage agentSays
@@ -204,6 +204,7 @@ func (s *Story) volumeWords(i int) words {
 		"ahead":      &v.ahead,                                         // its log has so many entries more than others
 		"whole":      &v.whole,                                         // up to which index its database can be read, whatever it refuses
 		"odd":        &v.odd,                                           // the compactions (100) and comparisons (r1) at which its keys differ
+		"untold":     &v.untold,                                        // those of which it has no result
 		"db":         v.db.tell,                                        // MiB: size/in use/quota[/in use once it is compacted]
 		// Its last defragmentation took so many seconds, or failed.
 		"copied": parsed(func(seconds float64) { v.db.last = &memberapi.Defragmentation{Seconds: seconds} }),

@@ -1,0 +1,51 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/internal/memberapi"
+)
+
+// incompleteComparison keeps a difference from being forgotten when the members change: one that has
+// joined since has no hash of that revision, so no majority names anybody any more.
+func incompleteComparison(w *world) *Decision {
+	at, found := w.openDifference()
+	if !found {
+		return nil
+	}
+	message := fmt.Sprintf("The data of the members differs (comparison at revision %d), and not every member took part.", at.Revision)
+	neverAsked := slices.ContainsFunc(w.voters(), func(s listedMember) bool {
+		return s.runs() && s.at.Agent.Etcd.Comparing != nil && s.at.Agent.Etcd.Comparing.Round == 0
+	})
+	if neverAsked {
+		if d := w.compare(ReasonKeysDiffer, message+" Comparing all of them."); d != nil {
+			return d
+		}
+	}
+	return wait(ReasonKeysDiffer, message+" Waiting for a comparison of all of them. Until then, the cluster is not scaled in.")
+}
+
+// openDifference is the newest revision at which two voters have different hashes, if that is after
+// all comparisons that count.
+func (w *world) openDifference() (at memberapi.KeysHash, found bool) {
+	voters := w.voters()
+	seen := map[memberapi.KeysHash]uint32{}
+	for _, s := range voters {
+		if !s.runs() || len(s.at.Agent.Etcd.Hashes) == 0 || lineOf(s.at.Agent.Binary) != lineOf(w.firstBinary(voters)) {
+			continue
+		}
+		for _, h := range s.at.Agent.Etcd.Hashes {
+			of := memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Round: h.Round}
+			if other, told := seen[of]; told && other != h.Hash && hashedAfter(of, at) {
+				at, found = of, true
+			}
+			seen[of] = h.Hash
+		}
+	}
+	return at, found && !slices.ContainsFunc(w.comparisons(), func(c comparison) bool { return !hashedAfter(at, c.KeysHash) })
+}
+
+func hashedAfter(a, b memberapi.KeysHash) bool {
+	return a.Revision > b.Revision || a.Revision == b.Revision && a.Round > b.Round
+}
