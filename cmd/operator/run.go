@@ -50,6 +50,9 @@ func run(ctx context.Context, o *options) error {
 	if err := mgr.Add(manager.RunnableFunc(watchDefinitions(mgr.GetAPIReader()))); err != nil {
 		return fmt.Errorf("watch the CustomResourceDefinitions: %w", err)
 	}
+	if err := mgr.Add(rewindWatch{mgr.GetAPIReader(), o.watch}); err != nil {
+		return fmt.Errorf("watch the API server's revision: %w", err)
+	}
 	self := o.namespace + "/" + o.name
 	resizes, err := resizesPods(config)
 	if err != nil {
