@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -27,7 +28,11 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 	if err != nil {
 		return "", fmt.Errorf("list ResourceQuotas: %w", err)
 	}
-	all := needs(c)
+	class, err := o.classOfNewClaims(ctx, c)
+	if err != nil {
+		return "", err
+	}
+	all := needs(c, class)
 	if verified { // the Job that did so stays with its pod, and another one fills the volumes
 		one := quantity.MustParse("1")
 		all["count/jobs.batch"], all["count/pods"] = one, one
@@ -46,13 +51,31 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 	return "", nil
 }
 
+// classOfNewClaims is the StorageClass that the spec names. Where it names none, the default is taken to be
+// what the cluster's newest claim has; nil where there is no claim.
+func (o *Observer) classOfNewClaims(ctx context.Context, c *v1alpha1.EtcdCluster) (*string, error) {
+	if class := c.Spec.Storage.StorageClassName; class != nil {
+		return class, nil
+	}
+	claims := &corev1.PersistentVolumeClaimList{}
+	if err := o.Cached.List(ctx, claims, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelCluster: c.Name}); err != nil {
+		return nil, fmt.Errorf("list PVCs: %w", err)
+	}
+	if len(claims.Items) == 0 {
+		return nil, nil
+	}
+	return slices.MaxFunc(claims.Items, func(a, b corev1.PersistentVolumeClaim) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	}).Spec.StorageClassName, nil
+}
+
 // needs is what a quota may count of a volume for each member.
-func needs(c *v1alpha1.EtcdCluster) corev1.ResourceList {
+func needs(c *v1alpha1.EtcdCluster, class *string) corev1.ResourceList {
 	count := quantity.NewQuantity(int64(c.Spec.Replicas), quantity.DecimalSI)
 	storage := c.Spec.Storage.Size.DeepCopy()
 	storage.Mul(int64(c.Spec.Replicas))
 	all := corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: *count, "count/persistentvolumeclaims": *count, corev1.ResourceRequestsStorage: storage}
-	if class := c.Spec.Storage.StorageClassName; class != nil {
+	if class != nil {
 		of := corev1.ResourceName(*class + ".storageclass.storage.k8s.io/")
 		all[of+corev1.ResourcePersistentVolumeClaims], all[of+corev1.ResourceRequestsStorage] = *count, storage
 	}

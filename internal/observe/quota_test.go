@@ -40,4 +40,14 @@ func TestShortage(t *testing.T) {
 			t.Errorf("%s: %q, %v; want %q", tc.name, got, err, tc.want)
 		}
 	}
+
+	unnamed := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = nil })
+	claim := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-demo-0", Labels: map[string]string{v1alpha1.LabelCluster: unnamed.Name}},
+		Spec:       corev1.PersistentVolumeClaimSpec{StorageClassName: new("standard")},
+	}
+	got, err := observer(nil, claim, quota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")).shortage(t.Context(), unnamed, true)
+	if err != nil || !strings.Contains(got, "leaves 5Gi of standard.storageclass") {
+		t.Errorf("too little of the default class: %q, %v", got, err)
+	}
 }
