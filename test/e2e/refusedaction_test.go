@@ -13,7 +13,7 @@ import (
 
 // TestRefusedActionStopsNothing: a change of the spec needs a pod that a ResourceQuota does not
 // allow, and a restore a Job. The conditions say so, a member that is lost meanwhile is replaced, and the change is
-// made once the quota is raised.
+// made once the quota is raised. Then larger volumes are refused, and a lost member still gets one of the former size.
 func TestRefusedActionStopsNothing(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -27,25 +27,40 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 		}},
 	}
 	s.create(quota)
+	s.create(&corev1.ResourceQuota{ // early: it counts only once Kubernetes has written its status
+		ObjectMeta: metav1.ObjectMeta{Name: "storage"},
+		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("50Gi")}},
+	})
 	count := int64(5000)
 	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = &count })
 	c.waitStalled("QuotaExceeded", "exceeded quota: pods", "Everything else continues")
 	refused := c.restoreFrom("", "back", func(r *v1alpha1.EtcdRestore) {
 		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
 	}).says("QuotaExceeded", "The Job that verifies the backup", "count/jobs.batch")
-	before := c.identities()
-	c.loseVolume(1)
-	c.await("has another member in place of the lost one", func(o *v1alpha1.EtcdCluster) error {
-		if id := memberIDs(o)[c.member(1)]; id == "" || id == before.ids[c.member(1)] || o.Status.Quorum != "3/3" {
-			return fmt.Errorf("it is %q, quorum %s", id, o.Status.Quorum)
-		}
-		return nil
-	})
+	c.loseAndAwaitAnother(1)
 	w.progress(50)
 	s.remove(refused)
 	s.gone(refused)
 	s.remove(quota)
 	c.settled(c.waitReady())
+
+	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.Size = new(resource.MustParse("100Gi")) })
+	c.waitStalled("QuotaExceeded", "cannot be expanded to 100Gi", "exceeded quota: storage")
+	c.loseAndAwaitAnother(2)
 	w.progress(50)
 	w.verify(c.client())
+}
+
+// loseAndAwaitAnother loses the volume of one of three members, and waits until another member votes in its place.
+func (c *cluster) loseAndAwaitAnother(ordinal int) {
+	c.t.Helper()
+	name := c.member(ordinal)
+	before := memberIDs(c.object())[name]
+	c.loseVolume(ordinal)
+	c.await("has another member in place of the lost one", func(o *v1alpha1.EtcdCluster) error {
+		if id := memberIDs(o)[name]; id == "" || id == before || o.Status.Quorum != "3/3" {
+			return fmt.Errorf("it is %q, quorum %s", id, o.Status.Quorum)
+		}
+		return nil
+	})
 }
