@@ -123,7 +123,7 @@ func (w *world) caughtUp(s listedMember) bool {
 
 // livesElsewhere is the pod that has a listed member's data, where the member's peer URL is not that
 // pod's; nil otherwise. The list has the name under which the member last started. The pod's agent must
-// confirm it or, while that does not answer, the claim.
+// confirm it or, while that does not answer or cannot tell, the claim.
 func (w *world) livesElsewhere(s listedMember) *Member {
 	if s.at != nil && s.at.Name == s.entry.Name {
 		return nil
@@ -132,7 +132,9 @@ func (w *world) livesElsewhere(s listedMember) *Member {
 		if m.Name != s.entry.Name || slices.Contains(s.entry.PeerURLs, m.PeerURL) {
 			continue
 		}
-		if w.holds(m) && authorizedMember(m) == s.entry.ID || m.Agent == nil && claimMember(m) == s.entry.ID {
+		found, _ := w.verdictOf(m)
+		unread := m.Agent == nil || found == verdictUnknown
+		if w.holds(m) && authorizedMember(m) == s.entry.ID || unread && claimMember(m) == s.entry.ID {
 			return &w.Members[i]
 		}
 	}
