@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // CompareKeys has members hash all their keys up to a revision.
@@ -24,7 +25,7 @@ func (a CompareKeys) String() string {
 }
 
 // How long after a comparison that has named a member the next one follows, in seconds: soon, for that
-// member still serves clients; later, where it has given no hash when it was asked again.
+// member still serves clients; later, where a member has given no hash when it was asked.
 const soon, later = 10, 600
 
 // secondComparison has all keys hashed again once a majority has named a member for the first time.
@@ -34,7 +35,7 @@ func secondComparison(w *world) *Decision {
 		return nil
 	}
 	c, after := all[len(all)-1], float64(soon)
-	if c.repeated {
+	if c.repeated || slices.ContainsFunc(w.voters(), listedMember.failedToHash) {
 		after = later
 	}
 	odd, named := c.odd(voters)
@@ -42,6 +43,15 @@ func secondComparison(w *world) *Decision {
 		return nil
 	}
 	return w.compare(ReasonKeysDiffer, differs(odd, c)+" Comparing it again.")
+}
+
+// failedToHash reports whether a member has no hash of the last comparison that it was asked for.
+func (s listedMember) failedToHash() bool {
+	if !s.runs() {
+		return false
+	}
+	e := s.at.Agent.Etcd
+	return e.Comparing != nil && e.Comparing.Round > 0 && !slices.ContainsFunc(e.Hashes, func(h memberapi.KeysHash) bool { return h.Round == e.Comparing.Round })
 }
 
 // dailyComparison has all keys hashed where no compaction has done it for a day.
