@@ -34,8 +34,13 @@ func (w *world) comparisons() []comparison {
 			continue
 		}
 		running++
+		voted := map[memberapi.KeysHash]bool{} // who tells a hash twice is no majority
 		for _, h := range s.at.Agent.Etcd.Hashes {
 			at := memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Round: h.Round}
+			if voted[at] {
+				continue
+			}
+			voted[at] = true
 			if found[at] == nil {
 				found[at] = &comparison{KeysHash: at, members: map[uint32][]listedMember{}}
 			}

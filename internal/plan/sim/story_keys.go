@@ -112,4 +112,7 @@ func (k *keyspace) report(i int, v *toldVolume, e *memberapi.Etcd) {
 		}
 		e.Hashes = append(e.Hashes, h)
 	}
+	if v.twice {
+		e.Hashes = slices.Repeat(e.Hashes, 2)
+	}
 }

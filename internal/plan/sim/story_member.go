@@ -42,6 +42,7 @@ type toldVolume struct {
 	evidence, growing, blocks, kept   string
 	ahead, whole                      uint64
 	odd, untold                       []string
+	twice                             bool
 	db                                database
 	// damage words what the World knows as a corrupt log.
 	damage agentSays
@@ -205,6 +206,7 @@ func (s *Story) volumeWords(i int) words {
 		"whole":      &v.whole,                                         // up to which index its database can be read, whatever it refuses
 		"odd":        &v.odd,                                           // the compactions (100) and comparisons (r1) at which its keys differ
 		"untold":     &v.untold,                                        // those of which it has no result
+		"twice":      &v.twice,                                         // it tells each result twice
 		"db":         v.db.tell,                                        // MiB: size/in use/quota[/in use once it is compacted]
 		// Its last defragmentation took so many seconds, or failed.
 		"copied": parsed(func(seconds float64) { v.db.last = &memberapi.Defragmentation{Seconds: seconds} }),
