@@ -206,7 +206,7 @@ func (s scenario) run(t *testing.T, fault string, want *outcome) outcome {
 			if want != nil {
 				return last.differs(*want)
 			}
-			return nil
+			return c.jobsEnded()
 		})
 		return len(last.writes)
 	}

@@ -47,6 +47,20 @@ func (c *cluster) state() map[string][]string {
 	return linesOf(all, c.space.name)
 }
 
+// jobsEnded fails while the pod of a Job is still there to end. The operator goes on when its containers have ended.
+func (c *cluster) jobsEnded() error {
+	pods := &corev1.PodList{}
+	if err := world.List(bounded(c.t), pods, client.InNamespace(c.space.name), client.HasLabels{batchv1.JobNameLabel}); err != nil {
+		return err
+	}
+	for _, p := range pods.Items {
+		if p.DeletionTimestamp != nil || p.Status.Phase == corev1.PodRunning {
+			return fmt.Errorf("pod %s has not ended", p.Name)
+		}
+	}
+	return nil
+}
+
 // linesOf writes objects in lines without what differs anyway: that is left out,
 // or bears the name of the place where it is met first. It writes JSON, as YAML
 // quotes some IDs, those that look like numbers, and others not.
