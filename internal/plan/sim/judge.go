@@ -78,9 +78,10 @@ func (w *World) judgeResize(a plan.ScaleStatefulSet) Breach {
 	if w.spec.hibernated && (a.To == 0 || !w.podKeepsClaim()) {
 		return when(a.To != 0, "pods start in hibernation")
 	}
-	// Without a quorum nobody can tell of a learner that has never started: it comes back after the voters.
+	// Without a quorum nobody can tell of a learner whose claim does not name it: it comes back after the voters.
 	known := func(n *node) bool {
-		return n.claim != noClaim && (n.claim == bound && n.marked != 0 || w.reached() || a.From == 0)
+		marked := n.marked != 0 && (n.mark != 0 || !n.learner)
+		return n.claim != noClaim && (n.claim == bound && marked || w.reached() || a.From == 0)
 	}
 	left := w.highest(func(n *node) bool { return n.id != 0 && (known(n) || a.To < a.From) })
 	return when(left > a.To, "the pod of a member goes, or does not come back, while the list counts it")
