@@ -71,6 +71,20 @@ func (w *world) keysDiffer() bool {
 	return len(all) > 0 && len(all[len(all)-1].members) > 1
 }
 
+// aloneWithKeys reports whether the newest comparison has found keys on a member that no other one has.
+func (w *world) aloneWithKeys(id etcd.MemberID) bool {
+	if !w.keysDiffer() {
+		return false
+	}
+	all := w.comparisons()
+	for _, members := range all[len(all)-1].members {
+		if len(members) == 1 && members[0].entry.ID == id {
+			return true
+		}
+	}
+	return false
+}
+
 // outvoted reports whether the newest comparison names a member, and wrong whether its keys are
 // known to be the wrong ones: two comparisons name it, and before them it agreed with the very members
 // that outvote it now. One that joined since may have its keys from the member whose disk is bad.

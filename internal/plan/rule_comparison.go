@@ -35,6 +35,24 @@ func dailyComparison(w *world) *Decision {
 	return w.compare(ReasonComparing, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
 }
 
+// compareFirst has all keys compared before a healthy voter leaves: it may be the last one with the right keys.
+// It is nil once they were asked for, whatever came of it, and where a voter cannot be asked.
+func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decision {
+	voters := w.voters()
+	if w.CompareEvery == 0 || slices.ContainsFunc(voters, func(v listedMember) bool { return !v.runs() || v.at.Agent.Etcd.Comparing == nil }) {
+		return nil
+	}
+	if slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Runs }) {
+		return wait(reason, fmt.Sprintf("%s must be removed (%s). Waiting until the data of all members is compared.", s, why))
+	}
+	round := s.at.Agent.Etcd.Comparing.Round
+	asked := round > 0 && !slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Round != round })
+	if asked && !w.comparesAfter(soon) {
+		return nil
+	}
+	return w.compare(reason, fmt.Sprintf("%s must be removed (%s). Comparing the data of all members first: that of the others may be corrupt.", s, why))
+}
+
 // comparesAfter reports whether no voter has hashed its keys for so many seconds.
 func (w *world) comparesAfter(seconds float64) bool {
 	return w.CompareEvery > 0 && !slices.ContainsFunc(w.voters(), func(s listedMember) bool {

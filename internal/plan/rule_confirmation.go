@@ -37,10 +37,23 @@ func confirm(w *world) *Decision {
 		return w.listed(m) && (m.Claim == nil && !w.Ephemeral || m.Claim != nil && !m.Claim.Marked)
 	})
 	if n := len(w.voters()); !etcd.HasQuorum(n-len(unmarked), n) {
+		if d := w.neverMarked(unmarked); d != nil && len(unconfirmed) == len(keep(w.Members, w.holds)) {
+			return d
+		}
 		return wait(ReasonMarking, fmt.Sprintf("The cluster has formed. Before it serves clients, Quorate writes its ID on the PVCs, as an annotation. Waiting for %s.", whys(unmarked)))
 	}
 	names := memberNames(unconfirmed)
 	return act(ConfirmFormed{w.Record.ClusterID, names}, ReasonFormed, fmt.Sprintf("Telling %s that the cluster is formed and may serve clients.", join(names)))
+}
+
+// neverMarked says that too few claims are left that can be marked; nil where that is not so.
+func (w *world) neverMarked(unmarked []Member) *Decision {
+	deleting := func(m Member) bool { return m.Claim != nil && m.Claim.Deleting }
+	deleted, never := keep(unmarked, deleting), keep(unmarked, func(m Member) bool { return deleting(m) || w.emptied(m) })
+	if n := len(w.voters()); len(deleted) == 0 || etcd.HasQuorum(n-len(never), n) {
+		return nil
+	}
+	return blocked(ReasonQuorumLost, fmt.Sprintf("The cluster has formed, but the PVCs of %s are being deleted, so it does not begin to serve clients. Delete these pods: the status then says how to recover.", join(memberNames(deleted))))
 }
 
 // holds reports whether a member's volume holds data of the formed cluster.

@@ -41,9 +41,12 @@ func hibernation(w *world) *Decision {
 // hibernatesLater reports whether members have to move to new volumes first: somebody has deleted a claim,
 // and nothing but its pod keeps the data.
 func (w *world) hibernatesLater() bool {
-	return w.Hibernated && w.Pods > 0 && slices.ContainsFunc(w.Members, func(m Member) bool {
-		return m.Pod == PodRunning && m.Claim != nil && m.Claim.Deleting && m.Claim.Member != 0
-	})
+	return w.Hibernated && w.Pods > 0 && slices.ContainsFunc(w.Members, Member.keepsDeletedClaim)
+}
+
+// keepsDeletedClaim reports whether a member's claim is gone as soon as its pod is.
+func (m Member) keepsDeletedClaim() bool {
+	return m.Pod == PodRunning && m.Claim != nil && m.Claim.Deleting && m.Claim.Member != 0
 }
 
 // wakes is how many pods wake: one for each claim that may hold a member.

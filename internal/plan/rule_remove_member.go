@@ -88,10 +88,14 @@ func removeMember(w *world) *Decision {
 	if !ok {
 		return nil
 	}
-	return w.leave(s, reason, w.outgoing(s))
+	why := w.outgoing(s)
+	if d := w.compareFirst(s, reason, why); d != nil {
+		return d
+	}
+	return w.leave(s, reason, why)
 }
 
-// nextExit picks the voter that leaves next. Of those beyond the size one that
+// nextExit picks the voter that leaves next. Of those that are replaced or beyond the size, one that
 // can be spared comes first, so that an absent one does not hold up the others.
 func (w *world) nextExit() (listedMember, Reason, bool) {
 	var replaced, beyond, moving []listedMember
@@ -99,6 +103,7 @@ func (w *world) nextExit() (listedMember, Reason, bool) {
 	for i := len(voters) - 1; i >= 0; i-- {
 		switch s := voters[i]; {
 		case w.outgoing(s) == "":
+		case w.aloneWithKeys(s.entry.ID) && w.Replace != s.entry.ID: // they may be the right ones
 		case claimLeaves(*s.at):
 			replaced = append([]listedMember{s}, replaced...) // its data goes with its pod: before all others
 		case w.mustBeReplaced(*s.at) != "":
@@ -112,7 +117,7 @@ func (w *world) nextExit() (listedMember, Reason, bool) {
 	n := len(voters)
 	switch {
 	case len(replaced) > 0 && n >= w.Replicas && n > 1:
-		return replaced[0], ReasonReplacing, true
+		return w.firstRemovable(replaced), ReasonReplacing, true
 	case w.keysDiffer(): // who leaves may have the right ones: see differentKeys
 		return listedMember{}, "", false
 	case len(beyond) > 0 && n > w.Replicas:

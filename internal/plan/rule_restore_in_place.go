@@ -174,6 +174,12 @@ func stop(w *world, rec *Restoration) *Decision {
 	if w.withdrawn(rec) {
 		return act(RollBackRestore{w.Record.Epoch}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q was deleted before it replaced anything. The cluster keeps its data.", rec.Name))
 	}
+	if d := w.unkept(); d != nil && w.Pods > 0 {
+		if w.HasQuorum(w.Record.ClusterID) {
+			return nil // the rules below move the members to new volumes
+		}
+		return d
+	}
 	if w.Pods > 0 {
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonStopping, fmt.Sprintf("EtcdRestore %q: stopping all members to replace their data. To roll back, delete the EtcdRestore.", rec.Name))
 	}

@@ -83,10 +83,13 @@ func Next(desired Desired, observation Observation) Decision {
 	return w.remark(steady(w))
 }
 
-// remark adds to a decision what a person has asked for, and is not done.
+// remark adds to a decision what a person has asked for, and is not done, and what they must not do.
 func (w *world) remark(d Decision) Decision {
 	if d.Outcome != OutcomeAct && w.hibernatesLater() {
 		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
+	}
+	if held := keep(w.Members, Member.keepsDeletedClaim); d.Rule == "quorumLoss" && len(held) > 0 {
+		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", join(memberNames(held)))
 	}
 	switch {
 	case w.Replace == 0 && w.NoMember == "" || d.Outcome == OutcomeAct:

@@ -43,6 +43,8 @@ func (w *World) do(o order) order {
 		w.disarm(o)
 	case nudge:
 		w.nudge()
+	case compareKeys:
+		w.compareKeys()
 	case issue, rotate:
 		w.replaceAuthorities(o)
 	case clearMember:

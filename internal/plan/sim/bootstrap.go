@@ -169,7 +169,7 @@ func (w *World) discard(o order, n *node) {
 // wiped is a volume with nothing on it.
 func (n *node) wiped() {
 	n.data, n.authorized, n.token, n.founder, n.told = empty, 0, 0, false, false
-	n.halted, n.survived = false, false
+	n.halted, n.survived, n.odd, n.hashes = false, false, false, [comparisons]hash{}
 	n.alone, n.removed, n.log, n.unapplied, n.foreign, n.whole = false, false, far, false, own, 0
 }
 
@@ -193,10 +193,12 @@ func (b *bootstrap) view() *plan.Bootstrap {
 }
 
 // simplify forgets what does not matter to a cluster that only forms: who leads, and who has
-// led before.
+// led before. A member whose claim is deleted hands leadership over, so there it does.
 func (w *World) simplify() {
 	serves := w.serves()
-	w.leader = nobody
+	if w.count(func(n *node) bool { return n.claim == deleting }) == 0 {
+		w.leader = nobody
+	}
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		n.joined = serves && n.up() && n.started

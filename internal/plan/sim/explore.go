@@ -31,6 +31,10 @@ type Options struct {
 	Lies bool
 	// Breaks: with Survives, logs may become corrupt beside whole databases.
 	Breaks bool
+	// Deletes: the claims of any number of members may be deleted while their pods run.
+	Deletes bool
+	// Flips: a byte may flip in a value, which only a comparison of the members finds.
+	Flips bool
 	// Rewinds: the API server may be restored from a backup of the beginning.
 	Rewinds bool
 	// Beyond: faults may take more than a quorum survives.
@@ -96,7 +100,10 @@ func (o Options) start() World {
 	w.limit = max(w.limit, int8(o.Limit))                 //nolint:gosec // small numbers
 	w.bloats, w.rotates, w.idles, w.refuses = o.Bloats, o.Rotates, o.Idle, o.Refuses
 	w.beyond, w.laws, w.configs = o.Beyond, o.Laws, uint8(o.Configs) //nolint:gosec // at most configs
-	w.copies, w.lies, w.breaks = o.Copies, o.Lies, o.Breaks
+	w.copies, w.lies, w.breaks, w.deletes = o.Copies, o.Lies, o.Breaks, o.Deletes
+	if o.Flips {
+		w.compared()
+	}
 	if o.Unformed || o.Forms {
 		w.unform()
 	}

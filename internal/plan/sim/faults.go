@@ -24,7 +24,9 @@ func (w *World) faultsOf(s *steps) {
 	for i := range w.nodes {
 		next.podFaults(s, i)
 		next.volumeFaults(s, i)
+		next.flip(s, i)
 	}
+	next.deleteClaims(s)
 	next.operatorFaults(s)
 	next.rewind(s)
 	if next.set.replicas > 1 && !next.set.absent {
@@ -102,7 +104,7 @@ func (w *World) volumeFaults(s *steps, i int) {
 	if n.claim == noClaim {
 		return
 	}
-	if n.claim == bound {
+	if w.deleteClaim(s, i); n.claim == bound && !w.deletes {
 		w.lose(s, claimDeleted, i, func(n *node) { n.claim = deleting })
 	}
 	if n.stranded || n.data == empty {

@@ -159,7 +159,7 @@ func (w *World) judgeRemove(i int, id uint8) Breach {
 		return "a removal leaves fewer sound voters than a quorum"
 	case int(w.leader) == i && w.soundWithout(i) > 0:
 		return "the leader is removed while another can take over"
-	case w.sound(i) && !n.hidden:
+	case w.sound(i) && !n.hidden && !n.odd:
 		return w.judgeExit(i)
 	default:
 		return ""
@@ -268,7 +268,7 @@ func (w *World) lost(i int) bool {
 	n := &w.nodes[i]
 	self := ref{int8(i), n.id} //nolint:gosec // at most ordinals
 	switch {
-	case w.spec.replace == self || w.alarm == self:
+	case w.spec.replace == self || w.alarm == self || n.odd:
 		return true
 	case n.claim != bound || n.stranded:
 		return true

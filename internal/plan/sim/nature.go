@@ -18,6 +18,7 @@ func (w *World) nature(s *steps) {
 		w.process(s, i)
 	}
 	if w.serves() {
+		w.age(s)
 		return
 	}
 	for token := uint8(1); token <= w.bootstrap.grants; token++ {
@@ -115,6 +116,9 @@ func (w *World) process(s *steps, i int) {
 	case n.log != current:
 		w.try(s, replicates, i, func(w *World) bool {
 			n := &w.nodes[i]
+			if n.learner && n.log == far { // it gets the leader's database
+				n.odd = w.nodes[w.leader].odd
+			}
 			n.log, n.unapplied = current, w.idles && n.log == far
 			return true
 		})

@@ -61,6 +61,9 @@ type node struct {
 	unapplied bool
 	// bloated: half of the database is free. copying: it is being defragmented.
 	bloated, copying bool
+	// odd: its keys are wrong, and etcd does not know. hashes are the comparisons that it remembers.
+	odd    bool
+	hashes [comparisons]hash
 	// disk is the stage of the Secret that the node has brought, loaded that which
 	// etcd has read as it started.
 	disk, loaded uint8

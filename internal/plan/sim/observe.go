@@ -94,6 +94,7 @@ func (w *World) desired() plan.Desired {
 	return plan.Desired{
 		Replicas: int(w.spec.replicas), Version: usualRelease, Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
 		Defragmentation: plan.Defragmentation{Now: w.bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
+		CompareEvery:    day,
 		Replace:         w.spec.replace.memberID(), StorageClass: classes[w.spec.class], StorageSize: int64(w.spec.size) * gib,
 	}
 }

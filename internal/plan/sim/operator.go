@@ -49,6 +49,9 @@ func (w *World) operator(s *steps) {
 	} else if w.bootstrap.formed == 0 || w.simple() {
 		next.broken = judgeBootstrap(d.Action, w.observe(false))
 	}
+	if lost := w.judgeLoss(next.pending); lost != "" {
+		next.breach(true, lost)
+	}
 	next.breach(w.spec.paused, "a paused cluster is acted on")
 	s.addTold(decides, 0, next, d.Action.String())
 }

@@ -59,6 +59,7 @@ const (
 	nudge
 	issue
 	rotate
+	compareKeys
 	grant
 	resume
 	recordDiscard
@@ -85,7 +86,7 @@ const (
 var kindNames = [...]string{
 	"nothing", "Apply", "ConfirmFormed", "MarkVolumes", "ScaleStatefulSet", "RecreateStatefulSet", "ExpandVolumes", "AddLearner", "AuthorizeLearner", "Promote",
 	"MoveLeader", "RemoveMember", "DisarmCorrupt", "LeaveService", "DisconnectClients", "JoinService", "DeleteStaleClaim", "ForceDeletePod",
-	"UpdateTemplate", "RecreatePods", "RestartMember", "ValidateSpec", "Defragment", "WriteNoOp", "IssueCertificates", "RotateAuthorities",
+	"UpdateTemplate", "RecreatePods", "RestartMember", "ValidateSpec", "Defragment", "WriteNoOp", "IssueCertificates", "RotateAuthorities", "CompareKeys",
 	"BeginBootstrap", "ResumeBootstrap", "FailBootstrap", "ForgetBootstrap", "RecordFormed", "AuthorizeVolumes", "DiscardBootstrap",
 	"BeginRestore", "CancelRestore", "HaltEtcd", "DeleteLostMember", "MarkUniqueWrites", "ForceNewCluster",
 	"VerifyBackup", "SendSnapshot", "SupersedeVolumes", "SwitchEpoch", "RecordEpoch", "RollBackRestore", "CompleteRestore", "DeleteOldVolumes",
@@ -102,7 +103,7 @@ func (o order) String() string {
 		return fmt.Sprintf("ScaleStatefulSet to %d", o.number)
 	case o.kind == moveLeader:
 		return fmt.Sprintf("MoveLeader from demo-%d to demo-%d", o.at, o.to.ordinal)
-	case slices.Contains([]kind{disarm, renewClaims, apply, followSpec, validate, issue, rotate}, o.kind):
+	case slices.Contains([]kind{disarm, renewClaims, apply, followSpec, validate, issue, rotate, compareKeys}, o.kind):
 		return kindNames[o.kind]
 	case o.members != 0:
 		return kindNames[o.kind] + " " + namesOf(o.members, ", ")

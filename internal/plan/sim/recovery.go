@@ -64,6 +64,7 @@ func (w *World) ruinFaults(s *steps) {
 		}
 		for i := range 3 {
 			w.nodeFaults(s, i)
+			w.deleteClaim(s, i)
 		}
 	}
 	for i := range 3 {
@@ -136,6 +137,10 @@ func (w *World) survive(i int) {
 	more := w.count(func(other *node) bool { return other.says() && other.holds() && !other.survived && other.log > n.log })
 	w.breach(more > 0, "one survives that has less than another member that is there")
 	w.breach(w.count(func(other *node) bool { return other.whole > n.log+1 }) > 0, "one survives that has less than a database that is there")
+	stays := w.count(func(other *node) bool {
+		return other.says() && other.holds() && other.log == n.log && other.claim == bound
+	})
+	w.breach(n.claim == deleting && stays > 0, "one survives whose claim is being deleted, and another one has as much")
 	n.halted, n.survived = false, true
 	for k := range w.nodes {
 		if k != i {

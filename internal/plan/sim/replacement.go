@@ -256,4 +256,10 @@ func (w *World) replacementFaults(s *steps) {
 			w.lose(s, losesAll, i, func(n *node) { n.pod, n.claim = absent, noClaim })
 		}
 	}
+	if w.serves() && w.bootstrap.formed == w.bootstrap.list && w.set.replicas > 0 && w.pending.kind != resize { // pods that stop keep no claim
+		w.deleteClaims(s)
+		for i := range 3 {
+			w.deleteClaim(s, i)
+		}
+	}
 }

@@ -95,9 +95,11 @@ func (w *World) status(i int, n *node) *memberapi.Etcd {
 		e.AppliedIndex = indexes[far]
 	}
 	if n.id != n.authorized {
+		e.Voters++
 		return e // a former member that has not heard of its end
 	}
 	e.IsLearner = n.learner
+	w.reportHashes(n, e)
 	e.DBSize, e.DBSizeInUse, e.Defragmenting = 100, 100, n.copying
 	if n.bloated {
 		e.DBSizeInUse = 50

@@ -24,6 +24,9 @@ func Standard() []Scenario {
 		{"three members, and a claim that gets another's volume or loses its annotations", Options{Members: 3, Faults: 2, Copies: true}},
 		{"three members, one of which says what is not so", Options{Members: 3, Faults: 2, Lies: true}},
 		{"three members, and an API server that is restored from its backup", Options{Members: 3, Faults: 1, Changes: 1, Rewinds: true}},
+		{"together: deleted claims, wrong keys and a change of the spec, in the first steps", Options{Members: 3, Faults: 2, Changes: 1, Configs: 2, Deletes: true, Flips: true, Depth: 3}},
+		{"together: deleted claims and a restore of a backup", Options{Members: 3, Faults: 1, Changes: 1, Deletes: true, Restores: true}},
+		{"together: deleted claims and a survivor of five", Options{Members: 5, Faults: 3, Deletes: true, Survives: true}},
 		{"three members that were just applied, one fault", Options{Members: 3, Faults: 1, Unformed: true}},
 		{"three members that were just applied, one change of the spec", Options{Members: 3, Changes: 1, Unformed: true}},
 		{"three members whose data a backup replaces, and it is taken back", Options{Members: 3, Changes: 2, Restores: true}},
@@ -57,6 +60,7 @@ func Wide() []Scenario {
 		{"five members", Options{Members: 5, Limit: 5, Faults: 40, Changes: 6, Configs: 3, Bloats: true}},
 		{"five members that may lose their quorum", Options{Members: 5, Limit: 5, Faults: 12, Changes: 4, Configs: 2, Beyond: true}},
 		{"three members whose data backups replace again and again", Options{Members: 3, Faults: 4, Changes: 12, Restores: true}},
+		{"together: deleted claims, wrong keys and changes of the spec", Options{Members: 3, Faults: 3, Changes: 3, Configs: 2, Deletes: true, Flips: true}},
 		{"up to three members", Options{Members: 1, Limit: 3, Faults: 20, Changes: 20, Configs: 3, Idle: true}},
 	}
 }

@@ -36,6 +36,7 @@ const (
 	isHonest
 	isDeclared
 	isGivenBack
+	dayPasses
 	// What may happen, and need not.
 	podIsCollected
 	writes
@@ -54,6 +55,8 @@ const (
 	saysWrong
 	unreached
 	claimDeleted
+	claimsDeleted
+	byteFlips
 	setDeleted
 	setScaled
 	unmarked
@@ -113,8 +116,9 @@ var verbTexts = [...]string{
 	volumeOfPeer: "the claim of demo-%d gets the volume of another pod", volumeOfOthers: "the claim of demo-%d gets a volume of another cluster",
 	saysWrong: "demo-%d names a healthy member corrupt", rewound: "the API server is restored from its backup",
 	dataDiverges: "a CORRUPT alarm names demo-%d", unreached: "the operator does not reach demo-%d any more",
-	claimDeleted: "somebody deletes the claim of demo-%d",
-	setDeleted:   "somebody deletes the StatefulSet", setScaled: "somebody scales the StatefulSet to 1",
+	claimDeleted:  "somebody deletes the claim of demo-%d",
+	claimsDeleted: "somebody deletes all claims", byteFlips: "a byte flips in a value of demo-%d", dayPasses: "a day passes",
+	setDeleted: "somebody deletes the StatefulSet", setScaled: "somebody scales the StatefulSet to 1",
 	unmarked: "somebody takes the annotations off all claims but the first",
 	freezes:  "the operator goes on seeing demo-%d as it is now",
 	fails:    "the operator fails before %s", dies: "the operator dies after a part of %s", hangs: "the operator dies with a message on its way: %s",
@@ -137,7 +141,7 @@ var verbTexts = [...]string{
 func (s Step) String() string {
 	text := verbTexts[s.verb]
 	switch s.verb {
-	case catchesUp, setDeleted, setScaled, unmarked, rewound, reapplied, withdrawn, asks, appliedAgain, timePasses, rotates, hibernates, wakes, pauses, resumes, decides, acts:
+	case catchesUp, claimsDeleted, dayPasses, setDeleted, setScaled, unmarked, rewound, reapplied, withdrawn, asks, appliedAgain, timePasses, rotates, hibernates, wakes, pauses, resumes, decides, acts:
 		return text
 	case writes:
 		return fmt.Sprintf(text, namesOf(uint8(s.at), " and ")) //nolint:gosec // a set of ordinals

@@ -15,7 +15,7 @@ import (
 // and some that show the world. `go test ./internal/plan/sim -rewrite` writes
 // the answers anew.
 //
-//	new members=3 [limit=5] [faults=2] [changes=1] [unformed | forms | survives | restores]
+//	new members=3 [limit=5] [faults=2] [changes=1] [deletes] [flips] [unformed | forms | survives | restores]
 //	play                 take the steps below, by their names
 //	run [until=Action]   go on without faults until nothing is left to do, or
 //	                     the named action is decided and not done
@@ -33,6 +33,7 @@ func TestStories(t *testing.T) {
 					d.MaybeScanArgs(t, key, into)
 				}
 				o.Unformed, o.Forms, o.Survives, o.Restores = d.HasArg("unformed"), d.HasArg("forms"), d.HasArg("survives"), d.HasArg("restores")
+				o.Deletes, o.Flips = d.HasArg("deletes"), d.HasArg("flips")
 				w = o.start()
 				return ""
 			case "play":

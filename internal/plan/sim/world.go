@@ -29,6 +29,9 @@ type plain struct {
 	copies      bool  // a claim may get a volume that belongs to another pod
 	lies        bool  // a member may say what is not so
 	breaks      bool  // a log may become corrupt beside a whole database
+	deletes     bool  // the claims of any number of members may be deleted
+	flips       bool  // a byte may flip in a value, and keys are compared
+	due         bool  // the last comparison is a day old
 	backedUp    int8  // members that the API server's backup knows; zero: there is none
 	authorities authorities
 	beyond      bool // faults may take more than a quorum survives

@@ -30,6 +30,8 @@ func main() {
 	flag.BoolVar(&one.Copies, "copies", false, "of that world: a claim may get a volume that belongs to another pod")
 	flag.BoolVar(&one.Lies, "lies", false, "of that world: a member may say what is not so")
 	flag.BoolVar(&one.Breaks, "breaks", false, "of that world: with -survives, logs may become corrupt beside whole databases")
+	flag.BoolVar(&one.Deletes, "deletes", false, "of that world: the claims of any number of members may be deleted")
+	flag.BoolVar(&one.Flips, "flips", false, "of that world: a byte may flip in a value")
 	flag.BoolVar(&one.Rewinds, "rewinds", false, "of that world: the API server may be restored from a backup")
 	flag.BoolVar(&one.Unformed, "unformed", false, "of that world: the cluster was just applied")
 	flag.BoolVar(&one.Forms, "forms", false, "of that world: nothing happens but that the cluster forms")
