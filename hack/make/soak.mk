@@ -3,7 +3,7 @@
 SOAK_ROUNDS ?= 5
 SOAK_IPV6_STATE ?= $(CURDIR)/dist/cluster-ipv6
 
-.PHONY: soak soak-forced soak-e2e soak-restore soak-sweep soak-race soak-fuzz soak-ipv6
+.PHONY: soak soak-forced soak-e2e soak-restore soak-sweep soak-race soak-explore soak-fuzz soak-ipv6
 
 soak: bin/stages ## Run for hours: end-to-end again and again in random order, every write disturbed, races, IPv6; SOAK_ROUNDS=5
 	@bin/stages $(if $(WAIT),-wait) hack/make/soak.stages $(ONLY)
@@ -34,6 +34,10 @@ soak-sweep: e2e-faults ## Disturb every write of the operator in turn: crash swe
 # What runs in several goroutines, and the planner's exploration.
 soak-race:
 	@go test -race -count=1 -timeout 20m ./internal/...
+
+# Deleted claims and wrong keys beside all else, in larger worlds than make test has time for.
+soak-explore:
+	@go run ./internal/plan/sim/explore -minutes 20 -only together
 
 # Values as no API server would write them.
 soak-fuzz:

@@ -117,6 +117,19 @@ func TestEvidenceIsOnlySoughtWhereItCounts(t *testing.T) {
 	}
 }
 
+// Members move off deleted claims before the cluster hibernates, and one that is lost has to leave for that.
+func TestEvidenceIsSoughtUntilItHibernates(t *testing.T) {
+	s := missed(nil, claimOf("data-demo-0"))
+	s.Desired.Hibernated = true
+	s.Observation.Members = append(s.Observation.Members, plan.Member{Pod: plan.PodRunning, Agent: &memberapi.Report{}, Claim: &plan.Claim{Deleting: true, Member: 1}})
+	if err := observer(nil).evidence(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	if s.Observation.Members[0].Loss == "" {
+		t.Error("nobody notices that the volume was deleted")
+	}
+}
+
 func onNode(p *corev1.Pod) {
 	p.Spec.NodeName, p.Status.Phase = "a", corev1.PodRunning
 }

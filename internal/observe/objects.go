@@ -110,11 +110,16 @@ func (s *Sight) smallest() *quantity.Quantity {
 	return least
 }
 
+// hibernates reports whether all pods may stop. Until then the cluster is looked after as ever.
+func (s *Sight) hibernates() bool {
+	return s.Desired.Hibernated && !s.Observation.KeepsDeletedClaims()
+}
+
 // pods is how many pods a StatefulSet shall run that is made anew. A formed
 // cluster has those that hold a member, whatever the spec says: the planner
 // changes their number, one by one.
 func (s *Sight) pods() int {
-	if s.Desired.Hibernated {
+	if s.hibernates() {
 		return 0
 	}
 	if !s.Observation.Remembers() {

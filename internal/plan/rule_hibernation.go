@@ -41,7 +41,12 @@ func hibernation(w *world) *Decision {
 // hibernatesLater reports whether members have to move to new volumes first: somebody has deleted a claim,
 // and nothing but its pod keeps the data.
 func (w *world) hibernatesLater() bool {
-	return w.Hibernated && w.Pods > 0 && slices.ContainsFunc(w.Members, Member.keepsDeletedClaim)
+	return w.Hibernated && w.Pods > 0 && w.KeepsDeletedClaims()
+}
+
+// KeepsDeletedClaims reports whether some member's data would be lost if all pods stopped.
+func (w *Observation) KeepsDeletedClaims() bool {
+	return slices.ContainsFunc(w.Members, Member.keepsDeletedClaim)
 }
 
 // keepsDeletedClaim reports whether a member's claim is gone as soon as its pod is.

@@ -151,6 +151,9 @@ func (w *world) nextStale() (listedMember, bool) {
 
 // firstInTurn is the voter whose turn comes first, but for those that are spared.
 func (w *world) firstInTurn(spared func(listedMember) bool) (next listedMember, found bool) {
+	if len(w.voters()) == 2 && w.keysDiffer() {
+		return next, false // neither may leave, and without either there is no quorum
+	}
 	least := 0
 	for _, s := range slices.DeleteFunc(w.voters(), spared) {
 		if turn := w.turn(s); !found || turn <= least { // of equals the highest ordinal

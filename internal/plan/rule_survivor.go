@@ -190,6 +190,7 @@ func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
 	if !ok {
 		return w.noSurvivor("No voter is left")
 	}
+	best = f.chosenOr(rec.Chosen, best)
 	if d := w.loses(f, best); d != nil {
 		return d
 	}

@@ -136,6 +136,17 @@ func (f survey) furthest() (Member, bool) {
 	return best, found
 }
 
+// chosenOr keeps to the member that was chosen, unless the best one has more: the request to survive
+// may still reach it, and then there would be two clusters.
+func (f survey) chosenOr(chosen etcd.MemberID, best Member) Member {
+	for _, m := range f.holders {
+		if authorizedMember(m) == chosen && !beyond(*best.Agent.Log, *m.Agent.Log) {
+			return m
+		}
+	}
+	return best
+}
+
 func beyond(a, b memberapi.LogPosition) bool {
 	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
 }

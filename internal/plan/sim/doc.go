@@ -6,7 +6,7 @@
 // next: what comes by itself (nature), what costs a fault, what a user does to
 // the spec, and what the operator does. Explore walks through all of them up to
 // a budget of faults, Walk through a random few of a larger world. After each
-// step the promises are judged (judge.go), and from each world on, once faults
+// step the promises are judged (judge.go, last_copy.go), and from each world on, once faults
 // end, the cluster must come to rest as the spec asks (rest.go).
 //
 // A story is the list of steps that leads to a breach. Its lines are the names

@@ -33,6 +33,8 @@ func (w *World) judge(a plan.Action) Breach {
 		return w.judgeDefragment(int(ordinal(a.Name)))
 	case plan.DeleteLostMember:
 		return w.judgeGiveUp(int(ordinal(a.Name)))
+	case plan.ForceNewCluster:
+		return w.judgeSurvivor(&w.nodes[ordinal(a.Name)])
 	case plan.ForceDeletePod:
 		n := &w.nodes[ordinal(a.Name)]
 		return when(n.pod == running && !n.nodeGone, "a pod is ended by force whose node is there")
@@ -42,7 +44,9 @@ func (w *World) judge(a plan.Action) Breach {
 }
 
 func (w *World) judgeMoveLeader(a plan.MoveLeader) Breach {
-	if from := int(ordinal(a.From)); !w.evidence(from) && !w.nodes[from].bloated {
+	from := int(ordinal(a.From))
+	outvoted := w.nodes[from].odd != w.nodes[ordinal(a.To)].odd // nobody can tell that most have the wrong keys
+	if !w.evidence(from) && !w.nodes[from].bloated && !outvoted {
 		if !w.stale(from) {
 			return "leadership moves away from a member that stays"
 		}

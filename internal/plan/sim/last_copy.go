@@ -55,7 +55,7 @@ func (w *World) dataLeft() (c copies) {
 // and its effect is nobody's fault.
 func (w *World) judgeLoss(o order) Breach {
 	switch o.kind {
-	case resize, removeMember, clearMember, recreate, restart, dropPod, giveUp:
+	case apply, resize, removeMember, clearMember, recreate, restart, dropPod, giveUp:
 	default:
 		return ""
 	}

@@ -182,7 +182,7 @@ func (w *World) member(i int, n *node) plan.Member {
 		m.Clients = plan.ClientsGone
 	}
 	m.Claim = w.claimView(i, n)
-	if m.Claim != nil && n.stranded && !w.spec.hibernated {
+	if m.Claim != nil && n.stranded && !w.hibernates() {
 		m.Loss = "its volume is on a node that does not exist any more"
 	}
 	if n.pod == pending && n.stranded {

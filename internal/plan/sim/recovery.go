@@ -137,16 +137,21 @@ func (w *World) survive(i int) {
 	more := w.count(func(other *node) bool { return other.says() && other.holds() && !other.survived && other.log > n.log })
 	w.breach(more > 0, "one survives that has less than another member that is there")
 	w.breach(w.count(func(other *node) bool { return other.whole > n.log+1 }) > 0, "one survives that has less than a database that is there")
-	stays := w.count(func(other *node) bool {
-		return other.says() && other.holds() && other.log == n.log && other.claim == bound
-	})
-	w.breach(n.claim == deleting && stays > 0, "one survives whose claim is being deleted, and another one has as much")
+	w.breach(w.survived(), "two members survive, each as a cluster of its own")
 	n.halted, n.survived = false, true
 	for k := range w.nodes {
 		if k != i {
 			w.nodes[k].id = 0
 		}
 	}
+}
+
+// judgeSurvivor is about the first choice: once a member may have been told, no other one may be.
+func (w *World) judgeSurvivor(n *node) Breach {
+	stays := w.count(func(other *node) bool {
+		return other.says() && other.holds() && other.log == n.log && other.claim == bound
+	})
+	return when(n.claim == deleting && stays > 0 && w.recovery.chosen == 0, "one survives whose claim is being deleted, and another one has as much")
 }
 
 // judgeGiveUp is about a member whose log is corrupt: its database may be the only one that has what was

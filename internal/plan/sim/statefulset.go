@@ -13,11 +13,14 @@ func (w *World) createSet() {
 	if count == 0 {
 		count = int(w.spec.replicas)
 	}
-	if w.spec.hibernated {
+	if w.hibernates() {
 		count = 0
 	}
 	w.makeSet(int8(count)) //nolint:gosec // at most ordinals
 }
+
+// hibernates reports whether all pods may stop.
+func (w *World) hibernates() bool { return w.spec.hibernated && !w.podKeepsClaim() }
 
 func (w *World) makeSet(replicas int8) {
 	w.set = statefulSet{replicas: replicas, class: max(1, w.spec.class), size: w.spec.size, config: w.spec.config}
