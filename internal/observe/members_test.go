@@ -33,6 +33,11 @@ func sized(n int32) func(*v1alpha1.EtcdCluster) {
 
 func hibernated(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true }
 
+func memberRuns(p *corev1.Pod) {
+	p.Status.Phase = corev1.PodRunning
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: resource.ContainerName, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+}
+
 func deletedInUse(c *corev1.PersistentVolumeClaim) {
 	c.Annotations[v1alpha1.AnnotationMember] = "a201"
 	c.DeletionTimestamp, c.Finalizers = new(metav1.NewTime(now)), []string{"kubernetes.io/pvc-protection"}
@@ -61,7 +66,7 @@ func TestEveryOrdinal(t *testing.T) {
 		{"shrunk but for a pod", cluster(recordFormed, sized(1)), []client.Object{statefulSet(1), pod("demo-1", "set")}, 2, 1, -1},
 		{"hibernated", cluster(recordFormed, hibernated), []client.Object{statefulSet(0)}, 3, 0, -1},
 		{"hibernated, the StatefulSet deleted", cluster(recordFormed, hibernated), []client.Object{claimOf("data-demo-2")}, 3, plan.NoStatefulSet, 0},
-		{"to hibernate, the StatefulSet deleted without the pod that keeps a deleted claim", cluster(recordFormed, hibernated), []client.Object{claimOf("data-demo-2", deletedInUse), pod("demo-2", "", onNode)}, 3, plan.NoStatefulSet, 3},
+		{"to hibernate, the StatefulSet deleted without the pod that keeps a deleted claim", cluster(recordFormed, hibernated), []client.Object{claimOf("data-demo-2", deletedInUse), pod("demo-2", "", memberRuns)}, 3, plan.NoStatefulSet, 3},
 		{"the StatefulSet deleted while five shrink to one", cluster(recordFormed, sized(1)), []client.Object{claimOf("data-demo-0"), claimOf("data-demo-4")}, 5, plan.NoStatefulSet, 5},
 		{"the StatefulSet deleted while one grows to five", cluster(recordFormed, sized(5)), []client.Object{claimOf("data-demo-0"), pod("demo-1", "")}, 5, plan.NoStatefulSet, 2},
 		{"a new object finds old volumes", cluster(sized(1)), []client.Object{claimOf("data-demo-0"), claimOf("data-demo-1"), claimOf("data-demo-2")}, 3, plan.NoStatefulSet, 3},
