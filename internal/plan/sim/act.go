@@ -114,7 +114,7 @@ func (w *World) each(o order) order {
 	n := &w.nodes[i]
 	switch seen := n.claimUID == o.claimUID && n.podUID == o.podUID; {
 	case o.kind == noteWrites:
-		n.noted = n.claim == bound
+		n.noted = n.claim != noClaim
 	case o.kind >= grant || o.kind == confirm:
 		if n.says() {
 			w.tell(o, i)
