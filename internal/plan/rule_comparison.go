@@ -28,6 +28,9 @@ func (a CompareKeys) String() string {
 // member still serves clients; later, where a member has given no hash when it was asked.
 const soon, later = 10, 600
 
+// recent is for how many seconds a comparison is good enough to remove a member.
+const recent = 600
+
 // secondComparison has all keys hashed again once a majority has named a member for the first time.
 func secondComparison(w *world) *Decision {
 	all, voters := w.comparisons(), len(w.voters())
@@ -60,6 +63,24 @@ func dailyComparison(w *world) *Decision {
 		return nil
 	}
 	return w.compare(ReasonComparing, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
+}
+
+// compareFirst has all keys compared before a healthy voter leaves: it may be the last one with the right keys.
+// It is nil once they were asked for, whatever came of it, and where a voter cannot be asked.
+func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decision {
+	voters := w.voters()
+	if w.CompareEvery == 0 || slices.ContainsFunc(voters, func(v listedMember) bool { return !v.runs() || v.at.Agent.Etcd.Comparing == nil }) {
+		return nil
+	}
+	if slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Runs }) {
+		return wait(reason, fmt.Sprintf("%s must be removed (%s). Waiting until the data of all members is compared.", s, why))
+	}
+	round := s.at.Agent.Etcd.Comparing.Round
+	asked := round > 0 && !slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Round != round })
+	if asked && !w.comparesAfter(recent) {
+		return nil
+	}
+	return w.compare(reason, fmt.Sprintf("%s must be removed (%s). Comparing the data of all members first: that of the others may be corrupt.", s, why))
 }
 
 // comparesAfter reports whether no voter has hashed its keys for so many seconds.

@@ -1,7 +1,5 @@
 package plan
 
-import "fmt"
-
 // rule looks at the world and decides, or returns nil for "not mine".
 type rule struct {
 	name   string
@@ -85,27 +83,4 @@ func Next(desired Desired, observation Observation) Decision {
 		}
 	}
 	return w.remark(steady(w))
-}
-
-// remark adds to a decision what a person has asked for and is not done, and that members have different data.
-func (w *world) remark(d Decision) Decision {
-	if d.Outcome != OutcomeAct && w.hibernatesLater() {
-		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
-	}
-	if d.Outcome != OutcomeAct && d.Reason != ReasonKeysDiffer {
-		if keys := differentKeys(w); keys != nil {
-			d.Message += " " + keys.Message
-		}
-	}
-	switch {
-	case w.Replace == 0 && w.NoMember == "" || d.Outcome == OutcomeAct:
-	case !w.Remembers():
-		d.Message += " The annotation etcd.quorate.dev/replace has no effect: the cluster has not formed yet, so no member can be replaced."
-	case w.NoMember != "":
-		d.Message += fmt.Sprintf(" The annotation etcd.quorate.dev/replace has no effect: %q is no member ID. The IDs are in status.members.", w.NoMember)
-	}
-	if d.Outcome != OutcomeAct {
-		d.Message += w.displacement()
-	}
-	return d
 }

@@ -33,6 +33,8 @@ func (w *World) judge(a plan.Action) Breach {
 		return w.judgeDefragment(int(ordinal(a.Name)))
 	case plan.DeleteLostMember:
 		return w.judgeGiveUp(int(ordinal(a.Name)))
+	case plan.ForceNewCluster:
+		return w.judgeSurvivor(&w.nodes[ordinal(a.Name)])
 	case plan.ForceDeletePod:
 		n := &w.nodes[ordinal(a.Name)]
 		return when(n.pod == running && !n.nodeGone, "a pod is ended by force whose node is there")
@@ -42,7 +44,9 @@ func (w *World) judge(a plan.Action) Breach {
 }
 
 func (w *World) judgeMoveLeader(a plan.MoveLeader) Breach {
-	if from := int(ordinal(a.From)); !w.evidence(from) && !w.nodes[from].bloated {
+	from := int(ordinal(a.From))
+	outvoted := w.nodes[from].odd != w.nodes[ordinal(a.To)].odd // nobody can tell that most have the wrong keys
+	if !w.evidence(from) && !w.nodes[from].bloated && !outvoted {
 		if !w.stale(from) {
 			return "leadership moves away from a member that stays"
 		}
@@ -78,9 +82,10 @@ func (w *World) judgeResize(a plan.ScaleStatefulSet) Breach {
 	if w.spec.hibernated && (a.To == 0 || !w.podKeepsClaim()) {
 		return when(a.To != 0, "pods start in hibernation")
 	}
-	// Without a quorum nobody can tell of a learner that has never started: it comes back after the voters.
+	// Without a quorum nobody can tell of a learner whose claim does not name it: it comes back after the voters.
 	known := func(n *node) bool {
-		return n.claim != noClaim && (n.claim == bound && n.marked != 0 || w.reached() || a.From == 0)
+		marked := n.marked != 0 && (n.mark != 0 || !n.learner)
+		return n.claim != noClaim && (n.claim == bound && marked || w.reached() || a.From == 0)
 	}
 	left := w.highest(func(n *node) bool { return n.id != 0 && (known(n) || a.To < a.From) })
 	return when(left > a.To, "the pod of a member goes, or does not come back, while the list counts it")
@@ -158,7 +163,7 @@ func (w *World) judgeRemove(i int, id uint8) Breach {
 		return "a removal leaves fewer sound voters than a quorum"
 	case int(w.leader) == i && w.soundWithout(i) > 0:
 		return "the leader is removed while another can take over"
-	case w.sound(i) && !n.hidden:
+	case w.sound(i) && !n.hidden && !n.odd:
 		return w.judgeExit(i)
 	default:
 		return ""
@@ -267,7 +272,7 @@ func (w *World) lost(i int) bool {
 	n := &w.nodes[i]
 	self := ref{int8(i), n.id} //nolint:gosec // at most ordinals
 	switch {
-	case w.spec.replace == self || w.alarm == self:
+	case w.spec.replace == self || w.alarm == self || n.odd:
 		return true
 	case n.claim != bound || n.stranded:
 		return true

@@ -94,6 +94,7 @@ func (w *World) desired() plan.Desired {
 	return plan.Desired{
 		Replicas: int(w.spec.replicas), Version: usualRelease, Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
 		Defragmentation: plan.Defragmentation{Now: w.bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
+		CompareEvery:    day,
 		Replace:         w.spec.replace.memberID(), StorageClass: classes[w.spec.class], StorageSize: int64(w.spec.size) * gib,
 	}
 }
@@ -181,7 +182,7 @@ func (w *World) member(i int, n *node) plan.Member {
 		m.Clients = plan.ClientsGone
 	}
 	m.Claim = w.claimView(i, n)
-	if m.Claim != nil && n.stranded && !w.spec.hibernated {
+	if m.Claim != nil && n.stranded && !w.hibernates() {
 		m.Loss = "its volume is on a node that does not exist any more"
 	}
 	if n.pod == pending && n.stranded {

@@ -1,0 +1,33 @@
+package plan
+
+import "fmt"
+
+// remark adds to a wait what a person must know besides, whichever rule has decided.
+func (w *world) remark(d Decision) Decision {
+	if d.Outcome == OutcomeAct {
+		return d
+	}
+	if w.hibernatesLater() {
+		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
+	}
+	if keys := differentKeys(w); keys != nil && d.Reason != ReasonKeysDiffer {
+		d.Message += " " + keys.Message
+	}
+	if held := keep(w.Members, Member.keepsDeletedClaim); d.Rule == "quorumLoss" && len(held) > 0 {
+		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", join(memberNames(held)))
+	}
+	d.Message += w.uselessReplace() + w.displacement()
+	return d
+}
+
+// uselessReplace says why the annotation that declares a member lost has no effect; empty where it has one.
+func (w *world) uselessReplace() string {
+	switch {
+	case w.Replace == 0 && w.NoMember == "":
+	case !w.Remembers():
+		return " The annotation etcd.quorate.dev/replace has no effect: the cluster has not formed yet, so no member can be replaced."
+	case w.NoMember != "":
+		return fmt.Sprintf(" The annotation etcd.quorate.dev/replace has no effect: %q is no member ID. The IDs are in status.members.", w.NoMember)
+	}
+	return ""
+}
