@@ -9,7 +9,7 @@ import (
 )
 
 // applyAgain is how a field is changed that cannot be changed.
-const applyAgain = "Make sure that spec.storage.whenDeleted is Retain. Then delete the EtcdCluster and apply it again"
+const applyAgain = "Make sure that spec.storage.whenDeleted is Retain, and that the PVCs have no ownerReferences. Then delete the EtcdCluster and apply it again"
 
 // tlsMismatch answers volumes that were made with TLS under a spec without it, or the reverse. etcd has the
 // peer URLs in its data, so the members do not find each other, although none of them is lost.
