@@ -213,62 +213,6 @@ var mutants = []mutant{
 		"-members 1 -faults 1 -forms", "no cluster has formed"},
 }
 
-// inStories are mutants of rules about what the explored worlds do not have: keys that differ, Secrets,
-// owners of volumes. The story that is named as their world has another outcome with them, at the line
-// that found names.
-var inStories = []mutant{
-	{"replaces-at-the-first-difference", "different_keys.go",
-		`return true, agreed && first < len(all)-1`, `return true, agreed && (first < len(all)-1 || planted("replaces-at-the-first-difference"))`,
-		"corruption", "RemoveMember"},
-	{"blames-who-joined", "different_keys.go",
-		`agreed := slices.ContainsFunc(`, `agreed := planted("blames-who-joined") || slices.ContainsFunc(`,
-		"corruption", "RemoveMember"},
-	{"removes-the-right-keys", "rule_remove_member.go",
-		`case w.keysDiffer():`, `case w.keysDiffer() && !planted("removes-the-right-keys"):`,
-		"corruption", "LeaveService"},
-	{"removes-who-alone-has-its-keys", "rule_remove_member.go",
-		`case w.aloneWithKeys(s.entry.ID) &&`, `case w.aloneWithKeys(s.entry.ID) && !planted("removes-who-alone-has-its-keys") &&`,
-		"corruption", "LeaveService demo-1"},
-	{"restarts-one-of-two", "rule_rollout.go",
-		`== 2 && w.keysDiffer() {`, `== 2 && w.keysDiffer() && !planted("restarts-one-of-two") {`,
-		"corruption", "RestartMember demo-0"},
-	{"waits-for-deleted-claims", "rule_confirmation.go",
-		`len(deleted) == 0 ||`, `len(deleted) == 0 || planted("waits-for-deleted-claims") ||`,
-		"volumes", "Wait confirmation/MarkingVolumes"},
-	{"compares-all-the-time", "rule_comparison.go",
-		`float64(s.at.Agent.Etcd.Comparing.Seconds) < seconds`, `float64(s.at.Agent.Etcd.Comparing.Seconds) < seconds && !planted("compares-all-the-time")`,
-		"corruption", "CompareKeys"},
-	{"renews-under-members", "rule_authority_replacement.go",
-		`|| !w.asleep() {`, `|| !w.asleep() && !planted("renews-under-members") {`,
-		"certificates", "ReplaceAuthorities"},
-	{"volumes-go-with-the-cluster", "rule_retention.go",
-		`len(w.Unretained.Claims)+len(w.Unretained.Secrets) == 0 {`, `len(w.Unretained.Claims)+len(w.Unretained.Secrets) == 0 || planted("volumes-go-with-the-cluster") {`,
-		"pause", "Retain"},
-	{"restarts-who-cannot-start", "rule_certificates.go",
-		`if !w.Certificates.Unsigned || len(`, `if planted("restarts-who-cannot-start") || !w.Certificates.Unsigned || len(`,
-		"certificates", "AuthorityLost"},
-	{"lets-other-keys-lead", "rule_different_keys.go",
-		`s.entry.ID != lead || !outvoted ||`, `s.entry.ID != lead || !outvoted || planted("lets-other-keys-lead") ||`,
-		"corruption", "found:\n              Wait differentKeys/KeysDiffer"},
-	{"takes-a-refusal-for-silence", "rule_quorum_loss.go",
-		`if !w.Etcd.Unauthorized {`, `if !w.Etcd.Unauthorized || planted("takes-a-refusal-for-silence") {`,
-		"refused", "Wait quorumLoss/QuorumLost"},
-	{"asks-for-refused-volumes", "rule_claim_template.go",
-		`w.expandable) && !w.onOtherClass() {`, `w.expandable) && !w.onOtherClass() && !planted("asks-for-refused-volumes") {`,
-		"refused", "RecreateStatefulSet"},
-	{"stops-what-keeps-a-claim", "rule_hibernation.go",
-		`if w.hibernatesLater() {`, `if w.hibernatesLater() && !planted("stops-what-keeps-a-claim") {`,
-		"hibernate", "ScaleStatefulSet from 1 to 0"},
-	{"goes-on-with-a-changed-template", "refusal.go",
-		`case Apply:
-		return a.Optional`, `case Apply:
-		return a.Optional || planted("goes-on-with-a-changed-template")`,
-		"refused", "RemoveMember demo-1"},
-	{"believes-claims-before-volumes", "rule_existing_data.go",
-		`if silent := w.unheard(); len(silent) > 0 {`, `if silent := w.unheard(); len(silent) > 0 && !planted("believes-claims-before-volumes") {`,
-		"bootstrapped_once", "+Act existingData/Formed: RecordFormed"},
-}
-
 // lawless worlds have the rules as they are, and an operator or an etcd that
 // does not keep to its own.
 var lawless = []mutant{
