@@ -16,7 +16,10 @@ func (w *world) remark(d Decision) Decision {
 	if held := keep(w.Members, Member.keepsDeletedClaim); d.Rule == "quorumLoss" && len(held) > 0 {
 		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", join(memberNames(held)))
 	}
-	d.Message += w.uselessReplace() + w.displacement()
+	d.Message += w.uselessReplace()
+	if way := w.displacement(); way != "" { // only a person ends it
+		d.Outcome, d.Message = OutcomeBlocked, d.Message+way
+	}
 	return d
 }
 
