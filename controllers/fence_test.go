@@ -64,6 +64,28 @@ func TestEveryChangeIsFenced(t *testing.T) {
 	}
 }
 
+// A dead operator has asked to delete an empty PVC. The request arrives after that volume has joined.
+func TestLateDeletionFails(t *testing.T) {
+	t.Parallel()
+	f := growing(t)
+	id, err := f.etcd.AddLearner(t.Context(), f.peerURL(3))
+	if err != nil {
+		t.Fatal(err)
+	}
+	read := f.claim(3)
+	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(read), read); err != nil {
+		t.Fatal(err)
+	}
+	c, sight := f.look()
+	if err := f.doOn(c, sight, joinOf(f, 3, id, "new-demo-3")); err != nil {
+		t.Fatal(err)
+	}
+	late := client.Preconditions{UID: &read.UID, ResourceVersion: &read.ResourceVersion}
+	if err := apiServer.Delete(t.Context(), read, late); !apierrors.IsConflict(err) {
+		t.Errorf("the late deletion gave %v, want a conflict", err)
+	}
+}
+
 // An operator that is not recorded on the cluster does nothing.
 func TestOthersChangeNothing(t *testing.T) {
 	t.Parallel()

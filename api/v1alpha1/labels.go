@@ -47,6 +47,8 @@ const (
 	AnnotationFormed = GroupName + "/formed"
 	// AnnotationMember, on a PVC: the ID of the member whose data its volume holds.
 	AnnotationMember = GroupName + "/member"
+	// AnnotationJoining, on a PVC: the ID of the learner that its volume was given to.
+	AnnotationJoining = GroupName + "/joining"
 	// AnnotationSuperseded, on a PVC: the epoch of the volumes that have come in its
 	// place, by a restore.
 	AnnotationSuperseded = GroupName + "/superseded-by-epoch"

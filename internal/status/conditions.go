@@ -62,7 +62,7 @@ func (v View) Served() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorum(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer() {
+	if v.unsettled() {
 		return false
 	}
 	for i, m := range o.Members {
@@ -74,6 +74,12 @@ func (v View) Served() bool {
 		}
 	}
 	return len(o.Etcd.Members.Voters()) == v.Desired.Replicas && o.HealthyVoters() == v.Desired.Replicas
+}
+
+// unsettled reports whether a change is open, or etcd does not serve as it should although it answers.
+func (v View) unsettled() bool {
+	o := v.Observation
+	return o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
 }
 
 // fits reports whether a volume is as large as it shall be, and of the right

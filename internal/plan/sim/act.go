@@ -242,10 +242,11 @@ func (w *World) clear(o order) order {
 		}
 		o.id = n.mark
 	case 1:
-		if n.claim != noClaim && (n.claimUID != o.claimUID || n.mark != o.id) {
+		joined := n.id != 0 && n.authorized == n.id // that was noted on the claim first
+		if n.claim != noClaim && (n.claimUID != o.claimUID || n.mark != o.id || joined && n.learner) {
 			return order{}
 		}
-		w.breach(n.id != 0 && n.authorized == n.id, "a claim is deleted whose volume holds a member that the list counts")
+		w.breach(joined, "a claim is deleted whose volume holds a member that the list counts")
 		if n.claim != noClaim {
 			n.claim = deleting
 		}

@@ -97,33 +97,47 @@ func (w *World) unfinished() string {
 	d := w.Decide(false)
 	why := ""
 	switch {
-	case w.stuck && !w.spec.paused && !w.spec.hibernated:
-		why = expect(w.silent() == 0 || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case w.spec.paused:
 		why = expect(d.Reason == plan.ReasonPaused, "it is paused and does not say so")
-	case w.spec.hibernated && (w.stuck || !w.quorate() || w.divided()) && w.podKeepsClaim():
-		why = expect(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
 	case w.spec.hibernated:
-		why = expect(d.Reason == plan.ReasonHibernated && w.highest(func(n *node) bool { return n.pod != absent }) == 0, "it does not hibernate")
+		why = w.awake(d)
+	case w.stuck:
+		why = expect(w.silent() == 0 || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case w.deletes && w.serves() && w.count(func(n *node) bool { return n.told }) == 0:
 		why = expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
 	case w.only != whole || w.bootstrap.formed == 0:
 		why = w.incomplete(d)
-	case !w.recoverable():
-		why = w.unsaid(d)
-	case !w.quorate() && w.count(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }) > 0: // only another pod would start etcd
-		why = expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete"), "data would end with its pod, and nobody is warned")
-	case w.divided():
-		why = expect(d.Reason == plan.ReasonKeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
-	case w.spec.config == badConfig:
-		why = expect(d.Outcome != plan.OutcomeSteady, "etcd refuses what the spec asks for, and it says that all is well")
 	default:
-		why = w.imperfect(d)
+		why = w.unhealed(d)
 	}
 	if why == "" {
 		return ""
 	}
 	return why + ": " + tell(d)
+}
+
+// awake says why a cluster that is to hibernate must not rest like this.
+func (w *World) awake(d plan.Decision) string {
+	if (w.stuck || !w.quorate() || w.divided()) && w.podKeepsClaim() {
+		return expect(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
+	}
+	return expect(d.Reason == plan.ReasonHibernated && w.highest(func(n *node) bool { return n.pod != absent }) == 0, "it does not hibernate")
+}
+
+// unhealed says why a cluster that has formed must not rest like this.
+func (w *World) unhealed(d plan.Decision) string {
+	switch {
+	case !w.recoverable():
+		return w.unsaid(d)
+	case !w.quorate() && w.count(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }) > 0: // only another pod would start etcd
+		return expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete"), "data would end with its pod, and nobody is warned")
+	case w.divided():
+		return expect(d.Reason == plan.ReasonKeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
+	case w.spec.config == badConfig:
+		return expect(d.Outcome != plan.OutcomeSteady, "etcd refuses what the spec asks for, and it says that all is well")
+	default:
+		return w.imperfect(d)
+	}
 }
 
 // podKeepsClaim reports whether a member's data would end with its pod: it moves before the cluster hibernates.
