@@ -73,9 +73,6 @@ func TestLateDeletionFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	read := f.claim(3)
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(read), read); err != nil {
-		t.Fatal(err)
-	}
 	c, sight := f.look()
 	if err := f.doOn(c, sight, joinOf(f, 3, id, "new-demo-3")); err != nil {
 		t.Fatal(err)

@@ -242,11 +242,10 @@ func (w *World) clear(o order) order {
 		}
 		o.id = n.mark
 	case 1:
-		joined := n.id != 0 && n.authorized == n.id // that was noted on the claim first
-		if n.claim != noClaim && (n.claimUID != o.claimUID || n.mark != o.id || joined && n.learner) {
+		if n.claim != noClaim && n.claimChanged(o) {
 			return order{}
 		}
-		w.breach(joined, "a claim is deleted whose volume holds a member that the list counts")
+		w.breach(n.id != 0 && n.authorized == n.id, "a claim is deleted whose volume holds a member that the list counts")
 		if n.claim != noClaim {
 			n.claim = deleting
 		}
@@ -258,6 +257,11 @@ func (w *World) clear(o order) order {
 	}
 	o.step++
 	return o
+}
+
+// claimChanged reports whether a claim is not as an order has read it. One is annotated before its volume joins.
+func (n *node) claimChanged(o order) bool {
+	return n.claimUID != o.claimUID || n.mark != o.id || n.learner && n.id != 0 && n.authorized == n.id
 }
 
 // breach notes the first promise that is broken.
