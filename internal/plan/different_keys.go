@@ -98,8 +98,12 @@ func (w *world) keysDiffer() bool {
 	return open || len(all) > 0 && len(all[len(all)-1].members) > 1
 }
 
-// aloneWithKeys reports whether the newest comparison has found keys on a member that no other one has.
+// aloneWithKeys reports whether the newest comparison has found keys on a member that no other one has,
+// or may have: not every member took part in it.
 func (w *world) aloneWithKeys(id etcd.MemberID) bool {
+	if _, open := w.openDifference(); open {
+		return true
+	}
 	all := w.comparisons()
 	if len(all) == 0 || len(all[len(all)-1].members) < 2 {
 		return false

@@ -110,8 +110,8 @@ const (
 	ReasonVolumesCopied Reason = "VolumesCopied"
 	// ReasonTLSMismatch: the volumes hold a cluster that was made with TLS, and spec.tls.disabled is true, or the
 	// reverse. No data is lost.
-	// Next: With spec.storage.whenDeleted set to Retain, delete the EtcdCluster. Apply it again with the spec.tls that it
-	// had before.
+	// Next: Set spec.storage.whenDeleted to Retain, and wait until the PVCs have no ownerReferences. Then delete the
+	// EtcdCluster, and apply it again with the spec.tls that it had before.
 	ReasonTLSMismatch Reason = "TLSMismatch"
 	// ReasonMarking: the PVCs are being annotated with the cluster's ID, before clients are served.
 	ReasonMarking Reason = "MarkingVolumes"

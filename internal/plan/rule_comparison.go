@@ -69,7 +69,8 @@ func dailyComparison(w *world) *Decision {
 // It is nil once they were asked for, whatever came of it, and where a voter cannot be asked.
 func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decision {
 	voters := w.voters()
-	if w.CompareEvery == 0 || slices.ContainsFunc(voters, func(v listedMember) bool { return !v.runs() || v.at.Agent.Etcd.Comparing == nil }) {
+	unable := func(v listedMember) bool { return !v.runs() || v.at.hangs() || v.at.Agent.Etcd.Comparing == nil }
+	if w.CompareEvery == 0 || slices.ContainsFunc(voters, unable) {
 		return nil
 	}
 	if slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Runs }) {

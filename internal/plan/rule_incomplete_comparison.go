@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -30,17 +31,23 @@ func incompleteComparison(w *world) *Decision {
 // all comparisons that count.
 func (w *world) openDifference() (at memberapi.KeysHash, found bool) {
 	voters := w.voters()
-	seen := map[memberapi.KeysHash]uint32{}
+	type told struct {
+		by   etcd.MemberID
+		hash uint32
+	}
+	first := map[memberapi.KeysHash]told{}
 	for _, s := range voters {
 		if !s.runs() || len(s.at.Agent.Etcd.Hashes) == 0 || lineOf(s.at.Agent.Binary) != lineOf(w.firstBinary(voters)) {
 			continue
 		}
 		for _, h := range s.at.Agent.Etcd.Hashes {
 			of := memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Round: h.Round}
-			if other, told := seen[of]; told && other != h.Hash && hashedAfter(of, at) {
+			switch other, seen := first[of]; {
+			case !seen:
+				first[of] = told{s.entry.ID, h.Hash}
+			case other.by != s.entry.ID && other.hash != h.Hash && hashedAfter(of, at):
 				at, found = of, true
 			}
-			seen[of] = h.Hash
 		}
 	}
 	return at, found && !slices.ContainsFunc(w.comparisons(), func(c comparison) bool { return !hashedAfter(at, c.KeysHash) })

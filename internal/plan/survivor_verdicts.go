@@ -140,7 +140,7 @@ func (f survey) furthest() (Member, bool) {
 // may still reach it, and then there would be two clusters.
 func (f survey) chosenOr(chosen etcd.MemberID, best Member) Member {
 	for _, m := range f.holders {
-		if authorizedMember(m) == chosen && !beyond(*best.Agent.Log, *m.Agent.Log) {
+		if authorizedMember(m) == chosen && m.Agent.Log != nil && !beyond(*best.Agent.Log, *m.Agent.Log) {
 			return m
 		}
 	}
