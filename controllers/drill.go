@@ -27,7 +27,12 @@ func (r *EtcdBackupScheduleReconciler) actDrill(ctx context.Context, seen *sched
 		return r.Actor.TieDrill(ctx, seen.schedule, seen.drills.Cluster)
 	}
 	situation := &act.DrillSituation{Schedule: seen.schedule, Like: seen.sight.Cluster, Drilled: seen.drills.Cluster}
-	if err := r.Actor.Drill(ctx, situation, d); err != nil {
+	err := r.Actor.Drill(ctx, situation, d)
+	if why := whyRefused(err); why != "" && d.Action == drill.Begin {
+		seen.drills.Observation.Refused, seen.drill = why, drill.Decision{}
+		return nil
+	}
+	if err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
 	seen.drills.Cluster = situation.Drilled

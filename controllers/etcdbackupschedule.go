@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -73,6 +74,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 		drilled = drill.Decision{} // one change in each pass
 	} else if failure == nil {
 		failure = r.actDrill(ctx, seen)
+		drilled = seen.drill
 	}
 	switch {
 	case apierrors.IsConflict(failure), errors.Is(failure, act.ErrNotYet):
@@ -127,16 +129,28 @@ func (r *EtcdBackupScheduleReconciler) confirm(ctx context.Context, seen *schedu
 	return now, nil
 }
 
-// actOrStepBack acts. Where Kubernetes refuses a new backup, it decides again without it, and does that.
+// actOrStepBack acts. Where Kubernetes refuses a new backup or the check of the store, it decides again without that.
 func (r *EtcdBackupScheduleReconciler) actOrStepBack(ctx context.Context, seen *scheduleLook) error {
 	err := r.act(ctx, seen)
-	answer, ok := errors.AsType[*apierrors.StatusError](err)
-	if seen.decision.Action != series.Make || !ok || !refused(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+	switch o, why := &seen.sight.Observation, whyRefused(err); {
+	case why != "" && seen.decision.Action == series.Make:
+		o.Refused = why
+	case why != "" && seen.decision.Action == series.CheckStore:
+		o.Look.Refused = why
+	default:
 		return err
 	}
-	seen.sight.Observation.Refused = answer.Error()
 	seen.decision = series.Next(seen.sight.Observation, r.Observer.Now())
-	return r.act(ctx, seen)
+	return r.actOrStepBack(ctx, seen) // what was refused is not decided again
+}
+
+// whyRefused is the API server's answer where it has refused something; empty for any other end.
+func whyRefused(err error) string {
+	answer, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || !refused(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+		return ""
+	}
+	return strings.TrimSuffix(answer.Error(), ".")
 }
 
 func (r *EtcdBackupScheduleReconciler) act(ctx context.Context, seen *scheduleLook) error {

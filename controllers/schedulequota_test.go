@@ -3,7 +3,9 @@ package controllers
 import (
 	"errors"
 	"testing"
+	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -35,4 +37,27 @@ func TestScheduleAtItsQuota(t *testing.T) {
 	s.look()
 	s.want(second, third)
 	wantCondition(t, s.read().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
+}
+
+// A quota refuses the Job that checks the store, and the cluster of a drill. The status tells both, and both come once it allows them.
+func TestRefusedDrillAndStoreCheck(t *testing.T) {
+	t.Parallel()
+	s := newDrills(t)
+	(&backups{formed: s.formed}).credentials()
+	s.before = func(verb string, _ runtime.Object) error {
+		if verb == "create" {
+			return apierrors.NewForbidden(v1alpha1.GroupVersion.WithResource("any").GroupResource(), "any", errors.New("exceeded quota"))
+		}
+		return nil
+	}
+	s.now = time.Now().Add(8 * 24 * time.Hour)
+	if result, err := s.pass(); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > time.Minute {
+		t.Errorf("a pass returns %v, and looks again after %s", err, result.RequeueAfter)
+	}
+	read := s.read()
+	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionDrillSucceeded, metav1.ConditionUnknown, "DrillRefused", "exceeded quota")
+	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "refuses the Job that checks the store")
+	s.before = nil
+	s.begins()
+	getAs[batchv1.Job](t, s.tidyKey())
 }

@@ -42,6 +42,9 @@ const (
 	// ReasonDrillNameTaken: an EtcdCluster with the name of the drill exists and does not belong to the schedule.
 	// Next: Delete it, or give it another name.
 	ReasonDrillNameTaken Reason = "DrillNameTaken"
+	// ReasonDrillRefused: Kubernetes refuses the EtcdCluster of the drill, for example because of a ResourceQuota.
+	// Next: Fix what the message names, or remove spec.drill.
+	ReasonDrillRefused Reason = "DrillRefused"
 	// ReasonBadDrill: spec.drill is invalid.
 	// Next: Correct the field that the message names.
 	ReasonBadDrill Reason = "BadDrill"

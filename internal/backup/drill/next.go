@@ -51,6 +51,9 @@ func (o Observation) due(now time.Time) Decision {
 	case slices.Contains(o.Others, s.Name):
 		d.Reason, d.Warn = ReasonDrillNameTaken, true
 		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. Delete it, or give it another name.", s.Name)
+	case o.Refused != "":
+		d.Reason, d.Warn, d.After = ReasonDrillRefused, true, time.Minute
+		d.Message = fmt.Sprintf("A drill is due, but Kubernetes refuses its EtcdCluster: %s. Fix that, or remove spec.drill. Quorate tries again.", o.Refused)
 	default:
 		d.Action, d.Name, d.Backup, d.Slot = Begin, s.Name, s.Backup, s.Slot
 		d.Why = fmt.Sprintf("%s EtcdBackup %q is restored into EtcdCluster %q, which is deleted afterwards.", s.Message, s.Backup, s.Name)

@@ -34,6 +34,8 @@ type Observation struct {
 	// Others are the EtcdClusters in the namespace that belong to no drill of this
 	// schedule.
 	Others []string
+	// Refused is why Kubernetes has just refused the throw-away cluster; empty where it has not.
+	Refused string
 }
 
 // Cluster is the one that is backed up.

@@ -3,7 +3,6 @@ package series
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot/retention"
@@ -37,7 +36,7 @@ func Next(o Observation, now time.Time) Decision {
 	}
 	d := o.due(now)
 	if d.Action == Make && o.Refused != "" { // retention goes on: it may make the room that is missing
-		d = refused(ReasonBackupRefused, "Kubernetes refuses the backup that is due: %s. Quorate tries again. If a quota is used up, raise it, or let spec.retention keep fewer backups.", strings.TrimSuffix(o.Refused, "."))
+		d = refused(ReasonBackupRefused, "Kubernetes refuses the backup that is due: %s. Quorate tries again. If a quota is used up, raise it, or let spec.retention keep fewer backups.", o.Refused)
 		d.After = time.Minute
 	}
 	if d.Action == None {

@@ -28,6 +28,8 @@ type Look struct {
 	// Busy names what is under way besides the schedule's own backups: others of the
 	// cluster that are being made or deleted.
 	Busy []string
+	// Refused is why Kubernetes has just refused the Job; empty where it has not.
+	Refused string
 }
 
 // news says whether there is a Job whose findings are not recorded.
@@ -47,6 +49,9 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 		d.Because, d.Why = l.Found()
 	case len(l.Busy) > 0 || len(o.Running()) > 0 || len(staying(o.Backups)) < len(o.Backups):
 	case now.Before(latest(o.Created, l.Recorded).Add(storeCheckInterval)):
+	case l.Refused != "":
+		d.Warn, d.After = true, min(d.After, time.Minute)
+		d.Message += fmt.Sprintf(" Kubernetes refuses the Job that checks the store: %s. Fix that; Quorate tries again.", l.Refused)
 	default:
 		d.Action, d.Because = CheckStore, ReasonCheckingStore
 		d.Why = "Checking the store for missing backups, and for data that failed attempts left behind."
