@@ -11,9 +11,7 @@ import (
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
-	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -94,14 +92,10 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 		return nil, fmt.Errorf("register Quorate's types: %w", err)
 	}
 	options := ctrl.Options{
-		Scheme:                 scheme,
-		Cache:                  controllers.Cache(o.watch, room),
-		Client:                 client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
-		HealthProbeBindAddress: o.probeAddress,
-		Metrics:                metricsserver.Options{BindAddress: o.metricsAddress, SecureServing: o.metricsSecure},
-	}
-	if o.metricsSecure {
-		options.Metrics.FilterProvider = filters.WithAuthenticationAndAuthorization
+		Scheme:  scheme,
+		Cache:   controllers.Cache(o.watch, room),
+		Client:  client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
+		Metrics: metricsserver.Options{BindAddress: noPort}, // see openPorts
 	}
 	if o.leaderElect {
 		lock, err := newLock(config, o)
@@ -116,13 +110,7 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 	if err != nil {
 		return nil, fmt.Errorf("make the manager: %w", err)
 	}
-	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
-		return nil, fmt.Errorf("add health check: %w", err)
-	}
-	if err := mgr.AddReadyzCheck("ping", healthz.Ping); err != nil {
-		return nil, fmt.Errorf("add readiness check: %w", err)
-	}
-	return mgr, nil
+	return mgr, openPorts(mgr, o)
 }
 
 func newOperator(mgr manager.Manager, o *options, self string) controllers.Operator {

@@ -5,6 +5,6 @@ package etcd
 const (
 	// LargePieces is the gRPC metadata by which a client asks. Plain etcd ignores it.
 	LargePieces = "quorate-large-pieces"
-	// MaxPiece is the size of a large message at most, in bytes.
-	MaxPiece = 1 << 20
+	// MaxPiece is the size of a large message at most, in bytes. Larger ones take memory and gain no speed.
+	MaxPiece = 256 << 10
 )

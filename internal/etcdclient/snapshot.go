@@ -48,6 +48,10 @@ type HashKV struct {
 	Hash            uint32
 }
 
+// window is how much of a snapshot may be on its way, or wait in memory: 200 MiB/s with a round trip of 10 ms.
+// By itself gRPC grows it to 16 MiB.
+const window = 2 << 20
+
 // Reader reads whole databases, member by member.
 type Reader struct {
 	members map[string]*clientv3.Client
@@ -61,7 +65,7 @@ func NewReader(target Target) (*Reader, error) {
 	}
 	r := &Reader{members: map[string]*clientv3.Client{}}
 	for _, endpoint := range target.Endpoints {
-		member, err := dial(target, endpoint)
+		member, err := dial(target, endpoint, grpc.WithStaticStreamWindowSize(window), grpc.WithStaticConnWindowSize(window))
 		if err != nil {
 			_ = r.Close()
 			return nil, err

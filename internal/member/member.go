@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/server"
@@ -82,12 +83,15 @@ func (m *Member) Run(ctx context.Context) error {
 	return err
 }
 
+// headerTimeout is how long a caller may take for its TLS handshake, and for the header of a request.
+const headerTimeout = 5 * time.Second
+
 // serve opens the probe and the control port. They stay open to the very end.
 func (m *Member) serve() ([]*http.Server, error) {
 	l := m.Config.Listen
-	probes := &http.Server{Handler: m.probes(), ReadHeaderTimeout: 5 * time.Second, ErrorLog: zap.NewStdLog(m.Log)}
-	protocol := &http.Server{Handler: m.HTTP(), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second,
-		TLSConfig: m.TLS(), ErrorLog: zap.NewStdLog(m.Log)}
+	probes := bounds.Server(&http.Server{Handler: m.probes(), ReadHeaderTimeout: headerTimeout, ErrorLog: zap.NewStdLog(m.Log)})
+	protocol := bounds.Server(&http.Server{Handler: m.HTTP(), ReadHeaderTimeout: headerTimeout, ReadTimeout: 10 * time.Second,
+		TLSConfig: m.TLS(), ErrorLog: zap.NewStdLog(m.Log)})
 	onProbe, err := net.Listen("tcp", l.Address(l.Probe))
 	if err != nil {
 		return nil, fmt.Errorf("listen for probes: %w", err)

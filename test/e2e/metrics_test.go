@@ -14,6 +14,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/bounds"
 )
 
 // metricsPort is where the operator serves its metrics, over TLS.
@@ -28,9 +30,17 @@ func TestMetrics(t *testing.T) {
 	address := operatorMetrics(t)
 	stranger, collector := s.account("stranger"), s.account("collector")
 	s.mayCollect("collector")
-	for name, token := range map[string]string{"nobody": "", "a forged token": "forged", "a stranger": stranger} {
-		if status, text := scrape(t, address, token); status < 400 || strings.Contains(text, "quorate_cluster") {
-			t.Errorf("%s gets %d from /metrics: %.80s", name, status, text)
+	for _, caller := range []struct {
+		name, token string
+		gets        int
+	}{
+		{"nobody", "", http.StatusUnauthorized},
+		{"a forged token", "forged", http.StatusUnauthorized},
+		{"a stranger", stranger, http.StatusForbidden},
+		{"a long header", strings.Repeat("a", 2*bounds.MaxHeader), http.StatusRequestHeaderFieldsTooLarge},
+	} {
+		if status, text := scrape(t, address, caller.token); status != caller.gets || strings.Contains(text, "quorate_cluster") {
+			t.Errorf("%s gets %d from /metrics, want %d: %.80s", caller.name, status, caller.gets, text)
 		}
 	}
 	mine := fmt.Sprintf(`name="%s",namespace="%s"`, c.name, c.space.name)

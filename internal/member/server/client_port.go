@@ -10,6 +10,8 @@ import (
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.etcd.io/etcd/pkg/v3/runtime"
+
+	"github.com/quorate/quorate/internal/bounds"
 )
 
 // clientPort is where clients reach etcd, by gRPC and by HTTP. Etcd itself listens for
@@ -19,6 +21,7 @@ type clientPort struct {
 	listener net.Listener
 	failed   chan error // why the port does not serve
 	reads    snapshotReads
+	greeting bounds.Strangers // connections whose TLS handshake is not done
 
 	open  context.Context // done once the port closes
 	close context.CancelFunc
@@ -38,7 +41,7 @@ func openClientPort(address string) (*clientPort, error) {
 	if files, err := runtime.FDLimit(); err == nil && files > ownFiles {
 		l = transport.LimitListener(l, int(min(files-ownFiles, 1<<30)))
 	}
-	p := &clientPort{listener: l, failed: make(chan error, 1), leaving: map[*clientServers]bool{}}
+	p := &clientPort{listener: l, failed: make(chan error, 1), greeting: bounds.Strangers{Max: maxGreeting}, leaving: map[*clientServers]bool{}}
 	p.open, p.close = context.WithCancel(context.Background())
 	return p, nil
 }
@@ -48,6 +51,8 @@ const (
 	ownFiles = 150
 	// helloPatience is how long a client may take to show which protocol it speaks.
 	helloPatience = 2 * time.Minute
+	// maxGreeting is how many clients may do so at once. They have shown no certificate yet, and each takes memory.
+	maxGreeting = 512
 	// lateRequests is how long requests by HTTP are answered on connections of before a drain. HTTP/1.1 has no
 	// word for "connect anew" but in an answer.
 	lateRequests = time.Second
@@ -98,7 +103,8 @@ func (p *clientPort) serve(s *Server) {
 
 // welcome hands a connection to the server that speaks its protocol.
 func (p *clientPort) welcome(conn net.Conn, split split) {
-	ctx, cancel := context.WithTimeout(p.open, helloPatience)
+	ctx, cancel := context.WithTimeout(p.greeting.Enter(p.open, conn), helloPatience)
+	defer p.greeting.Leave(conn)
 	defer cancel()
 	inTime := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	client, isGRPC, err := split.hello(conn)

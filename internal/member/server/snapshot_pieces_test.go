@@ -39,7 +39,7 @@ func TestSnapshotPieces(t *testing.T) {
 		read, want []int
 	}{
 		"not asked":           {nil, 2 * small, []int{small, small, sum}, []int{small, small, sum}},
-		"asked":               {large, 32 * small, append(slices.Repeat([]int{small}, 32), sum), []int{30 * small, 2 * small, sum}},
+		"asked":               {large, 8 * small, append(slices.Repeat([]int{small}, 8), sum), []int{6 * small, 2 * small, sum}},
 		"etcd cannot read on": {large, 3 * small, []int{small, 0, 0}, []int{small, 0}},
 	} {
 		client := &sizes{asked: c.asked}

@@ -1,0 +1,44 @@
+package member
+
+import (
+	"errors"
+	"io"
+	"net"
+	"os"
+	"testing"
+	"time"
+)
+
+// Any pod can connect to a member, without a certificate. It keeps only so many connections, and others are served.
+func TestStrangersAreBounded(t *testing.T) {
+	t.Parallel()
+	p := formedOne(t)
+	l := p.member.Config.Listen
+	stranger := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}
+	// A connection that ends before the port's own timeout has made room for another.
+	for port, timeout := range map[int]time.Duration{l.Probe: headerTimeout, l.Control: headerTimeout, l.Client: time.Minute} {
+		dropped := make(chan time.Duration, 600)
+		for range cap(dropped) {
+			began := time.Now()
+			conn, err := stranger.Dial("tcp", l.Address(port))
+			must(t, err)
+			defer func() { _ = conn.Close() }()
+			must(t, conn.SetDeadline(began.Add(time.Minute)))
+			go func() {
+				if _, err := io.ReadAll(conn); errors.Is(err, os.ErrDeadlineExceeded) {
+					dropped <- time.Minute
+					return
+				}
+				dropped <- time.Since(began)
+			}()
+		}
+		if after := <-dropped; after >= timeout {
+			t.Errorf("port %d kept all of %d connections for %s", port, cap(dropped), after)
+		}
+	}
+	if !p.ready() || !p.report().Etcd.Ready {
+		t.Error("the kubelet or the operator is not served")
+	}
+	_, err := p.etcd().Put(t.Context(), "key", "value")
+	must(t, err)
+}
