@@ -97,6 +97,13 @@ type EtcdClusterSpec struct {
 	// +optional
 	TLS TLS `json:"tls,omitzero"`
 
+	// Who may connect to the client port and the metrics port, where the network
+	// enforces NetworkPolicies. Open: everybody, also in a namespace that denies by default.
+	// Restricted: only Quorate's own pods; allow your clients and Prometheus with
+	// a NetworkPolicy of your own. A change of it restarts nothing. Default: Open.
+	// +optional
+	NetworkPolicy NetworkPolicyMode `json:"networkPolicy,omitempty"`
+
 	// Settings of the etcd server. Default: etcd's own, but for what each field
 	// says.
 	// +optional

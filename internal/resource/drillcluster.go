@@ -42,6 +42,7 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, like *v1alpha1.EtcdCluster, na
 	c.Spec.Replicas = max(s.Spec.Drill.Replicas, 1)
 	c.Spec.Version = cmp.Or(like.Status.Version, from.Version)
 	c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = from.Etcd, from.PodTemplate, from.TLS.Disabled
+	c.Spec.NetworkPolicy = from.NetworkPolicy
 	c.Spec.Etcd.AutoCompaction = nil         // what is compacted cannot be compared
 	c.Spec.PodTemplate.Metadata.Labels = nil // a Service of the user's may select them
 	c.Spec.Storage = v1alpha1.Storage{Size: from.Storage.Size, StorageClassName: from.Storage.StorageClassName, Ephemeral: from.Storage.Ephemeral, WhenDeleted: v1alpha1.RetentionDelete}

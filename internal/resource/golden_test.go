@@ -58,6 +58,7 @@ func everything() resource.Inputs {
 	in.Replicas, in.Voters = 4, 5 // on the way from 5 to 3
 	spec := &in.Cluster.Spec
 	spec.TLS.Disabled = true
+	spec.NetworkPolicy = v1alpha1.NetworkPolicyRestricted
 	spec.Storage.StorageClassName = new("fast")
 	spec.Storage.WhenDeleted = v1alpha1.RetentionDelete
 	spec.Etcd = v1alpha1.EtcdConfiguration{

@@ -5,6 +5,8 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // OperatorPodLabels are the labels of the operator's pods, which config/ sets: a test
@@ -16,7 +18,7 @@ func OperatorPodLabels() map[string]string {
 
 // NetworkPolicy builds who may reach which port of the members: peers among
 // themselves, the control port from the operator and whoever brings a snapshot,
-// clients and metrics from anywhere. What members send is not restricted.
+// clients and metrics as the spec says. What members send is not restricted.
 func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 	members := networkingv1.NetworkPolicyPeer{PodSelector: labelSelector(in.Cluster.Name)}
 	operator := networkingv1.NetworkPolicyPeer{
@@ -31,6 +33,12 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 			PodSelector: &metav1.LabelSelector{MatchLabels: restoreSelector(in.Cluster.Name)},
 		})
 	}
+	var clients []networkingv1.NetworkPolicyPeer
+	if in.Cluster.Spec.NetworkPolicy == v1alpha1.NetworkPolicyRestricted {
+		// Members and Jobs of this namespace.
+		own := &metav1.LabelSelector{MatchLabels: map[string]string{ManagedByLabel: ManagedByValue}}
+		clients = []networkingv1.NetworkPolicyPeer{operator, {PodSelector: own}}
+	}
 	return seal(&networkingv1.NetworkPolicy{
 		TypeMeta:   typeMeta("networking.k8s.io/v1", "NetworkPolicy"),
 		ObjectMeta: meta(in, in.Cluster.Name),
@@ -39,8 +47,8 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 			Ingress: []networkingv1.NetworkPolicyIngressRule{
 				allow(PortPeer, members),
-				allow(PortClient),
-				allow(PortMetrics),
+				allow(PortClient, clients...),
+				allow(PortMetrics, clients...),
 				allow(PortControl, controllers...),
 			},
 		},

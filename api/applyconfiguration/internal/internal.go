@@ -515,6 +515,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: maintenance
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Maintenance
+    - name: networkPolicy
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
     - name: paused
       type:
         scalar: boolean
@@ -817,6 +820,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.PodMetadata
   map:
     fields:

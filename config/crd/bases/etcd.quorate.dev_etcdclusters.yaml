@@ -677,6 +677,16 @@ spec:
                             (\\*|[0-6](-[0-6])?)(/[1-9])?(,(\\*|[0-6](-[0-6])?)(/[1-9])?)*$')
                     type: object
                 type: object
+              networkPolicy:
+                description: |-
+                  Who may connect to the client port and the metrics port, where the network
+                  enforces NetworkPolicies. Open: everybody, also in a namespace that denies by default.
+                  Restricted: only Quorate's own pods; allow your clients and Prometheus with
+                  a NetworkPolicy of your own. A change of it restarts nothing. Default: Open.
+                enum:
+                - Open
+                - Restricted
+                type: string
               paused:
                 description: |-
                   Whether Quorate stops changing this cluster. Default: false. While true, etcd

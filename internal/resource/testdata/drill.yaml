@@ -49,6 +49,7 @@ spec:
     heartbeatInterval: 250ms
     maxRequestBytes: 3Mi
     snapshotCount: 50000
+  networkPolicy: Restricted
   podTemplate:
     affinity:
       podAntiAffinity:

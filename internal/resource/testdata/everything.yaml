@@ -88,7 +88,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
+    etcd.quorate.dev/applied-hash: 5b7245b1b4e7f7138ed7ca30a38e83a7
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -115,10 +115,32 @@ spec:
     ports:
     - port: 2380
       protocol: TCP
-  - ports:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/managed-by: quorate
+    ports:
     - port: 2379
       protocol: TCP
-  - ports:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/managed-by: quorate
+    ports:
     - port: 2381
       protocol: TCP
   - from:

@@ -27,6 +27,11 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// client and the peer port, under certificate authorities that Quorate makes
 	// for this cluster alone. `tls: {}` and leaving it out mean the same.
 	TLS *TLSApplyConfiguration `json:"tls,omitempty"`
+	// Who may connect to the client port and the metrics port, where the network
+	// enforces NetworkPolicies. Open: everybody, also in a namespace that denies by default.
+	// Restricted: only Quorate's own pods; allow your clients and Prometheus with
+	// a NetworkPolicy of your own. A change of it restarts nothing. Default: Open.
+	NetworkPolicy *apiv1alpha1.NetworkPolicyMode `json:"networkPolicy,omitempty"`
 	// Settings of the etcd server. Default: etcd's own, but for what each field
 	// says.
 	Etcd *EtcdConfigurationApplyConfiguration `json:"etcd,omitempty"`
@@ -96,6 +101,14 @@ func (b *EtcdClusterSpecApplyConfiguration) WithStorage(value *StorageApplyConfi
 // If called multiple times, the TLS field is set to the value of the last call.
 func (b *EtcdClusterSpecApplyConfiguration) WithTLS(value *TLSApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
 	b.TLS = value
+	return b
+}
+
+// WithNetworkPolicy sets the NetworkPolicy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the NetworkPolicy field is set to the value of the last call.
+func (b *EtcdClusterSpecApplyConfiguration) WithNetworkPolicy(value apiv1alpha1.NetworkPolicyMode) *EtcdClusterSpecApplyConfiguration {
+	b.NetworkPolicy = &value
 	return b
 }
 

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-25T19:17:43Z"
+  creationTimestamp: "2026-12-26T01:59:52Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "243"
-  uid: 91f15fba-8f83-41b7-8f16-33b04a0d93c4
+  resourceVersion: "229"
+  uid: 27ce833f-d107-4ddf-ad7b-095ab2d2a849
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-25T19:17:43Z"
+  creationTimestamp: "2026-12-26T01:59:52Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "246"
-  uid: 78be98c1-01a1-4774-9650-30617feb42dd
+  resourceVersion: "231"
+  uid: 075668ad-392c-4bbe-910f-c93e39fe7752
 spec:
-  clusterIP: 10.0.0.235
+  clusterIP: 10.0.0.123
   clusterIPs:
-  - 10.0.0.235
+  - 10.0.0.123
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -101,8 +101,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-25T19:17:44Z"
+    etcd.quorate.dev/applied-hash: 5b7245b1b4e7f7138ed7ca30a38e83a7
+  creationTimestamp: "2026-12-26T01:59:52Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "247"
-  uid: ee177448-f572-4bce-9002-e95b8bea0446
+  resourceVersion: "232"
+  uid: 0c043ce2-1442-4a59-ac91-0ad0f7f0fcdb
 spec:
   ingress:
   - from:
@@ -132,10 +132,32 @@ spec:
     ports:
     - port: 2380
       protocol: TCP
-  - ports:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/managed-by: quorate
+    ports:
     - port: 2379
       protocol: TCP
-  - ports:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/managed-by: quorate
+    ports:
     - port: 2381
       protocol: TCP
   - from:
@@ -159,7 +181,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 585590a9d823699ea447af5bae25127d
-  creationTimestamp: "2026-12-25T19:17:44Z"
+  creationTimestamp: "2026-12-26T01:59:52Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -177,8 +199,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "248"
-  uid: 20e72c50-80eb-4f73-b5cb-eecbccda7f7c
+  resourceVersion: "233"
+  uid: 0f011ddd-535f-42e8-a8ff-f20c09fc1c71
 spec:
   minAvailable: 3
   selector:
@@ -195,7 +217,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 21a5e50c3bc66a57d1aaeffaf2e6f780
-  creationTimestamp: "2026-12-25T19:17:44Z"
+  creationTimestamp: "2026-12-26T01:59:52Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -213,8 +235,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "249"
-  uid: 4a0e6e45-b366-484d-9e89-45d57cc758bf
+  resourceVersion: "234"
+  uid: 136ac202-57a2-492f-9464-bdc4f77dc16e
 spec:
   ordinals:
     start: 0
