@@ -3,9 +3,13 @@ package member
 import (
 	"fmt"
 	"io"
+	"log"
+	"strings"
+	"time"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
+	"golang.org/x/time/rate"
 )
 
 // NewLogger writes JSON lines, the member's and etcd's alike.
@@ -20,10 +24,25 @@ func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 // tapped returns a logger that also shows each line from warn upwards to tap,
 // before zap ends the process on a fatal one. etcd says some things nowhere
 // but in its log: why it dies, and that it was removed.
-func tapped(log *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
-	return log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
+func tapped(to *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
+	return to.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
 		return zapcore.NewTee(tapCore{LevelEnabler: zapcore.WarnLevel, tap: tap}, truthful{core})
 	}))
+}
+
+// callerLog is for what callers of a port do wrong. Anybody may call, and must not push etcd's lines out of the log.
+func callerLog(to *zap.Logger) *log.Logger {
+	return log.New(&seldom{log: to, now: rate.Sometimes{First: 10, Interval: 10 * time.Second}}, "", 0)
+}
+
+type seldom struct {
+	log *zap.Logger
+	now rate.Sometimes
+}
+
+func (s *seldom) Write(line []byte) (int, error) {
+	s.now.Do(func() { s.log.Info(strings.TrimSpace(string(line))) })
+	return len(line), nil
 }
 
 // onePort is a warning that etcd gives where it has no port for clients: it is ours, and

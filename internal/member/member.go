@@ -89,9 +89,9 @@ const headerTimeout = 5 * time.Second
 // serve opens the probe and the control port. They stay open to the very end.
 func (m *Member) serve() ([]*http.Server, error) {
 	l := m.Config.Listen
-	probes := bounds.Server(&http.Server{Handler: m.probes(), ReadHeaderTimeout: headerTimeout, ErrorLog: zap.NewStdLog(m.Log)})
+	probes := bounds.Server(&http.Server{Handler: m.probes(), ReadHeaderTimeout: headerTimeout, ErrorLog: callerLog(m.Log)})
 	protocol := bounds.Server(&http.Server{Handler: m.HTTP(), ReadHeaderTimeout: headerTimeout, ReadTimeout: 10 * time.Second,
-		TLSConfig: m.TLS(), ErrorLog: zap.NewStdLog(m.Log)})
+		TLSConfig: m.TLS(), ErrorLog: callerLog(m.Log)})
 	onProbe, err := net.Listen("tcp", l.Address(l.Probe))
 	if err != nil {
 		return nil, fmt.Errorf("listen for probes: %w", err)

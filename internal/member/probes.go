@@ -6,11 +6,15 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/server/v3/etcdserver/api/etcdhttp"
+	"golang.org/x/time/rate"
 )
 
 // pingPatience is how long the loop may take to show that it is alive; it
 // never runs anything itself.
 const pingPatience = 5 * time.Second
+
+// scrapesPerSecond is more than several collectors ask for together.
+const scrapesPerSecond = 10
 
 // probes serves the kubelet and Prometheus.
 func (m *Member) probes() http.Handler {
@@ -32,8 +36,27 @@ func (m *Member) probes() http.Handler {
 		}
 		answerProbe(w, http.StatusOK, "ok")
 	})
-	etcdhttp.HandleMetrics(mux) // the process's registry: etcd's, Go's and ours
+	metrics := http.NewServeMux()
+	etcdhttp.HandleMetrics(metrics) // the process's registry: etcd's, Go's and ours
+	mux.Handle("/metrics", paced(metrics))
 	return mux
+}
+
+// paced answers few scrapes a second. Each takes milliseconds of processor time, and anybody may ask:
+// without a bound a stranger makes the member fail its probes.
+func paced(metrics http.Handler) http.Handler {
+	scrapes := rate.NewLimiter(scrapesPerSecond, scrapesPerSecond)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !scrapes.Allow() {
+			select { // a caller who asks again at once then costs little
+			case <-time.After(time.Second):
+			case <-r.Context().Done():
+			}
+			answerProbe(w, http.StatusTooManyRequests, "too many requests for metrics")
+			return
+		}
+		metrics.ServeHTTP(w, r)
+	})
 }
 
 func answerProbe(w http.ResponseWriter, status int, text string) {

@@ -1,10 +1,14 @@
 package member
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
+	"strings"
 	"testing"
 	"time"
 )
@@ -17,7 +21,7 @@ func TestStrangersAreBounded(t *testing.T) {
 	stranger := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}
 	// A connection that ends before the port's own timeout has made room for another.
 	for port, timeout := range map[int]time.Duration{l.Probe: headerTimeout, l.Control: headerTimeout, l.Client: time.Minute} {
-		dropped := make(chan time.Duration, 600)
+		dropped := make(chan time.Duration, 300)
 		for range cap(dropped) {
 			began := time.Now()
 			conn, err := stranger.Dial("tcp", l.Address(port))
@@ -39,6 +43,27 @@ func TestStrangersAreBounded(t *testing.T) {
 	if !p.ready() || !p.report().Etcd.Ready {
 		t.Error("the kubelet or the operator is not served")
 	}
+	if lines := strings.Count(p.said.String(), "TLS handshake error"); lines > 30 {
+		t.Errorf("strangers have made %d lines in the log", lines)
+	}
 	_, err := p.etcd().Put(t.Context(), "key", "value")
 	must(t, err)
+}
+
+func TestScrapesAreBounded(t *testing.T) {
+	t.Parallel()
+	probes := newCluster(t, 1, plain)[0].member.probes()
+	gone, leave := context.WithCancel(t.Context())
+	leave() // a refusal then does not wait
+	began, answered := time.Now(), 0
+	for range 500 {
+		answer := httptest.NewRecorder()
+		probes.ServeHTTP(answer, httptest.NewRequestWithContext(gone, http.MethodGet, "/metrics", nil))
+		if answer.Code == http.StatusOK {
+			answered++
+		}
+	}
+	if took := time.Since(began); answered < scrapesPerSecond || float64(answered) > scrapesPerSecond*(1+took.Seconds()) {
+		t.Errorf("%d scrapes were answered in %s", answered, took)
+	}
 }

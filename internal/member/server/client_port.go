@@ -52,7 +52,7 @@ const (
 	// helloPatience is how long a client may take to show which protocol it speaks.
 	helloPatience = 2 * time.Minute
 	// maxGreeting is how many clients may do so at once. They have shown no certificate yet, and each takes memory.
-	maxGreeting = 512
+	maxGreeting = 256
 	// lateRequests is how long requests by HTTP are answered on connections of before a drain. HTTP/1.1 has no
 	// word for "connect anew" but in an answer.
 	lateRequests = time.Second
