@@ -32,12 +32,33 @@ func TestSignature(t *testing.T) {
 		"time":     func(m *Manifest) { m.CreatedAt = m.CreatedAt.Add(time.Second) },
 		"content":  func(m *Manifest) { m.Plain.SHA256 = m.Stored.SHA256[1:] + "0" },
 		"revision": func(m *Manifest) { m.Revision++ },
+
+		"etcd version": func(m *Manifest) { m.EtcdVersion = "3.5.1" },
+		"verification": func(m *Manifest) { m.Verification = VerificationNone },
+		"confirmation": func(m *Manifest) { m.ConfirmedBy += "x" },
+		"hash of keys": func(m *Manifest) { m.HashKV.Hash++ },
+		"compaction":   func(m *Manifest) { m.HashKV.CompactRevision++ },
 	} {
 		forged := m
 		change(&forged)
 		if forged.SignedBy(public) {
 			t.Errorf("%s is not signed", what)
 		}
+	}
+}
+
+// What an earlier build has signed can still be restored.
+func TestEarlierSignature(t *testing.T) {
+	t.Parallel()
+	public, private, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	m := Manifest{Name: "n", Cluster: Cluster{"prod", "demo", "u", "c1"}, CreatedAt: time.Unix(0, 0), Plain: Content{7, "abc"}, Revision: 5, EtcdVersion: "3.7.3"}
+	m.Signature = ed25519.Sign(private, []byte("quorate backup 1\n\"n\"\n\"prod\" \"demo\" \"u\" \"c1\"\n1970-01-01T00:00:00Z\nabc 7\nrevision 5\n"))
+	if !m.SignedBy(public) {
+		t.Error("it is refused")
+	}
+	if m.Revision++; m.SignedBy(public) {
+		t.Error("it is accepted with another revision")
 	}
 }
 
