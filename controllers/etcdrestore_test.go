@@ -115,6 +115,7 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	remove(t, quota)
 	f.settle(t, f.c)
 	told := made()
+	told.Manifest.Name = builders.BackupName(b)
 	told.Plain = &snapshot.Content{Size: f.c.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
 	endJob(t, keyIn(f.c, builders.ProofJobName("back")), true, told)
 	says("RestoreFailed", "does not fit on volumes")

@@ -55,6 +55,12 @@ func (a asked) begun() bool {
 	return r != nil && r.CompletedAt == nil && r.UID == string(a.by.GetUID())
 }
 
+// beganWithOther reports whether the restore has verified another backup than this one of the same name.
+func (a asked) beganWithOther(b *v1alpha1.EtcdBackup) bool {
+	verified := a.cluster.Status.Restore.Backup
+	return verified != "" && verified != resource.BackupName(b)
+}
+
 // originOf finds a backup, and how far it has come to the members.
 func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a asked) (*plan.Origin, *resource.RestoreFrom, error) {
 	src := &plan.Origin{Unchecked: resource.OriginUnchecked(&a.source)}
@@ -81,9 +87,18 @@ func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a aske
 	plain, manifest, failure := readThrough(job)
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
-		src.Version, src.Revision = manifest.EtcdVersion, manifest.Revision
+		src.Version, src.Revision = versionAndRevision(from, manifest)
 	}
 	return src, from, nil
+}
+
+// versionAndRevision are those of a backup that was read. Its EtcdBackup is believed before its
+// manifest, which whoever can write to the store may have changed.
+func versionAndRevision(from *resource.RestoreFrom, m *snapshot.Manifest) (string, int64) {
+	if from != nil && from.Version != "" && from.SHA256 == m.Plain.SHA256 {
+		return from.Version, from.Revision
+	}
+	return m.EtcdVersion, m.Revision
 }
 
 // readThrough is what a Job has told that has read a backup: the plain snapshot, its
@@ -120,9 +135,9 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 	err := o.Cached.Get(ctx, types.NamespacedName{Namespace: a.cluster.Namespace, Name: a.source.BackupName}, b)
 	complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 	switch {
-	case a.begun() && client.IgnoreNotFound(err) == nil && !complete: // it was complete when the restore began
+	case a.begun() && client.IgnoreNotFound(err) == nil && (!complete || a.beganWithOther(b)): // it was complete when the restore began
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot go on. "+
-			"A new EtcdBackup of that name does not help: a stopped cluster makes no backup. Roll back first. "+
+			"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
 			"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", a.source.BackupName)}
 		return nil, nil
 	case apierrors.IsNotFound(err):

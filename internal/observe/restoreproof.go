@@ -29,9 +29,11 @@ func (o *Observer) proof(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alph
 	plain, manifest, failure := readThrough(job)
 	p.State, p.Trouble, p.Failure, p.Size = sending[job.State], job.Trouble, failure, plain.Size
 	if manifest != nil {
-		p.Version, p.Revision = manifest.EtcdVersion, manifest.Revision
+		p.Version, p.Revision = versionAndRevision(from, manifest)
 	}
 	switch {
+	case isOther(from, manifest): // it is not verified unasked: it may hold what the restore is to undo
+		p.State, p.Failure = plan.SendingFailed, "its EtcdBackup was deleted and applied again after the old one was verified. Make sure that the new one has the data that you want"
 	case p.State != plan.SendingDone || job.Result != nil:
 	case second:
 		p.State, p.Failure = plan.SendingFailed, "the pod that verified it was deleted, and its result with it"
@@ -41,6 +43,11 @@ func (o *Observer) proof(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alph
 	}
 	pin(from, c.Status.Restore, out.UID, manifest, plain.SHA256)
 	return nil
+}
+
+// isOther reports whether a restore names another backup by now than the one that was verified.
+func isOther(from *resource.RestoreFrom, verified *snapshot.Manifest) bool {
+	return from != nil && from.Name != "" && verified != nil && verified.Name != from.Name
 }
 
 // noLaterThan leaves out the backups that were begun since: they may hold what the restore is to undo.

@@ -32,6 +32,9 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	clone := func(from v1alpha1.RestoreSource) client.Object {
 		return &v1alpha1.EtcdCluster{ObjectMeta: applied, Spec: v1alpha1.EtcdClusterSpec{Bootstrap: &v1alpha1.Bootstrap{Restore: &from}}}
 	}
+	// Whoever can apply a restore elsewhere must not be able to fill this tenant's store.
+	elsewhere := func(o client.Object) client.Object { o.SetNamespace("hostile"); return o }
+	theirs := v1alpha1.RestoreSource{Store: &store, ClusterNamespace: "prod", ClusterName: "demo", At: "2026-01-01T11:30:00Z"}
 	for name, c := range map[string]struct {
 		restore client.Object
 		kept    bool
@@ -43,6 +46,9 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"until a later time":           {inPlace(v1alpha1.RestoreSource{Store: &store, At: "2026-01-01T12:01:00Z"}), false},
 		"of another cluster":           {clone(v1alpha1.RestoreSource{Store: &store}), false},
 		"of another namespace":         {inPlace(v1alpha1.RestoreSource{Store: &store, ClusterNamespace: "test"}), false},
+		"in place, by another tenant":  {elsewhere(inPlace(theirs)), false},
+		"a clone, by another tenant":   {elsewhere(clone(theirs)), false},
+		"by name, by another tenant":   {elsewhere(inPlace(v1alpha1.RestoreSource{BackupName: made(now.Add(-time.Hour)).GetName()})), false},
 		"from another store":           {inPlace(v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://other"}}), false},
 		"from a file":                  {inPlace(v1alpha1.RestoreSource{Store: &store, File: "snapshot.db"}), false},
 	} {

@@ -77,13 +77,19 @@ type RestoreFrom struct {
 	File string
 	// SHA256 is that of the database, as the EtcdBackup has recorded it.
 	SHA256 string
+	// Version and Revision are as the EtcdBackup has recorded them; empty without one.
+	Version  string
+	Revision int64
 	// PublicKey is whose signature the backup must bear, in PEM; empty asks for none.
 	PublicKey string
 }
 
 // RestoreFromBackup is where an EtcdBackup lies that a RestoreSource names.
 func RestoreFromBackup(b *v1alpha1.EtcdBackup, s v1alpha1.RestoreSource) RestoreFrom {
-	return RestoreFrom{Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: ptr.Deref(s.Job, b.Spec.Job), Name: BackupName(b), SHA256: b.Status.SHA256}
+	return RestoreFrom{
+		Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: ptr.Deref(s.Job, b.Spec.Job),
+		Name: BackupName(b), SHA256: b.Status.SHA256, Version: b.Status.EtcdVersion, Revision: b.Status.Revision,
+	}
 }
 
 // RestoreFromStore is what a cluster's RestoreSource says of a store.

@@ -52,6 +52,9 @@ func (t Trust) refuse(st Store, m snapshot.Manifest) error {
 	return nil
 }
 
+// deleted is said of a backup that was there.
+const deleted = "retention, or somebody else, has deleted it. Restore another backup"
+
 // Fetched is what Open or Fetch has found.
 type Fetched struct {
 	// Manifest is nil for a file that has none.
@@ -108,7 +111,7 @@ func Open(ctx context.Context, st Store, which Which, ids stream.Identities) (*P
 	}
 	from, data, err := st.Get(ctx, m.Data())
 	if store.ReasonOf(err) == snapshot.NotFound {
-		return nil, Fetched{}, fail(snapshot.NoBackup, err, "backup %s has a manifest and no data: somebody has deleted them; delete the backup", st.Where(m.Name))
+		return nil, Fetched{}, fail(snapshot.NoBackup, nil, "backup %s has a manifest and no data: %s", st.Where(m.Name), deleted)
 	}
 	if err != nil {
 		return nil, Fetched{}, err
@@ -130,6 +133,8 @@ func (w Which) manifest(ctx context.Context, st Store) (snapshot.Manifest, error
 		m, err := Manifest(ctx, st, w.Name)
 		if err == nil {
 			err = w.refuse(st, m)
+		} else if w.SHA256 != "" && ReasonOf(err) == snapshot.NoBackup { // it was there when that was recorded
+			err = fail(snapshot.NoBackup, nil, "there is no backup %s: %s", st.Where(w.Name), deleted)
 		}
 		return m, err
 	}

@@ -144,3 +144,20 @@ func TestSendFails(t *testing.T) {
 		t.Error("nothing stops it")
 	}
 }
+
+// Retention knows no restore of another namespace, and may delete a backup after it was verified.
+// No volume gets anything then, not an older backup either.
+func TestSendOfADeletedBackup(t *testing.T) {
+	source, st := threeMembers(), newStore(t)
+	save(t, source, st, saving("older"))
+	m := save(t, source, st, saving("good")).Manifest
+	which := Which{Name: m.Name, Trust: Trust{SHA256: m.Plain.SHA256}}
+	for _, key := range []string{m.Data(), snapshot.ManifestName(m.Name)} {
+		must(t, st.Delete(t.Context(), key))
+		v := &volume{name: "a"}
+		_, err := Send(t.Context(), st, which, stream.Identities{}, targets(v))
+		if ReasonOf(err) != snapshot.NoBackup || !strings.Contains(err.Error(), "Restore another backup") || v.puts > 0 {
+			t.Errorf("without %s: %d volumes were written to: %v", key, v.puts, err)
+		}
+	}
+}

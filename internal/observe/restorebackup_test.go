@@ -1,0 +1,101 @@
+package observe
+
+import (
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/snapshot"
+)
+
+func restoreOf(from v1alpha1.RestoreSource) *v1alpha1.EtcdRestore {
+	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "u1"}}
+	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &from
+	return r
+}
+
+// nightly is a complete EtcdBackup, and its manifest.
+func nightly(uid types.UID, sha256 string) (*v1alpha1.EtcdBackup, snapshot.Manifest) {
+	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: uid}}
+	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "volume://backups"
+	b.Status.SHA256, b.Status.EtcdVersion, b.Status.Revision = sha256, "3.7.3", 42
+	b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue}}
+	return b, snapshot.Manifest{Name: resource.BackupName(b), EtcdVersion: "3.7.3", Revision: 42, Plain: snapshot.Content{Size: 1, SHA256: sha256}}
+}
+
+// hasRead is a Job of a restore that has read a backup through, and its pod.
+func hasRead(r *v1alpha1.EtcdRestore, name string, m snapshot.Manifest) []client.Object {
+	job := &batchv1.Job{ObjectMeta: ofSave(name, r, "EtcdRestore")}
+	job.UID = types.UID(name)
+	job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
+	pod := &corev1.Pod{ObjectMeta: ofSave(name, job, "Job")}
+	pod.Labels[batchv1.JobNameLabel] = name
+	told := snapshot.Result{Manifest: &m, Plain: &m.Plain}.Encode()
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(told)}}}}
+	return []client.Object{job, pod}
+}
+
+func requested(t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, objects ...client.Object) (*plan.Request, *resource.RestoreFrom) {
+	t.Helper()
+	request, from, err := observer(nil, objects...).Request(t.Context(), c, r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return request, from
+}
+
+// TestRestoreTakesOnlyWhatItVerified: the EtcdBackup is deleted after its proof, applied again, and complete again.
+func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
+	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
+	first, verified := nightly("b1", "aaa")
+	proof := hasRead(r, resource.ProofJobName(r.Name), verified)
+	stopped := cluster(func(c *v1alpha1.EtcdCluster) {
+		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: verified.Name, SHA256: "aaa"}
+	})
+	for _, c := range []*v1alpha1.EtcdCluster{cluster(recordFormed), stopped} {
+		if got, from := requested(t, c, r, append(proof, first)...); got.Proof.State != plan.SendingDone || got.Origin.Missing != nil || from.Name != verified.Name {
+			t.Errorf("the same EtcdBackup: %+v from %+v", got, from)
+		}
+	}
+	for _, sha256 := range []string{"bbb", "aaa"} { // the same data in another place is not verified either
+		again, _ := nightly("b2", sha256)
+		if got, _ := requested(t, cluster(recordFormed), r, append(proof, again)...); got.Proof.State != plan.SendingFailed || !strings.Contains(got.Proof.Failure, "applied again") {
+			t.Errorf("before the restore begins: %+v", got.Proof)
+		}
+		if got, from := requested(t, stopped, r, again); from != nil || got.Origin.Missing == nil || !strings.Contains(got.Origin.Missing.Message, "was deleted after the restore had begun") {
+			t.Errorf("after it has begun: %+v from %+v", got.Origin, from)
+		}
+	}
+}
+
+// TestRestoreFromAStoreTakesNoOther: whatever becomes of the backup that was verified, the Job asks for that one.
+func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
+	r := restoreOf(v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://backups"}, ClusterNamespace: "other"})
+	stopped := cluster(func(c *v1alpha1.EtcdCluster) {
+		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: "other/demo/nightly", SHA256: "aaa"}
+	})
+	if _, from := requested(t, stopped, r); from.Name != "other/demo/nightly" || from.SHA256 != "aaa" {
+		t.Errorf("it restores %+v", from)
+	}
+}
+
+// TestRestoreByNameBelievesItsEtcdBackup: no signature is checked there, and whoever can write to the store can
+// change the manifest. Another version would pass the check before members stop; a higher revision would lower the bump.
+func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
+	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
+	b, m := nightly("b1", "aaa")
+	m.EtcdVersion, m.Revision = "3.5.1", 1<<40
+	objects := append(hasRead(r, resource.ProofJobName(r.Name), m), hasRead(r, resource.SendJobName(r), m)...)
+	got, _ := requested(t, cluster(recordFormed), r, append(objects, b)...)
+	if p, o := got.Proof, got.Origin; p.Version != "3.7.3" || p.Revision != 42 || o.Version != "3.7.3" || o.Revision != 42 {
+		t.Errorf("it believes %+v and %+v", p, o)
+	}
+}
