@@ -72,7 +72,7 @@ func restrictedContainer(t *testing.T, folder string, c corev1.Container) {
 	}
 }
 
-// TestUninstallKeeps: uninstalling removes neither kinds nor a namespace, and
+// TestUninstallKeeps: uninstalling removes neither kinds, their policy nor a namespace, and
 // leaves nothing of the operator.
 func TestUninstallKeeps(t *testing.T) {
 	removed := map[string]bool{}
@@ -80,7 +80,7 @@ func TestUninstallKeeps(t *testing.T) {
 		removed[o.GetKind()+"/"+o.GetNamespace()+"/"+o.GetName()] = true
 	}
 	for _, o := range render(t, "default") {
-		kept := o.GetKind() == "CustomResourceDefinition" || o.GetKind() == "Namespace"
+		kept := o.GetKind() == "CustomResourceDefinition" || o.GetKind() == "Namespace" || strings.HasPrefix(o.GetKind(), "ValidatingAdmissionPolicy")
 		if name := o.GetKind() + "/" + o.GetNamespace() + "/" + o.GetName(); removed[name] == kept {
 			t.Errorf("%s: removed %v, want %v", name, removed[name], !kept)
 		}

@@ -79,7 +79,7 @@ func wordless(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 // withoutRecord is what a status shows, without what the operator recorded for itself.
 func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Operator, s.ClusterID, s.Bootstrap, s.Joining, s.Intent = "", "", nil, nil, nil
-	s.Epoch, s.Restore, s.Restored, s.RevisionFloor = 0, nil, nil, 0
+	s.Epoch, s.Restore, s.Restored, s.RevisionFloor, s.VolumesOwned = 0, nil, nil, 0, false
 	return s
 }
 

@@ -93,6 +93,11 @@ type EtcdClusterStatus struct {
 	// +optional
 	RevisionFloor int64 `json:"revisionFloor,omitempty"`
 
+	// Whether the volumes may have the EtcdCluster as their owner, and so go with it. It stays true
+	// after `spec.storage.whenDeleted` became Retain, until the operator has acted on that.
+	// +optional
+	VolumesOwned bool `json:"volumesOwned,omitempty"`
+
 	// The EtcdRestores that are complete, each as its name and a hash of its spec.
 	// Applied again, they change nothing: to restore again, use another name.
 	// +kubebuilder:validation:MaxItems=32

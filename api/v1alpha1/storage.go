@@ -46,7 +46,7 @@ type Storage struct {
 
 	// What becomes of the volumes when the EtcdCluster is deleted: Retain keeps
 	// them, and the same manifest applied again finds its data; Delete removes
-	// them with all data. Default: Retain.
+	// them with all data, also those that are kept from before a restore. Default: Retain.
 	// +kubebuilder:default=Retain
 	// +optional
 	WhenDeleted RetentionPolicy `json:"whenDeleted,omitempty"`

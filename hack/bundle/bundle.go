@@ -48,6 +48,9 @@ var facts = map[string]string{
 // byItself are the kinds that OLM makes from the ClusterServiceVersion.
 var byItself = []string{"Namespace", "Deployment", "ServiceAccount", "ClusterRoleBinding", "RoleBinding"}
 
+// unsupported are the kinds that OLM does not install from a bundle.
+var unsupported = []string{"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"}
+
 func (b *bundle) write(out string) error {
 	if err := os.RemoveAll(out); err != nil {
 		return err
@@ -61,7 +64,7 @@ func (b *bundle) write(out string) error {
 		"metadata/annotations.yaml":                         map[string]any{"annotations": facts},
 	}
 	for _, o := range b.objects {
-		if slices.Contains(byItself, o.GetKind()) || slices.Contains(permitted, o.GetKind()+"/"+o.GetName()) {
+		if slices.Contains(slices.Concat(byItself, unsupported), o.GetKind()) || slices.Contains(permitted, o.GetKind()+"/"+o.GetName()) {
 			continue
 		}
 		o.SetNamespace("") // OLM installs into a namespace of the user's choice

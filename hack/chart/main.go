@@ -16,7 +16,7 @@ import (
 )
 
 // folders are those of config that the chart installs.
-var folders = []string{"operator", "rbac", "monitoring"}
+var folders = []string{"operator", "rbac", "monitoring", "crd/policy"}
 
 func main() {
 	out := flag.String("out", "charts/quorate/files", "folder to write to")
@@ -26,7 +26,7 @@ func main() {
 		folders = []string{*only}
 	}
 	for _, folder := range folders {
-		if err := write(filepath.Join("config", folder), filepath.Join(*out, folder+".yaml")); err != nil {
+		if err := write(filepath.Join("config", folder), filepath.Join(*out, filepath.Base(folder)+".yaml")); err != nil {
 			fmt.Fprintln(os.Stderr, "chart:", err)
 			os.Exit(1)
 		}

@@ -51,6 +51,7 @@ var performers = []performer{
 	performs((*Actor).validateSpec),
 	performs((*Actor).updateTemplate),
 	performs((*Actor).retain),
+	performs((*Actor).ownOldVolumes),
 	performs((*Actor).updatePod),
 	performs((*Actor).restartMember),
 	performs((*Actor).prepareMember),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // maxTarget is what the API server accepts as an intent's target.
@@ -30,6 +31,9 @@ func (a *Actor) write(ctx context.Context, s *Situation, action plan.Action, cha
 	base := s.Cluster.DeepCopy()
 	next := s.Cluster.DeepCopy()
 	change(&next.Status)
+	if len(resource.RetainedOwners(base)) > 0 {
+		next.Status.VolumesOwned = true // before any action can make it so; only retain takes it back
+	}
 	next.Status.Intent = &v1alpha1.Intent{Number: 1, Action: plan.Name(action), Target: target(action)}
 	if last := base.Status.Intent; last != nil {
 		next.Status.Intent.Number = last.Number + 1

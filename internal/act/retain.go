@@ -9,39 +9,73 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// retain takes the EtcdCluster off what is to outlive it.
+// retain takes the EtcdCluster off what is to outlive it. It may be deleted once that is recorded,
+// so all of them are read live, not only those that were observed.
 func (a *Actor) retain(ctx context.Context, s *Situation, action plan.Retain) error {
 	if len(resource.RetainedOwners(s.Cluster)) > 0 {
 		return fmt.Errorf("spec.storage.whenDeleted is not Retain any more")
 	}
-	for _, name := range action.Claims {
+	live, err := a.claims(ctx, s.Cluster)
+	if err != nil {
+		return err
+	}
+	claims := slices.Clone(action.Claims) // one may lack the labels
+	for i := range live {
+		claims = append(claims, live[i].Name)
+	}
+	for _, name := range claims {
 		if err := a.disown(ctx, s, &corev1.PersistentVolumeClaim{}, name); err != nil {
 			return err
 		}
 	}
-	for _, name := range action.Secrets {
-		if err := a.disown(ctx, s, &corev1.Secret{}, name); err != nil {
+	for _, kind := range s.PKI.Kinds() {
+		if !kind.IsCA() {
+			continue
+		}
+		if err := a.disown(ctx, s, &corev1.Secret{}, kind.SecretName(s.Cluster.Name)); err != nil {
 			return err
 		}
 	}
-	return nil
+	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.VolumesOwned = false })
 }
 
 func (a *Actor) disown(ctx context.Context, s *Situation, live client.Object, name string) error {
 	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}
 	defer a.Forget(key)
 	found, err := a.found(ctx, key, live)
-	if err != nil || !found {
+	ours := func(r metav1.OwnerReference) bool { return r.UID == s.Cluster.UID }
+	if err != nil || !found || !slices.ContainsFunc(live.GetOwnerReferences(), ours) {
 		return err
 	}
 	base := live.DeepCopyObject().(client.Object)
-	live.SetOwnerReferences(slices.DeleteFunc(live.GetOwnerReferences(), func(r metav1.OwnerReference) bool { return r.UID == s.Cluster.UID }))
+	live.SetOwnerReferences(slices.DeleteFunc(live.GetOwnerReferences(), ours))
 	if err := a.patch(ctx, base, live); err != nil {
 		return fmt.Errorf("take the owner off %s: %w", name, err)
+	}
+	return nil
+}
+
+// ownOldVolumes has claims from before a restore go with the EtcdCluster, each as it is read now.
+func (a *Actor) ownOldVolumes(ctx context.Context, s *Situation, action plan.OwnOldVolumes) error {
+	claims, err := a.epochClaims(ctx, s)
+	if err != nil {
+		return err
+	}
+	for i := range claims {
+		claim := &claims[i]
+		if !slices.Contains(action.Claims, claim.Name) || !resource.OldClaimUnowned(s.Cluster, claim) {
+			continue
+		}
+		base := claim.DeepCopy()
+		claim.OwnerReferences = resource.RetainedOwners(s.Cluster)
+		if err := a.patch(ctx, base, claim); err != nil {
+			return fmt.Errorf("have claim %s go with %s: %w", claim.Name, s.Cluster.Name, err)
+		}
 	}
 	return nil
 }

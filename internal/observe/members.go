@@ -41,6 +41,7 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, live *a
 		}
 	}
 	s.Restored = c.Status.Restored
+	s.Observation.Unretained.Recorded = c.Status.VolumesOwned && len(resource.RetainedOwners(c)) == 0
 	for i := range claims.Items {
 		s.belongings(c, &claims.Items[i])
 		if n, ok := ordinal(claims.Items[i].Name, resource.ClaimName(resource.Epoch(c), etcd.PodName(c.Name+"-"))); ok {

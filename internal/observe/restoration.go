@@ -20,6 +20,7 @@ import (
 // request finds the EtcdRestore that is carried out or, where none is, the next one.
 func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
 	slices.SortFunc(s.Observation.Former, func(a, b plan.Volume) int { return cmp.Compare(a.Claim, b.Claim) })
+	slices.Sort(s.Observation.Unowned)
 	list := &v1alpha1.EtcdRestoreList{}
 	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Errorf("list EtcdRestores: %w", err)
@@ -136,6 +137,9 @@ func (s *Sight) former(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeCl
 		if !v.Due && (s.Expires.IsZero() || until.Before(s.Expires)) {
 			s.Expires = until
 		}
+	}
+	if resource.OldClaimUnowned(c, claim) {
+		s.Observation.Unowned = append(s.Observation.Unowned, claim.Name)
 	}
 	s.Observation.Former = append(s.Observation.Former, v)
 }

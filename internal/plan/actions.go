@@ -281,7 +281,7 @@ func (a RestartMember) String() string     { return fmt.Sprintf("RestartMember %
 func Live(a Action) bool {
 	switch a.(type) {
 	case ScaleStatefulSet, RecreateStatefulSet, AddLearner, AuthorizeLearner, Promote, MoveLeader, RemoveMember, DisarmCorrupt, LeaveService, DeleteStaleClaim, ForceDeletePod, DeleteObjects, UpdateTemplate, RestartMember, Downgrade, CancelDowngrade, Compact, Defragment, DisarmNoSpace, RotateAuthorities,
-		BeginRestore, SupersedeVolumes, SwitchEpoch, RecordEpoch, RollBackRestore, CompleteRestore, DeleteOldVolumes,
+		BeginRestore, SupersedeVolumes, SwitchEpoch, RecordEpoch, RollBackRestore, CompleteRestore, DeleteOldVolumes, OwnOldVolumes,
 		CreateRestore, HaltEtcd, DeleteLostMember, ForceNewCluster, CancelRestore:
 		return true
 	default:

@@ -17,6 +17,8 @@ type Observation struct {
 	Objects []Object
 	// Unretained is what would go with the EtcdCluster, and is to stay.
 	Unretained Retain
+	// Unowned are claims from before a restore that would stay, and are to go with the EtcdCluster.
+	Unowned []string
 	// Certificates is what the Secrets hold.
 	Certificates Certificates
 	// Members has one entry for each ordinal that exists or shall exist, in

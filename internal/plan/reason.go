@@ -113,7 +113,8 @@ const (
 	// Next: Set spec.storage.whenDeleted to Retain, and wait until the PVCs have no ownerReferences. Then delete the
 	// EtcdCluster, and apply it again with the spec.tls that it had before.
 	ReasonTLSMismatch Reason = "TLSMismatch"
-	// ReasonMarking: the PVCs are being annotated with the cluster's ID, before clients are served.
+	// ReasonMarking: the PVCs are being annotated with the cluster's ID, before clients are served. Or their owner is
+	// changed, as spec.storage.whenDeleted asks.
 	ReasonMarking Reason = "MarkingVolumes"
 	// ReasonQuorumLost: too few members run to elect a leader. Reads and writes fail.
 	// Next: Bring the members back that the message names. If they cannot come back: docs/lost-quorum.md.

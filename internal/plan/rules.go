@@ -31,6 +31,7 @@ var rules = []rule{
 	{"volumeExpansion", volumeExpansion},                 // larger volumes disturb nobody
 	{"bootstrap", bootstrap},                             // form a cluster, once
 	{"confirmation", confirmation},                       // formed: serve clients, mark the volumes
+	{"oldVolumeOwners", oldVolumeOwners},                 // and those from before a restore
 	{"scaledByHand", scaledByHand},                       // pods of members that somebody stopped
 	{"tlsMismatch", tlsMismatch},                         // members that cannot meet are not lost
 	{"survivor", survivor},                               // one member's data becomes the cluster

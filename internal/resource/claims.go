@@ -52,3 +52,11 @@ func ClaimOwned(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) bo
 	}
 	return owned == (len(RetainedOwners(c)) > 0)
 }
+
+// OldClaimUnowned reports whether a restore has left a claim behind that is to go with the
+// EtcdCluster, and would stay. One that somebody else has made, or owns, is not.
+func OldClaimUnowned(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) bool {
+	left := claim.Annotations[v1alpha1.AnnotationSuperseded] != "" || claim.Annotations[v1alpha1.AnnotationKeptUntil] != ""
+	return len(RetainedOwners(c)) > 0 && left && EpochOf(c.Name, claim.Name) < Epoch(c) &&
+		len(claim.OwnerReferences) == 0 && claim.DeletionTimestamp == nil
+}

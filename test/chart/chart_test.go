@@ -30,6 +30,16 @@ func TestEachObjectOnce(t *testing.T) {
 	}
 }
 
+// TestPolicyIsBound: a binding that names no policy does nothing, and says nothing.
+func TestPolicyIsBound(t *testing.T) {
+	text := helm(t, "template", "own", "")
+	for _, want := range []string{" name: quorate-retain-volumes-own\n", " policyName: quorate-retain-volumes-own\n"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the chart lacks %q", want)
+		}
+	}
+}
+
 // TestWatchNamespaces: the operator has rights to Secrets where it acts, and to Leases where it runs.
 func TestWatchNamespaces(t *testing.T) {
 	objects := render(t, "own", "watchNamespaces: [a, b]")

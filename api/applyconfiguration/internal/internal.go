@@ -617,6 +617,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+    - name: volumesOwned
+      type:
+        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdConfiguration
   map:
     fields:

@@ -2530,7 +2530,7 @@ spec:
                     description: |-
                       What becomes of the volumes when the EtcdCluster is deleted: Retain keeps
                       them, and the same manifest applied again finds its data; Delete removes
-                      them with all data. Default: Retain.
+                      them with all data, also those that are kept from before a restore. Default: Retain.
                     enum:
                     - Retain
                     - Delete
@@ -3187,6 +3187,11 @@ spec:
                 description: The etcd version that every member has reached.
                 maxLength: 32
                 type: string
+              volumesOwned:
+                description: |-
+                  Whether the volumes may have the EtcdCluster as their owner, and so go with it. It stays true
+                  after `spec.storage.whenDeleted` became Retain, until the operator has acted on that.
+                type: boolean
             type: object
         required:
         - spec

@@ -145,6 +145,8 @@ func (s *Story) doObjects(a plan.Action) {
 		o.Objects = slices.DeleteFunc(o.Objects, func(o plan.Object) bool { return o.State == plan.ObjectSurplus })
 	case plan.Retain:
 		o.Unretained = plan.Retain{}
+	case plan.OwnOldVolumes:
+		o.Unowned = nil
 	case plan.UpdatePod:
 		s.members[ordinal(a.Name)].pod.adjust = ""
 	case plan.ValidateSpec:

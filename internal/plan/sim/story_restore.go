@@ -48,8 +48,12 @@ func (s *Story) restoreWords() words {
 
 		"name":     s.askForBackup,    // an EtcdRestore from a backup is applied
 		"survivor": &w.recovery.asked, // or one from a survivor
-		"gone":     w.deleteRestore,
-		"kept":     func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
+		"sending": func(value string) { // the Job that copies the backup: Failed:"why"
+			state, failure, _ := strings.Cut(value, ":")
+			r.Origin.Sending, r.Origin.Job, r.Origin.Failure = plan.Sending(state), "back-send", failure
+		},
+		"gone": w.deleteRestore,
+		"kept": func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
 		"proof": func(value string) { // Done, or Failed:"why"
 			state, failure, _ := strings.Cut(value, ":")
 			r.Proof.State, r.Proof.Job, r.Proof.Failure = plan.Sending(state), "back-verify", failure

@@ -43,6 +43,8 @@ func (s *Story) Tell(line string) error {
 		s.seen.Refused = map[string]string{args[0]: args[1]}
 	case "unretained":
 		s.seen.Unretained = plan.Retain{Claims: commaList(args[0]), Secrets: args[1:]}
+	case "unowned":
+		s.seen.Unowned = commaList(args[0])
 	case "compacted":
 		return s.keys.tellCompacted(args)
 	default:

@@ -51,6 +51,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// A revision that the cluster has reached, kept from a restore that was rolled back.
 	// A later restore begins above it, also when no member can be asked.
 	RevisionFloor *int64 `json:"revisionFloor,omitempty"`
+	// Whether the volumes may have the EtcdCluster as their owner, and so go with it. It stays true
+	// after `spec.storage.whenDeleted` became Retain, until the operator has acted on that.
+	VolumesOwned *bool `json:"volumesOwned,omitempty"`
 	// The EtcdRestores that are complete, each as its name and a hash of its spec.
 	// Applied again, they change nothing: to restore again, use another name.
 	Restored []string `json:"restored,omitempty"`
@@ -207,6 +210,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithRestore(value *RestoreRecordAp
 // If called multiple times, the RevisionFloor field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithRevisionFloor(value int64) *EtcdClusterStatusApplyConfiguration {
 	b.RevisionFloor = &value
+	return b
+}
+
+// WithVolumesOwned sets the VolumesOwned field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VolumesOwned field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithVolumesOwned(value bool) *EtcdClusterStatusApplyConfiguration {
+	b.VolumesOwned = &value
 	return b
 }
 

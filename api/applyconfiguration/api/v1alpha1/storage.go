@@ -24,7 +24,7 @@ type StorageApplyConfiguration struct {
 	StorageClassName *string `json:"storageClassName,omitempty"`
 	// What becomes of the volumes when the EtcdCluster is deleted: Retain keeps
 	// them, and the same manifest applied again finds its data; Delete removes
-	// them with all data. Default: Retain.
+	// them with all data, also those that are kept from before a restore. Default: Retain.
 	WhenDeleted *apiv1alpha1.RetentionPolicy `json:"whenDeleted,omitempty"`
 	// Run without volumes: a member that loses its pod has lost its data, and a
 	// cluster that loses its pods has lost everything. The explicit way to ask
