@@ -61,8 +61,8 @@ func TestBundle(t *testing.T) {
 	strategy := made.CSV.Spec.InstallStrategy.StrategySpec
 	missing := len(objects) - len(made.Objects) + 1 // the ClusterServiceVersion
 	bindings := len(strategy.ClusterPermissions) + len(strategy.Permissions)
-	if want := 3 + 2*bindings; missing != want { // Namespace, ServiceAccount, Deployment, and a role with each binding
-		t.Errorf("%d of %d objects are not in the bundle, want %d that OLM makes", missing, len(objects), want)
+	if want := 3 + 2*bindings + 2; missing != want { // Namespace, ServiceAccount, Deployment; a role with each binding; the admission policy and its binding
+		t.Errorf("%d of %d objects are not in the bundle, want %d that OLM makes or cannot install", missing, len(objects), want)
 	}
 	deployment := &appsv1.Deployment{}
 	if err := (&bundle{objects: objects}).one("Deployment", deployment); err != nil {
