@@ -21,12 +21,12 @@ type comparison struct {
 	repeated bool
 }
 
-// comparisons are the latest in which a majority agrees, or all that run have told, oldest
-// first. Only members of one release line are compared.
-func (w *world) comparisons() []comparison {
-	voters, running := w.voters(), 0
+// hashes gathers all that running voters remember, oldest first, and how many of them could have told.
+// Only members of one release line are compared.
+func (w *world) hashes() (all []comparison, running int) {
+	voters := w.voters()
 	if !slices.ContainsFunc(voters, func(s listedMember) bool { return s.runs() && len(s.at.Agent.Etcd.Hashes) > 0 }) {
-		return nil // by far the most cases, and asked for often
+		return nil, 0 // by far the most cases, and asked for often
 	}
 	found := map[memberapi.KeysHash]*comparison{}
 	for _, s := range voters {
@@ -47,20 +47,30 @@ func (w *world) comparisons() []comparison {
 			found[at].members[h.Hash] = append(found[at].members[h.Hash], s)
 		}
 	}
-	var all []comparison
 	for _, c := range found {
-		told := 0
-		for _, members := range c.members {
-			told += len(members)
-		}
-		if _, named := c.odd(len(voters)); named || told == running && etcd.HasQuorum(told, len(voters)) {
-			all = append(all, *c)
-		}
+		all = append(all, *c)
 	}
 	slices.SortFunc(all, func(a, b comparison) int {
 		return cmp.Or(cmp.Compare(a.Revision, b.Revision), cmp.Compare(a.Round, b.Round), cmp.Compare(a.CompactRevision, b.CompactRevision))
 	})
-	return conclusive(all, len(voters))
+	return all, running
+}
+
+// comparisons are those that count, oldest first: a majority agrees, or all that run have told.
+func (w *world) comparisons() []comparison {
+	all, running := w.hashes()
+	if len(all) == 0 {
+		return nil
+	}
+	voters := len(w.voters())
+	return conclusive(keep(all, func(c comparison) bool {
+		told := 0
+		for _, members := range c.members {
+			told += len(members)
+		}
+		_, named := c.odd(voters)
+		return named || told == running && etcd.HasQuorum(told, voters)
+	}), voters)
 }
 
 // conclusive leaves out the comparisons in which all agree, but for a member that differed before and has no

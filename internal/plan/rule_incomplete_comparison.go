@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -30,24 +29,10 @@ func incompleteComparison(w *world) *Decision {
 // openDifference is the newest revision at which two voters have different hashes, if that is after
 // all comparisons that count.
 func (w *world) openDifference() (at memberapi.KeysHash, found bool) {
-	voters := w.voters()
-	type told struct {
-		by   etcd.MemberID
-		hash uint32
-	}
-	first := map[memberapi.KeysHash]told{}
-	for _, s := range voters {
-		if !s.runs() || len(s.at.Agent.Etcd.Hashes) == 0 || lineOf(s.at.Agent.Binary) != lineOf(w.firstBinary(voters)) {
-			continue
-		}
-		for _, h := range s.at.Agent.Etcd.Hashes {
-			of := memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Round: h.Round}
-			switch other, seen := first[of]; {
-			case !seen:
-				first[of] = told{s.entry.ID, h.Hash}
-			case other.by != s.entry.ID && other.hash != h.Hash && hashedAfter(of, at):
-				at, found = of, true
-			}
+	all, _ := w.hashes()
+	for _, c := range all {
+		if len(c.members) > 1 && hashedAfter(c.KeysHash, at) {
+			at, found = c.KeysHash, true
 		}
 	}
 	return at, found && !slices.ContainsFunc(w.comparisons(), func(c comparison) bool { return !hashedAfter(at, c.KeysHash) })
