@@ -64,6 +64,14 @@ type EtcdClusterStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// IDs of the members whose data differed from that of a majority, until a later
+	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MaxLength=32
+	// +listType=atomic
+	// +optional
+	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
+
 	// The operator that manages this cluster, as namespace/name. Other operators
 	// leave it alone.
 	// +kubebuilder:validation:MaxLength=317

@@ -733,6 +733,11 @@ func (in *EtcdClusterStatus) DeepCopyInto(out *EtcdClusterStatus) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.OutvotedMembers != nil {
+		in, out := &in.OutvotedMembers, &out.OutvotedMembers
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Bootstrap != nil {
 		in, out := &in.Bootstrap, &out.Bootstrap
 		*out = new(BootstrapRecord)

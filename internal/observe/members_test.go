@@ -201,7 +201,11 @@ func TestDesired(t *testing.T) {
 		c.Annotations = map[string]string{v1alpha1.AnnotationReplace: " 8e9e05c52164694d\n"}
 		c.Spec.Storage.StorageClassName = new("fast")
 		c.Status.Joining = &v1alpha1.Joining{Name: "demo-3", ID: "a3", VolumeID: "v"}
+		c.Status.OutvotedMembers = []string{"a1"}
 	})
+	if ids := record(c).Outvoted; len(ids) != 1 || ids[0] != 0xa1 {
+		t.Errorf("outvoted %v", ids)
+	}
 	d := desired(c, time.Now())
 	if !d.Hibernated || d.Replace != 0x8e9e05c52164694d || d.StorageClass != "fast" || d.StorageSize != 2<<30 {
 		t.Errorf("desired %+v", d)

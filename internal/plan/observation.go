@@ -95,6 +95,8 @@ type Record struct {
 	Bootstrap *Bootstrap
 	// Joining is the last volume that was authorized as a learner.
 	Joining *Joining
+	// Outvoted is what Observation.Outvoted gave in the last pass.
+	Outvoted []etcd.MemberID
 	// Epoch says which of its sets of volumes the cluster lives on; the first is 1.
 	Epoch int
 	// Restore is the restore that is carried out, or was the last one.

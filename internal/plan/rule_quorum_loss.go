@@ -106,7 +106,8 @@ func (w *world) lostForGood(present []Member) *Decision {
 	gone := append(keep(present, w.emptied), vanished...)
 	awaited := keep(present, func(m Member) bool { return !w.emptied(m) && !leaderless(m) })
 	present = slices.Concat(present, vanished)
-	if len(gone) == 0 || len(awaited) > 0 || len(w.surveyMembers(nil).enough()) > 0 {
+	f := w.surveyMembers(nil)
+	if len(gone) == 0 || len(awaited) > 0 || len(f.enough()) > 0 {
 		return nil // the last: those that have data elect a leader by themselves
 	}
 	advice, without := "apply an EtcdRestore with source survivor (docs/lost-quorum.md)", "have no data"
@@ -122,7 +123,7 @@ func (w *world) lostForGood(present []Member) *Decision {
 	case len(gone) == len(present):
 		advice = "restore a backup: apply an EtcdRestore with source backup (docs/restore.md)"
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s (%s). If you still have the volumes with their data, bind them to the PVCs again. If not, %s. Until then, Quorate changes nothing.", len(gone), len(present), without, whys(gone), advice))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s (%s). If you still have the volumes with their data, bind them to the PVCs again. If not, %s. Until then, Quorate changes nothing.%s", len(gone), len(present), without, whys(gone), advice, f.warning()))
 }
 
 // emptied reports whether a member holds no data that could ever take part again. Of one that does not

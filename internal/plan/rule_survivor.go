@@ -104,13 +104,28 @@ func (w *world) recover(rec *Restoration) *Decision {
 	if w.noCandidate(f) && w.givesWay(rec) {
 		return w.forget(rec)
 	}
-	if f.losesWrites() && rec.Chosen == 0 && w.Request.Instead != "" { // who is halted starts again then
-		return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which would lose acknowledged writes.", w.Request.Instead, rec.Name))
+	if d := w.replacedByBackup(rec, f); d != nil {
+		return d
 	}
 	if d := w.unrecoverable(f, rec.Name); d != nil {
 		return d
 	}
 	return w.forceNewCluster(rec, f)
+}
+
+// replacedByBackup cancels a recovery that would do harm, once a backup is to be restored. Who is halted starts again then.
+func (w *world) replacedByBackup(rec *Restoration, f survey) *Decision {
+	if rec.Chosen != 0 || w.Request.Instead == "" {
+		return nil
+	}
+	harm := "would lose acknowledged writes"
+	if !f.losesWrites() {
+		if !slices.ContainsFunc(f.holders, f.differs) {
+			return nil
+		}
+		harm = "might keep corrupt data"
+	}
+	return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", w.Request.Instead, rec.Name, harm))
 }
 
 // noCandidate reports whether nobody can survive any more: all members are known, and none that
@@ -191,6 +206,9 @@ func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
 		return w.noSurvivor("No voter is left")
 	}
 	best = f.chosenOr(rec.Chosen, best)
+	if d := f.outvotedAhead(best, rec.Chosen); d != nil {
+		return d
+	}
 	if d := w.loses(f, best); d != nil {
 		return d
 	}
@@ -198,7 +216,7 @@ func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
 		return d
 	}
 	return act(ForceNewCluster{best.Name, authorizedMember(best), rec.UID, *best.Agent.Log}, ReasonRecovering,
-		fmt.Sprintf("Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.", best.Name, best.Agent.Log.Term, best.Agent.Log.Index))
+		fmt.Sprintf("Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s", best.Name, best.Agent.Log.Term, best.Agent.Log.Index, f.warning()))
 }
 
 // outOfReach gives lost members up one after the other, and waits for their pods to

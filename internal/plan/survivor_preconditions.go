@@ -25,6 +25,8 @@ func (w *world) unrecoverable(f survey, restore string) *Decision {
 		return wait(ReasonQuorumLost, fmt.Sprintf("Waiting for %s to report who is in the cluster.", join(memberNames(silent))))
 	case len(voters) == 0:
 		return w.noSurvivor("No voter with data answers")
+	case w.SurvivorWanted && len(f.agreeing()) == 0:
+		return f.onlyOutvoted()
 	default:
 		return nil
 	}

@@ -38,5 +38,5 @@ func (w *world) survivorPreview(r *Request) Standing {
 	if m, found := furthestDatabase(w.Members); found {
 		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.", m.Name, m.Agent.Database.Revision)
 	}
-	return Standing{Reason: ReasonDryRun, Message: message + " Writes that only other members have would be lost. Set spec.dryRun to false to do it."}
+	return Standing{Reason: ReasonDryRun, Message: message + f.warning() + " Writes that only other members have would be lost. Set spec.dryRun to false to do it."}
 }

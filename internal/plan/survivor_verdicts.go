@@ -24,6 +24,8 @@ type survey struct {
 	unknown, lost, new []lostMember
 	// foreign are listed, and none of the pods.
 	foreign etcd.Members
+	// outvoted: see Observation.Outvoted.
+	outvoted []etcd.MemberID
 }
 
 // surveyMembers judges every ordinal, whatever any list says: lists may be of the past. A
@@ -32,7 +34,7 @@ func (w *world) surveyMembers(acknowledged []etcd.MemberID) survey {
 	if w.Replace != 0 {
 		acknowledged = append(slices.Clone(acknowledged), w.Replace)
 	}
-	var f survey
+	f := survey{outvoted: w.Record.Outvoted}
 	for _, m := range w.Members {
 		one := lostMember{Member: m, ids: w.idsOf(m)}
 		var found verdict
@@ -121,7 +123,7 @@ func (f survey) enough() []Member {
 }
 
 // furthest is the voter whose log goes furthest: it holds all that any of those that
-// are there could have acknowledged. Of equals the lowest ordinal whose claim stays.
+// are there could have acknowledged. Of equals the lowest ordinal that no other is preferred to.
 func (f survey) furthest() (Member, bool) {
 	var best Member
 	found := false
@@ -129,11 +131,19 @@ func (f survey) furthest() (Member, bool) {
 		if !m.votes() || m.Agent.Log == nil {
 			continue
 		}
-		if !found || beyond(*m.Agent.Log, *best.Agent.Log) || !beyond(*best.Agent.Log, *m.Agent.Log) && claimLeaves(best) && !claimLeaves(m) {
+		if !found || beyond(*m.Agent.Log, *best.Agent.Log) || !beyond(*best.Agent.Log, *m.Agent.Log) && f.prefers(m, best) {
 			best, found = m, true
 		}
 	}
 	return best, found
+}
+
+// prefers reports whether a member is a better survivor than another with the same log: by its keys, then by its claim.
+func (f survey) prefers(m, other Member) bool {
+	if f.differs(m) != f.differs(other) {
+		return f.differs(other)
+	}
+	return claimLeaves(other) && !claimLeaves(m)
 }
 
 // chosenOr keeps to the member that was chosen, unless the best one has more: the request to survive

@@ -44,6 +44,9 @@ func Of(v View, before []metav1.Condition, now metav1.Time) v1alpha1.EtcdCluster
 			s.ReadyReplicas++
 		}
 	}
+	for _, id := range v.Observation.Outvoted() {
+		s.OutvotedMembers = append(s.OutvotedMembers, id.String())
+	}
 	s.Leader = leader(&v.Observation)
 	s.Quorum = quorum(v)
 	s.Conditions = conditions(v, before, now)

@@ -11,6 +11,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/plan"
 )
 
 // TestStories reads views as YAML and prints what a user would see. Successive
@@ -43,4 +45,12 @@ func show(s v1alpha1.EtcdClusterStatus) string {
 		fmt.Fprintf(&b, "%s %s=%s %s: %s\n", c.LastTransitionTime.Format("15:04"), c.Type, c.Status, c.Reason, c.Message)
 	}
 	return b.String()
+}
+
+// Without a quorum the status goes on saying whom a majority has named.
+func TestOutvotedAreRemembered(t *testing.T) {
+	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1, Outvoted: []etcd.MemberID{0xa1}}}}
+	if got := Of(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
+		t.Errorf("got %v", got)
+	}
 }

@@ -587,6 +587,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: operator
       type:
         scalar: string
+    - name: outvotedMembers
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: quorum
       type:
         scalar: string

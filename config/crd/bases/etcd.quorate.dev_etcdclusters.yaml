@@ -3059,6 +3059,16 @@ spec:
                   leave it alone.
                 maxLength: 317
                 type: string
+              outvotedMembers:
+                description: |-
+                  IDs of the members whose data differed from that of a majority, until a later
+                  comparison clears them. After a loss of quorum, other members are preferred as the survivor.
+                items:
+                  maxLength: 32
+                  type: string
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               quorum:
                 description: Healthy voters out of all voters, such as "3/3".
                 maxLength: 16

@@ -179,7 +179,7 @@ var mutants = []mutant{
 		`if d := w.loses(f, best); d != nil {`, `if d := w.loses(f, best); d != nil && !planted("gives-whole-databases-up") {`,
 		"-members 3 -faults 3 -survives -breaks", "goes further than any member"},
 	{"survives-on-a-deleted-claim", "survivor_verdicts.go",
-		`&& !claimLeaves(m) {`, `&& !claimLeaves(m) && !planted("survives-on-a-deleted-claim") {`,
+		`&& !claimLeaves(m)`, `&& !claimLeaves(m) && !planted("survives-on-a-deleted-claim")`,
 		"-members 5 -faults 3 -survives -deletes", "whose claim is being deleted"},
 	{"chooses-anew", "survivor_verdicts.go",
 		`authorizedMember(m) == chosen &&`, `authorizedMember(m) == chosen && !planted("chooses-anew") &&`,

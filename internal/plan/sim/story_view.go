@@ -50,6 +50,8 @@ func (s *Story) Observe() plan.Observation {
 	}
 	s.overlayRestore(&o)
 	s.etcd.urls.overlay(&o)
+	o.Record.Outvoted = told.Record.Outvoted
+	told.Record.Outvoted = o.Outvoted() // as the status that each pass writes
 	return o
 }
 

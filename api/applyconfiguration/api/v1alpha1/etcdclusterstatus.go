@@ -36,6 +36,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The cluster's condition: Ready, QuorumAvailable, Progressing, Stalled,
 	// BackupHealthy, CertificatesValid and Secured.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// IDs of the members whose data differed from that of a majority, until a later
+	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
+	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
 	// The operator that manages this cluster, as namespace/name. Other operators
 	// leave it alone.
 	Operator *string `json:"operator,omitempty"`
@@ -158,6 +161,16 @@ func (b *EtcdClusterStatusApplyConfiguration) WithConditions(values ...*v1.Condi
 			panic("nil value passed to WithConditions")
 		}
 		b.Conditions = append(b.Conditions, *values[i])
+	}
+	return b
+}
+
+// WithOutvotedMembers adds the given value to the OutvotedMembers field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the OutvotedMembers field.
+func (b *EtcdClusterStatusApplyConfiguration) WithOutvotedMembers(values ...string) *EtcdClusterStatusApplyConfiguration {
+	for i := range values {
+		b.OutvotedMembers = append(b.OutvotedMembers, values[i])
 	}
 	return b
 }
