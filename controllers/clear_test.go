@@ -140,3 +140,35 @@ func TestForceDeletePod(t *testing.T) {
 	}
 	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
 }
+
+// Without a member list a volume goes only while its claim and its agent both say that it never held a member.
+func TestDeleteOnlyEmptyClaims(t *testing.T) {
+	t.Parallel()
+	f := growing(t)
+	f.refuses(plan.DeleteEmptyClaim{Name: "demo-1"}, "has the annotation")
+	f.untouched(1)
+	f.refuses(plan.DeleteEmptyClaim{Name: "demo-3", VolumeID: "another"}, "does not wait on the empty volume")
+
+	action := plan.DeleteEmptyClaim{Name: "demo-3", VolumeID: "new-demo-3"}
+	c, sight := f.look()
+	claim := f.claim(3)
+	claim.Annotations = map[string]string{v1alpha1.AnnotationJoining: "a3"}
+	update(t, claim)
+	f.refusesOn(c, sight, action, v1alpha1.AnnotationJoining)
+	if _, sight := f.look(); !sight.Observation.Members[3].Claim.Joining {
+		t.Error("the annotation is not observed")
+	}
+	claim.Annotations = nil
+	update(t, claim)
+	f.agents[3].set(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsData })
+	f.refuses(action, "does not wait on the empty volume")
+	f.untouched(3)
+
+	f.agents[3].set(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsEmpty })
+	f.succeeds(action)
+	for _, o := range []client.Object{claim, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "demo-3"}}} {
+		if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(o), o); err == nil && o.GetDeletionTimestamp() == nil {
+			t.Errorf("%s stays", o.GetName())
+		}
+	}
+}

@@ -37,6 +37,7 @@ func TestEveryChangeIsFenced(t *testing.T) {
 		plan.PrepareMember{Name: "demo-0", To: "3.6"}, plan.EndPreparation{Name: "demo-0"},
 		plan.LeaveService{Members: names}, plan.JoinService{Members: names},
 		plan.DeleteStaleClaim{Name: "demo-4"},
+		plan.DeleteEmptyClaim{Name: "demo-4", VolumeID: "new-demo-4"},
 		plan.ForceDeletePod{Name: "demo-4"},
 		plan.ScaleStatefulSet{From: 5, To: 7},
 		plan.RecreateStatefulSet{},

@@ -15,7 +15,7 @@ e2e_members := $(e2e_releases:%=$(e2e_dir)/member-%.tar)
 # Long tests of what others show too, or show in part: `make soak` and RUN=TestX run them.
 e2e_long := OlderLines|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release|UpgradeFromEarlierBuild
 # These need the Kubernetes for themselves, and mostly wait: `make test` runs them beside the tests that need none.
-e2e_waiting := NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|UninstallWithBackups
+e2e_waiting := NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|WakeDisplaced|UninstallWithBackups
 e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
 # What TestCrashSweep found out: a test that passes prints nothing.
 e2e_sweep := $(e2e_dir)/crashsweep.json

@@ -43,6 +43,7 @@ var performers = []performer{
 	performs((*Actor).disconnectClients),
 	performs((*Actor).joinService),
 	performs((*Actor).deleteStaleClaim),
+	performs((*Actor).deleteEmptyClaim),
 	performs((*Actor).forceDeletePod),
 	performs((*Actor).scaleStatefulSet),
 	performs((*Actor).recreateStatefulSet),

@@ -47,6 +47,8 @@ func claim(c *v1alpha1.EtcdCluster, live *corev1.PersistentVolumeClaim, m *plan.
 		Name:     live.Name,
 		Formed:   clusterID(live.Annotations[v1alpha1.AnnotationFormed]),
 		Member:   memberID(live.Annotations[v1alpha1.AnnotationMember]),
+		Joining:  live.Annotations[v1alpha1.AnnotationJoining] != "",
+		Created:  live.CreationTimestamp.Unix(),
 		Deleting: live.DeletionTimestamp != nil,
 		Class:    ptr.Deref(live.Spec.StorageClassName, ""),
 		Size:     size.Value(),

@@ -202,7 +202,7 @@ func member(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, n int, s *Sight) 
 	name := memberName(c, n)
 	m := plan.Member{Name: name, Pod: plan.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
 	if pod := s.Pods[name]; pod != nil {
-		m.Pod, m.Node = podState(pod), pod.Spec.NodeName
+		m.Pod, m.Node, m.PodCreated = podState(pod), pod.Spec.NodeName, pod.CreationTimestamp.Unix()
 		m.Ready = m.Pod == plan.PodRunning && podReady(pod)
 		m.Outdated = live != nil && (outdated(pod, live) || m.Pod == plan.PodPending && ofOldRevision(pod, live))
 	}

@@ -280,7 +280,7 @@ func (a RestartMember) String() string     { return fmt.Sprintf("RestartMember %
 // itself, and the planner must decide the same again.
 func Live(a Action) bool {
 	switch a.(type) {
-	case ScaleStatefulSet, RecreateStatefulSet, AddLearner, AuthorizeLearner, Promote, MoveLeader, RemoveMember, DisarmCorrupt, LeaveService, DeleteStaleClaim, ForceDeletePod, DeleteObjects, UpdateTemplate, RestartMember, Downgrade, CancelDowngrade, Compact, Defragment, DisarmNoSpace, RotateAuthorities,
+	case ScaleStatefulSet, RecreateStatefulSet, AddLearner, AuthorizeLearner, Promote, MoveLeader, RemoveMember, DisarmCorrupt, LeaveService, DeleteStaleClaim, DeleteEmptyClaim, ForceDeletePod, DeleteObjects, UpdateTemplate, RestartMember, Downgrade, CancelDowngrade, Compact, Defragment, DisarmNoSpace, RotateAuthorities,
 		BeginRestore, SupersedeVolumes, SwitchEpoch, RecordEpoch, RollBackRestore, CompleteRestore, DeleteOldVolumes,
 		CreateRestore, HaltEtcd, DeleteLostMember, ForceNewCluster, CancelRestore:
 		return true

@@ -22,6 +22,8 @@ type Member struct {
 	PeerURL string
 	Pod     PodState
 	Ready   bool
+	// PodCreated is when the pod was made, in Unix seconds.
+	PodCreated int64
 	// Clients says whether clients are still sent to the member.
 	Clients Clients
 	// Outdated: the pod was made from an older template than the present one.
@@ -96,6 +98,10 @@ type Claim struct {
 	Formed etcd.ClusterID
 	// Member is the member that the claim is marked to hold, or zero.
 	Member etcd.MemberID
+	// Joining: its volume was given to a learner.
+	Joining bool
+	// Created is when it was made, in Unix seconds.
+	Created int64
 	// Marked: annotations and owner are as they shall be for a formed cluster
 	// and, where its agent answers, for the member that lives on it.
 	Marked   bool

@@ -17,7 +17,7 @@ func (w *world) remark(d Decision) Decision {
 		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", join(memberNames(held)))
 	}
 	d.Message += w.uselessReplace()
-	if way := w.displacement(); way != "" { // only a person ends it
+	if way := w.displacementAdvice(); way != "" { // only a person ends it
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+way
 	}
 	return d

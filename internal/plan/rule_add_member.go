@@ -59,7 +59,10 @@ func misbound(missing []Member) string {
 }
 
 // enterable reports whether a member waits on a volume that never held anything.
-func (m Member) enterable() bool {
+func (m Member) enterable() bool { return m.waitsEmpty() && m.Claim != nil && !m.Claim.Deleting }
+
+// waitsEmpty is the agent's part of that.
+func (m Member) waitsEmpty() bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.ID != "" &&
-		m.Agent.Volume.Contents == memberapi.ContentsEmpty && m.Agent.Volume.Authorization == nil && m.Claim != nil && !m.Claim.Deleting
+		m.Agent.Volume.Contents == memberapi.ContentsEmpty && m.Agent.Volume.Authorization == nil
 }

@@ -73,8 +73,8 @@ func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decisio
 	if w.CompareEvery == 0 || slices.ContainsFunc(voters, unable) {
 		return nil
 	}
-	if slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Runs }) {
-		return wait(reason, fmt.Sprintf("%s must be removed (%s). Waiting until the data of all members is compared.", s, why))
+	if busy := keep(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Runs }); len(busy) > 0 {
+		return wait(reason, fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. %s", s, why, awaitedHashes(busy)))
 	}
 	round := s.at.Agent.Etcd.Comparing.Round
 	asked := round > 0 && !slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Round != round })
@@ -82,6 +82,15 @@ func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decisio
 		return nil
 	}
 	return w.compare(reason, fmt.Sprintf("%s must be removed (%s). Comparing the data of all members first: that of the others may be corrupt.", s, why))
+}
+
+// awaitedHashes says who still reads its keys, and how that ends. The limit is the agent's comparingTime.
+func awaitedHashes(busy []listedMember) string {
+	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then goes on.", listedNames(busy))
+	if m := *busy[0].at; !claimLeaves(m) { // otherwise its data would end with its pod
+		message += fmt.Sprintf(" If %s is stuck, check its disk and delete its pod: the removal may then go on without its hash.", m.Name)
+	}
+	return message
 }
 
 // comparesAfter reports whether no voter has hashed its keys for so many seconds.

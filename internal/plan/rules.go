@@ -33,6 +33,7 @@ var rules = []rule{
 	{"confirmation", confirmation},                       // formed: serve clients, mark the volumes
 	{"scaledByHand", scaledByHand},                       // pods of members that somebody stopped
 	{"tlsMismatch", tlsMismatch},                         // members that cannot meet are not lost
+	{"displacement", displacement},                       // an empty volume takes no node from one with data
 	{"survivor", survivor},                               // one member's data becomes the cluster
 	{"quorumLoss", quorumLoss},                           // without a quorum nothing else is decided
 	{"wrongPeerURL", wrongPeerURL},                       // nor while a member is listed at another pod

@@ -20,6 +20,7 @@ import (
 //	next                        print the decision
 //	run [until=Action]          decide and do until nothing is left to do, or
 //	                            stop before the named action
+//	do                          do the one decision that is next
 //	partly members=(demo-0)     do the decision for these members only, as an
 //	                            operator does that dies in the middle
 //	show                        print the record and the volumes
@@ -45,6 +46,9 @@ func TestStories(t *testing.T) {
 				return tell(s.decide())
 			case "run":
 				return s.run(until(t, d))
+			case "do":
+				s.Do(s.decide().Action)
+				return ""
 			case "partly":
 				decision := s.decide()
 				s.Do(decision.Action, partial(t, d)...)

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
-// comparingTime bounds the hash over all keys.
+// comparingTime bounds the hash over all keys. The planner tells it: see awaitedHashes.
 const comparingTime = 2 * time.Hour
 
 // comparing is what the member knows of the hashes of its keys. It is kept on the volume: a restart

@@ -147,6 +147,10 @@ func (s *Story) doObjects(a plan.Action) {
 		o.Unretained = plan.Retain{}
 	case plan.UpdatePod:
 		s.members[ordinal(a.Name)].pod.adjust = ""
+	case plan.DeleteEmptyClaim: // no pod of a World takes another's node
+		i := ordinal(a.Name)
+		s.w.nodes[i].claim, s.w.nodes[i].pod = deleting, terminating
+		s.members[i].made += 20
 	case plan.ValidateSpec:
 		s.validate()
 	}

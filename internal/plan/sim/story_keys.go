@@ -112,6 +112,9 @@ func (k *keyspace) report(i int, v *toldVolume, e *memberapi.Etcd) {
 		}
 		e.Hashes = append(e.Hashes, h)
 	}
+	if v.hashing {
+		e.Comparing = &memberapi.Comparing{Runs: true}
+	}
 	if v.twice {
 		e.Hashes = slices.Repeat(e.Hashes, 2)
 	}

@@ -17,6 +17,8 @@ type toldMember struct {
 	host, binary string
 	cordoned     bool
 	step         *memberapi.Step
+	// made is how many seconds after all pods its claim was made.
+	made int64
 	// ids and volumes are how many the ordinal has had.
 	ids, volumes uint8
 }
@@ -42,7 +44,7 @@ type toldVolume struct {
 	evidence, growing, blocks, kept   string
 	ahead, whole                      uint64
 	odd, untold                       []string
-	twice                             bool
+	twice, joining, hashing           bool
 	db                                database
 	// damage words what the World knows as a corrupt log.
 	damage agentSays
@@ -199,6 +201,9 @@ func (s *Story) volumeWords(i int) words {
 	another := func() { n.wiped(); n.volume = fresh }
 	return words{
 		"byhand":     &v.byHand,                                        // a person made its claim
+		"made":       &t.made,                                          // its claim, so many seconds after the pods
+		"joining":    &v.joining,                                       // its claim says that it was given to a learner
+		"hashing":    &v.hashing,                                       // it still reads its keys for a comparison
 		"cannotgrow": &v.cannotGrow,                                    // its StorageClass does not allow it
 		"growing":    &v.growing,                                       // what of that is not done yet
 		"blocks":     func(why string) { v.blocks, t.step = why, nil }, // a step to another release line

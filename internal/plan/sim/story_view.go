@@ -82,6 +82,7 @@ func (s *Story) overlayMember(i int, m *plan.Member) {
 	m.AgentError, m.Loss = reword(m.AgentError, p.silent), reword(m.Loss, v.evidence)
 	if c := m.Claim; c != nil {
 		c.ByHand, c.Growable, c.Growing = v.byHand, !v.cannotGrow, cmp.Or(v.growing, c.Growing)
+		c.Created, c.Joining = t.made, v.joining
 		if s.w.nodes[i].mark == borrowed {
 			c.Member = v.other
 		}
