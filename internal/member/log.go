@@ -32,16 +32,18 @@ func tapped(to *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logge
 
 // callerLog is for what callers of a port do wrong. Anybody may call, and must not push etcd's lines out of the log.
 func callerLog(to *zap.Logger) *log.Logger {
-	return log.New(&seldom{log: to, now: rate.Sometimes{First: 10, Interval: 10 * time.Second}}, "", 0)
+	return log.New(seldom{to, rate.NewLimiter(rate.Every(10*time.Second), 10)}, "", 0)
 }
 
 type seldom struct {
-	log *zap.Logger
-	now rate.Sometimes
+	log   *zap.Logger
+	lines *rate.Limiter
 }
 
-func (s *seldom) Write(line []byte) (int, error) {
-	s.now.Do(func() { s.log.Info(strings.TrimSpace(string(line))) })
+func (s seldom) Write(line []byte) (int, error) {
+	if s.lines.Allow() {
+		s.log.Info(strings.TrimSpace(string(line)))
+	}
 	return len(line), nil
 }
 
