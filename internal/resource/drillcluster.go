@@ -3,7 +3,9 @@ package resource
 import (
 	"cmp"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -44,6 +46,9 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, like *v1alpha1.EtcdCluster, na
 	c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = from.Etcd, from.PodTemplate, from.TLS.Disabled
 	c.Spec.Etcd.AutoCompaction = nil         // what is compacted cannot be compared
 	c.Spec.PodTemplate.Metadata.Labels = nil // a Service of the user's may select them
+	if a := c.Spec.PodTemplate.Affinity; a != nil && a.PodAntiAffinity != nil {
+		allowBesideMembers(a.PodAntiAffinity, like)
+	}
 	c.Spec.Storage = v1alpha1.Storage{Size: from.Storage.Size, StorageClassName: from.Storage.StorageClassName, Ephemeral: from.Storage.Ephemeral, WhenDeleted: v1alpha1.RetentionDelete}
 	asked := s.Spec.Drill.Storage
 	if asked.Size != nil {
@@ -57,4 +62,19 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, like *v1alpha1.EtcdCluster, na
 	}
 	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: backup}}
 	return c
+}
+
+// allowBesideMembers turns the rules that keep the members of a cluster apart into preferences. They would
+// keep a drill's pods away from those members too, and every node may have one.
+func allowBesideMembers(a *corev1.PodAntiAffinity, of *v1alpha1.EtcdCluster) {
+	member := labels.Set(with(of.Spec.PodTemplate.Metadata.Labels, Labels(of.Name)))
+	var required []corev1.PodAffinityTerm
+	for _, term := range a.RequiredDuringSchedulingIgnoredDuringExecution {
+		if selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector); err != nil || !selector.Matches(member) {
+			required = append(required, term)
+			continue
+		}
+		a.PreferredDuringSchedulingIgnoredDuringExecution = append(a.PreferredDuringSchedulingIgnoredDuringExecution, corev1.WeightedPodAffinityTerm{Weight: 100, PodAffinityTerm: term})
+	}
+	a.RequiredDuringSchedulingIgnoredDuringExecution = required
 }

@@ -52,11 +52,13 @@ spec:
   podTemplate:
     affinity:
       podAntiAffinity:
-        requiredDuringSchedulingIgnoredDuringExecution:
-        - labelSelector:
-            matchLabels:
-              team: storage
-          topologyKey: kubernetes.io/hostname
+        preferredDuringSchedulingIgnoredDuringExecution:
+        - podAffinityTerm:
+            labelSelector:
+              matchLabels:
+                team: storage
+            topologyKey: kubernetes.io/hostname
+          weight: 100
     env:
     - name: GODEBUG
       value: madvdontneed=1
