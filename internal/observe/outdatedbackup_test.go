@@ -39,3 +39,15 @@ func TestOutdatedBackup(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitingBackup(t *testing.T) {
+	for reason, want := range map[backup.Reason]string{
+		backup.ReasonStarting: "", backup.ReasonRunning: "", backup.ReasonPodTrouble: "PodNotStarting", backup.ReasonQuorumLost: "QuorumLost",
+	} {
+		b := &v1alpha1.EtcdBackup{}
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason)}}
+		if got := oneOf(b, now).Waiting; got != want {
+			t.Errorf("%s: it waits for %q, want %q", reason, got, want)
+		}
+	}
+}

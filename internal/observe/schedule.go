@@ -191,6 +191,8 @@ func oneOf(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
 		}
 	case backup.OutcomeFailed:
 		one.State, one.Failure = retention.Failed, meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed).Message
+	default:
+		one.Waiting = waitingFor(b)
 	}
 	return one
 }

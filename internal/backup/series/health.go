@@ -128,7 +128,7 @@ func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Hea
 		h.Message = unknown(backups, sources, of)
 	default:
 		h.State = HealthRecent
-		h.Message = lastProven(verified) + idle(sources, " No schedule makes new ones: apply an EtcdBackupSchedule.")
+		h.Message = lastProven(verified) + waiting(backups) + idle(sources, " No schedule makes new ones: apply an EtcdBackupSchedule.")
 		if i := slices.IndexFunc(sources, func(s Source) bool { return s.Drill != "" }); i >= 0 {
 			h.State = HealthDrillFailed
 			h.Message = fmt.Sprintf("The last drill of EtcdBackupSchedule %q failed. %s %s", sources[i].Name, sources[i].Drill, h.Message)
@@ -186,6 +186,9 @@ func unknown(backups []Backup, sources []Source, of Cluster) string {
 		unverified = "There is no verified backup since the restore."
 		none = unverified
 	}
+	if why := waiting(backups); why != "" {
+		return unverified + why
+	}
 	if running, ok := newest(backups, func(b Backup) bool { return b.State == retention.Running }); ok {
 		return fmt.Sprintf("%s EtcdBackup %q is running.", unverified, running.Name)
 	}
@@ -198,6 +201,15 @@ func unknown(backups []Backup, sources []Source, of Cluster) string {
 		}
 	}
 	return none + idle(sources, " Apply an EtcdBackupSchedule.")
+}
+
+// waiting says which backup cannot begin; empty where there is none.
+func waiting(backups []Backup) string {
+	b, ok := newest(backups, func(b Backup) bool { return b.Waiting != "" })
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf(" EtcdBackup %q cannot begin (%s): see its condition Complete.", b.Name, b.Waiting)
 }
 
 // idle says that no schedule makes another, and why those that there are do not.

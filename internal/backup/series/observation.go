@@ -56,6 +56,8 @@ type Backup struct {
 	Retained bool
 	// Outdated: it cannot begin as it is, and the schedule's template has changed since.
 	Outdated bool
+	// Waiting is the reason why it cannot begin; empty where it runs or has ended.
+	Waiting string
 	// Failure is why it failed, as sentences.
 	Failure string
 }

@@ -24,7 +24,7 @@ import (
 //	keep last=2 daily=7 failed=1 within=72h
 //	since 2026-11-28T10:00       the terms changed
 //	made 2026-11-28T03:00        the status remembers a slot
-//	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated]
+//	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated] [waiting=REASON]
 //	looked 2026-11-20T00:00      the status remembers when the store was looked through
 //	look 2026-11-28T10:00 [running] [cleaned=2] [missing=NAME] [present=NAME]
 //	look-failed 2026-11-28T10:00 WHY
@@ -193,6 +193,9 @@ func (s *story) backup(words []string) {
 	for _, word := range words[3:] {
 		if at, ok := strings.CutPrefix(word, "leaving="); ok {
 			b.Leaving = clock(s.t, at)
+		}
+		if reason, ok := strings.CutPrefix(word, "waiting="); ok {
+			b.Waiting = reason
 		}
 		b.Retained = b.Retained || word == "retain"
 		b.Outdated = b.Outdated || word == "outdated"
