@@ -208,7 +208,12 @@ func unscheduled(pod *corev1.Pod) *plan.Trouble {
 	if message == "" {
 		return nil
 	}
-	return &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: fmt.Sprintf("its pod cannot be scheduled: %s Add a node or free resources on one. To let members share nodes, set spec.podTemplate.topologySpreadConstraints (docs/install.md)", message)}
+	advice := "Add a node or free resources on one. To let members share nodes, set spec.podTemplate.topologySpreadConstraints (docs/install.md)"
+	volumeCannotMove := strings.Contains(message, "PersistentVolume's node affinity") || strings.Contains(message, "volume node affinity conflict")
+	if volumeCannotMove && strings.Contains(message, "were unschedulable") {
+		advice = "If its volume is on a cordoned node, uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
+	}
+	return &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: fmt.Sprintf("its pod cannot be scheduled: %s %s", message, advice)}
 }
 
 // unschedulable is the scheduler's word on a pod that no node takes.

@@ -102,3 +102,20 @@ func TestAbsentPod(t *testing.T) {
 		}
 	}
 }
+
+// A drained member whose volume cannot move waits for its own node: no other helps.
+func TestUnschedulableOnCordonedNode(t *testing.T) {
+	for scheduler, uncordon := range map[string]bool{
+		"1 node(s) were unschedulable, 2 node(s) didn't match PersistentVolume's node affinity.": true,
+		"1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict.":             true,
+		"1 Insufficient cpu, 2 node(s) didn't match PersistentVolume's node affinity.":           false,
+		"1 node(s) were unschedulable, 2 node(s) didn't match pod topology spread constraints.":  false,
+	} {
+		pod := &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
+			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: scheduler},
+		}}}
+		if got := unscheduled(pod).Message; strings.Contains(got, "kubectl uncordon") != uncordon {
+			t.Errorf("want advice to uncordon: %t, got: %s", uncordon, got)
+		}
+	}
+}
