@@ -223,7 +223,7 @@ func certificatesValid(v View) metav1.Condition {
 	switch {
 	case len(certs.LostAuthorities) > 0 && v.Observation.Remembers():
 		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost
-		c.Message = fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. See condition Ready.", plan.Quoted(certs.LostAuthorities))
+		c.Message = lostAuthorities(certs)
 	case len(certs.Sources) > 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.Sources[0].Reason), certs.SourcesMessage()
 	case len(certs.Problems) > 0 && len(certs.Wanted) == 0: // what is about to be issued anew is no fault
