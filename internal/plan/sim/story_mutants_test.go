@@ -89,7 +89,7 @@ var inStories = []mutant{
 		"displacement", "Blocked quorumLoss/Waking"},
 	{"deletes-claims-for-ever", "rule_displacement.go",
 		`apart <= together`, `(apart <= together || planted("deletes-claims-for-ever"))`,
-		"displacement", "done in vain"},
+		"displacement", "DeleteEmptyClaim"},
 	{"deletes-an-old-claim", "rule_displacement.go",
 		`apart >= -together`, `(apart >= -together || planted("deletes-an-old-claim"))`,
 		"displacement", "DeleteEmptyClaim"},
