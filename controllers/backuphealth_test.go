@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -73,6 +74,26 @@ func TestBackupHealthy(t *testing.T) {
 	if verified() != -1 || well() != -1 {
 		t.Error("the metrics of a cluster that is gone stay")
 	}
+}
+
+// The pods of finished Jobs keep a deleted PVC for a while. Somebody must be told before its data is gone.
+func TestStoreClaimDeleted(t *testing.T) {
+	t.Parallel()
+	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) {
+		s.Spec.Template.Store = v1alpha1.BackupStore{URL: "volume://backups/etcd"}
+	})
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: s.c.Namespace, Name: "backups"}, Spec: s.claim(0).Spec}
+	claim.Spec.VolumeName, claim.Finalizers = "disk", []string{"kubernetes.io/pvc-protection"}
+	create(t, claim)
+	s.look()
+	s.healthy(metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, s.run(true))
+
+	remove(t, claim)
+	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonBackupMissing, "is being deleted. To keep its data, run now: kubectl patch pv disk")
+	claim = getAs[corev1.PersistentVolumeClaim](t, client.ObjectKeyFromObject(claim))
+	claim.Finalizers = nil
+	update(t, claim)
+	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonBackupMissing, "does not exist any more")
 }
 
 // gaugeOf reads a metric of an object; -1 when there is none.

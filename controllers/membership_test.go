@@ -5,6 +5,10 @@ import (
 	"testing"
 	"time"
 
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcdclient/fake"
@@ -113,6 +117,54 @@ func TestRemoveMember(t *testing.T) {
 	f.succeeds(plan.RemoveMember{Name: "demo-1", ID: 0xa1})
 	f.agents[0].set(func(r *memberapi.Report) { r.Etcd.Leader = 0 })
 	f.refuses(plan.RemoveMember{Name: "demo-0", ID: 0xa0}, "is the last voter")
+}
+
+// The budget counts the pod of a removed member while that is ready. A drain must not use that.
+func TestRemovalHoldsEvictions(t *testing.T) {
+	t.Parallel()
+	f := newFormed(t, 3, nil)
+	budget := func() *policyv1.PodDisruptionBudget {
+		return getAs[policyv1.PodDisruptionBudget](t, client.ObjectKeyFromObject(f.c))
+	}
+	mustStay := func(when string, want int) {
+		t.Helper()
+		if got := budget().Spec.MinAvailable.IntValue(); got != want {
+			t.Errorf("%s, %d pods must stay, want %d", when, got, want)
+		}
+	}
+	evicting := func(pods map[string]metav1.Time) {
+		b := budget()
+		b.Status.DisruptedPods = pods
+		updateStatus(t, b)
+	}
+	repair := plan.Apply{Objects: []string{"PodDisruptionBudget/demo"}}
+	removal := plan.RemoveMember{Name: "demo-2", ID: 0xa2}
+
+	evicting(map[string]metav1.Time{"demo-1": metav1.Now()})
+	f.refuses(removal, `pod "demo-1" is being evicted`)
+	f.succeeds(repair)
+	mustStay("without the removal", 2)
+
+	evicting(nil)
+	f.succeeds(removal)
+	mustStay("with the removal", 3)
+	f.succeeds(repair)
+	mustStay("while the removed member is ready", 3)
+
+	pod := f.pod(2)
+	pod.Status.Conditions = nil
+	updateStatus(t, pod)
+	f.succeeds(repair)
+	mustStay("afterwards", 2)
+}
+
+// An eviction comes between the operator's last look and the removal.
+func TestRemovalAfterAnEviction(t *testing.T) {
+	t.Parallel()
+	f := newFormed(t, 3, nil)
+	c, sight := f.look()
+	remove(t, f.pod(1))
+	f.refusesOn(c, sight, plan.RemoveMember{Name: "demo-2", ID: 0xa2}, `pod "demo-1" is being evicted or deleted`)
 }
 
 // An alarm ends when its member is gone, not before.

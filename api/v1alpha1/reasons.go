@@ -7,8 +7,9 @@ const (
 	// ReasonBackupFailed: the last EtcdBackup failed. The message says why, and names the last verified one.
 	// Next: Fix the cause, then make another EtcdBackup, or wait for the next run of the schedule.
 	ReasonBackupFailed = "BackupFailed"
-	// ReasonBackupMissing: the data of the last verified backup is missing in the store.
-	// Next: See the condition Available of the EtcdBackup that the message names, and make another one.
+	// ReasonBackupMissing: the data of the last verified backup is missing in the store, or its PVC is deleted.
+	// Next: See the condition Available of the EtcdBackup that the message names, and make another one. If the PVC is
+	// still there, keep its volume at once, as the message says.
 	ReasonBackupMissing = "BackupMissing"
 	// ReasonBackupOverdue: a schedule has missed two runs, or no schedule makes backups and the last one is a week
 	// old.

@@ -28,6 +28,9 @@ func (a *Actor) removeMember(ctx context.Context, s *Situation, action plan.Remo
 		if a.leads(ctx, s, action.Name, action.ID) {
 			return fmt.Errorf("%w: %s leads again, and leadership moves first", ErrNotYet, action.Name)
 		}
+		if err := a.holdEvictions(ctx, s, action.Name, len(members.Voters())-1); err != nil {
+			return err
+		}
 	}
 	if err := a.markForeign(ctx, s, action.Name); err != nil {
 		return err

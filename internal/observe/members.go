@@ -204,7 +204,7 @@ func member(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, n int, s *Sight) 
 	m := plan.Member{Name: name, Pod: plan.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
 	if pod := s.Pods[name]; pod != nil {
 		m.Pod, m.Node, m.PodCreated = podState(pod), pod.Spec.NodeName, pod.CreationTimestamp.Unix()
-		m.Ready = m.Pod == plan.PodRunning && podReady(pod)
+		m.Ready = m.Pod == plan.PodRunning && resource.Available(pod)
 		m.Outdated = live != nil && (outdated(pod, live) || m.Pod == plan.PodPending && ofOldRevision(pod, live))
 	}
 	return m
@@ -230,12 +230,6 @@ func memberStarted(pod *corev1.Pod) bool {
 		}
 	}
 	return false
-}
-
-func podReady(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 // outdated reports whether a pod follows other inputs than the StatefulSet's

@@ -75,6 +75,7 @@ func (s *Sight) present(live *appsv1.StatefulSet) resource.Present {
 		Formed:      s.Observation.Remembers(),
 		Replicas:    s.pods(),
 		Voters:      s.voters(),
+		Removed:     s.removed(),
 		Smallest:    s.smallest(),
 	}
 	for _, m := range s.Observation.Members {
@@ -156,6 +157,16 @@ func (s *Sight) voters() int {
 		return formed
 	}
 	return max(0, s.Observation.Pods)
+}
+
+// removed counts the pods that are ready and whose members the cluster does not list.
+func (s *Sight) removed() (n int) {
+	for _, m := range s.Observation.Members {
+		if _, listed := s.Observation.Etcd.Members.ByPeerURL(m.PeerURL); s.Observation.Etcd.Reached && m.Ready && !listed {
+			n++
+		}
+	}
+	return n
 }
 
 func (o *Observer) object(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, s *Sight) (plan.Object, error) {

@@ -284,5 +284,5 @@ func (o *Observer) backups(ctx context.Context, c *v1alpha1.EtcdCluster) (series
 		Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
 		Restored: c.Status.Restore != nil && c.Status.Restore.CompletedAt != nil,
 	}
-	return series.HealthOf(own, sources, of, o.Now()), nil
+	return o.withStoreClaim(ctx, series.HealthOf(own, sources, of, o.Now()), all.Items), nil
 }

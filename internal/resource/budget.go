@@ -1,6 +1,9 @@
 package resource
 
 import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
@@ -9,7 +12,7 @@ import (
 
 // PodDisruptionBudget builds the budget that arbitrates between node drains
 // and Quorate's own restarts: a quorum of the voters stays. Learners are never
-// ready, so they never count.
+// ready, so they never count. The pod of a removed member counts for a moment, so one more stays.
 //
 // It returns nil for one member on a volume: a drain moves it, data and all,
 // while a budget would only block the drain for ever. Without a volume a drain
@@ -22,10 +25,17 @@ func PodDisruptionBudget(in Inputs) *policyv1.PodDisruptionBudget {
 		TypeMeta:   typeMeta("policy/v1", "PodDisruptionBudget"),
 		ObjectMeta: meta(in, in.Cluster.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
-			MinAvailable: new(intstr.FromInt(etcd.Quorum(in.Voters))),
+			MinAvailable: new(intstr.FromInt(etcd.Quorum(in.Voters) + in.Removed)),
 			Selector:     labelSelector(in.Cluster.Name),
 			// A member that is not ready may be drained while the others are a quorum.
 			UnhealthyPodEvictionPolicy: new(policyv1.IfHealthyBudget),
 		},
+	})
+}
+
+// Available reports whether the budget counts a pod: it exists, is ready, and is not being deleted.
+func Available(pod *corev1.Pod) bool {
+	return pod != nil && pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
 }

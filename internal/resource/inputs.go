@@ -13,6 +13,8 @@ type Inputs struct {
 	// Voters is the larger of the present and the coming number of voters. The
 	// PodDisruptionBudget keeps a quorum of it.
 	Voters int
+	// Removed is how many pods are still ready although their members were removed.
+	Removed int
 	// Apart: the loss of one node shall never cost quorum.
 	Apart bool
 	// Few: there are not nodes enough for that.

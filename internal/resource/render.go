@@ -37,6 +37,8 @@ type Present struct {
 	Replicas int
 	// Voters is how many voters the cluster has, for all that is known.
 	Voters int
+	// Removed is how many pods are still ready although their members were removed.
+	Removed int
 	// Nodes is how many nodes may have members; zero where that is not known.
 	Nodes int
 	// Smallest is the size of the smallest volume of a member; nil when there
@@ -78,6 +80,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 		Cluster:           c,
 		Replicas:          int32(p.Replicas), //nolint:gosec // at most 32
 		Voters:            max(int(c.Spec.Replicas), p.Voters),
+		Removed:           p.Removed,
 		Apart:             p.apart(c.Spec.Replicas),
 		Few:               p.Nodes > 0 && p.Nodes < nodesFor(c.Spec.Replicas),
 		MemberImage:       r.Image(c.Spec.Version),

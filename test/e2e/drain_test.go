@@ -3,9 +3,15 @@ package e2e
 import (
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
@@ -39,6 +45,40 @@ func TestDrain(t *testing.T) {
 		t.Errorf("no write succeeded for %s: the leader had not handed over", gap)
 	}
 	c.settled(o)
+}
+
+// TestDrainDuringRemoval: a healthy member is replaced. From its removal on, no other member may be evicted,
+// although its pod is ready for a moment longer.
+func TestDrainDuringRemoval(t *testing.T) {
+	t.Parallel()
+	c := newSpace(t).readyEtcd("demo", 3)
+	before, stays := c.identities(), c.dial(c.member(0))
+	twoVoters := func() bool {
+		voters := slices.DeleteFunc(c.memberList(stays).Members, func(m *etcdserverpb.Member) bool { return m.IsLearner })
+		return len(voters) == 2
+	}
+	eviction := &policyv1.Eviction{
+		ObjectMeta:    metav1.ObjectMeta{Namespace: c.space.name, Name: c.member(1)},
+		DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}},
+	}
+	kubectl(t, "-n", c.space.name, "annotate", "etcd", c.name, v1alpha1.AnnotationReplace+"="+before.ids[c.member(2)])
+	// Without a pause: the moment lasts some tenths of a second.
+	for deadline := time.Now().Add(long); !twoVoters(); {
+		if time.Now().After(deadline) {
+			t.Fatal("the member is not removed")
+		}
+	}
+	for range 20 {
+		evict := world.clientset.CoreV1().RESTClient().Post().Namespace(c.space.name).Resource("pods").Name(eviction.Name).SubResource("eviction")
+		err := evict.Body(eviction).MaxRetries(0).Do(bounded(t)).Error()
+		if err == nil && twoVoters() {
+			promise.Broken(t, "one of two voters may be evicted")
+		}
+		if err != nil && !apierrors.IsTooManyRequests(err) {
+			t.Fatal(err)
+		}
+	}
+	c.awaitReplaced(2, before)
 }
 
 // drain drains a node of this cluster's members, and returns what ends that.

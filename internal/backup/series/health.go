@@ -48,6 +48,8 @@ type Health struct {
 	// Proven is when the data of the newest verified backup was read; zero when none
 	// is.
 	Proven time.Time
+	// Last is the name of that backup.
+	Last string
 	// Until is when it is overdue if nothing happens; zero: never.
 	Until time.Time
 }
@@ -108,7 +110,7 @@ func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Hea
 	last, _ := newest(backups, func(b Backup) bool { return b.State == retention.Failed || b.State == retention.Missing || b.Proven() })
 	h := Health{}
 	if anyProven {
-		h.Proven = verified.Created
+		h.Proven, h.Last = verified.Created, verified.Name
 	}
 	late := ""
 	if !of.rests() {
