@@ -148,8 +148,10 @@ func TestRemovalHoldsEvictions(t *testing.T) {
 	evicting(nil)
 	f.succeeds(removal)
 	mustStay("with the removal", 3)
-	f.succeeds(repair)
-	mustStay("while the removed member is ready", 3)
+	_, sight := f.look()
+	if i := slices.IndexFunc(sight.Observation.Objects, func(o plan.Object) bool { return o.State != plan.ObjectCurrent }); i >= 0 {
+		t.Errorf("while the removed member is ready, %+v is to be repaired", sight.Observation.Objects[i])
+	}
 
 	pod := f.pod(2)
 	pod.Status.Conditions = nil

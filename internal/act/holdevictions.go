@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/etcd"
@@ -15,19 +14,16 @@ import (
 // holdEvictions keeps a drain from taking the quorum that remains when a ready voter is removed. The budget counts
 // that voter's pod until it is not ready, so one more must stay. The observer asks for the same after the removal.
 func (a *Actor) holdEvictions(ctx context.Context, s *Situation, leaving etcd.MemberName, remaining int) error {
-	if !resource.Available(s.Pods[leaving]) {
+	raised := resource.BudgetForRemoval(s.Wanted, remaining)
+	if raised == nil || !resource.Available(s.Pods[leaving]) {
 		return nil
 	}
-	budget := &policyv1.PodDisruptionBudget{}
-	if found, err := a.found(ctx, client.ObjectKeyFromObject(s.Cluster), budget); err != nil || !found {
-		return err
+	if err := a.applyOne(ctx, s.Cluster, raised); err != nil {
+		return fmt.Errorf("raise the PodDisruptionBudget before %s is removed: %w", leaving, err)
 	}
-	if needed := etcd.Quorum(remaining) + 1; budget.Spec.MinAvailable == nil || budget.Spec.MinAvailable.IntValue() < needed {
-		base := budget.DeepCopy()
-		budget.Spec.MinAvailable, budget.Spec.MaxUnavailable = new(intstr.FromInt(needed)), nil
-		if err := a.patch(ctx, base, budget); err != nil {
-			return fmt.Errorf("raise the PodDisruptionBudget before %s is removed: %w", leaving, err)
-		}
+	budget := &policyv1.PodDisruptionBudget{}
+	if _, err := a.found(ctx, client.ObjectKeyFromObject(raised), budget); err != nil {
+		return err
 	}
 	// An eviction that was allowed before shows in the budget first, and then in its pod.
 	for name, seen := range s.Pods {

@@ -38,7 +38,7 @@ func quorumLoss(w *world) *Decision {
 	if w.Waking && !hindered && len(absent) > 0 {
 		return wait(ReasonWaking, fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", whys(absent)))
 	}
-	message := fmt.Sprintf("No quorum of members answers (%s). Until one does, Quorate restarts, removes and deletes nothing.", strings.TrimSuffix(w.Etcd.Error, "."))
+	message := fmt.Sprintf("No quorum of members answers (%s). Until one does, Quorate restarts and removes no member, and deletes no data.", strings.TrimSuffix(w.Etcd.Error, "."))
 	if len(absent) > 0 {
 		message += " Waiting for " + whys(absent) + "."
 	}

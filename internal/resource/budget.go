@@ -39,3 +39,17 @@ func Available(pod *corev1.Pod) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
 }
+
+// BudgetForRemoval is the budget among a cluster's objects, as it shall be once a ready member is
+// removed and so many voters remain. It is nil where there is none.
+func BudgetForRemoval(objects []Object, remaining int) *policyv1.PodDisruptionBudget {
+	for _, o := range objects {
+		if budget, ok := o.(*policyv1.PodDisruptionBudget); ok {
+			budget = budget.DeepCopy()
+			budget.Spec.MinAvailable = new(intstr.FromInt(max(budget.Spec.MinAvailable.IntValue(), etcd.Quorum(remaining)+1)))
+			budget.Annotations = nil
+			return seal(budget)
+		}
+	}
+	return nil
+}
