@@ -5,6 +5,6 @@ package etcd
 const (
 	// LargePieces is the gRPC metadata by which a client asks. Plain etcd ignores it.
 	LargePieces = "quorate-large-pieces"
-	// MaxPiece is the size of a large message at most, in bytes. Larger ones take memory and gain no speed.
+	// MaxPiece is the size of a large message at most, in bytes. With 1 MiB a backup is faster, and its Job takes 7 MiB more.
 	MaxPiece = 256 << 10
 )
