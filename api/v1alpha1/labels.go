@@ -68,6 +68,9 @@ const (
 	// AnnotationWithdrawn, on a member pod: since when it is out of the client
 	// Service, in RFC 3339 form with fractions of a second.
 	AnnotationWithdrawn = GroupName + "/withdrawn"
+	// AnnotationFormerPods, on a StatefulSet: pods of an earlier StatefulSet that still have
+	// the names of its own.
+	AnnotationFormerPods = GroupName + "/former-pods"
 	// AnnotationAppliedHash, on an owned object: a hash of what was applied.
 	AnnotationAppliedHash = GroupName + "/applied-hash"
 )

@@ -36,8 +36,13 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, live *a
 	s.Pods = map[etcd.MemberName]*corev1.Pod{}
 	s.Claims = map[etcd.MemberName]*corev1.PersistentVolumeClaim{}
 	for i := range pods.Items {
-		if n, ok := ordinal(pods.Items[i].Name, c.Name+"-"); ok && accepted(&pods.Items[i], live) {
-			s.Pods[memberName(c, n)] = &pods.Items[i]
+		pod := &pods.Items[i]
+		n, ok := ordinal(pod.Name, c.Name+"-")
+		if ok && accepted(pod, live) {
+			s.Pods[memberName(c, n)] = pod
+		}
+		if ok && ofFormerSet(pod, live) {
+			s.formerPods = append(s.formerPods, pod.Name)
 		}
 	}
 	s.Restored = c.Status.Restored
@@ -124,6 +129,14 @@ func (o *Observer) unlabelledPods(ctx context.Context, c *v1alpha1.EtcdCluster, 
 		}
 	}
 	return nil
+}
+
+// ofFormerSet reports whether a pod has a name that the live StatefulSet needs, and will never be adopted by it.
+func ofFormerSet(pod *corev1.Pod, live *appsv1.StatefulSet) bool {
+	if metav1.GetControllerOf(pod) == nil {
+		return pod.DeletionTimestamp != nil
+	}
+	return live == nil || !metav1.IsControlledBy(pod, live)
 }
 
 // accepted reports whether a pod is one of the live StatefulSet's, or of none

@@ -72,6 +72,7 @@ func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus
 func (s *Sight) present(live *appsv1.StatefulSet) resource.Present {
 	p := resource.Present{
 		StatefulSet: live,
+		FormerPods:  s.formerPods,
 		Formed:      s.Observation.Remembers(),
 		Replicas:    s.pods(),
 		Voters:      s.voters(),

@@ -103,6 +103,8 @@ type Sight struct {
 	// set is the StatefulSet of the cluster's name, whoever owns it; nil when
 	// there is none.
 	set *appsv1.StatefulSet
+	// formerPods are those of an earlier StatefulSet that are yet to go.
+	formerPods []string
 	// Expires is until when former volumes are kept, the first of them; zero: none is.
 	Expires time.Time
 	// NextCheck is when certificates want to be looked at again; zero: never.

@@ -30,6 +30,8 @@ type Present struct {
 	StatefulSet *appsv1.StatefulSet
 	// Pods are those of the members.
 	Pods []*corev1.Pod
+	// FormerPods are those of an earlier StatefulSet that are yet to go.
+	FormerPods []string
 	// Formed: the cluster was ever formed.
 	Formed bool
 	// Replicas is how many pods a StatefulSet runs that is made anew. One that
@@ -97,6 +99,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 	}
 	i := slices.IndexFunc(out.Objects, func(o Object) bool { _, ok := o.(*appsv1.StatefulSet); return ok })
 	want := out.Objects[i].(*appsv1.StatefulSet)
+	noteFormerPods(want, p.FormerPods)
 	fitting := in.fitting(p.Smallest, p.held(""))
 	want.Spec.Template = podTemplate(fitting)
 	if p.StatefulSet != nil {

@@ -1,9 +1,14 @@
 package resource
 
 import (
+	"slices"
+	"strings"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // revisionHistory is short: a rollback is a change of the spec.
@@ -34,6 +39,14 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 			Template:             podTemplate(in),
 		},
 	})
+}
+
+// noteFormerPods makes a StatefulSet change when one of these pods has gone, which wakes its controller. That fails to
+// create a pod whose name is taken, and is not told when the name is free: it would try again after up to 16 minutes.
+func noteFormerPods(set *appsv1.StatefulSet, pods []string) {
+	if len(pods) > 0 {
+		metav1.SetMetaDataAnnotation(&set.ObjectMeta, v1alpha1.AnnotationFormerPods, strings.Join(slices.Sorted(slices.Values(pods)), ","))
+	}
 }
 
 // claimTemplates is immutable in a live StatefulSet. Nothing that a new

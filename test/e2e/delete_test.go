@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -20,6 +22,31 @@ func TestDelete(t *testing.T) {
 	t.Parallel()
 	t.Run("retain", deleteRetains)
 	t.Run("delete", deleteDeletes)
+	t.Run("applied again at once", appliedAgainAtOnce)
+}
+
+// The new StatefulSet cannot create its pod while the old one ends. Each failure doubles the time until it tries again.
+func appliedAgainAtOnce(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	c := s.readyEtcd("demo", 1)
+	keys := c.write("before", 5)
+	hold := func(finalizers string) {
+		kubectl(t, "-n", s.name, "patch", "pod", c.member(0), "--type=merge", "-p", `{"metadata":{"finalizers":`+finalizers+`}}`)
+	}
+	hold(`["quorate.dev/test"]`)
+	kubectl(t, "-n", s.name, "delete", "etcd", c.name)
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: s.name, Name: c.name}}
+	s.gone(set)
+	c = s.etcd("demo", 1)
+	for n := range 40 {
+		eventually(t, medium, "the new StatefulSet is made to try again", func(ctx context.Context) error {
+			return world.Patch(ctx, set, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{"try":"%d"}}}`, n)))
+		})
+	}
+	hold("null")
+	c.waitReady()
+	keys.verify()
 }
 
 func deleteRetains(t *testing.T) {
