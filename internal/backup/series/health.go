@@ -107,14 +107,15 @@ func latest(a, b time.Time) time.Time {
 func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Health {
 	backups = staying(backups)
 	verified, anyProven := newest(backups, Backup.Proven)
-	last, _ := newest(backups, func(b Backup) bool { return b.State == retention.Failed || b.State == retention.Missing || b.Proven() })
+	maker := makers(backups, sources)
+	last := lastEnded(backups, sources, maker)
 	h := Health{}
 	if anyProven {
 		h.Proven, h.Last = verified.Created, verified.Name
 	}
 	late := ""
 	if !of.rests() {
-		h.Until, late = due(sources, backups)
+		h.Until, late = due(sources, backups, maker)
 	}
 	switch {
 	case last.State == retention.Failed:
@@ -139,10 +140,24 @@ func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Hea
 	return h
 }
 
+// lastEnded is the newest backup that has ended, unless the last one of a schedule is bad. That stands until
+// this schedule, or a person, makes a good one: another schedule may write to another store.
+func lastEnded(backups []Backup, sources []Source, maker map[string]string) Backup {
+	ended := func(b Backup) bool { return b.State == retention.Failed || b.State == retention.Missing || b.Proven() }
+	last, _ := newest(backups, ended)
+	for _, s := range sources {
+		own, ok := newest(backups, func(b Backup) bool { return ended(b) && maker[b.Name] == s.Name || b.Proven() && maker[b.Name] == "" })
+		if ok && s.Idle == "" && !own.Proven() && last.Proven() {
+			return own
+		}
+	}
+	return last
+}
+
 // due is when there should be another backup, and what to say of that then. What one schedule makes is not
 // what another one is to make, perhaps in another store.
-func due(sources []Source, backups []Backup) (at time.Time, late string) {
-	active, since, maker := false, time.Time{}, makers(backups, sources)
+func due(sources []Source, backups []Backup, maker map[string]string) (at time.Time, late string) {
+	active, since := false, time.Time{}
 	for _, s := range sources {
 		since = latest(since, s.Since)
 		if s.Idle != "" {
