@@ -59,8 +59,7 @@ func verdict(pod *corev1.Pod) (plan.Validation, string) {
 		case 0:
 			return plan.ValidationPassed, ""
 		case refusedCode, crashedCode:
-			message := strings.TrimSpace(end.Message)
-			return plan.ValidationFailed, strings.TrimPrefix(message[strings.LastIndexByte(message, '\n')+1:], "member: ")
+			return plan.ValidationFailed, cause(end.Message)
 		}
 		return "", ""
 	}
@@ -68,6 +67,16 @@ func verdict(pod *corev1.Pod) (plan.Validation, string) {
 		return "", ""
 	}
 	return plan.ValidationRuns, ""
+}
+
+// cause is the one line of a log that says why its process has ended. Other lines may have the value of a Secret.
+func cause(log string) (line string) {
+	for line = range strings.SplitSeq(strings.TrimSpace(log), "\n") {
+		if fatal, ok := strings.CutPrefix(line, "fatal error: "); ok { // of Go's runtime, before a stack trace
+			return fatal
+		}
+	}
+	return strings.TrimPrefix(line, "member: ")
 }
 
 // held says why a validating pod does not run.

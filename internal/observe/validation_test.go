@@ -32,3 +32,18 @@ func TestVerdict(t *testing.T) {
 		}
 	}
 }
+
+// Go's runtime names the cause before its stack trace. The line above it has the value, which may be of a Secret.
+func TestVerdictOfACrash(t *testing.T) {
+	t.Parallel()
+	end := &corev1.ContainerStateTerminated{
+		ExitCode: crashedCode,
+		Message:  "GOMEMLIMIT=secret\nfatal error: malformed GOMEMLIMIT\n\nruntime stack:\nruntime.rt0_go()\n\truntime/asm_amd64.s:373 +0x123\n",
+	}
+	pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
+		Name: resource.ContainerName, State: corev1.ContainerState{Terminated: end},
+	}}}}
+	if _, got := verdict(pod); got != "malformed GOMEMLIMIT" {
+		t.Errorf("it says %q", got)
+	}
+}

@@ -76,7 +76,11 @@ func (w *world) unvalidated() *Decision {
 	}
 	switch {
 	case t.Validation == ValidationFailed:
-		return blocked(ReasonBadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct spec.etcd. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), goOn))
+		fields := "spec.etcd"
+		if strings.Contains(t.Changes, "spec.podTemplate.env") {
+			fields = "spec.podTemplate.env or spec.etcd"
+		}
+		return blocked(ReasonBadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct %s. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), fields, goOn))
 	case t.Trouble != nil:
 		return blocked(t.Trouble.Reason, fmt.Sprintf("Quorate cannot check whether etcd %s accepts the new spec (%s). The check does not start: %s. If the change is the cause, correct or revert it. %s", w.Version, t.Changes, strings.TrimSuffix(t.Trouble.Message, "."), goOn))
 	case t.Validation == ValidationRuns:
