@@ -57,7 +57,15 @@ func blind(w *world) *Decision {
 	if !w.formed() && !w.TLSDisabled { // a new object on old volumes, which no agent can be asked about
 		advice = fmt.Sprintf("If these volumes are of a cluster with spec.tls.disabled, it never had authorities for TLS, and nothing is lost. %s with spec.tls.disabled: true. If the cluster had TLS: %s", applyAgain, advice)
 	}
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. Running members keep serving, but the operator cannot reach them. %s", Quoted(w.Certificates.LostAuthorities), advice))
+	return blocked(ReasonAuthorityLost, fmt.Sprintf("The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. %s %s", Quoted(w.Certificates.LostAuthorities), w.keepServing("the operator cannot reach them"), advice))
+}
+
+// keepServing says that running members serve, and what they lack; or that there are none.
+func (w *world) keepServing(but string) string {
+	if !slices.ContainsFunc(w.Members, func(m Member) bool { return m.Pod == PodRunning }) {
+		return "No member runs."
+	}
+	return fmt.Sprintf("Running members keep serving, but %s.", but)
 }
 
 // missingCertificates keeps members running that could not start again, and says so: nothing below is done that
@@ -66,7 +74,7 @@ func missingCertificates(w *world) *Decision {
 	if !w.Certificates.Unsigned || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() {
 		return nil
 	}
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. Running members keep serving, but none could start again: none is restarted, added or replaced. %s", Quoted(w.Certificates.LostAuthorities), renewalAdvice))
+	return blocked(ReasonAuthorityLost, fmt.Sprintf("The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s", Quoted(w.Certificates.LostAuthorities), w.keepServing("none could start again: none is restarted, added or replaced"), renewalAdvice))
 }
 
 // lostAuthorities says that an authority is lost, which only a person can fix.

@@ -75,7 +75,7 @@ func (w *world) declarable(entries []listedMember) string {
 		case s.at.hasForeignVolume():
 			then = " Its present volume belongs to another pod: give that back first."
 		case s.at.hangs(), s.at.refuses() && (s.at.Agent.Reason == memberapi.ReasonVolumeUnusable || s.at.Agent.Reason == memberapi.ReasonForeignData):
-		case s.at.Agent != nil || (s.at.Pod == PodPending || s.at.Pod == PodAbsent) && s.at.Trouble == nil:
+		case s.at.Agent != nil || s.at.Pod != PodRunning && s.at.Trouble == nil:
 			continue
 		}
 		ids = append(ids, fmt.Sprintf("etcd.quorate.dev/replace=%s for %s", s.entry.ID, s.at.Name))
