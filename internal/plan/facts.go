@@ -48,10 +48,21 @@ func (m Member) Healthy() bool {
 	return e != nil && e.Ready && m.Ready
 }
 
+// EntryOf finds a pod's member in the member list. One that runs is found by its ID: it votes
+// even where somebody has changed its peer URL.
+func (w *Observation) EntryOf(m Member) (etcd.Member, bool) {
+	if e := m.running(); e != nil {
+		if entry, listed := w.Etcd.Members.ByID(e.MemberID); listed {
+			return entry, true
+		}
+	}
+	return w.Etcd.Members.ByPeerURL(m.PeerURL)
+}
+
 // HealthyVoters counts the voters of the member list that serve.
 func (w *Observation) HealthyVoters() (count int) {
 	for _, m := range w.Members {
-		if entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL); listed && !entry.IsLearner && m.Healthy() {
+		if entry, listed := w.EntryOf(m); listed && !entry.IsLearner && m.Healthy() {
 			count++
 		}
 	}

@@ -7,6 +7,9 @@ func (w *world) remark(d Decision) Decision {
 	if d.Outcome == OutcomeAct {
 		return d
 	}
+	if d.Reason == ReasonPaused || d.Reason == ReasonWrongPeerURL { // they keep the rules from speaking that would tell it
+		d.Message = w.unhealthyVoters() + d.Message
+	}
 	if w.hibernatesLater() {
 		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
 	}
@@ -21,6 +24,15 @@ func (w *world) remark(d Decision) Decision {
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+way
 	}
 	return d
+}
+
+// unhealthyVoters says which voters of a quorum do not serve, and why; empty where all do.
+func (w *world) unhealthyVoters() string {
+	absent := keep(w.voters(), func(s listedMember) bool { return s.at != nil && !s.at.Healthy() && w.livesElsewhere(s) == nil })
+	if len(absent) == 0 || !w.HasQuorum(w.Record.ClusterID) {
+		return ""
+	}
+	return fmt.Sprintf("%d of %d voters are healthy. %s. ", w.HealthyVoters(), len(w.voters()), w.whyOutOfQuorum(absent))
 }
 
 // uselessReplace says why the annotation that declares a member lost has no effect; empty where it has one.

@@ -65,6 +65,7 @@ func (v View) Served() bool {
 	if v.unsettled() {
 		return false
 	}
+	atTheirURL := 0
 	for i, m := range o.Members {
 		if _, listed := o.Etcd.Members.ByPeerURL(m.PeerURL); !listed {
 			continue
@@ -72,8 +73,9 @@ func (v View) Served() bool {
 		if i >= v.Desired.Replicas || !v.fits(m.Claim) || m.Stale != "" || m.Adjust != "" || m.Adjusting != "" {
 			return false
 		}
+		atTheirURL++
 	}
-	return len(o.Etcd.Members.Voters()) == v.Desired.Replicas && o.HealthyVoters() == v.Desired.Replicas
+	return atTheirURL == v.Desired.Replicas && len(o.Etcd.Members.Voters()) == v.Desired.Replicas && o.HealthyVoters() == v.Desired.Replicas
 }
 
 // unsettled reports whether a change is open, or etcd does not serve as it should although it answers.
@@ -95,6 +97,9 @@ func (v View) fits(c *plan.Claim) bool {
 // are what `kubectl get` shows.
 func ready(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: statusOf(v.Served()), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
+	if wrong := v.neglected(); v.Decision.Reason == plan.ReasonPaused && !strings.Contains(c.Message, wrong) {
+		c.Message = wrong + ". " + c.Message
+	}
 	if v.Failure != "" {
 		c.Reason, c.Message = failure(v)
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
-// members lists the members by pod name, matched to the member list by peer
-// URL and never by position: those that the list shows, those that the spec
+// members lists the members by pod name, never by their position in the
+// member list: those that the list shows, those that the spec
 // asks for, and whatever else still has a pod or a claim.
 func members(v View) []v1alpha1.MemberStatus {
 	o := v.Observation
 	lead := leader(&o)
 	var list []v1alpha1.MemberStatus
 	for i, m := range o.Members {
-		entry, listed := o.Etcd.Members.ByPeerURL(m.PeerURL)
+		entry, listed := o.EntryOf(m)
 		wanted := i < v.Desired.Replicas
 		if !listed && !wanted && m.Pod == plan.PodAbsent && m.Claim == nil {
 			continue
