@@ -40,7 +40,7 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 		if b == nil {
 			return fmt.Errorf("%w: EtcdBackup %q was not observed", ErrNotYet, d.Backup)
 		}
-		if err := a.retire(ctx, b); client.IgnoreNotFound(err) != nil {
+		if err := a.retire(ctx, b, d.Because); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete EtcdBackup %q: %w", d.Backup, err)
 		}
 		return nil
@@ -56,9 +56,9 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 }
 
 // retire has the data of a backup deleted, and then the object; where the data stays,
-// the object alone.
-func (a *Actor) retire(ctx context.Context, b *v1alpha1.EtcdBackup) error {
-	if b.Spec.DeletionPolicy != v1alpha1.DeletionDelete {
+// the object alone. An outdated one has no data, and a Job that deletes would not start either.
+func (a *Actor) retire(ctx context.Context, b *v1alpha1.EtcdBackup, because series.Reason) error {
+	if b.Spec.DeletionPolicy != v1alpha1.DeletionDelete || because == series.ReasonTemplateChanged {
 		return a.Client.Delete(ctx, b, client.Preconditions{UID: &b.UID, ResourceVersion: &b.ResourceVersion})
 	}
 	asked := b.DeepCopy()

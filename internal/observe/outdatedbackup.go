@@ -1,13 +1,20 @@
 package observe
 
 import (
+	"context"
+	"fmt"
 	"slices"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // ofSpec are the reasons why a backup does not begin whose cause may be its own spec.
@@ -26,10 +33,34 @@ func waitingFor(b *v1alpha1.EtcdBackup) string {
 }
 
 // outdatedBackup reports whether a backup cannot begin as it is, and its schedule makes other ones by now.
-func outdatedBackup(b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule) bool {
+func (o *Observer) outdatedBackup(ctx context.Context, b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule) (bool, error) {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	if c == nil || c.ObservedGeneration != b.Generation || b.Status.StartedAt != nil || recordedOutcome(b) != "" {
-		return false
+	if c == nil || c.ObservedGeneration != b.Generation || recordedOutcome(b) != "" {
+		return false, nil
 	}
-	return slices.Contains(ofSpec, backup.Reason(c.Reason)) && !equality.Semantic.DeepEqual(b.Spec.BackupTemplate, s.Spec.Template.BackupTemplate)
+	if !slices.Contains(ofSpec, backup.Reason(c.Reason)) || equality.Semantic.DeepEqual(b.Spec.BackupTemplate, s.Spec.Template.BackupTemplate) {
+		return false, nil
+	}
+	return o.wroteNothing(ctx, b)
+}
+
+// wroteNothing reports whether no pod of a backup was ever on a node. What a node says of a pod may be late, so it is
+// no proof. The pods are read before their Job, which counts each one before it is gone.
+func (o *Observer) wroteNothing(ctx context.Context, b *v1alpha1.EtcdBackup) (bool, error) {
+	name, pods, job := resource.SaveJobName(b.Name), &corev1.PodList{}, &batchv1.Job{}
+	if err := o.Cached.List(ctx, pods, client.InNamespace(b.Namespace), client.MatchingLabels{batchv1.JobNameLabel: name}); err != nil {
+		return false, fmt.Errorf("list the pods of Job %q: %w", name, err)
+	}
+	switch err := o.Cached.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, job); {
+	case apierrors.IsNotFound(err):
+		return b.Status.StartedAt == nil, nil
+	case err != nil:
+		return false, fmt.Errorf("read Job %q: %w", name, err)
+	}
+	ended := int(job.Status.Failed + job.Status.Succeeded)
+	if uncounted := job.Status.UncountedTerminatedPods; uncounted != nil {
+		ended += len(uncounted.Failed) + len(uncounted.Succeeded)
+	}
+	scheduled := slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return p.Spec.NodeName != "" })
+	return string(job.UID) == b.Status.JobUID && ended == 0 && !scheduled, nil
 }

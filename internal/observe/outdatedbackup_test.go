@@ -3,7 +3,10 @@ package observe
 import (
 	"testing"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup"
@@ -20,7 +23,7 @@ func TestOutdatedBackup(t *testing.T) {
 		{name: "the name of the Secret was corrected", secret: "right", reason: backup.ReasonSecretInvalid, want: true},
 		{name: "the Secret is still to come", secret: "wrong", reason: backup.ReasonSecretInvalid},
 		{name: "it waits for a quorum", secret: "right", reason: backup.ReasonQuorumLost},
-		{name: "it has begun", secret: "right", reason: backup.ReasonPodTrouble, begun: true},
+		{name: "it has begun, and its Job is gone", secret: "right", reason: backup.ReasonPodTrouble, begun: true},
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
 		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.SecretName = "demo", "0 3 * * *", "wrong"
@@ -48,6 +51,41 @@ func TestWaitingBackup(t *testing.T) {
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason)}}
 		if got := oneOf(b, now).Waiting; got != want {
 			t.Errorf("%s: it waits for %q, want %q", reason, got, want)
+		}
+	}
+}
+
+// A backup whose Job is there may go only if no pod of it was ever on a node.
+func TestOutdatedBackupWithAJob(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*batchv1.Job, *corev1.Pod)
+		want   bool
+	}{
+		"no node takes its pod":  {func(*batchv1.Job, *corev1.Pod) {}, true},
+		"its pod is refused":     {func(_ *batchv1.Job, p *corev1.Pod) { p.Labels = nil }, true},
+		"its pod is on a node":   {change: func(_ *batchv1.Job, p *corev1.Pod) { p.Spec.NodeName = "node-1" }},
+		"an earlier pod failed":  {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Failed = 1 }},
+		"an earlier pod is done": {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Succeeded = 1 }},
+		"one is not counted yet": {change: func(j *batchv1.Job, _ *corev1.Pod) {
+			j.Status.UncountedTerminatedPods = &batchv1.UncountedTerminatedPods{Failed: []types.UID{"pod"}}
+		}},
+		"it is the second Job": {change: func(j *batchv1.Job, _ *corev1.Pod) { j.UID = "second" }},
+	} {
+		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
+		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.URL = "demo", "0 3 * * *", "volume://bakcups"
+		b := resource.ScheduledBackup(s, "nightly-202601010300")
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(backup.ReasonPodTrouble)}}
+		b.Status.StartedAt, b.Status.JobUID = new(metav1.NewTime(now)), "first"
+		job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SaveJobName(b.Name), UID: "first"}}
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
+		c.change(job, pod)
+		s.Spec.Template.Store.URL = "volume://backups"
+		sight, err := observer(nil, b, job, pod).Schedule(t.Context(), s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := sight.Observation.Backups[0].Outdated; got != c.want {
+			t.Errorf("%s: Outdated is %t", name, got)
 		}
 	}
 }

@@ -93,7 +93,9 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 		if !made || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
 			continue
 		}
-		one.Outdated = outdatedBackup(b, s)
+		if one.Outdated, err = o.outdatedBackup(ctx, b, s); err != nil {
+			return nil, err
+		}
 		sight.Backups[b.Name] = b
 		seen.Backups = append(seen.Backups, one)
 		if protects(b, cluster) {
