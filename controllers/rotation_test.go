@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/observe"
 	"github.com/quorate/quorate/internal/pki"
 )
 
@@ -78,4 +79,34 @@ func (f *formed) stage(rotation string) pki.Stage {
 	return sight.PKI.Stage(map[pki.Kind]pki.Content{
 		pki.PeerCA: f.content(pki.PeerCA), pki.ClientCA: f.content(pki.ClientCA), pki.ControlCA: f.content(pki.ControlCA),
 	}, rotation)
+}
+
+// An annotation that stays after its rotation does not ask for another one when all authorities are lost.
+func TestOldAnnotationReplacesNoLostAuthority(t *testing.T) {
+	t.Parallel()
+	f := newFormed(t, 1, nil)
+	f.Observer.Secrets = observe.NewSecrets(f.Observer.Live, 0)
+	f.mounts()
+	annotate := func(word string) *v1alpha1.EtcdCluster {
+		c := fresh(t, f.c)
+		c.Annotations = map[string]string{v1alpha1.AnnotationRotateCA: word}
+		update(t, c)
+		return f.settle(t, c)
+	}
+	var authorities []*corev1.Secret
+	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
+		secret := getAs[corev1.Secret](t, keyIn(f.c, kind.SecretName(f.c.Name)))
+		secret.Data[pki.KeyRotation] = []byte("one")
+		update(t, secret)
+		authorities = append(authorities, secret)
+	}
+	annotate("one")
+	for _, secret := range authorities {
+		remove(t, secret)
+	}
+	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCertificateAuthorityLost, "a new word")
+	annotate("two")
+	if got := f.stage("two"); got != pki.Announced {
+		t.Errorf("with a new word the stage is %s", got)
+	}
 }

@@ -72,6 +72,12 @@ type EtcdClusterStatus struct {
 	// +optional
 	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
 
+	// The value of the annotation etcd.quorate.dev/rotate-ca, once the certificate
+	// authorities were replaced for it. If they are lost later, only another value replaces them.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	CompletedCARotation string `json:"completedCARotation,omitempty"`
+
 	// The operator that manages this cluster, as namespace/name. Other operators
 	// leave it alone.
 	// +kubebuilder:validation:MaxLength=317

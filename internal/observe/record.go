@@ -10,7 +10,7 @@ import (
 
 // record reads what the operator wrote down.
 func record(c *v1alpha1.EtcdCluster) plan.Record {
-	r := plan.Record{Operator: c.Status.Operator, ClusterID: clusterID(c.Status.ClusterID)}
+	r := plan.Record{Operator: c.Status.Operator, ClusterID: clusterID(c.Status.ClusterID), CompletedRotation: c.Status.CompletedCARotation}
 	if b := c.Status.Bootstrap; b != nil {
 		r.Bootstrap = &plan.Bootstrap{Token: b.Token, Discarding: b.Discarding}
 		if b.Restore != nil {

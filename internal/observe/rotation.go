@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/pki"
 	"github.com/quorate/quorate/internal/plan"
@@ -13,7 +14,9 @@ import (
 // rotation finds the replacement of authorities that is under way, or wanted: by
 // a person, or because one of them becomes old.
 func (o *Observer) rotation(c *v1alpha1.EtcdCluster, s *Sight, a pki.Assessment) {
-	name := rotationName(s, strings.TrimSpace(c.Annotations[v1alpha1.AnnotationRotateCA]), a)
+	asked := strings.TrimSpace(c.Annotations[v1alpha1.AnnotationRotateCA])
+	s.recordRotation(asked)
+	name := rotationName(s, asked, a)
 	if name == "" {
 		return
 	}
@@ -30,6 +33,19 @@ func (o *Observer) rotation(c *v1alpha1.EtcdCluster, s *Sight, a pki.Assessment)
 	s.Observation.Certificates.Rotation = r
 }
 
+// maxRotationName is what status.completedCARotation holds.
+const maxRotationName = 253
+
+// recordRotation keeps that the annotation was obeyed, for as long as it stays: the Secrets that say so can be lost.
+func (s *Sight) recordRotation(asked string) {
+	switch done, word := &s.Observation.Record.CompletedRotation, bounds.Cut(asked, maxRotationName); {
+	case s.PKI.Begun(s.Secrets) == "" && s.PKI.Obeyed(s.Secrets, asked):
+		*done = word
+	case *done != word:
+		*done = ""
+	}
+}
+
 // rotationName is the rotation to go on with or to begin, or else the last that
 // was asked for; empty when there is none. One that has begun comes first, whatever has
 // become of the annotation. An annotation that stays is obeyed once.
@@ -37,7 +53,8 @@ func rotationName(s *Sight, asked string, a pki.Assessment) string {
 	if begun := s.PKI.Begun(s.Secrets); begun != "" {
 		return begun
 	}
-	if asked != "" && !s.PKI.Obeyed(s.Secrets, asked) {
+	lostSince := s.Observation.Record.CompletedRotation != "" && len(s.Observation.Certificates.LostAuthorities) > 0
+	if asked != "" && !s.PKI.Obeyed(s.Secrets, asked) && !lostSince {
 		return asked
 	}
 	for _, r := range a.With(pki.RenewDue) {

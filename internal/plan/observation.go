@@ -99,6 +99,8 @@ type Record struct {
 	Joining *Joining
 	// Outvoted is what Observation.Outvoted gave in the last pass.
 	Outvoted []etcd.MemberID
+	// CompletedRotation is the value of the annotation for which the authorities were replaced.
+	CompletedRotation string
 	// Epoch says which of its sets of volumes the cluster lives on; the first is 1.
 	Epoch int
 	// Restore is the restore that is carried out, or was the last one.

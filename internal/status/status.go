@@ -30,11 +30,12 @@ type View struct {
 // stay as they are keep their transition times from before.
 func Of(v View, before []metav1.Condition, now metav1.Time) v1alpha1.EtcdClusterStatus {
 	s := v1alpha1.EtcdClusterStatus{
-		ObservedGeneration: v.Generation,
-		Selector:           v.Selector,
-		ServiceName:        v.ServiceName,
-		Members:            members(v),
-		Version:            version(v.Observation),
+		ObservedGeneration:  v.Generation,
+		Selector:            v.Selector,
+		ServiceName:         v.ServiceName,
+		Members:             members(v),
+		Version:             version(v.Observation),
+		CompletedCARotation: v.Observation.Record.CompletedRotation,
 	}
 	for _, m := range v.Observation.Members {
 		if m.Pod != plan.PodAbsent {

@@ -555,6 +555,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clusterID
       type:
         scalar: string
+    - name: completedCARotation
+      type:
+        scalar: string
     - name: conditions
       type:
         list:

@@ -2893,6 +2893,12 @@ spec:
                   formed, and never changed but by a restore.
                 maxLength: 32
                 type: string
+              completedCARotation:
+                description: |-
+                  The value of the annotation etcd.quorate.dev/rotate-ca, once the certificate
+                  authorities were replaced for it. If they are lost later, only another value replaces them.
+                maxLength: 253
+                type: string
               conditions:
                 description: |-
                   The cluster's condition: Ready, QuorumAvailable, Progressing, Stalled,

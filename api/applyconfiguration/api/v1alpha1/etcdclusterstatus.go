@@ -39,6 +39,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// IDs of the members whose data differed from that of a majority, until a later
 	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
 	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
+	// The value of the annotation etcd.quorate.dev/rotate-ca, once the certificate
+	// authorities were replaced for it. If they are lost later, only another value replaces them.
+	CompletedCARotation *string `json:"completedCARotation,omitempty"`
 	// The operator that manages this cluster, as namespace/name. Other operators
 	// leave it alone.
 	Operator *string `json:"operator,omitempty"`
@@ -175,6 +178,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithOutvotedMembers(values ...stri
 	for i := range values {
 		b.OutvotedMembers = append(b.OutvotedMembers, values[i])
 	}
+	return b
+}
+
+// WithCompletedCARotation sets the CompletedCARotation field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the CompletedCARotation field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithCompletedCARotation(value string) *EtcdClusterStatusApplyConfiguration {
+	b.CompletedCARotation = &value
 	return b
 }
 
