@@ -166,34 +166,12 @@ func (o *Observer) pendingPod(ctx context.Context, pod *corev1.Pod) (*plan.Troub
 	if trouble, err := o.lostNode(ctx, pod); trouble != nil || err != nil {
 		return trouble, err
 	}
-	if memberStarted(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
-		return nil, nil
-	}
-	message, err := o.warning(ctx, pod, "Pod", setUpFailed)
-	if err != nil || message == "" {
-		return nil, err
-	}
-	if strings.Contains(message, "secret") {
-		o.Secrets.forgetAll(pod.Namespace) // what a node does not find may have been deleted since it was read
-	}
-	return &plan.Trouble{
-		Reason: plan.ReasonMountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, "."),
-		Passing: o.Now().Sub(pod.CreationTimestamp.Time) < mountPatience,
-	}, nil
-}
-
-// setUpFailed reports whether an Event says that a node cannot give a pod its volumes or its network.
-func setUpFailed(e corev1.Event) bool {
-	return e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" || e.Reason == "FailedCreatePodSandBox"
+	return o.failedSetUp(ctx, pod)
 }
 
 // nodePatience is how long a node may take to come for a pod: those who add nodes by need
 // have one within minutes.
 const nodePatience = 5 * time.Minute
-
-// mountPatience is how long a node may fail to mount a volume or a Secret: what it lacks may be
-// made by then, and it tries again every minute or two.
-const mountPatience = 2 * time.Minute
 
 func (o *Observer) unscheduled(pod *corev1.Pod) *plan.Trouble {
 	trouble := unscheduled(pod)

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // TestUnscheduled: a node may be on its way for some minutes.
@@ -116,6 +117,37 @@ func TestUnschedulableOnCordonedNode(t *testing.T) {
 		}}}
 		if got := unscheduled(pod).Message; strings.Contains(got, "kubectl uncordon") != uncordon {
 			t.Errorf("want advice to uncordon: %t, got: %s", uncordon, got)
+		}
+	}
+}
+
+// TestMountFailsAfterANodesRestart: the pod has run, and its disk is not there any more.
+func TestMountFailsAfterANodesRestart(t *testing.T) {
+	t.Parallel()
+	ago := func(d time.Duration) metav1.Time { return metav1.NewTime(now.Add(-d)) }
+	for name, c := range map[string]struct {
+		sandbox         corev1.ConditionStatus
+		restart, failed time.Duration
+		told, passing   bool
+	}{
+		"just now":                {corev1.ConditionFalse, time.Minute, time.Second, true, true},
+		"for long":                {corev1.ConditionFalse, 5 * time.Minute, time.Second, true, false},
+		"only before the restart": {corev1.ConditionFalse, time.Minute, time.Hour, false, false},
+		"mounted since":           {corev1.ConditionTrue, time.Minute, time.Second, false, false},
+	} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-1", CreationTimestamp: ago(time.Hour)}, Status: corev1.PodStatus{
+			Conditions: []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: c.sandbox, LastTransitionTime: ago(c.restart)}},
+			ContainerStatuses: []corev1.ContainerStatus{{
+				Name: resource.ContainerName, LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}},
+			}},
+		}}
+		event := &corev1.Event{
+			ObjectMeta: metav1.ObjectMeta{Name: "event"}, InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: pod.Name},
+			Reason: "FailedMount", Message: "path does not exist", LastTimestamp: ago(c.failed),
+		}
+		trouble, err := observer(nil, event).failedSetUp(t.Context(), pod)
+		if err != nil || (trouble != nil) != c.told || c.told && (trouble.Reason != plan.ReasonMountFailed || trouble.Passing != c.passing) {
+			t.Errorf("%s: %+v, %v", name, trouble, err)
 		}
 	}
 }
