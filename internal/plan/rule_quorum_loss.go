@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,7 +31,7 @@ func quorumLoss(w *world) *Decision {
 		}
 		return blocked(ReasonVolumesCopied, message)
 	}
-	if d := w.lostForGood(present); d != nil {
+	if d := cmp.Or(w.lostForGood(present), w.votersElsewhere(present)); d != nil {
 		return d
 	}
 	absent := keep(present, func(m Member) bool { return !m.Healthy() })
@@ -124,6 +125,17 @@ func (w *world) lostForGood(present []Member) *Decision {
 		advice = "restore a backup: apply an EtcdRestore with source backup (docs/restore.md)"
 	}
 	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s (%s). If you still have the volumes with their data, bind them to the PVCs again. If not, %s. Until then, Quorate changes nothing.%s", len(gone), len(present), without, whys(gone), advice, f.warning()))
+}
+
+// votersElsewhere says that all pods are up, and that a quorum needs voters that are none of them. Somebody has added
+// these by hand, or Kubernetes was restored from a backup of before a scale-out.
+func (w *world) votersElsewhere(present []Member) *Decision {
+	f := w.surveyMembers(nil)
+	elsewhere := f.foreign.Voters()
+	if len(elsewhere) == 0 || len(f.enough()) > 0 || slices.ContainsFunc(present, func(m Member) bool { return !leaderless(m) || m.hangs() }) {
+		return nil
+	}
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. If they will never run again, apply an EtcdRestore with source survivor that names them in spec.lostMembers (docs/lost-quorum.md). Until then, Quorate changes nothing.", strings.Join(collect(elsewhere, noPod), "; ")))
 }
 
 // emptied reports whether a member holds no data that could ever take part again. Of one that does not

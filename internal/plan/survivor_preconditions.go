@@ -51,6 +51,10 @@ func (w *world) quorumThere(f survey) *Decision {
 	return nil
 }
 
+func noPod(m etcd.Member) string {
+	return fmt.Sprintf("member ID %s at %s: it is no pod of this cluster", m.ID, strings.Join(m.PeerURLs, ", "))
+}
+
 // unproven says of whom it is not known that they are lost, and how a person says so.
 func (w *world) unproven(f survey, restore string) *Decision {
 	var parts []string
@@ -62,7 +66,7 @@ func (w *world) unproven(f survey, restore string) *Decision {
 		comes = comes && one.Pod != PodRunning && one.Trouble == nil
 	}
 	for _, s := range f.foreign {
-		parts = append(parts, fmt.Sprintf("member ID %s at %s: it is no pod of this cluster", s.ID, strings.Join(s.PeerURLs, ", ")))
+		parts = append(parts, noPod(s))
 		lost = append(lost, s.ID)
 	}
 	if len(f.holders) == 0 {

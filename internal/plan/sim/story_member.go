@@ -30,6 +30,7 @@ type toldPod struct {
 
 	silent, stale, adjust, adjusting string
 	outdated, hangs, emptied, early  bool
+	alone                            bool
 	trust                            plan.Trust
 	trouble, next                    *plan.Trouble
 	// says is why etcd does not run.
@@ -116,6 +117,7 @@ func (s *Story) podWords(i int) words {
 	return words{
 		"silent":    &p.silent,    // why the operator does not reach its agent
 		"hangs":     &p.hangs,     // its disk does not answer
+		"alone":     &p.alone,     // it finds no leader
 		"behind":    &p.behind,    // it lags behind the leader, until: caughtup
 		"stays":     &p.stays,     // if it is deleted, until: stopped
 		"outdated":  &p.outdated,  // it follows an older template

@@ -78,7 +78,7 @@ func (s *Story) overlayMember(i int, m *plan.Member) {
 	}
 	m.Node, m.Cordoned, m.Adjust, m.Adjusting = t.host, t.cordoned, p.adjust, p.adjusting
 	m.Stale, m.Trust, m.Trouble = cmp.Or(p.stale, m.Stale), cmp.Or(p.trust, m.Trust), cmp.Or(p.trouble, m.Trouble)
-	m.Outdated, m.Ready = m.Outdated || p.outdated, m.Ready && !p.hangs
+	m.Outdated, m.Ready = m.Outdated || p.outdated, m.Ready && !p.hangs && !p.alone
 	m.AgentError, m.Loss = reword(m.AgentError, p.silent), reword(m.Loss, v.evidence)
 	if c := m.Claim; c != nil {
 		c.ByHand, c.Growable, c.Growing = v.byHand, !v.cannotGrow, cmp.Or(v.growing, c.Growing)
@@ -125,8 +125,8 @@ func (s *Story) overlayEtcd(i int, r *memberapi.Report) {
 	e := r.Etcd
 	e.Version, e.Storage, e.Downgrade = s.releases.cluster, lineOf(s.releases.cluster), s.releases.downgrade
 	s.keys.report(i, &s.members[i].volume, e)
-	if s.members[i].pod.hangs {
-		e.Stalled, e.Leader, e.Ready, r.Listed = true, 0, false, s.w.list(true).Members
+	if p := s.members[i].pod; p.hangs || p.alone {
+		e.Stalled, e.Leader, e.Ready, r.Listed = p.hangs, 0, false, s.w.list(true).Members
 	}
 }
 
