@@ -1,12 +1,15 @@
 package controllers
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
 
 	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -158,6 +161,26 @@ func TestRemovalHoldsEvictions(t *testing.T) {
 	updateStatus(t, pod)
 	f.succeeds(repair)
 	mustStay("afterwards", 2)
+}
+
+// A common policy refuses a budget that allows no eviction. A member must still be replaceable.
+func TestRemovalWhereTheBudgetMayNotRise(t *testing.T) {
+	t.Parallel()
+	f := newFormed(t, 3, nil)
+	removal := plan.RemoveMember{Name: "demo-2", ID: 0xa2}
+	answer := func(failure error) {
+		f.before = func(verb string, _ runtime.Object) error {
+			if verb == "apply" {
+				return failure
+			}
+			return nil
+		}
+	}
+	answer(apierrors.NewServiceUnavailable("try again"))
+	f.refuses(removal, "raise the PodDisruptionBudget")
+
+	answer(apierrors.NewForbidden(policyv1.Resource("poddisruptionbudgets"), "demo", errors.New("it must allow one eviction")))
+	f.succeeds(removal)
 }
 
 // An eviction comes between the operator's last look and the removal.

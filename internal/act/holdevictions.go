@@ -5,7 +5,9 @@ import (
 	"fmt"
 
 	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/resource"
@@ -18,7 +20,11 @@ func (a *Actor) holdEvictions(ctx context.Context, s *Situation, leaving etcd.Me
 	if raised == nil || !resource.Available(s.Pods[leaving]) {
 		return nil
 	}
-	if err := a.applyOne(ctx, s.Cluster, raised); err != nil {
+	switch err := a.applyOne(ctx, s.Cluster, raised); {
+	case apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
+		// Policies often refuse a budget that allows no eviction. To wait would keep a corrupt member for ever.
+		log.FromContext(ctx).Info("the PodDisruptionBudget may not be raised for a removal", "member", leaving, "cause", err.Error())
+	case err != nil:
 		return fmt.Errorf("raise the PodDisruptionBudget before %s is removed: %w", leaving, err)
 	}
 	budget := &policyv1.PodDisruptionBudget{}
