@@ -33,7 +33,7 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, live *a
 	if err := o.Cached.List(ctx, claims, selector...); err != nil {
 		return fmt.Errorf("list claims of %s: %w", c.Name, err)
 	}
-	s.Pods = map[etcd.MemberName]*corev1.Pod{}
+	s.Pods, s.formerPods = map[etcd.MemberName]*corev1.Pod{}, map[string]*corev1.Pod{}
 	s.Claims = map[etcd.MemberName]*corev1.PersistentVolumeClaim{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
@@ -42,7 +42,7 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, live *a
 			s.Pods[memberName(c, n)] = pod
 		}
 		if ok && ofFormerSet(pod, live) {
-			s.formerPods = append(s.formerPods, pod.Name)
+			s.formerPods[pod.Name] = pod
 		}
 	}
 	s.Restored = c.Status.Restored
@@ -129,14 +129,6 @@ func (o *Observer) unlabelledPods(ctx context.Context, c *v1alpha1.EtcdCluster, 
 		}
 	}
 	return nil
-}
-
-// ofFormerSet reports whether a pod has a name that the live StatefulSet needs, and will never be adopted by it.
-func ofFormerSet(pod *corev1.Pod, live *appsv1.StatefulSet) bool {
-	if metav1.GetControllerOf(pod) == nil {
-		return pod.DeletionTimestamp != nil
-	}
-	return live == nil || !metav1.IsControlledBy(pod, live)
 }
 
 // accepted reports whether a pod is one of the live StatefulSet's, or of none

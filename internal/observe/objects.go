@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -72,7 +73,7 @@ func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus
 func (s *Sight) present(live *appsv1.StatefulSet) resource.Present {
 	p := resource.Present{
 		StatefulSet: live,
-		FormerPods:  s.formerPods,
+		FormerPods:  slices.Collect(maps.Keys(s.formerPods)),
 		Formed:      s.Observation.Remembers(),
 		Replicas:    s.pods(),
 		Voters:      s.voters(),

@@ -104,7 +104,7 @@ type Sight struct {
 	// there is none.
 	set *appsv1.StatefulSet
 	// formerPods are those of an earlier StatefulSet that are yet to go.
-	formerPods []string
+	formerPods map[string]*corev1.Pod
 	// Expires is until when former volumes are kept, the first of them; zero: none is.
 	Expires time.Time
 	// NextCheck is when certificates want to be looked at again; zero: never.

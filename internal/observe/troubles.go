@@ -45,6 +45,9 @@ func (o *Observer) trouble(ctx context.Context, live *appsv1.StatefulSet, s *Sig
 		if o.Now().Sub(live.CreationTimestamp.Time) < patience {
 			return nil, nil
 		}
+		if trouble := o.stuckFormerPod(s.formerPods[string(m.Name)]); trouble != nil {
+			return trouble, nil
+		}
 		return o.absentPod(ctx, live, m)
 	case claim != nil && claim.Status.Phase == corev1.ClaimPending:
 		return o.pendingClaim(ctx, claim, pod, otherClass(&s.Observation))
