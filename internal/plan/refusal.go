@@ -10,7 +10,7 @@ import (
 // its volume, for instance: its data would seem to be lost.
 func Deferrable(a Action) bool {
 	switch a := a.(type) {
-	case ExpandVolumes, DeleteStaleClaim, ValidateSpec, VerifyBackup, UpdateTemplate, UpdatePod:
+	case ExpandVolumes, DeleteStaleClaim, DeleteEmptyClaim, ValidateSpec, VerifyBackup, UpdateTemplate, UpdatePod:
 		return true
 	case Apply:
 		return a.Optional
