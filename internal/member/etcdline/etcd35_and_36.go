@@ -47,3 +47,6 @@ func TimeoutNow(self uint64) raftMessage {
 
 // Committed is the last index that raft knows as committed.
 func Committed(s RaftStatus) uint64 { return s.Commit }
+
+// Term is the term that raft is in.
+func Term(s RaftStatus) uint64 { return s.Term }

@@ -24,8 +24,8 @@ import (
 const (
 	electionPatience = 2 * time.Second // then it is left to the timeout
 	electionPause    = 50 * time.Millisecond
-	electionAttempts = 2
-	electionAnswer   = 150 * time.Millisecond // a vote takes a few; the second attempt waits longer
+	// electionRetry: raft ignores the request while founding entries wait to be applied.
+	electionRetry = 10 * time.Millisecond
 )
 
 // MayStand reports whether nobody else can be expected to lead. A learner that
@@ -48,49 +48,46 @@ func (s *Server) hasApplied() bool {
 	return known && status.Applied >= etcdline.Committed(status)
 }
 
-// StandForElection returns once a leader is known, or after electionPatience. Of
+// StandForElection returns once an election has begun, or after electionPatience. Of
 // a bootstrap there are but a few entries.
 func (s *Server) StandForElection(ctx context.Context, log *zap.Logger, bootstrap bool) {
 	ctx, cancel := context.WithTimeout(ctx, electionPatience)
 	defer cancel()
+	first := s.election()
 	if !s.awaitPeers(ctx) {
 		return
 	}
-	for stood := 0; stood < electionAttempts && s.Server.Lead() == 0 && ctx.Err() == nil; {
-		if !bootstrap && !s.hasApplied() {
-			s.pause(ctx, electionPause/5, s.hasApplied)
-			continue
+	for !s.election().begunSince(first) {
+		if bootstrap || s.hasApplied() {
+			if err := s.Server.Process(ctx, etcdline.TimeoutNow(uint64(s.ID()))); err != nil {
+				return // etcd is ending
+			}
 		}
-		term := s.Server.Term()
-		if err := s.Server.Process(ctx, etcdline.TimeoutNow(uint64(s.ID()))); err != nil {
-			return // etcd is ending
-		}
-		// Raft ignores the request while founding entries wait to be applied.
-		s.pause(ctx, electionPause/5, func() bool { return s.Server.Term() > term })
-		if s.Server.Term() > term {
-			stood++
-			log.Info("standing for election", zap.Uint64("term", s.Server.Term()))
-			s.pause(ctx, electionAnswer<<(2*(stood-1)), func() bool { return s.Server.Lead() != 0 })
-		}
-	}
-}
-
-// pause returns after d, or as soon as enough says so.
-func (s *Server) pause(ctx context.Context, d time.Duration, enough func() bool) {
-	ctx, cancel := context.WithTimeout(ctx, d)
-	defer cancel()
-	tick := time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-	for !enough() {
 		select {
-		case <-tick.C:
+		case <-time.After(electionRetry):
 		case <-ctx.Done():
 			return
 		case <-s.Ended:
 			return
 		}
 	}
+	log.Info("an election has begun")
 }
+
+// election is a term, and its leader as far as one is known.
+type election struct{ term, leader uint64 }
+
+// election asks raft itself: etcd learns of a leader only after a write to the disk, and of a term once an entry of it is applied.
+func (s *Server) election() election {
+	if status, known := s.raftStatus(); known {
+		return election{etcdline.Term(status), status.Lead}
+	}
+	return election{leader: s.Server.Lead()}
+}
+
+// begunSince reports whether anybody has stood. To stand then would depose the winner, and a member whose
+// first entry is lost with it serves seven seconds later.
+func (e election) begunSince(first election) bool { return e.leader != 0 || e.term > first.term }
 
 // hasLowestID reports whether this member has the lowest ID.
 func (s *Server) hasLowestID() bool {
