@@ -284,7 +284,7 @@ func (o *Observer) backups(ctx context.Context, c *v1alpha1.EtcdCluster) (series
 	slices.SortFunc(sources, func(a, b series.Source) int { return strings.Compare(a.Name, b.Name) })
 	of := series.Cluster{
 		Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
-		Restored: c.Status.Restore != nil && c.Status.Restore.CompletedAt != nil,
+		Restored: c.Status.Restore != nil,
 	}
 	return o.withStoreClaim(ctx, series.HealthOf(own, sources, of, o.Now()), all.Items), nil
 }

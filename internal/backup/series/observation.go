@@ -39,7 +39,7 @@ type Cluster struct {
 	// Formed: it was bootstrapped.
 	Formed     bool
 	Hibernated bool
-	// Restored: its data was replaced, and no backup from before is of it.
+	// Restored: its data was replaced, or is being replaced, and no backup from before is of it.
 	Restored bool
 }
 
