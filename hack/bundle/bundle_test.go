@@ -15,11 +15,12 @@ import (
 // installation is what `make install-yaml` writes, for a release of the test's own.
 func installation(t *testing.T) string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "make", "--no-print-directory", "-C", "../..", "install-yaml", "VERSION=v9.8.7").CombinedOutput()
+	file := filepath.Join(t.TempDir(), "install.yaml")
+	out, err := exec.CommandContext(t.Context(), "make", "--no-print-directory", "-C", "../..", "install-yaml", "VERSION=v9.8.7", "INSTALL_YAML="+file).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	text, err := os.ReadFile("../../dist/install.yaml")
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}

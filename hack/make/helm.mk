@@ -1,6 +1,8 @@
 # The chart: charts/quorate. Its manifests come from config.
 
 HELM_VERSION := v4.3.1
+# Tests that run side by side each name a file of their own.
+INSTALL_YAML ?= dist/install.yaml
 
 .PHONY: chart install-yaml
 
@@ -9,9 +11,9 @@ chart: bin/helm ## Pack the Helm chart of VERSION into dist/
 	@bin/helm package charts/quorate --version $(VERSION:v%=%) --app-version $(VERSION) --destination dist
 
 install-yaml: ## Write all that config/default installs, with the images of VERSION, into dist/install.yaml
-	@mkdir -p dist && go run ./hack/chart -folder default -out dist
-	@sed "s/$$(awk '/quorate.dev\/release:/ { print $$2 }' config/crd/kustomization.yaml)/$(VERSION)/g" dist/default.yaml >dist/install.yaml
-	@rm dist/default.yaml
+	@mkdir -p $(dir $(INSTALL_YAML)) && go run ./hack/chart -folder default -out $(dir $(INSTALL_YAML))
+	@sed "s/$$(awk '/quorate.dev\/release:/ { print $$2 }' config/crd/kustomization.yaml)/$(VERSION)/g" $(dir $(INSTALL_YAML))default.yaml >$(INSTALL_YAML)
+	@rm $(dir $(INSTALL_YAML))default.yaml
 
 # A minute less where micromamba can bring it.
 bin/helm:

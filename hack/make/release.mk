@@ -49,9 +49,9 @@ bin/release: FORCE
 release-files: bin/release $(release_tools)/cosign bin/helm
 	@bin/release -version "$(VERSION)" -revision "$$(git rev-parse HEAD)" -base "$(RELEASE_BASE)" -programs $(release_programs) \
 		-syft $(release_tools)/syft -out $(release_dir)
-	@$(MAKE) --no-print-directory chart bundle BUNDLE_IMAGES=$(release_dir)/images.txt >/dev/null
+	@$(MAKE) --no-print-directory chart bundle INSTALL_YAML=$(release_dir)/install.yaml BUNDLE_IMAGES=$(release_dir)/images.txt >/dev/null
 	@tar --create --gzip --file=$(release_dir)/olm-bundle.tar.gz --directory=dist/bundle --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner .
-	@mv dist/quorate-$(VERSION:v%=%).tgz dist/install.yaml $(release_dir)/
+	@mv dist/quorate-$(VERSION:v%=%).tgz $(release_dir)/
 	@hack/release/notes.sh "$(VERSION)" > $(release_dir)/notes.md
 	@cd $(release_dir) && rm -f checksums.txt && sha256sum * > checksums.txt
 

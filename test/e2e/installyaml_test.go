@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -32,8 +33,9 @@ func TestInstallYAML(t *testing.T) {
 // installYAML writes the file, and returns its path.
 func installYAML(t *testing.T) string {
 	t.Helper()
-	makeIn(t, world.root, "install-yaml")
-	return world.path("dist/install.yaml")
+	file := filepath.Join(t.TempDir(), "install.yaml")
+	makeIn(t, world.root, "install-yaml", "INSTALL_YAML="+file)
+	return file
 }
 
 // withoutQuorate removes the suite's installation, CRDs included, until the test ends.
