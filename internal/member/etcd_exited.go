@@ -19,7 +19,7 @@ const settledAfter = 10 * time.Second
 func (m *Member) watch(s *server.Server, began time.Time) {
 	go m.settle(s)
 	switch joined := s.AwaitJoined(); {
-	case joined && s.StartsQuickly():
+	case joined && m.startsQuickly(s):
 		select {
 		case m.restartIt <- s:
 		case <-s.Ended:

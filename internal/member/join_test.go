@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,6 +193,7 @@ func TestJoinByALargeDatabase(t *testing.T) {
 	t.Parallel()
 	voter, p, req := learner(t, plain)
 	fillFast(t, voter, 1+server.QuickRestart/100_000, 100_000)
+	p.slowToLoad = true
 	p.start()
 	p.joinAndRun(req)
 	first := p.member.View().Server
@@ -204,5 +206,19 @@ func TestJoinByALargeDatabase(t *testing.T) {
 	if p.member.View().Server != first {
 		t.Error("etcd was started again")
 	}
+	sameKeys(t, []*pod{voter, p})
+}
+
+// A large database that loads quickly is worth a second start. Whether it comes to one is a race inside etcd.
+func TestJoinByALargeDatabaseThatLoadsQuickly(t *testing.T) {
+	t.Parallel()
+	voter, p, req := learner(t, plain)
+	fillFast(t, voter, 1+server.QuickRestart/100_000, 100_000)
+	p.start()
+	began := time.Now()
+	p.joinAndRun(req)
+	promote(t, []*pod{voter}, req.MemberID)
+	awaitReady(p)
+	t.Logf("ready after %v and %d starts of etcd", time.Since(began), strings.Count(p.said.String(), "etcd is up"))
 	sameKeys(t, []*pod{voter, p})
 }

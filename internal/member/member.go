@@ -29,6 +29,8 @@ type Member struct {
 	lock     atomic.Pointer[os.File] // on the volume; nil until no other process uses it
 	removed  atomic.Bool             // etcd logged, or a peer said, that the cluster removed it
 
+	startsQuickly func(*server.Server) bool // tests have no database that is slow to load
+
 	requests  chan request
 	pings     chan struct{}
 	taskDone  chan error
@@ -49,7 +51,7 @@ func New(config server.Config, log *zap.Logger, level zap.AtomicLevel) (*Member,
 		return nil, fmt.Errorf("configure the member: %w", err)
 	}
 	m := &Member{
-		startID: uuid.NewString(), logLevel: level,
+		startID: uuid.NewString(), logLevel: level, startsQuickly: (*server.Server).StartsQuickly,
 		requests:  make(chan request),
 		pings:     make(chan struct{}),
 		taskDone:  make(chan error, 1),

@@ -68,6 +68,8 @@ type pod struct {
 	member *Member
 	cancel context.CancelFunc
 	ended  chan error
+
+	slowToLoad bool // its database counts as one that is not worth a second start
 }
 
 // calls are the questions to the process of a pod that runs: on one connection, for a handshake
@@ -142,6 +144,9 @@ func (p *pod) start() {
 	p.calls.end()
 	a, err := New(p.config, p.log, zap.NewAtomicLevel())
 	must(p.t, err)
+	if p.slowToLoad {
+		a.startsQuickly = func(*server.Server) bool { return false }
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	p.member, p.cancel, p.ended = a, cancel, make(chan error, 1)
 	go func() { p.ended <- a.Run(ctx) }()

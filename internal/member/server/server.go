@@ -21,6 +21,9 @@ type Server struct {
 	Clients *clientPort
 	atStart volume.Database // what was in the database before etcd started, where etcd itself does not know yet
 
+	started  time.Time
+	loadTime time.Duration // of the data that came from the leader, in a member that joins
+
 	disk      diskWatch
 	database  inDatabase
 	hashing   hashing
@@ -49,6 +52,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		port.end(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
+	s.started = time.Now()
 	s.comparing.recall(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
 	go port.serve(s)
 	return s, nil
