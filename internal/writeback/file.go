@@ -1,12 +1,13 @@
 package writeback
 
-import (
-	"io"
-	"sync"
-)
+import "io"
 
-// flushSize is how many bytes are written before the disk is told to take them.
-const flushSize = 4 << 20
+const (
+	// flushSize is how many bytes are written before the disk is told to take them.
+	flushSize = 4 << 20
+	// maxUnflushed is how many bytes one sync takes at most: whoever else syncs on that disk waits for all of them.
+	maxUnflushed = 16 << 20
+)
 
 // File writes a file from its beginning to its end. The disk works while the rest
 // comes: left to the last sync it would do so afterwards, all at once, and every other
@@ -18,11 +19,8 @@ const flushSize = 4 << 20
 type File struct {
 	file      disk
 	unflushed int
-	wanted    chan struct{}
-	ended     chan struct{}
-
-	mu     sync.Mutex
-	failed error // of the first sync that has
+	syncing   chan error // the sync that is under way; nil without one
+	failed    error      // of the first sync that has
 }
 
 // disk is what an *os.File is.
@@ -32,54 +30,37 @@ type disk interface {
 }
 
 // New begins; Finish has to be called. The file stays the caller's to close.
-func New(file disk) *File {
-	f := &File{file: file, wanted: make(chan struct{}, 1), ended: make(chan struct{})}
-	go f.flush()
-	return f
-}
+func New(file disk) *File { return &File{file: file} }
 
-func (f *File) flush() {
-	defer close(f.ended)
-	for range f.wanted {
-		if err := f.file.Sync(); err != nil {
-			f.mu.Lock()
-			f.failed = err
-			f.mu.Unlock()
-			return
-		}
-	}
-}
-
-func (f *File) failure() error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.failed
-}
-
-// Write implements io.Writer. It does not wait for the disk: a sync that is to come
-// takes along what was written meanwhile. It fails once a sync has.
+// Write implements io.Writer. It waits for the disk only where that is far behind: the next
+// sync takes along what was written meanwhile. It fails once a sync has.
 func (f *File) Write(p []byte) (int, error) {
-	if err := f.failure(); err != nil {
-		return 0, err
+	if len(f.syncing) > 0 || f.unflushed >= maxUnflushed {
+		f.awaitSync()
+	}
+	if f.failed != nil {
+		return 0, f.failed
 	}
 	n, err := f.file.Write(p)
-	if f.unflushed += n; f.unflushed >= flushSize {
-		f.unflushed = 0
-		select {
-		case f.wanted <- struct{}{}:
-		default:
-		}
+	if f.unflushed += n; f.unflushed >= flushSize && f.syncing == nil {
+		done := make(chan error, 1)
+		go func() { done <- f.file.Sync() }()
+		f.unflushed, f.syncing = 0, done
 	}
 	return n, err
+}
+
+func (f *File) awaitSync() {
+	if f.syncing != nil {
+		f.failed, f.syncing = <-f.syncing, nil
+	}
 }
 
 // Finish waits until all that was written is on the disk. It returns what went wrong
 // with a sync: who was told of a failed write by one is not told again by the next.
 func (f *File) Finish() error {
-	close(f.wanted)
-	<-f.ended
-	if err := f.failure(); err != nil {
-		return err
+	if f.awaitSync(); f.failed != nil {
+		return f.failed
 	}
 	return f.file.Sync()
 }

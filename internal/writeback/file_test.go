@@ -5,7 +5,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 )
 
 // What was written is there, in pieces of any size, and is on the disk bit by bit.
@@ -52,16 +55,50 @@ func (b *broken) Sync() error {
 // A sync that failed in the middle is not forgotten by the one at the end.
 func TestFailedSync(t *testing.T) {
 	t.Parallel()
-	b := &broken{}
-	f := New(b)
-	if _, err := f.Write(make([]byte, flushSize)); err != nil {
-		t.Fatal(err)
-	}
-	<-f.ended
-	if _, err := f.Write(make([]byte, 1)); !errors.Is(err, errBroken) {
-		t.Errorf("what comes after is written: %v", err)
-	}
-	if err := f.Finish(); !errors.Is(err, errBroken) {
-		t.Errorf("after %d syncs: %v", b.synced, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		b := &broken{}
+		f := New(b)
+		if _, err := f.Write(make([]byte, flushSize)); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		if _, err := f.Write(make([]byte, 1)); !errors.Is(err, errBroken) {
+			t.Errorf("what comes after is written: %v", err)
+		}
+		if err := f.Finish(); !errors.Is(err, errBroken) {
+			t.Errorf("after %d syncs: %v", b.synced, err)
+		}
+	})
+}
+
+// slow is a disk whose syncs wait until it is closed.
+type slow chan struct{}
+
+func (slow) Write(p []byte) (int, error) { return len(p), nil }
+func (s slow) Sync() error               { <-s; return nil }
+
+// Writing goes on beside a sync, and waits where the next one would be too large.
+func TestSlowDisk(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		disk := make(slow)
+		f, piece := New(disk), make([]byte, flushSize)
+		var written atomic.Int64
+		var writing sync.WaitGroup
+		writing.Go(func() {
+			for written.Load() < 3*maxUnflushed {
+				n, _ := f.Write(piece)
+				written.Add(int64(n))
+			}
+		})
+		synctest.Wait()
+		if got, want := written.Load(), int64(flushSize+maxUnflushed); got != want {
+			t.Errorf("%d bytes were written before the first sync ended, want %d", got, want)
+		}
+		close(disk)
+		writing.Wait()
+		if err := f.Finish(); err != nil {
+			t.Error(err)
+		}
+	})
 }
