@@ -10,63 +10,78 @@ import (
 // calm is how long writes are watched before a backup.
 const calm = 20 * time.Second
 
-// measureWrites compares how long writes take before an EtcdBackup and while one
-// is made at the pace that is Quorate's default, reading back included; and, on the
-// same cluster right after, while one is made as fast as it goes, and while etcdctl
-// saves: what a snapshot costs on this machine whoever takes it.
+// measureWrites tells the median of several turns: one stall of the disk decides a single one.
 func (d *database) measureWrites(ctx context.Context) error {
+	var rest, paced, unpaced, etcdctl []float64
+	for turn := range d.b.options.rounds {
+		w, err := d.writesAround(ctx, turn)
+		if err != nil {
+			return err
+		}
+		before := p99(w.rest)
+		rest, paced = append(rest, before), append(paced, p99(w.paced)/before)
+		unpaced, etcdctl = append(unpaced, p99(w.unpaced)/before), append(etcdctl, p99(w.etcdctl)/before)
+	}
+	figure("writes.p99.ms", median(rest), "ms", goal{})
+	figure("writes.p99.ratio", median(paced), "ratio", atMost(1.2))
+	figure("writes.unbounded.p99.ratio", median(unpaced), "ratio", goal{})
+	figure("writes.etcdctl.p99.ratio", median(etcdctl), "ratio", goal{})
+	return nil
+}
+
+func p99(sorted []time.Duration) float64 { return milliseconds(quantile(sorted, 0.99)) }
+
+// writeTimes are how long writes took in each part of a turn, sorted.
+type writeTimes struct{ rest, paced, unpaced, etcdctl []time.Duration }
+
+// writesAround watches writes before an EtcdBackup and while one is made at the pace that is
+// Quorate's default, reading back included; and, on the same cluster, while one is made as fast
+// as it goes, and while etcdctl saves: what a snapshot costs on this machine whoever takes it.
+func (d *database) writesAround(ctx context.Context, turn int) (none writeTimes, _ error) {
 	if err := d.discard(ctx); err != nil {
-		return err
+		return none, err
 	}
 	w, err := d.b.write(ctx, d.cluster.name())
 	if err != nil {
-		return err
+		return none, err
 	}
 	defer w.remove(ctx)
-	if err := pause(ctx, 2*tail); err != nil {
-		return err
+	before := window{time.Now().Add(2 * tail), time.Now().Add(2*tail + calm)}
+	if err := pause(ctx, time.Until(before.to)); err != nil {
+		return none, err
 	}
-	before := window{time.Now(), time.Now().Add(calm)}
-	if err := pause(ctx, calm); err != nil {
-		return err
-	}
-	fast, err := d.backup(ctx, "fast-under-load", unbounded)
+	fast, err := d.backup(ctx, fmt.Sprint("fast-under-load-", turn), unbounded)
 	if err != nil {
-		return err
+		return none, err
 	}
 	if err := pause(ctx, 2*tail); err != nil {
-		return err
+		return none, err
 	}
-	ours, err := d.backup(ctx, "under-load", "")
+	ours, err := d.backup(ctx, fmt.Sprint("under-load-", turn), "")
 	if err != nil {
-		return err
+		return none, err
 	}
 	if err := pause(ctx, 2*tail); err != nil {
-		return err
+		return none, err
 	}
 	theirs, err := d.b.runPeer(ctx, d.savePod("etcdctl", d.store.Name, peerFolder+"/etcdctl.db"))
 	if err != nil {
-		return err
+		return none, err
 	}
 	h, err := w.stop(ctx)
 	if err != nil {
-		return err
+		return none, err
 	}
-	rest, mine, hasty, plain := h.latencies(before), h.latencies(ours.window()), h.latencies(fast.window()), h.latencies(theirs.window())
-	if len(rest) == 0 || len(mine) == 0 || len(hasty) == 0 || len(plain) == 0 {
-		return errors.New("nothing was written in one of the windows")
+	t := writeTimes{h.latencies(before), h.latencies(ours.window()), h.latencies(fast.window()), h.latencies(theirs.window())}
+	if min(len(t.rest), len(t.paced), len(t.unpaced), len(t.etcdctl)) == 0 {
+		return none, errors.New("nothing was written in one of the windows")
 	}
 	note("writes, one put each %v: before %s; during an EtcdBackup of %.1f s %s; of one without a bound of %.1f s %s; while etcdctl saves for %.1f s %s", writerInterval,
-		spread(rest), ours.Duration().Seconds(), spread(mine), fast.Duration().Seconds(), spread(hasty), theirs.duration().Seconds(), spread(plain))
+		spread(t.rest), ours.Duration().Seconds(), spread(t.paced), fast.Duration().Seconds(), spread(t.unpaced), theirs.duration().Seconds(), spread(t.etcdctl))
 	for _, p := range ours.phases() {
 		note("of it, while it %s for %.1f s: %s", p.what, p.to.Sub(p.from).Seconds(), spread(h.latencies(p.window)))
 	}
-	p99 := func(sorted []time.Duration) float64 { return milliseconds(quantile(sorted, 0.99)) }
-	figure("writes.p99.ms", p99(rest), "ms", goal{})
-	figure("writes.p99.ratio", p99(mine)/p99(rest), "ratio", atMost(1.2))
-	figure("writes.unbounded.p99.ratio", p99(hasty)/p99(rest), "ratio", goal{})
-	figure("writes.etcdctl.p99.ratio", p99(plain)/p99(rest), "ratio", goal{})
-	return nil
+	return t, nil
 }
 
 // phase is a part of a backup.
