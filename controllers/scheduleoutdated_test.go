@@ -1,15 +1,21 @@
 package controllers
 
 import (
+	"errors"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup"
 	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/snapshot"
 	"github.com/quorate/quorate/internal/snapshot/schedule"
 )
 
@@ -37,4 +43,72 @@ func TestScheduleWithACorrectedClaim(t *testing.T) {
 	next := schedule.Name("often", s.turn())
 	s.look()
 	s.want(next)
+}
+
+// waitingForSecret has a schedule make a backup that cannot begin.
+func (s *schedules) waitingForSecret(slot time.Time) *backups {
+	s.t.Helper()
+	s.look()
+	b := &backups{formed: s.formed, b: s.backupNow(schedule.Name("often", slot)), controller: &EtcdBackupReconciler{s.Operator}}
+	b.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "SecretInvalid", "")
+	return b
+}
+
+func (s *schedules) correctTemplate() {
+	s.t.Helper()
+	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Store.SecretName += "-corrected" })
+	s.look()
+}
+
+// A Job that is gone may have written data, although the operator never saw it.
+func TestScheduleKeepsBackupOfUnseenJob(t *testing.T) {
+	t.Parallel()
+	for name, repeated := range map[string]bool{"no Job is there": false, "no node takes the pod of the next Job": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSchedules(t, nil)
+			b := s.waitingForSecret(s.turn())
+			b.credentials()
+			job := keyIn(s.c, resource.SaveJobName(b.b.Name))
+			s.after = func(string, runtime.Object) error {
+				if apiServer.Get(t.Context(), job, &batchv1.Job{}) == nil {
+					return errors.New("the operator ends")
+				}
+				return nil
+			}
+			if _, err := b.controller.Reconcile(t.Context(), requestFor(b.b)); err == nil {
+				t.Fatal("no Job was created")
+			}
+			s.after = nil
+			removeJob(t, getAs[batchv1.Job](t, job))
+			if repeated {
+				b.look()
+				_, pod := madePod(t, job, corev1.PodPending, snapshot.Result{})
+				pod.Status = corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
+					{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "no node"},
+				}}
+				updateStatus(t, pod)
+				b.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "")
+			}
+			s.correctTemplate()
+			s.want(b.b.Name)
+		})
+	}
+}
+
+// A Job that Kubernetes refuses has written nothing.
+func TestScheduleDropsBackupOfRefusedJob(t *testing.T) {
+	t.Parallel()
+	s := newSchedules(t, nil)
+	b := s.waitingForSecret(s.turn())
+	b.credentials()
+	s.before = func(verb string, o runtime.Object) error {
+		if job, ok := o.(*batchv1.Job); ok && verb == "create" {
+			return apierrors.NewForbidden(batchv1.Resource("jobs"), job.Name, errors.New("limits are required"))
+		}
+		return nil
+	}
+	b.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "limits are required")
+	s.correctTemplate()
+	s.want()
 }

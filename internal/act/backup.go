@@ -22,7 +22,7 @@ type BackupSituation struct {
 	Images  resource.BackupImages
 }
 
-// Backup performs one action on an EtcdBackup. Each is one write that does nothing
+// Backup performs one action on an EtcdBackup. Each does nothing
 // the second time: Jobs have fixed names, and the object is written only as it was
 // observed.
 func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backup.Action) error {
@@ -49,7 +49,7 @@ func (a *Actor) backup(ctx context.Context, s *BackupSituation, action backup.Ac
 		if live.UID != s.Cluster.UID {
 			return fmt.Errorf("%w: EtcdCluster %q is another one by now", ErrNotYet, live.Name)
 		}
-		return a.createJob(ctx, resource.SaveJob(b, live, s.Images))
+		return a.startBackup(ctx, b, resource.SaveJob(b, live, s.Images))
 	case backup.Stop:
 		if s.Saving == nil {
 			return nil
@@ -76,9 +76,29 @@ func (a *Actor) backup(ctx context.Context, s *BackupSituation, action backup.Ac
 	}
 }
 
+// startBackup records the start before the first Job exists: a Job may write data and be deleted before anybody sees it.
+// The dry run keeps a backup whose Job is refused from counting as started.
+func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, job *batchv1.Job) error {
+	if b.Status.StartedAt != nil {
+		metav1.SetMetaDataAnnotation(&job.ObjectMeta, resource.AnnotationRepeated, "true")
+		return a.createJob(ctx, job)
+	}
+	if err := a.createJob(ctx, job.DeepCopy(), client.DryRunAll); err != nil {
+		return err
+	}
+	started := b.DeepCopy()
+	started.Status.StartedAt = new(metav1.NewTime(a.Now()))
+	patch := client.MergeFromWithOptions(b, client.MergeFromWithOptimisticLock{})
+	if err := a.Client.Status().Patch(ctx, started, patch, client.FieldOwner(FieldManager)); err != nil {
+		return fmt.Errorf("record the start: %w", err)
+	}
+	b.Status = started.Status
+	return a.createJob(ctx, job)
+}
+
 // createJob leaves one alone that is there: the cache may be behind.
-func (a *Actor) createJob(ctx context.Context, job *batchv1.Job) error {
-	if err := a.Client.Create(ctx, job, client.FieldOwner(FieldManager)); client.IgnoreAlreadyExists(err) != nil {
+func (a *Actor) createJob(ctx context.Context, job *batchv1.Job, options ...client.CreateOption) error {
+	if err := a.Client.Create(ctx, job, append(options, client.FieldOwner(FieldManager))...); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("create Job %q: %w", job.Name, err)
 	}
 	return nil

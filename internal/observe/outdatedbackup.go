@@ -62,5 +62,6 @@ func (o *Observer) wroteNothing(ctx context.Context, b *v1alpha1.EtcdBackup) (bo
 		ended += len(uncounted.Failed) + len(uncounted.Succeeded)
 	}
 	scheduled := slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return p.Spec.NodeName != "" })
-	return string(job.UID) == b.Status.JobUID && ended == 0 && !scheduled, nil
+	first := string(job.UID) == b.Status.JobUID && job.Annotations[resource.AnnotationRepeated] == ""
+	return first && ended == 0 && !scheduled, nil
 }

@@ -132,3 +132,6 @@ const AnnotationInPlace = v1alpha1.GroupName + "/in-place"
 // AnnotationResizeRefused is the annotation on member pods whose resources the
 // API server did not change as they run: for which ones, and why.
 const AnnotationResizeRefused = v1alpha1.GroupName + "/resize-refused"
+
+// AnnotationRepeated marks the Job of a backup for which an earlier Job may have written data.
+const AnnotationRepeated = v1alpha1.GroupName + "/repeated"

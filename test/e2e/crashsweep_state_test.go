@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // kinds are the kinds of which a cluster has objects.
@@ -130,6 +131,9 @@ func essence(o client.Object) map[string]any {
 		drop(content, "spec", "volumeName")
 	case *batchv1.Job:
 		drop(content, "", "spec")
+		annotations := child(child(content, "metadata"), "annotations")
+		delete(annotations, resource.AnnotationRepeated) // a creation that failed may have taken place, for all the operator knows
+		child(content, "metadata")["annotations"] = annotations
 		content["status"] = map[string]any{"succeeded": o.Status.Succeeded}
 	case *v1alpha1.EtcdBackup:
 		drop(content, "status", "size", "storedSize", "duration", "savedIn", "readBackIn", "hashKV", "confirmedBy", "conditions")
