@@ -26,8 +26,13 @@ func (w *world) remark(d Decision) Decision {
 	return d
 }
 
-// unhealthyVoters says which voters of a quorum do not serve, and why; empty where all do.
+// unhealthyVoters says which voters do not serve, and why; empty where all do.
 func (w *world) unhealthyVoters() string {
+	if w.formed() && !w.Etcd.Reached && w.StoppedFor() == "" { // there is no member list
+		if absent := append(keep(w.present(), func(m Member) bool { return !m.Healthy() }), w.vanished()...); len(absent) > 0 {
+			return fmt.Sprintf("No quorum answers. %s. ", whys(absent))
+		}
+	}
 	absent := keep(w.voters(), func(s listedMember) bool { return s.at != nil && !s.at.Healthy() && w.livesElsewhere(s) == nil })
 	if len(absent) == 0 || !w.HasQuorum(w.Record.ClusterID) {
 		return ""
