@@ -81,6 +81,18 @@ func (w *Observation) FormedClaims() int {
 	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))
 }
 
+// KnownVoters counts the voters without a linearizable answer. A voter whose claim was made anew
+// bears no mark, but the others still list it.
+func (w *Observation) KnownVoters() int {
+	count := w.FormedClaims()
+	for _, m := range w.Members {
+		if m.Agent != nil {
+			count = max(count, len(m.Agent.Listed.Voters()))
+		}
+	}
+	return count
+}
+
 // inQuorum reports whether a voter takes part in the quorum: it runs, follows the
 // leader that the others follow, its data is good, and it answers: not one that
 // copies its database. Kubernetes' own

@@ -64,11 +64,11 @@ func quorum(v View) string {
 }
 
 // remembered is how many voters there are while the cluster cannot be asked:
-// as many as there are volumes of members, otherwise those that are asked for.
+// as many as its members and volumes tell of, otherwise those that are asked for.
 func remembered(v View) int {
-	switch formed, bootstrap := v.Observation.FormedClaims(), v.Observation.Record.Bootstrap; {
-	case formed > 0:
-		return formed
+	switch known, bootstrap := v.Observation.KnownVoters(), v.Observation.Record.Bootstrap; {
+	case known > 0:
+		return known
 	case v.Observation.Record.ClusterID == 0 && bootstrap != nil:
 		return len(bootstrap.Members)
 	default:

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -52,5 +53,18 @@ func TestOutvotedAreRemembered(t *testing.T) {
 	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1, Outvoted: []etcd.MemberID{0xa1}}}}
 	if got := Of(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
 		t.Errorf("got %v", got)
+	}
+}
+
+// Two of three PVCs are new. The member that is left still lists three voters.
+func TestQuorumCountsVotersOnNewClaims(t *testing.T) {
+	left := &memberapi.Report{Listed: etcd.Members{{ID: 0xa0}, {ID: 0xa1}, {ID: 0xa2}, {ID: 0xa3, IsLearner: true}}}
+	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+		{Name: "demo-0", Claim: &plan.Claim{}},
+		{Name: "demo-1", Claim: &plan.Claim{Formed: 0xc1}, Agent: left},
+		{Name: "demo-2", Claim: &plan.Claim{}},
+	}}}
+	if got := Of(v, nil, metav1.Time{}).Quorum; got != "0/3" {
+		t.Errorf("the quorum is %s, want 0/3", got)
 	}
 }
