@@ -76,6 +76,11 @@ func (w *Observation) LacksClientService() bool {
 	})
 }
 
+// LostAuthority reports whether a certificate authority is lost that members and clients trust.
+func (w *Observation) LostAuthority() bool {
+	return len(w.Certificates.LostAuthorities) > 0 && w.Remembers()
+}
+
 // FormedClaims counts the claims that are marked as those of a formed cluster.
 func (w *Observation) FormedClaims() int {
 	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))

@@ -188,6 +188,8 @@ func (v View) neglected() string {
 	switch {
 	case v.Observation.StoppedFor() != "":
 		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedFor())
+	case v.Observation.LostAuthority():
+		return unusable(v.Observation.Certificates)
 	case len(v.Observation.Certificates.Wanted) > 0:
 		return v.overdue()
 	case v.mismatch() != "":
@@ -226,7 +228,7 @@ func certificatesValid(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid}
 	certs := v.Observation.Certificates
 	switch {
-	case len(certs.LostAuthorities) > 0 && v.Observation.Remembers():
+	case v.Observation.LostAuthority():
 		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost
 		c.Message = lostAuthorities(certs)
 	case len(certs.Sources) > 0:

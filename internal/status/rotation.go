@@ -18,7 +18,11 @@ func lostAuthorities(certs plan.Certificates) string {
 	if r := certs.Rotation; r != nil && (r.Stage == plan.RotationAnnounced || r.Stage == plan.RotationRetiring) {
 		next = replacing(*r)
 	}
-	return fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. %s", plan.Quoted(certs.LostAuthorities), next)
+	return unusable(certs) + ". " + next
+}
+
+func unusable(certs plan.Certificates) string {
+	return fmt.Sprintf("The certificate authority in Secret %s is missing or unusable", plan.Quoted(certs.LostAuthorities))
 }
 
 // replacing tells of a rotation that has begun, and of the deadline that clients have in it, if any.

@@ -68,3 +68,18 @@ func TestQuorumCountsVotersOnNewClaims(t *testing.T) {
 		t.Errorf("the quorum is %s, want 0/3", got)
 	}
 }
+
+// A lost authority needs a person, paused or not.
+func TestPauseHidesNoLostAuthority(t *testing.T) {
+	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: plan.ReasonPaused}, Observation: plan.Observation{
+		Record:       plan.Record{ClusterID: 0xc1},
+		Etcd:         plan.EtcdView{Reached: true, ClusterID: 0xc1},
+		Certificates: plan.Certificates{LostAuthorities: []string{"demo-peer-ca"}},
+	}}
+	if c := stalled(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
+		t.Errorf("Stalled is %s: %s", c.Status, c.Message)
+	}
+	if c := ready(v); !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
+		t.Errorf("Ready says: %s", c.Message)
+	}
+}
