@@ -29,6 +29,16 @@ func TestRenewedEarly(t *testing.T) {
 	}
 }
 
+// A restore needs one more certificate. That is no renewal.
+func TestOnlyAgeMakesCertificatesDue(t *testing.T) {
+	for finding, due := range map[pki.Finding]bool{pki.RenewDue: true, pki.Missing: false, pki.Malformed: false, pki.WrongNames: false} {
+		reports := []pki.Report{{Kind: pki.OperatorTLS, Finding: finding, Usable: true}}
+		if got := assess(pki.Assessment{Reports: reports}, pki.Plan{Cluster: "demo"}, now); got.Due != due || len(got.Wanted) != 1 {
+			t.Errorf("%s: %+v", finding, got)
+		}
+	}
+}
+
 // A manifest with TLS over a cluster that had none finds only the authority of the control port. The operator
 // is then without a certificate, and no pod starts: that is where the planner tells the cause.
 func TestTLSOverPlaintext(t *testing.T) {

@@ -131,8 +131,15 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) plan.Certificates {
 			out.Problems = append(out.Problems, fmt.Sprintf("Secret %q: %s", name, r.Message))
 		}
 	}
-	out.Early = early(a.Reports, now)
+	out.Due, out.Early = due(a.Reports, p, out.Wanted), early(a.Reports, now)
 	return out
+}
+
+// due reports whether one of the wanted Secrets is wanted because of its age.
+func due(reports []pki.Report, p pki.Plan, wanted []string) bool {
+	return slices.ContainsFunc(reports, func(r pki.Report) bool {
+		return r.Finding == pki.RenewDue && slices.Contains(wanted, r.Kind.SecretName(p.Cluster))
+	})
 }
 
 // early reports whether all that is to be issued renews what is valid still.

@@ -184,6 +184,8 @@ type Source struct {
 type Certificates struct {
 	// Wanted are the Secrets to issue or renew, authorities first.
 	Wanted []string
+	// Due: one of them is wanted because of its age.
+	Due bool
 	// Early: all that is wanted is to renew certificates that are valid still.
 	Early bool
 	// Misowned are authorities that are to go with the EtcdCluster, or to stay, since

@@ -205,9 +205,12 @@ func (v View) neglected() string {
 	}
 }
 
-// overdue says which certificates are to be renewed.
+// overdue says which certificates are to be issued or renewed.
 func (v View) overdue() string {
 	certs := v.Observation.Certificates
+	if !certs.Due {
+		return fmt.Sprintf("Certificates must be issued (%s)", strings.Join(certs.Wanted, ", "))
+	}
 	return fmt.Sprintf("Certificates must be renewed (%s; the first expires %s)", strings.Join(certs.Wanted, ", "), certs.Expiry)
 }
 
