@@ -112,3 +112,20 @@ func TestScheduleDropsBackupOfRefusedJob(t *testing.T) {
 	s.correctTemplate()
 	s.want()
 }
+
+// The first backup is made at once with each corrected template, also within one minute.
+func TestScheduleRepeatsImmediateBackup(t *testing.T) {
+	t.Parallel()
+	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
+	s.now = s.read().CreationTimestamp.Time
+	s.waitingForSecret(s.now)
+	s.correctTemplate()
+	s.want(schedule.Name("often", s.now.Add(time.Minute)))
+	s.quiet()
+
+	s.waitingForSecret(s.now.Add(time.Minute))
+	s.now = s.turn().Add(5 * time.Minute) // it also stands for the run that was held up
+	s.correctTemplate()
+	s.want(schedule.Name("often", s.now))
+	s.quiet()
+}
