@@ -1,6 +1,9 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // pause stops every action; the status stays true.
 func pause(w *world) *Decision {
@@ -11,5 +14,13 @@ func pause(w *world) *Decision {
 	if name := w.StoppedFor(); name != "" {
 		message += fmt.Sprintf(" EtcdRestore %q has stopped the members, and none starts until then.", name)
 	}
+	if slices.ContainsFunc(w.Objects, Object.outdatedBudget) {
+		message += " The PodDisruptionBudget is out of date, and may block node drains until then."
+	}
 	return wait(ReasonPaused, message)
+}
+
+// outdatedBudget reports whether a budget may keep more pods than it should, as one does that was raised for a removal.
+func (o Object) outdatedBudget() bool {
+	return o.Kind == "PodDisruptionBudget" && (o.State == ObjectDrifted || o.State == ObjectSurplus)
 }
