@@ -12,17 +12,18 @@ const calm = 20 * time.Second
 
 // measureWrites tells the median of several turns: one stall of the disk decides a single one.
 func (d *database) measureWrites(ctx context.Context) error {
-	var rest, paced, unpaced, etcdctl []float64
+	var rest, during, paced, unpaced, etcdctl []float64
 	for turn := range d.b.options.rounds {
 		w, err := d.writesAround(ctx, turn)
 		if err != nil {
 			return err
 		}
 		before := p99(w.rest)
-		rest, paced = append(rest, before), append(paced, p99(w.paced)/before)
+		rest, during, paced = append(rest, before), append(during, p99(w.paced)), append(paced, p99(w.paced)/before)
 		unpaced, etcdctl = append(unpaced, p99(w.unpaced)/before), append(etcdctl, p99(w.etcdctl)/before)
 	}
 	figure("writes.p99.ms", median(rest), "ms", goal{})
+	figure("writes.backup.p99.ms", median(during), "ms", goal{})
 	figure("writes.p99.ratio", median(paced), "ratio", atMost(1.2))
 	figure("writes.unbounded.p99.ratio", median(unpaced), "ratio", goal{})
 	figure("writes.etcdctl.p99.ratio", median(etcdctl), "ratio", goal{})
