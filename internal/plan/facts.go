@@ -81,6 +81,14 @@ func (w *Observation) LostAuthority() bool {
 	return len(w.Certificates.LostAuthorities) > 0 && w.Remembers()
 }
 
+// OnDeletedClaims names the members whose data ends with their pod; empty where there is none.
+func (w *Observation) OnDeletedClaims() string {
+	return join(memberNames(keep(w.Members, Member.keepsDeletedClaim)))
+}
+
+// Leaderless reports whether a member says itself that it finds no quorum.
+func (w *Observation) Leaderless() bool { return slices.ContainsFunc(w.Members, leaderless) }
+
 // FormedClaims counts the claims that are marked as those of a formed cluster.
 func (w *Observation) FormedClaims() int {
 	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))

@@ -16,8 +16,8 @@ func (w *world) remark(d Decision) Decision {
 	if keys := differentKeys(w); keys != nil && d.Reason != ReasonKeysDiffer {
 		d.Message += " " + keys.Message
 	}
-	if held := keep(w.Members, Member.keepsDeletedClaim); d.Rule == "quorumLoss" && len(held) > 0 {
-		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", join(memberNames(held)))
+	if held := w.OnDeletedClaims(); (d.Rule == "quorumLoss" || d.Reason == ReasonPaused) && held != "" {
+		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", held)
 	}
 	d.Message += w.uselessReplace()
 	if way := w.displacementAdvice(); way != "" { // only a person ends it

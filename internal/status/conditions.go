@@ -128,12 +128,22 @@ func quorumAvailable(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(plan.ReasonUnauthorized), "etcd refuses the operator: "+o.Etcd.Error+"."
 	case v.Decision.Reason == plan.ReasonQuorumLost || v.Decision.Rule == "survivor" && v.Decision.Reason != plan.ReasonUnreachable:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonQuorumLost), "etcd answers no linearizable read: "+o.Etcd.Error+"."
-	case !v.runs():
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(v.Decision.Reason), "No member runs."
 	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(plan.ReasonUnreachable), "The operator cannot reach any member: "+o.Etcd.Error+"."
+		c.Status, c.Reason, c.Message = v.unanswered()
 	}
 	return c
+}
+
+// unanswered tells of a quorum that does not answer, where no rule has said why.
+func (v View) unanswered() (_ metav1.ConditionStatus, reason, message string) {
+	switch o := v.Observation; {
+	case !v.runs():
+		return metav1.ConditionFalse, string(v.Decision.Reason), "No member runs."
+	case v.Decision.Reason == plan.ReasonPaused && o.Leaderless(): // not QuorumLost: spec.quorumLossAfter must not count the pause
+		return metav1.ConditionFalse, string(plan.ReasonPaused), "etcd answers no linearizable read: " + o.Etcd.Error + "."
+	default:
+		return metav1.ConditionUnknown, string(plan.ReasonUnreachable), "The operator cannot reach any member: " + o.Etcd.Error + "."
+	}
 }
 
 // mismatch says that the members are those of another cluster; empty when they are not. What they
@@ -196,6 +206,8 @@ func (v View) neglected() string {
 		return v.mismatch()
 	case v.Observation.Record.ClusterID != 0 && !v.Observation.Etcd.Reached && !asleep:
 		return "No quorum answers"
+	case v.Observation.OnDeletedClaims() != "":
+		return "The PVC of a member is being deleted"
 	case len(v.Observation.Full()) > 0:
 		return "etcd refuses writes, because a database has reached its quota"
 	case v.Observation.KeysDiffer():
