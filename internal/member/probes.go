@@ -3,6 +3,7 @@ package member
 import (
 	"io"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/etcdserver/api/etcdhttp"
@@ -12,6 +13,12 @@ import (
 // pingPatience is how long the loop may take to show that it is alive; it
 // never runs anything itself.
 const pingPatience = 5 * time.Second
+
+const (
+	// readyWait ends before the readiness probe's timeout of one second.
+	readyWait = 800 * time.Millisecond
+	readyPoll = 25 * time.Millisecond
+)
 
 // scrapesPerSecond is more than several collectors ask for together.
 const scrapesPerSecond = 10
@@ -29,17 +36,31 @@ func (m *Member) probes() http.Handler {
 			answerProbe(w, http.StatusInternalServerError, "the member's lifecycle hangs")
 		}
 	})
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		if why := m.View().Unready(); why != "" {
-			answerProbe(w, http.StatusServiceUnavailable, why)
-			return
-		}
-		answerProbe(w, http.StatusOK, "ok")
-	})
+	mux.Handle("GET /readyz", readiness(func() string { return m.View().Unready() }))
 	metrics := http.NewServeMux()
 	etcdhttp.HandleMetrics(metrics) // the process's registry: etcd's, Go's and ours
 	mux.Handle("/metrics", paced(metrics))
 	return mux
+}
+
+// readiness answers whether the member should get clients. With ?wait, a member that was never ready holds the answer back
+// until it is: the kubelet would ask again only a second later. One that stops being ready says so at once.
+func readiness(unready func() string) http.Handler {
+	var wasReady atomic.Bool
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		why := unready()
+		if r.URL.Query().Has("wait") && !wasReady.Load() {
+			for end := time.Now().Add(readyWait); why != "" && time.Now().Before(end); why = unready() {
+				<-time.After(readyPoll)
+			}
+		}
+		if why != "" {
+			answerProbe(w, http.StatusServiceUnavailable, why)
+			return
+		}
+		wasReady.Store(true)
+		answerProbe(w, http.StatusOK, "ok")
+	})
 }
 
 // paced answers few scrapes a second. Each takes milliseconds of processor time, and anybody may ask:

@@ -3,9 +3,12 @@ package member
 import (
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
@@ -60,6 +63,38 @@ func TestReadyMeansRunning(t *testing.T) {
 	if r := p.report(); !p.ready() || !r.Etcd.Ready || r.State != memberapi.StateRunning {
 		t.Errorf("it runs, and reports %+v, %+v", r, r.Etcd)
 	}
+}
+
+// The kubelet hears at once that a member has become ready, and at once that it is so no longer.
+func TestReadinessWaitsOnlyForTheFirstTime(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const ms = time.Millisecond
+		began := time.Now()
+		handler := readiness(func() string {
+			if at := time.Since(began); at < 1100*ms || at >= 2000*ms {
+				return "not now"
+			}
+			return ""
+		})
+		for _, c := range []struct {
+			path            string
+			asked, answered time.Duration
+			status          int
+		}{
+			{"/readyz", 0, 0, http.StatusServiceUnavailable},
+			{"/readyz?wait", 0, readyWait, http.StatusServiceUnavailable},
+			{"/readyz?wait", 1000 * ms, 1100 * ms, http.StatusOK},
+			{"/readyz?wait", 2000 * ms, 2000 * ms, http.StatusServiceUnavailable},
+		} {
+			<-time.After(c.asked - time.Since(began))
+			answer := httptest.NewRecorder()
+			handler.ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodGet, c.path, nil))
+			if at := time.Since(began); answer.Code != c.status || at != c.answered {
+				t.Errorf("%s at %v: %d at %v, want %d at %v", c.path, c.asked, answer.Code, at, c.status, c.answered)
+			}
+		}
+	})
 }
 
 func TestMetricsAreServedBeforeAndAfterBootstrap(t *testing.T) {

@@ -76,7 +76,7 @@ func container(in Inputs) corev1.Container {
 		},
 		// Every second: a member that stops says so here first, and the sooner
 		// its endpoint is gone the fewer clients wait for it.
-		ReadinessProbe: probe("/readyz", 1, 1, 3),
+		ReadinessProbe: probe("/readyz?wait", 1, 1, 3),
 		// Generous: it speaks for the agent only, never for the quorum.
 		LivenessProbe:   probe("/livez", 10, 5, 6),
 		SecurityContext: containerSecurity(),

@@ -177,7 +177,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: ff3796d238f538f7896efe9f9498e319
+    etcd.quorate.dev/applied-hash: 3de48e1b56fb34c8d5b0019d3e0a3769
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -275,7 +275,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

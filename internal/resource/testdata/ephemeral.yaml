@@ -177,7 +177,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: da2032739c151488ec56322c2f18a869
+    etcd.quorate.dev/applied-hash: 3b4ca87da8d40748e6af681cdd3239b4
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -275,7 +275,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

@@ -199,7 +199,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 21a5e50c3bc66a57d1aaeffaf2e6f780
+    etcd.quorate.dev/applied-hash: 1c5df4d2a39c96b5275adb2ec65ab6bb
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -320,7 +320,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

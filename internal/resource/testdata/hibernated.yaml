@@ -177,7 +177,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: cd88bcaa8b7acd1c6555aad54bd6403c
+    etcd.quorate.dev/applied-hash: 3bf5271548a3e4d56195d5eded847770
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -275,7 +275,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

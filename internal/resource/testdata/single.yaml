@@ -143,7 +143,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 6020ba142faee7febc580564af1aba3b
+    etcd.quorate.dev/applied-hash: ea76b5691b34265c86c3dd7fd53d87b5
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -241,7 +241,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-25T19:17:40Z"
+  creationTimestamp: "2026-12-26T11:16:13Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "216"
-  uid: a8b201aa-e715-4da7-a0b4-1ffd621e4e9e
+  resourceVersion: "223"
+  uid: 57f5eeb5-7260-423e-841e-e93160d44a7f
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-25T19:17:40Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "218"
-  uid: 9b2c9046-af38-493b-a814-871c85fd6018
+  resourceVersion: "225"
+  uid: 5583eaa8-1b28-46f0-b0de-ee70331c6343
 spec:
-  clusterIP: 10.0.0.250
+  clusterIP: 10.0.0.43
   clusterIPs:
-  - 10.0.0.250
+  - 10.0.0.43
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-25T19:17:40Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "219"
-  uid: eb310ec3-8b35-4427-8000-542a0217ad26
+  resourceVersion: "226"
+  uid: b0068f19-9669-4c0b-8429-f79f31e74e0b
 spec:
   ingress:
   - from:
@@ -159,7 +159,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2026-12-25T19:17:40Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -177,8 +177,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "220"
-  uid: c0979bfe-aeae-4f85-97d8-53a86f19df77
+  resourceVersion: "227"
+  uid: 18c51e29-b634-42ab-a511-ae706ce4fc10
 spec:
   minAvailable: 2
   selector:
@@ -194,8 +194,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: ff3796d238f538f7896efe9f9498e319
-  creationTimestamp: "2026-12-25T19:17:40Z"
+    etcd.quorate.dev/applied-hash: 3de48e1b56fb34c8d5b0019d3e0a3769
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -213,8 +213,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "221"
-  uid: b52669eb-e5d8-481c-8091-0f27971e8ee1
+  resourceVersion: "228"
+  uid: 24de5b16-b64f-4ef3-bc09-23debbdebee1
 spec:
   ordinals:
     start: 0
@@ -299,7 +299,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-25T19:17:42Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "229"
-  uid: f3529420-dfda-4d58-a32d-83bac340cd3e
+  resourceVersion: "236"
+  uid: 2bb1190b-838e-4d9d-b76c-73bdc238a806
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-25T19:17:42Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "231"
-  uid: b6bc7754-a1ba-4946-9c55-cd3cbd0bd5c3
+  resourceVersion: "238"
+  uid: 3c55c95f-76b0-42f6-855b-680828c562af
 spec:
-  clusterIP: 10.0.0.96
+  clusterIP: 10.0.0.238
   clusterIPs:
-  - 10.0.0.96
+  - 10.0.0.238
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-25T19:17:42Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "232"
-  uid: 4e37b61e-6e31-4af4-80c7-99dda0b321be
+  resourceVersion: "239"
+  uid: 465dfd47-6d97-416e-b540-5e6d2956362d
 spec:
   ingress:
   - from:
@@ -159,7 +159,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: f8c6f659b22703bc5a3990dfd063997f
-  creationTimestamp: "2026-12-25T19:17:42Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -177,8 +177,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "233"
-  uid: 7e824774-7903-4df5-be7d-967ae9997028
+  resourceVersion: "240"
+  uid: f5e00f23-535f-496f-8645-f7767dc6c2b7
 spec:
   minAvailable: 1
   selector:
@@ -194,8 +194,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: da2032739c151488ec56322c2f18a869
-  creationTimestamp: "2026-12-25T19:17:42Z"
+    etcd.quorate.dev/applied-hash: 3b4ca87da8d40748e6af681cdd3239b4
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -213,8 +213,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "234"
-  uid: b96a45b9-e9e7-4e8b-9792-47860f1016d6
+  resourceVersion: "241"
+  uid: b0cf87b6-7825-4a55-88ea-156afcb7f59a
 spec:
   ordinals:
     start: 0
@@ -299,7 +299,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-26T01:59:52Z"
+  creationTimestamp: "2026-12-26T11:16:13Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "229"
-  uid: 27ce833f-d107-4ddf-ad7b-095ab2d2a849
+  resourceVersion: "216"
+  uid: 3d4dcce3-098c-4b61-bf07-ebdd198094e2
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-26T01:59:52Z"
+  creationTimestamp: "2026-12-26T11:16:13Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "231"
-  uid: 075668ad-392c-4bbe-910f-c93e39fe7752
+  resourceVersion: "218"
+  uid: 402a0c47-cc90-452b-bb77-a26493385489
 spec:
-  clusterIP: 10.0.0.123
+  clusterIP: 10.0.0.78
   clusterIPs:
-  - 10.0.0.123
+  - 10.0.0.78
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 5b7245b1b4e7f7138ed7ca30a38e83a7
-  creationTimestamp: "2026-12-26T01:59:52Z"
+  creationTimestamp: "2026-12-26T11:16:13Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "232"
-  uid: 0c043ce2-1442-4a59-ac91-0ad0f7f0fcdb
+  resourceVersion: "219"
+  uid: 5bd10df2-4f51-4836-8575-3f4079b3918c
 spec:
   ingress:
   - from:
@@ -181,7 +181,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 585590a9d823699ea447af5bae25127d
-  creationTimestamp: "2026-12-26T01:59:52Z"
+  creationTimestamp: "2026-12-26T11:16:13Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -199,8 +199,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "233"
-  uid: 0f011ddd-535f-42e8-a8ff-f20c09fc1c71
+  resourceVersion: "220"
+  uid: 2eed6ff0-c6c7-4945-858a-26fbc28e5b09
 spec:
   minAvailable: 3
   selector:
@@ -216,8 +216,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 21a5e50c3bc66a57d1aaeffaf2e6f780
-  creationTimestamp: "2026-12-26T01:59:52Z"
+    etcd.quorate.dev/applied-hash: 1c5df4d2a39c96b5275adb2ec65ab6bb
+  creationTimestamp: "2026-12-26T11:16:13Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -235,8 +235,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "234"
-  uid: 136ac202-57a2-492f-9464-bdc4f77dc16e
+  resourceVersion: "221"
+  uid: 3f4d5cd6-1036-405a-9dee-719719a71b15
 spec:
   ordinals:
     start: 0
@@ -345,7 +345,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-25T19:17:43Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "236"
-  uid: dd7da496-1112-4413-bec3-a965637fb6b6
+  resourceVersion: "243"
+  uid: fa5d1bab-da1e-4b6b-b03a-c3a376f2d31c
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-25T19:17:43Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "238"
-  uid: f398ae82-2b8c-43a2-8928-29122097bb47
+  resourceVersion: "245"
+  uid: 433eaccd-0c23-4ae7-a4bc-82a854cd02b3
 spec:
-  clusterIP: 10.0.0.236
+  clusterIP: 10.0.0.117
   clusterIPs:
-  - 10.0.0.236
+  - 10.0.0.117
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-25T19:17:43Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "239"
-  uid: 162c0c1d-37f4-4c7f-9477-8c8521b1b6f0
+  resourceVersion: "246"
+  uid: 09bc495a-7fa5-421f-bbc1-da4eca4e3ab2
 spec:
   ingress:
   - from:
@@ -159,7 +159,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2026-12-25T19:17:43Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -177,8 +177,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "240"
-  uid: 71348b39-2159-45d2-a86b-96b305be04e3
+  resourceVersion: "247"
+  uid: 4fcbcadc-fede-406d-aeee-6e21bef38a04
 spec:
   minAvailable: 2
   selector:
@@ -194,8 +194,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: cd88bcaa8b7acd1c6555aad54bd6403c
-  creationTimestamp: "2026-12-25T19:17:43Z"
+    etcd.quorate.dev/applied-hash: 3bf5271548a3e4d56195d5eded847770
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -213,8 +213,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "241"
-  uid: 18ab4477-601e-4b4e-8bff-ec9954e7fd0d
+  resourceVersion: "248"
+  uid: 6985067c-a3bf-4fd2-9d5b-144313033a5b
 spec:
   ordinals:
     start: 0
@@ -299,7 +299,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1

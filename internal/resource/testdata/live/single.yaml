@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-25T19:17:41Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "223"
-  uid: 40e4cdb6-f2ef-4512-b796-acdaf65d76bb
+  resourceVersion: "230"
+  uid: 9b165b7e-1017-4ebd-a12f-05f039f0a686
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-25T19:17:41Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "225"
-  uid: 72307633-5f4e-4465-a20a-5a98bd2b5149
+  resourceVersion: "232"
+  uid: ea7be49b-ff82-40d8-b089-548692fac6a2
 spec:
-  clusterIP: 10.0.0.54
+  clusterIP: 10.0.0.21
   clusterIPs:
-  - 10.0.0.54
+  - 10.0.0.21
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
-  creationTimestamp: "2026-12-25T19:17:41Z"
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "226"
-  uid: c6a1fbd5-2938-43a0-b699-34b0f78e0a8c
+  resourceVersion: "233"
+  uid: d4898cfc-99b7-4ce4-9527-5310364d12cd
 spec:
   ingress:
   - from:
@@ -158,8 +158,8 @@ spec:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 6020ba142faee7febc580564af1aba3b
-  creationTimestamp: "2026-12-25T19:17:41Z"
+    etcd.quorate.dev/applied-hash: ea76b5691b34265c86c3dd7fd53d87b5
+  creationTimestamp: "2026-12-26T11:16:14Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -177,8 +177,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "227"
-  uid: fb2a3848-994c-4bf1-904b-250a2fba0117
+  resourceVersion: "234"
+  uid: 9ca52cbe-5790-45d2-b808-3a48dfba14ee
 spec:
   ordinals:
     start: 0
@@ -263,7 +263,7 @@ spec:
         readinessProbe:
           failureThreshold: 3
           httpGet:
-            path: /readyz
+            path: /readyz?wait
             port: 2381
             scheme: HTTP
           periodSeconds: 1
