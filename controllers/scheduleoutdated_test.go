@@ -91,7 +91,9 @@ func TestScheduleKeepsBackupOfUnseenJob(t *testing.T) {
 				b.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "")
 			}
 			s.correctTemplate()
-			s.want(b.b.Name)
+			if s.backupNow(b.b.Name).UID != b.b.UID {
+				t.Error("it was deleted and made again")
+			}
 		})
 	}
 }
@@ -110,22 +112,34 @@ func TestScheduleDropsBackupOfRefusedJob(t *testing.T) {
 	}
 	b.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "limits are required")
 	s.correctTemplate()
-	s.want()
+	s.wantAgain(b.b)
 }
 
-// The first backup is made at once with each corrected template, also within one minute.
+// The first backup is made at once with each corrected template, whichever write is lost.
 func TestScheduleRepeatsImmediateBackup(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
 	s.now = s.read().CreationTimestamp.Time
-	s.waitingForSecret(s.now)
-	s.correctTemplate()
-	s.want(schedule.Name("often", s.now.Add(time.Minute)))
-	s.quiet()
+	for n := range 6 {
+		stuck := s.waitingForSecret(s.now).b
+		s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Store.SecretName += "-corrected" })
+		s.harm(n/2+1, n%2 == 1) // the status, the deletion, the new backup
+		s.insist()
+		s.before, s.after = nil, nil
+		s.look()
+		s.wantAgain(stuck)
+	}
+}
 
-	s.waitingForSecret(s.now.Add(time.Minute))
-	s.now = s.turn().Add(5 * time.Minute) // it also stands for the run that was held up
-	s.correctTemplate()
-	s.want(schedule.Name("often", s.now))
+// wantAgain checks that another backup has taken the place of one, and that the status names it.
+func (s *schedules) wantAgain(stuck *v1alpha1.EtcdBackup) {
+	s.t.Helper()
+	s.want(stuck.Name)
+	if s.backupNow(stuck.Name).UID == stuck.UID {
+		s.t.Fatal("the backup that cannot begin is still there")
+	}
+	if told := s.read().Status; told.LastBackup != stuck.Name || told.LastScheduleTime.After(s.now) {
+		s.t.Errorf("the status names %q of %v at %v", told.LastBackup, told.LastScheduleTime, s.now)
+	}
 	s.quiet()
 }

@@ -193,7 +193,7 @@ func TestJoinByALargeDatabase(t *testing.T) {
 	t.Parallel()
 	voter, p, req := learner(t, plain)
 	fillFast(t, voter, 1+server.QuickRestart/100_000, 100_000)
-	p.slowToLoad = true
+	p.startsQuickly = func(*server.Server) bool { return false }
 	p.start()
 	p.joinAndRun(req)
 	first := p.member.View().Server
@@ -214,11 +214,17 @@ func TestJoinByALargeDatabaseThatLoadsQuickly(t *testing.T) {
 	t.Parallel()
 	voter, p, req := learner(t, plain)
 	fillFast(t, voter, 1+server.QuickRestart/100_000, 100_000)
-	p.start()
 	began := time.Now()
+	p.startsQuickly = func(s *server.Server) bool {
+		again := s.StartsQuickly()
+		if took := time.Since(began); !again && !s.Joined() && took < 2*time.Second { // etcd publishes it again after seven
+			t.Errorf("it has its data after %v, and waits for etcd", took)
+		}
+		return again
+	}
+	p.start()
 	p.joinAndRun(req)
 	promote(t, []*pod{voter}, req.MemberID)
 	awaitReady(p)
-	t.Logf("ready after %v and %d starts of etcd", time.Since(began), strings.Count(p.said.String(), "etcd is up"))
 	sameKeys(t, []*pod{voter, p})
 }

@@ -69,7 +69,7 @@ type pod struct {
 	cancel context.CancelFunc
 	ended  chan error
 
-	slowToLoad bool // its database counts as one that is not worth a second start
+	startsQuickly func(*server.Server) bool // in place of the member's own judgement
 }
 
 // calls are the questions to the process of a pod that runs: on one connection, for a handshake
@@ -144,8 +144,8 @@ func (p *pod) start() {
 	p.calls.end()
 	a, err := New(p.config, p.log, zap.NewAtomicLevel())
 	must(p.t, err)
-	if p.slowToLoad {
-		a.startsQuickly = func(*server.Server) bool { return false }
+	if p.startsQuickly != nil {
+		a.startsQuickly = p.startsQuickly
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	p.member, p.cancel, p.ended = a, cancel, make(chan error, 1)

@@ -74,7 +74,7 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 	*seen = series.Observation{
 		Deleting: s.DeletionTimestamp != nil, Malformed: malformed, Schedule: scheduleSpec(s, slots), Policy: policy(s, slots),
 		Cluster: series.Cluster{Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated},
-		Created: s.CreationTimestamp.Time, Since: sight.Terms.Since,
+		Created: s.CreationTimestamp.Time, Since: sight.Terms.Since, Last: s.Status.LastBackup,
 	}
 	if t := s.Status.LastScheduleTime; t != nil {
 		seen.Made = append(seen.Made, t.Time)

@@ -81,7 +81,8 @@ func (v View) Served() bool {
 // unsettled reports whether a change is open, or etcd does not serve as it should although it answers.
 func (v View) unsettled() bool {
 	o := v.Observation
-	return o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
+	_, replaced := o.Etcd.Members.ByID(v.Desired.Replace)
+	return replaced || o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
 }
 
 // fits reports whether a volume is as large as it shall be, and of the right
@@ -199,7 +200,7 @@ func (v View) neglected() string {
 	case v.Observation.StoppedFor() != "":
 		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedFor())
 	case v.Observation.LostAuthority():
-		return unusable(v.Observation.Certificates)
+		return unusable(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see docs/certificates.md for new authorities"
 	case len(v.Observation.Certificates.Wanted) > 0:
 		return v.overdue()
 	case v.mismatch() != "":

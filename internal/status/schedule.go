@@ -38,7 +38,7 @@ func Schedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v
 	out.Active = v.Observation.Running()
 	slices.Sort(out.Active)
 	out.Active = out.Active[:min(len(out.Active), maxActive)]
-	remember(s, v.Backups, &out)
+	v.remember(s, &out)
 	if v.Made.Action == series.Make {
 		out.LastScheduleTime, out.LastBackup = moment(v.Made.Slot), v.Made.Backup
 	}
@@ -80,10 +80,14 @@ var scheduleConditions = []string{
 
 // remember tells a backup that was made by a pass that could not tell it: it was
 // interrupted, or had no reply. Those of a former schedule of the name are not its own.
-func remember(s *v1alpha1.EtcdBackupSchedule, backups map[string]*v1alpha1.EtcdBackup, out *v1alpha1.EtcdBackupScheduleStatus) {
-	for _, b := range backups {
+// An outdated one is forgotten: its run is made again.
+func (v ScheduleView) remember(s *v1alpha1.EtcdBackupSchedule, out *v1alpha1.EtcdBackupScheduleStatus) {
+	if v.Observation.Outdated(out.LastBackup) {
+		out.LastScheduleTime, out.LastBackup = nil, ""
+	}
+	for _, b := range v.Backups {
 		slot, ok := schedule.SlotOf(s.Name, b.Name)
-		if !ok || b.CreationTimestamp.Before(&s.CreationTimestamp) {
+		if !ok || b.CreationTimestamp.Before(&s.CreationTimestamp) || v.Observation.Outdated(b.Name) {
 			continue
 		}
 		if out.LastScheduleTime == nil || slot.After(out.LastScheduleTime.Time) {

@@ -76,11 +76,11 @@ func remembered(v View) int {
 	}
 }
 
-// leader is the pod whose member leads.
+// leader is the pod whose member leads, and says so itself: a learner names a leader that has stepped down until there is another.
 func leader(o *plan.Observation) string {
 	lead := o.Leader()
 	for _, m := range o.Members {
-		if lead != 0 && m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.MemberID == lead {
+		if lead != 0 && m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.MemberID == lead && m.Agent.Etcd.Leader == lead {
 			return string(m.Name)
 		}
 	}

@@ -79,7 +79,34 @@ func TestPauseHidesNoLostAuthority(t *testing.T) {
 	if c := stalled(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
 		t.Errorf("Stalled is %s: %s", c.Status, c.Message)
 	}
-	if c := ready(v); !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
+	if c := ready(v); !strings.Contains(c.Message, `"demo-peer-ca" is missing or unusable. Restore it`) {
 		t.Errorf("Ready says: %s", c.Message)
+	}
+}
+
+// A learner never stands for election, so it goes on naming a leader that has lost its quorum.
+func TestLeaderThatSteppedDown(t *testing.T) {
+	follows := func(self, leader etcd.MemberID) *memberapi.Report {
+		return &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: self, Leader: leader, Term: 2}}
+	}
+	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+		{Name: "demo-0", Agent: follows(0xa0, 0)}, {Name: "demo-1"}, {Name: "demo-2", Agent: follows(0xa2, 0xa0)},
+	}}}
+	if got := Of(v, nil, metav1.Time{}).Leader; got != "" {
+		t.Errorf("the leader is %s, want none", got)
+	}
+}
+
+// etcd may refuse the removal for some seconds. Who waits for Ready after the annotation waits for the new member.
+func TestNotServedWhileAMemberIsToBeReplaced(t *testing.T) {
+	const url = "https://demo-0:2380"
+	v := View{Desired: plan.Desired{Replicas: 1}, Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+		{Name: "demo-0", PeerURL: url, Ready: true, Agent: &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: 0xa0, Ready: true}}},
+	}}}
+	v.Observation.Etcd.Reached, v.Observation.Etcd.ClusterID, v.Observation.Etcd.Members = true, 0xc1, etcd.Members{{ID: 0xa0, PeerURLs: []string{url}}}
+	for replace, want := range map[etcd.MemberID]bool{0: true, 0xa0: false, 0xb0: true} {
+		if v.Desired.Replace = replace; v.Served() != want {
+			t.Errorf("with the annotation %s it is served: %v", replace, !want)
+		}
 	}
 }

@@ -61,32 +61,18 @@ func (o Observation) due(now time.Time) Decision {
 	if s.Outcome == schedule.Run {
 		d.Action, d.Backup, d.Slot, d.Why, d.Because = Make, s.Name, s.Slot, s.Message, d.Reason
 	}
-	if d.Action == None {
-		o.repeatFirst(&d, now)
-	}
 	return d
 }
 
-// repeatFirst makes the immediate backup again before the outdated one is dropped: afterwards
-// nothing would tell that from one that a person has deleted.
-func (o Observation) repeatFirst(d *Decision, now time.Time) {
-	stay := staying(o.Backups)
-	if !o.Schedule.Immediate || len(stay) != 1 || !stay[0].Outdated {
-		return
-	}
-	slot := now.Truncate(time.Minute)
-	for slices.ContainsFunc(o.Made, slot.Equal) { // a backup is named after its minute
-		slot = slot.Add(time.Minute)
-	}
-	d.Action, d.Backup, d.Slot, d.Because = Make, schedule.Name(o.Schedule.Schedule, slot), slot, schedule.ReasonFirstRun
-	d.Why = fmt.Sprintf("The first backup is made again: EtcdBackup %q could not begin, and spec.template has changed since.", stay[0].Name)
-}
-
 // dropOutdated deletes a backup that waits for what the template no longer names: where it is to be written cannot
-// be changed, and it would hold up all later ones.
+// be changed, and it would hold up all later ones. The status forgets it first, so that its run is due again.
 func (o Observation) dropOutdated(d *Decision) {
 	for _, b := range staying(o.Backups) {
-		if b.Outdated {
+		switch {
+		case !b.Outdated:
+		case b.Name == o.Last:
+			d.After = time.Second
+		default:
 			d.Action, d.Backup, d.Because = Delete, b.Name, ReasonTemplateChanged
 			d.Why = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template has changed since. It has no data.", b.Name)
 		}

@@ -22,6 +22,8 @@ type Observation struct {
 	Created, Since time.Time
 	// Made has the slots that a backup was begun for.
 	Made []time.Time
+	// Last is the backup that the status names as the newest.
+	Last string
 	// Backups are those of the schedule.
 	Backups []Backup
 	Look    Look
@@ -83,6 +85,11 @@ func (o Observation) With(d Decision, now time.Time) Observation {
 	o.Made = append(slices.Clone(o.Made), d.Slot)
 	o.Backups = append(slices.Clone(o.Backups), Backup{Backup: retention.Backup{Name: d.Backup, Created: now, State: retention.Running}})
 	return o
+}
+
+// Outdated reports whether the backup of that name is.
+func (o Observation) Outdated(name string) bool {
+	return slices.ContainsFunc(o.Backups, func(b Backup) bool { return b.Name == name && b.Outdated })
 }
 
 // Running names the backups that have begun and not ended.

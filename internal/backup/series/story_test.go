@@ -24,6 +24,7 @@ import (
 //	keep last=2 daily=7 failed=1 within=72h
 //	since 2026-11-28T10:00       the terms changed
 //	made 2026-11-28T03:00        the status remembers a slot
+//	last NAME                    the status names that backup
 //	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated] [waiting=REASON]
 //	looked 2026-11-20T00:00      the status remembers when the store was looked through
 //	look 2026-11-28T10:00 [running] [cleaned=2] [missing=NAME] [present=NAME]
@@ -87,6 +88,8 @@ func (s *story) tell(key, value string) {
 		s.Since = clock(s.t, value)
 	case "made":
 		s.Made = append(s.Made, clock(s.t, value))
+	case "last":
+		s.Last = value
 	case "malformed":
 		s.Malformed = value
 	case "suspended":
