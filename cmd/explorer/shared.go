@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/explorer"
 	shareddoor "github.com/quorate/quorate/internal/explorer/shared"
 )
@@ -70,10 +71,10 @@ func (p *inPod) serve(ctx context.Context, _ io.Writer, log *slog.Logger) error 
 		return err
 	}
 	go func() {
-		_ = (&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(health)
+		_ = bounds.Server(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(health)
 	}()
 	door := &shareddoor.Door{Kubernetes: kubernetes}
-	server := &explorer.Server{Admit: door.Admit, Stranger: http.HandlerFunc(door.SignIn), AllowRegistryWrites: p.registryWrites, Log: log,
+	server := &explorer.Server{Admit: door.Admit, Stranger: http.HandlerFunc(door.SignIn), Shared: true, AllowRegistryWrites: p.registryWrites, Log: log,
 		IsHost: func(name string) bool { return slices.Contains(p.hosts, name) }}
 	log.Info("the explorer listens", "address", p.listen, "hosts", p.hosts)
 	return server.Serve(ctx, listener)

@@ -73,8 +73,11 @@ func (s *Strangers) remove(conn net.Conn) {
 }
 
 // Server bounds the memory that callers of a server can take. By default Go keeps 1 MiB of headers for each of any number of connections.
-func Server(server *http.Server) *http.Server {
-	callers := &Strangers{Max: maxCallers}
+func Server(server *http.Server) *http.Server { return ServerFor(maxCallers, server) }
+
+// ServerFor is Server for another number of connections.
+func ServerFor(connections int, server *http.Server) *http.Server {
+	callers := &Strangers{Max: connections}
 	server.MaxHeaderBytes = MaxHeader
 	server.ConnContext = callers.Enter
 	server.ConnState = func(conn net.Conn, state http.ConnState) {

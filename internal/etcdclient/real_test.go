@@ -205,3 +205,18 @@ func TestNotYet(t *testing.T) {
 		}
 	}
 }
+
+// After `auth enable` etcd refuses the operator's read. That is no lost quorum.
+func TestAuthenticationIsTold(t *testing.T) {
+	t.Parallel()
+	m, c := alone(t)
+	root, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = root.Close() }()
+	realetcd.OnlyReads(t, root, "reader", "/")
+	if _, err := c.MemberList(t.Context()); !Unauthorized(err) {
+		t.Errorf("the member list gives %v", err)
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/explorer/page"
 )
 
@@ -28,6 +29,8 @@ type Server struct {
 	// IsHost reports whether this server is known by that name: under another one, a page from elsewhere
 	// could speak to it.
 	IsHost func(name string) bool
+	// Shared says that any pod can connect. Connections and headers are then bounded, and very long keys cannot be opened.
+	Shared bool
 	// AllowRegistryWrites lets keys be changed that a Kubernetes API server keeps.
 	AllowRegistryWrites bool
 	// Log says who did what, never values; nil for nobody.
@@ -38,9 +41,12 @@ type Server struct {
 	limits      limits
 }
 
-// maxHeader has room for the largest key that etcd takes: it is in the URL, in base64url. Go reads a header before anybody
-// can be asked who they are, so this bounds also what a stranger's connection costs.
-const maxHeader = 9 << 18
+const (
+	// maxHeader has room for the largest key that etcd takes: it is in the URL, in base64url.
+	maxHeader = 9 << 18
+	// sharedConnections counts those who have signed in too: every pod has a token. A header of many short lines takes 400 KiB.
+	sharedConnections = 128
+)
 
 // Serve answers until ctx ends.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
@@ -49,6 +55,9 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	// What was begun ends with ctx too: watches never do by themselves.
 	server := &http.Server{Handler: handler, MaxHeaderBytes: maxHeader, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: 2 * time.Minute,
 		BaseContext: func(net.Listener) context.Context { return ctx }, ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn)}
+	if s.Shared {
+		server = bounds.ServerFor(sharedConnections, server)
+	}
 	stop := context.AfterFunc(ctx, func() {
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 		defer cancel()

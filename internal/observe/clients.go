@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
@@ -80,7 +79,7 @@ func ofPod(e discoveryv1.Endpoint, pod *corev1.Pod) bool {
 // its member serves, and has not told them to go for this withdrawal. An agent of
 // an earlier release cannot tell them.
 func connected(m *plan.Member, pod *corev1.Pod) bool {
-	if m.Agent == nil || m.Agent.State != memberapi.StateRunning || m.Agent.Etcd == nil || m.Agent.Etcd.Drained == nil {
+	if !m.Runs() || m.Agent.Etcd == nil || m.Agent.Etcd.Drained == nil {
 		return false
 	}
 	return *m.Agent.Etcd.Drained != pod.Annotations[v1alpha1.AnnotationWithdrawn]

@@ -239,7 +239,7 @@ func (o *Observer) target(c *v1alpha1.EtcdCluster, s *Sight) (etcdclient.Target,
 	}
 	for _, m := range s.Observation.Members {
 		// A learner answers no linearizable read.
-		if m.Agent != nil && m.Agent.State == memberapi.StateRunning && (m.Agent.Etcd == nil || !m.Agent.Etcd.IsLearner) {
+		if m.Runs() && (m.Agent.Etcd == nil || !m.Agent.Etcd.IsLearner) {
 			target.Endpoints = append(target.Endpoints, scheme+"://"+net.JoinHostPort(s.Pods[m.Name].Status.PodIP, "2379"))
 		}
 	}

@@ -34,9 +34,12 @@ func (w *Observation) Leader() etcd.MemberID {
 	return lead
 }
 
+// Runs reports whether the member's etcd has joined its cluster, by its agent's word.
+func (m Member) Runs() bool { return m.Agent != nil && m.Agent.State == memberapi.StateRunning }
+
 // running is what the member's etcd says of itself; nil while it does not run.
 func (m Member) running() *memberapi.Etcd {
-	if m.Agent == nil || m.Agent.State != memberapi.StateRunning {
+	if !m.Runs() {
 		return nil
 	}
 	return m.Agent.Etcd

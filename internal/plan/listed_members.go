@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // listedMember is one entry of the member list together with the pod that bears it.
@@ -68,7 +67,7 @@ func (s listedMember) up() bool {
 	return s.at != nil && s.at.Agent != nil && s.at.Agent.Etcd != nil && s.at.Agent.Etcd.MemberID == s.entry.ID
 }
 
-func (s listedMember) runs() bool { return s.up() && s.at.Agent.State == memberapi.StateRunning }
+func (s listedMember) runs() bool { return s.up() && s.at.Runs() }
 
 // whyOutOfQuorum joins what is known of listed members that do not take part.
 func (w *world) whyOutOfQuorum(entries []listedMember) string {

@@ -28,7 +28,7 @@ func (w *world) lossByAgent(s listedMember, m *Member) string {
 		return why
 	case a != nil && a.MemberID != s.entry.ID:
 		return fmt.Sprintf("its volume holds the data of another member, ID %s", a.MemberID)
-	case m.Agent.State != memberapi.StateRunning && w.Replace == s.entry.ID:
+	case !m.Runs() && w.Replace == s.entry.ID:
 		return "the annotation etcd.quorate.dev/replace declares it lost"
 	default:
 		return ""

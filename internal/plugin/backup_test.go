@@ -36,7 +36,7 @@ func TestBackupTemplate(t *testing.T) {
 }
 
 // TestBackupRefused: a backup that the operator refuses is not awaited, and does not stay; one that has begun does.
-func TestBackupRefused(t *testing.T) {
+func TestBackupCommandRefused(t *testing.T) {
 	for _, reason := range []string{reasonMembersVolume, v1alpha1.ReasonSecretInvalid} {
 		for _, begun := range []bool{false, true} {
 			c := clusterOf("")

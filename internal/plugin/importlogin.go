@@ -136,7 +136,7 @@ const tlsMount = "/tls"
 func (l *login) give(pod *corev1.PodSpec) {
 	c := &pod.Containers[0]
 	if l.passwordFrom != nil {
-		c.Env = append(c.Env, corev1.EnvVar{Name: "ETCDCTL_USER", Value: l.user},
+		c.Env = append(c.Env, corev1.EnvVar{Name: "ETCDCTL_USER", Value: strings.ReplaceAll(l.user, "$", "$$")}, // the kubelet expands $
 			corev1.EnvVar{Name: "ETCDCTL_PASSWORD", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: l.passwordFrom}})
 	}
 	if l.tlsFrom == "" {

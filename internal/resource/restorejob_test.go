@@ -50,3 +50,11 @@ func TestProofJobStays(t *testing.T) {
 		t.Errorf("it is deleted after %d seconds", *ttl)
 	}
 }
+
+// TestJobArgumentsAreNotExpanded: the patterns of the CRDs are not all that keeps a $ from the kubelet.
+func TestJobArgumentsAreNotExpanded(t *testing.T) {
+	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "s3://bucket"}, File: "$(X)"})
+	if args := ProofJob(&v1alpha1.EtcdRestore{}, from, BackupImages{}).Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--key=$$(X)") {
+		t.Errorf("the arguments are %q", args)
+	}
+}

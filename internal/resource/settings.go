@@ -83,12 +83,14 @@ func setMilliseconds(settings map[string]string, key string, d *metav1.Duration)
 	}
 }
 
-// etcdArgs renders the settings for the member's command line, sorted. The
-// kubelet expands $(NAME) in arguments and makes one $ of two: doubled, all stay as they are.
+// etcdArgs renders the settings for the member's command line, sorted.
 func etcdArgs(settings map[string]string) []string {
 	var args []string
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
-		args = append(args, "--etcd="+key+"="+strings.ReplaceAll(settings[key], "$", "$$"))
+		args = append(args, "--etcd="+key+"="+literal(settings[key]))
 	}
 	return args
 }
+
+// literal keeps an argument as it is: the kubelet expands $(NAME), and makes one $ of two.
+func literal(arg string) string { return strings.ReplaceAll(arg, "$", "$$") }

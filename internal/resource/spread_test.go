@@ -94,3 +94,14 @@ func required(terms ...corev1.NodeSelectorTerm) v1alpha1.PodTemplate {
 func where(key string, operator corev1.NodeSelectorOperator, values ...string) []corev1.NodeSelectorRequirement {
 	return []corev1.NodeSelectorRequirement{{Key: key, Operator: operator, Values: values}}
 }
+
+// No node may have more members than the others can do without.
+func TestMembersOfOneNode(t *testing.T) {
+	t.Parallel()
+	for replicas, most := range map[int32]int32{2: 1, 3: 1, 5: 2, 7: 3, 9: 4} {
+		got := spread(Inputs{Cluster: &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Replicas: replicas}}, Apart: true})[0]
+		if got.TopologyKey != corev1.LabelHostname || got.WhenUnsatisfiable != corev1.DoNotSchedule || got.MaxSkew != most || *got.MinDomains != replicas {
+			t.Errorf("%d members: %s", replicas, &got)
+		}
+	}
+}

@@ -74,8 +74,11 @@ func secretVolume(name, secret string, keys ...string) corev1.Volume {
 
 func storeContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, image string, args ...string) corev1.Container {
 	c := corev1.Container{
-		Name: name, Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Args: args,
+		Name: name, Image: image, ImagePullPolicy: corev1.PullIfNotPresent,
 		Resources: backupResources(job.Resources), SecurityContext: containerSecurity(),
+	}
+	for _, arg := range args {
+		c.Args = append(c.Args, literal(arg))
 	}
 	if _, _, ok := volumeStoreOf(store); ok {
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeStore, MountPath: mountStore})

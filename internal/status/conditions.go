@@ -121,7 +121,7 @@ func quorumAvailable(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonForming, "The cluster is not formed yet."
 	case v.mismatch() != "":
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonVolumeMismatch), v.mismatch()+"."
-	case o.Etcd.Reached:
+	case o.HasQuorum(o.Record.ClusterID):
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonQuorumHealthy, fmt.Sprintf("%s voters are healthy, and etcd answers linearizable reads.", quorum(v))
 	case v.Decision.Reason == plan.ReasonTLSMismatch:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonTLSMismatch), "The members do not reach each other. See condition Ready."

@@ -30,7 +30,7 @@ func members(v View) []v1alpha1.MemberStatus {
 		case o.Record.ClusterID == 0, o.Etcd.Reached && (wanted || awaits(m)):
 			s.Role = v1alpha1.RoleJoining // without a member list nobody's role is known
 		}
-		if m.Agent != nil && m.Agent.State == memberapi.StateRunning {
+		if m.Runs() {
 			if v, err := etcd.ParseVersion(m.Agent.Binary); err == nil {
 				s.Version = v.String()
 			}

@@ -14,12 +14,21 @@ import (
 
 // TestSilentCorruption: a byte flips in a value on a member's disk, which etcd does not notice. The
 // members' keys are compared now and then, and at each compaction; twice named, the member is replaced,
-// follower or leader. That the follower restarts in between does not hide it.
+// follower or leader. That the follower restarts in between does not hide it. A single member has nobody to compare with, and its backup says so.
 func TestSilentCorruption(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	op := s.operator(flag("--compare-interval=5s"))
+	s.create(volumeStore())
+	single := s.etcd("single", 1)
 	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
+	single.waitReady()
+	single.write("before", 5)
+	alone := single.backup("alone", intoVolume).complete().Status
+	if text := conditionsText(alone.Conditions); alone.ConfirmedBy != "" || !strings.Contains(text, "No other member could confirm the keys") {
+		t.Errorf("a backup of a single member is confirmed by %q: %s", alone.ConfirmedBy, text)
+	}
+	single.delete()
 	keys, w := c.write("before", 20), c.writer("")
 	for round, pick := range []func(leader string) string{
 		func(leader string) string { return c.member((c.ordinal(leader) + 1) % 3) },

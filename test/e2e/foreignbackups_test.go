@@ -28,7 +28,7 @@ func TestForeignBackups(t *testing.T) {
 	c, foreign := s.etcd("demo", 1), other.etcd("demo", 1)
 	c.waitReady()
 	foreign.waitReady()
-	written := c.write("before", 5)
+	w := c.writer("")
 	keys, seen := foreign.write("before", 20), foreign.revision()
 	ofYearly := func(b *v1alpha1.EtcdBackup) { // as the schedule makes them
 		b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: "yearly"}, v1alpha1.DeletionDelete
@@ -56,7 +56,7 @@ func TestForeignBackups(t *testing.T) {
 		return nil
 	})
 
-	written.verify()
+	w.verify(c.client())
 
 	uid := foreign.object().UID
 	foreign.delete()

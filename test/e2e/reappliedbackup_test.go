@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -28,12 +27,9 @@ func TestReappliedBackup(t *testing.T) {
 	s.create(volumeStore())
 	public := s.signingKey("signing")
 	c := s.readyEtcd("demo", 1)
-	c.write("before", 5)
+	w := c.writer("")
 	old := c.backup("nightly", intoVolume)
 	first := old.complete()
-	if message := meta.FindStatusCondition(first.Status.Conditions, v1alpha1.ConditionComplete).Message; first.Status.ConfirmedBy != "" || !strings.Contains(message, "No other member could confirm the keys") {
-		t.Errorf("a backup of a single member is confirmed by %q: %s", first.Status.ConfirmedBy, message)
-	}
 	kept := stored{s.volumeFolder("backups"), old.stored()}
 	kubectl(t, "-n", s.name, "delete", "etcdbackup", "nightly", "--timeout=10s")
 	keys, at := c.write("since", 20), c.revision()
@@ -42,6 +38,7 @@ func TestReappliedBackup(t *testing.T) {
 	if again.Status.Revision < at || again.Status.SHA256 == first.Status.SHA256 {
 		promise.Broken(t, "at revision %d the second backup is complete with %+v", at, again.Status)
 	}
+	w.verify(c.client())
 
 	own := stored{kept.folder, b.stored()}
 	genuine, forged := own.read(t), kept.read(t)

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestTwoTenantsOneIssuer: a cluster that serves goes from its own authority to a
+// TestTwoTenantsOneIssuer: a cluster that serves goes from its own authority to an Issuer, to a
 // ClusterIssuer and back, and no client that takes up ca.crt in time notices.
 // Another tenant, for whom the same issuer signs whatever is asked, is let in
 // neither as a client nor as a peer.
@@ -24,22 +24,27 @@ func TestTwoTenantsOneIssuer(t *testing.T) {
 	t.Parallel()
 	s, neighbour := newSpace(t), newSpace(t)
 	op := s.operator(flag("--secret-interval=1s"))
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()), grace("1h"))
-	before, own := c.identities(), c.servedSerial()
+	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
+	before := c.identities()
+	s.create(authority(t, "ours"), certManagers("Issuer", "ours", signsWith("ours")))
 	issuer := clusterIssuer(t, s.name)
 	l := c.load(relaxed)
 
-	c.change(func(o *v1alpha1.EtcdCluster) {
-		o.Spec.TLS.IssuerRef = &v1alpha1.IssuerReference{Kind: "ClusterIssuer", Name: issuer}
-	})
-	c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "", "clients must load ca.crt")
-	l.takeUp("both authorities trusted")
-	if c.servedSerial() != own {
-		t.Error("members show the issuer's certificate before clients had their time")
+	for _, next := range []v1alpha1.IssuerReference{{Kind: "Issuer", Name: "ours"}, {Kind: "ClusterIssuer", Name: issuer}} {
+		old := c.servedSerial()
+		c.change(func(o *v1alpha1.EtcdCluster) {
+			grace("1h")(o)
+			o.Spec.TLS.IssuerRef = &next
+		})
+		c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "", "clients must load ca.crt")
+		l.takeUp("the " + next.Kind + " is trusted too")
+		if c.servedSerial() != old {
+			t.Errorf("members show the %s's certificate before clients had their time", next.Kind)
+		}
+		c.change(grace("1s"))
+		c.showsAnother(old)
+		l.phase("the " + next.Kind + "'s certificate")
 	}
-	c.change(grace("1s"))
-	c.showsAnother(own)
-	l.phase("the issuer's certificate")
 
 	stolen := neighbour.issued(c, issuer)
 	for _, port := range []int{clientPort, peerPort} {

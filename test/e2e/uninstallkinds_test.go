@@ -1,9 +1,12 @@
 package e2e
 
 import (
+	"context"
+	"fmt"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -24,8 +27,7 @@ func TestUninstallWithBackups(t *testing.T) {
 	reinstall := func() { install(t, "--force-conflicts", "-k", world.path("config/default")) }
 	t.Cleanup(reinstall)
 	for _, deleted := range [][]string{{"config/crd"}, {"config/uninstall", "config/crd"}} {
-		b := c.backup("nightly", intoVolume, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
-		b.complete()
+		w, b := c.writer(""), c.scheduledBackup()
 		kept := stored{s.volumeFolder("backups"), b.stored()}
 		defer kept.read(t)
 		for _, folder := range deleted {
@@ -39,8 +41,29 @@ func TestUninstallWithBackups(t *testing.T) {
 			promise.Broken(t, "the cluster is %s, it was %s", after.Status.ClusterID, before.Status.ClusterID)
 		}
 		keys.verify()
+		w.verify(c.client())
+		s.gone(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
 	}
 	store := intoVolume
 	other := s.readyEtcd("other", 1, beginningWith(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo", ClusterUID: string(before.UID)}))
 	other.beganWith(keys, at)
+}
+
+// scheduledBackup has a schedule make a backup at once, whose data retention may delete.
+func (c *cluster) scheduledBackup() *backup {
+	c.t.Helper()
+	c.schedule("yearly", "0 0 1 1 *", intoVolume, func(o *v1alpha1.EtcdBackupSchedule) {
+		o.Spec.Immediate, o.Spec.Template.DeletionPolicy, o.Spec.Retention = true, v1alpha1.DeletionDelete, &v1alpha1.BackupRetention{KeepLast: 1}
+	})
+	b := &backup{space: c.space}
+	eventually(c.t, medium, "the schedule makes a backup", func(context.Context) error {
+		names := c.backupsOf("yearly")
+		if len(names) != 1 {
+			return fmt.Errorf("there are %v", names)
+		}
+		b.name = names[0]
+		return nil
+	})
+	b.complete()
+	return b
 }

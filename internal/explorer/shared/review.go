@@ -24,8 +24,7 @@ func (d *Door) who(ctx context.Context, token string) (authenticationv1.UserInfo
 	if token == "" {
 		return authenticationv1.UserInfo{}, explorer.Refuse(explorer.Unknown, "Sign in: a bearer token of Kubernetes is needed.")
 	}
-	sum := sha256.Sum256([]byte(token))
-	return d.people.get(string(sum[:]), func() (authenticationv1.UserInfo, error) {
+	return d.people.get([]byte(token), func() (authenticationv1.UserInfo, error) {
 		review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
 		if err := d.Kubernetes.Create(ctx, review); err != nil {
 			return review.Status.User, explorer.Refuse(explorer.Unavailable, "Kubernetes does not say who you are: %v", err)
@@ -88,7 +87,7 @@ func (d *Door) reviewed(spec any, ask func() (bool, error)) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return d.reviews.get(string(question), func() (bool, error) {
+	return d.reviews.get(question, func() (bool, error) {
 		allowed, err := ask()
 		if err != nil {
 			return false, explorer.Refuse(explorer.Unavailable, "Kubernetes does not say who may read the keys: %v", err)
@@ -97,10 +96,10 @@ func (d *Door) reviewed(spec any, ask func() (bool, error)) (bool, error) {
 	})
 }
 
-// answers keeps what the API server said while that is fresh.
+// answers keeps what the API server said while that is fresh. It keeps only the hash of a question, which may be a token, or long.
 type answers[T any] struct {
 	mu    sync.Mutex
-	kept  map[string]answer[T]
+	kept  map[[sha256.Size]byte]answer[T]
 	clean time.Time // when old ones were last thrown away
 }
 
@@ -109,8 +108,8 @@ type answer[T any] struct {
 	asked time.Time
 }
 
-func (a *answers[T]) get(question string, ask func() (T, error)) (T, error) {
-	asked := time.Now()
+func (a *answers[T]) get(text []byte, ask func() (T, error)) (T, error) {
+	question, asked := sha256.Sum256(text), time.Now()
 	a.mu.Lock()
 	known, ok := a.kept[question]
 	a.mu.Unlock()
@@ -132,7 +131,7 @@ func (a *answers[T]) get(question string, ask func() (T, error)) (T, error) {
 		a.clean = asked
 	}
 	if a.kept == nil {
-		a.kept = map[string]answer[T]{}
+		a.kept = map[[sha256.Size]byte]answer[T]{}
 	}
 	a.kept[question] = answer[T]{is, asked}
 	return is, nil
