@@ -131,6 +131,23 @@ func TestScheduleRepeatsImmediateBackup(t *testing.T) {
 	}
 }
 
+// An admission policy changes each new backup. To make it again would never end.
+func TestScheduleKeepsBackupThatOthersChanged(t *testing.T) {
+	t.Parallel()
+	s := newSchedules(t, nil)
+	s.before = func(verb string, o runtime.Object) error {
+		if b, ok := o.(*v1alpha1.EtcdBackup); ok && verb == "create" {
+			b.Spec.Deadline = &metav1.Duration{Duration: 5 * time.Hour}
+		}
+		return nil
+	}
+	b := s.waitingForSecret(s.turn()).b
+	s.look()
+	if s.backupNow(b.Name).UID != b.UID {
+		t.Error("it was deleted and made again")
+	}
+}
+
 // wantAgain checks that another backup has taken the place of one, and that the status names it.
 func (s *schedules) wantAgain(stuck *v1alpha1.EtcdBackup) {
 	s.t.Helper()

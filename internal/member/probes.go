@@ -51,7 +51,12 @@ func readiness(unready func() string) http.Handler {
 		why := unready()
 		if r.URL.Query().Has("wait") && !wasReady.Load() {
 			for end := time.Now().Add(readyWait); why != "" && time.Now().Before(end); why = unready() {
-				<-time.After(readyPoll)
+				select {
+				case <-time.After(readyPoll):
+				case <-r.Context().Done(): // only then do the port's bounds on connections hold for those who wait
+					answerProbe(w, http.StatusServiceUnavailable, why)
+					return
+				}
 			}
 		}
 		if why != "" {

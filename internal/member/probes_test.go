@@ -1,6 +1,7 @@
 package member
 
 import (
+	"context"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -93,6 +94,20 @@ func TestReadinessWaitsOnlyForTheFirstTime(t *testing.T) {
 			if at := time.Since(began); answer.Code != c.status || at != c.answered {
 				t.Errorf("%s at %v: %d at %v, want %d at %v", c.path, c.asked, answer.Code, at, c.status, c.answered)
 			}
+		}
+	})
+}
+
+// Otherwise a stranger who asks and hangs up, again and again, fills the member's memory.
+func TestReadinessWaitsForNobodyWhoHasGone(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		gone, hangUp := context.WithCancel(t.Context())
+		hangUp()
+		began, answer := time.Now(), httptest.NewRecorder()
+		readiness(func() string { return "not now" }).ServeHTTP(answer, httptest.NewRequestWithContext(gone, http.MethodGet, "/readyz?wait", nil))
+		if took := time.Since(began); took > 0 || answer.Code != http.StatusServiceUnavailable {
+			t.Errorf("%d after %v", answer.Code, took)
 		}
 	})
 }

@@ -7,7 +7,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -38,7 +37,7 @@ func (o *Observer) outdatedBackup(ctx context.Context, b *v1alpha1.EtcdBackup, s
 	if c == nil || c.ObservedGeneration != b.Generation || recordedOutcome(b) != "" {
 		return false, nil
 	}
-	if !slices.Contains(ofSpec, backup.Reason(c.Reason)) || equality.Semantic.DeepEqual(b.Spec.BackupTemplate, s.Spec.Template.BackupTemplate) {
+	if !slices.Contains(ofSpec, backup.Reason(c.Reason)) || !resource.TemplateChanged(s, b) {
 		return false, nil
 	}
 	return o.wroteNothing(ctx, b)

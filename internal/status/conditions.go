@@ -82,7 +82,7 @@ func (v View) Served() bool {
 func (v View) unsettled() bool {
 	o := v.Observation
 	_, replaced := o.Etcd.Members.ByID(v.Desired.Replace)
-	return replaced || o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
+	return replaced || o.OnDeletedClaims() != "" || o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
 }
 
 // fits reports whether a volume is as large as it shall be, and of the right

@@ -109,4 +109,9 @@ func TestNotServedWhileAMemberIsToBeReplaced(t *testing.T) {
 			t.Errorf("with the annotation %s it is served: %v", replace, !want)
 		}
 	}
+	v.Desired.Replace = 0
+	v.Observation.Members[0].Pod, v.Observation.Members[0].Claim = plan.PodRunning, &plan.Claim{Member: 0xa0, Deleting: true}
+	if v.Served() {
+		t.Error("it is served on a PVC that is being deleted")
+	}
 }
