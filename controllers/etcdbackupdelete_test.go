@@ -110,7 +110,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.look()
 	s.want(first, second, third)
-	if s.backupNow(first).Annotations[v1alpha1.AnnotationDeleteData] != "true" || s.backupNow(second).Annotations != nil {
+	if s.backupNow(first).Annotations[v1alpha1.AnnotationDeleteData] != "true" || metav1.HasAnnotation(s.backupNow(second).ObjectMeta, v1alpha1.AnnotationDeleteData) {
 		t.Error("retention does not ask for the data of the oldest alone")
 	}
 	s.quiet()
