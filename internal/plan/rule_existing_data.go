@@ -52,6 +52,9 @@ func existingData(w *world) *Decision {
 		if w.Hibernated || w.Pods == 0 {
 			return nil // they are asked once the cluster wakes
 		}
+		if d := displacement(w); d != nil && len(strange) == 0 {
+			return d // the pod that is waited for cannot start otherwise
+		}
 		if silent := w.unheard(); len(silent) > 0 {
 			return await(silent, ReasonPodsStarting, fmt.Sprintf("The cluster was formed before. Waiting until its pods report which data their volumes have: %s.", whys(silent)))
 		}

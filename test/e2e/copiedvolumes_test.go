@@ -35,7 +35,7 @@ func TestCopiedVolumes(t *testing.T) {
 	acked := time.Now()
 	c.sameEverywhere() // so each member has what was acknowledged, and its disk soon after
 	l.progress(50)
-	c.copyTo(staging, folder)
+	c.copyTo(folder)(staging)
 	copied := staging.etcd("demo", 3)
 	copied.waitStalled(string(plan.ReasonVolumesCopied), "This volume is a copy", "demo-0.demo-peers."+original.name+".svc", "make a new cluster of it")
 	l.progress(100)
@@ -56,6 +56,27 @@ func TestCopiedVolumes(t *testing.T) {
 	l.foundIn(got.Kvs, acked)
 	c.same(before)
 	c.settled(c.waitReady())
+}
+
+// TestRestoredUnderItsName: a namespace comes back from such snapshots under its own name, as in another
+// Kubernetes: each object is new, and the volumes are on any node. The same members start, with their data.
+func TestRestoredUnderItsName(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir() // goes last
+	s := newSpace(t)
+	c := s.readyEtcd("demo", 3)
+	keys, before := c.write("before", 20), c.identities().ids
+	c.sameEverywhere()
+	restore := c.copyTo(folder)
+	c.delete()
+	kubectl(t, "-n", s.name, "delete", "pvc,secrets", "--all")
+
+	restore(s)
+	c = s.etcd("demo", 3)
+	if now := memberIDs(c.waitReady()); !maps.Equal(now, before) {
+		promise.Broken(t, "the members were %v, and are %v", before, now)
+	}
+	keys.verify()
 }
 
 // foundIn checks that a copy has every write that was acknowledged by some time, or a later one of the same key.
@@ -83,17 +104,19 @@ func (l *load) foundIn(copied []*mvccpb.KeyValue, acked time.Time) {
 	}
 }
 
-// copyTo brings the cluster's Secrets and volumes into another namespace, as they are at
-// this moment, under their names.
-func (c *cluster) copyTo(s *space, folder string) {
+// copyTo copies the cluster's Secrets and volumes as they are at this moment. What it returns
+// brings them into a namespace, under their names.
+func (c *cluster) copyTo(folder string) (restore func(*space)) {
 	c.t.Helper()
+	var secrets []client.Object
 	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
 		secret := &corev1.Secret{}
 		c.read(kind.SecretName(c.name), secret)
 		secret.ObjectMeta = metav1.ObjectMeta{Name: secret.Name, Labels: secret.Labels, Annotations: secret.Annotations}
-		s.create(secret)
+		secrets = append(secrets, secret)
 	}
-	for i, name := range c.members() {
+	claims, members := c.claims(), c.members()
+	for i, name := range members {
 		resume := c.freeze(name)
 		to := filepath.Join(folder, name)
 		out, err := exec.Command("cp", "-a", c.disk(i), to).CombinedOutput() // owners and all
@@ -101,18 +124,21 @@ func (c *cluster) copyTo(s *space, folder string) {
 		if err != nil {
 			c.t.Fatalf("copy the volume of %s: %v: %s", name, err, out)
 		}
-		s.bind(to, c.claims()[c.claim(i)])
+	}
+	return func(s *space) {
+		c.t.Helper()
+		s.create(secrets...)
+		for i, name := range members {
+			s.bind(filepath.Join(folder, name), claims[c.claim(i)])
+		}
 	}
 }
 
 // bind makes a claim like another one's, on a volume that is a folder on this machine.
 func (s *space) bind(folder string, like corev1.PersistentVolumeClaim) {
 	s.t.Helper()
-	model := &corev1.PersistentVolume{}
-	if err := world.Get(bounded(s.t), client.ObjectKey{Name: like.Spec.VolumeName}, model); err != nil {
-		s.t.Fatal(err)
-	}
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: s.name + "-" + like.Name}, Spec: model.Spec}
+	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: s.name + "-" + like.Name}}
+	volume.Spec.Capacity, volume.Spec.AccessModes, volume.Spec.StorageClassName = like.Status.Capacity, like.Spec.AccessModes, *like.Spec.StorageClassName
 	volume.Spec.Local = &corev1.LocalVolumeSource{Path: folder}
 	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{
 		{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpExists}}}, // all nodes are this machine
