@@ -27,25 +27,6 @@ func Drift(live, want Object) string {
 	return subset("", decided(live), decided(want))
 }
 
-// ImmutableDrift is the part of Drift that the API server refuses to fix in a
-// live StatefulSet: it must be deleted, its pods orphaned, and created anew.
-// Empty for every other kind.
-func ImmutableDrift(live, want Object) string {
-	if want.GetObjectKind().GroupVersionKind().Kind != "StatefulSet" {
-		return ""
-	}
-	have, should := child(decided(live), "spec"), child(decided(want), "spec")
-	for _, field := range []string{"serviceName", "selector", "podManagementPolicy", "volumeClaimTemplates"} {
-		if path := compare("spec."+field, have[field], should[field]); path != "" {
-			return path
-		}
-		if has(have, field) && !has(should, field) {
-			return "spec." + field
-		}
-	}
-	return ""
-}
-
 // mergeKeys are the lists, by path, that server-side apply merges by key:
 // entries of others stay. Every other list is one value.
 var mergeKeys = map[string][]string{

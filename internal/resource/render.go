@@ -164,9 +164,6 @@ func (in Inputs) fitting(smallest *resource.Quantity, held *restartInputs) Input
 	return in
 }
 
-// MemberImageOf returns the image of the member container.
-func MemberImageOf(spec corev1.PodSpec) string { return memberContainer(spec).Image }
-
 func memberContainer(spec corev1.PodSpec) corev1.Container {
 	for _, c := range spec.Containers {
 		if c.Name == ContainerName {

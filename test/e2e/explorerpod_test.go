@@ -24,6 +24,7 @@ func TestExplorerPod(t *testing.T) {
 	at, token := "/api/v1/targets/"+c.space.name+".demo", strings.TrimSpace(kubectl(t, "-n", s.name, "create", "token", "default"))
 	page.answers(t, "", at, http.StatusUnauthorized, "Sign in")
 	page.answers(t, token, at, http.StatusForbidden, "etcdclusters/keys")
+	page.answers(t, strings.Repeat("a", 32<<10), at, http.StatusRequestHeaderFieldsTooLarge, "") // a stranger fills no memory
 
 	kubectl(t, "-n", c.space.name, "apply", "-f", world.path("config", "samples", "explorer.yaml"))
 	for role, account := range map[string]string{"demo-explorer": page.account, "demo-keys": "default"} {
