@@ -3,6 +3,7 @@ package observe
 import (
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
 
@@ -75,6 +77,30 @@ func TestGrowable(t *testing.T) {
 		c := s.Observation.Members[0].Claim
 		if c.Growable != tc.want || c.Size != 2<<30 || c.Class != "fast" {
 			t.Errorf("%s: %+v", tc.name, c)
+		}
+	}
+}
+
+func TestInherited(t *testing.T) {
+	c := cluster()
+	c.CreationTimestamp = metav1.Unix(1000, 0)
+	for _, tc := range []struct {
+		name         string
+		made         time.Duration // after the EtcdCluster
+		volume, mark string
+		want         bool
+	}{
+		{"older, without marks", -time.Second, "pv", "", true},
+		{"made for this EtcdCluster", 0, "pv", "", false},
+		{"it never got a volume", -time.Second, "", "", false},
+		{"it was a learner's", -time.Second, "pv", v1alpha1.AnnotationJoining, false},
+		{"it names its cluster", -time.Second, "pv", v1alpha1.AnnotationFormed, false},
+	} {
+		live := claimOf("data-demo-0")
+		live.CreationTimestamp, live.Spec.VolumeName = metav1.NewTime(c.CreationTimestamp.Add(tc.made)), tc.volume
+		live.Labels, live.Annotations = resource.CachedBy(c.Name), map[string]string{tc.mark: "c01"}
+		if got := claim(c, live, &plan.Member{}); got.Inherited != tc.want || got.ByHand != tc.want {
+			t.Errorf("%s: %+v", tc.name, got)
 		}
 	}
 }

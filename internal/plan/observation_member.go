@@ -111,8 +111,11 @@ type Claim struct {
 	// UniqueWrites: while quorum was lost, its database held writes that no member could survive with.
 	UniqueWrites bool
 	// ByHand: it bears neither Quorate's labels nor its marks, as one that a person made for a
-	// certain volume.
+	// certain volume; or it is Inherited.
 	ByHand bool
+	// Inherited: it has Quorate's labels and a volume, is older than the EtcdCluster, and bears no mark.
+	// Somebody may have removed the marks: only an agent can say that it has no data.
+	Inherited bool
 	// Superseded is the epoch that comes in its place, or zero.
 	Superseded int
 	// Unused: no old member's data can be on its volume. It has none yet, or bears no

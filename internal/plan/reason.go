@@ -101,7 +101,7 @@ const (
 	// ReasonRetryingBootstrap: the bootstrap of a new cluster failed before there was a quorum. Its volumes are wiped, and
 	// it starts again. No client was ever served from them.
 	ReasonRetryingBootstrap Reason = "RetryingBootstrap"
-	// ReasonVolumeMismatch: volumes of different clusters are attached to this one. Quorate changes nothing.
+	// ReasonVolumeMismatch: volumes of different clusters are attached to this one, or may be. Quorate changes nothing.
 	// Next: Correct the PVCs that the message names, as it says. Delete no volume that may have needed data.
 	ReasonVolumeMismatch Reason = "VolumeMismatch"
 	// ReasonVolumesCopied: the volumes are copies of those of another cluster, as in a namespace that was restored

@@ -24,6 +24,9 @@ func beginBootstrap(w *world) *Decision {
 	if absent := silent(candidates); len(absent) > 0 || len(candidates) < w.size() {
 		return awaitAgents(w, candidates, absent)
 	}
+	if d := unread(w); d != nil {
+		return d
+	}
 	if d := leftovers(w, candidates); d != nil {
 		return d
 	}
@@ -66,6 +69,17 @@ func leaving(w *world) *Decision {
 		return wait(ReasonLeaving, message)
 	}
 	return nil
+}
+
+// unread forms no cluster beside volumes that may have the data of an earlier one, and that no pod reads.
+func unread(w *world) *Decision {
+	old := keep(w.Members[len(w.founders()):], func(m Member) bool { return m.Claim != nil && m.Claim.Inherited })
+	if len(old) == 0 {
+		return nil
+	}
+	last := old[len(old)-1]
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %q is older than this EtcdCluster and may have data. No pod reads it, because spec.replicas is %d. If the data is needed, raise spec.replicas so that %s starts. If not, delete the PVC.",
+		last.Claim.Name, w.Replicas, last.Name))
 }
 
 // leftovers answers volumes that remember an unfinished bootstrap which the object

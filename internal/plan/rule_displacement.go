@@ -67,7 +67,7 @@ func (m Member) waitsOnNewVolume() bool {
 	return m.Pod == PodRunning && m.waitsEmpty() && m.Claim != nil && m.Claim.Member == 0
 }
 
-// keptOffBySpread reports whether the scheduler keeps a member that has data off a node because another member runs there.
+// keptOffBySpread reports whether the scheduler keeps a member that may have data off a node because another member runs there.
 func (m Member) keptOffBySpread() bool {
-	return m.Claim != nil && m.Claim.Member != 0 && m.Trouble != nil && m.Trouble.Reason == ReasonUnschedulable && strings.Contains(m.Trouble.Message, "topology spread")
+	return m.Claim != nil && (m.Claim.Member != 0 || m.Claim.Inherited) && m.Trouble != nil && m.Trouble.Reason == ReasonUnschedulable && strings.Contains(m.Trouble.Message, "topology spread")
 }

@@ -41,12 +41,12 @@ type toldPod struct {
 
 // toldVolume ends with the claim.
 type toldVolume struct {
-	stuck, byHand, cannotGrow, staged bool
-	evidence, growing, blocks, kept   string
-	ahead, whole                      uint64
-	odd, untold                       []string
-	twice, joining, hashing           bool
-	db                                database
+	stuck, byHand, inherited, cannotGrow, staged bool
+	evidence, growing, blocks, kept              string
+	ahead, whole                                 uint64
+	odd, untold                                  []string
+	twice, joining, hashing                      bool
+	db                                           database
 	// damage words what the World knows as a corrupt log.
 	damage agentSays
 	// other is the ID that borrowed stands for.
@@ -203,6 +203,7 @@ func (s *Story) volumeWords(i int) words {
 	another := func() { n.wiped(); n.volume = fresh }
 	return words{
 		"byhand":     &v.byHand,                                        // a person made its claim
+		"inherited":  &v.inherited,                                     // its claim is older than the EtcdCluster, and has no annotations
 		"made":       &t.made,                                          // its claim, so many seconds after the pods
 		"joining":    &v.joining,                                       // its claim says that it was given to a learner
 		"hashing":    &v.hashing,                                       // it still reads its keys for a comparison
