@@ -59,7 +59,7 @@ func claim(c *v1alpha1.EtcdCluster, live *corev1.PersistentVolumeClaim, m *plan.
 	claim.UniqueWrites = live.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
 	unmarked := claim.Formed == 0 && claim.Member == 0
 	claim.Inherited = unmarked && !claim.Joining && labelled && live.Spec.VolumeName != "" && live.CreationTimestamp.Before(&c.CreationTimestamp)
-	claim.ByHand = unmarked && !labelled || claim.Inherited
+	claim.ByHand = unmarked && !labelled
 	claim.Superseded, _ = strconv.Atoi(live.Annotations[v1alpha1.AnnotationSuperseded])
 	claim.Marked = claim.Formed != 0 && resource.ClaimOwned(c, live) && labelled
 	// Which member it is, only the agent knows: without its word nothing could

@@ -99,7 +99,7 @@ func TestInherited(t *testing.T) {
 		live := claimOf("data-demo-0")
 		live.CreationTimestamp, live.Spec.VolumeName = metav1.NewTime(c.CreationTimestamp.Add(tc.made)), tc.volume
 		live.Labels, live.Annotations = resource.CachedBy(c.Name), map[string]string{tc.mark: "c01"}
-		if got := claim(c, live, &plan.Member{}); got.Inherited != tc.want || got.ByHand != tc.want {
+		if got := claim(c, live, &plan.Member{}); got.Inherited != tc.want || got.ByHand {
 			t.Errorf("%s: %+v", tc.name, got)
 		}
 	}

@@ -111,7 +111,7 @@ type Claim struct {
 	// UniqueWrites: while quorum was lost, its database held writes that no member could survive with.
 	UniqueWrites bool
 	// ByHand: it bears neither Quorate's labels nor its marks, as one that a person made for a
-	// certain volume; or it is Inherited.
+	// certain volume.
 	ByHand bool
 	// Inherited: it has Quorate's labels and a volume, is older than the EtcdCluster, and bears no mark.
 	// Somebody may have removed the marks: only an agent can say that it has no data.

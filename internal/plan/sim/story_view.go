@@ -81,7 +81,7 @@ func (s *Story) overlayMember(i int, m *plan.Member) {
 	m.Outdated, m.Ready = m.Outdated || p.outdated, m.Ready && !p.hangs && !p.alone
 	m.AgentError, m.Loss = reword(m.AgentError, p.silent), reword(m.Loss, v.evidence)
 	if c := m.Claim; c != nil {
-		c.ByHand, c.Growable, c.Growing = v.byHand || v.inherited, !v.cannotGrow, cmp.Or(v.growing, c.Growing)
+		c.ByHand, c.Growable, c.Growing = v.byHand, !v.cannotGrow, cmp.Or(v.growing, c.Growing)
 		c.Created, c.Joining, c.Inherited = t.made, v.joining, v.inherited
 		if s.w.nodes[i].mark == borrowed {
 			c.Member = v.other
