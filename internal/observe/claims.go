@@ -57,9 +57,8 @@ func claim(c *v1alpha1.EtcdCluster, live *corev1.PersistentVolumeClaim, m *plan.
 	labelled := resource.HasLabels(live, resource.CachedBy(c.Name))
 	claim.Foreign = live.Annotations[v1alpha1.AnnotationForeign] != ""
 	claim.UniqueWrites = live.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
-	unmarked := claim.Formed == 0 && claim.Member == 0
-	claim.Inherited = unmarked && !claim.Joining && labelled && live.Spec.VolumeName != "" && live.CreationTimestamp.Before(&c.CreationTimestamp)
-	claim.ByHand = unmarked && !labelled
+	claim.Inherited = resource.ClaimInherited(c, live)
+	claim.ByHand = claim.Formed == 0 && claim.Member == 0 && !labelled
 	claim.Superseded, _ = strconv.Atoi(live.Annotations[v1alpha1.AnnotationSuperseded])
 	claim.Marked = claim.Formed != 0 && resource.ClaimOwned(c, live) && labelled
 	// Which member it is, only the agent knows: without its word nothing could

@@ -92,9 +92,9 @@ const (
 	// ReasonRecovering: quorum is lost for good, and the cluster is being recovered from one member.
 	// Next: Wait, unless Stalled is True: docs/lost-quorum.md.
 	ReasonRecovering Reason = "RecoveringFromSurvivor"
-	// ReasonSuperseded: a restore has replaced these volumes, and the record of it is gone. Quorate does not start an
-	// empty cluster instead.
-	// Next: Apply the EtcdRestore again, or return to the old volumes, as the message says.
+	// ReasonSuperseded: a restore has replaced these volumes, and the record of it or the new volumes are gone. Quorate does not
+	// start an empty cluster instead.
+	// Next: Apply an EtcdRestore, or return to the old volumes, as the message says.
 	ReasonSuperseded Reason = "VolumesSuperseded"
 	// ReasonDeletingOldVolumes: the volumes from before a restore are deleted: the time to keep them is over.
 	ReasonDeletingOldVolumes Reason = "DeletingOldVolumes"

@@ -81,6 +81,8 @@ type Volume struct {
 	// Kept: it is marked until when it is kept. Due: until then and no longer.
 	Kept, Due bool
 	Deleting  bool
+	// Inherited is as of a Claim.
+	Inherited bool
 }
 
 // BeginRestore records that a restore is carried out from now on.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -24,7 +25,7 @@ func beginBootstrap(w *world) *Decision {
 	if absent := silent(candidates); len(absent) > 0 || len(candidates) < w.size() {
 		return awaitAgents(w, candidates, absent)
 	}
-	if d := unread(w); d != nil {
+	if d := cmp.Or(unread(w), abandoned(w), unreadFormer(w)); d != nil {
 		return d
 	}
 	if d := leftovers(w, candidates); d != nil {
@@ -40,20 +41,6 @@ func beginBootstrap(w *world) *Decision {
 		return act(BeginBootstrap{asBootstrapMembers(candidates), w.restore()}, ReasonRestoring, fmt.Sprintf("The snapshot of %s is on all %d volumes. They may form a cluster with it.", w.Origin.Where, len(candidates)))
 	}
 	return act(BeginBootstrap{asBootstrapMembers(candidates), nil}, ReasonForming, fmt.Sprintf("All %d volumes are empty. They may form a cluster.", len(candidates)))
-}
-
-// awaitRestore keeps the new volumes for a restore that has lost its record, until its EtcdRestore may go on.
-// Whatever formed on them before would be served in the place of the cluster's data.
-func awaitRestore(w *world) *Decision {
-	r, old := w.Request, w.givenUp()
-	if r == nil || w.Record.Restore.active() || len(old) == 0 {
-		return nil
-	}
-	message := fmt.Sprintf("The restore of cluster %s was interrupted. The old volumes are still there.", old[0].Formed)
-	if w.hindrance(r) == nil && !w.proving(r).Blocked {
-		return wait(ReasonVerifyingBackup, fmt.Sprintf("%s EtcdRestore %q goes on once its backup is verified.", message, r.Name))
-	}
-	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot go on: its condition Complete says why. Fix that, or delete the EtcdRestore: this message then says how to return to the old data.", message, r.Name))
 }
 
 // leaving waits for claims that are being deleted: what lies on them ends.
@@ -73,7 +60,7 @@ func leaving(w *world) *Decision {
 
 // unread forms no cluster beside volumes that may have the data of an earlier one, and that no pod reads.
 func unread(w *world) *Decision {
-	old := keep(w.Members[len(w.founders()):], func(m Member) bool { return m.Claim != nil && m.Claim.Inherited })
+	old := keep(w.Members[len(w.founders()):], inherited)
 	if len(old) == 0 {
 		return nil
 	}

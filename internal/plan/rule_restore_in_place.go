@@ -31,44 +31,15 @@ func restoreInPlace(w *world) *Decision {
 	}
 }
 
-// formedUnrecorded reports whether the volumes of this very epoch remember a cluster
-// and the record does not yet: that comes first, for clients may have been served.
-func (w *world) formedUnrecorded() bool {
-	return !w.formed() && w.Record.Epoch >= w.remembered() && len(w.witnesses()) > 0
-}
-
-// remembered is the last epoch that volumes know of: one that was formed, or was to
-// come in the place of another.
-func (w *Observation) remembered() int {
-	last := 0
-	for _, v := range w.Former {
-		last = max(last, v.Superseded)
-		if v.Formed != 0 {
-			last = max(last, v.Epoch)
-		}
-	}
-	for _, m := range w.Members {
-		if m.Claim != nil {
-			last = max(last, m.Claim.Superseded)
-		}
-	}
-	return last
-}
-
-// givenUp are the volumes that a restore has superseded and that held a cluster.
-func (w *Observation) givenUp() []Volume {
-	return keep(w.Former, func(v Volume) bool { return v.Formed != 0 && v.Superseded == w.Record.Epoch })
-}
-
 // request begins with an EtcdRestore that may begin: its backup was read through
 // first, so that no cluster is stopped for one that is no good. Until then the
 // cluster is looked after as ever: see StandingOf for what the EtcdRestore waits for.
 func request(w *world) *Decision {
 	r := w.Request
-	if old := w.givenUp(); !w.formed() && len(old) > 0 && (r == nil || r.Survivor) {
-		return blocked(ReasonSuperseded, fmt.Sprintf("The restore of cluster %s was interrupted, because its EtcdRestore was deleted. The old volumes are still there. To finish the restore, apply the EtcdRestore again. To return to the old data, set spec.storage.whenDeleted to Retain, remove the annotation etcd.quorate.dev/superseded-by-epoch from PVC %s, then delete this EtcdCluster and apply it again.", old[0].Formed, Quoted(claims(old))))
+	if d := abandoned(w); d != nil && !w.readsInherited() {
+		return d
 	}
-	if r == nil || r.Survivor || w.done(r) || w.hindrance(r) != nil {
+	if r == nil || r.Survivor || w.done(r) || w.latestUnread() || w.hindrance(r) != nil {
 		return nil
 	}
 	if r.Proof.State == "" || r.Proof.State == SendingDone && r.Proof.Old {

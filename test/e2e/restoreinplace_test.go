@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/test/promise"
 )
 
 // restore is an EtcdRestore of a test.
@@ -149,6 +151,20 @@ func TestRestoreInPlace(t *testing.T) {
 	after := c.write("after", 10)
 	kubectl(t, "-n", s.name, "delete", "etcdrestore", "back")
 	c.restoreFrom("first", "back", keepOldFor(time.Hour)).says(plan.ReasonRepeated, "give it another name")
+	after.verify()
+
+	// All PVCs lose their annotations while the EtcdCluster is away. It comes back on the latest, and not on the first.
+	kubectl(t, "-n", s.name, "delete", "etcdrestore", "--all")
+	id = c.object().Status.ClusterID
+	c.delete()
+	for name := range c.claimAnnotations() {
+		modify(s, name, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
+			maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupVersion.Group) })
+		})
+	}
+	if now := s.etcd("demo", 3).waitReady().Status.ClusterID; now != id {
+		promise.Broken(t, "cluster %s is served in the place of %s", now, id)
+	}
 	after.verify()
 }
 

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"encoding/json"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -76,6 +77,12 @@ func plant(t *testing.T, command string, args ...string) string {
 	rules, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
+	}
+	// Go's test cache knows only the files that this process looks at, and not those that the compiler reads.
+	for _, folder := range []string{rules, "../../etcd", "../../memberapi"} {
+		if err := filepath.WalkDir(folder, func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
+			t.Fatal(err)
+		}
 	}
 	sources := map[string]string{"planted.go": "package plan\n\nimport \"os\"\n\n" +
 		"var mutant = os.Getenv(\"PLANTED\")\n\nfunc planted(name string) bool { return mutant == name }\n"}

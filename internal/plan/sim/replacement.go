@@ -29,9 +29,9 @@ type replacement struct {
 	cluster   uint8
 	// set is the epoch of the StatefulSet's claim template.
 	set uint8
-	// reapplied: the EtcdCluster was deleted and applied again.
-	reapplied bool
-	volumes   [epochs]shelf
+	// reapplied: the EtcdCluster was deleted and applied again. stripped: claims have lost their annotations.
+	reapplied, stripped bool
+	volumes             [epochs]shelf
 }
 
 // shelf are the volumes of one epoch. Those of the present one are with the nodes.
@@ -248,9 +248,28 @@ func (w *World) applyAgain() {
 	}
 }
 
-// replacementFaults: the EtcdCluster is applied again, and a volume is lost while the others are a quorum.
+// strip removes the annotations from the claims of an epoch and of all later ones.
+func (w *World) strip(from uint8) {
+	w.change(func(r *replacement) {
+		r.stripped = true
+		for e := from; e < epochs; e++ {
+			v := &r.volumes[e]
+			v.superseded, v.by, v.kept, v.due = [3]uint8{}, 0, false, false
+			for i := range v.nodes {
+				n := &v.nodes[i]
+				if e == r.epoch {
+					n = &w.nodes[i]
+				}
+				n.marked, n.mark = 0, 0
+			}
+		}
+	})
+}
+
+// replacementFaults: the EtcdCluster is applied again, also without annotations, and a volume is lost while the others are a quorum.
 func (w *World) replacementFaults(s *steps) {
 	w.try(s, appliedAgain, 0, func(w *World) bool { w.applyAgain(); return true })
+	w.try(s, stripped, 0, func(w *World) bool { w.applyAgain(); w.strip(0); return true })
 	for i := range 3 {
 		if w.serves() && w.bootstrap.formed == w.bootstrap.list {
 			w.lose(s, losesAll, i, func(n *node) { n.pod, n.claim = absent, noClaim })

@@ -37,6 +37,7 @@ func (w *World) restores(o *plan.Observation) {
 		if c := o.Members[i].Claim; c != nil {
 			c.Name = epochClaims[r.epoch][i]
 			c.Unused, c.Superseded = active && c.Formed == 0, int(r.volumes[r.epoch].superseded[i])
+			c.Inherited = r.reapplied && c.Formed == 0
 		}
 		if a := o.Members[i].Agent; a != nil && a.State == memberapi.StateWaiting && r.sent {
 			a.Snapshot = &memberapi.Snapshot{SHA256: snapshot, State: memberapi.SnapshotStaged}
@@ -59,6 +60,7 @@ func (r *replacement) former(o *plan.Observation) {
 				continue
 			}
 			volume := plan.Volume{Claim: epochClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due}
+			volume.Inherited = r.reapplied && volume.Formed == 0
 			if volume.Superseded != 0 {
 				volume.SupersededBy = restoreName(v.by)
 			}

@@ -152,6 +152,8 @@ func (w *World) incomplete(d plan.Decision) string {
 		return w.unrecovered(d)
 	case w.only == restoring && d.Reason == plan.ReasonSuperseded: // a person says which data it shall be
 		return expect(r.reapplied && r.asked == 0, "nobody knows which data it shall have")
+	case w.only == restoring && d.Reason == plan.ReasonVolumeMismatch:
+		return expect(r.stripped && w.count(func(n *node) bool { return n.told }) == 0, "volumes that have served are not used")
 	case w.bootstrap.formed == 0:
 		return "no cluster has formed"
 	case w.only == forming && d.Action != nil:

@@ -80,6 +80,7 @@ const (
 	withdrawn
 	asks
 	appliedAgain
+	stripped
 	timePasses
 	// The spec.
 	scales
@@ -128,6 +129,7 @@ var verbTexts = [...]string{
 	goesApart: "demo-%d reaches only others that are apart", goesOff: "the node of demo-%d is off", writesAlone: "demo-%d alone writes another entry down",
 	named: "spec.lostMembers names demo-%d", withdrawn: "the EtcdRestore is deleted",
 	asks: "an EtcdRestore from a backup is applied", appliedAgain: "the EtcdCluster is deleted, and applied again",
+	stripped:   "the EtcdCluster is deleted, all PVCs lose their annotations, and it is applied again",
 	timePasses: "the time of the volumes that are kept is over",
 	reapplied:  "the EtcdCluster is deleted without its pods, and applied again",
 	reachesOne: "the operator dies having reached demo-%d only: %s", missesOne: "the operator dies having reached all but demo-%d: %s",
@@ -141,7 +143,7 @@ var verbTexts = [...]string{
 func (s Step) String() string {
 	text := verbTexts[s.verb]
 	switch s.verb {
-	case catchesUp, claimsDeleted, dayPasses, setDeleted, setScaled, unmarked, rewound, reapplied, withdrawn, asks, appliedAgain, timePasses, rotates, hibernates, wakes, pauses, resumes, decides, acts:
+	case catchesUp, claimsDeleted, dayPasses, setDeleted, setScaled, unmarked, rewound, reapplied, withdrawn, asks, appliedAgain, stripped, timePasses, rotates, hibernates, wakes, pauses, resumes, decides, acts:
 		return text
 	case writes:
 		return fmt.Sprintf(text, namesOf(uint8(s.at), " and ")) //nolint:gosec // a set of ordinals

@@ -87,7 +87,7 @@ var inStories = []mutant{
 	{"leaves-a-member-displaced", "rule_displacement.go",
 		`if !w.Remembers() ||`, `if planted("leaves-a-member-displaced") || !w.Remembers() ||`,
 		"displacement", "Blocked quorumLoss/Waking"},
-	{"forms-beside-unread-volumes", "rule_begin_bootstrap.go",
+	{"forms-beside-unread-volumes", "restoration_forgotten.go",
 		`&& m.Claim.Inherited`, `&& m.Claim.Inherited && !planted("forms-beside-unread-volumes")`,
 		"bootstrapped_once", "BeginBootstrap"},
 	{"deletes-claims-for-ever", "rule_displacement.go",

@@ -52,8 +52,9 @@ func (s *Story) restoreWords() words {
 			state, failure, _ := strings.Cut(value, ":")
 			r.Origin.Sending, r.Origin.Job, r.Origin.Failure = plan.Sending(state), "back-send", failure
 		},
-		"gone": w.deleteRestore,
-		"kept": func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
+		"stripped": parsed(w.strip), // the claims of this epoch and of later ones lose their annotations
+		"gone":     w.deleteRestore,
+		"kept":     func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
 		"proof": func(value string) { // Done, or Failed:"why"
 			state, failure, _ := strings.Cut(value, ":")
 			r.Proof.State, r.Proof.Job, r.Proof.Failure = plan.Sending(state), "back-verify", failure

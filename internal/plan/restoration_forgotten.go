@@ -1,0 +1,104 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+)
+
+// An EtcdCluster that is applied again has no record of its restores. Its PVCs tell which of them have the latest data.
+
+// formedUnrecorded reports whether the volumes of this very epoch remember a cluster
+// and the record does not yet: that comes first, for clients may have been served.
+func (w *world) formedUnrecorded() bool {
+	return !w.formed() && w.Record.Epoch >= w.remembered() && len(w.witnesses()) > 0
+}
+
+// remembered is the last epoch that volumes know of: one that was formed, or was to
+// come in the place of another. Where annotations were removed, it is the last that may have data.
+func (w *Observation) remembered() int {
+	last, unknown := 0, w.latestUnknown()
+	for _, v := range w.Former {
+		last = max(last, v.Superseded)
+		if v.Formed != 0 || v.Inherited && unknown {
+			last = max(last, v.Epoch)
+		}
+	}
+	for _, m := range w.Members {
+		if m.Claim != nil {
+			last = max(last, m.Claim.Superseded)
+		}
+	}
+	return last
+}
+
+// latestUnknown reports whether neither the record nor an annotation says which volumes were served from last.
+func (w *Observation) latestUnknown() bool {
+	return w.Record.ClusterID == 0 && !w.Record.Restore.active() &&
+		!slices.ContainsFunc(w.Former, func(v Volume) bool { return v.Formed != 0 && v.Superseded == 0 }) &&
+		!slices.ContainsFunc(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 && m.Claim.Superseded == 0 })
+}
+
+// superseded are the volumes that a restore has put the present ones in the place of.
+func (w *Observation) superseded() []Volume {
+	return keep(w.Former, func(v Volume) bool { return v.Superseded == w.Record.Epoch })
+}
+
+// givenUp are those of them that held a cluster.
+func (w *Observation) givenUp() []Volume {
+	return keep(w.superseded(), func(v Volume) bool { return v.Formed != 0 })
+}
+
+// readsInherited reports whether pods are to start and say what PVCs without annotations hold, before anything is granted.
+func (w *world) readsInherited() bool {
+	return w.Record.Bootstrap == nil && slices.ContainsFunc(w.Members, inherited)
+}
+
+// latestUnread reports whether the last restore was complete, and a PVC that may have its data was not read yet.
+// A restore that began now would take that data for its own.
+func (w *world) latestUnread() bool {
+	return !w.formed() && slices.ContainsFunc(w.givenUp(), func(v Volume) bool { return v.Kept }) &&
+		slices.ContainsFunc(silent(w.Members), inherited)
+}
+
+func inherited(m Member) bool { return m.Claim != nil && m.Claim.Inherited }
+
+// abandoned forms no cluster on the volumes of a restore whose EtcdRestore is gone.
+func abandoned(w *world) *Decision {
+	old := w.givenUp()
+	if r := w.Request; w.formed() || len(old) == 0 || r != nil && !r.Survivor {
+		return nil
+	}
+	back := fmt.Sprintf("set spec.storage.whenDeleted to Retain, remove the annotation etcd.quorate.dev/superseded-by-epoch from PVC %s, then delete this EtcdCluster and apply it again.", Quoted(claims(w.superseded())))
+	if old[0].Kept { // only a complete restore says until when
+		return blocked(ReasonSuperseded, fmt.Sprintf("The volumes with this cluster's latest data are gone. Those from before its last restore are still there, with the older data of cluster %s. To restore a backup, apply an EtcdRestore with a new name. To return to the older data, %s", old[0].Formed, back))
+	}
+	return blocked(ReasonSuperseded, fmt.Sprintf("The restore of cluster %s was interrupted, because its EtcdRestore was deleted. The old volumes are still there. To finish the restore, apply the EtcdRestore again. To return to the old data, %s", old[0].Formed, back))
+}
+
+// awaitRestore keeps the new volumes for a restore that has lost its record, until its EtcdRestore may go on.
+// Whatever formed on them before would be served in the place of the cluster's data.
+func awaitRestore(w *world) *Decision {
+	r, old := w.Request, w.givenUp()
+	if r == nil || r.Survivor || w.Record.Restore.active() || len(old) == 0 || w.latestUnread() {
+		return nil
+	}
+	message := fmt.Sprintf("The restore of cluster %s was interrupted. The old volumes are still there.", old[0].Formed)
+	if old[0].Kept {
+		message = "No volume is known to have this cluster's latest data."
+	}
+	if w.hindrance(r) == nil && !w.proving(r).Blocked {
+		return wait(ReasonVerifyingBackup, fmt.Sprintf("%s EtcdRestore %q goes on once its backup is verified.", message, r.Name))
+	}
+	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot go on: its condition Complete says why. Fix that, or delete the EtcdRestore: this message then says how to return to the old data.", message, r.Name))
+}
+
+// unreadFormer forms no cluster beside volumes from before a restore whose annotations were removed: they may have the latest data.
+func unreadFormer(w *world) *Decision {
+	old := keep(w.Former, func(v Volume) bool { return v.Inherited && !v.Deleting && v.Epoch < w.Record.Epoch })
+	if len(old) == 0 || w.Record.Restore.active() {
+		return nil
+	}
+	empty := claimNames(keep(w.Members, func(m Member) bool { return m.Claim != nil }))
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s are older than this EtcdCluster and may have data. A restore has made PVC %s after them, but these hold no cluster. To use the older PVCs, set spec.storage.whenDeleted to Retain, delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
+		Quoted(claims(old)), Quoted(empty)))
+}
