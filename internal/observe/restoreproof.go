@@ -62,13 +62,15 @@ func noLaterThan(from *resource.RestoreFrom, t time.Time) {
 const proofAge = 10 * time.Minute
 
 // pin has the very backup restored that was read through, by the record or by the Job's own word: the
-// newest one may be another by then.
+// newest one may be another by then, and a file may be overwritten.
 func pin(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *snapshot.Manifest, sha256 string) {
 	switch {
-	case from == nil || from.File != "" || from.Name != "":
-	case record != nil && record.UID == uid && record.Backup != "":
+	case from == nil || from.Name != "":
+	case record != nil && record.UID == uid && (record.Backup != "" || record.SHA256 != ""):
 		from.Name, from.SHA256 = record.Backup, record.SHA256
 	case verified != nil:
 		from.Name, from.SHA256 = verified.Name, sha256
+	case from.File != "":
+		from.SHA256 = sha256
 	}
 }

@@ -33,3 +33,14 @@ func TestProofWithoutItsPod(t *testing.T) {
 		t.Errorf("after the second Job: %+v", out.Proof)
 	}
 }
+
+// TestFileIsPinned: what overwrites a file after it was verified is not restored in its place.
+func TestFileIsPinned(t *testing.T) {
+	from := resource.RestoreFrom{File: "nightly.db"}
+	if pin(&from, nil, "back", nil, "verified"); from.SHA256 != "verified" {
+		t.Errorf("by the Job: %+v", from)
+	}
+	if pin(&from, &v1alpha1.RestoreRecord{UID: "back", SHA256: "recorded"}, "back", nil, ""); from.SHA256 != "recorded" {
+		t.Errorf("by the record: %+v", from)
+	}
+}

@@ -99,6 +99,6 @@ func unreadFormer(w *world) *Decision {
 		return nil
 	}
 	empty := claimNames(keep(w.Members, func(m Member) bool { return m.Claim != nil }))
-	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s are older than this EtcdCluster and may have data. A restore has made PVC %s after them, but these hold no cluster. To use the older PVCs, set spec.storage.whenDeleted to Retain, delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s are older than this EtcdCluster and may have data. A restore has made PVC %s after them, but no cluster has formed on these. To use the older PVCs, set spec.storage.whenDeleted to Retain, delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
 		Quoted(claims(old)), Quoted(empty)))
 }

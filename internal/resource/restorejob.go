@@ -75,7 +75,7 @@ type RestoreFrom struct {
 	At         string
 	// File is one that etcdctl wrote, below the store's URL.
 	File string
-	// SHA256 is that of the database, as the EtcdBackup has recorded it.
+	// SHA256 is that of the database, as the EtcdBackup has recorded it or the restore has verified it.
 	SHA256 string
 	// Version and Revision are as the EtcdBackup has recorded them; empty without one.
 	Version  string
@@ -103,15 +103,15 @@ func RestoreFromStore(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) Restore
 
 // which says which backup is meant.
 func (f RestoreFrom) which() []string {
-	if f.File != "" {
-		return []string{"--key=" + f.File}
-	}
 	var trust []string
-	if f.Encryption != nil {
+	if f.Encryption != nil && f.File == "" {
 		trust = append(trust, "--encrypted")
 	}
 	if f.SHA256 != "" {
 		trust = append(trust, "--sha256="+f.SHA256)
+	}
+	if f.File != "" {
+		return append([]string{"--key=" + f.File}, trust...)
 	}
 	if f.PublicKey != "" {
 		trust = append(trust, "--signed-by="+f.PublicKey)

@@ -184,6 +184,15 @@ func (b *Tab) Press(keys ...string) {
 	}
 }
 
+// Paste puts a text where the focus is, at once: a busy machine takes long to type a thousand characters.
+func (b *Tab) Paste(text string) {
+	b.Helper()
+	b.Do(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
+		_, err := chromedp.Call(ctx, input.InsertText, input.InsertTextParams{Text: text})
+		return err
+	}))
+}
+
 // Find types something into the box that finds keys.
 func (b *Tab) Find(text string) {
 	b.Helper()

@@ -37,7 +37,8 @@ func TestExplorerPod(t *testing.T) {
 	b.Sees("Bearer token of Kubernetes")
 	signIn := func(token string) {
 		b.Until("the field has the focus", `document.activeElement?.id === 'token'`)
-		b.Press(token, kb.Enter)
+		b.Paste(token)
+		b.Press(kb.Enter)
 	}
 	signIn("nobody")
 	b.Sees("Kubernetes does not know this token")

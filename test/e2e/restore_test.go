@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -109,6 +110,16 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 	kubectl(t, "-n", s.name, "delete", "job", "bad-restore")
 	bad.waitReady()
 	bad.beganWith(keys, at)
+
+	// In place, the members get the very file that was verified.
+	at = bad.revision()
+	bad.restoreFrom("", "again", func(r *v1alpha1.EtcdRestore) {
+		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &where, File: "by-hand/snapshot.db"}
+	}).complete()
+	bad.beganWith(keys, at)
+	if got, want := bad.object().Status.Restore.SHA256, fmt.Sprintf("%x", sha256.Sum256(file)); got != want {
+		t.Errorf("the restore was for SHA-256 %q, and the file has %s", got, want)
+	}
 }
 
 // TestRestoreMissing: what cannot be restored says why, and starts nothing, least of

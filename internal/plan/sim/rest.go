@@ -96,13 +96,15 @@ func (w World) replay(count int) string {
 func (w *World) unfinished() string {
 	d := w.Decide(false)
 	why := ""
-	switch {
+	switch r, _ := w.restore.(replacement); {
 	case w.spec.paused:
 		why = expect(d.Reason == plan.ReasonPaused, "it is paused and does not say so")
 	case w.spec.hibernated:
 		why = w.awake(d)
 	case w.stuck:
 		why = expect(w.silent() == 0 || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
+	case r.stripped && d.Reason == plan.ReasonVolumeMismatch: // a person says which data it shall be
+		why = expect(w.count(func(n *node) bool { return n.told }) == 0, "volumes that have served are not used")
 	case w.deletes && w.serves() && w.count(func(n *node) bool { return n.told }) == 0:
 		why = expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
 	case w.only != whole || w.bootstrap.formed == 0:
@@ -152,8 +154,6 @@ func (w *World) incomplete(d plan.Decision) string {
 		return w.unrecovered(d)
 	case w.only == restoring && d.Reason == plan.ReasonSuperseded: // a person says which data it shall be
 		return expect(r.reapplied && r.asked == 0, "nobody knows which data it shall have")
-	case w.only == restoring && d.Reason == plan.ReasonVolumeMismatch:
-		return expect(r.stripped && w.count(func(n *node) bool { return n.told }) == 0, "volumes that have served are not used")
 	case w.bootstrap.formed == 0:
 		return "no cluster has formed"
 	case w.only == forming && d.Action != nil:

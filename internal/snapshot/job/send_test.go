@@ -104,7 +104,7 @@ func TestSendFails(t *testing.T) {
 		b[len(b)/2] ^= 1
 		return b
 	}}
-	reasons := map[string]snapshot.Reason{"damaged": snapshot.Damaged, "wrong key": snapshot.WrongKey, "none": snapshot.NoBackup}
+	reasons := map[string]snapshot.Reason{"overwritten since it was verified": snapshot.NotTrusted, "damaged": snapshot.Damaged, "wrong key": snapshot.WrongKey, "none": snapshot.NoBackup}
 	for name, try := range map[string]func(*volume) error{
 		"damaged, read through": func(*volume) error {
 			_, err := Read(t.Context(), flipped, Which{Name: "good"}, ids)
@@ -120,6 +120,11 @@ func TestSendFails(t *testing.T) {
 		},
 		"none": func(v *volume) error {
 			_, err := Send(t.Context(), st, Which{Name: "bad"}, ids, targets(v))
+			return err
+		},
+		"overwritten since it was verified": func(v *volume) error {
+			must(t, st.PutBytes(t.Context(), "nightly.db", true, source.content))
+			_, err := Send(t.Context(), st, Which{Key: "nightly.db", Trust: Trust{SHA256: strings.Repeat("0", 64)}}, ids, targets(v))
 			return err
 		},
 		"plain": func(v *volume) error {
