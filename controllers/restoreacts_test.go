@@ -45,6 +45,9 @@ func TestRestoreActsLookAgain(t *testing.T) {
 	}}, Spec: *f.claim(0).Spec.DeepCopy()}
 	create(t, former)
 	f.refuses(plan.DeleteOldVolumes{Claims: []string{former.Name}}, "is kept until")
+	former.Annotations = nil // which proves nothing
+	update(t, former)
+	f.refuses(plan.DeleteOldVolumes{Claims: []string{former.Name}}, "is kept until")
 	// A time that somebody gave to a claim in use does not end the volume after the restore.
 	live := f.claim(0)
 	live.Annotations[v1alpha1.AnnotationKeptUntil] = now.UTC().Format(time.RFC3339)

@@ -54,8 +54,8 @@ const (
 	AnnotationSuperseded = GroupName + "/superseded-by-epoch"
 	// AnnotationSupersededBy, beside it: the UID of the EtcdRestore.
 	AnnotationSupersededBy = GroupName + "/superseded-by"
-	// AnnotationKeptUntil, on a PVC whose volume was superseded: until when it is
-	// kept, in RFC 3339 form.
+	// AnnotationKeptUntil, on a PVC whose volume was superseded or whose restore was rolled back: until
+	// when it is kept, in RFC 3339 form.
 	AnnotationKeptUntil = GroupName + "/kept-until"
 	// AnnotationForeign, on a PVC whose volume belongs to another pod: Quorate never deletes it.
 	AnnotationForeign = GroupName + "/foreign"

@@ -36,7 +36,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Situation, action plan.C
 			}
 			continue
 		}
-		if !leftBehind(s.Cluster.Name, r, &claims[i]) || claims[i].Annotations[v1alpha1.AnnotationKeptUntil] != "" {
+		if !leftBehind(r, &claims[i]) || claims[i].Annotations[v1alpha1.AnnotationKeptUntil] != "" {
 			continue
 		}
 		err := a.annotate(ctx, &claims[i], func(annotations map[string]string) {
@@ -58,13 +58,9 @@ func (a *Actor) completeRestore(ctx context.Context, s *Situation, action plan.C
 }
 
 // leftBehind reports whether a claim is one that this restore has superseded, be it under another EtcdRestore
-// whose record was lost, or one of a restore that was rolled back: only those lie between its two epochs.
-func leftBehind(cluster string, r *v1alpha1.RestoreRecord, claim *corev1.PersistentVolumeClaim) bool {
-	if r.Source != v1alpha1.RestoreFromBackup {
-		return false
-	}
-	epoch := resource.EpochOf(cluster, claim.Name)
-	return claim.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch)) || int(r.FormerEpoch) < epoch && epoch < int(r.Epoch)
+// whose record was lost.
+func leftBehind(r *v1alpha1.RestoreRecord, claim *corev1.PersistentVolumeClaim) bool {
+	return r.Source == v1alpha1.RestoreFromBackup && claim.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch))
 }
 
 // restored are the keys of the EtcdRestores whose data the cluster's volumes have had, that of the one

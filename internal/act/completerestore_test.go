@@ -21,7 +21,7 @@ func TestLeftBehind(t *testing.T) {
 	}{
 		"superseded by it":                    {backup, "data-2-demo-0", "4", "u", true},
 		"by one that it went on with":         {backup, "data-2-demo-0", "4", "lost", true},
-		"of a restore that was rolled back":   {backup, "data-3-demo-0", "", "", true},
+		"without annotations, in between":     {backup, "data-3-demo-0", "", "", false},
 		"superseded by an earlier one":        {backup, "data-demo-0", "2", "earlier", false},
 		"of a later epoch":                    {backup, "data-5-demo-0", "", "", false},
 		"a recovery leaves no volumes behind": {survivor, "data-2-demo-0", "4", "earlier", false},
@@ -29,7 +29,7 @@ func TestLeftBehind(t *testing.T) {
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: c.claim, Annotations: map[string]string{
 			v1alpha1.AnnotationSuperseded: c.epoch, v1alpha1.AnnotationSupersededBy: c.by,
 		}}}
-		if got := leftBehind("demo", c.restore, claim); got != c.want {
+		if got := leftBehind(c.restore, claim); got != c.want {
 			t.Errorf("%s: left behind is %t", name, got)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // deleteOldVolumes deletes claims of other epochs: each as it is read now, and only where
-// its time has passed, or nothing was ever formed on it.
+// its time has passed.
 func (a *Actor) deleteOldVolumes(ctx context.Context, s *Situation, action plan.DeleteOldVolumes) error {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
@@ -48,12 +48,8 @@ func writtenAt(c *v1alpha1.EtcdCluster) time.Time {
 }
 
 func (a *Actor) droppable(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) error {
-	formed := claim.Annotations[v1alpha1.AnnotationFormed]
-	switch epoch := resource.EpochOf(c.Name, claim.Name); {
-	case c.Status.ClusterID == "" || epoch == resource.Epoch(c) || formed == c.Status.ClusterID:
+	if c.Status.ClusterID == "" || resource.EpochOf(c.Name, claim.Name) == resource.Epoch(c) || claim.Annotations[v1alpha1.AnnotationFormed] == c.Status.ClusterID {
 		return fmt.Errorf("claim %s is the cluster's own", claim.Name)
-	case epoch > resource.Epoch(c) && formed == "":
-		return nil
 	}
 	until, err := time.Parse(time.RFC3339, claim.Annotations[v1alpha1.AnnotationKeptUntil])
 	if err != nil || a.Now().Before(until) || writtenAt(c).Before(until) {

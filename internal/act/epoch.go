@@ -81,7 +81,7 @@ func (a *Actor) recordEpoch(ctx context.Context, s *Situation, action plan.Recor
 		return err
 	}
 	if !slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool {
-		used := c.Annotations[v1alpha1.AnnotationFormed] != "" || resource.ClaimInherited(s.Cluster, &c)
+		used := c.Annotations[v1alpha1.AnnotationFormed] != "" || c.Spec.VolumeName != ""
 		return used && resource.EpochOf(s.Cluster.Name, c.Name) == action.Epoch || c.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(action.Epoch)
 	}) {
 		return fmt.Errorf("no volume remembers epoch %d any more", action.Epoch)

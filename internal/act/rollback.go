@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -28,6 +29,9 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.R
 		if err := a.neverServed(ctx, s, claims); err != nil {
 			return err
 		}
+		if err := a.expire(ctx, s, claims); err != nil {
+			return err
+		}
 	}
 	for i := range claims {
 		if claims[i].Annotations[v1alpha1.AnnotationSuperseded] != strconv.Itoa(int(r.Epoch)) {
@@ -48,6 +52,22 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.R
 		status.Epoch, status.ClusterID = r.FormerEpoch, r.FormerClusterID
 		forgetRestore(status)
 	})
+}
+
+// expire lets the claims of the present epoch be deleted. The time of their creation has passed by the API server's clock too.
+func (a *Actor) expire(ctx context.Context, s *Situation, claims []corev1.PersistentVolumeClaim) error {
+	for i := range claims {
+		if resource.EpochOf(s.Cluster.Name, claims[i].Name) != resource.Epoch(s.Cluster) {
+			continue
+		}
+		err := a.annotate(ctx, &claims[i], func(annotations map[string]string) {
+			annotations[v1alpha1.AnnotationKeptUntil] = claims[i].CreationTimestamp.UTC().Format(time.RFC3339)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // forgetRestore drops the record of a restore that came to nothing. The revision that it began with stays:

@@ -57,7 +57,7 @@ func claim(c *v1alpha1.EtcdCluster, live *corev1.PersistentVolumeClaim, m *plan.
 	labelled := resource.HasLabels(live, resource.CachedBy(c.Name))
 	claim.Foreign = live.Annotations[v1alpha1.AnnotationForeign] != ""
 	claim.UniqueWrites = live.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
-	claim.Inherited = resource.ClaimInherited(c, live)
+	claim.Inherited = claim.Formed == 0 && !claim.Joining && labelled && live.Spec.VolumeName != "" && live.CreationTimestamp.Before(&c.CreationTimestamp)
 	claim.ByHand = claim.Formed == 0 && claim.Member == 0 && !labelled
 	claim.Superseded, _ = strconv.Atoi(live.Annotations[v1alpha1.AnnotationSuperseded])
 	claim.Marked = claim.Formed != 0 && resource.ClaimOwned(c, live) && labelled

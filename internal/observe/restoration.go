@@ -130,7 +130,7 @@ func (s *Sight) former(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeCl
 	v := plan.Volume{
 		Claim: claim.Name, Epoch: epoch, Formed: clusterID(claim.Annotations[v1alpha1.AnnotationFormed]),
 		SupersededBy: claim.Annotations[v1alpha1.AnnotationSupersededBy], Deleting: claim.DeletionTimestamp != nil,
-		Inherited: resource.ClaimInherited(c, claim),
+		Bound: claim.Spec.VolumeName != "",
 	}
 	v.Superseded, _ = strconv.Atoi(claim.Annotations[v1alpha1.AnnotationSuperseded])
 	if until, err := time.Parse(time.RFC3339, claim.Annotations[v1alpha1.AnnotationKeptUntil]); err == nil {

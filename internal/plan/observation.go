@@ -47,6 +47,8 @@ type Observation struct {
 	Waking bool
 	// Former are the claims of other epochs than the record's.
 	Former []Volume
+	// Unlabelled are looked for only before a cluster has a StatefulSet.
+	Unlabelled Unlabelled
 	// StaleEpoch: the StatefulSet makes volumes of another epoch than the record's.
 	StaleEpoch bool
 	// Refused says why the API server has refused an action for good, by its name: only

@@ -113,7 +113,7 @@ type Claim struct {
 	// ByHand: it bears neither Quorate's labels nor its marks, as one that a person made for a
 	// certain volume.
 	ByHand bool
-	// Inherited: it has Quorate's labels and a volume, is older than the EtcdCluster, and bears no mark.
+	// Inherited: it has Quorate's labels and a volume, is older than the EtcdCluster, and names no cluster.
 	// Somebody may have removed the marks: only an agent can say that it has no data.
 	Inherited bool
 	// Superseded is the epoch that comes in its place, or zero.

@@ -81,8 +81,14 @@ type Volume struct {
 	// Kept: it is marked until when it is kept. Due: until then and no longer.
 	Kept, Due bool
 	Deleting  bool
-	// Inherited is as of a Claim.
-	Inherited bool
+	// Bound: it has a volume, and so may have data.
+	Bound bool
+}
+
+// Unlabelled are claims with the names of other epochs, and the labels that they lack, as kubectl takes them.
+type Unlabelled struct {
+	Claims []string
+	Labels string
 }
 
 // BeginRestore records that a restore is carried out from now on.

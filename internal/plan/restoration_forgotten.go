@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // An EtcdCluster that is applied again has no record of its restores. Its PVCs tell which of them have the latest data.
@@ -19,7 +20,7 @@ func (w *Observation) remembered() int {
 	last, unknown := 0, w.latestUnknown()
 	for _, v := range w.Former {
 		last = max(last, v.Superseded)
-		if v.Formed != 0 || v.Inherited && unknown {
+		if v.Formed != 0 || v.Bound && unknown {
 			last = max(last, v.Epoch)
 		}
 	}
@@ -48,19 +49,27 @@ func (w *Observation) givenUp() []Volume {
 	return keep(w.superseded(), func(v Volume) bool { return v.Formed != 0 })
 }
 
-// readsInherited reports whether pods are to start and say what PVCs without annotations hold, before anything is granted.
-func (w *world) readsInherited() bool {
-	return w.Record.Bootstrap == nil && slices.ContainsFunc(w.Members, inherited)
+// readsFirst reports whether pods are to start and say what their PVCs hold, before anything is said or granted.
+func (w *world) readsFirst() bool {
+	return w.Record.Bootstrap == nil && slices.ContainsFunc(w.Members, hasClaim)
 }
 
-// latestUnread reports whether the last restore was complete, and a PVC that may have its data was not read yet.
+// latestUnread reports whether a PVC may have the data of a restore that was complete, and was not read yet.
 // A restore that began now would take that data for its own.
 func (w *world) latestUnread() bool {
-	return !w.formed() && slices.ContainsFunc(w.givenUp(), func(v Volume) bool { return v.Kept }) &&
-		slices.ContainsFunc(silent(w.Members), inherited)
+	return !w.formed() && w.readsFirst() && (slices.ContainsFunc(silent(w.founders()), hasClaim) || unread(w) != nil)
 }
 
-func inherited(m Member) bool { return m.Claim != nil && m.Claim.Inherited }
+func hasClaim(m Member) bool { return m.Claim != nil }
+
+// unlabelled starts no pod while PVCs that Quorate would not see may have later data.
+func unlabelled(w *world) *Decision {
+	if len(w.Unlabelled.Claims) == 0 || !w.latestUnknown() {
+		return nil
+	}
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No member starts: PVC %s may have this cluster's latest data, but Quorate's labels are missing. If the data is not needed, delete the PVC. To have it read: kubectl label --overwrite pvc %s %s",
+		Quoted(w.Unlabelled.Claims), strings.Join(w.Unlabelled.Claims, " "), w.Unlabelled.Labels))
+}
 
 // abandoned forms no cluster on the volumes of a restore whose EtcdRestore is gone.
 func abandoned(w *world) *Decision {
@@ -92,13 +101,12 @@ func awaitRestore(w *world) *Decision {
 	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot go on: its condition Complete says why. Fix that, or delete the EtcdRestore: this message then says how to return to the old data.", message, r.Name))
 }
 
-// unreadFormer forms no cluster beside volumes from before a restore whose annotations were removed: they may have the latest data.
+// unreadFormer forms no cluster beside volumes from before a restore, whatever their annotations say: they may have the latest data.
 func unreadFormer(w *world) *Decision {
-	old := keep(w.Former, func(v Volume) bool { return v.Inherited && !v.Deleting && v.Epoch < w.Record.Epoch })
+	old := keep(w.Former, func(v Volume) bool { return v.Bound && !v.Deleting && v.Epoch < w.Record.Epoch })
 	if len(old) == 0 || w.Record.Restore.active() {
 		return nil
 	}
-	empty := claimNames(keep(w.Members, func(m Member) bool { return m.Claim != nil }))
-	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s are older than this EtcdCluster and may have data. A restore has made PVC %s after them, but no cluster has formed on these. To use the older PVCs, set spec.storage.whenDeleted to Retain, delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
-		Quoted(claims(old)), Quoted(empty)))
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. To use the older PVCs, set spec.storage.whenDeleted to Retain, and remove the annotation etcd.quorate.dev/superseded-by-epoch if they have it. Then delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
+		Quoted(claims(old)), Quoted(claimNames(keep(w.Members, hasClaim)))))
 }

@@ -60,7 +60,7 @@ func leaving(w *world) *Decision {
 
 // unread forms no cluster beside volumes that may have the data of an earlier one, and that no pod reads.
 func unread(w *world) *Decision {
-	old := keep(w.Members[len(w.founders()):], inherited)
+	old := keep(w.Members[len(w.founders()):], func(m Member) bool { return m.Claim != nil && m.Claim.Inherited })
 	if len(old) == 0 {
 		return nil
 	}

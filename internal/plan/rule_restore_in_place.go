@@ -23,11 +23,11 @@ func restoreInPlace(w *world) *Decision {
 	case rec.active():
 		return complete(w, rec)
 	case w.Record.Epoch < w.remembered() && w.formed():
-		return wait(ReasonSuperseded, fmt.Sprintf("According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (status.epoch: %d). Quorate changes nothing. If the status was restored by hand or from a backup, remove status.clusterID and status.epoch from it.", w.Record.ClusterID, w.Record.Epoch))
+		return wait(ReasonSuperseded, fmt.Sprintf("According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (status.epoch: %d). Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, delete this EtcdCluster, and apply it again without a status.", w.Record.ClusterID, w.Record.Epoch))
 	case w.Record.Epoch < w.remembered():
 		return act(RecordEpoch{w.remembered()}, ReasonRestoring, fmt.Sprintf("A restore has replaced the volumes. Using the new ones (status.epoch: %d).", w.remembered()))
 	default:
-		return request(w)
+		return cmp.Or(unlabelled(w), request(w))
 	}
 }
 
@@ -36,7 +36,7 @@ func restoreInPlace(w *world) *Decision {
 // cluster is looked after as ever: see StandingOf for what the EtcdRestore waits for.
 func request(w *world) *Decision {
 	r := w.Request
-	if d := abandoned(w); d != nil && !w.readsInherited() {
+	if d := abandoned(w); d != nil && !w.readsFirst() {
 		return d
 	}
 	if r == nil || r.Survivor || w.done(r) || w.latestUnread() || w.hindrance(r) != nil {
@@ -228,15 +228,13 @@ func (w *world) allServe() bool {
 	return !unwell && len(w.learners()) == 0 && len(w.voters()) >= w.Replicas
 }
 
-// formerVolumes deletes claims of other epochs: those whose time has passed, and those of
-// a restore that was taken back, on which nothing was ever formed.
+// formerVolumes deletes claims of other epochs whose time has passed. A missing annotation proves nothing:
+// a restore that is rolled back says so on its own claims.
 func formerVolumes(w *world) *Decision {
 	if !w.formed() || w.Record.Restore.active() || !w.HasQuorum(w.Record.ClusterID) {
 		return nil
 	}
-	past := slices.DeleteFunc(slices.Clone(w.Former), func(v Volume) bool {
-		return v.Deleting || !v.Due && (v.Epoch < w.Record.Epoch || v.Formed != 0)
-	})
+	past := keep(w.Former, func(v Volume) bool { return v.Due && !v.Deleting })
 	if len(past) == 0 {
 		return nil
 	}
@@ -245,11 +243,11 @@ func formerVolumes(w *world) *Decision {
 
 // keptForEver names the claims of other epochs that nothing will delete; empty where there are none.
 func (w *world) keptForEver() string {
-	left := keep(w.Former, func(v Volume) bool { return !v.Kept && !v.Deleting && (v.Epoch < w.Record.Epoch || v.Formed != 0) })
+	left := keep(w.Former, func(v Volume) bool { return !v.Kept && !v.Deleting })
 	if len(left) == 0 || w.Record.Restore.active() {
 		return ""
 	}
-	return fmt.Sprintf(" PVC %s from before a restore are kept without a time limit. Delete them when nobody needs their data.", Quoted(claims(left)))
+	return fmt.Sprintf(" PVC %s of a restore are not in use, and are kept without a time limit. Delete them when nobody needs their data.", Quoted(claims(left)))
 }
 
 func claims(volumes []Volume) []string {

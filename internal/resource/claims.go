@@ -53,13 +53,6 @@ func ClaimOwned(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) bo
 	return owned == (len(RetainedOwners(c)) > 0)
 }
 
-// ClaimInherited reports whether a claim may have the data of an earlier EtcdCluster of this name, though no annotation says so.
-func ClaimInherited(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) bool {
-	said := claim.Annotations
-	unmarked := said[v1alpha1.AnnotationFormed] == "" && said[v1alpha1.AnnotationMember] == "" && said[v1alpha1.AnnotationJoining] == ""
-	return unmarked && HasLabels(claim, CachedBy(c.Name)) && claim.Spec.VolumeName != "" && claim.CreationTimestamp.Before(&c.CreationTimestamp)
-}
-
 // OldClaimUnowned reports whether a restore has left a claim behind that is to go with the
 // EtcdCluster, and would stay. One that somebody else has made, or owns, is not.
 func OldClaimUnowned(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) bool {

@@ -153,16 +153,20 @@ func TestRestoreInPlace(t *testing.T) {
 	c.restoreFrom("first", "back", keepOldFor(time.Hour)).says(plan.ReasonRepeated, "give it another name")
 	after.verify()
 
-	// All PVCs lose their annotations while the EtcdCluster is away. It comes back on the latest, and not on the first.
+	// All PVCs lose their annotations and labels while the EtcdCluster is away. It comes back on the latest, and not on the first.
 	kubectl(t, "-n", s.name, "delete", "etcdrestore", "--all")
 	id = c.object().Status.ClusterID
 	c.delete()
 	for name := range c.claimAnnotations() {
 		modify(s, name, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
-			maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupVersion.Group) })
+			maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupName) })
+			claim.Labels = nil
 		})
 	}
-	if now := s.etcd("demo", 3).waitReady().Status.ClusterID; now != id {
+	stalled := s.etcd("demo", 3).waitStalled(string(plan.ReasonVolumeMismatch), "data-3-demo-0", "labels are missing")
+	_, advice, _ := strings.Cut(meta.FindStatusCondition(stalled.Status.Conditions, v1alpha1.ConditionStalled).Message, "kubectl ")
+	kubectl(t, append([]string{"-n", s.name}, strings.Fields(advice)...)...)
+	if now := c.waitReady().Status.ClusterID; now != id {
 		promise.Broken(t, "cluster %s is served in the place of %s", now, id)
 	}
 	after.verify()

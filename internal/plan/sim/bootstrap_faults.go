@@ -69,7 +69,7 @@ func (w *World) diesHaving(s *steps, v verb, i int, reached uint8) {
 func judgeBootstrap(a plan.Action, o plan.Observation) Breach {
 	switch a := a.(type) {
 	case plan.BeginBootstrap:
-		empty := a.Restore == nil && slices.ContainsFunc(o.Former, func(v plan.Volume) bool { return v.Formed != 0 || v.Inherited })
+		empty := a.Restore == nil && len(o.Former) > 0
 		return cmp.Or(judgeGrant(a.Members, &o), when(empty, "a cluster is to form empty in the place of data"))
 	case plan.AuthorizeVolumes:
 		return judgeAuthorize(a.Members, &o)

@@ -109,7 +109,7 @@ func (w *World) replace(r *replacement, o order) {
 	case completeRestore:
 		r.completed = true
 		for e := range r.volumes {
-			r.volumes[e].kept = r.volumes[e].kept || slices.Contains(r.volumes[e].superseded[:], r.to) || int(r.from) < e && e < int(r.to)
+			r.volumes[e].kept = r.volumes[e].kept || slices.Contains(r.volumes[e].superseded[:], r.to)
 		}
 		if r.asked == r.by {
 			r.asked = 0
@@ -135,6 +135,7 @@ func (w *World) takeBack(r *replacement) {
 	if r.epoch != r.from {
 		w.breach(w.pods() > 0, "other volumes come while members run")
 		w.breach(w.bootstrap.formed != 0, "a cluster that has formed anew is given up")
+		r.volumes[r.epoch].kept, r.volumes[r.epoch].due = true, true
 		w.goTo(r, r.from)
 	}
 	for e := range r.volumes {

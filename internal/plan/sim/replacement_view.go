@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
@@ -59,14 +60,20 @@ func (r *replacement) former(o *plan.Observation) {
 			if e == int(r.epoch) || n.claim == noClaim {
 				continue
 			}
-			volume := plan.Volume{Claim: epochClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due}
-			volume.Inherited = r.reapplied && volume.Formed == 0
+			volume := plan.Volume{Claim: epochClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due, Bound: true}
 			if volume.Superseded != 0 {
 				volume.SupersededBy = restoreName(v.by)
 			}
 			o.Former = append(o.Former, volume)
 		}
 	}
+}
+
+// servedLater reports whether clients were served from volumes of a later epoch than the present one.
+func (r *replacement) servedLater() bool {
+	return slices.ContainsFunc(r.volumes[r.epoch+1:], func(v shelf) bool {
+		return slices.ContainsFunc(v.nodes[:], func(n node) bool { return n.told })
+	})
 }
 
 // beginsWithBackup reports whether a new cluster begins with a backup.

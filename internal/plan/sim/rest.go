@@ -105,6 +105,8 @@ func (w *World) unfinished() string {
 		why = expect(w.silent() == 0 || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case r.stripped && d.Reason == plan.ReasonVolumeMismatch: // a person says which data it shall be
 		why = expect(w.count(func(n *node) bool { return n.told }) == 0, "volumes that have served are not used")
+	case w.bootstrap.formed != 0 && r.servedLater():
+		why = "older data is served in the place of the latest"
 	case w.deletes && w.serves() && w.count(func(n *node) bool { return n.told }) == 0:
 		why = expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
 	case w.only != whole || w.bootstrap.formed == 0:

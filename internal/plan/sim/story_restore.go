@@ -55,6 +55,9 @@ func (s *Story) restoreWords() words {
 		"stripped": parsed(w.strip), // the claims of this epoch and of later ones lose their annotations
 		"gone":     w.deleteRestore,
 		"kept":     func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
+		"unlabelled": parsed(func(claims []string) { // of other epochs
+			s.seen.Unlabelled = plan.Unlabelled{Claims: claims, Labels: "LABELS"}
+		}),
 		"proof": func(value string) { // Done, or Failed:"why"
 			state, failure, _ := strings.Cut(value, ":")
 			r.Proof.State, r.Proof.Job, r.Proof.Failure = plan.Sending(state), "back-verify", failure

@@ -24,6 +24,7 @@ func (s *Story) Observe() plan.Observation {
 	o, told := s.w.observe(true), &s.seen
 	o.Self, o.Record.Operator, o.Unretained, o.Refused = told.Self, told.Record.Operator, told.Unretained, told.Refused
 	o.Deleting, o.Waking, o.LostLong, o.Unowned = told.Deleting, told.Waking, told.LostLong, told.Unowned
+	o.Unlabelled = told.Unlabelled
 	o.StaleClaims = reword(o.StaleClaims, told.StaleClaims)
 	o.Objects = slices.Clone(told.Objects)
 	if i := slices.IndexFunc(o.Objects, func(o plan.Object) bool { return o.Kind == "StatefulSet" && o.State == plan.ObjectCurrent }); i >= 0 && s.w.set.absent {

@@ -1,0 +1,37 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resource"
+)
+
+// unlabelledEpochs finds by their names the claims of other epochs that the cache does not show.
+func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+	found, wanted := &s.Observation.Unlabelled, resource.CachedBy(c.Name)
+	for next := ""; ; {
+		page := &metav1.PartialObjectMetadataList{}
+		page.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaimList"))
+		if err := o.Live.List(ctx, page, client.InNamespace(c.Namespace), client.Limit(100), client.Continue(next)); err != nil {
+			return fmt.Errorf("list the claims beside %s: %w", c.Name, err)
+		}
+		for i := range page.Items {
+			claim := &page.Items[i]
+			epoch := resource.EpochOf(c.Name, claim.Name)
+			if epoch != 0 && epoch != resource.Epoch(c) && claim.DeletionTimestamp == nil && !resource.HasLabels(claim, wanted) {
+				found.Claims, found.Labels = append(found.Claims, claim.Name), strings.ReplaceAll(labels.Set(wanted).String(), ",", " ")
+			}
+		}
+		if next = page.Continue; next == "" || len(found.Claims) > maxOrdinal {
+			return nil
+		}
+	}
+}
