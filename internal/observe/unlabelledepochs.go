@@ -11,13 +11,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// unlabelledEpochs finds by their names the claims of other epochs that the cache does not show.
+// unlabelledEpochs finds by their names the claims that the cache does not show, if one of them is of a later epoch.
 func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
-	found, wanted := &s.Observation.Unlabelled, resource.CachedBy(c.Name)
-	for next := ""; ; {
+	var names []string
+	wanted, later := resource.CachedBy(c.Name), false
+	for next, more := "", true; more; {
 		page := &metav1.PartialObjectMetadataList{}
 		page.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaimList"))
 		if err := o.Live.List(ctx, page, client.InNamespace(c.Namespace), client.Limit(100), client.Continue(next)); err != nil {
@@ -26,12 +28,14 @@ func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster
 		for i := range page.Items {
 			claim := &page.Items[i]
 			epoch := resource.EpochOf(c.Name, claim.Name)
-			if epoch != 0 && epoch != resource.Epoch(c) && claim.DeletionTimestamp == nil && !resource.HasLabels(claim, wanted) {
-				found.Claims, found.Labels = append(found.Claims, claim.Name), strings.ReplaceAll(labels.Set(wanted).String(), ",", " ")
+			if epoch != 0 && claim.DeletionTimestamp == nil && !resource.HasLabels(claim, wanted) {
+				names, later = append(names, claim.Name), later || epoch > resource.Epoch(c)
 			}
 		}
-		if next = page.Continue; next == "" || len(found.Claims) > maxOrdinal {
-			return nil
-		}
+		next, more = page.Continue, page.Continue != "" && len(names) <= maxOrdinal
 	}
+	if later {
+		s.Observation.Unlabelled = plan.Unlabelled{Claims: names, Labels: strings.ReplaceAll(labels.Set(wanted).String(), ",", " ")}
+	}
+	return nil
 }

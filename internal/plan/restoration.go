@@ -85,7 +85,7 @@ type Volume struct {
 	Bound bool
 }
 
-// Unlabelled are claims with the names of other epochs, and the labels that they lack, as kubectl takes them.
+// Unlabelled are claims with the cluster's names, one of them of a later epoch, and the labels that they lack, as kubectl takes them.
 type Unlabelled struct {
 	Claims []string
 	Labels string

@@ -67,7 +67,7 @@ func unlabelled(w *world) *Decision {
 	if len(w.Unlabelled.Claims) == 0 || !w.latestUnknown() {
 		return nil
 	}
-	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No member starts: PVC %s may have this cluster's latest data, but Quorate's labels are missing. If the data is not needed, delete the PVC. To have it read: kubectl label --overwrite pvc %s %s",
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. Delete those whose data is not needed. To start on the latest of them: kubectl label --overwrite pvc %s %s",
 		Quoted(w.Unlabelled.Claims), strings.Join(w.Unlabelled.Claims, " "), w.Unlabelled.Labels))
 }
 
