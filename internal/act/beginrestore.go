@@ -56,14 +56,16 @@ func recordedRevision(status v1alpha1.EtcdClusterStatus) int64 {
 	return last
 }
 
-// givenUp is a claim that was superseded by an epoch; nil when none was.
+// givenUp is a claim that was superseded by an epoch, in a restore that was not completed; nil when none was.
+// A rollback returns to no data from before a complete restore.
 func (a *Actor) givenUp(ctx context.Context, s *Situation, by int) (*corev1.PersistentVolumeClaim, error) {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	for i := range claims {
-		if claims[i].Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(by) && claims[i].Annotations[v1alpha1.AnnotationFormed] != "" {
+		said := claims[i].Annotations
+		if said[v1alpha1.AnnotationSuperseded] == strconv.Itoa(by) && said[v1alpha1.AnnotationFormed] != "" && said[v1alpha1.AnnotationKeptUntil] == "" {
 			return &claims[i], nil
 		}
 	}

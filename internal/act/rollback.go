@@ -29,6 +29,9 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.R
 		if err := a.neverServed(ctx, s, claims); err != nil {
 			return err
 		}
+		if r.FormerEpoch == r.Epoch {
+			claims = nil // there are no volumes to return to, and all stay as they are
+		}
 		if err := a.expire(ctx, s, claims); err != nil {
 			return err
 		}

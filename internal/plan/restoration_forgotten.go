@@ -63,12 +63,18 @@ func (w *world) latestUnread() bool {
 func hasClaim(m Member) bool { return m.Claim != nil }
 
 // unlabelled starts no pod while PVCs that Quorate would not see may have later data.
-func unlabelled(w *world) *Decision {
-	if len(w.Unlabelled.Claims) == 0 || !w.latestUnknown() {
-		return nil
-	}
+func unlabelled(u Unlabelled) *Decision {
 	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. Delete those whose data is not needed. To start on the latest of them: kubectl label --overwrite pvc %s %s",
-		Quoted(w.Unlabelled.Claims), strings.Join(w.Unlabelled.Claims, " "), w.Unlabelled.Labels))
+		Quoted(u.Claims), strings.Join(u.Claims, " "), u.Labels))
+}
+
+// behind answers a record that names volumes from before a restore. After a rollback the claims may seem so for a moment.
+func behind(w *world) *Decision {
+	message := fmt.Sprintf("According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (status.epoch: %d). Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, delete this EtcdCluster, and apply it again without a status.", w.Record.ClusterID, w.Record.Epoch)
+	if slices.ContainsFunc(w.Former, func(v Volume) bool { return v.Formed != 0 && v.Epoch > w.Record.Epoch }) {
+		return blocked(ReasonSuperseded, message)
+	}
+	return wait(ReasonSuperseded, message)
 }
 
 // abandoned forms no cluster on the volumes of a restore whose EtcdRestore is gone.
@@ -107,6 +113,8 @@ func unreadFormer(w *world) *Decision {
 	if len(old) == 0 || w.Record.Restore.active() {
 		return nil
 	}
-	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. To use the older PVCs, set spec.storage.whenDeleted to Retain, and remove the annotation etcd.quorate.dev/superseded-by-epoch if they have it. Then delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
+	last := slices.MaxFunc(old, func(a, b Volume) int { return a.Epoch - b.Epoch }).Epoch
+	old = keep(old, func(v Volume) bool { return v.Epoch == last }) // the annotations of earlier ones keep them out of use
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. To use these older PVCs, set spec.storage.whenDeleted to Retain, and remove the annotation etcd.quorate.dev/superseded-by-epoch if they have it. Then delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
 		Quoted(claims(old)), Quoted(claimNames(keep(w.Members, hasClaim)))))
 }

@@ -16,6 +16,8 @@ func restoreInPlace(w *world) *Decision {
 		return nil
 	case rec.active() && w.Record.Epoch < rec.Epoch:
 		return stop(w, rec)
+	case !rec.active() && len(w.Unlabelled.Claims) > 0:
+		return unlabelled(w.Unlabelled)
 	case w.formedUnrecorded():
 		return nil
 	case rec.active() && !w.formed():
@@ -23,11 +25,11 @@ func restoreInPlace(w *world) *Decision {
 	case rec.active():
 		return complete(w, rec)
 	case w.Record.Epoch < w.remembered() && w.formed():
-		return wait(ReasonSuperseded, fmt.Sprintf("According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (status.epoch: %d). Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, delete this EtcdCluster, and apply it again without a status.", w.Record.ClusterID, w.Record.Epoch))
+		return behind(w)
 	case w.Record.Epoch < w.remembered():
 		return act(RecordEpoch{w.remembered()}, ReasonRestoring, fmt.Sprintf("A restore has replaced the volumes. Using the new ones (status.epoch: %d).", w.remembered()))
 	default:
-		return cmp.Or(unlabelled(w), request(w))
+		return request(w)
 	}
 }
 
@@ -39,7 +41,7 @@ func request(w *world) *Decision {
 	if d := abandoned(w); d != nil && !w.readsFirst() {
 		return d
 	}
-	if r == nil || r.Survivor || w.done(r) || w.latestUnread() || w.hindrance(r) != nil {
+	if r == nil || r.Survivor || w.done(r) || w.hindrance(r) != nil {
 		return nil
 	}
 	if r.Proof.State == "" || r.Proof.State == SendingDone && r.Proof.Old {
@@ -66,6 +68,8 @@ func (w *world) hindrance(r *Request) *Trouble {
 		return &Trouble{Reason: ReasonHibernated, Message: "The cluster is hibernated. Set spec.hibernated to false: the restore then begins."}
 	case !w.formed() && len(w.givenUp()) == 0:
 		return &Trouble{Reason: ReasonForming, Passing: true, Message: "The cluster was never formed, so it has no data to replace. The restore begins once it is formed. To start a new cluster from a backup, use spec.bootstrap.restore."}
+	case w.latestUnread():
+		return &Trouble{Reason: ReasonPodsStarting, Passing: true, Message: "The restore begins once the cluster's pods have reported what their volumes hold. The EtcdCluster's condition Ready says what it waits for."}
 	case r.Origin.Missing != nil:
 		return r.Origin.Missing
 	case r.Shortage != "" && w.formed():

@@ -85,6 +85,8 @@ func (w *world) proving(r *Request) Standing {
 		return Standing{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. Or delete this EtcdRestore.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
 	case p.Trouble != "":
 		return Standing{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct the field job if that is the cause. To start another pod, delete Job %q.", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job)}
+	case !w.formed():
+		return Standing{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
 	default:
 		return Standing{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.Origin.Where)}
 	}

@@ -124,7 +124,7 @@ func (r *replacement) begin(epoch, cluster uint8) {
 	r.by, r.completed, r.to, r.from, r.cluster = r.asked, false, epoch, r.epoch, cluster
 	for e := range r.volumes {
 		for i, n := range r.volumes[e].nodes {
-			if n.marked != 0 && r.volumes[e].superseded[i] == epoch {
+			if n.marked != 0 && r.volumes[e].superseded[i] == epoch && !r.volumes[e].kept {
 				r.from, r.cluster = uint8(e), n.marked //nolint:gosec // a small number
 			}
 		}
@@ -132,6 +132,11 @@ func (r *replacement) begin(epoch, cluster uint8) {
 }
 
 func (w *World) takeBack(r *replacement) {
+	if r.from == r.to {
+		w.bootstrap.forget()
+		r.by = 0
+		return
+	}
 	if r.epoch != r.from {
 		w.breach(w.pods() > 0, "other volumes come while members run")
 		w.breach(w.bootstrap.formed != 0, "a cluster that has formed anew is given up")
