@@ -63,11 +63,6 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, live *a
 	if err := o.unlabelledClaims(ctx, c, s); err != nil {
 		return err
 	}
-	if live == nil && c.Status.ClusterID == "" {
-		if err := o.unlabelledEpochs(ctx, c, s); err != nil {
-			return err
-		}
-	}
 	if err := o.unlabelledPods(ctx, c, live, s); err != nil {
 		return err
 	}

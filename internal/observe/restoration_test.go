@@ -4,10 +4,12 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plan"
 )
 
 // TestBackupAfterSurvivor: a recovery that cannot be completed advises an EtcdRestore from a backup. The planner must hear of that one.
@@ -43,6 +45,38 @@ func TestBackupAfterSurvivor(t *testing.T) {
 		}
 		if got := s.Observation.Request; got == nil || got.Name != c.want || got.Instead != c.instead {
 			t.Errorf("%s: the request is %+v, want %q, with %q instead", c.name, got, c.want, c.instead)
+		}
+	}
+}
+
+// TestUnlabelledEpochs: claims without labels are looked for whenever pods may soon start on a later epoch.
+func TestUnlabelledEpochs(t *testing.T) {
+	verified := &plan.Request{UID: "back", Proof: plan.Proof{State: plan.SendingDone}}
+	for name, c := range map[string]struct {
+		formed bool
+		asked  *plan.Request
+		record *plan.Restoration
+		want   int
+	}{
+		"before the first pod":           {want: 1},
+		"a cluster that runs":            {formed: true},
+		"while a backup is verified":     {formed: true, asked: &plan.Request{UID: "back"}},
+		"before a restore begins":        {formed: true, asked: verified, want: 1},
+		"while members stop for it":      {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 2}, want: 1},
+		"once it has formed on new ones": {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 1}},
+		"after an earlier restore's end": {formed: true, asked: verified, record: &plan.Restoration{UID: "earlier", Epoch: 1}, want: 1},
+	} {
+		o := observer(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
+		s, e := &Sight{}, cluster()
+		if c.formed {
+			recordFormed(e)
+		}
+		s.Observation.Request, s.Observation.Record.Restore = c.asked, c.record
+		if err := o.unlabelledEpochs(t.Context(), e, s); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.Observation.Unlabelled.Claims; len(got) != c.want {
+			t.Errorf("%s: found %v, want %d", name, got, c.want)
 		}
 	}
 }

@@ -25,6 +25,9 @@ func (o *Observer) origin(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight
 	if err := o.request(ctx, c, s); err != nil {
 		return err
 	}
+	if err := o.unlabelledEpochs(ctx, c, s); err != nil {
+		return err
+	}
 	if !resource.Restores(c) || c.Status.ClusterID != "" {
 		return nil
 	}

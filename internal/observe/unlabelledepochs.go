@@ -15,9 +15,27 @@ import (
 	"github.com/quorate/quorate/internal/resource"
 )
 
+// choosesEpoch reports whether pods may soon start on the claims of a later epoch.
+func (s *Sight) choosesEpoch(c *v1alpha1.EtcdCluster) bool {
+	if c.Status.ClusterID == "" {
+		return s.live(c) == nil
+	}
+	asked, record := s.Observation.Request, s.Observation.Record.Restore
+	if asked == nil || asked.Survivor {
+		return false
+	}
+	if record != nil && record.UID == asked.UID {
+		return resource.Epoch(c) < record.Epoch
+	}
+	return asked.Proof.State == plan.SendingDone
+}
+
 // unlabelledEpochs finds by their names the claims that the cache does not show, if one of them is of a later epoch.
 func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
-	var names []string
+	if !s.choosesEpoch(c) {
+		return nil
+	}
+	var found []plan.Volume
 	wanted, later := resource.CachedBy(c.Name), false
 	for next, more := "", true; more; {
 		page := &metav1.PartialObjectMetadataList{}
@@ -29,13 +47,13 @@ func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster
 			claim := &page.Items[i]
 			epoch := resource.EpochOf(c.Name, claim.Name)
 			if epoch != 0 && claim.DeletionTimestamp == nil && !resource.HasLabels(claim, wanted) {
-				names, later = append(names, claim.Name), later || epoch > resource.Epoch(c)
+				found, later = append(found, plan.Volume{Claim: claim.Name, Epoch: epoch}), later || epoch > resource.Epoch(c)
 			}
 		}
-		next, more = page.Continue, page.Continue != "" && len(names) <= maxOrdinal
+		next, more = page.Continue, page.Continue != "" && len(found) <= maxOrdinal
 	}
 	if later {
-		s.Observation.Unlabelled = plan.Unlabelled{Claims: names, Labels: strings.ReplaceAll(labels.Set(wanted).String(), ",", " ")}
+		s.Observation.Unlabelled = plan.Unlabelled{Claims: found, Labels: strings.ReplaceAll(labels.Set(wanted).String(), ",", " ")}
 	}
 	return nil
 }

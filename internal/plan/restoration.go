@@ -87,7 +87,7 @@ type Volume struct {
 
 // Unlabelled are claims with the cluster's names, one of them of a later epoch, and the labels that they lack, as kubectl takes them.
 type Unlabelled struct {
-	Claims []string
+	Claims []Volume
 	Labels string
 }
 

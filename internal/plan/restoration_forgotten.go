@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -65,7 +66,34 @@ func hasClaim(m Member) bool { return m.Claim != nil }
 // unlabelled starts no pod while PVCs that Quorate would not see may have later data.
 func unlabelled(u Unlabelled) *Decision {
 	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. Delete those whose data is not needed. To start on the latest of them: kubectl label --overwrite pvc %s %s",
-		Quoted(u.Claims), strings.Join(u.Claims, " "), u.Labels))
+		Quoted(claims(u.Claims)), strings.Join(claims(u.Claims), " "), u.Labels))
+}
+
+// catchUp goes over to the epoch that volumes remember. Pods on earlier volumes stop first: they would be taken for those of the later ones.
+func catchUp(w *world) *Decision {
+	const cause = "A restore has replaced the volumes. "
+	switch running := w.withPods(); {
+	case w.Pods == NoStatefulSet || w.StaleEpoch:
+		return act(RecordEpoch{w.remembered()}, ReasonRestoring, fmt.Sprintf(cause+"Using the new ones (status.epoch: %d).", w.remembered()))
+	case w.Pods > 0:
+		return act(ScaleStatefulSet{w.Pods, 0}, ReasonRestoring, cause+"Stopping the pods that use the old ones.")
+	case len(running) > 0:
+		return cmp.Or(absentNodes(w), awaitStop(running, ReasonRestoring, fmt.Sprintf(cause+"Waiting for the pods of %s to stop.", join(memberNames(running)))))
+	default:
+		return act(RecreateStatefulSet{}, ReasonRestoring, cause+"Recreating the StatefulSet for the new ones.")
+	}
+}
+
+// otherEpochs are the claims of other epochs, with Quorate's labels or without.
+func (w *Observation) otherEpochs() []Volume { return slices.Concat(w.Former, w.Unlabelled.Claims) }
+
+// occupied lets no restore go on with claims that it has not made: their data would be served as the backup's.
+func occupied(w *world, rec *Restoration) *Decision {
+	taken := keep(w.otherEpochs(), func(v Volume) bool { return v.Epoch == rec.Epoch && !v.Deleting })
+	if len(taken) == 0 {
+		return nil
+	}
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("EtcdRestore %q needs new volumes, but PVC %s exists already and may have data. Delete the EtcdRestore and apply it again: it then uses other names.", rec.Name, Quoted(claims(taken))))
 }
 
 // behind answers a record that names volumes from before a restore. After a rollback the claims may seem so for a moment.

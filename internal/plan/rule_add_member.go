@@ -49,13 +49,16 @@ func addMember(w *world) *Decision {
 	return act(AddLearner{m.Name, m.PeerURL, m.Agent.Volume.ID}, reason, fmt.Sprintf("Adding %s as a learner.", m.Name))
 }
 
-// misbound tells the way out where a claim has another's volume.
+// misbound tells the way out where a claim has another's volume, or one that its pod cannot read.
 func misbound(missing []Member) string {
 	wrong := keep(missing, func(m Member) bool { return m.Claim != nil && (m.hasForeignVolume() || m.Claim.Foreign) })
-	if len(wrong) == 0 {
-		return ""
+	if len(wrong) > 0 {
+		return fmt.Sprintf(" Delete PVC %q to give %s a new volume.", wrong[0].Claim.Name, wrong[0].Name)
 	}
-	return fmt.Sprintf(" Delete PVC %q to give %s a new volume.", wrong[0].Claim.Name, wrong[0].Name)
+	if old := keep(missing, func(m Member) bool { return m.unread() && m.Pod == PodPending }); len(old) > 0 {
+		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", old[0].Claim.Name)
+	}
+	return ""
 }
 
 // enterable reports whether a member waits on a volume that never held anything.

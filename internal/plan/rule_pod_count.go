@@ -33,7 +33,7 @@ func podCount(w *world) *Decision {
 		return nil
 	}
 	for i := w.Pods; i < min(want, len(w.Members)); i++ {
-		if m := w.Members[i]; m.Claim != nil && !m.Claim.ByHand && !w.listed(m) {
+		if m := w.Members[i]; m.Claim != nil && !m.Claim.ByHand && !m.unread() && !w.listed(m) {
 			return nil // of a former member; it is being deleted
 		}
 	}

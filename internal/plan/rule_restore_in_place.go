@@ -16,7 +16,7 @@ func restoreInPlace(w *world) *Decision {
 		return nil
 	case rec.active() && w.Record.Epoch < rec.Epoch:
 		return stop(w, rec)
-	case !rec.active() && len(w.Unlabelled.Claims) > 0:
+	case !rec.active() && !w.formed() && len(w.Unlabelled.Claims) > 0:
 		return unlabelled(w.Unlabelled)
 	case w.formedUnrecorded():
 		return nil
@@ -27,7 +27,7 @@ func restoreInPlace(w *world) *Decision {
 	case w.Record.Epoch < w.remembered() && w.formed():
 		return behind(w)
 	case w.Record.Epoch < w.remembered():
-		return act(RecordEpoch{w.remembered()}, ReasonRestoring, fmt.Sprintf("A restore has replaced the volumes. Using the new ones (status.epoch: %d).", w.remembered()))
+		return catchUp(w)
 	default:
 		return request(w)
 	}
@@ -137,7 +137,7 @@ func (w *world) nextEpoch(r *Request) int {
 		return w.Record.Epoch
 	}
 	last := w.Record.Epoch
-	for _, v := range w.Former {
+	for _, v := range w.otherEpochs() {
 		last = max(last, v.Epoch, v.Superseded)
 	}
 	return last + 1
@@ -148,6 +148,9 @@ func (w *world) nextEpoch(r *Request) int {
 func stop(w *world, rec *Restoration) *Decision {
 	if w.withdrawn(rec) {
 		return act(RollBackRestore{w.Record.Epoch}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q was deleted before it replaced anything. The cluster keeps its data.", rec.Name))
+	}
+	if d := occupied(w, rec); d != nil {
+		return d
 	}
 	if d := w.unkept(); d != nil && w.Pods > 0 {
 		if w.HasQuorum(w.Record.ClusterID) {
@@ -245,13 +248,15 @@ func formerVolumes(w *world) *Decision {
 	return act(DeleteOldVolumes{claims(past)}, ReasonDeletingOldVolumes, fmt.Sprintf("Deleting PVC %s from before a restore: the time to keep them is over.", Quoted(claims(past))))
 }
 
-// keptForEver names the claims of other epochs that nothing will delete; empty where there are none.
+// keptForEver names the claims that nothing uses and nothing will delete; empty where there are none.
 func (w *world) keptForEver() string {
-	left := keep(w.Former, func(v Volume) bool { return !v.Kept && !v.Deleting })
+	left := slices.Concat(
+		claims(keep(w.Former, func(v Volume) bool { return !v.Kept && !v.Deleting })),
+		claimNames(keep(w.Members, func(m Member) bool { return m.unread() && !w.listed(m) })))
 	if len(left) == 0 || w.Record.Restore.active() {
 		return ""
 	}
-	return fmt.Sprintf(" PVC %s of a restore are not in use, and are kept without a time limit. Delete them when nobody needs their data.", Quoted(claims(left)))
+	return fmt.Sprintf(" PVC %s are not in use, and are kept without a time limit. Delete them when nobody needs their data.", Quoted(left))
 }
 
 func claims(volumes []Volume) []string {

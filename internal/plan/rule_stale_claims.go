@@ -33,12 +33,17 @@ func staleClaims(w *world) *Decision {
 // isLeftover reports whether the claim of an ordinal is one that no member lives on, and that may go.
 func (w *world) isLeftover(ordinal int, m Member) bool {
 	switch {
-	case m.Claim == nil, w.listed(m), m.Claim.ByHand && !w.heldFormer(m):
+	case m.Claim == nil, w.listed(m), m.unread(), m.Claim.ByHand && !w.heldFormer(m):
 		return false
 	case m.Claim.Foreign, m.hasForeignVolume() && w.countedElsewhere(m):
 		return false // addMember tells the way out
 	}
 	return ordinal >= w.Pods || ordinal < w.target() && w.used(m)
+}
+
+// unread reports whether neither an annotation nor an agent says what a claim holds that is older than the EtcdCluster.
+func (m Member) unread() bool {
+	return m.Claim != nil && m.Claim.Inherited && !m.Claim.Deleting && m.Agent == nil && m.Loss == ""
 }
 
 // heldFormer reports whether a volume says that it held a member of this very cluster. Where the

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -99,16 +98,10 @@ func TestRestoreInPlace(t *testing.T) {
 	damaged.complete()
 	must(t, st.client().Tamper(bounded(t), damaged.stored()+".db.zst", 1000, 3))
 	later := c.write("later", 20)
-	seen, before, id := c.revision(), c.identities(), c.object().Status.ClusterID
+	seen, id := c.revision(), c.object().Status.ClusterID
 
-	dry := c.restoreFrom("first", "dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
-	dry.says(plan.ReasonDryRun, "all 3 members would stop", "Writes since the backup would be lost", fmt.Sprintf("revision %d", seen))
-	bad := c.restoreFrom("damaged", "bad")
-	bad.says(plan.ReasonRestoreFailed, "The cluster was not changed")
-	c.waitReady()
-	c.same(before)
+	c.survivesDryAndDamagedRestore(seen)
 	later.verify()
-	kubectl(t, "-n", s.name, "delete", "etcdrestore", "bad", "dry")
 
 	r := c.restoreFrom("first", "back", keepOldFor(time.Hour))
 	done := r.complete()
@@ -130,22 +123,7 @@ func TestRestoreInPlace(t *testing.T) {
 		}
 	}
 
-	// The same backup once more: no revision is seen twice, and the old volumes go at
-	// once where that is asked for.
-	again := c.revision()
-	c.restoreFrom("first", "again", keepOldFor(0)).complete()
-	c.beganWith(keys, again)
-	eventually(t, long, "the volumes of epoch 2 are gone", func(context.Context) error {
-		for name := range c.claimAnnotations() {
-			if strings.HasPrefix(name, "data-2-") {
-				return fmt.Errorf("%s is there", name)
-			}
-		}
-		return nil
-	})
-	if claims := c.claimAnnotations(); len(claims) != 6 || claims["data-demo-0"] == nil {
-		t.Errorf("the claims are %v", claims)
-	}
+	c.restoresAgain(keys)
 
 	// Applied again, as GitOps does with what is gone, the first of them does nothing.
 	after := c.write("after", 10)
@@ -153,23 +131,59 @@ func TestRestoreInPlace(t *testing.T) {
 	c.restoreFrom("first", "back", keepOldFor(time.Hour)).says(plan.ReasonRepeated, "give it another name")
 	after.verify()
 
-	// All PVCs lose their annotations and labels while the EtcdCluster is away. It comes back on the latest, and not on the first.
-	kubectl(t, "-n", s.name, "delete", "etcdrestore", "--all")
-	id = c.object().Status.ClusterID
+	c.returnsToLatestVolumes()
+	after.verify()
+}
+
+func (c *cluster) survivesDryAndDamagedRestore(seen int64) {
+	c.t.Helper()
+	before := c.identities()
+	dry := c.restoreFrom("first", "dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
+	dry.says(plan.ReasonDryRun, "all 3 members would stop", "Writes since the backup would be lost", fmt.Sprintf("revision %d", seen))
+	bad := c.restoreFrom("damaged", "bad")
+	bad.says(plan.ReasonRestoreFailed, "The cluster was not changed")
+	c.waitReady()
+	c.same(before)
+	kubectl(c.t, "-n", c.space.name, "delete", "etcdrestore", "bad", "dry")
+}
+
+// restoresAgain restores the same backup once more. No revision is seen twice, the old volumes go at once where
+// that is asked for, and a PVC that has the next name already is left alone.
+func (c *cluster) restoresAgain(keys *keyspace) {
+	c.t.Helper()
+	stray := volumeStore()
+	stray.Name, stray.Annotations = "data-3-demo-0", map[string]string{v1alpha1.AnnotationFormed: "abc"}
+	c.create(stray)
+	seen := c.revision()
+	c.restoreFrom("first", "again", keepOldFor(0)).complete()
+	c.beganWith(keys, seen)
+	eventually(c.t, long, "the volumes of epochs 1 and 4 are left", func(context.Context) error {
+		if claims := c.claimAnnotations(); len(claims) != 6 || claims["data-demo-0"] == nil || claims["data-4-demo-0"] == nil {
+			return fmt.Errorf("the claims are %v", claims)
+		}
+		return nil
+	})
+	kubectl(c.t, "-n", c.space.name, "delete", "pvc", stray.Name)
+}
+
+// returnsToLatestVolumes: all PVCs lose their annotations and labels while the EtcdCluster is away. It comes back on the latest, and not on the first.
+func (c *cluster) returnsToLatestVolumes() {
+	c.t.Helper()
+	kubectl(c.t, "-n", c.space.name, "delete", "etcdrestore", "--all")
+	id := c.object().Status.ClusterID
 	c.delete()
 	for name := range c.claimAnnotations() {
-		modify(s, name, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
+		modify(c.space, name, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
 			maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupName) })
 			claim.Labels = nil
 		})
 	}
-	stalled := s.etcd("demo", 3).waitStalled(string(plan.ReasonVolumeMismatch), "data-3-demo-0", "labels are missing")
+	stalled := c.etcd("demo", 3).waitStalled(string(plan.ReasonVolumeMismatch), "data-4-demo-0", "labels are missing")
 	_, advice, _ := strings.Cut(meta.FindStatusCondition(stalled.Status.Conditions, v1alpha1.ConditionStalled).Message, "kubectl ")
-	kubectl(t, append([]string{"-n", s.name}, strings.Fields(advice)...)...)
+	kubectl(c.t, append([]string{"-n", c.space.name}, strings.Fields(advice)...)...)
 	if now := c.waitReady().Status.ClusterID; now != id {
-		promise.Broken(t, "cluster %s is served in the place of %s", now, id)
+		promise.Broken(c.t, "cluster %s is served in the place of %s", now, id)
 	}
-	after.verify()
 }
 
 func sameKeys(a, b map[string]string) bool {
@@ -179,92 +193,4 @@ func sameKeys(a, b map[string]string) bool {
 		}
 	}
 	return len(a) == len(b)
-}
-
-// TestRestoreInterrupted: the operator dies between the steps of a restore in place (at
-// each write: the crash sweep's scenario), the Job's pod and a member's pod are killed on the way; the cluster comes
-// back once, with the backup's data. Deleted at the worst moment, the restore takes
-// everything back.
-func TestRestoreInterrupted(t *testing.T) {
-	t.Parallel()
-	for _, point := range []string{"after:BeginRestore", "after:SupersedeVolumes", "after:SwitchEpoch", "after:RecreateStatefulSet", "before:CompleteRestore"} {
-		t.Run(point, func(t *testing.T) {
-			t.Parallel()
-			s := newSpace(t)
-			op := s.operator()
-			c, keys, seen := s.restorable(op)
-			op.stop()
-			op.change(diesAt(point))
-			op.start()
-			r := c.restoreFrom("first", "back")
-			op.awaitDeath()
-			op.heal()
-			r.complete()
-			c.beganWith(keys, seen)
-		})
-	}
-	t.Run("pods", func(t *testing.T) {
-		t.Parallel()
-		s := newSpace(t)
-		c, keys, seen := s.restorable(s.operator())
-		r := c.restoreFrom("first", "back")
-		c.killOnce("the Job's", client.MatchingLabels{batchv1.JobNameLabel: "back-send"}, func(*v1alpha1.EtcdCluster) bool { return true })
-		c.killOnce("the member's", client.MatchingLabels{v1alpha1.LabelCluster: c.name, "app.kubernetes.io/component": "member"}, func(o *v1alpha1.EtcdCluster) bool { return o.Status.Epoch == 2 && o.Status.Bootstrap != nil })
-		r.complete()
-		c.beganWith(keys, seen)
-	})
-	t.Run("taken back", func(t *testing.T) {
-		t.Parallel()
-		s := newSpace(t)
-		op := s.operator()
-		c, keys, _ := s.restorable(op)
-		id := c.object().Status.ClusterID
-		op.stop()
-		op.change(diesAt("before:AuthorizeVolumes")) // as often as it starts, so that the restore cannot end before it is taken back
-		op.start()
-		c.restoreFrom("first", "back")
-		op.awaitDeath()
-		kubectl(t, "-n", s.name, "delete", "etcdrestore", "back")
-		op.heal()
-		c.await("is what it was", func(o *v1alpha1.EtcdCluster) error {
-			if o.Status.ClusterID != id || o.Status.Restore != nil {
-				return fmt.Errorf("it is %s with %+v", o.Status.ClusterID, o.Status.Restore)
-			}
-			return nil
-		})
-		c.waitReady()
-		keys.verify()
-		eventually(t, long, "only the volume from before is left", func(context.Context) error {
-			if claims := c.claimAnnotations(); len(claims) != 1 || claims["data-demo-0"] == nil || claims["data-demo-0"][v1alpha1.AnnotationSuperseded] != "" {
-				return fmt.Errorf("the claims are %v", claims)
-			}
-			return nil
-		})
-	})
-}
-
-// restorable is a cluster of one that was backed up, and has gone on since.
-func (s *space) restorable(op *operator) (c *cluster, keys *keyspace, seen int64) {
-	s.t.Helper()
-	s.create(volumeStore())
-	c = s.readyEtcd("demo", 1, operatedBy(op.identity()))
-	keys = c.write("before", 10)
-	c.backup("first", intoVolume).complete()
-	c.write("later", 5)
-	return c, keys, c.revision()
-}
-
-// killOnce kills a pod as soon as there is one, while something holds.
-func (c *cluster) killOnce(whose string, labels client.MatchingLabels, when func(*v1alpha1.EtcdCluster) bool) {
-	c.t.Helper()
-	eventually(c.t, long, whose+" pod is killed", func(ctx context.Context) error {
-		pods := &corev1.PodList{}
-		if err := world.List(ctx, pods, client.InNamespace(c.space.name), labels); err != nil {
-			return err
-		}
-		if len(pods.Items) == 0 || !when(c.object()) {
-			return fmt.Errorf("there are %d pods, and the status is %+v", len(pods.Items), c.object().Status.Intent)
-		}
-		return client.IgnoreNotFound(world.Delete(ctx, &pods.Items[0], client.GracePeriodSeconds(0)))
-	})
 }

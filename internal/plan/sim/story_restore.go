@@ -17,6 +17,8 @@ type toldRestore struct {
 	granted *memberapi.Restore
 	// receiving is the member on whose volume it still arrives.
 	receiving string
+	// hidden: the claims of other epochs are not there yet, as while a tool brings a namespace back.
+	hidden bool
 }
 
 // originWords have a new cluster begin with a backup. A World restores only in place.
@@ -53,10 +55,11 @@ func (s *Story) restoreWords() words {
 			r.Origin.Sending, r.Origin.Job, r.Origin.Failure = plan.Sending(state), "back-send", failure
 		},
 		"stripped": parsed(w.strip), // the claims of this epoch and of later ones lose their annotations
+		"hidden":   &s.restore.hidden,
 		"gone":     w.deleteRestore,
 		"kept":     func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
-		"unlabelled": parsed(func(claims []string) { // of other epochs
-			s.seen.Unlabelled = plan.Unlabelled{Claims: claims, Labels: "LABELS"}
+		"unlabelled": parsed(func(epoch int) { // the claim of demo-0 in another epoch
+			s.seen.Unlabelled = plan.Unlabelled{Claims: []plan.Volume{{Claim: epochClaims[epoch][0], Epoch: epoch}}, Labels: "LABELS"}
 		}),
 		"proof": func(value string) { // Done, or Failed:"why"
 			state, failure, _ := strings.Cut(value, ":")
@@ -106,6 +109,9 @@ func (s *Story) doRestore(a plan.Action) {
 }
 
 func (s *Story) overlayRestore(o *plan.Observation) {
+	if s.restore.hidden {
+		o.Former = nil
+	}
 	told := s.restore.request
 	if r := o.Request; r != nil {
 		told.Proof.State = cmp.Or(told.Proof.State, r.Proof.State)
