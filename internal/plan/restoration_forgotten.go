@@ -84,18 +84,6 @@ func catchUp(w *world) *Decision {
 	}
 }
 
-// otherEpochs are the claims of other epochs, with Quorate's labels or without.
-func (w *Observation) otherEpochs() []Volume { return slices.Concat(w.Former, w.Unlabelled.Claims) }
-
-// occupied lets no restore go on with claims that it has not made: their data would be served as the backup's.
-func occupied(w *world, rec *Restoration) *Decision {
-	taken := keep(w.otherEpochs(), func(v Volume) bool { return v.Epoch == rec.Epoch && !v.Deleting })
-	if len(taken) == 0 {
-		return nil
-	}
-	return blocked(ReasonVolumeMismatch, fmt.Sprintf("EtcdRestore %q needs new volumes, but PVC %s exists already and may have data. Delete the EtcdRestore and apply it again: it then uses other names.", rec.Name, Quoted(claims(taken))))
-}
-
 // behind answers a record that names volumes from before a restore. After a rollback the claims may seem so for a moment.
 func behind(w *world) *Decision {
 	message := fmt.Sprintf("According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (status.epoch: %d). Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, delete this EtcdCluster, and apply it again without a status.", w.Record.ClusterID, w.Record.Epoch)

@@ -143,6 +143,18 @@ func (w *world) nextEpoch(r *Request) int {
 	return last + 1
 }
 
+// otherEpochs are the claims of other epochs, with Quorate's labels or without.
+func (w *Observation) otherEpochs() []Volume { return slices.Concat(w.Former, w.Unlabelled.Claims) }
+
+// occupied lets no restore go on with claims that it has not made: their data would be served as the backup's.
+func occupied(w *world, rec *Restoration) *Decision {
+	taken := keep(w.otherEpochs(), func(v Volume) bool { return v.Epoch == rec.Epoch && !v.Deleting })
+	if len(taken) == 0 {
+		return nil
+	}
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("EtcdRestore %q needs new volumes, but PVC %s exists already and may have data. Delete the EtcdRestore and apply it again: it then uses other names.", rec.Name, Quoted(claims(taken))))
+}
+
 // stop ends all members, and then the epoch. All of them: two halves of one cluster
 // with different data would be worse than none.
 func stop(w *world, rec *Restoration) *Decision {
