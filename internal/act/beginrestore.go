@@ -23,12 +23,15 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 	if !found || string(asked.UID) != action.UID || asked.DeletionTimestamp != nil || asked.Spec.DryRun {
 		return fmt.Errorf("EtcdRestore %q is not asked for any more", action.Name)
 	}
+	if action.Epoch > resource.MaxEpoch {
+		return fmt.Errorf("no number is left for new PVCs: delete those whose names begin with %s", resource.ClaimTemplate(resource.MaxEpoch))
+	}
 	was := s.Cluster.Status
 	if was.Restore != nil && was.Restore.CompletedAt == nil {
 		return fmt.Errorf("EtcdRestore %q is under way", was.Restore.Name)
 	}
 	record := &v1alpha1.RestoreRecord{
-		Name: action.Name, UID: action.UID, Source: asked.Spec.Source, Epoch: int32(action.Epoch), //nolint:gosec // one more with each restore
+		Name: action.Name, UID: action.UID, Source: asked.Spec.Source, Epoch: int32(action.Epoch), //nolint:gosec // at most MaxEpoch
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: was.ClusterID, //nolint:gosec // the same
 		LastRevision: max(a.lastRevision(ctx, s), recordedRevision(was)), StartedAt: a.moment(),
 	}

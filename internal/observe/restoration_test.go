@@ -53,23 +53,29 @@ func TestBackupAfterSurvivor(t *testing.T) {
 func TestUnlabelledEpochs(t *testing.T) {
 	verified := &plan.Request{UID: "back", Proof: plan.Proof{State: plan.SendingDone}}
 	for name, c := range map[string]struct {
-		formed bool
-		asked  *plan.Request
-		record *plan.Restoration
-		want   int
+		formed     bool
+		set, stale bool
+		asked      *plan.Request
+		record     *plan.Restoration
+		want       int
 	}{
-		"before the first pod":           {want: 1},
-		"a cluster that runs":            {formed: true},
-		"while a backup is verified":     {formed: true, asked: &plan.Request{UID: "back"}},
-		"before a restore begins":        {formed: true, asked: verified, want: 1},
-		"while members stop for it":      {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 2}, want: 1},
-		"once it has formed on new ones": {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 1}},
-		"after an earlier restore's end": {formed: true, asked: verified, record: &plan.Restoration{UID: "earlier", Epoch: 1}, want: 1},
+		"before the first pod":            {want: 1},
+		"while it forms":                  {set: true},
+		"with an orphan of another epoch": {set: true, stale: true, want: 1},
+		"a cluster that runs":             {formed: true},
+		"while a backup is verified":      {formed: true, asked: &plan.Request{UID: "back"}},
+		"before a restore begins":         {formed: true, asked: verified, want: 1},
+		"while members stop for it":       {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 2}, want: 1},
+		"once it has formed on new ones":  {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 1}},
+		"after an earlier restore's end":  {formed: true, asked: verified, record: &plan.Restoration{UID: "earlier", Epoch: 1}, want: 1},
 	} {
 		o := observer(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
 		s, e := &Sight{}, cluster()
 		if c.formed {
 			recordFormed(e)
+		}
+		if s.Observation.StaleEpoch = c.stale; c.set {
+			s.set = statefulSet(3)
 		}
 		s.Observation.Request, s.Observation.Record.Restore = c.asked, c.record
 		if err := o.unlabelledEpochs(t.Context(), e, s); err != nil {

@@ -18,7 +18,7 @@ import (
 // choosesEpoch reports whether pods may soon start on the claims of a later epoch.
 func (s *Sight) choosesEpoch(c *v1alpha1.EtcdCluster) bool {
 	if c.Status.ClusterID == "" {
-		return s.live(c) == nil
+		return s.live(c) == nil || s.Observation.StaleEpoch
 	}
 	asked, record := s.Observation.Request, s.Observation.Record.Restore
 	if asked == nil || asked.Survivor {

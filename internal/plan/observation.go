@@ -47,7 +47,7 @@ type Observation struct {
 	Waking bool
 	// Former are the claims of other epochs than the record's.
 	Former []Volume
-	// Unlabelled are looked for only before a cluster has a StatefulSet, and before a restore goes over to new volumes.
+	// Unlabelled are looked for only before a cluster has a StatefulSet of its epoch, and before a restore goes over to new volumes.
 	Unlabelled Unlabelled
 	// StaleEpoch: the StatefulSet makes volumes of another epoch than the record's.
 	StaleEpoch bool

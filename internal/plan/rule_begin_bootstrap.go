@@ -38,7 +38,7 @@ func beginBootstrap(w *world) *Decision {
 		if d := bringing(w, candidates); d != nil {
 			return d
 		}
-		return act(BeginBootstrap{asBootstrapMembers(candidates), w.restore()}, ReasonRestoring, fmt.Sprintf("The snapshot of %s is on all %d volumes. They may form a cluster with it.", w.Origin.Where, len(candidates)))
+		return act(BeginBootstrap{asBootstrapMembers(candidates), w.restore()}, ReasonRestoring, fmt.Sprintf("The backup %s is on all %d volumes. They may form a cluster with it.", w.Origin.Where, len(candidates)))
 	}
 	return act(BeginBootstrap{asBootstrapMembers(candidates), nil}, ReasonForming, fmt.Sprintf("All %d volumes are empty. They may form a cluster.", len(candidates)))
 }

@@ -268,7 +268,7 @@ func (w *world) keptForEver() string {
 	if len(left) == 0 || w.Record.Restore.active() {
 		return ""
 	}
-	return fmt.Sprintf(" PVC %s are not in use, and are kept without a time limit. Delete them when nobody needs their data.", Quoted(left))
+	return fmt.Sprintf(" Not in use, and kept without a time limit: PVC %s. Delete what nobody needs.", Quoted(left))
 }
 
 func claims(volumes []Volume) []string {

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
@@ -55,6 +56,13 @@ func noPod(m etcd.Member) string {
 	return fmt.Sprintf("member ID %s at %s: it is no pod of this cluster", m.ID, strings.Join(m.PeerURLs, ", "))
 }
 
+// nameless may have data, get no pod, and have no ID by which a person could declare them lost.
+func (w *world) nameless(f survey) []Member {
+	return keep(w.Members[min(max(w.Pods, 0), len(w.Members)):], func(m Member) bool {
+		return m.Claim != nil && !m.Claim.Deleting && slices.ContainsFunc(f.unknown, func(one lostMember) bool { return one.Name == m.Name && len(one.ids) == 0 })
+	})
+}
+
 // unproven says of whom it is not known that they are lost, and how a person says so.
 func (w *world) unproven(f survey, restore string) *Decision {
 	var parts []string
@@ -71,6 +79,9 @@ func (w *world) unproven(f survey, restore string) *Decision {
 	}
 	if len(f.holders) == 0 {
 		return wait(ReasonQuorumLost, fmt.Sprintf("No member with data answers. Waiting for %s.", strings.Join(parts, "; ")))
+	}
+	if nameless := w.nameless(f); len(nameless) > 0 {
+		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it and no member lists it. If its data is not needed, delete it. To keep the volume, first set the reclaim policy of its PersistentVolume to Retain.", Quoted(claimNames(nameless))))
 	}
 	how := fmt.Sprintf("name it in spec.lostMembers of EtcdRestore %q", restore)
 	if restore == "" {

@@ -30,6 +30,9 @@ func PodName(cluster string, ordinal int) etcd.PodName {
 // after each restore in place.
 func Epoch(cluster *v1alpha1.EtcdCluster) int { return max(1, int(cluster.Status.Epoch)) }
 
+// MaxEpoch is the last one. A larger number in the name of a claim is somebody's date or time.
+const MaxEpoch = 99_999
+
 // claimTemplate is the name of the volume claim template in the first epoch, and
 // what it begins with later.
 const claimTemplate = "data"
@@ -58,7 +61,7 @@ func EpochOf(cluster, claim string) int {
 	}
 	digits, found := strings.CutPrefix(template, claimTemplate+"-")
 	epoch, err := strconv.Atoi(digits)
-	if !ok || !found || err != nil || epoch < 2 || ClaimTemplate(epoch) != template {
+	if !ok || !found || err != nil || epoch < 2 || epoch > MaxEpoch || ClaimTemplate(epoch) != template {
 		return 0
 	}
 	return epoch

@@ -13,6 +13,7 @@ func TestEpochOf(t *testing.T) {
 	for claim, want := range map[string]int{
 		"data-demo-0": 1, "data-2-demo-0": 2, "data-13-demo-31": 13,
 		"data-1-demo-0": 0, "data-02-demo-0": 0, "data-0-demo-0": 0, "data--2-demo-0": 0, "data-x-demo-0": 0,
+		"data-99999-demo-0": 99999, "data-20270101-demo-0": 0, "data-20270101120000-demo-0": 0,
 		"data-demo-x": 0, "data-demo": 0, "data-other-0": 0, "data-2-other-demo-0": 0, "backups": 0, "": 0, "demo-0": 0,
 	} {
 		if got := resource.EpochOf("demo", claim); got != want {

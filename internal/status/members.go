@@ -85,6 +85,8 @@ func whyNotReady(v View, m plan.Member, counts bool) string {
 		return fmt.Sprintf("%s: it is stopped, because spec.hibernated is true", m.Name)
 	case m.Pod == plan.PodAbsent && m.Loss != "":
 		return fmt.Sprintf("%s: %s", m.Name, m.Loss)
+	case m.Pod == plan.PodAbsent && !counts && (m.Claim.Inherited || m.Claim.ByHand) && !m.Claim.Deleting && v.Observation.Etcd.Reached:
+		return fmt.Sprintf("%s: it is not a member, and its PVC %q is kept", m.Name, m.Claim.Name)
 	case m.Pod == plan.PodAbsent && !counts && v.Observation.Etcd.Reached:
 		return fmt.Sprintf("%s: it is no longer a member, and its PVC %q is being deleted", m.Name, m.Claim.Name)
 	default:
