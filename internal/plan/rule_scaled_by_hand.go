@@ -13,15 +13,12 @@ func scaledByHand(w *world) *Decision {
 	if !w.formed() || w.Pods == NoStatefulSet || w.Etcd.Reached {
 		return nil
 	}
-	if r := w.Record.Restore; r.active() && r.Survivor {
-		return nil // one member is to be all that there is
-	}
 	if led := w.reports(func(m Member, r memberapi.Report) bool { return r.Etcd != nil && r.Etcd.Leader != 0 && !m.follows() }); len(led) > 0 {
 		return nil // there is a quorum, which only does not answer the operator
 	}
 	want := w.Pods
 	for i := w.Pods; i < len(w.Members); i++ {
-		if w.hasMember(w.Members[i]) {
+		if w.hasMember(i, w.Members[i]) {
 			want = i + 1
 		}
 	}
@@ -33,15 +30,15 @@ func scaledByHand(w *world) *Decision {
 
 // hasMember reports whether a claim may hold a member that the cluster counts, as those that are up list
 // it; where none of them lists members, having no data, the claim's word is enough. One without its
-// annotations may hold the member that is listed at its pod: whoever starts on it looks first.
-func (w *world) hasMember(m Member) bool {
+// annotations may hold the member that is listed at its pod, or that the spec asks for: whoever starts on it looks first.
+func (w *world) hasMember(ordinal int, m Member) bool {
 	if m.Claim == nil || m.Claim.Deleting {
 		return false
 	}
 	listed := w.everListed()
 	if m.Claim.Member == 0 || m.Claim.Formed != w.Record.ClusterID {
 		_, counted := listed.ByPeerURL(m.PeerURL)
-		return counted
+		return counted || len(listed) == 0 && ordinal < w.Replicas
 	}
 	_, counted := listed.ByID(m.Claim.Member)
 	return counted || len(listed) == 0

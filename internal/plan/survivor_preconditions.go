@@ -81,7 +81,7 @@ func (w *world) unproven(f survey, restore string) *Decision {
 		return wait(ReasonQuorumLost, fmt.Sprintf("No member with data answers. Waiting for %s.", strings.Join(parts, "; ")))
 	}
 	if nameless := w.nameless(f); len(nameless) > 0 {
-		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it and no member lists it. If its data is not needed, delete it. To keep the volume, first set the reclaim policy of its PersistentVolume to Retain.", Quoted(claimNames(nameless))))
+		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it. Start one: kubectl scale statefulset NAME --replicas=%d. Only if its volume is gone or its data is not needed, delete the PVC instead.", Quoted(claimNames(nameless)), len(w.Members)))
 	}
 	how := fmt.Sprintf("name it in spec.lostMembers of EtcdRestore %q", restore)
 	if restore == "" {

@@ -29,9 +29,7 @@ func (w *World) faultsOf(s *steps) {
 	next.deleteClaims(s)
 	next.operatorFaults(s)
 	next.rewind(s)
-	if next.set.replicas > 1 && !next.set.absent {
-		next.try(s, setScaled, 0, func(w *World) bool { w.set.replicas = 1; return true })
-	}
+	next.scaleByHand(s)
 	if next.copies {
 		next.try(s, unmarked, 0, func(w *World) bool {
 			taken := false

@@ -77,6 +77,8 @@ func (w *World) leaves(a plan.Action) bool {
 	switch a.(type) {
 	case plan.BeginRestore, plan.CancelRestore, plan.HaltEtcd, plan.DeleteLostMember, plan.MarkUniqueWrites, plan.ForceNewCluster:
 		return false
+	case plan.ScaleStatefulSet:
+		return (w.only == forming || w.only == surviving && w.serves()) && plan.Live(a)
 	default:
 		return (w.only == forming || w.only == surviving) && plan.Live(a)
 	}

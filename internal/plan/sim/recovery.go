@@ -73,6 +73,9 @@ func (w *World) ruinFaults(s *steps) {
 		}
 	}
 	w.operatorFaults(s)
+	if w.spec.replicas == 3 { // five members would have 17 times as many states
+		w.scaleByHand(s)
+	}
 }
 
 func (w *World) nodeFaults(s *steps, i int) {

@@ -61,3 +61,9 @@ func (w *World) renewClaims(o order) order {
 	}
 	return order{}
 }
+
+func (w *World) scaleByHand(s *steps) {
+	if w.set.replicas > 1 && !w.set.absent {
+		w.try(s, setScaled, 0, func(w *World) bool { w.set.replicas = 1; return true })
+	}
+}
