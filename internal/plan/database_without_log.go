@@ -112,7 +112,7 @@ func (f survey) losesToLearner(best Member) *Decision {
 
 // silentWithWrites refuses a survivor while a member is silent that had more than any other.
 func (w *world) silentWithWrites(f survey) *Decision {
-	silent := keep(collect(f.unknown, func(one lostMember) Member { return one.Member }), Member.hasUniqueWrites)
+	silent := keep(collect(f.unknown, lostMember.member), Member.hasUniqueWrites)
 	if len(silent) == 0 {
 		return nil
 	}

@@ -56,40 +56,56 @@ func noPod(m etcd.Member) string {
 	return fmt.Sprintf("member ID %s at %s: it is no pod of this cluster", m.ID, strings.Join(m.PeerURLs, ", "))
 }
 
-// nameless may have data, get no pod, and have no ID by which a person could declare them lost.
-func (w *world) nameless(f survey) []Member {
-	return keep(w.Members[min(max(w.Pods, 0), len(w.Members)):], func(m Member) bool {
-		return m.Claim != nil && !m.Claim.Deleting && slices.ContainsFunc(f.unknown, func(one lostMember) bool { return one.Name == m.Name && len(one.ids) == 0 })
-	})
-}
-
 // unproven says of whom it is not known that they are lost, and how a person says so.
 func (w *world) unproven(f survey, restore string) *Decision {
-	var parts []string
+	if len(f.holders) == 0 {
+		return wait(ReasonQuorumLost, fmt.Sprintf("No member with data answers. Waiting for %s.", silence(f.unknown, f.foreign)))
+	}
+	undeclarable := keep(f.unknown, func(one lostMember) bool { return !w.mayBeDeclared(one) })
+	if unread := keep(collect(undeclarable, lostMember.member), w.getsNoPod); len(unread) > 0 {
+		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it. Start one: kubectl scale statefulset %s --replicas=%d. Only if its volume is gone or its data is not needed, delete the PVC instead.", Quoted(claimNames(unread)), unread[0].cluster(), len(w.Members)))
+	}
+	message := declarationAdvice(f, restore)
+	if len(undeclarable) > 0 {
+		message = fmt.Sprintf("Recovery is blocked, because these members may have writes that no other has: %s. Bring them back if you can. They cannot be declared lost by spec.lostMembers. Only if a member will never run again, delete its PVC and its pod. These writes are then lost.", silence(undeclarable, nil))
+	}
+	troubled := slices.ContainsFunc(f.unknown, func(one lostMember) bool { return one.Pod == PodRunning || one.Trouble != nil })
+	if troubled || len(f.foreign) > 0 || w.LostLong {
+		return blocked(ReasonQuorumLost, message)
+	}
+	return wait(ReasonQuorumLost, message)
+}
+
+// getsNoPod reports whether a claim is beyond the pods of the StatefulSet.
+func (w *world) getsNoPod(m Member) bool {
+	ordinal := slices.IndexFunc(w.Members, func(other Member) bool { return other.Name == m.Name })
+	return ordinal >= w.Pods && m.Claim != nil && !m.Claim.Deleting
+}
+
+// cluster is the name of a member's EtcdCluster, and of its StatefulSet.
+func (m Member) cluster() string {
+	return strings.TrimSuffix(strings.TrimRight(string(m.Name), "0123456789"), "-")
+}
+
+// silence lists the members that do not answer, each with the cause and its IDs.
+func silence(unknown []lostMember, foreign etcd.Members) string {
+	parts := collect(unknown, func(one lostMember) string {
+		return fmt.Sprintf("%s (member ID %s)", one.Why(), cmp.Or(ids(one.ids), "unknown"))
+	})
+	return strings.Join(append(parts, collect(foreign, noPod)...), "; ")
+}
+
+func declarationAdvice(f survey, restore string) string {
 	var lost []etcd.MemberID
-	comes := len(f.foreign) == 0
 	for _, one := range f.unknown {
-		parts = append(parts, fmt.Sprintf("%s (member ID %s)", one.Why(), cmp.Or(ids(one.ids), "unknown")))
 		lost = append(lost, one.ids...)
-		comes = comes && one.Pod != PodRunning && one.Trouble == nil
 	}
 	for _, s := range f.foreign {
-		parts = append(parts, noPod(s))
 		lost = append(lost, s.ID)
-	}
-	if len(f.holders) == 0 {
-		return wait(ReasonQuorumLost, fmt.Sprintf("No member with data answers. Waiting for %s.", strings.Join(parts, "; ")))
-	}
-	if nameless := w.nameless(f); len(nameless) > 0 {
-		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it. Start one: kubectl scale statefulset NAME --replicas=%d. Only if its volume is gone or its data is not needed, delete the PVC instead.", Quoted(claimNames(nameless)), len(w.Members)))
 	}
 	how := fmt.Sprintf("name it in spec.lostMembers of EtcdRestore %q", restore)
 	if restore == "" {
 		how = "apply an EtcdRestore with source survivor that names it in spec.lostMembers"
 	}
-	message := fmt.Sprintf("Recovery is blocked, because these members may still have data: %s. Bring them back if you can. Only if a member will never run again, %s: lostMembers: [%s]. Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.", strings.Join(parts, "; "), how, ids(lost))
-	if comes && !w.LostLong {
-		return wait(ReasonQuorumLost, message)
-	}
-	return blocked(ReasonQuorumLost, message)
+	return fmt.Sprintf("Recovery is blocked, because these members may still have data: %s. Bring them back if you can. Only if a member will never run again, %s: lostMembers: [%s]. Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.", silence(f.unknown, f.foreign), how, ids(lost))
 }

@@ -29,7 +29,7 @@ type survey struct {
 }
 
 // surveyMembers judges every ordinal, whatever any list says: lists may be of the past. A
-// person's word counts where it names every ID of an ordinal, and nobody knows that writes would be lost.
+// person's word counts where it names every ID of an ordinal that may be declared lost.
 func (w *world) surveyMembers(acknowledged []etcd.MemberID) survey {
 	if w.Replace != 0 {
 		acknowledged = append(slices.Clone(acknowledged), w.Replace)
@@ -38,7 +38,7 @@ func (w *world) surveyMembers(acknowledged []etcd.MemberID) survey {
 	for _, m := range w.Members {
 		one := lostMember{Member: m, ids: w.idsOf(m)}
 		var found verdict
-		if found, one.why = w.verdictOf(m); found == verdictUnknown && !m.hasUniqueWrites() && one.named(acknowledged) {
+		if found, one.why = w.verdictOf(m); found == verdictUnknown && w.mayBeDeclared(one) && one.named(acknowledged) {
 			found, one.why = verdictLost, "a person declares it lost"
 		}
 		switch found {
@@ -88,9 +88,17 @@ func (w *world) idsOf(m Member) []etcd.MemberID {
 	return slices.DeleteFunc(slices.Compact(ids), func(id etcd.MemberID) bool { return id == 0 })
 }
 
+// mayBeDeclared reports whether a person can declare a member lost by its ID. Not one that was seen to have more
+// than all others, as the chosen survivor was: the declaration may be older than that answer.
+func (w *world) mayBeDeclared(one lostMember) bool {
+	rec := w.Record.Restore
+	chosen := rec.active() && slices.Contains(one.ids, rec.Chosen)
+	return len(one.ids) > 0 && !one.hasUniqueWrites() && !chosen
+}
+
 // named reports whether a person has declared all lost under which a member may be known.
 func (f lostMember) named(acknowledged []etcd.MemberID) bool {
-	return len(f.ids) > 0 && !slices.ContainsFunc(f.ids, func(id etcd.MemberID) bool { return !slices.Contains(acknowledged, id) })
+	return !slices.ContainsFunc(f.ids, func(id etcd.MemberID) bool { return !slices.Contains(acknowledged, id) })
 }
 
 // inReach reports whether something is left of a lost member that could run again: a
@@ -160,6 +168,8 @@ func (f survey) chosenOr(chosen etcd.MemberID, best Member) Member {
 func beyond(a, b memberapi.LogPosition) bool {
 	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
 }
+
+func (f lostMember) member() Member { return f.Member }
 
 func (f lostMember) String() string { return string(f.Name) }
 
