@@ -57,8 +57,8 @@ func (w *world) displacementAdvice() string {
 	if len(kept) == 0 || len(empty) == 0 {
 		return ""
 	}
-	m := empty[0]
-	return fmt.Sprintf(" %s has a new, empty volume, and may have taken the node that the volume of %s is bound to. If so, delete PVC %q and pod %q: it then starts on another node.", m.Name, kept[0].Name, m.Claim.Name, m.Name)
+	names := join(memberNames(empty))
+	return fmt.Sprintf(" A pod with a new, empty volume may have taken the node that the volume of %s is bound to. To free that node, delete PVC %s and pod %s.", kept[0].Name, Quoted(claimNames(empty)), names)
 }
 
 // waitsOnNewVolume reports whether a pod runs on an empty volume whose claim names no member. The claim

@@ -177,7 +177,7 @@ func (w *world) again(rec *Restoration, f survey) *Decision {
 	if w.givesWay(rec) {
 		return w.forget(rec)
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum was lost again after EtcdRestore %q. Bring the members back. If one will never run again, delete the EtcdRestore and apply another one.", rec.Name))
+	return w.awaitSilent(f, fmt.Sprintf("Quorum was lost again after EtcdRestore %q. Bring the members back. If one will never run again, delete the EtcdRestore and apply another one.", rec.Name))
 }
 
 // undo ends a restore from a survivor that was deleted, or is not needed.

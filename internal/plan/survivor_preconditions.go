@@ -69,8 +69,13 @@ func (w *world) unproven(f survey, restore string) *Decision {
 	if len(undeclarable) > 0 {
 		message = fmt.Sprintf("Recovery is blocked, because these members may have writes that no other has: %s. Bring them back if you can. They cannot be declared lost by spec.lostMembers. Only if a member will never run again, delete its PVC and its pod. These writes are then lost.", silence(undeclarable, nil))
 	}
+	return w.awaitSilent(f, message)
+}
+
+// awaitSilent waits while pods only stop or start. Anything else needs a person.
+func (w *world) awaitSilent(f survey, message string) *Decision {
 	troubled := slices.ContainsFunc(f.unknown, func(one lostMember) bool { return one.Pod == PodRunning || one.Trouble != nil })
-	if troubled || len(f.foreign) > 0 || w.LostLong {
+	if troubled || len(f.unknown) == 0 || len(f.foreign) > 0 || w.LostLong {
 		return blocked(ReasonQuorumLost, message)
 	}
 	return wait(ReasonQuorumLost, message)
