@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
@@ -49,7 +50,7 @@ func addMember(w *world) *Decision {
 	return act(AddLearner{m.Name, m.PeerURL, m.Agent.Volume.ID}, reason, fmt.Sprintf("Adding %s as a learner.", m.Name))
 }
 
-// misbound tells the way out where a claim has another's volume, or one that its pod cannot read.
+// misbound tells the way out where a claim has another's volume, or one that its pod cannot reach.
 func misbound(missing []Member) string {
 	wrong := keep(missing, func(m Member) bool { return m.Claim != nil && (m.hasForeignVolume() || m.Claim.Foreign) })
 	if len(wrong) > 0 {
@@ -58,7 +59,19 @@ func misbound(missing []Member) string {
 	if old := keep(missing, func(m Member) bool { return m.unread() && m.Pod == PodPending }); len(old) > 0 {
 		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", old[0].Claim.Name)
 	}
+	if pinned := keep(missing, Member.pinnedToNewVolume); len(pinned) > 0 {
+		return fmt.Sprintf(" %s is not a member yet, and its volume is bound to one node. To start it on another node, delete PVC %q and the pod.", pinned[0].Name, pinned[0].Claim.Name)
+	}
 	return ""
+}
+
+// pinnedToNewVolume reports whether a pod cannot run on the node of a volume that Quorate made and no member has used.
+func (m Member) pinnedToNewVolume() bool {
+	c, t := m.Claim, m.Trouble
+	if c == nil || c.Member != 0 || c.ByHand || c.Inherited || t == nil || t.Reason != ReasonUnschedulable {
+		return false
+	}
+	return strings.Contains(t.Message, "PersistentVolume's node affinity") || strings.Contains(t.Message, "volume node affinity conflict")
 }
 
 // enterable reports whether a member waits on a volume that never held anything.
