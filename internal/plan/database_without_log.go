@@ -18,8 +18,8 @@ func (m Member) wholeDatabase() (memberapi.DatabasePosition, bool) {
 	return *m.Agent.Database, true
 }
 
-// furthestDatabase is the member with the whole database that goes furthest.
-func furthestDatabase(all []Member) (best Member, found bool) {
+// mostCompleteDatabase is the member with the whole database that goes furthest.
+func mostCompleteDatabase(all []Member) (best Member, found bool) {
 	var most uint64
 	for _, m := range all {
 		if d, whole := m.wholeDatabase(); whole && d.Index > most {
@@ -39,15 +39,15 @@ func (m Member) includes(d memberapi.DatabasePosition) bool {
 // hasUniqueWrites reports whether a member's database was seen to hold writes with which nobody could survive.
 func (m Member) hasUniqueWrites() bool { return m.Claim != nil && m.Claim.UniqueWrites }
 
-// beyond are the members whose whole databases hold more than any member that could survive, as they say or,
+// databasesAhead are the members whose whole databases hold more than any member that could survive, as they say or,
 // if they are silent, as is noted on their claims. It is nobody who says nothing and of whom nothing is noted.
-func (f survey) beyond() (more []Member) {
+func (f survey) databasesAhead() (more []Member) {
 	for _, one := range f.unknown {
 		if one.hasUniqueWrites() {
 			more = append(more, one.Member)
 		}
 	}
-	best, ok := f.furthest()
+	best, ok := f.mostComplete()
 	for _, one := range f.lost {
 		if d, whole := one.wholeDatabase(); ok && whole && !best.includes(d) {
 			more = append(more, one.Member)
@@ -59,7 +59,7 @@ func (f survey) beyond() (more []Member) {
 // learnerAhead is a learner that has applied what no voter that is left has. It cannot survive, and only
 // committed writes are applied.
 func (f survey) learnerAhead() (ahead Member, found bool) {
-	best, ok := f.furthest()
+	best, ok := f.mostComplete()
 	for _, m := range f.holders {
 		d := m.Agent.Database
 		if !ok || m.votes() || m.Claim == nil || d == nil || best.includes(*d) {
@@ -75,7 +75,7 @@ func (f survey) learnerAhead() (ahead Member, found bool) {
 // losesWrites reports whether a database is known to hold more than any member that could survive.
 func (f survey) losesWrites() bool {
 	_, ahead := f.learnerAhead()
-	return ahead || len(f.beyond()) > 0
+	return ahead || len(f.databasesAhead()) > 0
 }
 
 // restorable says how the cluster comes back with what a member's database holds.
@@ -88,12 +88,12 @@ func (m Member) databaseAdvice() string {
 		m.Agent.Database.Revision, m.Claim.Name)
 }
 
-// loses refuses a survivor that lacks what a whole database holds.
-func (w *world) loses(f survey, best Member) *Decision {
-	more := f.beyond()
-	m, found := furthestDatabase(more)
+// wouldLoseWrites refuses a survivor that lacks what a whole database holds.
+func (w *world) wouldLoseWrites(f survey, best Member) *Decision {
+	more := f.databasesAhead()
+	m, found := mostCompleteDatabase(more)
 	if !found {
-		return f.losesToLearner(best)
+		return f.wouldLoseLearnerWrites(best)
 	}
 	if unmarked := keep(more, func(m Member) bool { return !m.hasUniqueWrites() }); len(unmarked) > 0 {
 		return act(MarkUniqueWrites{memberNames(unmarked)}, ReasonRecovering, fmt.Sprintf("Noting on the PVCs of %s that they hold acknowledged writes which %s lacks.", join(memberNames(unmarked)), best.Name))
@@ -101,8 +101,8 @@ func (w *world) loses(f survey, best Member) *Decision {
 	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s has the most complete log, and the database of %s goes further. %s To give these writes up instead, delete the PVCs and the pods of %s.", best.Name, m.Name, m.restorable(), join(memberNames(more))))
 }
 
-// losesToLearner refuses a survivor that lacks what a learner holds.
-func (f survey) losesToLearner(best Member) *Decision {
+// wouldLoseLearnerWrites refuses a survivor that lacks what a learner holds.
+func (f survey) wouldLoseLearnerWrites(best Member) *Decision {
 	m, found := f.learnerAhead()
 	if !found {
 		return nil
@@ -123,7 +123,7 @@ func (w *world) silentWithWrites(f survey) *Decision {
 // noSurvivor says how a cluster comes back of which no member can survive.
 func (w *world) noSurvivor(why string) *Decision {
 	way := "Restore a backup: apply an EtcdRestore with source backup (docs/restore.md)."
-	if m, found := furthestDatabase(w.Members); found {
+	if m, found := mostCompleteDatabase(w.Members); found {
 		way = m.restorable()
 	}
 	return blocked(ReasonQuorumLost, fmt.Sprintf("%s, so the cluster cannot be recovered from a member. %s", why, way))

@@ -68,7 +68,7 @@ func (w *world) comparisons() []comparison {
 		for _, members := range c.members {
 			told += len(members)
 		}
-		_, named := c.odd(voters)
+		_, named := c.minority(voters)
 		return named || told == running && etcd.HasQuorum(told, voters)
 	}), voters)
 }
@@ -79,7 +79,7 @@ func conclusive(all []comparison, voters int) (kept []comparison) {
 	for _, c := range all {
 		if len(kept) > 0 && len(c.members) == 1 {
 			last := &kept[len(kept)-1]
-			if odd, _ := last.odd(voters); !c.agree(collect(odd, func(s listedMember) etcd.MemberID { return s.entry.ID })) {
+			if minority, _ := last.minority(voters); !c.agree(collect(minority, func(s listedMember) etcd.MemberID { return s.entry.ID })) {
 				last.repeated = true
 				continue
 			}
@@ -164,21 +164,21 @@ func (c comparison) agree(ids []etcd.MemberID) bool {
 	return false
 }
 
-// odd are the members that disagree with a majority of all voters; named is false where there is
+// minority are the members that disagree with a majority of all voters; named is false where there is
 // none.
-func (c comparison) odd(voters int) (odd []listedMember, named bool) {
+func (c comparison) minority(voters int) (minority []listedMember, named bool) {
 	for _, members := range c.members {
 		if etcd.HasQuorum(len(members), voters) {
 			named = true
 		} else {
-			odd = append(odd, members...)
+			minority = append(minority, members...)
 		}
 	}
-	return odd, named
+	return minority, named
 }
 
 // names reports whether a majority disagrees with a member.
 func (c comparison) names(id etcd.MemberID, voters int) bool {
-	odd, named := c.odd(voters)
-	return named && slices.ContainsFunc(odd, func(s listedMember) bool { return s.entry.ID == id })
+	minority, named := c.minority(voters)
+	return named && slices.ContainsFunc(minority, func(s listedMember) bool { return s.entry.ID == id })
 }

@@ -128,9 +128,9 @@ func (w *world) outOfQuorum(but etcd.MemberID) []listedMember {
 	return slices.DeleteFunc(w.voters(), func(s listedMember) bool { return s.entry.ID == but || w.inQuorum(s) })
 }
 
-// soundWithout are the voters other than one that can acknowledge the next write. One that is far behind follows the
+// healthyWithout are the voters other than one that can acknowledge the next write. One that is far behind follows the
 // leader, and answers, long before it can.
-func (w *world) soundWithout(id etcd.MemberID) []listedMember {
+func (w *world) healthyWithout(id etcd.MemberID) []listedMember {
 	return slices.DeleteFunc(w.inQuorumWithout(id), func(s listedMember) bool { return !w.caughtUp(s) })
 }
 
@@ -140,7 +140,7 @@ func (w *world) canBeRemoved(s listedMember) bool {
 	if s.entry.IsLearner {
 		return true
 	}
-	return etcd.HasQuorum(len(w.soundWithout(s.entry.ID)), len(w.voters())-1)
+	return etcd.HasQuorum(len(w.healthyWithout(s.entry.ID)), len(w.voters())-1)
 }
 
 // caughtUp reports whether a running member holds nearly all that the leader

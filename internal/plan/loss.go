@@ -52,7 +52,7 @@ func (w *world) expected(s listedMember, m *Member) bool {
 		return j == nil || j.ID != s.entry.ID || j.VolumeID == m.Agent.Volume.ID
 	}
 	b := w.Record.Bootstrap
-	if b == nil || !w.foundedBy(b) {
+	if b == nil || !w.bootstrappedBy(b) {
 		return false
 	}
 	granted, ok := b.volume(m.Name)

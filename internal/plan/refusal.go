@@ -36,14 +36,14 @@ func (w *world) refusal(action Action, what string) *Decision {
 	case why == "":
 		return nil
 	case strings.Contains(why, "exceeded quota"):
-		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Everything else continues, and this is tried again every minute.", what, why, wayAround(action)))
+		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Everything else continues, and this is tried again every minute.", what, why, alternative(action)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow it%s. Everything else continues, and this is tried again every minute.", what, why, wayAround(action)))
+		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow it%s. Everything else continues, and this is tried again every minute.", what, why, alternative(action)))
 	}
 }
 
-// wayAround is what a person can do instead of allowing an action. The API server lets nobody lower spec.storage.size.
-func wayAround(action Action) string {
+// alternative is what a person can do instead of allowing an action. The API server lets nobody lower spec.storage.size.
+func alternative(action Action) string {
 	switch action.(type) {
 	case ExpandVolumes:
 		return ", or go back to the former size as docs/volumes.md says"

@@ -12,12 +12,12 @@ import (
 // formedUnrecorded reports whether the volumes of this very epoch remember a cluster
 // and the record does not yet: that comes first, for clients may have been served.
 func (w *world) formedUnrecorded() bool {
-	return !w.formed() && w.Record.Epoch >= w.remembered() && len(w.witnesses()) > 0
+	return !w.formed() && w.Record.Epoch >= w.latestEpoch() && len(w.formedEvidence()) > 0
 }
 
-// remembered is the last epoch that volumes know of: one that was formed, or was to
+// latestEpoch is the last epoch that volumes know of: one that was formed, or was to
 // come in the place of another. Where annotations were removed, it is the last that may have data.
-func (w *Observation) remembered() int {
+func (w *Observation) latestEpoch() int {
 	last, unknown := 0, w.latestUnknown()
 	for _, v := range w.Former {
 		last = max(last, v.Superseded)
@@ -45,8 +45,8 @@ func (w *Observation) superseded() []Volume {
 	return keep(w.Former, func(v Volume) bool { return v.Superseded == w.Record.Epoch })
 }
 
-// givenUp are those of them that held a cluster.
-func (w *Observation) givenUp() []Volume {
+// supersededData are those of them that held a cluster.
+func (w *Observation) supersededData() []Volume {
 	return keep(w.superseded(), func(v Volume) bool { return v.Formed != 0 })
 }
 
@@ -58,7 +58,7 @@ func (w *world) readsFirst() bool {
 // latestUnread reports whether a PVC may have the data of a restore that was complete, and was not read yet.
 // A restore that began now would take that data for its own.
 func (w *world) latestUnread() bool {
-	return !w.formed() && w.readsFirst() && (slices.ContainsFunc(silent(w.founders()), hasClaim) || unread(w) != nil)
+	return !w.formed() && w.readsFirst() && (slices.ContainsFunc(silent(w.initialMembers()), hasClaim) || unreadClaims(w) != nil)
 }
 
 func hasClaim(m Member) bool { return m.Claim != nil }
@@ -69,12 +69,12 @@ func unlabelled(u Unlabelled) *Decision {
 		Quoted(claims(u.Claims)), strings.Join(claims(u.Claims), " "), u.Labels))
 }
 
-// catchUp goes over to the epoch that volumes remember. Pods on earlier volumes stop first: they would be taken for those of the later ones.
-func catchUp(w *world) *Decision {
+// useLatestVolumes goes over to the epoch that volumes remember. Pods on earlier volumes stop first: they would be taken for those of the later ones.
+func useLatestVolumes(w *world) *Decision {
 	const cause = "A restore has replaced the volumes. "
 	switch running := w.withPods(); {
 	case w.Pods == NoStatefulSet || w.StaleEpoch:
-		return act(RecordEpoch{w.remembered()}, ReasonRestoring, fmt.Sprintf(cause+"Using the new ones (status.epoch: %d).", w.remembered()))
+		return act(RecordEpoch{w.latestEpoch()}, ReasonRestoring, fmt.Sprintf(cause+"Using the new ones (status.epoch: %d).", w.latestEpoch()))
 	case w.Pods > 0:
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonRestoring, cause+"Stopping the pods that use the old ones.")
 	case len(running) > 0:
@@ -84,8 +84,8 @@ func catchUp(w *world) *Decision {
 	}
 }
 
-// behind answers a record that names volumes from before a restore. After a rollback the claims may seem so for a moment.
-func behind(w *world) *Decision {
+// outdatedStatus answers a record that names volumes from before a restore. After a rollback the claims may seem so for a moment.
+func outdatedStatus(w *world) *Decision {
 	message := fmt.Sprintf("According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (status.epoch: %d). Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, delete this EtcdCluster, and apply it again without a status.", w.Record.ClusterID, w.Record.Epoch)
 	if slices.ContainsFunc(w.Former, func(v Volume) bool { return v.Formed != 0 && v.Epoch > w.Record.Epoch }) {
 		return blocked(ReasonSuperseded, message)
@@ -93,9 +93,9 @@ func behind(w *world) *Decision {
 	return wait(ReasonSuperseded, message)
 }
 
-// abandoned forms no cluster on the volumes of a restore whose EtcdRestore is gone.
-func abandoned(w *world) *Decision {
-	old := w.givenUp()
+// interruptedRestore forms no cluster on the volumes of a restore whose EtcdRestore is gone.
+func interruptedRestore(w *world) *Decision {
+	old := w.supersededData()
 	if r := w.Request; w.formed() || len(old) == 0 || r != nil && !r.Survivor {
 		return nil
 	}
@@ -109,7 +109,7 @@ func abandoned(w *world) *Decision {
 // awaitRestore keeps the new volumes for a restore that has lost its record, until its EtcdRestore may go on.
 // Whatever formed on them before would be served in the place of the cluster's data.
 func awaitRestore(w *world) *Decision {
-	r, old := w.Request, w.givenUp()
+	r, old := w.Request, w.supersededData()
 	if r == nil || r.Survivor || w.Record.Restore.active() || len(old) == 0 || w.latestUnread() {
 		return nil
 	}
@@ -117,7 +117,7 @@ func awaitRestore(w *world) *Decision {
 	if old[0].Kept {
 		message = "No volume is known to have this cluster's latest data."
 	}
-	if w.hindrance(r) == nil && !w.proving(r).Blocked {
+	if w.restoreBlocker(r) == nil && !w.verificationStatus(r).Blocked {
 		return wait(ReasonVerifyingBackup, fmt.Sprintf("%s EtcdRestore %q goes on once its backup is verified.", message, r.Name))
 	}
 	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot go on: its condition Complete says why. Fix that, or delete the EtcdRestore: this message then says how to return to the old data.", message, r.Name))

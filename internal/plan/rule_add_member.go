@@ -19,16 +19,16 @@ func addMember(w *world) *Decision {
 			continue
 		}
 		missing = append(missing, m)
-		if m.enterable() {
+		if m.canJoin() {
 			ready = append(ready, m)
 		}
 	}
 	if len(missing) == 0 {
 		return nil
 	}
-	reason := w.entryReason(slices.IndexFunc(w.Members, func(m Member) bool { return m.Name == missing[0].Name }))
-	n, sound := len(w.voters()), len(w.inQuorumWithout(0))
-	if len(ready) == 0 && len(w.Full()) > 0 && (n == 1 || etcd.HasQuorum(sound-1, n)) {
+	reason := w.joinReason(slices.IndexFunc(w.Members, func(m Member) bool { return m.Name == missing[0].Name }))
+	n, healthy := len(w.voters()), len(w.inQuorumWithout(0))
+	if len(ready) == 0 && len(w.Full()) > 0 && (n == 1 || etcd.HasQuorum(healthy-1, n)) {
 		return nil // nobody can write: that comes first, where one of the others can be done without
 	}
 	if len(ready) == 0 {
@@ -40,18 +40,18 @@ func addMember(w *world) *Decision {
 		if d := w.undeletedClaim(); d != nil && slices.ContainsFunc(missing, func(m Member) bool { return m.Claim != nil && w.used(m) }) {
 			return d
 		}
-		return await(missing, reason, fmt.Sprintf("A member is added once its pod runs with an empty volume. Waiting for %s.%s", whys(missing), misbound(missing)))
+		return await(missing, reason, fmt.Sprintf("A member is added once its pod runs with an empty volume. Waiting for %s.%s", whys(missing), wrongVolumeAdvice(missing)))
 	}
-	if n > 1 && !etcd.HasQuorum(sound, n+1) || sound == 0 {
+	if n > 1 && !etcd.HasQuorum(healthy, n+1) || healthy == 0 {
 		return awaitListed(w.outOfQuorum(0), reason, fmt.Sprintf("%s cannot join yet: only %d of the %d voters are healthy, and etcd needs %d to add a member. The cluster keeps serving. Waiting for %s.%s",
-			ready[0].Name, sound, n, etcd.Quorum(n+1), w.whyOutOfQuorum(w.outOfQuorum(0)), w.declarable(w.outOfQuorum(0))))
+			ready[0].Name, healthy, n, etcd.Quorum(n+1), w.whyOutOfQuorum(w.outOfQuorum(0)), w.replaceAdvice(w.outOfQuorum(0))))
 	}
 	m := ready[0]
 	return act(AddLearner{m.Name, m.PeerURL, m.Agent.Volume.ID}, reason, fmt.Sprintf("Adding %s as a learner.", m.Name))
 }
 
-// misbound tells the way out where a claim has another's volume, or one that its pod cannot reach.
-func misbound(missing []Member) string {
+// wrongVolumeAdvice tells the way out where a claim has another's volume, or one that its pod cannot reach.
+func wrongVolumeAdvice(missing []Member) string {
 	wrong := keep(missing, func(m Member) bool { return m.Claim != nil && (m.hasForeignVolume() || m.Claim.Foreign) })
 	if len(wrong) > 0 {
 		return fmt.Sprintf(" Delete PVC %q to give %s a new volume.", wrong[0].Claim.Name, wrong[0].Name)
@@ -74,8 +74,8 @@ func (m Member) pinnedToNewVolume() bool {
 	return strings.Contains(t.Message, "PersistentVolume's node affinity") || strings.Contains(t.Message, "volume node affinity conflict")
 }
 
-// enterable reports whether a member waits on a volume that never held anything.
-func (m Member) enterable() bool { return m.waitsEmpty() && m.Claim != nil && !m.Claim.Deleting }
+// canJoin reports whether a member waits on a volume that never held anything.
+func (m Member) canJoin() bool { return m.waitsEmpty() && m.Claim != nil && !m.Claim.Deleting }
 
 // waitsEmpty is the agent's part of that.
 func (m Member) waitsEmpty() bool {

@@ -14,7 +14,7 @@ func (a ReplaceAuthorities) String() string { return "ReplaceAuthorities for " +
 // asks for new ones. It is the way out where the operator's own certificate went with them.
 func authorityReplacement(w *world) *Decision {
 	r := w.Certificates.Rotation
-	if r == nil || r.Stage == RotationOver || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() || !w.asleep() {
+	if r == nil || r.Stage == RotationOver || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() || !w.fullyHibernated() {
 		return nil
 	}
 	if r.Stage != RotationNotBegun && !w.Certificates.Blind && !w.Certificates.Unsigned {
@@ -23,7 +23,7 @@ func authorityReplacement(w *world) *Decision {
 	return act(ReplaceAuthorities{r.Name}, ReasonRotatingAuthorities, fmt.Sprintf("Replacing the lost certificate authorities (%s) while no member runs. Clients must load their Secret again.", r.Name))
 }
 
-// asleep reports whether a hibernated cluster has no pod any more.
-func (w *world) asleep() bool {
+// fullyHibernated reports whether a hibernated cluster has no pod any more.
+func (w *world) fullyHibernated() bool {
 	return w.Hibernated && w.Pods <= 0 && len(w.withPods()) == 0
 }

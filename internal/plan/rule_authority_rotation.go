@@ -40,8 +40,8 @@ func (a RotateAuthorities) String() string {
 	return fmt.Sprintf("RotateAuthorities %s from %s", a.Name, a.From)
 }
 
-// under reports whether a rotation was begun and is not over.
-func (r *Rotation) under() bool {
+// inProgress reports whether a rotation was begun and is not over.
+func (r *Rotation) inProgress() bool {
 	return r != nil && (r.Stage == RotationAnnounced || r.Stage == RotationRetiring)
 }
 
@@ -69,8 +69,8 @@ func authorityRotation(w *world) *Decision {
 	if learners := w.learners(); len(learners) > 0 {
 		return nil // seen through first
 	}
-	if unfit := w.notReady(listedMember{}); len(unfit) > 0 {
-		return awaitListed(unfit, ReasonRotatingAuthorities, fmt.Sprintf("The certificate authorities are replaced (%s) once every voter is healthy and has caught up. Waiting for %s.", r.Name, w.whyNotReady(unfit)))
+	if notReady := w.notReady(listedMember{}); len(notReady) > 0 {
+		return awaitListed(notReady, ReasonRotatingAuthorities, fmt.Sprintf("The certificate authorities are replaced (%s) once every voter is healthy and has caught up. Waiting for %s.", r.Name, w.whyNotReady(notReady)))
 	}
 	for _, s := range w.voters() {
 		if s.at.Trust == "" {

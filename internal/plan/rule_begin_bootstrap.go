@@ -12,30 +12,30 @@ import (
 // beginBootstrap records the right to form a cluster when all N volumes report that
 // they are empty and were never authorized.
 func beginBootstrap(w *world) *Decision {
-	candidates := w.founders()
+	candidates := w.initialMembers()
 	if d := awaitRestore(w); d != nil {
 		return d
 	}
-	if d := leaving(w); d != nil {
+	if d := awaitDeletedClaims(w); d != nil {
 		return d
 	}
-	if d := refused(candidates); d != nil {
+	if d := refusingMember(candidates); d != nil {
 		return d
 	}
 	if absent := silent(candidates); len(absent) > 0 || len(candidates) < w.size() {
 		return awaitAgents(w, candidates, absent)
 	}
-	if d := cmp.Or(unread(w), abandoned(w), unreadFormer(w)); d != nil {
+	if d := cmp.Or(unreadClaims(w), interruptedRestore(w), unreadFormer(w)); d != nil {
 		return d
 	}
-	if d := leftovers(w, candidates); d != nil {
+	if d := unfinishedBootstrap(w, candidates); d != nil {
 		return d
 	}
-	if d := unready(candidates); d != nil {
+	if d := requireEmptyVolumes(candidates); d != nil {
 		return d
 	}
 	if w.Restores {
-		if d := bringing(w, candidates); d != nil {
+		if d := copySnapshot(w, candidates); d != nil {
 			return d
 		}
 		return act(BeginBootstrap{asBootstrapMembers(candidates), w.restore()}, ReasonRestoring, fmt.Sprintf("The backup %s is on all %d volumes. They may form a cluster with it.", w.Origin.Where, len(candidates)))
@@ -43,8 +43,8 @@ func beginBootstrap(w *world) *Decision {
 	return act(BeginBootstrap{asBootstrapMembers(candidates), nil}, ReasonForming, fmt.Sprintf("All %d volumes are empty. They may form a cluster.", len(candidates)))
 }
 
-// leaving waits for claims that are being deleted: what lies on them ends.
-func leaving(w *world) *Decision {
+// awaitDeletedClaims waits for claims that are being deleted: what lies on them ends.
+func awaitDeletedClaims(w *world) *Decision {
 	for _, m := range w.Members {
 		if m.Claim == nil || !m.Claim.Deleting {
 			continue
@@ -58,9 +58,9 @@ func leaving(w *world) *Decision {
 	return nil
 }
 
-// unread forms no cluster beside volumes that may have the data of an earlier one, and that no pod reads.
-func unread(w *world) *Decision {
-	old := keep(w.Members[len(w.founders()):], func(m Member) bool { return m.Claim != nil && m.Claim.Inherited })
+// unreadClaims forms no cluster beside volumes that may have the data of an earlier one, and that no pod reads.
+func unreadClaims(w *world) *Decision {
+	old := keep(w.Members[len(w.initialMembers()):], func(m Member) bool { return m.Claim != nil && m.Claim.Inherited })
 	if len(old) == 0 {
 		return nil
 	}
@@ -69,11 +69,11 @@ func unread(w *world) *Decision {
 		last.Claim.Name, w.Replicas, last.Name))
 }
 
-// leftovers answers volumes that remember an unfinished bootstrap which the object
+// unfinishedBootstrap answers volumes that remember an unfinished bootstrap which the object
 // does not: the EtcdCluster was deleted and applied again in between. Members
 // that can elect a leader are heard first: what the lost record said of them,
 // and whom it let serve, is not known.
-func leftovers(w *world, candidates []Member) *Decision {
+func unfinishedBootstrap(w *world, candidates []Member) *Decision {
 	holders := map[string][]Member{}
 	var first string
 	for _, m := range candidates {
@@ -87,7 +87,7 @@ func leftovers(w *world, candidates []Member) *Decision {
 	if first == "" {
 		return nil
 	}
-	if d := answering(w, candidates); d != nil {
+	if d := recordIfFormed(w, candidates); d != nil {
 		return d
 	}
 	for _, m := range candidates {
@@ -117,8 +117,8 @@ func sameBootstrap(candidates []Member, token string) bool {
 	})
 }
 
-// unready refuses a volume that does not itself report that it is empty.
-func unready(candidates []Member) *Decision {
+// requireEmptyVolumes refuses a volume that does not itself report that it is empty.
+func requireEmptyVolumes(candidates []Member) *Decision {
 	for _, m := range candidates {
 		switch {
 		case m.Agent.Volume.Contents != memberapi.ContentsEmpty:

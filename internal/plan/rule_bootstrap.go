@@ -36,21 +36,21 @@ func (w *world) granted() (pods int) {
 	return pods
 }
 
-// founders are the members that the bootstrap is about: the lowest ordinals.
-func (w *world) founders() []Member { return w.Members[:min(w.size(), len(w.Members))] }
+// initialMembers are the members that the bootstrap is about: the lowest ordinals.
+func (w *world) initialMembers() []Member { return w.Members[:min(w.size(), len(w.Members))] }
 
 // form hands the grant out and waits for a quorum's linearizable answer. A
 // disk lost before any quorum existed ends the bootstrap.
 func form(w *world) *Decision {
 	b := w.Record.Bootstrap
-	candidates := w.founders()
-	if d := answering(w, candidates); d != nil {
+	candidates := w.initialMembers()
+	if d := recordIfFormed(w, candidates); d != nil {
 		return d
 	}
 	if lost := lostInBootstrap(b, candidates); len(lost) > 0 {
 		return act(FailBootstrap{b.Token, b.Members}, ReasonRetryingBootstrap, fmt.Sprintf("The bootstrap failed before there was a quorum: %s. Wiping its volumes and starting again.", strings.Join(lost, "; ")))
 	}
-	if d := refused(candidates); d != nil {
+	if d := refusingMember(candidates); d != nil {
 		return d
 	}
 	if ready := authorizable(b, candidates); len(ready) > 0 {
@@ -132,8 +132,8 @@ func silent(candidates []Member) []Member {
 	return keep(candidates, func(m Member) bool { return m.Agent == nil || m.Agent.State == memberapi.StateStopping })
 }
 
-// refused stops a bootstrap in which an agent refuses its disk or configuration.
-func refused(candidates []Member) *Decision {
+// refusingMember stops a bootstrap in which an agent refuses its disk or configuration.
+func refusingMember(candidates []Member) *Decision {
 	for _, m := range candidates {
 		if m.refuses() {
 			return blocked(ReasonMemberCannotStart, fmt.Sprintf("%s (%s).", m.Why(), m.Agent.Reason))
@@ -149,7 +149,7 @@ func awaitAgents(w *world, candidates, absent []Member) *Decision {
 		message += " Waiting for " + whys(absent) + "."
 	}
 	if reasonOf(absent) != "" {
-		message += w.wayBack()
+		message += w.rollbackAdvice()
 	}
 	return await(absent, ReasonPodsStarting, message)
 }
@@ -158,7 +158,7 @@ func awaitAgents(w *world, candidates, absent []Member) *Decision {
 // Stalled: Kubernetes says what is missing, or the agent refuses to run.
 func await(absent []Member, reason Reason, message string) *Decision {
 	switch trouble := reasonOf(absent); {
-	case trouble != "" && slices.ContainsFunc(absent, Member.held):
+	case trouble != "" && slices.ContainsFunc(absent, Member.stuck):
 		return blocked(trouble, message)
 	case trouble != "":
 		return wait(trouble, message)
@@ -169,12 +169,12 @@ func await(absent []Member, reason Reason, message string) *Decision {
 	}
 }
 
-// held reports whether a member has a trouble that does not end by itself.
-func (m Member) held() bool { return m.Trouble != nil && !m.Trouble.Passing }
+// stuck reports whether a member has a trouble that does not end by itself.
+func (m Member) stuck() bool { return m.Trouble != nil && !m.Trouble.Passing }
 
-// answering takes the quorum's own word: a cluster that these members were
+// recordIfFormed takes the quorum's own word: a cluster that these members were
 // authorized for and that gives a linearizable answer is formed.
-func answering(w *world, candidates []Member) *Decision {
+func recordIfFormed(w *world, candidates []Member) *Decision {
 	for _, m := range candidates {
 		if m.Agent == nil || m.Agent.Volume.Authorization == nil {
 			continue

@@ -9,7 +9,7 @@ import (
 // trusted reports whether clients may trust the cluster's authorities. During a restore in place they still do,
 // although nothing is formed on the new volumes.
 func (w *world) trusted() bool {
-	return w.Remembers() || w.Record.Restore.active() || len(w.givenUp()) > 0
+	return w.Remembers() || w.Record.Restore.active() || len(w.supersededData()) > 0
 }
 
 // certificates issues what is missing or due. An authority is minted only
@@ -18,12 +18,12 @@ func (w *world) trusted() bool {
 func certificates(w *world) *Decision {
 	lost := w.Certificates.LostAuthorities
 	if len(lost) > 0 && w.trusted() {
-		switch replaced := w.Certificates.Rotation.under(); {
+		switch replaced := w.Certificates.Rotation.inProgress(); {
 		case replaced, w.Etcd.Reached:
 		case w.Hibernated && w.Pods > 0:
 			return nil // what else is to be done comes first
 		case w.Certificates.Blind:
-			return blind(w)
+			return operatorCertificateLost(w)
 		case w.Certificates.Unsigned:
 			return missingCertificates(w)
 		}
@@ -51,8 +51,8 @@ func renewalProgress(w *world) *Decision {
 // renewalAdvice is the way out where certificates are lost together with the authority that could sign others.
 const renewalAdvice = "Restore the Secrets from a backup of the namespace. If there is none: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a new word>, set spec.hibernated to true, wait until no pod is left, and set it back to false. The members keep their data and get new certificate authorities. Clients must load their Secret again."
 
-// blind says that the operator cannot look after a cluster any more.
-func blind(w *world) *Decision {
+// operatorCertificateLost says that the operator cannot look after a cluster any more.
+func operatorCertificateLost(w *world) *Decision {
 	advice := renewalAdvice
 	if !w.formed() && !w.TLSDisabled { // a new object on old volumes, which no agent can be asked about
 		advice = fmt.Sprintf("If these volumes are of a cluster with spec.tls.disabled, it never had authorities for TLS, and nothing is lost. %s with spec.tls.disabled: true. If the cluster had TLS: %s", applyAgain, advice)
@@ -86,7 +86,7 @@ func lostAuthorities(w *world) *Decision {
 	if foreign := w.Certificates.Foreign; len(foreign) > 0 {
 		return blocked(ReasonAuthorityLost, fmt.Sprintf("Somebody has replaced the certificate authority that signed the certificates in Secret %s. Running members trust the old one, so Quorate issues no certificates. Restore the authority's Secret from a backup of the namespace. If there is none, delete the Secret of the new authority, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a new word>.", Quoted(foreign)))
 	}
-	if len(lost) == 0 || w.Certificates.Rotation.under() {
+	if len(lost) == 0 || w.Certificates.Rotation.inProgress() {
 		return nil
 	}
 	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace the authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a new word>. Until then, certificates that it signed are not renewed.", Quoted(lost)))
@@ -113,7 +113,7 @@ func (w *world) withoutCertificates() *Decision {
 	case c.Incomplete:
 		return externalCertificates(w)
 	case c.Blind && len(c.LostAuthorities) > 0:
-		return blind(w)
+		return operatorCertificateLost(w)
 	default:
 		return missingCertificates(w)
 	}

@@ -26,10 +26,10 @@ func (a CompareKeys) String() string {
 
 // How long after a comparison that has named a member the next one follows, in seconds: soon, for that
 // member still serves clients; later, where a member has given no hash when it was asked.
-const soon, later = 10, 600
+const recompareSeconds, retrySeconds = 10, 600
 
-// recent is for how many seconds a comparison is good enough to remove a member.
-const recent = 600
+// validSeconds is for how many seconds a comparison is good enough to remove a member.
+const validSeconds = 600
 
 // secondComparison has all keys hashed again once a majority has named a member for the first time.
 func secondComparison(w *world) *Decision {
@@ -37,15 +37,15 @@ func secondComparison(w *world) *Decision {
 	if len(all) == 0 || namedTwice(all, voters) {
 		return nil
 	}
-	c, after := all[len(all)-1], float64(soon)
+	c, after := all[len(all)-1], float64(recompareSeconds)
 	if c.repeated || slices.ContainsFunc(w.voters(), listedMember.failedToHash) {
-		after = later
+		after = retrySeconds
 	}
-	odd, named := c.odd(voters)
-	if !named || len(odd) == 0 || !w.comparesAfter(after) {
+	minority, named := c.minority(voters)
+	if !named || len(minority) == 0 || !w.comparesAfter(after) {
 		return nil
 	}
-	return w.compare(ReasonKeysDiffer, differs(odd, c)+" Comparing it again.")
+	return w.compare(ReasonKeysDiffer, differs(minority, c)+" Comparing it again.")
 }
 
 // failedToHash reports whether a member has no hash of the last comparison that it was asked for.
@@ -69,7 +69,7 @@ func dailyComparison(w *world) *Decision {
 // It is nil once they were asked for, whatever came of it, and where a voter cannot be asked.
 func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decision {
 	voters := w.voters()
-	unable := func(v listedMember) bool { return !v.runs() || v.at.hangs() || v.at.Agent.Etcd.Comparing == nil }
+	unable := func(v listedMember) bool { return !v.runs() || v.at.diskHangs() || v.at.Agent.Etcd.Comparing == nil }
 	if w.CompareEvery == 0 || slices.ContainsFunc(voters, unable) {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decisio
 	}
 	round := s.at.Agent.Etcd.Comparing.Round
 	asked := round > 0 && !slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Round != round })
-	if asked && !w.comparesAfter(recent) {
+	if asked && !w.comparesAfter(validSeconds) {
 		return nil
 	}
 	return w.compare(reason, fmt.Sprintf("%s must be removed (%s). Comparing the data of all members first: that of the others may be corrupt.", s, why))

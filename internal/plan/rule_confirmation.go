@@ -20,7 +20,7 @@ func confirmation(w *world) *Decision {
 	if d := confirm(w); d != nil {
 		return d
 	}
-	if late := w.late(); len(late) > 0 {
+	if late := w.lateMembers(); len(late) > 0 {
 		return act(AuthorizeVolumes{memberNames(late)}, ReasonForming, fmt.Sprintf("Authorizing %s, which has not started since the bootstrap.", join(memberNames(late))))
 	}
 	return nil
@@ -64,12 +64,12 @@ func (w *world) holds(m Member) bool {
 	return m.Agent.Volume.Authorization.ClusterID == w.Record.ClusterID && m.Agent.Volume.Contents == memberapi.ContentsData
 }
 
-// late are members of the bootstrap that have never started: their volume is the
+// lateMembers are members of the bootstrap that have never started: their volume is the
 // granted one, holds nothing, and the cluster itself has never seen them. Such
 // a member has voted for nobody, so its empty disk contradicts nothing.
-func (w *world) late() []Member {
+func (w *world) lateMembers() []Member {
 	b := w.Record.Bootstrap
-	if b == nil || b.Discarding || !w.HasQuorum(w.Record.ClusterID) || !w.foundedBy(b) {
+	if b == nil || b.Discarding || !w.HasQuorum(w.Record.ClusterID) || !w.bootstrappedBy(b) {
 		return nil
 	}
 	return keep(authorizable(b, w.Members), func(m Member) bool {
@@ -78,8 +78,8 @@ func (w *world) late() []Member {
 	})
 }
 
-// foundedBy reports whether the cluster is the one of that bootstrap, as a member says.
-func (w *world) foundedBy(b *Bootstrap) bool {
+// bootstrappedBy reports whether the cluster is the one of that bootstrap, as a member says.
+func (w *world) bootstrappedBy(b *Bootstrap) bool {
 	return len(w.reports(func(_ Member, r memberapi.Report) bool {
 		a := r.Volume.Authorization
 		return a != nil && a.Token == b.Token && a.ClusterID == w.Record.ClusterID
@@ -106,14 +106,14 @@ func (w *world) markable(m Member) bool {
 	}
 	if w.holds(m) {
 		_, counted := w.Etcd.Members.ByID(m.Claim.Member)
-		return m.Claim.Member == 0 || m.Claim.Member == m.Agent.Volume.Authorization.MemberID || w.inhabits(m) && !counted
+		return m.Claim.Member == 0 || m.Claim.Member == m.Agent.Volume.Authorization.MemberID || w.listedAtOwnPod(m) && !counted
 	}
 	return m.Agent == nil && m.Claim.Formed == w.Record.ClusterID && m.Claim.Member != 0
 }
 
-// inhabits reports whether the list shows at this pod the very member that
+// listedAtOwnPod reports whether the list shows at this pod the very member that
 // lives on its volume.
-func (w *world) inhabits(m Member) bool {
+func (w *world) listedAtOwnPod(m Member) bool {
 	entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
 	return w.HasQuorum(w.Record.ClusterID) && listed && entry.ID == m.Agent.Volume.Authorization.MemberID
 }

@@ -46,7 +46,7 @@ func (w *world) defragment(s listedMember, why string, reason Reason) *Decision 
 		return awaitListed(others, reason, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.", s, hasTo, w.whyNotReady(others)))
 	}
 	if len(w.voters()) > 1 {
-		if d := w.relieve(s, reason, hasTo); d != nil {
+		if d := w.drain(s, reason, hasTo); d != nil {
 			return d
 		}
 	} else {
@@ -74,7 +74,7 @@ func (w *world) fragmented(s listedMember) string {
 	case e.Defragmenting:
 		return told
 	case len(w.Full()) > 0:
-		if gains(e) && failed(e) == "" {
+		if worthDefragmenting(e) && defragmentFailure(e) == "" {
 			return told
 		}
 		return ""
@@ -85,9 +85,9 @@ func (w *world) fragmented(s listedMember) string {
 	}
 }
 
-// failed says that a member's last defragmentation has failed; empty when it has
+// defragmentFailure says that a member's last defragmentation has failed; empty when it has
 // not.
-func failed(e *memberapi.Etcd) string {
+func defragmentFailure(e *memberapi.Etcd) string {
 	if e.Defragmented == nil || e.Defragmented.Error == "" {
 		return ""
 	}
@@ -103,7 +103,7 @@ func (w *world) slowDefragment() *Decision {
 		}
 		switch last := s.at.Agent.Etcd.Defragmented; {
 		case last.Error != "":
-			return blocked(ReasonDefragmenting, fmt.Sprintf("%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.", s, failed(s.at.Agent.Etcd)))
+			return blocked(ReasonDefragmenting, fmt.Sprintf("%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.", s, defragmentFailure(s.at.Agent.Etcd)))
 		case last.Seconds > w.Defragmentation.MaxPause:
 			return blocked(ReasonDefragmenting, fmt.Sprintf("Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.", s, last.Seconds, w.Defragmentation.MaxPause))
 		}
@@ -115,12 +115,12 @@ func (w *world) slowDefragment() *Decision {
 // or for ever: to leave, to be defragmented because nobody can write, to restart,
 // or to be defragmented. That is the order of the rules.
 func (w *world) nextAway() etcd.MemberID {
-	if s, _, ok := w.nextExit(); ok {
+	if s, _, ok := w.nextToRemove(); ok {
 		return s.entry.ID
 	}
-	crowded, _, defragments := w.nextDefragment()
-	if defragments && len(w.Full()) > 0 && len(w.notReady(crowded)) == 0 {
-		return crowded.entry.ID
+	fragmented, _, defragments := w.nextDefragment()
+	if defragments && len(w.Full()) > 0 && len(w.notReady(fragmented)) == 0 {
+		return fragmented.entry.ID
 	}
 	if s, ok := w.nextRestart(); ok {
 		return s.entry.ID
@@ -128,7 +128,7 @@ func (w *world) nextAway() etcd.MemberID {
 	if w.slowDefragment() != nil {
 		return 0 // none is, and clients may come back
 	}
-	return crowded.entry.ID
+	return fragmented.entry.ID
 }
 
 // mebibytes writes a size for people.

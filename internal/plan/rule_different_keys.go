@@ -32,29 +32,29 @@ func differentKeys(w *world) *Decision {
 		return nil
 	}
 	c, voters := all[len(all)-1], len(w.voters()) // the newest counts
-	odd, named := c.odd(voters)
+	minority, named := c.minority(voters)
 	switch {
-	case len(odd) == 0:
+	case len(minority) == 0:
 		return nil
 	case !named:
 		return w.undecidedKeys()
-	case !slices.ContainsFunc(odd, func(s listedMember) bool { return !w.wrongKeys(s.entry.ID) }): // lostMembers replaces them
-		return wait(ReasonKeysDiffer, differs(odd, c)+" Clients may read wrong values from it until it is replaced.")
+	case !slices.ContainsFunc(minority, func(s listedMember) bool { return !w.wrongKeys(s.entry.ID) }): // lostMembers replaces them
+		return wait(ReasonKeysDiffer, differs(minority, c)+" Clients may read wrong values from it until it is replaced.")
 	case namedTwice(all, voters):
-		return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of %s differs from that of the other members: two comparisons found it. Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: etcdctl get / --prefix --consistency=s. If it is this one that is wrong, annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.", listedNames(odd), odd[0].entry.ID))
+		return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of %s differs from that of the other members: two comparisons found it. Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: etcdctl get / --prefix --consistency=s. If it is this one that is wrong, annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.", listedNames(minority), minority[0].entry.ID))
 	default:
-		return wait(ReasonKeysDiffer, differs(odd, c)+" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. Until then, the cluster is not scaled in.")
+		return wait(ReasonKeysDiffer, differs(minority, c)+" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. Until then, the cluster is not scaled in.")
 	}
 }
 
 // namedTwice reports whether the two newest comparisons name the same member.
 func namedTwice(all []comparison, voters int) bool {
-	odd, _ := all[len(all)-1].odd(voters)
-	return len(all) > 1 && slices.ContainsFunc(odd, func(s listedMember) bool { return all[len(all)-2].names(s.entry.ID, voters) })
+	minority, _ := all[len(all)-1].minority(voters)
+	return len(all) > 1 && slices.ContainsFunc(minority, func(s listedMember) bool { return all[len(all)-2].names(s.entry.ID, voters) })
 }
 
-func differs(odd []listedMember, c comparison) string {
-	return fmt.Sprintf("The data of %s differs from that of the other members (comparison at revision %d).", listedNames(odd), c.Revision)
+func differs(minority []listedMember, c comparison) string {
+	return fmt.Sprintf("The data of %s differs from that of the other members (comparison at revision %d).", listedNames(minority), c.Revision)
 }
 
 // undecidedKeys says that members have different keys, and nobody knows whose are right; nil where that is not so.
@@ -64,7 +64,7 @@ func (w *world) undecidedKeys() *Decision {
 		return nil
 	}
 	c := all[len(all)-1]
-	if odd, named := c.odd(len(w.voters())); named || len(odd) == 0 {
+	if minority, named := c.minority(len(w.voters())); named || len(minority) == 0 {
 		return nil
 	}
 	return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing. Compare what each member serves (etcdctl get --consistency=s). Then restore a backup from before, or declare the wrong members lost: annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>.", c.Revision, len(c.members)))

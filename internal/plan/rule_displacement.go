@@ -17,8 +17,8 @@ func (DeleteEmptyClaim) action()                    {}
 func (a DeleteEmptyClaim) about() []etcd.MemberName { return []etcd.MemberName{a.Name} }
 func (a DeleteEmptyClaim) String() string           { return "DeleteEmptyClaim " + string(a.Name) }
 
-// together is within how many seconds the pods and the claims of one start of the cluster are made.
-const together = 30
+// sameStartSeconds is within how many seconds the pods and the claims of one start of the cluster are made.
+const sameStartSeconds = 30
 
 // displacement frees a node for a member with data, where a pod with a new volume was scheduled first.
 // The claim must be as old as the pod that waits. An older one may have a disk that is mounted late. A newer one
@@ -29,7 +29,7 @@ func displacement(w *world) *Decision {
 	}
 	for _, kept := range keep(w.Members, Member.keptOffBySpread) {
 		for _, m := range keep(w.Members, w.neverJoined) {
-			if apart := m.Claim.Created - kept.PodCreated; apart >= -together && apart <= together {
+			if apart := m.Claim.Created - kept.PodCreated; apart >= -sameStartSeconds && apart <= sameStartSeconds {
 				return act(DeleteEmptyClaim{m.Name, m.Agent.Volume.ID}, ReasonRepairing, fmt.Sprintf("%s cannot be scheduled, and %s may have taken its node. Deleting the new, empty PVC %q and the pod of %s, so that it starts on another node.", kept.Name, m.Name, m.Claim.Name, m.Name))
 			}
 		}

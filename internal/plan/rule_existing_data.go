@@ -8,25 +8,25 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// witness is one piece of evidence that a cluster was formed.
-type witness struct {
+// formedEvidence is one piece of evidence that a cluster was formed.
+type formedEvidence struct {
 	where   string
 	cluster etcd.ClusterID
 }
 
-// witnesses are the agents and claims that remember a formed cluster. An agent knows what its volume
+// formedEvidence are the agents and claims that remember a formed cluster. An agent knows what its volume
 // holds. A claim's annotation, which anybody may have changed, counts only where neither the record nor
 // an agent says more; one that is being deleted is waited for.
-func (w *Observation) witnesses() []witness {
-	var found []witness
+func (w *Observation) formedEvidence() []formedEvidence {
+	var found []formedEvidence
 	for _, m := range w.Members {
 		switch recorded := w.Record.ClusterID != 0; {
 		case !recorded && m.Claim != nil && m.Claim.Deleting:
 		case recorded && m.hasForeignVolume(): // nothing starts on it, and the others go on
-		case m.remembers():
-			found = append(found, witness{"the volume of " + string(m.Name), m.Agent.Volume.Authorization.ClusterID})
+		case m.holdsFormedCluster():
+			found = append(found, formedEvidence{"the volume of " + string(m.Name), m.Agent.Volume.Authorization.ClusterID})
 		case !recorded && m.Claim != nil && m.Claim.Formed != 0:
-			found = append(found, witness{"PVC " + m.Claim.Name, m.Claim.Formed})
+			found = append(found, formedEvidence{"PVC " + m.Claim.Name, m.Claim.Formed})
 		}
 	}
 	return found
@@ -34,12 +34,12 @@ func (w *Observation) witnesses() []witness {
 
 // Remembers reports whether anything says that the cluster was formed:
 // the record, a claim or a volume. Any of them is enough.
-func (w *Observation) Remembers() bool { return w.Record.ClusterID != 0 || len(w.witnesses()) > 0 }
+func (w *Observation) Remembers() bool { return w.Record.ClusterID != 0 || len(w.formedEvidence()) > 0 }
 
 // existingData takes the volumes' word: one that was ever formed means formed, even
 // when the EtcdCluster object is new.
 func existingData(w *world) *Decision {
-	found := w.witnesses()
+	found := w.formedEvidence()
 	if len(found) == 0 {
 		return nil
 	}
@@ -47,20 +47,20 @@ func existingData(w *world) *Decision {
 	if want == 0 {
 		want = found[0].cluster
 	}
-	strange := keep(found, func(f witness) bool { return f.cluster != want })
-	if !w.formed() && (len(strange) > 0 || !w.volumeSpoke()) {
+	foreign := keep(found, func(f formedEvidence) bool { return f.cluster != want })
+	if !w.formed() && (len(foreign) > 0 || !w.anyVolumeFormed()) {
 		if w.Hibernated || w.Pods == 0 {
 			return nil // they are asked once the cluster wakes
 		}
-		if d := displacement(w); d != nil && len(strange) == 0 {
+		if d := displacement(w); d != nil && len(foreign) == 0 {
 			return d // the pod that is waited for cannot start otherwise
 		}
-		if silent := w.unheard(); len(silent) > 0 {
+		if silent := w.notReportedYet(); len(silent) > 0 {
 			return await(silent, ReasonPodsStarting, fmt.Sprintf("The cluster was formed before. Waiting until its pods report which data their volumes have: %s.", whys(silent)))
 		}
 	}
-	if len(strange) > 0 {
-		return blocked(ReasonVolumeMismatch, disagreement(w.formed(), want, found[0], strange))
+	if len(foreign) > 0 {
+		return blocked(ReasonVolumeMismatch, disagreement(w.formed(), want, found[0], foreign))
 	}
 	if w.formed() {
 		return nil
@@ -68,29 +68,31 @@ func existingData(w *world) *Decision {
 	return act(RecordFormed{want}, ReasonFormed, fmt.Sprintf("The cluster was formed before, and its data is used again: %s belongs to cluster %s.", found[0].where, want))
 }
 
-// volumeSpoke reports whether a member has said which formed cluster its volume holds.
-func (w *world) volumeSpoke() bool { return slices.ContainsFunc(w.Members, Member.remembers) }
+// anyVolumeFormed reports whether a member has said which formed cluster its volume holds.
+func (w *world) anyVolumeFormed() bool {
+	return slices.ContainsFunc(w.Members, Member.holdsFormedCluster)
+}
 
-func (m Member) remembers() bool {
+func (m Member) holdsFormedCluster() bool {
 	return m.Agent != nil && m.Agent.Volume.Authorization != nil && m.Agent.Volume.Authorization.Formed
 }
 
-// unheard are members that may yet say what their volume holds, of which only an annotation speaks
+// notReportedYet are members that may yet say what their volume holds, of which only an annotation speaks
 // so far. One whose volume is lost, or that cannot start, is not waited for.
-func (w *world) unheard() []Member {
+func (w *world) notReportedYet() []Member {
 	return keep(w.Members, func(m Member) bool {
 		marked := m.Claim != nil && m.Claim.Formed != 0 && !m.Claim.Deleting
-		return marked && m.Agent == nil && m.Loss == "" && !m.held()
+		return marked && m.Agent == nil && m.Loss == "" && !m.stuck()
 	})
 }
 
-func disagreement(recorded bool, want etcd.ClusterID, first witness, strange []witness) string {
+func disagreement(recorded bool, want etcd.ClusterID, first formedEvidence, foreign []formedEvidence) string {
 	source := first.where
 	if recorded {
 		source = "the EtcdCluster's status"
 	}
-	parts := collect(strange, func(s witness) string { return fmt.Sprintf("%s belongs to cluster %s", s.where, s.cluster) })
-	if recorded && len(strange) > 1 {
+	parts := collect(foreign, func(s formedEvidence) string { return fmt.Sprintf("%s belongs to cluster %s", s.where, s.cluster) })
+	if recorded && len(foreign) > 1 {
 		return fmt.Sprintf("According to %s this is cluster %s, but %s. Quorate changes nothing. Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. Correct the annotation etcd.quorate.dev/formed on all PVCs, then have the status written anew from them, which changes no data: kubectl patch etcd NAME --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'", source, want, strings.Join(parts, " and "))
 	}
 	advice := ""

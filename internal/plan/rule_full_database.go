@@ -14,21 +14,21 @@ import (
 // is space to be had, fullDatabase takes it. Where there is none, noSpace says so,
 // after all that may bring some: a rollout with a larger quota above all.
 
-// crowded reports whether so many bytes are too near to a quota to end the alarm:
+// nearQuota reports whether so many bytes are too near to a quota to end the alarm:
 // the next write would raise it again.
-func crowded(size, quota int64) bool { return quota > 0 && size > quota/10*9 }
+func nearQuota(size, quota int64) bool { return quota > 0 && size > quota/10*9 }
 
-// gains reports whether a copy of a crowded database has room for a good while.
+// worthDefragmenting reports whether a copy of a crowded database has room for a good while.
 // Where it would be full again soon, members would be copied over and over. What
 // a compaction has freed shows as free only after the next write, and there is
 // none: after each compaction a copy is worth it once.
-func gains(e *memberapi.Etcd) bool {
+func worthDefragmenting(e *memberapi.Etcd) bool {
 	compacted := e.Compacted > 0 && (e.Defragmented == nil || e.Defragmented.Compacted < e.Compacted)
-	return crowded(e.DBSize, e.Quota) && (compacted || roomy(e.DBSizeInUse, e.Quota))
+	return nearQuota(e.DBSize, e.Quota) && (compacted || wellBelowQuota(e.DBSizeInUse, e.Quota))
 }
 
-// roomy reports whether so many bytes leave room for a good while.
-func roomy(size, quota int64) bool { return size <= quota/4*3 }
+// wellBelowQuota reports whether so many bytes leave room for a good while.
+func wellBelowQuota(size, quota int64) bool { return size <= quota/4*3 }
 
 // fullDatabase brings a full cluster back to writing: history goes if the spec allows
 // it, then every database that gains by it is copied, then the alarm ends.
@@ -46,7 +46,7 @@ func fullDatabase(w *world) *Decision {
 		}
 		return w.defragment(s, "etcd refuses writes; "+why, ReasonNoSpace)
 	}
-	if len(w.crowdedVoters()) > 0 || len(w.outOfQuorum(0)) > 0 {
+	if len(w.votersNearQuota()) > 0 || len(w.outOfQuorum(0)) > 0 {
 		return nil // see noSpace
 	}
 	return act(DisarmNoSpace{raised}, ReasonNoSpace, fmt.Sprintf("Every database is well below its quota again. Disarming the NOSPACE alarm of %s, so that etcd accepts writes.", w.names(raised)))
@@ -61,18 +61,18 @@ func (w *world) compactable() (revision int64, ok bool) {
 			return 0, false
 		}
 		e := s.at.Agent.Etcd
-		if e.Defragmented != nil && !roomy(e.Defragmented.Bytes, e.Quota) {
+		if e.Defragmented != nil && !wellBelowQuota(e.Defragmented.Bytes, e.Quota) {
 			return 0, false
 		}
 		revision = max(revision, e.Revision)
 		ok = ok || e.Compacted < e.Revision
 	}
-	return revision, ok && w.CompactOnNoSpace && len(w.crowdedVoters()) > 0
+	return revision, ok && w.CompactOnNoSpace && len(w.votersNearQuota()) > 0
 }
 
-func (w *world) crowdedVoters() []listedMember {
+func (w *world) votersNearQuota() []listedMember {
 	return slices.DeleteFunc(w.voters(), func(s listedMember) bool {
-		return !s.runs() || !crowded(s.at.Agent.Etcd.DBSize, s.at.Agent.Etcd.Quota)
+		return !s.runs() || !nearQuota(s.at.Agent.Etcd.DBSize, s.at.Agent.Etcd.Quota)
 	})
 }
 
@@ -90,7 +90,7 @@ func noSpace(w *world) *Decision {
 		if s.runs() {
 			e := s.at.Agent.Etcd
 			sizes = append(sizes, fmt.Sprintf("%s holds %s (%s in use) of %s", s.at.Name, mebibytes(e.DBSize), mebibytes(e.DBSizeInUse), mebibytes(e.Quota)))
-			if why := failed(e); why != "" {
+			if why := defragmentFailure(e); why != "" {
 				sizes = append(sizes, string(s.at.Name)+why)
 			}
 		}

@@ -16,7 +16,7 @@ func hibernation(w *world) *Decision {
 		if w.Pods > 0 {
 			return nil
 		}
-		return act(ScaleStatefulSet{0, w.wakes()}, ReasonWaking, fmt.Sprintf("Waking the cluster: starting %d pods on their volumes.", w.wakes()))
+		return act(ScaleStatefulSet{0, w.podsToWake()}, ReasonWaking, fmt.Sprintf("Waking the cluster: starting %d pods on their volumes.", w.podsToWake()))
 	}
 	if w.hibernatesLater() {
 		return nil
@@ -56,8 +56,8 @@ func (m Member) keepsDeletedClaim() bool {
 	return m.Pod == PodRunning && m.Claim != nil && m.Claim.Deleting && m.Claim.Member != 0
 }
 
-// wakes is how many pods wake: one for each claim that may hold a member.
-func (w *world) wakes() int {
+// podsToWake is how many pods wake: one for each claim that may hold a member.
+func (w *world) podsToWake() int {
 	if !w.Remembers() {
 		return w.size()
 	}

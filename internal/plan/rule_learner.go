@@ -27,45 +27,45 @@ func learner(w *world) *Decision {
 			return w.leave(s, ReasonReplacing, why)
 		}
 		if s.at.Clients != ClientsWelcome && s.at.Pod == PodRunning {
-			return act(JoinService{[]etcd.MemberName{s.at.Name}}, w.entryReason(s.ordinal), fmt.Sprintf("Sending clients to %s again.", s))
+			return act(JoinService{[]etcd.MemberName{s.at.Name}}, w.joinReason(s.ordinal), fmt.Sprintf("Sending clients to %s again.", s))
 		}
-		return w.bringUp(s)
+		return w.nextLearnerStep(s)
 	}
 	return nil
 }
 
-// bringUp does the next step of a learner that shall become a voter.
-func (w *world) bringUp(s listedMember) *Decision {
-	reason := w.entryReason(s.ordinal)
+// nextLearnerStep does the next step of a learner that shall become a voter.
+func (w *world) nextLearnerStep(s listedMember) *Decision {
+	reason := w.joinReason(s.ordinal)
 	m := s.at
 	switch {
 	case m.Agent != nil && m.Agent.State == memberapi.StateWaiting:
 		return act(AuthorizeLearner{m.Name, s.entry.ID, m.Agent.Volume.ID}, reason, fmt.Sprintf("%s joins the cluster as a learner.", s))
 	case !s.runs() || !s.entry.Started():
-		return await([]Member{*m}, reason, fmt.Sprintf("Waiting for learner %s to start: %s.%s", s, m.Why(), w.declarable([]listedMember{s})))
+		return await([]Member{*m}, reason, fmt.Sprintf("Waiting for learner %s to start: %s.%s", s, m.Why(), w.replaceAdvice([]listedMember{s})))
 	case !w.caughtUp(s):
 		return wait(reason, fmt.Sprintf("Learner %s is catching up with the leader.", s))
 	}
-	n, sound := len(w.voters()), len(w.inQuorumWithout(0))
-	if !etcd.HasQuorum(sound+1, n+1) {
+	n, healthy := len(w.voters()), len(w.inQuorumWithout(0))
+	if !etcd.HasQuorum(healthy+1, n+1) {
 		return awaitListed(w.outOfQuorum(0), reason, fmt.Sprintf("Learner %s has caught up. It becomes a voter once %d of the %d voters are healthy. Waiting for %s.%s",
-			s, etcd.Quorum(n+1)-1, n, w.whyOutOfQuorum(w.outOfQuorum(0)), w.declarable(w.outOfQuorum(0))))
+			s, etcd.Quorum(n+1)-1, n, w.whyOutOfQuorum(w.outOfQuorum(0)), w.replaceAdvice(w.outOfQuorum(0))))
 	}
 	return act(Promote{m.Name, s.entry.ID}, reason, fmt.Sprintf("Learner %s has caught up. Promoting it to voter.", s))
 }
 
-// entryReason tells growth from replacement: a voter with a higher number
+// joinReason tells growth from replacement: a voter with a higher number
 // means that this one was there before.
-func (w *world) entryReason(ordinal int) Reason {
+func (w *world) joinReason(ordinal int) Reason {
 	if slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.ordinal > ordinal }) {
 		return ReasonReplacing
 	}
 	return ReasonScalingOut
 }
 
-// declarable tells how a person can declare members lost that do not answer. It names none that
+// replaceAdvice tells how a person can declare members lost that do not answer. It names none that
 // the others need for their quorum: where several are merely slow, following all of it would lose that.
-func (w *world) declarable(entries []listedMember) string {
+func (w *world) replaceAdvice(entries []listedMember) string {
 	var ids []string
 	then := ""
 	for _, s := range entries {
@@ -74,7 +74,7 @@ func (w *world) declarable(entries []listedMember) string {
 			continue
 		case s.at.hasForeignVolume():
 			then = " Its present volume belongs to another pod: give that back first."
-		case s.at.hangs(), s.at.refuses() && (s.at.Agent.Reason == memberapi.ReasonVolumeUnusable || s.at.Agent.Reason == memberapi.ReasonForeignData):
+		case s.at.diskHangs(), s.at.refuses() && (s.at.Agent.Reason == memberapi.ReasonVolumeUnusable || s.at.Agent.Reason == memberapi.ReasonForeignData):
 		case s.at.Agent != nil || s.at.Pod != PodRunning && s.at.Trouble == nil:
 			continue
 		}

@@ -17,15 +17,15 @@ func (w *world) leave(s listedMember, reason Reason, why string) *Decision {
 	if s.entry.IsLearner {
 		return act(RemoveMember{s.at.Name, s.entry.ID}, reason, fmt.Sprintf("Removing learner %s: %s.", s, why))
 	}
-	if d := w.relieve(s, reason, fmt.Sprintf("must be removed (%s)", why)); d != nil {
+	if d := w.drain(s, reason, fmt.Sprintf("must be removed (%s)", why)); d != nil {
 		return d
 	}
 	return act(RemoveMember{s.at.Name, s.entry.ID}, reason, fmt.Sprintf("Removing %s: %s.", s, why))
 }
 
-// relieve takes from a voter what others have to do in its place, step by step:
+// drain takes from a voter what others have to do in its place, step by step:
 // its clients first, then leadership; nil when it has neither.
-func (w *world) relieve(s listedMember, reason Reason, hasTo string) *Decision {
+func (w *world) drain(s listedMember, reason Reason, hasTo string) *Decision {
 	if w.inQuorum(s) {
 		switch s.at.Clients {
 		case ClientsWelcome:
@@ -45,7 +45,7 @@ func (w *world) relieve(s listedMember, reason Reason, hasTo string) *Decision {
 	if !s.runs() {
 		return wait(reason, fmt.Sprintf("%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads. Fix the network between the operator and its pod, or move leadership yourself: etcdctl move-leader.", s, hasTo))
 	}
-	return w.handOver(s, reason, hasTo)
+	return w.transferLeadership(s, reason, hasTo)
 }
 
 // waitingFor says what voters lack; nothing where there is none.
@@ -62,9 +62,9 @@ func (w *world) othersServe(s listedMember) bool {
 	return slices.ContainsFunc(w.inQuorumWithout(s.entry.ID), func(o listedMember) bool { return o.at.Clients == ClientsWelcome && o.at.Ready })
 }
 
-// handOver moves leadership away from a member, preferably to one that need not
+// transferLeadership moves leadership away from a member, preferably to one that need not
 // hand it over again.
-func (w *world) handOver(s listedMember, reason Reason, hasTo string) *Decision {
+func (w *world) transferLeadership(s listedMember, reason Reason, hasTo string) *Decision {
 	to, ok := w.successor(s)
 	if !ok {
 		return wait(reason, fmt.Sprintf("%s is the leader and %s, but no other voter has caught up.%s", s, hasTo, w.waitingFor(w.notReady(s))))
@@ -86,7 +86,7 @@ func (w *world) successor(from listedMember) (listedMember, bool) {
 		if outvoted, _ := w.outvoted(s.entry.ID); outvoted {
 			cost += 8
 		}
-		if w.outgoing(s) != "" {
+		if w.whyRemove(s) != "" {
 			cost += 4
 		}
 		if s.at.Cordoned {
@@ -106,7 +106,7 @@ func (w *world) successor(from listedMember) (listedMember, bool) {
 // that is a person's matter: what it waits for does not come by itself.
 func (w *world) cannotRemove(s listedMember, reason Reason, why string) *Decision {
 	remaining := len(w.voters()) - 1
-	sound := w.soundWithout(s.entry.ID)
+	healthy := w.healthyWithout(s.entry.ID)
 	if remaining == 0 {
 		return blocked(ReasonMemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with source backup (docs/restore.md).", s, why))
 	}
@@ -114,10 +114,10 @@ func (w *world) cannotRemove(s listedMember, reason Reason, why string) *Decisio
 		return d
 	}
 	others := slices.DeleteFunc(w.voters(), func(o listedMember) bool {
-		return o.entry.ID == s.entry.ID || slices.ContainsFunc(sound, func(good listedMember) bool { return good.entry.ID == o.entry.ID })
+		return o.entry.ID == s.entry.ID || slices.ContainsFunc(healthy, func(good listedMember) bool { return good.entry.ID == o.entry.ID })
 	})
 	message := fmt.Sprintf("%s must be removed (%s). That is not safe yet: of the other %d voters only %d are healthy, and %d are needed. Waiting for %s.%s",
-		s, why, remaining, len(sound), etcd.Quorum(remaining), w.whyNotReady(others), w.declarable(others))
+		s, why, remaining, len(healthy), etcd.Quorum(remaining), w.whyNotReady(others), w.replaceAdvice(others))
 	if w.loss(s) != "" && len(w.outOfQuorum(s.entry.ID)) > 0 {
 		return blocked(ReasonMemberLost, message)
 	}

@@ -19,7 +19,7 @@ func membersNotReady(w *world) *Decision {
 		d.Message = fmt.Sprintf("%s First bring %s back, and do not replace it: its data can tell who is right.", d.Message, join(memberNames(absent)))
 		return d
 	}
-	message := fmt.Sprintf("The cluster has a quorum. Waiting for %s.%s", whys(absent), w.declarable(entries))
+	message := fmt.Sprintf("The cluster has a quorum. Waiting for %s.%s", whys(absent), w.replaceAdvice(entries))
 	return await(absent, ReasonMemberNotReady, message)
 }
 
@@ -27,17 +27,17 @@ func membersNotReady(w *world) *Decision {
 func steady(w *world) Decision {
 	n := len(w.Etcd.Members.Voters())
 	message := fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d.", n, n, etcd.FaultTolerance(n))
-	if node, has := w.crowded(); n > 1 && has > etcd.FaultTolerance(n) {
+	if node, has := w.busiestNode(); n > 1 && has > etcd.FaultTolerance(n) {
 		message = fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d, but not of node %q, which runs %d of them. To spread them, add nodes, then delete their pods one by one. A volume that is bound to its node keeps its member there (docs/volumes.md).", n, n, etcd.FaultTolerance(n), node, has)
 		if has == n {
 			message += " If this is to stay the only node, one member is as safe: set spec.replicas to 1."
 		}
 	}
-	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: ReasonSteady, Message: message + w.keptForEver()}
+	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: ReasonSteady, Message: message + w.unusedClaims()}
 }
 
-// crowded is the node with the most voters, the first by name, and how many it has.
-func (w *world) crowded() (node string, most int) {
+// busiestNode is the node with the most voters, the first by name, and how many it has.
+func (w *world) busiestNode() (node string, most int) {
 	voters := map[string]int{}
 	for _, s := range w.voters() {
 		if s.at != nil && s.at.Node != "" {

@@ -18,7 +18,7 @@ func noOpEntry(w *world) *Decision {
 		}
 		reason := ReasonRepairing
 		if s.entry.IsLearner {
-			reason = w.entryReason(s.ordinal)
+			reason = w.joinReason(s.ordinal)
 		}
 		return act(WriteNoOp{s.at.Name}, reason, fmt.Sprintf("%s has received the leader's database. etcd counts it as applied with the next log entry, so a no-op entry is written.", s))
 	}

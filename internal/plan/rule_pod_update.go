@@ -15,12 +15,12 @@ func podUpdate(w *world) *Decision {
 	if !w.Remembers() || len(keep(w.Members, func(m Member) bool { return m.Adjusting != "" })) > 0 {
 		return nil
 	}
-	var unfit []listedMember // what was changed on them may be the cause: it goes no further
+	var notReady []listedMember // what was changed on them may be the cause: it goes no further
 	if w.Etcd.Reached {
-		unfit = w.notReady(listedMember{})
+		notReady = w.notReady(listedMember{})
 	}
 	for _, m := range w.Members {
-		spared := strings.Contains(m.Adjust, resources) && len(unfit) > 0 && !slices.ContainsFunc(unfit, func(s listedMember) bool { return s.at != nil && s.at.Name == m.Name })
+		spared := strings.Contains(m.Adjust, resources) && len(notReady) > 0 && !slices.ContainsFunc(notReady, func(s listedMember) bool { return s.at != nil && s.at.Name == m.Name })
 		if m.Adjust != "" && m.Pod == PodRunning && !spared {
 			return act(UpdatePod{m.Name}, ReasonUpdatingPods, fmt.Sprintf("Updating %s of pod %q without a restart.", m.Adjust, m.Name))
 		}
@@ -39,8 +39,8 @@ func podUpdateProgress(w *world) *Decision {
 		}
 	}
 	for _, m := range w.Members {
-		if unfit := w.notReady(listedMember{}); strings.Contains(m.Adjust, resources) && len(unfit) > 0 {
-			return awaitListed(unfit, ReasonUpdatingPods, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.%s", m.Adjust, m.Name, w.whyNotReady(unfit), w.declarable(unfit)))
+		if notReady := w.notReady(listedMember{}); strings.Contains(m.Adjust, resources) && len(notReady) > 0 {
+			return awaitListed(notReady, ReasonUpdatingPods, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.%s", m.Adjust, m.Name, w.whyNotReady(notReady), w.replaceAdvice(notReady)))
 		}
 	}
 	return nil

@@ -35,7 +35,7 @@ func quorumLoss(w *world) *Decision {
 		return d
 	}
 	absent := keep(present, func(m Member) bool { return !m.Healthy() })
-	hindered := slices.ContainsFunc(absent, func(m Member) bool { return m.refuses() || m.held() })
+	hindered := slices.ContainsFunc(absent, func(m Member) bool { return m.refuses() || m.stuck() })
 	if w.Waking && !hindered && len(absent) > 0 {
 		return wait(ReasonWaking, fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", whys(absent)))
 	}
@@ -108,11 +108,11 @@ func (w *world) lostForGood(present []Member) *Decision {
 	awaited := keep(present, func(m Member) bool { return !w.emptied(m) && !leaderless(m) })
 	present = slices.Concat(present, vanished)
 	f := w.surveyMembers(nil)
-	if len(gone) == 0 || len(awaited) > 0 || len(f.enough()) > 0 {
+	if len(gone) == 0 || len(awaited) > 0 || len(f.quorum()) > 0 {
 		return nil // the last: those that have data elect a leader by themselves
 	}
 	advice, without := "apply an EtcdRestore with source survivor (docs/lost-quorum.md)", "have no data"
-	whole, found := furthestDatabase(gone)
+	whole, found := mostCompleteDatabase(gone)
 	switch {
 	case found && len(gone) == len(present):
 		return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: no member can start. %s Until then, Quorate changes nothing.", whole.restorable()))
@@ -132,10 +132,10 @@ func (w *world) lostForGood(present []Member) *Decision {
 func (w *world) votersElsewhere(present []Member) *Decision {
 	f := w.surveyMembers(nil)
 	elsewhere := f.foreign.Voters()
-	if len(elsewhere) == 0 || len(f.enough()) > 0 || slices.ContainsFunc(present, func(m Member) bool { return !leaderless(m) || m.hangs() }) {
+	if len(elsewhere) == 0 || len(f.quorum()) > 0 || slices.ContainsFunc(present, func(m Member) bool { return !leaderless(m) || m.diskHangs() }) {
 		return nil
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. If they will never run again, apply an EtcdRestore with source survivor that names them in spec.lostMembers (docs/lost-quorum.md). Until then, Quorate changes nothing.", strings.Join(collect(elsewhere, noPod), "; ")))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. If they will never run again, apply an EtcdRestore with source survivor that names them in spec.lostMembers (docs/lost-quorum.md). Until then, Quorate changes nothing.", strings.Join(collect(elsewhere, describeUnknown), "; ")))
 }
 
 // emptied reports whether a member holds no data that could ever take part again. Of one that does not

@@ -59,8 +59,8 @@ func (w *world) mustBeReplaced(m Member) string {
 // its pod.
 func claimLeaves(m Member) bool { return m.Agent != nil && (m.Claim == nil || m.Claim.Deleting) }
 
-// outgoing says why a voter is to leave; empty when it stays.
-func (w *world) outgoing(s listedMember) string {
+// whyRemove says why a voter is to leave; empty when it stays.
+func (w *world) whyRemove(s listedMember) string {
 	if s.at == nil {
 		return ""
 	}
@@ -81,28 +81,28 @@ func (w *world) outgoing(s listedMember) string {
 // is to be replaced, then those beyond the size, the highest ordinal first, then those
 // on another StorageClass while there is one voter more than the spec asks for.
 func removeMember(w *world) *Decision {
-	if d := w.welcome(w.nextAway()); d != nil {
+	if d := w.rejoinService(w.nextAway()); d != nil {
 		return d
 	}
-	s, reason, ok := w.nextExit()
+	s, reason, ok := w.nextToRemove()
 	if !ok {
 		return nil
 	}
-	why := w.outgoing(s)
+	why := w.whyRemove(s)
 	if d := w.compareFirst(s, reason, why); d != nil {
 		return d
 	}
 	return w.leave(s, reason, why)
 }
 
-// nextExit picks the voter that leaves next. Of those that are replaced or beyond the size, one that
+// nextToRemove picks the voter that leaves next. Of those that are replaced or beyond the size, one that
 // can be spared comes first, so that an absent one does not hold up the others.
-func (w *world) nextExit() (listedMember, Reason, bool) {
+func (w *world) nextToRemove() (listedMember, Reason, bool) {
 	var replaced, beyond, moving []listedMember
 	voters := w.voters()
 	for i := len(voters) - 1; i >= 0; i-- {
 		switch s := voters[i]; {
-		case w.outgoing(s) == "":
+		case w.whyRemove(s) == "":
 		case w.aloneWithKeys(s.entry.ID) && w.Replace != s.entry.ID: // they may be the right ones
 		case claimLeaves(*s.at):
 			replaced = append([]listedMember{s}, replaced...) // its data goes with its pod: before all others
@@ -138,10 +138,10 @@ func (w *world) firstRemovable(candidates []listedMember) listedMember {
 	return candidates[0]
 }
 
-// welcome puts voters back into the client Service that are not the next to
+// rejoinService puts voters back into the client Service that are not the next to
 // leave, to restart or to be defragmented: at any time no more than one is out of
 // it.
-func (w *world) welcome(next etcd.MemberID) *Decision {
+func (w *world) rejoinService(next etcd.MemberID) *Decision {
 	var back []Member
 	for _, s := range w.voters() {
 		if s.at != nil && s.entry.ID != next && s.at.Clients != ClientsWelcome && s.at.Pod == PodRunning && s.at.answers() {

@@ -65,41 +65,41 @@ func (w *world) bump() int64 {
 	return bumpRevisions + max(0, rec.LastRevision-w.Origin.Revision)
 }
 
-// wayBack is how a restore in place is taken back; empty for a new cluster.
-func (w *world) wayBack() string {
+// rollbackAdvice is how a restore in place is taken back; empty for a new cluster.
+func (w *world) rollbackAdvice() string {
 	if rec := w.Record.Restore; rec.active() {
 		return fmt.Sprintf(" To return to the data that the cluster had, delete EtcdRestore %q.", rec.Name)
 	}
 	return ""
 }
 
-// bringing sees to it that the same snapshot lies on every volume before anything is
+// copySnapshot sees to it that the same snapshot lies on every volume before anything is
 // granted; nil once it does. Nothing starts from anything else.
-func bringing(w *world, candidates []Member) *Decision {
+func copySnapshot(w *world, candidates []Member) *Decision {
 	src := w.Origin
 	if src == nil {
 		return wait(ReasonRestoring, "The backup to restore is not known yet.")
 	}
-	staged := lacking(candidates, src.SHA256) == ""
+	staged := withoutSnapshot(candidates, src.SHA256) == ""
 	switch {
 	case src.Sending == SendingDone && staged:
-		return unfitting(w, src)
-	case src.Sending == SendingDone && slices.ContainsFunc(candidates, receives):
-		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, progress(candidates)))
+		return incompatibleBackup(w, src)
+	case src.Sending == SendingDone && slices.ContainsFunc(candidates, receivesSnapshot):
+		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, copyProgress(candidates)))
 	case src.Sending == SendingDone:
-		return act(DeleteSendJob{}, ReasonRestoring, fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", lacking(candidates, src.SHA256)))
+		return act(DeleteSendJob{}, ReasonRestoring, fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", withoutSnapshot(candidates, src.SHA256)))
 	case src.Sending == SendingFailed:
-		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.wayBack())
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.rollbackAdvice())
 	case src.Sending == SendingRuns && src.Trouble != "":
-		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. Correct the field job if that is the cause. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.wayBack())
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. Correct the field job if that is the cause. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.rollbackAdvice())
 	case src.Sending == SendingRuns && src.Failure != "":
-		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.wayBack())
+		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
 	case src.Sending == SendingRuns:
-		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, progress(candidates)))
+		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, copyProgress(candidates)))
 	case src.Missing != nil && src.Missing.Passing:
-		return wait(src.Missing.Reason, src.Missing.Message+w.wayBack())
+		return wait(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())
 	case src.Missing != nil:
-		return blocked(src.Missing.Reason, src.Missing.Message+w.wayBack())
+		return blocked(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())
 	}
 	return act(SendSnapshot{asBootstrapMembers(candidates)}, ReasonRestoring, fmt.Sprintf("A Job copies the backup %s to the members before they start.", src.Where))
 }
@@ -115,8 +115,8 @@ func (w *world) restore() *memberapi.Restore {
 	return &memberapi.Restore{SHA256: w.Origin.SHA256, BumpRevisions: w.bump(), MarkCompacted: true}
 }
 
-// unfitting refuses data that the release asked for cannot read; agents refuse it too.
-func unfitting(w *world, src *Origin) *Decision {
+// incompatibleBackup refuses data that the release asked for cannot read; agents refuse it too.
+func incompatibleBackup(w *world, src *Origin) *Decision {
 	from, err := etcd.ParseVersion(src.Version)
 	to, ok := w.supportedVersion()
 	if err != nil || !ok || from.Minor == to.Minor || from.Minor+1 == to.Minor {
@@ -131,13 +131,13 @@ func hasSnapshot(m Member, sha256 string) bool {
 	return s != nil && s.State != memberapi.SnapshotReceiving && s.SHA256 == sha256
 }
 
-// receives: a member was asked before the last of the snapshot came, and the Job after.
-func receives(m Member) bool {
+// receivesSnapshot: a member was asked before the last of the snapshot came, and the Job after.
+func receivesSnapshot(m Member) bool {
 	return m.Agent.Snapshot != nil && m.Agent.Snapshot.State == memberapi.SnapshotReceiving
 }
 
-// lacking names the members on whose volumes the snapshot does not lie.
-func lacking(candidates []Member, sha256 string) string {
+// withoutSnapshot names the members on whose volumes the snapshot does not lie.
+func withoutSnapshot(candidates []Member, sha256 string) string {
 	without := keep(candidates, func(m Member) bool {
 		s := m.Agent.Snapshot
 		return sha256 == "" || s == nil || s.State != memberapi.SnapshotStaged || s.SHA256 != sha256
@@ -145,8 +145,8 @@ func lacking(candidates []Member, sha256 string) string {
 	return join(memberNames(without))
 }
 
-// progress says how much has arrived where least has.
-func progress(candidates []Member) string {
+// copyProgress says how much has arrived where least has.
+func copyProgress(candidates []Member) string {
 	least, size := int64(-1), int64(0)
 	for _, m := range candidates {
 		if s := m.Agent.Snapshot; s != nil && s.Size > 0 && (least < 0 || s.Received < least) {

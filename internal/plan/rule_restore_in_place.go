@@ -15,33 +15,33 @@ func restoreInPlace(w *world) *Decision {
 	case rec.active() && rec.Survivor:
 		return nil
 	case rec.active() && w.Record.Epoch < rec.Epoch:
-		return stop(w, rec)
+		return stopForRestore(w, rec)
 	case !rec.active() && !w.formed() && len(w.Unlabelled.Claims) > 0:
 		return unlabelled(w.Unlabelled)
 	case w.formedUnrecorded():
 		return nil
 	case rec.active() && !w.formed():
-		return anew(w, rec)
+		return switchVolumes(w, rec)
 	case rec.active():
-		return complete(w, rec)
-	case w.Record.Epoch < w.remembered() && w.formed():
-		return behind(w)
-	case w.Record.Epoch < w.remembered():
-		return catchUp(w)
+		return completeRestore(w, rec)
+	case w.Record.Epoch < w.latestEpoch() && w.formed():
+		return outdatedStatus(w)
+	case w.Record.Epoch < w.latestEpoch():
+		return useLatestVolumes(w)
 	default:
-		return request(w)
+		return beginRestore(w)
 	}
 }
 
-// request begins with an EtcdRestore that may begin: its backup was read through
+// beginRestore begins with an EtcdRestore that may begin: its backup was read through
 // first, so that no cluster is stopped for one that is no good. Until then the
 // cluster is looked after as ever: see StandingOf for what the EtcdRestore waits for.
-func request(w *world) *Decision {
+func beginRestore(w *world) *Decision {
 	r := w.Request
-	if d := abandoned(w); d != nil && !w.readsFirst() {
+	if d := interruptedRestore(w); d != nil && !w.readsFirst() {
 		return d
 	}
-	if r == nil || r.Survivor || w.done(r) || w.hindrance(r) != nil {
+	if r == nil || r.Survivor || w.restoreDone(r) || w.restoreBlocker(r) != nil {
 		return nil
 	}
 	if r.Proof.State == "" || r.Proof.State == SendingDone && r.Proof.Old {
@@ -53,20 +53,20 @@ func request(w *world) *Decision {
 	return act(BeginRestore{r.Name, r.UID, w.nextEpoch(r)}, ReasonRestoring, fmt.Sprintf("EtcdRestore %q: replacing the cluster's data by the backup %s.", r.Name, r.Origin.Where))
 }
 
-// done reports whether a restore was carried out: once is enough.
-func (w *world) done(r *Request) bool {
+// restoreDone reports whether a restore was carried out: once is enough.
+func (w *world) restoreDone(r *Request) bool {
 	rec := w.Record.Restore
 	return rec != nil && rec.UID == r.UID && rec.Completed
 }
 
-// hindrance is why a restore from a backup cannot begin, for a person; nil if it can.
-func (w *world) hindrance(r *Request) *Trouble {
+// restoreBlocker is why a restore from a backup cannot begin, for a person; nil if it can.
+func (w *world) restoreBlocker(r *Request) *Trouble {
 	switch {
 	case w.Ephemeral:
 		return &Trouble{Reason: ReasonRestoreFailed, Message: "The cluster has no volumes (spec.storage.ephemeral), so its old data could not be kept. Delete it and apply it again with spec.bootstrap.restore."}
 	case w.Hibernated:
 		return &Trouble{Reason: ReasonHibernated, Message: "The cluster is hibernated. Set spec.hibernated to false: the restore then begins."}
-	case !w.formed() && len(w.givenUp()) == 0:
+	case !w.formed() && len(w.supersededData()) == 0:
 		return &Trouble{Reason: ReasonForming, Passing: true, Message: "The cluster was never formed, so it has no data to replace. The restore begins once it is formed. To start a new cluster from a backup, use spec.bootstrap.restore."}
 	case w.latestUnread():
 		return &Trouble{Reason: ReasonPodsStarting, Passing: true, Message: "The restore begins once the cluster's pods have reported what their volumes hold. The EtcdCluster's condition Ready says what it waits for."}
@@ -75,14 +75,14 @@ func (w *world) hindrance(r *Request) *Trouble {
 	case r.Shortage != "" && w.formed():
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := cmp.Or(w.unstartable(), w.withoutCertificates(), w.unkept(), unfitting(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
+	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
 	return w.tooSmall(r.Proof.Size)
 }
 
-// unstartable says why members may not start with the spec. Those of a restore get it as it is, without a rollout.
-func (w *world) unstartable() *Decision {
+// specCannotStart says why members may not start with the spec. Those of a restore get it as it is, without a rollout.
+func (w *world) specCannotStart() *Decision {
 	if _, ok := w.supportedVersion(); !ok {
 		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version))
 	}
@@ -98,9 +98,9 @@ func (w *world) unstartable() *Decision {
 	return w.unvalidated()
 }
 
-// unkept says which data would end with its pod, and so be neither kept nor there to roll back to.
-func (w *world) unkept() *Decision {
-	held := keep(w.Members, func(m Member) bool { return claimLeaves(m) && m.remembers() && !m.dataGone() })
+// oldDataAtRisk says which data would end with its pod, and so be neither kept nor there to roll back to.
+func (w *world) oldDataAtRisk() *Decision {
+	held := keep(w.Members, func(m Member) bool { return claimLeaves(m) && m.holdsFormedCluster() && !m.dataGone() })
 	if len(held) == 0 {
 		return nil
 	}
@@ -146,8 +146,8 @@ func (w *world) nextEpoch(r *Request) int {
 // otherEpochs are the claims of other epochs, with Quorate's labels or without.
 func (w *Observation) otherEpochs() []Volume { return slices.Concat(w.Former, w.Unlabelled.Claims) }
 
-// occupied lets no restore go on with claims that it has not made: their data would be served as the backup's.
-func occupied(w *world, rec *Restoration) *Decision {
+// claimsExistAlready lets no restore go on with claims that it has not made: their data would be served as the backup's.
+func claimsExistAlready(w *world, rec *Restoration) *Decision {
 	taken := keep(w.otherEpochs(), func(v Volume) bool { return v.Epoch == rec.Epoch && !v.Deleting })
 	if len(taken) == 0 {
 		return nil
@@ -155,16 +155,16 @@ func occupied(w *world, rec *Restoration) *Decision {
 	return blocked(ReasonVolumeMismatch, fmt.Sprintf("EtcdRestore %q needs new volumes, but PVC %s exists already and may have data. Delete the EtcdRestore and apply it again: it then uses other names.", rec.Name, Quoted(claims(taken))))
 }
 
-// stop ends all members, and then the epoch. All of them: two halves of one cluster
+// stopForRestore ends all members, and then the epoch. All of them: two halves of one cluster
 // with different data would be worse than none.
-func stop(w *world, rec *Restoration) *Decision {
-	if w.withdrawn(rec) {
+func stopForRestore(w *world, rec *Restoration) *Decision {
+	if w.restoreDeleted(rec) {
 		return act(RollBackRestore{w.Record.Epoch}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q was deleted before it replaced anything. The cluster keeps its data.", rec.Name))
 	}
-	if d := occupied(w, rec); d != nil {
+	if d := claimsExistAlready(w, rec); d != nil {
 		return d
 	}
-	if d := w.unkept(); d != nil && w.Pods > 0 {
+	if d := w.oldDataAtRisk(); d != nil && w.Pods > 0 {
 		if w.HasQuorum(w.Record.ClusterID) {
 			return nil // the rules below move the members to new volumes
 		}
@@ -173,7 +173,7 @@ func stop(w *world, rec *Restoration) *Decision {
 	if w.Pods > 0 {
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonStopping, fmt.Sprintf("EtcdRestore %q: stopping all members to replace their data. To roll back, delete the EtcdRestore.", rec.Name))
 	}
-	if d := ended(w, rec); d != nil {
+	if d := awaitPodsGone(w, rec); d != nil {
 		return d
 	}
 	unmarked := keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Superseded != rec.Epoch })
@@ -184,8 +184,8 @@ func stop(w *world, rec *Restoration) *Decision {
 	return act(SwitchEpoch{w.Record.Epoch, rec.Epoch}, ReasonRestoring, "All members have stopped. Forming the cluster again on new volumes.")
 }
 
-// ended waits for pods to end.
-func ended(w *world, rec *Restoration) *Decision {
+// awaitPodsGone waits for pods to end.
+func awaitPodsGone(w *world, rec *Restoration) *Decision {
 	running := w.withPods()
 	if len(running) == 0 {
 		return nil
@@ -204,14 +204,14 @@ func awaitStop(running []Member, reason Reason, message string) *Decision {
 	return wait(reason, message)
 }
 
-// withdrawn reports whether the EtcdRestore that was begun with is gone.
-func (w *world) withdrawn(rec *Restoration) bool {
+// restoreDeleted reports whether the EtcdRestore that was begun with is gone.
+func (w *world) restoreDeleted(rec *Restoration) bool {
 	return w.Request == nil || w.Request.UID != rec.UID
 }
 
-// anew makes way for the bootstrap on the new volumes, or goes back.
-func anew(w *world, rec *Restoration) *Decision {
-	if !w.withdrawn(rec) {
+// switchVolumes makes way for the bootstrap on the new volumes, or goes back.
+func switchVolumes(w *world, rec *Restoration) *Decision {
+	if !w.restoreDeleted(rec) {
 		if w.StaleEpoch {
 			return act(RecreateStatefulSet{}, ReasonRestoring, "Recreating the StatefulSet for new volumes.")
 		}
@@ -220,7 +220,7 @@ func anew(w *world, rec *Restoration) *Decision {
 	if w.Pods > 0 && !w.StaleEpoch {
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q was deleted before the cluster had formed again. Returning to the volumes from before the restore.", rec.Name))
 	}
-	if d := ended(w, rec); d != nil {
+	if d := awaitPodsGone(w, rec); d != nil {
 		return d
 	}
 	if w.Pods != NoStatefulSet && !w.StaleEpoch {
@@ -229,10 +229,10 @@ func anew(w *world, rec *Restoration) *Decision {
 	return act(RollBackRestore{rec.FormerEpoch}, ReasonRollingBackRestore, "Returning to the volumes from before the restore.")
 }
 
-// complete ends a restore once every member serves. Until then the cluster is looked
+// completeRestore ends a restore once every member serves. Until then the cluster is looked
 // after as any.
-func complete(w *world, rec *Restoration) *Decision {
-	if w.withdrawn(rec) {
+func completeRestore(w *world, rec *Restoration) *Decision {
+	if w.restoreDeleted(rec) {
 		return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q was deleted after the cluster had formed again. The restored data stays.", rec.Name))
 	}
 	if !w.HasQuorum(w.Record.ClusterID) || !w.allServe() {
@@ -243,8 +243,8 @@ func complete(w *world, rec *Restoration) *Decision {
 
 // allServe reports whether the members are as many as the spec asks for or more, and all of them healthy voters.
 func (w *world) allServe() bool {
-	unwell := slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.at == nil || !s.at.Healthy() })
-	return !unwell && len(w.learners()) == 0 && len(w.voters()) >= w.Replicas
+	unhealthy := slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.at == nil || !s.at.Healthy() })
+	return !unhealthy && len(w.learners()) == 0 && len(w.voters()) >= w.Replicas
 }
 
 // formerVolumes deletes claims of other epochs whose time has passed. A missing annotation proves nothing:
@@ -260,8 +260,8 @@ func formerVolumes(w *world) *Decision {
 	return act(DeleteOldVolumes{claims(past)}, ReasonDeletingOldVolumes, fmt.Sprintf("Deleting PVC %s from before a restore: the time to keep them is over.", Quoted(claims(past))))
 }
 
-// keptForEver names the claims that nothing uses and nothing will delete; empty where there are none.
-func (w *world) keptForEver() string {
+// unusedClaims names the claims that nothing uses and nothing will delete; empty where there are none.
+func (w *world) unusedClaims() string {
 	left := slices.Concat(
 		claims(keep(w.Former, func(v Volume) bool { return !v.Kept && !v.Deleting })),
 		claimNames(keep(w.Members, func(m Member) bool { return m.unread() && !w.listed(m) })))

@@ -12,7 +12,7 @@ import (
 // refused. It comes early: a corrected spec has to reach members that do not
 // run because of what it corrects.
 func templateUpdate(w *world) *Decision {
-	if !w.Remembers() || w.Pods == NoStatefulSet || w.Template.Changes == "" || w.refused() != nil {
+	if !w.Remembers() || w.Pods == NoStatefulSet || w.Template.Changes == "" || w.specRefused() != nil {
 		return nil
 	}
 	switch w.Template.Validation {
@@ -22,33 +22,33 @@ func templateUpdate(w *world) *Decision {
 	case ValidationRuns, ValidationFailed:
 		return nil // see unvalidated
 	}
-	if !w.mayFollow() || w.unapproved() != nil {
+	if !w.mayUpdateTemplate() || w.unapproved() != nil {
 		return nil // see step, and rollout
 	}
 	return act(UpdateTemplate{w.Template.Wanted}, ReasonRollingOut,
 		fmt.Sprintf("The spec has changed: %s. Restarting the members one by one.", w.Template.Changes))
 }
 
-// refused says why the spec is not brought to the members; nil when it may be.
-func (w *world) refused() *Decision {
+// specRefused says why the spec is not brought to the members; nil when it may be.
+func (w *world) specRefused() *Decision {
 	to, ok := w.supportedVersion()
 	if !ok {
-		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version)+" "+goOn)
+		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version)+" "+membersKeepRunning)
 	}
 	for _, from := range w.versions() {
 		if err := etcd.Step(from, to); err != nil && !w.releaseCannotRead() {
-			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, goOn))
+			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunning))
 		}
 	}
 	for _, s := range w.voters() {
-		if quota := w.Template.Quota; quota > 0 && s.runs() && quota < s.at.Agent.Etcd.Quota && crowded(s.at.Agent.Etcd.DBSize, quota) {
-			return blocked(ReasonBadConfig, fmt.Sprintf("The new quota would be %s, but the database of %s has %s: etcd would refuse all writes. Raise spec.etcd.quotaBackend. Or delete keys, compact and defragment first. %s", mebibytes(quota), s.at.Name, mebibytes(s.at.Agent.Etcd.DBSize), goOn))
+		if quota := w.Template.Quota; quota > 0 && s.runs() && quota < s.at.Agent.Etcd.Quota && nearQuota(s.at.Agent.Etcd.DBSize, quota) {
+			return blocked(ReasonBadConfig, fmt.Sprintf("The new quota would be %s, but the database of %s has %s: etcd would refuse all writes. Raise spec.etcd.quotaBackend. Or delete keys, compact and defragment first. %s", mebibytes(quota), s.at.Name, mebibytes(s.at.Agent.Etcd.DBSize), membersKeepRunning))
 		}
 	}
 	return nil
 }
 
-const goOn = "The members keep running as they are."
+const membersKeepRunning = "The members keep running as they are."
 
 // versions are the releases that members run, or would be started with.
 func (w *world) versions() []etcd.Version {
@@ -80,9 +80,9 @@ func (w *world) unvalidated() *Decision {
 		if strings.Contains(t.Changes, "spec.podTemplate.env") {
 			fields = "spec.podTemplate.env or spec.etcd"
 		}
-		return blocked(ReasonBadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct %s. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), fields, goOn))
+		return blocked(ReasonBadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct %s. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), fields, membersKeepRunning))
 	case t.Trouble != nil:
-		return blocked(t.Trouble.Reason, fmt.Sprintf("Quorate cannot check whether etcd %s accepts the new spec (%s). The check does not start: %s. If the change is the cause, correct or revert it. %s", w.Version, t.Changes, strings.TrimSuffix(t.Trouble.Message, "."), goOn))
+		return blocked(t.Trouble.Reason, fmt.Sprintf("Quorate cannot check whether etcd %s accepts the new spec (%s). The check does not start: %s. If the change is the cause, correct or revert it. %s", w.Version, t.Changes, strings.TrimSuffix(t.Trouble.Message, "."), membersKeepRunning))
 	case t.Validation == ValidationRuns:
 		return wait(ReasonRollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", w.Version, t.Changes))
 	default:
@@ -94,7 +94,7 @@ func (w *world) unvalidated() *Decision {
 // time, those that do not serve first, the leader last.
 func rollout(w *world) *Decision {
 	if w.Template.Changes != "" {
-		if d := w.refused(); d != nil {
+		if d := w.specRefused(); d != nil {
 			return d
 		}
 		if d := w.unvalidated(); d != nil {
@@ -103,7 +103,7 @@ func rollout(w *world) *Decision {
 		if d := w.refusal(UpdateTemplate{}, fmt.Sprintf("The StatefulSet cannot be updated to the new spec (%s)", w.Template.Changes)); d != nil {
 			return d
 		}
-		if d := w.step(); d != nil {
+		if d := w.upgradeStep(); d != nil {
 			return d
 		}
 		return w.unapproved()
@@ -133,7 +133,7 @@ func (w *world) unapproved() *Decision {
 
 // mayBeFixed reports whether what the spec asks for now may be what a member that does not run lacks.
 func (m Member) mayBeFixed() bool {
-	return m.Stale != "" && (m.refuses() || m.crashes() || m.Pod == PodPending && m.held())
+	return m.Stale != "" && (m.refuses() || m.crashes() || m.Pod == PodPending && m.stuck())
 }
 
 func (w *world) awaitApproval(s listedMember, change string) *Decision {
@@ -150,7 +150,7 @@ func (w *world) nextRestart() (listedMember, bool) {
 
 // nextStale is the first of those that have to restart. A follower that was begun with is gone on with.
 func (w *world) nextStale() (listedMember, bool) {
-	return w.firstInTurn(func(s listedMember) bool { return s.at == nil || s.at.Stale == "" || w.outgoing(s) != "" })
+	return w.firstInTurn(func(s listedMember) bool { return s.at == nil || s.at.Stale == "" || w.whyRemove(s) != "" })
 }
 
 // firstInTurn is the voter whose turn comes first, but for those that are spared.
@@ -205,7 +205,7 @@ func (w *world) restart(s listedMember) *Decision {
 	if len(w.voters()) == 1 {
 		return act(RestartMember{s.at.Name, s.entry.ID}, ReasonRollingOut, fmt.Sprintf("%s %s. It is the only voter: clients wait until it is back.", s, hasTo))
 	}
-	if d := w.relieve(s, ReasonRollingOut, hasTo); d != nil {
+	if d := w.drain(s, ReasonRollingOut, hasTo); d != nil {
 		return d
 	}
 	return act(RestartMember{s.at.Name, s.entry.ID}, ReasonRollingOut, fmt.Sprintf("%s %s. Recreating its pod.", s, hasTo))

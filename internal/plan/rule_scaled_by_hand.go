@@ -13,7 +13,7 @@ func scaledByHand(w *world) *Decision {
 	if !w.formed() || w.Pods == NoStatefulSet || w.Etcd.Reached {
 		return nil
 	}
-	if led := w.reports(func(m Member, r memberapi.Report) bool { return r.Etcd != nil && r.Etcd.Leader != 0 && !m.follows() }); len(led) > 0 {
+	if led := w.reports(func(m Member, r memberapi.Report) bool { return r.Etcd != nil && r.Etcd.Leader != 0 && !m.isLearner() }); len(led) > 0 {
 		return nil // there is a quorum, which only does not answer the operator
 	}
 	want := w.Pods

@@ -12,7 +12,7 @@ func staleClaims(w *world) *Decision {
 	if w.Pods == NoStatefulSet {
 		return nil
 	}
-	if m, ok := w.givenBack(); ok {
+	if m, ok := w.deletedForeignClaim(); ok {
 		return act(RecreatePods{[]etcd.MemberName{m.Name}}, ReasonDeletingStaleClaim, fmt.Sprintf("PVC %q is being deleted. Recreating the pod of %s with a new volume.", m.Claim.Name, m.Name))
 	}
 	for i, m := range w.Members {
@@ -60,8 +60,8 @@ func (w *world) countedElsewhere(m Member) bool {
 	return counted || a != nil && a.ClusterID != w.Record.ClusterID
 }
 
-// givenBack finds a member to come whose pod holds another's volume, and whose claim a person now deletes.
-func (w *world) givenBack() (Member, bool) {
+// deletedForeignClaim finds a member to come whose pod holds another's volume, and whose claim a person now deletes.
+func (w *world) deletedForeignClaim() (Member, bool) {
 	for _, m := range w.Members {
 		if m.Claim != nil && (m.hasForeignVolume() || m.Claim.Foreign) && m.Claim.Deleting && !w.listed(m) {
 			return m, true

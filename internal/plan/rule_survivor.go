@@ -19,17 +19,17 @@ func survivor(w *world) *Decision {
 	rec, r := w.Record.Restore, w.Request
 	switch {
 	case rec.active() && rec.Survivor:
-		return w.recover(rec)
+		return w.continueRecovery(rec)
 	case rec.active():
 		return nil
 	case len(w.halted("")) > 0:
-		return w.release(w.halted(""), "No recovery from a survivor is under way")
+		return w.resumeEtcd(w.halted(""), "No recovery from a survivor is under way")
 	case w.HasQuorum(w.Record.ClusterID):
 		return nil
-	case r != nil && r.Survivor && !w.done(r):
+	case r != nil && r.Survivor && !w.restoreDone(r):
 		return w.beginRecovery(r)
 	case r == nil && w.SurvivorWanted && w.LostLong:
-		return w.askForSurvivor()
+		return w.requestRecovery()
 	default:
 		return nil
 	}
@@ -48,7 +48,7 @@ func (w *world) halted(but string) []Member {
 	})
 }
 
-func (w *world) release(members []Member, why string) *Decision {
+func (w *world) resumeEtcd(members []Member, why string) *Decision {
 	names := memberNames(members)
 	return act(HaltEtcd{names, ""}, ReasonRollingBackRestore, fmt.Sprintf("%s. Starting etcd on %s again.", why, join(names)))
 }
@@ -69,9 +69,9 @@ func oneOf(ms []Member) string {
 	return "one of " + join(memberNames(ms))
 }
 
-// askForSurvivor makes the EtcdRestore that a person would make, under the same
+// requestRecovery makes the EtcdRestore that a person would make, under the same
 // conditions, and without anybody's word that a member is lost.
-func (w *world) askForSurvivor() *Decision {
+func (w *world) requestRecovery() *Decision {
 	f := w.surveyMembers(nil)
 	if d := w.unrecoverable(f, ""); d != nil {
 		if d.Outcome == OutcomeWait {
@@ -82,27 +82,27 @@ func (w *world) askForSurvivor() *Decision {
 	return act(CreateRestore{}, ReasonRecovering, "Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with source survivor.")
 }
 
-// recover carries a restore on from wherever it is.
-func (w *world) recover(rec *Restoration) *Decision {
+// continueRecovery carries a restore on from wherever it is.
+func (w *world) continueRecovery(rec *Restoration) *Decision {
 	if w.HasQuorum(w.Record.ClusterID) {
-		return w.recovered(rec)
+		return w.completeRecovery(rec)
 	}
 	var acknowledged []etcd.MemberID
-	if !w.withdrawn(rec) {
+	if !w.restoreDeleted(rec) {
 		acknowledged = w.Request.Lost
 	}
 	f := w.surveyMembers(acknowledged)
 	if w.survived(rec) {
-		return w.again(rec, f)
+		return w.awaitRecovered(rec, f)
 	}
-	if rec.Chosen == 0 && (w.withdrawn(rec) || len(f.enough()) > 0) {
-		return w.undo(rec)
+	if rec.Chosen == 0 && (w.restoreDeleted(rec) || len(f.quorum()) > 0) {
+		return w.cancelUnneeded(rec)
 	}
 	if working := keep(f.holders, func(m Member) bool { return m.Agent.State != memberapi.StateHalted && m.Agent.Volume.Halted != "" }); len(working) > 0 {
 		return wait(ReasonRecovering, fmt.Sprintf("%s is becoming the new cluster.", join(memberNames(working))))
 	}
-	if w.noCandidate(f) && w.givesWay(rec) {
-		return w.forget(rec)
+	if w.noCandidate(f) && w.recoveryUnwanted(rec) {
+		return w.cancelImpossible(rec)
 	}
 	if d := w.replacedByBackup(rec, f); d != nil {
 		return d
@@ -135,14 +135,16 @@ func (w *world) noCandidate(f survey) bool {
 	return told && len(f.unknown) == 0 && len(f.foreign) == 0 && len(keep(f.holders, Member.votes)) == 0
 }
 
-// givesWay reports whether a person wants something else by now: has deleted the EtcdRestore,
+// recoveryUnwanted reports whether a person wants something else by now: has deleted the EtcdRestore,
 // or applied one from a backup.
-func (w *world) givesWay(rec *Restoration) bool { return w.withdrawn(rec) || w.Request.Instead != "" }
+func (w *world) recoveryUnwanted(rec *Restoration) bool {
+	return w.restoreDeleted(rec) || w.Request.Instead != ""
+}
 
-// forget ends a restore from a survivor that can come to nothing any more.
-func (w *world) forget(rec *Restoration) *Decision {
+// cancelImpossible ends a restore from a survivor that can come to nothing any more.
+func (w *world) cancelImpossible(rec *Restoration) *Decision {
 	why := fmt.Sprintf("EtcdRestore %q was deleted", rec.Name)
-	if !w.withdrawn(rec) {
+	if !w.restoreDeleted(rec) {
 		why = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", w.Request.Instead, rec.Name)
 	}
 	return w.cancel(rec, why, " Cancelling the recovery, which cannot be completed.")
@@ -151,7 +153,7 @@ func (w *world) forget(rec *Restoration) *Decision {
 // cancel lets etcd start again where it is halted, and then forgets the restore.
 func (w *world) cancel(rec *Restoration, why, more string) *Decision {
 	if halted := w.halted(""); len(halted) > 0 {
-		return w.release(halted, why)
+		return w.resumeEtcd(halted, why)
 	}
 	return act(CancelRestore{rec.Name}, ReasonRollingBackRestore, why+"."+more)
 }
@@ -161,29 +163,29 @@ func (w *world) survived(rec *Restoration) bool {
 	return len(w.reports(func(_ Member, r memberapi.Report) bool { return r.Volume.Survived == rec.UID })) > 0
 }
 
-// again is a cluster that has survived and gives no answer: not yet, or not any more,
+// awaitRecovered is a cluster that has survived and gives no answer: not yet, or not any more,
 // since it has lost its quorum once more. A grant is good for one time.
-func (w *world) again(rec *Restoration, f survey) *Decision {
-	there := f.enough()
+func (w *world) awaitRecovered(rec *Restoration, f survey) *Decision {
+	there := f.quorum()
 	if len(there) == 0 {
-		there = keep(f.holders, func(m Member) bool { return m.Agent.Volume.Survived == rec.UID && m.opening() })
+		there = keep(f.holders, func(m Member) bool { return m.Agent.Volume.Survived == rec.UID && m.opensDatabase() })
 	}
 	if len(there) > 0 {
 		return wait(ReasonRecovering, fmt.Sprintf("Waiting for %s to serve the recovered data.", join(memberNames(there))))
 	}
-	if d := w.quorumThere(f); d != nil {
+	if d := w.quorumPossible(f); d != nil {
 		return d
 	}
-	if w.givesWay(rec) {
-		return w.forget(rec)
+	if w.recoveryUnwanted(rec) {
+		return w.cancelImpossible(rec)
 	}
 	return w.awaitSilent(f, fmt.Sprintf("Quorum was lost again after EtcdRestore %q. Bring the members back. If one will never run again, delete the EtcdRestore and apply another one.", rec.Name))
 }
 
-// undo ends a restore from a survivor that was deleted, or is not needed.
-func (w *world) undo(rec *Restoration) *Decision {
+// cancelUnneeded ends a restore from a survivor that was deleted, or is not needed.
+func (w *world) cancelUnneeded(rec *Restoration) *Decision {
 	why := fmt.Sprintf("EtcdRestore %q was deleted before the recovery", rec.Name)
-	if !w.withdrawn(rec) {
+	if !w.restoreDeleted(rec) {
 		why = fmt.Sprintf("EtcdRestore %q is not needed: the members that are back are a quorum", rec.Name)
 	}
 	return w.cancel(rec, why, "")
@@ -193,7 +195,7 @@ func (w *world) undo(rec *Restoration) *Decision {
 // out of reach, and lets it survive.
 func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
 	if others := w.halted(rec.UID); len(others) > 0 {
-		return w.release(others, "They were stopped for an earlier EtcdRestore")
+		return w.resumeEtcd(others, "They were stopped for an earlier EtcdRestore")
 	}
 	if running := keep(f.holders, func(m Member) bool { return m.Agent.State != memberapi.StateHalted }); len(running) > 0 {
 		return act(HaltEtcd{memberNames(running), rec.UID}, ReasonRecovering, fmt.Sprintf("EtcdRestore %q: stopping etcd on %s to compare the logs.", rec.Name, join(memberNames(running))))
@@ -201,7 +203,7 @@ func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
 	if blank := keep(f.holders, func(m Member) bool { return m.Agent.Log == nil || len(m.Agent.Listed) == 0 }); len(blank) > 0 {
 		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: the etcd log or the member list of %s cannot be read. See why with kubectl logs.", join(memberNames(blank))))
 	}
-	best, ok := f.furthest()
+	best, ok := f.mostComplete()
 	if !ok {
 		return w.noSurvivor("No voter is left")
 	}
@@ -209,22 +211,22 @@ func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
 	if d := f.outvotedAhead(best, rec.Chosen); d != nil {
 		return d
 	}
-	if d := w.loses(f, best); d != nil {
+	if d := w.wouldLoseWrites(f, best); d != nil {
 		return d
 	}
-	if d := w.outOfReach(rec, f, best); d != nil {
+	if d := w.fenceLostMembers(rec, f, best); d != nil {
 		return d
 	}
 	return act(ForceNewCluster{best.Name, authorizedMember(best), rec.UID, *best.Agent.Log}, ReasonRecovering,
 		fmt.Sprintf("Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s", best.Name, best.Agent.Log.Term, best.Agent.Log.Index, f.warning()))
 }
 
-// outOfReach gives lost members up one after the other, and waits for their pods to
+// fenceLostMembers gives lost members up one after the other, and waits for their pods to
 // end: an old member that came back with another one would be a second cluster.
-func (w *world) outOfReach(rec *Restoration, f survey, best Member) *Decision {
-	leaving := keep(f.lost, lostMember.ends)
+func (w *world) fenceLostMembers(rec *Restoration, f survey, best Member) *Decision {
+	leaving := keep(f.lost, lostMember.terminating)
 	for _, one := range f.lost {
-		if one.inReach() && !one.ends() {
+		if one.canComeBack() && !one.terminating() {
 			return act(DeleteLostMember{one.Name}, ReasonRecovering, fmt.Sprintf("EtcdRestore %q: %s is lost (%s). Deleting its PVC and its pod, so that it cannot come back beside %s.", rec.Name, one, one.why, best.Name))
 		}
 	}
@@ -243,14 +245,14 @@ func (w *world) outOfReach(rec *Restoration, f survey, best Member) *Decision {
 	return nil
 }
 
-// ends reports whether nothing is left to delete of what is in reach.
-func (f lostMember) ends() bool {
-	return f.inReach() && (f.Pod == PodTerminating || f.Pod == PodAbsent) && (f.Claim == nil || f.Claim.Deleting)
+// terminating reports whether nothing is left to delete of what is in reach.
+func (f lostMember) terminating() bool {
+	return f.canComeBack() && (f.Pod == PodTerminating || f.Pod == PodAbsent) && (f.Claim == nil || f.Claim.Deleting)
 }
 
-// recovered sees the cluster through that has a quorum again: by itself, or since one
+// completeRecovery sees the cluster through that has a quorum again: by itself, or since one
 // has survived.
-func (w *world) recovered(rec *Restoration) *Decision {
+func (w *world) completeRecovery(rec *Restoration) *Decision {
 	if rec.Chosen == 0 {
 		return w.cancel(rec, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", rec.Name), "")
 	}

@@ -13,8 +13,8 @@ import (
 // etcd's own downgrade before that: the cluster's version falls first, and each
 // member brings its data into the older form.
 
-// crosses returns the lines that a step not begun yet goes from and to.
-func (w *world) crosses() (from, to etcd.Version, ok bool) {
+// minorChange returns the lines that a step not begun yet goes from and to.
+func (w *world) minorChange() (from, to etcd.Version, ok bool) {
 	to, supported := w.supportedVersion()
 	from, known := w.templateVersion()
 	return from, to, w.Template.Changes != "" && supported && known && from.Line() != to.Line()
@@ -32,12 +32,12 @@ func (w *world) templateVersion() (etcd.Version, bool) {
 	return etcd.Version{}, false
 }
 
-// mayFollow reports whether a change may reach the template before all else: no
+// mayUpdateTemplate reports whether a change may reach the template before all else: no
 // step, or the way back from one that not all members have taken, so that the
 // cluster is still of the line that it returns to.
-func (w *world) mayFollow() bool {
-	from, to, crosses := w.crosses()
-	return !crosses || w.allOf(to) && w.anyRuns(to) || w.stranded(from, to)
+func (w *world) mayUpdateTemplate() bool {
+	from, to, changesMinor := w.minorChange()
+	return !changesMinor || w.clusterIsAt(to) && w.anyRuns(to) || w.noneCanPrepare(from, to)
 }
 
 // anyRuns reports whether a member runs a release of a line. Once none does, etcd is about to raise the
@@ -46,11 +46,11 @@ func (w *world) anyRuns(line etcd.Version) bool {
 	return slices.ContainsFunc(w.Members, func(m Member) bool { return m.Agent != nil && lineOf(m.Agent.Binary) == line.Line() })
 }
 
-// stranded reports whether no member runs that could be prepared for a step, for a cause that another
+// noneCanPrepare reports whether no member runs that could be prepared for a step, for a cause that another
 // template fixes: it cannot read their data, or no pod ever started from it. Agents guard the data.
-func (w *world) stranded(from, to etcd.Version) bool {
+func (w *world) noneCanPrepare(from, to etcd.Version) bool {
 	kept := keep(w.present(), func(m Member) bool { return m.Pod == PodPending && m.Trouble != nil })
-	return w.releaseCannotRead() || w.podsWithoutEtcd() && back(from, to) && len(kept) == len(w.present())
+	return w.releaseCannotRead() || w.podsWithoutEtcd() && isDowngrade(from, to) && len(kept) == len(w.present())
 }
 
 // releaseCannotRead reports whether no member runs because the pods' release does not read the data. That
@@ -65,13 +65,13 @@ func (w *world) podsWithoutEtcd() bool {
 	return w.Pods > 0 && len(w.reports(func(_ Member, r memberapi.Report) bool { return r.Etcd != nil })) == 0
 }
 
-func back(from, to etcd.Version) bool {
+func isDowngrade(from, to etcd.Version) bool {
 	return etcd.Version{Major: to.Major, Minor: to.Minor}.Compare(etcd.Version{Major: from.Major, Minor: from.Minor}) < 0
 }
 
-// allOf reports whether the cluster is of a line, and all data that is known has
+// clusterIsAt reports whether the cluster is of a line, and all data that is known has
 // its form.
-func (w *world) allOf(line etcd.Version) bool {
+func (w *world) clusterIsAt(line etcd.Version) bool {
 	told := w.reports(func(_ Member, r memberapi.Report) bool { return r.Etcd != nil && r.Etcd.Version != "" })
 	return len(told) > 0 && !slices.ContainsFunc(told, func(m Member) bool {
 		e := m.Agent.Etcd
@@ -88,22 +88,22 @@ func lineOf(release string) string {
 	return v.Line()
 }
 
-// step takes the next step towards another release line; nil when the change
+// upgradeStep takes the next step towards another release line; nil when the change
 // crosses none.
-func (w *world) step() *Decision {
-	from, to, crosses := w.crosses()
-	if !crosses {
+func (w *world) upgradeStep() *Decision {
+	from, to, changesMinor := w.minorChange()
+	if !changesMinor {
 		return nil
 	}
 	hasTo := fmt.Sprintf("The cluster changes from etcd %s to %s", from.Line(), to.Line())
-	if d := w.inTheWay(from, to, hasTo); d != nil {
+	if d := w.upgradeBlocker(from, to, hasTo); d != nil {
 		return d
 	}
-	if d := w.unprepared(to, hasTo); d != nil {
+	if d := w.prepareMembers(to, hasTo); d != nil {
 		return d
 	}
-	if back(from, to) {
-		if d := w.lower(to, hasTo); d != nil {
+	if isDowngrade(from, to) {
+		if d := w.downgrade(to, hasTo); d != nil {
 			return d
 		}
 	}
@@ -113,26 +113,26 @@ func (w *world) step() *Decision {
 	return act(UpdateTemplate{w.Template.Wanted}, ReasonRollingOut, fmt.Sprintf("%s (%s). All members are prepared. Restarting them one by one.", hasTo, w.Template.Changes))
 }
 
-// inTheWay is what has to be over before a step is prepared. A step back that is
+// upgradeBlocker is what has to be over before a step is prepared. A step back that is
 // given up halfway waits for nobody: some members may only run on the line that
 // it returns to.
-func (w *world) inTheWay(from, to etcd.Version, hasTo string) *Decision {
+func (w *world) upgradeBlocker(from, to etcd.Version, hasTo string) *Decision {
 	if learners := w.learners(); len(learners) > 0 {
 		return wait(ReasonRollingOut, fmt.Sprintf("%s once no member is a learner. Waiting for %s.", hasTo, w.whyOutOfQuorum(learners)))
 	}
 	returns := w.anyRuns(to)
-	if unfit := w.notReady(listedMember{}); len(unfit) > 0 && !returns {
-		return awaitListed(unfit, ReasonRollingOut, fmt.Sprintf("%s once every voter is healthy and has caught up. Waiting for %s.", hasTo, w.whyNotReady(unfit)))
+	if notReady := w.notReady(listedMember{}); len(notReady) > 0 && !returns {
+		return awaitListed(notReady, ReasonRollingOut, fmt.Sprintf("%s once every voter is healthy and has caught up. Waiting for %s.", hasTo, w.whyNotReady(notReady)))
 	}
-	raises := back(from, to) && !returns && w.allOf(to) && w.lowers() == "" // the last member has just left that line
-	if !back(from, to) && !w.allOf(from) || raises {
+	raises := isDowngrade(from, to) && !returns && w.clusterIsAt(to) && w.downgradeTarget() == "" // the last member has just left that line
+	if !isDowngrade(from, to) && !w.clusterIsAt(from) || raises {
 		return wait(ReasonRollingOut, fmt.Sprintf("%s once etcd has raised the version of the cluster, and of every member's data, to %s.", hasTo, from.Line()))
 	}
 	return nil
 }
 
-// unprepared has members prepared, one at a time, and says what keeps them.
-func (w *world) unprepared(to etcd.Version, hasTo string) *Decision {
+// prepareMembers has members prepared, one at a time, and says what keeps them.
+func (w *world) prepareMembers(to etcd.Version, hasTo string) *Decision {
 	for _, s := range w.voters() {
 		if !s.runs() || lineOf(s.at.Agent.Binary) == to.Line() {
 			continue
@@ -142,7 +142,7 @@ func (w *world) unprepared(to etcd.Version, hasTo string) *Decision {
 			return act(PrepareMember{s.at.Name, to.Line()}, ReasonRollingOut,
 				fmt.Sprintf("%s. Preparing %s: its data must be readable by %s, and a snapshot of its database is kept on the volume.", hasTo, s, to.Line()))
 		case step.State == memberapi.StepBlocked:
-			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("%s, but %s cannot be prepared for it: %s %s To change anything else first, such as the StorageClass, set spec.version back.", hasTo, s, step.Message, goOn))
+			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("%s, but %s cannot be prepared for it: %s %s To change anything else first, such as the StorageClass, set spec.version back.", hasTo, s, step.Message, membersKeepRunning))
 		case step.State != memberapi.StepReady:
 			return wait(ReasonRollingOut, fmt.Sprintf("%s. Waiting until %s is prepared: it saves a snapshot of its database on the volume.", hasTo, s))
 		}
@@ -150,21 +150,21 @@ func (w *world) unprepared(to etcd.Version, hasTo string) *Decision {
 	return nil
 }
 
-// lower has etcd lower the cluster's version, and waits for the members' data.
-func (w *world) lower(to etcd.Version, hasTo string) *Decision {
+// downgrade has etcd lower the cluster's version, and waits for the members' data.
+func (w *world) downgrade(to etcd.Version, hasTo string) *Decision {
 	switch {
-	case w.lowers() == "" && !w.allOf(to):
+	case w.downgradeTarget() == "" && !w.clusterIsAt(to):
 		return act(Downgrade{to.Line()}, ReasonRollingOut, fmt.Sprintf("%s. Starting etcd's downgrade, which lowers the version of the cluster and then of every member's data.", hasTo))
-	case !w.allOf(to):
+	case !w.clusterIsAt(to):
 		return wait(ReasonRollingOut, fmt.Sprintf("%s. Waiting until the data of every member has the format of %s.", hasTo, to.Line()))
 	default:
 		return nil
 	}
 }
 
-// lowers is the line that etcd is downgrading the cluster to; empty when it is
+// downgradeTarget is the line that etcd is downgrading the cluster to; empty when it is
 // not.
-func (w *world) lowers() string {
+func (w *world) downgradeTarget() string {
 	for _, m := range w.Members {
 		if m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.Downgrade != "" {
 			return m.Agent.Etcd.Downgrade
@@ -180,10 +180,10 @@ func finishUpgrade(w *world) *Decision {
 	if !ok {
 		return nil
 	}
-	if line := w.lowers(); line != "" && line != to.Line() {
+	if line := w.downgradeTarget(); line != "" && line != to.Line() {
 		return act(CancelDowngrade{line}, ReasonRollingOut, fmt.Sprintf("spec.version is %s: cancelling etcd's downgrade to %s.", to, line))
 	}
-	if w.Template.Changes != "" || !w.arrived(to) {
+	if w.Template.Changes != "" || !w.upgradeComplete(to) {
 		return nil
 	}
 	for _, s := range w.voters() {
@@ -194,10 +194,10 @@ func finishUpgrade(w *world) *Decision {
 	return nil
 }
 
-// arrived reports whether every voter runs a line and serves, and the cluster is
+// upgradeComplete reports whether every voter runs a line and serves, and the cluster is
 // of that line.
-func (w *world) arrived(line etcd.Version) bool {
-	if len(w.notReady(listedMember{})) > 0 || !w.allOf(line) {
+func (w *world) upgradeComplete(line etcd.Version) bool {
+	if len(w.notReady(listedMember{})) > 0 || !w.clusterIsAt(line) {
 		return false
 	}
 	return !slices.ContainsFunc(w.voters(), func(s listedMember) bool { return lineOf(s.at.Agent.Binary) != line.Line() })

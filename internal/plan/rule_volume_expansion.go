@@ -24,11 +24,11 @@ func volumeExpansion(w *world) *Decision {
 }
 
 // expandable reports whether a claim is to grow, and its StorageClass allows that.
-func (w *world) expandable(m Member) bool { return w.small(m) && m.Claim.Growable }
+func (w *world) expandable(m Member) bool { return w.smallerThanSpec(m) && m.Claim.Growable }
 
-// small reports whether a claim asks for less than the spec does. One that is
+// smallerThanSpec reports whether a claim asks for less than the spec does. One that is
 // about to go, or moves to another class, need not grow.
-func (w *world) small(m Member) bool {
+func (w *world) smallerThanSpec(m Member) bool {
 	return m.Claim != nil && !m.Claim.Deleting && m.Claim.Size < w.StorageSize && !w.wrongClass(m)
 }
 
@@ -38,7 +38,7 @@ func volumeExpansionProgress(w *world) *Decision {
 	for _, m := range w.Members {
 		switch {
 		case m.Claim == nil:
-		case w.small(m):
+		case w.smallerThanSpec(m):
 			stuck = append(stuck, fmt.Sprintf("%s (StorageClass %q)", m.Claim.Name, m.Claim.Class))
 		case m.Claim.Growing != "":
 			growing = append(growing, fmt.Sprintf("%s: %s", m.Claim.Name, m.Claim.Growing))

@@ -60,23 +60,23 @@ func StandingOf(desired Desired, observation Observation, decision Decision) Sta
 	w := &world{Desired: desired, Observation: observation}
 	r, rec := w.Request, w.Record.Restore
 	switch {
-	case w.done(r):
+	case w.restoreDone(r):
 		return Done(r.Origin.Unchecked)
 	case rec.active() && rec.UID == r.UID:
 		return Standing{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case w.Paused || ownership(w) != nil || nameConflicts(w) != nil:
 		return Standing{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case r.Survivor:
-		return w.survivorStanding(decision)
+		return w.survivorStatus(decision)
 	}
-	if t := w.hindrance(r); t != nil {
+	if t := w.restoreBlocker(r); t != nil {
 		return Standing{Blocked: !t.Passing, Reason: t.Reason, Message: t.Message}
 	}
-	return w.proving(r)
+	return w.verificationStatus(r)
 }
 
-// proving is how far the proof of the backup is. The cluster serves meanwhile.
-func (w *world) proving(r *Request) Standing {
+// verificationStatus is how far the proof of the backup is. The cluster serves meanwhile.
+func (w *world) verificationStatus(r *Request) Standing {
 	refused := w.refusal(VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.Origin.Where))
 	switch p := r.Proof; {
 	case refused != nil:
@@ -97,9 +97,9 @@ func Preview(desired Desired, observation Observation) Standing {
 	w := &world{Desired: desired, Observation: observation}
 	r := w.Request
 	if r.Survivor {
-		return w.survivorPreview(r)
+		return w.survivorDryRun(r)
 	}
-	if t := w.hindrance(r); t != nil {
+	if t := w.restoreBlocker(r); t != nil {
 		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + t.Message}
 	}
 	lost := "Writes since the backup would be lost"

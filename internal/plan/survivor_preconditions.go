@@ -12,7 +12,7 @@ import (
 // unrecoverable is why nobody may survive; nil when one may. The EtcdRestore is named
 // that would have to say more.
 func (w *world) unrecoverable(f survey, restore string) *Decision {
-	if d := cmp.Or(w.quorumThere(f), w.silentWithWrites(f)); d != nil {
+	if d := cmp.Or(w.quorumPossible(f), w.silentWithWrites(f)); d != nil {
 		return d
 	}
 	silent := keep(f.holders, Member.listsNobody)
@@ -21,7 +21,7 @@ func (w *world) unrecoverable(f survey, restore string) *Decision {
 	case w.Hibernated:
 		return blocked(ReasonQuorumLost, "The cluster is hibernated, so no member can be asked for its data. Set spec.hibernated to false.")
 	case len(f.unknown) > 0 || len(f.foreign) > 0:
-		return w.unproven(f, restore)
+		return w.notKnownLost(f, restore)
 	case len(silent) > 0:
 		return wait(ReasonQuorumLost, fmt.Sprintf("Waiting for %s to report who is in the cluster.", join(memberNames(silent))))
 	case len(voters) == 0:
@@ -33,33 +33,33 @@ func (w *world) unrecoverable(f survey, restore string) *Decision {
 	}
 }
 
-// follows reports whether a learner believes in a leader, as it does for ever: it
+// isLearner reports whether a learner believes in a leader, as it does for ever: it
 // tells nobody's list, and is nobody's quorum.
-func (m Member) follows() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.IsLearner }
+func (m Member) isLearner() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.IsLearner }
 
 // listsNobody reports whether a member has yet to say who is in its cluster.
-func (m Member) listsNobody() bool { return len(m.Agent.Listed) == 0 && !m.follows() }
+func (m Member) listsNobody() bool { return len(m.Agent.Listed) == 0 && !m.isLearner() }
 
-// quorumThere answers members that are a quorum, or have one.
-func (w *world) quorumThere(f survey) *Decision {
-	led := keep(f.holders, func(m Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.follows() })
+// quorumPossible answers members that are a quorum, or have one.
+func (w *world) quorumPossible(f survey) *Decision {
+	led := keep(f.holders, func(m Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.isLearner() })
 	if len(led) > 0 {
 		return wait(ReasonUnreachable, fmt.Sprintf("%s has a leader: the cluster has a quorum, and only the operator cannot reach it. No recovery is needed. Check the network between the operator and the pods.", join(memberNames(led))))
 	}
-	if there := f.enough(); len(there) > 0 {
+	if there := f.quorum(); len(there) > 0 {
 		return wait(ReasonQuorumLost, fmt.Sprintf("%s have their data and are a quorum. They elect a leader as soon as they reach each other. If they do not, check what is between them: NetworkPolicies, DNS, certificates.", join(memberNames(there))))
 	}
 	return nil
 }
 
-func noPod(m etcd.Member) string {
+func describeUnknown(m etcd.Member) string {
 	return fmt.Sprintf("member ID %s at %s: it is no pod of this cluster", m.ID, strings.Join(m.PeerURLs, ", "))
 }
 
-// unproven says of whom it is not known that they are lost, and how a person says so.
-func (w *world) unproven(f survey, restore string) *Decision {
+// notKnownLost says of whom it is not known that they are lost, and how a person says so.
+func (w *world) notKnownLost(f survey, restore string) *Decision {
 	if len(f.holders) == 0 {
-		return wait(ReasonQuorumLost, fmt.Sprintf("No member with data answers. Waiting for %s.", silence(f.unknown, f.foreign)))
+		return wait(ReasonQuorumLost, fmt.Sprintf("No member with data answers. Waiting for %s.", describeSilent(f.unknown, f.foreign)))
 	}
 	undeclarable := keep(f.unknown, func(one lostMember) bool { return !w.mayBeDeclared(one) })
 	if unread := keep(collect(undeclarable, lostMember.member), w.getsNoPod); len(unread) > 0 {
@@ -67,7 +67,7 @@ func (w *world) unproven(f survey, restore string) *Decision {
 	}
 	message := declarationAdvice(f, restore)
 	if len(undeclarable) > 0 {
-		message = fmt.Sprintf("Recovery is blocked, because these members may have writes that no other has: %s. Bring them back if you can. They cannot be declared lost by spec.lostMembers. Only if a member will never run again, delete its PVC and its pod. These writes are then lost.", silence(undeclarable, nil))
+		message = fmt.Sprintf("Recovery is blocked, because these members may have writes that no other has: %s. Bring them back if you can. They cannot be declared lost by spec.lostMembers. Only if a member will never run again, delete its PVC and its pod. These writes are then lost.", describeSilent(undeclarable, nil))
 	}
 	return w.awaitSilent(f, message)
 }
@@ -92,12 +92,12 @@ func (m Member) cluster() string {
 	return strings.TrimSuffix(strings.TrimRight(string(m.Name), "0123456789"), "-")
 }
 
-// silence lists the members that do not answer, each with the cause and its IDs.
-func silence(unknown []lostMember, foreign etcd.Members) string {
+// describeSilent lists the members that do not answer, each with the cause and its IDs.
+func describeSilent(unknown []lostMember, foreign etcd.Members) string {
 	parts := collect(unknown, func(one lostMember) string {
 		return fmt.Sprintf("%s (member ID %s)", one.Why(), cmp.Or(ids(one.ids), "unknown"))
 	})
-	return strings.Join(append(parts, collect(foreign, noPod)...), "; ")
+	return strings.Join(append(parts, collect(foreign, describeUnknown)...), "; ")
 }
 
 func declarationAdvice(f survey, restore string) string {
@@ -112,5 +112,5 @@ func declarationAdvice(f survey, restore string) string {
 	if restore == "" {
 		how = "apply an EtcdRestore with source survivor that names it in spec.lostMembers"
 	}
-	return fmt.Sprintf("Recovery is blocked, because these members may still have data: %s. Bring them back if you can. Only if a member will never run again, %s: lostMembers: [%s]. Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.", silence(f.unknown, f.foreign), how, ids(lost))
+	return fmt.Sprintf("Recovery is blocked, because these members may still have data: %s. Bring them back if you can. Only if a member will never run again, %s: lostMembers: [%s]. Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.", describeSilent(f.unknown, f.foreign), how, ids(lost))
 }

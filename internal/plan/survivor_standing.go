@@ -6,16 +6,16 @@ import (
 	"strings"
 )
 
-// survivorStanding is how far a restore from a survivor is that has not begun.
-func (w *world) survivorStanding(d Decision) Standing {
+// survivorStatus is how far a restore from a survivor is that has not begun.
+func (w *world) survivorStatus(d Decision) Standing {
 	if w.HasQuorum(w.Record.ClusterID) {
 		return Standing{Blocked: true, Reason: ReasonQuorumAvailable, Message: "The cluster has a quorum, so no recovery is needed, and nothing was changed. Delete the EtcdRestore: if it stays, it recovers the cluster unasked as soon as quorum is lost."}
 	}
 	return Standing{Blocked: d.Outcome == OutcomeBlocked, Reason: d.Reason, Message: d.Message}
 }
 
-// survivorPreview says who would survive, and what may be lost.
-func (w *world) survivorPreview(r *Request) Standing {
+// survivorDryRun says who would survive, and what may be lost.
+func (w *world) survivorDryRun(r *Request) Standing {
 	if !w.formed() || w.HasQuorum(w.Record.ClusterID) {
 		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
@@ -31,11 +31,11 @@ func (w *world) survivorPreview(r *Request) Standing {
 		return fmt.Sprintf("%s (revision %d)", m.Name, m.Agent.Etcd.Revision)
 	})
 	message := fmt.Sprintf("etcd would be stopped on %s. The cluster would be recovered from the one with the most complete log, of %s. The other members would start again on new volumes.", join(memberNames(f.holders)), strings.Join(has, ", "))
-	reach := keep(f.lost, lostMember.inReach)
+	reach := keep(f.lost, lostMember.canComeBack)
 	if len(reach) > 0 {
 		message += fmt.Sprintf(" First, the PVCs and pods of %s would be deleted.", lostNames(reach))
 	}
-	if m, found := furthestDatabase(w.Members); found {
+	if m, found := mostCompleteDatabase(w.Members); found {
 		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.", m.Name, m.Agent.Database.Revision)
 	}
 	return Standing{Reason: ReasonDryRun, Message: message + f.warning() + " Writes that only other members have would be lost. Set spec.dryRun to false to do it."}

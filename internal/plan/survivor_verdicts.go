@@ -101,9 +101,9 @@ func (f lostMember) named(acknowledged []etcd.MemberID) bool {
 	return !slices.ContainsFunc(f.ids, func(id etcd.MemberID) bool { return !slices.Contains(acknowledged, id) })
 }
 
-// inReach reports whether something is left of a lost member that could run again: a
+// canComeBack reports whether something is left of a lost member that could run again: a
 // pod, or a claim with its volume.
-func (f lostMember) inReach() bool { return f.Pod != PodAbsent || f.Claim != nil }
+func (f lostMember) canComeBack() bool { return f.Pod != PodAbsent || f.Claim != nil }
 
 // votes reports whether a member that holds data counts for its cluster's quorum, by
 // its own list.
@@ -112,14 +112,14 @@ func (m Member) votes() bool {
 	return ok && !self.IsLearner
 }
 
-// opening reports whether etcd is opening its database: it lists nobody yet.
-func (m Member) opening() bool {
+// opensDatabase reports whether etcd is opening its database: it lists nobody yet.
+func (m Member) opensDatabase() bool {
 	return m.Agent.State == memberapi.StateStarting && len(m.Agent.Listed) == 0
 }
 
-// enough names holders that are a quorum of a cluster that one of them lists: then
+// quorum names holders that are a quorum of a cluster that one of them lists: then
 // none is lost.
-func (f survey) enough() []Member {
+func (f survey) quorum() []Member {
 	for _, of := range f.holders {
 		voters := of.Agent.Listed.Voters()
 		there := keep(f.holders, func(m Member) bool { _, ok := voters.ByID(authorizedMember(m)); return ok })
@@ -130,16 +130,16 @@ func (f survey) enough() []Member {
 	return nil
 }
 
-// furthest is the voter whose log goes furthest: it holds all that any of those that
+// mostComplete is the voter whose log goes furthest: it holds all that any of those that
 // are there could have acknowledged. Of equals the lowest ordinal that no other is preferred to.
-func (f survey) furthest() (Member, bool) {
+func (f survey) mostComplete() (Member, bool) {
 	var best Member
 	found := false
 	for _, m := range f.holders {
 		if !m.votes() || m.Agent.Log == nil {
 			continue
 		}
-		if !found || beyond(*m.Agent.Log, *best.Agent.Log) || !beyond(*best.Agent.Log, *m.Agent.Log) && f.prefers(m, best) {
+		if !found || logAhead(*m.Agent.Log, *best.Agent.Log) || !logAhead(*best.Agent.Log, *m.Agent.Log) && f.prefers(m, best) {
 			best, found = m, true
 		}
 	}
@@ -158,14 +158,14 @@ func (f survey) prefers(m, other Member) bool {
 // may still reach it, and then there would be two clusters.
 func (f survey) chosenOr(chosen etcd.MemberID, best Member) Member {
 	for _, m := range f.holders {
-		if authorizedMember(m) == chosen && m.Agent.Log != nil && !beyond(*best.Agent.Log, *m.Agent.Log) {
+		if authorizedMember(m) == chosen && m.Agent.Log != nil && !logAhead(*best.Agent.Log, *m.Agent.Log) {
 			return m
 		}
 	}
 	return best
 }
 
-func beyond(a, b memberapi.LogPosition) bool {
+func logAhead(a, b memberapi.LogPosition) bool {
 	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
 }
 

@@ -48,7 +48,7 @@ func (m Member) Why() string {
 		return fmt.Sprintf("%s: %s. An older release of Quorate reports this and may be wrong. Delete the pod to check again", m.Name, said)
 	case m.seemsEmptied():
 		return fmt.Sprintf("%s: its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute", m.Name)
-	case m.hangs():
+	case m.diskHangs():
 		return fmt.Sprintf("%s: its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.Name, m.onClaim())
 	case m.Agent.Message != "":
 		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Agent.Message, "."))
@@ -56,8 +56,10 @@ func (m Member) Why() string {
 	return fmt.Sprintf("%s: %s", m.Name, m.stateClause())
 }
 
-// hangs reports whether the member's disk does not answer.
-func (m Member) hangs() bool { return m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.Stalled }
+// diskHangs reports whether the member's disk does not answer.
+func (m Member) diskHangs() bool {
+	return m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.Stalled
+}
 
 // onClaim names the PVC of a member's volume, if there is one.
 func (m Member) onClaim() string {
