@@ -31,7 +31,7 @@ var sections = []section{
 		"Why a member does not start", "These reasons are in the message of the condition, behind the name of the member.",
 		[]string{"internal/memberapi/report.go", "internal/memberapi/step.go"}, reasons,
 	},
-	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"internal/plan/standing.go"}, reasons},
+	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"internal/plan/restore_status.go"}, reasons},
 	{"EtcdBackup", "", []string{inBackup}, []string{"Condition"}},
 	{"", "", []string{"internal/backup/decision.go"}, reasons},
 	{"", "When the Job of a backup or a restore fails, it says why:", []string{"internal/snapshot/reason.go"}, []string{""}},

@@ -190,11 +190,12 @@ func unscheduled(pod *corev1.Pod) *plan.Trouble {
 		return nil
 	}
 	advice := "Add a node or free resources on one. To let members share nodes, set spec.podTemplate.topologySpreadConstraints (docs/install.md)"
-	volumeCannotMove := strings.Contains(message, "PersistentVolume's node affinity") || strings.Contains(message, "volume node affinity conflict")
-	if volumeCannotMove && strings.Contains(message, "were unschedulable") {
+	trouble := &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: "its pod cannot be scheduled: " + message}
+	if trouble.PinnedByVolume() && strings.Contains(message, "were unschedulable") {
 		advice = "If its volume is on a cordoned node, uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
 	}
-	return &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: fmt.Sprintf("its pod cannot be scheduled: %s %s", message, advice)}
+	trouble.Message += " " + advice
+	return trouble
 }
 
 // unschedulable is the scheduler's word on a pod that no node takes.

@@ -30,7 +30,7 @@ func (w *world) hashes() (all []comparison, running int) {
 	}
 	found := map[memberapi.KeysHash]*comparison{}
 	for _, s := range voters {
-		if !s.runs() || lineOf(s.at.Agent.Binary) != lineOf(w.firstBinary(voters)) {
+		if !s.runs() || lineOf(s.at.Agent.Binary) != lineOf(firstBinary(voters)) {
 			continue
 		}
 		running++
@@ -79,7 +79,7 @@ func conclusive(all []comparison, voters int) (kept []comparison) {
 	for _, c := range all {
 		if len(kept) > 0 && len(c.members) == 1 {
 			last := &kept[len(kept)-1]
-			if minority, _ := last.minority(voters); !c.agree(collect(minority, func(s listedMember) etcd.MemberID { return s.entry.ID })) {
+			if minority, _ := last.minority(voters); !c.agree(collect(minority, listedMember.id)) {
 				last.repeated = true
 				continue
 			}
@@ -89,11 +89,9 @@ func conclusive(all []comparison, voters int) (kept []comparison) {
 	return kept
 }
 
-func (w *world) firstBinary(voters []listedMember) string {
-	for _, s := range voters {
-		if s.runs() {
-			return s.at.Agent.Binary
-		}
+func firstBinary(voters []listedMember) string {
+	if s, found := first(voters, listedMember.runs); found {
+		return s.at.Agent.Binary
 	}
 	return ""
 }
@@ -141,15 +139,13 @@ func (w *world) outvoted(id etcd.MemberID) (outvoted, wrong bool) {
 }
 
 // majority are the members that have the hash of most.
-func (c comparison) majority(voters int) (ids []etcd.MemberID) {
+func (c comparison) majority(voters int) []etcd.MemberID {
 	for _, members := range c.members {
 		if etcd.HasQuorum(len(members), voters) {
-			for _, s := range members {
-				ids = append(ids, s.entry.ID)
-			}
+			return collect(members, listedMember.id)
 		}
 	}
-	return ids
+	return nil
 }
 
 // agree reports whether all of these had the same hash.

@@ -9,8 +9,8 @@ import (
 )
 
 // What is true of a cluster is judged here, each question in one function. Rules, status and
-// restores ask it, and none of them judges by itself. The evidence for a loss is in loss.go, that
-// for wrong keys in different_keys.go.
+// restores ask it, and none of them judges by itself. What is true of one member is in facts_member.go, the
+// evidence for a loss in loss.go, that for wrong keys in different_keys.go.
 
 // formed reports whether the cluster was recorded as formed.
 func (w *world) formed() bool { return w.Record.ClusterID != 0 }
@@ -20,6 +20,9 @@ func (w *world) formed() bool { return w.Record.ClusterID != 0 }
 func (w *Observation) HasQuorum(id etcd.ClusterID) bool {
 	return w.Etcd.Reached && w.Etcd.ClusterID == id
 }
+
+// hasQuorum reports that of the recorded cluster.
+func (w *Observation) hasQuorum() bool { return w.HasQuorum(w.Record.ClusterID) }
 
 // Leader is the member that leads by the word of the highest term; zero when
 // nobody knows.
@@ -32,23 +35,6 @@ func (w *Observation) Leader() etcd.MemberID {
 		}
 	}
 	return lead
-}
-
-// Runs reports whether the member's etcd has joined its cluster, by its agent's word.
-func (m Member) Runs() bool { return m.Agent != nil && m.Agent.State == memberapi.StateRunning }
-
-// running is what the member's etcd says of itself; nil while it does not run.
-func (m Member) running() *memberapi.Etcd {
-	if !m.Runs() {
-		return nil
-	}
-	return m.Agent.Etcd
-}
-
-// Healthy reports whether a member serves, by its agent and by its pod.
-func (m Member) Healthy() bool {
-	e := m.running()
-	return e != nil && e.Ready && m.Ready
 }
 
 // EntryOf finds a pod's member in the member list. One that runs is found by its ID: it votes
@@ -135,7 +121,7 @@ func (w *world) healthyWithout(id etcd.MemberID) []listedMember {
 }
 
 // canBeRemoved reports whether the voters that remain without one are a quorum of
-// themselves by those that are sound: only then may it be taken away.
+// themselves by those that are healthy: only then may it be taken away.
 func (w *world) canBeRemoved(s listedMember) bool {
 	if s.entry.IsLearner {
 		return true
@@ -229,4 +215,20 @@ func (w *Observation) alarmed(named func(*memberapi.Etcd) []etcd.MemberID) (ids 
 		}
 	}
 	return ids
+}
+
+// holds reports whether a member's volume holds data of the formed cluster.
+func (w *world) holds(m Member) bool {
+	if m.Agent == nil || m.Agent.Volume.Authorization == nil || m.hasForeignVolume() {
+		return false
+	}
+	return m.Agent.Volume.Authorization.ClusterID == w.Record.ClusterID && m.Agent.Volume.Contents == memberapi.ContentsData
+}
+
+// notReady are the voters other than one without which no other may be taken away,
+// even for a moment.
+func (w *world) notReady(but listedMember) []listedMember {
+	return slices.DeleteFunc(w.voters(), func(s listedMember) bool {
+		return s.entry.ID == but.entry.ID || w.inQuorum(s) && s.at.Ready && w.caughtUp(s)
+	})
 }

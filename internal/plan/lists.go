@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
@@ -15,6 +16,14 @@ func keep[T any](all []T, pass func(T) bool) (kept []T) {
 		}
 	}
 	return kept
+}
+
+// first returns the first that passes.
+func first[T any](all []T, pass func(T) bool) (one T, found bool) {
+	if i := slices.IndexFunc(all, pass); i >= 0 {
+		return all[i], true
+	}
+	return one, false
 }
 
 // collect returns what is wanted of each.
@@ -50,3 +59,7 @@ func ids(of []etcd.MemberID) string { return strings.Join(collect(of, etcd.Membe
 
 // whys joins what is known of members that are not as they should be.
 func whys(ms []Member) string { return strings.Join(collect(ms, Member.Why), "; ") }
+
+func claims(volumes []Volume) []string {
+	return collect(volumes, func(v Volume) string { return v.Claim })
+}

@@ -98,4 +98,7 @@ func (m Member) hasForeignVolume() bool {
 	return m.refuses() && m.Agent.Reason == memberapi.ReasonCopiedVolume
 }
 
-func (m Member) refuses() bool { return m.Agent != nil && m.Agent.State == memberapi.StateRefused }
+// onForeignClaim reports whether a member's claim has another pod's volume, as the agent says or has said.
+func (m Member) onForeignClaim() bool {
+	return m.Claim != nil && (m.hasForeignVolume() || m.Claim.Foreign)
+}

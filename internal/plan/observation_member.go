@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"strings"
+
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 )
@@ -89,6 +91,15 @@ type Trouble struct {
 	Message string
 	// Passing: it may well end by itself, as where a node is being added for the pod.
 	Passing bool
+}
+
+// PinnedByVolume reports whether the scheduler finds no node for a pod because its volume is bound to one.
+func (t *Trouble) PinnedByVolume() bool {
+	return t.unschedulable("PersistentVolume's node affinity") || t.unschedulable("volume node affinity conflict")
+}
+
+func (t *Trouble) unschedulable(cause string) bool {
+	return t != nil && t.Reason == ReasonUnschedulable && strings.Contains(t.Message, cause)
 }
 
 // Claim is a member's PersistentVolumeClaim.

@@ -34,7 +34,7 @@ func (w *world) unhealthyVoters() string {
 		}
 	}
 	absent := keep(w.voters(), func(s listedMember) bool { return s.at != nil && !s.at.Healthy() && w.livesElsewhere(s) == nil })
-	if len(absent) == 0 || !w.HasQuorum(w.Record.ClusterID) {
+	if len(absent) == 0 || !w.hasQuorum() {
 		return ""
 	}
 	return fmt.Sprintf("%d of %d voters are healthy. %s. ", w.HealthyVoters(), len(w.voters()), w.whyOutOfQuorum(absent))

@@ -3,26 +3,15 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // addMember adds the next member as a learner: one whose pod already waits on
 // an empty volume, so that the member list never counts one that cannot come.
 func addMember(w *world) *Decision {
-	var missing, ready []Member
-	for i := range min(w.target(), len(w.Members)) {
-		m := w.Members[i]
-		if w.listed(m) {
-			continue
-		}
-		missing = append(missing, m)
-		if m.canJoin() {
-			ready = append(ready, m)
-		}
-	}
+	missing := keep(w.lowest(w.target()), func(m Member) bool { return !w.listed(m) })
+	ready := keep(missing, Member.canJoin)
 	if len(missing) == 0 {
 		return nil
 	}
@@ -52,33 +41,23 @@ func addMember(w *world) *Decision {
 
 // wrongVolumeAdvice tells the way out where a claim has another's volume, or one that its pod cannot reach.
 func wrongVolumeAdvice(missing []Member) string {
-	wrong := keep(missing, func(m Member) bool { return m.Claim != nil && (m.hasForeignVolume() || m.Claim.Foreign) })
-	if len(wrong) > 0 {
-		return fmt.Sprintf(" Delete PVC %q to give %s a new volume.", wrong[0].Claim.Name, wrong[0].Name)
+	if m, found := first(missing, Member.onForeignClaim); found {
+		return fmt.Sprintf(" Delete PVC %q to give %s a new volume.", m.Claim.Name, m.Name)
 	}
-	if old := keep(missing, func(m Member) bool { return m.unread() && m.Pod == PodPending }); len(old) > 0 {
-		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", old[0].Claim.Name)
+	if m, found := first(missing, func(m Member) bool { return m.unread() && m.Pod == PodPending }); found {
+		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", m.Claim.Name)
 	}
-	if pinned := keep(missing, Member.pinnedToNewVolume); len(pinned) > 0 {
-		return fmt.Sprintf(" %s is not a member yet, and its volume is bound to one node. To start it on another node, delete PVC %q and the pod.", pinned[0].Name, pinned[0].Claim.Name)
+	if m, found := first(missing, Member.pinnedToNewVolume); found {
+		return fmt.Sprintf(" %s is not a member yet, and its volume is bound to one node. To start it on another node, delete PVC %q and the pod.", m.Name, m.Claim.Name)
 	}
 	return ""
 }
 
 // pinnedToNewVolume reports whether a pod cannot run on the node of a volume that Quorate made and no member has used.
 func (m Member) pinnedToNewVolume() bool {
-	c, t := m.Claim, m.Trouble
-	if c == nil || c.Member != 0 || c.ByHand || c.Inherited || t == nil || t.Reason != ReasonUnschedulable {
-		return false
-	}
-	return strings.Contains(t.Message, "PersistentVolume's node affinity") || strings.Contains(t.Message, "volume node affinity conflict")
+	c := m.Claim
+	return c != nil && c.Member == 0 && !c.ByHand && !c.Inherited && m.Trouble.PinnedByVolume()
 }
 
-// canJoin reports whether a member waits on a volume that never held anything.
+// canJoin reports whether a member waits on an empty volume that stays.
 func (m Member) canJoin() bool { return m.waitsEmpty() && m.Claim != nil && !m.Claim.Deleting }
-
-// waitsEmpty is the agent's part of that.
-func (m Member) waitsEmpty() bool {
-	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.ID != "" &&
-		m.Agent.Volume.Contents == memberapi.ContentsEmpty && m.Agent.Volume.Authorization == nil
-}

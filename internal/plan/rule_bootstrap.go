@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/memberapi"
@@ -37,7 +36,7 @@ func (w *world) granted() (pods int) {
 }
 
 // initialMembers are the members that the bootstrap is about: the lowest ordinals.
-func (w *world) initialMembers() []Member { return w.Members[:min(w.size(), len(w.Members))] }
+func (w *world) initialMembers() []Member { return w.lowest(w.size()) }
 
 // form hands the grant out and waits for a quorum's linearizable answer. A
 // disk lost before any quorum existed ends the bootstrap.
@@ -117,8 +116,7 @@ func discard(w *world) *Decision {
 	if len(wipeable) > 0 {
 		return act(DiscardBootstrap{b.Token, memberNames(wipeable)}, ReasonRetryingBootstrap, fmt.Sprintf("Wiping the volumes of %s after the failed bootstrap.", join(memberNames(wipeable))))
 	}
-	if broken := keep(holders, Member.refuses); len(broken) > 0 {
-		m := broken[0]
+	if m, found := first(holders, Member.refuses); found {
 		return blocked(ReasonMemberCannotStart, fmt.Sprintf("A volume of the failed bootstrap cannot be wiped: %s. It never served a client. Delete the PVC of %s, then its pod.", m.Why(), m.Name))
 	}
 	if absent := silent(keep(w.Members, func(m Member) bool { _, ok := b.volume(m.Name); return ok })); len(absent) > 0 {
@@ -127,17 +125,10 @@ func discard(w *world) *Decision {
 	return act(ForgetBootstrap{}, ReasonRetryingBootstrap, "All volumes of the failed bootstrap are wiped.")
 }
 
-// silent are the members whose agent has not reported a usable state.
-func silent(candidates []Member) []Member {
-	return keep(candidates, func(m Member) bool { return m.Agent == nil || m.Agent.State == memberapi.StateStopping })
-}
-
 // refusingMember stops a bootstrap in which an agent refuses its disk or configuration.
 func refusingMember(candidates []Member) *Decision {
-	for _, m := range candidates {
-		if m.refuses() {
-			return blocked(ReasonMemberCannotStart, fmt.Sprintf("%s (%s).", m.Why(), m.Agent.Reason))
-		}
+	if m, found := first(candidates, Member.refuses); found {
+		return blocked(ReasonMemberCannotStart, fmt.Sprintf("%s (%s).", m.Why(), m.Agent.Reason))
 	}
 	return nil
 }
@@ -153,24 +144,6 @@ func awaitAgents(w *world, candidates, absent []Member) *Decision {
 	}
 	return await(absent, ReasonPodsStarting, message)
 }
-
-// await waits for members. A trouble that only a person can fix is Blocked, so that it shows as
-// Stalled: Kubernetes says what is missing, or the agent refuses to run.
-func await(absent []Member, reason Reason, message string) *Decision {
-	switch trouble := reasonOf(absent); {
-	case trouble != "" && slices.ContainsFunc(absent, Member.stuck):
-		return blocked(trouble, message)
-	case trouble != "":
-		return wait(trouble, message)
-	case slices.ContainsFunc(absent, Member.refuses):
-		return blocked(ReasonMemberCannotStart, message)
-	default:
-		return wait(reason, message)
-	}
-}
-
-// stuck reports whether a member has a trouble that does not end by itself.
-func (m Member) stuck() bool { return m.Trouble != nil && !m.Trouble.Passing }
 
 // recordIfFormed takes the quorum's own word: a cluster that these members were
 // authorized for and that gives a linearizable answer is formed.

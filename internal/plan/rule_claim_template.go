@@ -24,7 +24,7 @@ func claimTemplate(w *world) *Decision {
 // onOtherClass reports whether a claim is of another StorageClass than the spec
 // names: moving away is also the way out for volumes that fail to grow.
 func (w *world) onOtherClass() bool {
-	return w.StorageClass != "" && len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Class != w.StorageClass })) > 0
+	return w.StorageClass != "" && slices.ContainsFunc(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Class != w.StorageClass })
 }
 
 // claimTemplateProgress says why new volumes do not follow the spec.

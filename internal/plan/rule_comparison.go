@@ -105,7 +105,7 @@ func (w *world) comparesAfter(seconds float64) bool {
 func (w *world) compare(reason Reason, message string) *Decision {
 	voters, next, compacted := w.voters(), CompareKeys{}, int64(0)
 	for i, s := range voters {
-		if !s.runs() || lineOf(s.at.Agent.Binary) != lineOf(w.firstBinary(voters)) {
+		if !s.runs() || lineOf(s.at.Agent.Binary) != lineOf(firstBinary(voters)) {
 			return nil
 		}
 		e := s.at.Agent.Etcd

@@ -30,7 +30,7 @@ func confirmation(w *world) *Decision {
 // no minority of lost volumes then makes it look as if it had never been.
 func confirm(w *world) *Decision {
 	unconfirmed := keep(w.Members, func(m Member) bool { return w.holds(m) && !m.Agent.Volume.Authorization.Formed })
-	if len(unconfirmed) == 0 || !w.HasQuorum(w.Record.ClusterID) {
+	if len(unconfirmed) == 0 || !w.hasQuorum() {
 		return nil
 	}
 	unmarked := keep(w.Members, func(m Member) bool {
@@ -56,20 +56,12 @@ func (w *world) neverMarked(unmarked []Member) *Decision {
 	return blocked(ReasonQuorumLost, fmt.Sprintf("The cluster has formed, but the PVCs of %s are being deleted, so it does not begin to serve clients. Delete these pods: the status then says how to recover.", join(memberNames(deleted))))
 }
 
-// holds reports whether a member's volume holds data of the formed cluster.
-func (w *world) holds(m Member) bool {
-	if m.Agent == nil || m.Agent.Volume.Authorization == nil || m.hasForeignVolume() {
-		return false
-	}
-	return m.Agent.Volume.Authorization.ClusterID == w.Record.ClusterID && m.Agent.Volume.Contents == memberapi.ContentsData
-}
-
 // lateMembers are members of the bootstrap that have never started: their volume is the
 // granted one, holds nothing, and the cluster itself has never seen them. Such
 // a member has voted for nobody, so its empty disk contradicts nothing.
 func (w *world) lateMembers() []Member {
 	b := w.Record.Bootstrap
-	if b == nil || b.Discarding || !w.HasQuorum(w.Record.ClusterID) || !w.bootstrappedBy(b) {
+	if b == nil || b.Discarding || !w.hasQuorum() || !w.bootstrappedBy(b) {
 		return nil
 	}
 	return keep(authorizable(b, w.Members), func(m Member) bool {
@@ -101,7 +93,7 @@ func markVolumes(w *world) *Decision {
 // owner is missing. A mark of a member that is counted gives way to no other
 // one, and a member that was removed needs none.
 func (w *world) markable(m Member) bool {
-	if m.Claim == nil || m.Claim.Marked || m.Claim.Deleting || w.HasQuorum(w.Record.ClusterID) && !w.listed(m) {
+	if m.Claim == nil || m.Claim.Marked || m.Claim.Deleting || w.hasQuorum() && !w.listed(m) {
 		return false
 	}
 	if w.holds(m) {
@@ -115,5 +107,5 @@ func (w *world) markable(m Member) bool {
 // lives on its volume.
 func (w *world) listedAtOwnPod(m Member) bool {
 	entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
-	return w.HasQuorum(w.Record.ClusterID) && listed && entry.ID == m.Agent.Volume.Authorization.MemberID
+	return w.hasQuorum() && listed && entry.ID == m.Agent.Volume.Authorization.MemberID
 }

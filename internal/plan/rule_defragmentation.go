@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -20,7 +19,7 @@ type Defragmentation struct {
 }
 
 // defragmentation gives space back: one member at a time, the leader last, after
-// all else. A member answers nobody meanwhile, so it is relieved first, as one
+// all else. A member answers nobody meanwhile, so it is drained first, as one
 // that restarts.
 func defragmentation(w *world) *Decision {
 	if w.Defragmentation.Malformed != "" {
@@ -110,26 +109,3 @@ func (w *world) slowDefragment() *Decision {
 	}
 	return nil
 }
-
-// nextAway is the voter that is about to be taken away from clients for a while,
-// or for ever: to leave, to be defragmented because nobody can write, to restart,
-// or to be defragmented. That is the order of the rules.
-func (w *world) nextAway() etcd.MemberID {
-	if s, _, ok := w.nextToRemove(); ok {
-		return s.entry.ID
-	}
-	fragmented, _, defragments := w.nextDefragment()
-	if defragments && len(w.Full()) > 0 && len(w.notReady(fragmented)) == 0 {
-		return fragmented.entry.ID
-	}
-	if s, ok := w.nextRestart(); ok {
-		return s.entry.ID
-	}
-	if w.slowDefragment() != nil {
-		return 0 // none is, and clients may come back
-	}
-	return fragmented.entry.ID
-}
-
-// mebibytes writes a size for people.
-func mebibytes(n int64) string { return fmt.Sprintf("%d MiB", (n+1<<19)>>20) }

@@ -3,26 +3,21 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // outvotedLeader takes leadership from a member whose keys are others, once one comparison has found so:
 // what it sends to a new member would be wrong too. It is replaced when another one finds the
 // same (see loss).
 func outvotedLeader(w *world) *Decision {
-	lead := w.Leader()
-	for _, s := range w.voters() {
-		if outvoted, _ := w.outvoted(lead); s.entry.ID != lead || !outvoted || !w.inQuorum(s) {
-			continue
-		}
-		to, ok := w.successor(s)
-		if worse, _ := w.outvoted(to.entry.ID); !ok || worse {
-			return nil
-		}
-		return act(MoveLeader{s.at.Name, to.at.Name, s.entry.ID, to.entry.ID}, ReasonKeysDiffer,
-			fmt.Sprintf("%s is the leader, and its data differs from that of the other members. Moving leadership to %s.", s, to))
+	s, ok := w.leaderInQuorum()
+	if outvoted, _ := w.outvoted(s.entry.ID); !ok || !outvoted {
+		return nil
 	}
-	return nil
+	to, ok := w.successor(s)
+	if worse, _ := w.outvoted(to.entry.ID); !ok || worse {
+		return nil
+	}
+	return act(moveLeader(s, to), ReasonKeysDiffer, fmt.Sprintf("%s is the leader, and its data differs from that of the other members. Moving leadership to %s.", s, to))
 }
 
 // differentKeys says whose keys are others, and what comes of it.
@@ -68,10 +63,4 @@ func (w *world) undecidedKeys() *Decision {
 		return nil
 	}
 	return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing. Compare what each member serves (etcdctl get --consistency=s). Then restore a backup from before, or declare the wrong members lost: annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>.", c.Revision, len(c.members)))
-}
-
-func listedNames(entries []listedMember) string {
-	parts := collect(entries, listedMember.String)
-	slices.Sort(parts)
-	return strings.Join(parts, " and ")
 }

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -69,5 +68,5 @@ func (m Member) waitsOnNewVolume() bool {
 
 // keptOffBySpread reports whether the scheduler keeps a member that may have data off a node because another member runs there.
 func (m Member) keptOffBySpread() bool {
-	return m.Claim != nil && (m.Claim.Member != 0 || m.Claim.Inherited) && m.Trouble != nil && m.Trouble.Reason == ReasonUnschedulable && strings.Contains(m.Trouble.Message, "topology spread")
+	return m.Claim != nil && (m.Claim.Member != 0 || m.Claim.Inherited) && m.Trouble.unschedulable("topology spread")
 }

@@ -60,7 +60,7 @@ func existingData(w *world) *Decision {
 		}
 	}
 	if len(foreign) > 0 {
-		return blocked(ReasonVolumeMismatch, disagreement(w.formed(), want, found[0], foreign))
+		return blocked(ReasonVolumeMismatch, w.disagreement(want, found[0], foreign))
 	}
 	if w.formed() {
 		return nil
@@ -73,10 +73,6 @@ func (w *world) anyVolumeFormed() bool {
 	return slices.ContainsFunc(w.Members, Member.holdsFormedCluster)
 }
 
-func (m Member) holdsFormedCluster() bool {
-	return m.Agent != nil && m.Agent.Volume.Authorization != nil && m.Agent.Volume.Authorization.Formed
-}
-
 // notReportedYet are members that may yet say what their volume holds, of which only an annotation speaks
 // so far. One whose volume is lost, or that cannot start, is not waited for.
 func (w *world) notReportedYet() []Member {
@@ -86,14 +82,14 @@ func (w *world) notReportedYet() []Member {
 	})
 }
 
-func disagreement(recorded bool, want etcd.ClusterID, first formedEvidence, foreign []formedEvidence) string {
-	source := first.where
+func (w *world) disagreement(want etcd.ClusterID, first formedEvidence, foreign []formedEvidence) string {
+	source, recorded := first.where, w.formed()
 	if recorded {
 		source = "the EtcdCluster's status"
 	}
 	parts := collect(foreign, func(s formedEvidence) string { return fmt.Sprintf("%s belongs to cluster %s", s.where, s.cluster) })
 	if recorded && len(foreign) > 1 {
-		return fmt.Sprintf("According to %s this is cluster %s, but %s. Quorate changes nothing. Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. Correct the annotation etcd.quorate.dev/formed on all PVCs, then have the status written anew from them, which changes no data: kubectl patch etcd NAME --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'", source, want, strings.Join(parts, " and "))
+		return fmt.Sprintf("According to %s this is cluster %s, but %s. Quorate changes nothing. Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. Correct the annotation etcd.quorate.dev/formed on all PVCs, then have the status written anew from them, which changes no data: kubectl patch etcd %s --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'", source, want, strings.Join(parts, " and "), w.Members[0].cluster())
 	}
 	advice := ""
 	if !recorded {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -103,18 +102,4 @@ func noSpace(w *world) *Decision {
 		next = "Set spec.maintenance.compactOnNoSpace to true, which deletes old versions of keys and keeps the present ones. Or delete keys and compact yourself. Or raise spec.etcd.quotaBackend (and spec.storage.size if needed)."
 	}
 	return blocked(ReasonNoSpace, fmt.Sprintf("etcd refuses writes: the database of %s has reached its quota. %s. %s Quorate then defragments the members, and etcd accepts writes again.", w.names(raised), strings.Join(sizes, "; "), next))
-}
-
-// names are members by name where they have one.
-func (w *world) names(of []etcd.MemberID) string {
-	names := make([]string, len(of))
-	for i, id := range of {
-		names[i] = id.String()
-		for _, s := range w.listedMembers() {
-			if s.entry.ID == id && s.at != nil {
-				names[i] = string(s.at.Name)
-			}
-		}
-	}
-	return strings.Join(names, ", ")
 }

@@ -29,7 +29,7 @@ func hibernation(w *world) *Decision {
 	}
 	message := "All pods are stopped. Volumes and certificates are kept. Set spec.hibernated to false to wake the cluster."
 	switch rec := w.Record.Restore; {
-	case w.Remembers() && !w.Ephemeral && !slices.ContainsFunc(w.Members, func(m Member) bool { return m.Claim != nil }):
+	case w.Remembers() && !w.Ephemeral && !slices.ContainsFunc(w.Members, hasClaim):
 		message = "All pods are stopped, and all PVCs were deleted: the cluster has no data. If you still have the volumes, bind them to the PVCs again. If not, set spec.hibernated to false and restore a backup (docs/restore.md)."
 	case w.Remembers():
 	case rec.active():
@@ -49,11 +49,6 @@ func (w *world) hibernatesLater() bool {
 // KeepsDeletedClaims reports whether some member's data would be lost if all pods stopped.
 func (w *Observation) KeepsDeletedClaims() bool {
 	return slices.ContainsFunc(w.Members, Member.keepsDeletedClaim)
-}
-
-// keepsDeletedClaim reports whether a member's claim is gone as soon as its pod is.
-func (m Member) keepsDeletedClaim() bool {
-	return m.Pod == PodRunning && m.Claim != nil && m.Claim.Deleting && m.Claim.Member != 0
 }
 
 // podsToWake is how many pods wake: one for each claim that may hold a member.

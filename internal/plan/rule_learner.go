@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
@@ -61,27 +60,4 @@ func (w *world) joinReason(ordinal int) Reason {
 		return ReasonReplacing
 	}
 	return ReasonScalingOut
-}
-
-// replaceAdvice tells how a person can declare members lost that do not answer. It names none that
-// the others need for their quorum: where several are merely slow, following all of it would lose that.
-func (w *world) replaceAdvice(entries []listedMember) string {
-	var ids []string
-	then := ""
-	for _, s := range entries {
-		switch {
-		case s.at == nil, !w.canBeRemoved(s):
-			continue
-		case s.at.hasForeignVolume():
-			then = " Its present volume belongs to another pod: give that back first."
-		case s.at.diskHangs(), s.at.refuses() && (s.at.Agent.Reason == memberapi.ReasonVolumeUnusable || s.at.Agent.Reason == memberapi.ReasonForeignData):
-		case s.at.Agent != nil || s.at.Pod != PodRunning && s.at.Trouble == nil:
-			continue
-		}
-		ids = append(ids, fmt.Sprintf("etcd.quorate.dev/replace=%s for %s", s.entry.ID, s.at.Name))
-	}
-	if len(ids) == 0 {
-		return ""
-	}
-	return " Only if a member's data will never come back, have it replaced: annotate the EtcdCluster with " + strings.Join(ids, " or ") + "." + then
 }

@@ -69,7 +69,11 @@ func (w *world) transferLeadership(s listedMember, reason Reason, hasTo string) 
 	if !ok {
 		return wait(reason, fmt.Sprintf("%s is the leader and %s, but no other voter has caught up.%s", s, hasTo, w.waitingFor(w.notReady(s))))
 	}
-	return act(MoveLeader{s.at.Name, to.at.Name, s.entry.ID, to.entry.ID}, reason, fmt.Sprintf("%s is the leader and %s. Moving leadership to %s.", s, hasTo, to))
+	return act(moveLeader(s, to), reason, fmt.Sprintf("%s is the leader and %s. Moving leadership to %s.", s, hasTo, to))
+}
+
+func moveLeader(from, to listedMember) MoveLeader {
+	return MoveLeader{from.at.Name, to.at.Name, from.entry.ID, to.entry.ID}
 }
 
 // successor is the voter in the quorum that leadership moves to: caught up, one that
@@ -78,10 +82,7 @@ func (w *world) transferLeadership(s listedMember, reason Reason, hasTo string) 
 func (w *world) successor(from listedMember) (listedMember, bool) {
 	var best listedMember
 	least, found := 0, false
-	for _, s := range w.inQuorumWithout(from.entry.ID) {
-		if !w.caughtUp(s) {
-			continue
-		}
+	for _, s := range w.healthyWithout(from.entry.ID) {
 		cost := 0
 		if outvoted, _ := w.outvoted(s.entry.ID); outvoted {
 			cost += 8
@@ -122,12 +123,4 @@ func (w *world) cannotRemove(s listedMember, reason Reason, why string) *Decisio
 		return blocked(ReasonMemberLost, message)
 	}
 	return awaitListed(others, reason, message)
-}
-
-// awaitListed waits for members of the list. One that is no pod is a person's matter.
-func awaitListed(entries []listedMember, reason Reason, message string) *Decision {
-	if slices.ContainsFunc(entries, func(s listedMember) bool { return s.at == nil }) {
-		return blocked(reason, message)
-	}
-	return await(collect(entries, func(s listedMember) Member { return *s.at }), reason, message)
 }

@@ -52,27 +52,3 @@ func (w *world) tooManyAlarms() *Decision {
 	}
 	return blocked(ReasonMemberLost, fmt.Sprintf("CORRUPT alarms name %d of %d voters (%s), so etcd serves no client. Too few others are left to replace them. Set spec.paused to true, so that no member is replaced meanwhile. Run `etcdctl alarm disarm`, then compare the members: `etcdctl endpoint hashkv --cluster --rev=<a recent revision>`. If they differ, annotate the EtcdCluster with etcd.quorate.dev/replace=<ID of the wrong member>, or apply an EtcdRestore (docs/restore.md). Then set spec.paused to false.", len(named), len(voters), strings.Join(collect(named, listedMember.String), ", ")))
 }
-
-// foreignTo is the ID that a claim names and that the list counts elsewhere.
-func (w *world) foreignTo(m Member) (etcd.MemberID, bool) {
-	for _, id := range []etcd.MemberID{claimMember(m), authorizedMember(m)} {
-		if _, counted := w.Etcd.Members.ByID(id); id != 0 && counted {
-			return id, true
-		}
-	}
-	return 0, false
-}
-
-func claimMember(m Member) etcd.MemberID {
-	if m.Claim == nil {
-		return 0
-	}
-	return m.Claim.Member
-}
-
-func authorizedMember(m Member) etcd.MemberID {
-	if m.Agent == nil || m.Agent.Volume.Authorization == nil {
-		return 0
-	}
-	return m.Agent.Volume.Authorization.MemberID
-}

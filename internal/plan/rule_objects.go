@@ -4,14 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-
-	"github.com/quorate/quorate/internal/etcd"
 )
-
-func unsupportedVersion(version string) string {
-	return fmt.Sprintf("This release of Quorate does not support spec.version %q. Set it to a release of %s, such as 3.7.3.",
-		version, strings.Join(etcd.SupportedLines(), ", "))
-}
 
 // objectsThatAre names those in one state.
 func (w *world) objectsThatAre(state ObjectState) []string {
@@ -90,29 +83,4 @@ func surplus(w *world) *Decision {
 		return nil
 	}
 	return act(DeleteObjects{targets}, ReasonRepairing, fmt.Sprintf("Deleting %s, which is no longer needed.", strings.Join(targets, ", ")))
-}
-
-// runsNoVoter reports whether no etcd that anybody could count on runs in the pod: it
-// never ran, its agent refuses to start one, it crashes or, while no cluster was
-// ever formed, nothing was authorized yet. A volume that ends with its pod is no
-// reason to hurry.
-func (w *world) runsNoVoter(m Member) bool {
-	switch {
-	case m.Pod == PodPending:
-		return true
-	case m.Pod != PodRunning:
-		return false
-	case w.Remembers():
-		return (m.refuses() || m.crashes() || m.seemsEmptied()) && m.Claim != nil && !m.Claim.Deleting
-	case m.Agent == nil:
-		return w.Record.Bootstrap == nil || m.crashes()
-	default:
-		return m.refuses() || w.Record.Bootstrap == nil && m.Agent.Volume.Authorization == nil
-	}
-}
-
-// crashes reports whether Kubernetes says that the pod's process ends again and
-// again.
-func (m Member) crashes() bool {
-	return m.Agent == nil && m.Trouble != nil && m.Trouble.Reason == ReasonPodCrashLooping
 }

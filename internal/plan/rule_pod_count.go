@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // wantedPods is how many pods there shall be: those of the target, and those
@@ -69,31 +68,4 @@ func (w *world) between(a, b int) []etcd.MemberName {
 		names = append(names, w.Members[i].Name)
 	}
 	return names
-}
-
-// misplaced says what to do about the claim of a pod that names a member which the list counts at another
-// one: that one's data may be there.
-func (w *world) misplaced(m Member) *Decision {
-	id, counted := w.foreignTo(m)
-	if m.Claim == nil || !counted || w.listed(m) || m.Claim.Foreign || m.hasForeignVolume() {
-		return nil // of a copy that its agent knows, addMember tells
-	}
-	for _, s := range w.listedMembers() {
-		if s.entry.ID == id && s.at != nil && w.holds(*s.at) && s.at.Agent.Volume.Authorization.MemberID == id {
-			return blocked(ReasonVolumeMismatch, fmt.Sprintf("PVC %q has the annotations of the member with ID %s, which runs on PVC %q. Either its volume is a copy of that one, or somebody copied the annotations. Delete it if nobody needs it.", m.Claim.Name, id, s.at.Claim.Name))
-		}
-	}
-	return blocked(ReasonVolumeMismatch, fmt.Sprintf("The volume of %s holds the data of the member with ID %s, which etcd lists at another pod. Quorate changes nothing. Give that pod its PVC back.", m.Name, id))
-}
-
-// used reports whether a claim within the size may hold an old disk, or is not
-// one that a member may begin on.
-func (w *world) used(m Member) bool {
-	if m.Claim.Deleting || m.Claim.Formed != 0 || m.Claim.Member != 0 || w.wrongClass(m) {
-		return true
-	}
-	if m.Agent == nil {
-		return m.Loss != "" // bound where no pod can ever be
-	}
-	return m.Agent.Volume.Authorization != nil || m.dataGone() || m.Agent.State == memberapi.StateRemoved
 }

@@ -13,12 +13,11 @@ import (
 // Nothing is restarted, removed or wiped: without a quorum every act destroys
 // evidence.
 func quorumLoss(w *world) *Decision {
-	id := w.Record.ClusterID
-	if w.HasQuorum(id) {
+	if w.hasQuorum() {
 		return nil
 	}
 	if w.Etcd.Reached {
-		return blocked(ReasonVolumeMismatch, fmt.Sprintf("The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. Replace the PVCs of the other cluster by those of this one.", w.Etcd.ClusterID, id))
+		return blocked(ReasonVolumeMismatch, fmt.Sprintf("The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. Replace the PVCs of the other cluster by those of this one.", w.Etcd.ClusterID, w.Record.ClusterID))
 	}
 	if d := refusesOperator(w); d != nil {
 		return d
@@ -60,17 +59,6 @@ func refusesOperator(w *world) *Decision {
 		return nil
 	}
 	return blocked(ReasonUnauthorized, fmt.Sprintf("etcd refuses the operator (%s): etcd's own authentication is enabled and has no user for it. Clients may still be served, but Quorate cannot manage the cluster. With TLS, the operator is the user root: create that user, with the role root. Without TLS (spec.tls.disabled) it has no name: turn authentication off with etcdctl --user root auth disable.", strings.TrimSuffix(w.Etcd.Error, ".")))
-}
-
-// present are the members that have a pod or are to have one.
-func (w *world) present() []Member {
-	var present []Member
-	for i, m := range w.Members {
-		if i < w.Pods || m.Pod != PodAbsent {
-			present = append(present, m)
-		}
-	}
-	return present
 }
 
 // vanished are members that the others list, and of which nothing is left: their claims were deleted

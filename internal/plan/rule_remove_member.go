@@ -2,8 +2,6 @@ package plan
 
 import (
 	"fmt"
-
-	"github.com/quorate/quorate/internal/etcd"
 )
 
 // target is how many members the cluster shall have by pods: one more than the
@@ -18,12 +16,8 @@ func (w *world) target() int {
 // surges reports whether one member more is needed meanwhile: to move members
 // to another StorageClass, or to replace the only one.
 func (w *world) surges() bool {
-	for i := range min(w.Replicas, len(w.Members)) {
-		m := w.Members[i]
-		if w.wrongClass(m) {
-			return true
-		}
-		if w.Replicas == 1 && w.listed(m) && w.mustBeReplaced(m) != "" {
+	for _, m := range w.lowest(w.Replicas) {
+		if w.wrongClass(m) || w.Replicas == 1 && w.mustBeReplaced(m) != "" {
 			return true
 		}
 	}
@@ -54,10 +48,6 @@ func (w *world) mustBeReplaced(m Member) string {
 		return ""
 	}
 }
-
-// claimLeaves reports whether a member that runs has a volume that ends with
-// its pod.
-func claimLeaves(m Member) bool { return m.Agent != nil && (m.Claim == nil || m.Claim.Deleting) }
 
 // whyRemove says why a voter is to leave; empty when it stays.
 func (w *world) whyRemove(s listedMember) string {
@@ -130,33 +120,8 @@ func (w *world) nextToRemove() (listedMember, Reason, bool) {
 }
 
 func (w *world) firstRemovable(candidates []listedMember) listedMember {
-	for _, s := range candidates {
-		if w.canBeRemoved(s) {
-			return s
-		}
+	if s, found := first(candidates, w.canBeRemoved); found {
+		return s
 	}
 	return candidates[0]
-}
-
-// rejoinService puts voters back into the client Service that are not the next to
-// leave, to restart or to be defragmented: at any time no more than one is out of
-// it.
-func (w *world) rejoinService(next etcd.MemberID) *Decision {
-	var back []Member
-	for _, s := range w.voters() {
-		if s.at != nil && s.entry.ID != next && s.at.Clients != ClientsWelcome && s.at.Pod == PodRunning && s.at.answers() {
-			back = append(back, *s.at)
-		}
-	}
-	if len(back) == 0 {
-		return nil
-	}
-	names := memberNames(back)
-	return act(JoinService{names}, ReasonRepairing, fmt.Sprintf("Sending clients to %s again.", join(names)))
-}
-
-// answers reports whether a member may answer clients: not while it copies its
-// database, and of one that is silent nobody knows whether it does.
-func (m *Member) answers() bool {
-	return m.Agent != nil && (m.Agent.Etcd == nil || !m.Agent.Etcd.Defragmenting)
 }

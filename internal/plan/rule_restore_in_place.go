@@ -106,7 +106,7 @@ func (w *world) oldDataAtRisk() *Decision {
 	}
 	message := fmt.Sprintf("The PVCs of %s are being deleted. Their data would be lost when the pods stop, and the restore could not be rolled back.", join(memberNames(held)))
 	const giveUp = "To give that data up, delete these pods: the restore then begins."
-	if w.HasQuorum(w.Record.ClusterID) {
+	if w.hasQuorum() {
 		return wait(ReasonReplacing, message+" Waiting until the members have moved to new volumes. "+giveUp)
 	}
 	return blocked(ReasonQuorumLost, message+" To save it first, make an EtcdBackup with spec.withoutQuorum. "+giveUp)
@@ -165,7 +165,7 @@ func stopForRestore(w *world, rec *Restoration) *Decision {
 		return d
 	}
 	if d := w.oldDataAtRisk(); d != nil && w.Pods > 0 {
-		if w.HasQuorum(w.Record.ClusterID) {
+		if w.hasQuorum() {
 			return nil // the rules below move the members to new volumes
 		}
 		return d
@@ -194,14 +194,6 @@ func awaitPodsGone(w *world, rec *Restoration) *Decision {
 		return d
 	}
 	return awaitStop(running, ReasonStopping, fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop.", rec.Name, join(memberNames(running))))
-}
-
-// awaitStop waits for pods to end, or says what keeps them.
-func awaitStop(running []Member, reason Reason, message string) *Decision {
-	if lost := keep(running, func(m Member) bool { return m.Trouble != nil }); len(lost) > 0 {
-		return blocked(lost[0].Trouble.Reason, message+fmt.Sprintf(" %s.", whys(lost)))
-	}
-	return wait(reason, message)
 }
 
 // restoreDeleted reports whether the EtcdRestore that was begun with is gone.
@@ -235,7 +227,7 @@ func completeRestore(w *world, rec *Restoration) *Decision {
 	if w.restoreDeleted(rec) {
 		return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q was deleted after the cluster had formed again. The restored data stays.", rec.Name))
 	}
-	if !w.HasQuorum(w.Record.ClusterID) || !w.allServe() {
+	if !w.hasQuorum() || !w.allServe() {
 		return nil
 	}
 	return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q is complete: all %d members serve the restored data.", rec.Name, len(w.voters())))
@@ -250,7 +242,7 @@ func (w *world) allServe() bool {
 // formerVolumes deletes claims of other epochs whose time has passed. A missing annotation proves nothing:
 // a restore that is rolled back says so on its own claims.
 func formerVolumes(w *world) *Decision {
-	if !w.formed() || w.Record.Restore.active() || !w.HasQuorum(w.Record.ClusterID) {
+	if !w.formed() || w.Record.Restore.active() || !w.hasQuorum() {
 		return nil
 	}
 	past := keep(w.Former, func(v Volume) bool { return v.Due && !v.Deleting })
@@ -269,8 +261,4 @@ func (w *world) unusedClaims() string {
 		return ""
 	}
 	return fmt.Sprintf(" Not in use, and kept without a time limit: PVC %s. Delete what nobody needs.", Quoted(left))
-}
-
-func claims(volumes []Volume) []string {
-	return collect(volumes, func(v Volume) string { return v.Claim })
 }

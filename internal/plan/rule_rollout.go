@@ -23,7 +23,7 @@ func templateUpdate(w *world) *Decision {
 		return nil // see unvalidated
 	}
 	if !w.mayUpdateTemplate() || w.unapproved() != nil {
-		return nil // see step, and rollout
+		return nil // see upgradeStep, and rollout
 	}
 	return act(UpdateTemplate{w.Template.Wanted}, ReasonRollingOut,
 		fmt.Sprintf("The spec has changed: %s. Restarting the members one by one.", w.Template.Changes))
@@ -153,34 +153,6 @@ func (w *world) nextStale() (listedMember, bool) {
 	return w.firstInTurn(func(s listedMember) bool { return s.at == nil || s.at.Stale == "" || w.whyRemove(s) != "" })
 }
 
-// firstInTurn is the voter whose turn comes first, but for those that are spared.
-func (w *world) firstInTurn(spared func(listedMember) bool) (next listedMember, found bool) {
-	if len(w.voters()) == 2 && w.keysDiffer() {
-		return next, false // neither may leave, and without either there is no quorum
-	}
-	least := 0
-	for _, s := range slices.DeleteFunc(w.voters(), spared) {
-		if turn := w.turn(s); !found || turn <= least { // of equals the highest ordinal
-			next, least, found = s, turn, true
-		}
-	}
-	return next, found
-}
-
-// turn orders restarts and defragmentations.
-func (w *world) turn(s listedMember) int {
-	switch {
-	case !w.inQuorum(s):
-		return 0
-	case w.Leader() == s.entry.ID:
-		return 3
-	case s.at.Clients == ClientsWelcome:
-		return 2
-	default:
-		return 1
-	}
-}
-
 // restart takes the next step towards the restart of a voter. Nothing of it
 // begins before all others serve and have caught up.
 func (w *world) restart(s listedMember) *Decision {
@@ -219,22 +191,4 @@ func (w *world) approval(s listedMember) string {
 		approval += "-" + w.Certificates.Trust
 	}
 	return approval
-}
-
-// notReady are the voters other than one without which no other may be taken away,
-// even for a moment.
-func (w *world) notReady(but listedMember) []listedMember {
-	return slices.DeleteFunc(w.voters(), func(s listedMember) bool {
-		return s.entry.ID == but.entry.ID || w.inQuorum(s) && s.at.Ready && w.caughtUp(s)
-	})
-}
-
-// whyNotReady says of each what it lacks.
-func (w *world) whyNotReady(entries []listedMember) string {
-	return strings.Join(collect(entries, func(s listedMember) string {
-		if w.inQuorum(s) && !w.caughtUp(s) {
-			return fmt.Sprintf("%s: it is catching up with the leader", s.at.Name)
-		}
-		return w.whyOutOfQuorum([]listedMember{s})
-	}), "; ")
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // staleClaims deletes claims that no member lives on: of members that were
@@ -62,12 +63,7 @@ func (w *world) countedElsewhere(m Member) bool {
 
 // deletedForeignClaim finds a member to come whose pod holds another's volume, and whose claim a person now deletes.
 func (w *world) deletedForeignClaim() (Member, bool) {
-	for _, m := range w.Members {
-		if m.Claim != nil && (m.hasForeignVolume() || m.Claim.Foreign) && m.Claim.Deleting && !w.listed(m) {
-			return m, true
-		}
-	}
-	return Member{}, false
+	return first(w.Members, func(m Member) bool { return m.onForeignClaim() && m.Claim.Deleting && !w.listed(m) })
 }
 
 // staleClaimProgress tells which claims should not be there: that wait to be deleted, or for a person.
@@ -94,4 +90,41 @@ func (w *world) undeletedClaim() *Decision {
 		}
 	}
 	return nil
+}
+
+// misplaced says what to do about the claim of a pod that names a member which the list counts at another
+// one: that one's data may be there.
+func (w *world) misplaced(m Member) *Decision {
+	id, counted := w.foreignTo(m)
+	if m.Claim == nil || !counted || w.listed(m) || m.onForeignClaim() {
+		return nil // of a copy that its agent knows, addMember tells
+	}
+	for _, s := range w.listedMembers() {
+		if s.entry.ID == id && s.at != nil && w.holds(*s.at) && s.at.Agent.Volume.Authorization.MemberID == id {
+			return blocked(ReasonVolumeMismatch, fmt.Sprintf("PVC %q has the annotations of the member with ID %s, which runs on PVC %q. Either its volume is a copy of that one, or somebody copied the annotations. Delete it if nobody needs it.", m.Claim.Name, id, s.at.Claim.Name))
+		}
+	}
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("The volume of %s holds the data of the member with ID %s, which etcd lists at another pod. Quorate changes nothing. Give that pod its PVC back.", m.Name, id))
+}
+
+// used reports whether a claim within the size may hold an old disk, or is not
+// one that a member may begin on.
+func (w *world) used(m Member) bool {
+	if m.Claim.Deleting || m.Claim.Formed != 0 || m.Claim.Member != 0 || w.wrongClass(m) {
+		return true
+	}
+	if m.Agent == nil {
+		return m.Loss != "" // bound where no pod can ever be
+	}
+	return m.Agent.Volume.Authorization != nil || m.dataGone() || m.Agent.State == memberapi.StateRemoved
+}
+
+// foreignTo is the ID that a claim names and that the list counts elsewhere.
+func (w *world) foreignTo(m Member) (etcd.MemberID, bool) {
+	for _, id := range []etcd.MemberID{claimMember(m), authorizedMember(m)} {
+		if _, counted := w.Etcd.Members.ByID(id); id != 0 && counted {
+			return id, true
+		}
+	}
+	return 0, false
 }

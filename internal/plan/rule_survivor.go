@@ -13,7 +13,7 @@ import (
 // word; nobody survives before those that are lost are out of reach. Then the
 // ordinary rules take the cluster of one back to its size.
 func survivor(w *world) *Decision {
-	if !w.formed() || w.Etcd.Reached && !w.HasQuorum(w.Record.ClusterID) {
+	if !w.formed() || w.Etcd.Reached && !w.hasQuorum() {
 		return nil
 	}
 	rec, r := w.Record.Restore, w.Request
@@ -24,7 +24,7 @@ func survivor(w *world) *Decision {
 		return nil
 	case len(w.halted("")) > 0:
 		return w.resumeEtcd(w.halted(""), "No recovery from a survivor is under way")
-	case w.HasQuorum(w.Record.ClusterID):
+	case w.hasQuorum():
 		return nil
 	case r != nil && r.Survivor && !w.restoreDone(r):
 		return w.beginRecovery(r)
@@ -84,7 +84,7 @@ func (w *world) requestRecovery() *Decision {
 
 // continueRecovery carries a restore on from wherever it is.
 func (w *world) continueRecovery(rec *Restoration) *Decision {
-	if w.HasQuorum(w.Record.ClusterID) {
+	if w.hasQuorum() {
 		return w.completeRecovery(rec)
 	}
 	var acknowledged []etcd.MemberID
@@ -231,13 +231,7 @@ func (w *world) fenceLostMembers(rec *Restoration, f survey, best Member) *Decis
 		}
 	}
 	if len(leaving) > 0 {
-		message := fmt.Sprintf("The recovery from %s begins once the pods of %s have stopped.", best.Name, lostNames(leaving))
-		for _, one := range leaving {
-			if one.Trouble != nil {
-				return blocked(one.Trouble.Reason, message+fmt.Sprintf(" %s.", one.Why()))
-			}
-		}
-		return wait(ReasonRecovering, message)
+		return awaitStop(collect(leaving, lostMember.member), ReasonRecovering, fmt.Sprintf("The recovery from %s begins once the pods of %s have stopped.", best.Name, lostNames(leaving)))
 	}
 	if len(f.new) > 0 {
 		return wait(ReasonRecovering, fmt.Sprintf("The recovery from %s begins once the new pods of %s report that their volumes are empty.", best.Name, lostNames(f.new)))

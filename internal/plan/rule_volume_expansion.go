@@ -2,12 +2,13 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
 // growing reports whether a volume was asked to grow and has not done so yet.
 func (w *world) growing() bool {
-	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && !m.Claim.Deleting && m.Claim.Growing != "" })) > 0
+	return slices.ContainsFunc(w.Members, func(m Member) bool { return m.Claim != nil && !m.Claim.Deleting && m.Claim.Growing != "" })
 }
 
 // volumeExpansion asks for larger volumes where the StorageClass allows it. It disturbs
@@ -54,17 +55,4 @@ func volumeExpansionProgress(w *world) *Decision {
 		return wait(ReasonExpandingVolumes, "Waiting for volumes to expand: "+strings.Join(growing, "; ")+".")
 	}
 	return nil
-}
-
-// bytes writes a size as a spec would, where it is a whole number of Mi or Gi.
-func bytes(n int64) string {
-	for _, unit := range []struct {
-		name string
-		size int64
-	}{{"Gi", 1 << 30}, {"Mi", 1 << 20}} {
-		if n%unit.size == 0 {
-			return fmt.Sprintf("%d%s", n/unit.size, unit.name)
-		}
-	}
-	return fmt.Sprintf("%d bytes", n)
 }

@@ -86,3 +86,9 @@ func Next(desired Desired, observation Observation) Decision {
 	}
 	return w.remark(steady(w))
 }
+
+// world is what every rule looks at.
+type world struct {
+	Desired
+	Observation
+}

@@ -61,8 +61,6 @@ func (w *world) latestUnread() bool {
 	return !w.formed() && w.readsFirst() && (slices.ContainsFunc(silent(w.initialMembers()), hasClaim) || unreadClaims(w) != nil)
 }
 
-func hasClaim(m Member) bool { return m.Claim != nil }
-
 // unlabelled starts no pod while PVCs that Quorate would not see may have later data.
 func unlabelled(u Unlabelled) *Decision {
 	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. Delete those whose data is not needed. To start on the latest of them: kubectl label --overwrite pvc %s %s",

@@ -33,10 +33,6 @@ func (w *world) unrecoverable(f survey, restore string) *Decision {
 	}
 }
 
-// isLearner reports whether a learner believes in a leader, as it does for ever: it
-// tells nobody's list, and is nobody's quorum.
-func (m Member) isLearner() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.IsLearner }
-
 // listsNobody reports whether a member has yet to say who is in its cluster.
 func (m Member) listsNobody() bool { return len(m.Agent.Listed) == 0 && !m.isLearner() }
 
@@ -50,10 +46,6 @@ func (w *world) quorumPossible(f survey) *Decision {
 		return wait(ReasonQuorumLost, fmt.Sprintf("%s have their data and are a quorum. They elect a leader as soon as they reach each other. If they do not, check what is between them: NetworkPolicies, DNS, certificates.", join(memberNames(there))))
 	}
 	return nil
-}
-
-func describeUnknown(m etcd.Member) string {
-	return fmt.Sprintf("member ID %s at %s: it is no pod of this cluster", m.ID, strings.Join(m.PeerURLs, ", "))
 }
 
 // notKnownLost says of whom it is not known that they are lost, and how a person says so.
@@ -85,11 +77,6 @@ func (w *world) awaitSilent(f survey, message string) *Decision {
 func (w *world) getsNoPod(m Member) bool {
 	ordinal := slices.IndexFunc(w.Members, func(other Member) bool { return other.Name == m.Name })
 	return ordinal >= w.Pods && m.Claim != nil && !m.Claim.Deleting
-}
-
-// cluster is the name of a member's EtcdCluster, and of its StatefulSet.
-func (m Member) cluster() string {
-	return strings.TrimSuffix(strings.TrimRight(string(m.Name), "0123456789"), "-")
 }
 
 // describeSilent lists the members that do not answer, each with the cause and its IDs.

@@ -8,7 +8,7 @@ import (
 
 // survivorStatus is how far a restore from a survivor is that has not begun.
 func (w *world) survivorStatus(d Decision) Standing {
-	if w.HasQuorum(w.Record.ClusterID) {
+	if w.hasQuorum() {
 		return Standing{Blocked: true, Reason: ReasonQuorumAvailable, Message: "The cluster has a quorum, so no recovery is needed, and nothing was changed. Delete the EtcdRestore: if it stays, it recovers the cluster unasked as soon as quorum is lost."}
 	}
 	return Standing{Blocked: d.Outcome == OutcomeBlocked, Reason: d.Reason, Message: d.Message}
@@ -16,7 +16,7 @@ func (w *world) survivorStatus(d Decision) Standing {
 
 // survivorDryRun says who would survive, and what may be lost.
 func (w *world) survivorDryRun(r *Request) Standing {
-	if !w.formed() || w.HasQuorum(w.Record.ClusterID) {
+	if !w.formed() || w.hasQuorum() {
 		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
 	f := w.surveyMembers(r.Lost)

@@ -7,26 +7,6 @@ import (
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
-// world is what every rule looks at.
-type world struct {
-	Desired
-	Observation
-}
-
-// size is how many members the world is about: those of the bootstrap while it is
-// under way, otherwise those of the spec.
-func (w *world) size() int {
-	if !w.formed() && w.Record.Bootstrap != nil {
-		return len(w.Record.Bootstrap.Members)
-	}
-	return w.Replicas
-}
-
-// reports returns the members whose agents answered and whose report passes.
-func (w *world) reports(pass func(Member, memberapi.Report) bool) []Member {
-	return keep(w.Members, func(m Member) bool { return m.Agent != nil && pass(m, *m.Agent) })
-}
-
 // Why says in one clause what is known of a member that is not as it should
 // be, the nearest cause first.
 func (m Member) Why() string {
@@ -56,11 +36,6 @@ func (m Member) Why() string {
 	return fmt.Sprintf("%s: %s", m.Name, m.stateClause())
 }
 
-// diskHangs reports whether the member's disk does not answer.
-func (m Member) diskHangs() bool {
-	return m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.Stalled
-}
-
 // onClaim names the PVC of a member's volume, if there is one.
 func (m Member) onClaim() string {
 	if m.Claim == nil {
@@ -88,19 +63,4 @@ func (m Member) stateClause() string {
 	default:
 		return fmt.Sprintf("it is %s (%s)", m.Agent.State, m.Agent.Reason)
 	}
-}
-
-// reasonOf returns the first trouble's reason; empty where there is none.
-func reasonOf(ms []Member) Reason {
-	for _, m := range ms {
-		if m.Trouble != nil {
-			return m.Trouble.Reason
-		}
-	}
-	return ""
-}
-
-// withPods are the members that have a pod, in whatever state.
-func (w *world) withPods() []Member {
-	return keep(w.Members, func(m Member) bool { return m.Pod != PodAbsent })
 }

@@ -12,7 +12,7 @@ import (
 
 // Outvoted are the voters whose keys differed from those of a majority, and that no later comparison has cleared.
 func (w *Observation) Outvoted() (named []etcd.MemberID) {
-	if !w.HasQuorum(w.Record.ClusterID) {
+	if !w.hasQuorum() {
 		return w.Record.Outvoted
 	}
 	now := &world{Observation: *w}

@@ -81,11 +81,12 @@ func copySnapshot(w *world, candidates []Member) *Decision {
 		return wait(ReasonRestoring, "The backup to restore is not known yet.")
 	}
 	staged := withoutSnapshot(candidates, src.SHA256) == ""
+	copying := wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, copyProgress(candidates)))
 	switch {
 	case src.Sending == SendingDone && staged:
 		return incompatibleBackup(w, src)
 	case src.Sending == SendingDone && slices.ContainsFunc(candidates, receivesSnapshot):
-		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, copyProgress(candidates)))
+		return copying
 	case src.Sending == SendingDone:
 		return act(DeleteSendJob{}, ReasonRestoring, fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", withoutSnapshot(candidates, src.SHA256)))
 	case src.Sending == SendingFailed:
@@ -95,7 +96,7 @@ func copySnapshot(w *world, candidates []Member) *Decision {
 	case src.Sending == SendingRuns && src.Failure != "":
 		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
 	case src.Sending == SendingRuns:
-		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, copyProgress(candidates)))
+		return copying
 	case src.Missing != nil && src.Missing.Passing:
 		return wait(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())
 	case src.Missing != nil:

@@ -105,13 +105,6 @@ func (f lostMember) named(acknowledged []etcd.MemberID) bool {
 // pod, or a claim with its volume.
 func (f lostMember) canComeBack() bool { return f.Pod != PodAbsent || f.Claim != nil }
 
-// votes reports whether a member that holds data counts for its cluster's quorum, by
-// its own list.
-func (m Member) votes() bool {
-	self, ok := m.Agent.Listed.ByID(authorizedMember(m))
-	return ok && !self.IsLearner
-}
-
 // opensDatabase reports whether etcd is opening its database: it lists nobody yet.
 func (m Member) opensDatabase() bool {
 	return m.Agent.State == memberapi.StateStarting && len(m.Agent.Listed) == 0
