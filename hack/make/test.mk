@@ -25,7 +25,7 @@ throughput := { echo 2000000 >/proc/self/timerslack_ns; } 2>/dev/null || true; $
 .PHONY: test test-programs test-installed test-built test-unit test-simulator test-api test-docs
 
 test: bin/stages ## Run every test, on a real Kubernetes that it starts; one stage: ONLY=test-api, some: ONLY="lint test-unit"
-	@bin/stages $(if $(WAIT),-wait) $(if $(SERIAL),-serial) hack/make/test.stages $(patsubst e2e,e2e-serial e2e-parallel,$(ONLY))
+	@$(if $(UNCACHED),rm -f dist/test/passed.json &&) bin/stages $(if $(WAIT),-wait) $(if $(SERIAL),-serial) hack/make/test.stages $(patsubst e2e,e2e-serial e2e-parallel,$(ONLY))
 
 bin/stages bin/gotest: FORCE
 	@mkdir -p bin && go build -o $@ ./hack/$(@F)
