@@ -61,7 +61,7 @@ func commit(ctx context.Context, o *options, result *snapshot.Result) error {
 		return err
 	}
 	if draft.Manifest.Name != o.which.Name {
-		return &job.Error{Reason: snapshot.BadRequest, Message: "commit " + o.which.Name + ": " + o.draft + " is the manifest of " + draft.Manifest.Name}
+		return snapshot.BadRequest.Errorf("commit %s: %s is the manifest of %s", o.which.Name, o.draft, draft.Manifest.Name)
 	}
 	if draft.Signer, err = o.signer(); err != nil {
 		return err

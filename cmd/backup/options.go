@@ -186,11 +186,11 @@ func (o *options) signer() (ed25519.PrivateKey, error) {
 	}
 	text, err := os.ReadFile(filepath.Join(o.signing, "private-key"))
 	if err != nil {
-		return nil, &stream.Error{Fault: snapshot.BadKey, Message: fmt.Sprintf("read the signing key: %v: fix the Secret", err)}
+		return nil, snapshot.BadKey.Errorf("read the signing key: %w: fix the Secret", err)
 	}
 	key, err := snapshot.ParsePrivateKey(text)
 	if err != nil {
-		return nil, &stream.Error{Fault: snapshot.BadKey, Message: err.Error()}
+		return nil, snapshot.BadKey.Errorf("%w", err)
 	}
 	return key, nil
 }
@@ -230,7 +230,7 @@ func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities
 	text, err := os.ReadFile(filepath.Join(o.age, "recipients"))
 	switch {
 	case encrypt && err != nil:
-		return r, ids, &stream.Error{Fault: snapshot.BadKey, Message: fmt.Sprintf("read the recipients: %v: fix the Secret", err)}
+		return r, ids, snapshot.BadKey.Errorf("read the recipients: %w: fix the Secret", err)
 	case encrypt:
 		if r, err = stream.ParseRecipients(text); err != nil {
 			return r, ids, err
@@ -241,7 +241,7 @@ func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities
 		return r, ids, nil
 	}
 	if err != nil {
-		return r, ids, &stream.Error{Fault: snapshot.BadKey, Message: fmt.Sprintf("read the identities: %v: fix the Secret", err)}
+		return r, ids, snapshot.BadKey.Errorf("read the identities: %w: fix the Secret", err)
 	}
 	ids, err = stream.ParseIdentities(text)
 	return r, ids, err

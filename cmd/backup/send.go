@@ -42,7 +42,7 @@ func (v volume) Put(ctx context.Context, plain snapshot.Content, body io.Reader)
 func send(ctx context.Context, o *options, result *snapshot.Result) error {
 	config, err := controlTLS(o.controlTLS)
 	if err != nil {
-		return &job.Error{Reason: snapshot.BadRequest, Message: err.Error()}
+		return snapshot.BadRequest.Errorf("%w", err)
 	}
 	var targets []job.Target
 	for _, t := range o.volumes {

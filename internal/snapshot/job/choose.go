@@ -22,19 +22,19 @@ const caughtUp = 1000
 func choose(ctx context.Context, source Source, clusterID string, survivor bool) ([]etcdclient.MemberStatus, error) {
 	statuses, err := source.Statuses(ctx)
 	if err != nil {
-		return nil, fail(snapshot.NoMember, err, "choose a member to read")
+		return nil, snapshot.NoMember.Errorf("choose a member to read: %w", err)
 	}
 	list, quorum := source.Members(ctx)
 	if quorum != nil && !survivor {
-		return nil, fail(snapshot.NoQuorum, quorum, "the cluster has no quorum: %d of its members answer; recover it, or ask for what a survivor has", len(statuses))
+		return nil, snapshot.NoQuorum.Errorf("the cluster has no quorum: %d of its members answer; recover it, or ask for what a survivor has: %w", len(statuses), quorum)
 	}
 	voters := readable(statuses, list, quorum == nil)
 	if len(voters) == 0 {
-		return nil, fail(snapshot.NoMember, nil, "choose a member to read: none of the %d that answer is a voter with a database that can be relied on", len(statuses))
+		return nil, snapshot.NoMember.Errorf("choose a member to read: none of the %d that answer is a voter with a database that can be relied on", len(statuses))
 	}
 	for _, v := range voters {
 		if clusterID != "" && v.ClusterID.String() != clusterID {
-			return nil, fail(snapshot.WrongCluster, nil, "cluster %s answers at %s, and the backup is of cluster %s", v.ClusterID, v.Endpoint, clusterID)
+			return nil, snapshot.WrongCluster.Errorf("cluster %s answers at %s, and the backup is of cluster %s", v.ClusterID, v.Endpoint, clusterID)
 		}
 	}
 	if quorum != nil {

@@ -18,22 +18,22 @@ import (
 // own reasons; others are the store's.
 func Manifest(ctx context.Context, st Store, name string) (snapshot.Manifest, error) {
 	if err := snapshot.CheckName(name); err != nil {
-		return snapshot.Manifest{}, fail(snapshot.BadRequest, err, "read the manifest")
+		return snapshot.Manifest{}, snapshot.BadRequest.Errorf("read the manifest: %w", err)
 	}
 	key := snapshot.ManifestName(name)
 	text, err := st.GetBytes(ctx, key, snapshot.MaxManifestSize)
 	if store.ReasonOf(err) == snapshot.NotFound {
-		return snapshot.Manifest{}, fail(snapshot.NoBackup, nil, "there is no backup %s", st.Where(name))
+		return snapshot.Manifest{}, snapshot.NoBackup.Errorf("there is no backup %s", st.Where(name))
 	}
 	if err != nil {
 		return snapshot.Manifest{}, err
 	}
 	m, err := snapshot.Decode(text)
 	if err != nil {
-		return snapshot.Manifest{}, fail(snapshot.BrokenManifest, err, "%s cannot be relied on: restore it from a copy, or delete the backup", st.Where(key))
+		return snapshot.Manifest{}, snapshot.BrokenManifest.Errorf("%s cannot be relied on: restore it from a copy, or delete the backup: %w", st.Where(key), err)
 	}
 	if m.Name != name {
-		return snapshot.Manifest{}, fail(snapshot.BrokenManifest, nil, "%s is the manifest of %s: it was copied, and its data may not have been", st.Where(key), m.Name)
+		return snapshot.Manifest{}, snapshot.BrokenManifest.Errorf("%s is the manifest of %s: it was copied, and its data may not have been", st.Where(key), m.Name)
 	}
 	return m, nil
 }
@@ -58,7 +58,7 @@ func Commit(ctx context.Context, st Store, saved Saved, verification snapshot.Ve
 	}
 	text, err := snapshot.Encode(m)
 	if err != nil {
-		return Saved{}, fail(snapshot.BadRequest, err, "commit %s", m.Name)
+		return Saved{}, snapshot.BadRequest.Errorf("commit %s: %w", m.Name, err)
 	}
 	if err := unchanged(ctx, st, saved); err != nil {
 		return Saved{}, err
@@ -73,7 +73,7 @@ func Commit(ctx context.Context, st Store, saved Saved, verification snapshot.Ve
 		return Saved{}, fmt.Errorf("read the manifest of %s back: %w", m.Name, err)
 	}
 	if !bytes.Equal(written, text) {
-		return Saved{}, fail(snapshot.NameTaken, nil, "another Job has written %s meanwhile", st.Where(key))
+		return Saved{}, snapshot.NameTaken.Errorf("another Job has written %s meanwhile", st.Where(key))
 	}
 	if err := unchanged(ctx, st, saved); err != nil {
 		// A manifest without its data would be a backup that is none.
@@ -89,13 +89,13 @@ func signedBy(st Store, there snapshot.Manifest, signer ed25519.PrivateKey) erro
 	if signer == nil || there.SignedBy(signer.Public().(ed25519.PublicKey)) {
 		return nil
 	}
-	return fail(snapshot.NotTrusted, nil, "%s has a manifest that was not signed with this Job's key: another Job has written it, or somebody else who can write to the store. Make a new backup, and look who can", st.Where(there.Name))
+	return snapshot.NotTrusted.Errorf("%s has a manifest that was not signed with this Job's key: another Job has written it, or somebody else who can write to the store. Make a new backup, and look who can", st.Where(there.Name))
 }
 
 // again is a commit that was made before: the same backup, or another's name.
 func again(st Store, there, m snapshot.Manifest, tag string) (Saved, error) {
 	if there.Stored != m.Stored || there.Cluster != m.Cluster {
-		return Saved{}, fail(snapshot.NameTaken, nil, "%s is another backup, of %s: choose another name", st.Where(m.Name), there.CreatedAt.Format(time.RFC3339))
+		return Saved{}, snapshot.NameTaken.Errorf("%s is another backup, of %s: choose another name", st.Where(m.Name), there.CreatedAt.Format(time.RFC3339))
 	}
 	return Saved{Manifest: there, Tag: tag, Existing: true}, nil
 }
@@ -107,7 +107,7 @@ func unchanged(ctx context.Context, st Store, saved Saved) error {
 		return fmt.Errorf("commit %s: %w", saved.Manifest.Name, err)
 	}
 	if data.Tag != saved.Tag || data.Size != saved.Manifest.Stored.Size {
-		return fail(snapshot.Exists, nil, "%s was replaced after it was read back", st.Where(saved.Manifest.Data()))
+		return snapshot.Exists.Errorf("%s was replaced after it was read back", st.Where(saved.Manifest.Data()))
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ const tagSuffix = ".tag"
 func WriteDraft(path string, saved Saved) error {
 	text, err := snapshot.Encode(saved.Manifest)
 	if err != nil {
-		return fail(snapshot.Failed, err, "write the manifest to be")
+		return snapshot.Failed.Errorf("write the manifest to be: %w", err)
 	}
 	if err := keep(path+tagSuffix, strings.NewReader(saved.Tag)); err != nil {
 		return err
@@ -132,15 +132,15 @@ func WriteDraft(path string, saved Saved) error {
 func ReadDraft(path string) (Saved, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return Saved{}, fail(snapshot.DiskFailed, err, "read the manifest to be")
+		return Saved{}, snapshot.DiskFailed.Errorf("read the manifest to be: %w", err)
 	}
 	m, err := snapshot.Decode(text)
 	if err != nil {
-		return Saved{}, fail(snapshot.BadRequest, err, "read the manifest to be, %s", path)
+		return Saved{}, snapshot.BadRequest.Errorf("read the manifest to be, %s: %w", path, err)
 	}
 	tag, err := os.ReadFile(path + tagSuffix)
 	if err != nil {
-		return Saved{}, fail(snapshot.DiskFailed, err, "read the store's tag for the data")
+		return Saved{}, snapshot.DiskFailed.Errorf("read the store's tag for the data: %w", err)
 	}
 	return Saved{Manifest: m, Tag: string(tag)}, nil
 }

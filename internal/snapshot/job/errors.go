@@ -3,45 +3,15 @@ package job
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/quorate/quorate/internal/snapshot"
 	"github.com/quorate/quorate/internal/snapshot/store"
-	"github.com/quorate/quorate/internal/snapshot/stream"
 )
-
-// Error is a failure with its reason.
-type Error struct {
-	Reason  snapshot.Reason
-	Message string
-	cause   error
-}
-
-// Error implements error.
-func (e *Error) Error() string {
-	if e.cause != nil {
-		return e.Message + ": " + e.cause.Error()
-	}
-	return e.Message
-}
-
-// Unwrap gives the cause.
-func (e *Error) Unwrap() error { return e.cause }
-
-func fail(reason snapshot.Reason, cause error, format string, args ...any) error {
-	return &Error{reason, fmt.Sprintf(format, args...), cause}
-}
 
 // ReasonOf gives the reason of any error of this package.
 func ReasonOf(err error) snapshot.Reason {
-	if own, ok := errors.AsType[*Error](err); ok {
+	if own, ok := errors.AsType[*snapshot.Error](err); ok {
 		return own.Reason
-	}
-	if fault, ok := errors.AsType[*stream.Error](err); ok {
-		return fault.Fault
-	}
-	if _, ok := errors.AsType[*stream.SourceError](err); ok {
-		return snapshot.SnapshotFailed
 	}
 	if of, ok := errors.AsType[*store.Error](err); ok {
 		return of.Reason

@@ -43,11 +43,11 @@ type Trust struct {
 func (t Trust) refuse(st Store, m snapshot.Manifest) error {
 	switch {
 	case t.SHA256 != "" && m.Plain.SHA256 != t.SHA256:
-		return fail(snapshot.NotTrusted, nil, "%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: somebody has replaced it. Restore another backup, and find out who can write to the store", st.Where(m.Name), m.Plain.SHA256, t.SHA256)
+		return snapshot.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: somebody has replaced it. Restore another backup, and find out who can write to the store", st.Where(m.Name), m.Plain.SHA256, t.SHA256)
 	case t.Encrypted && m.Encryption == nil:
-		return fail(snapshot.NotTrusted, nil, "%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. Restore another backup, or ask for one without encryption if you know that it is yours", st.Where(m.Name))
+		return snapshot.NotTrusted.Errorf("%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. Restore another backup, or ask for one without encryption if you know that it is yours", st.Where(m.Name))
 	case t.SignedBy != nil && !m.SignedBy(t.SignedBy):
-		return fail(snapshot.NotTrusted, nil, "%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or correct publicKey if you know that it is yours", st.Where(m.Name))
+		return snapshot.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or correct publicKey if you know that it is yours", st.Where(m.Name))
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func Open(ctx context.Context, st Store, which Which, ids stream.Identities) (*P
 	}
 	from, data, err := st.Get(ctx, m.Data())
 	if store.ReasonOf(err) == snapshot.NotFound {
-		return nil, Fetched{}, fail(snapshot.NoBackup, nil, "backup %s has a manifest and no data: %s", st.Where(m.Name), deleted)
+		return nil, Fetched{}, snapshot.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.Where(m.Name), deleted)
 	}
 	if err != nil {
 		return nil, Fetched{}, err
@@ -134,7 +134,7 @@ func (w Which) manifest(ctx context.Context, st Store) (snapshot.Manifest, error
 		if err == nil {
 			err = w.refuse(st, m)
 		} else if w.SHA256 != "" && ReasonOf(err) == snapshot.NoBackup { // it was there when that was recorded
-			err = fail(snapshot.NoBackup, nil, "there is no backup %s: %s", st.Where(w.Name), deleted)
+			err = snapshot.NoBackup.Errorf("there is no backup %s: %s", st.Where(w.Name), deleted)
 		}
 		return m, err
 	}
@@ -153,7 +153,7 @@ func (w Which) manifest(ctx context.Context, st Store) (snapshot.Manifest, error
 		if distrusted != nil {
 			return snapshot.Manifest{}, distrusted
 		}
-		return snapshot.Manifest{}, fail(snapshot.NoBackup, nil, "none of the %d backups in %s is of the cluster and the time asked for", len(listing.Backups), st.Where(""))
+		return snapshot.Manifest{}, snapshot.NoBackup.Errorf("none of the %d backups in %s is of the cluster and the time asked for", len(listing.Backups), st.Where(""))
 	case 1:
 		return latest[0], nil
 	default:
@@ -161,6 +161,6 @@ func (w Which) manifest(ctx context.Context, st Store) (snapshot.Manifest, error
 		for _, m := range latest {
 			each = append(each, fmt.Sprintf("clusterUID %s (%s/%s, newest %s of %s, revision %d)", m.Cluster.UID, m.Cluster.Namespace, m.Cluster.Name, m.Name, m.CreatedAt.Format(time.RFC3339), m.Revision))
 		}
-		return snapshot.Manifest{}, fail(snapshot.SeveralClusters, nil, "%s has backups of %d clusters that match, and which is meant must be said: apply the object anew with one of these beside store: %s", st.Where(""), len(latest), strings.Join(each, "; "))
+		return snapshot.Manifest{}, snapshot.SeveralClusters.Errorf("%s has backups of %d clusters that match, and which is meant must be said: apply the object anew with one of these beside store: %s", st.Where(""), len(latest), strings.Join(each, "; "))
 	}
 }

@@ -19,7 +19,7 @@ func keep(to string, from io.Reader) (err error) {
 	partial := filepath.Join(dir, "."+filepath.Base(to)+".partial")
 	f, err := os.OpenFile(partial, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return fail(snapshot.DiskFailed, err, "keep the snapshot")
+		return snapshot.DiskFailed.Errorf("keep the snapshot: %w", err)
 	}
 	defer func() {
 		if err != nil {
@@ -32,7 +32,7 @@ func keep(to string, from io.Reader) (err error) {
 	}
 	for _, step := range []func() error{f.Sync, f.Close, func() error { return os.Rename(partial, to) }, func() error { return syncDir(dir) }} {
 		if err := step(); err != nil {
-			return fail(snapshot.DiskFailed, err, "keep the snapshot")
+			return snapshot.DiskFailed.Errorf("keep the snapshot: %w", err)
 		}
 	}
 	return nil
@@ -45,7 +45,7 @@ type disk struct{ f *os.File }
 func (d disk) Write(p []byte) (int, error) {
 	n, err := d.f.Write(p)
 	if err != nil {
-		return n, fail(snapshot.DiskFailed, err, "keep the snapshot: give the Job a larger volume")
+		return n, snapshot.DiskFailed.Errorf("keep the snapshot: give the Job a larger volume: %w", err)
 	}
 	return n, nil
 }

@@ -74,7 +74,7 @@ type Owned struct {
 // that it never exists without its data. What is not there is no error.
 func Delete(ctx context.Context, st Store, o Owned) error {
 	if err := snapshot.CheckName(o.Name); err != nil {
-		return fail(snapshot.BadRequest, err, "delete")
+		return snapshot.BadRequest.Errorf("delete: %w", err)
 	}
 	m, err := Manifest(ctx, st, o.Name)
 	reason := ReasonOf(err)
@@ -85,7 +85,7 @@ func Delete(ctx context.Context, st Store, o Owned) error {
 	case err != nil:
 		return err
 	case owner != "" || m.Plain.SHA256 != o.SHA256:
-		return fail(snapshot.NameTaken, nil, "%s is the backup of another EtcdBackup, of %s", st.Where(o.Name), m.CreatedAt.Format(time.RFC3339))
+		return snapshot.NameTaken.Errorf("%s is the backup of another EtcdBackup, of %s", st.Where(o.Name), m.CreatedAt.Format(time.RFC3339))
 	}
 	for _, key := range append([]string{snapshot.ManifestName(o.Name)}, snapshot.DataNames(o.Name)...) {
 		if err := st.Delete(ctx, key); err != nil {

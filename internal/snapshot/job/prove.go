@@ -48,7 +48,7 @@ func prove(ctx context.Context, st Store, m snapshot.Manifest, o SaveOptions) (s
 
 func sized(st Store, m snapshot.Manifest, data store.Object) error {
 	if data.Size != m.Stored.Size {
-		return &stream.Error{Fault: snapshot.Damaged, Message: fmt.Sprintf("%s has %d bytes, and its manifest says %d: one of the two is damaged, or they are of two backups", st.Where(m.Data()), data.Size, m.Stored.Size)}
+		return snapshot.Damaged.Errorf("%s has %d bytes, and its manifest says %d: one of the two is damaged, or they are of two backups", st.Where(m.Data()), data.Size, m.Stored.Size)
 	}
 	return nil
 }
@@ -60,7 +60,7 @@ func same(from io.Reader, m snapshot.Manifest) error {
 		return err
 	}
 	if got := (snapshot.Content{Size: size, SHA256: hex.EncodeToString(hash.Sum(nil))}); got != m.Stored {
-		return &stream.Error{Fault: snapshot.Damaged, Message: fmt.Sprintf("snapshot is damaged: %d bytes with SHA-256 %s come back, and %d with %s were sent", got.Size, got.SHA256, m.Stored.Size, m.Stored.SHA256)}
+		return snapshot.Damaged.Errorf("snapshot is damaged: %d bytes with SHA-256 %s come back, and %d with %s were sent", got.Size, got.SHA256, m.Stored.Size, m.Stored.SHA256)
 	}
 	return nil
 }

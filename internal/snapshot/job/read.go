@@ -22,7 +22,7 @@ func Read(ctx context.Context, st Store, which Which, ids stream.Identities) (Fe
 	}
 	fetched.Plain = from.Sums().Plain
 	if which.SHA256 != "" && fetched.Plain.SHA256 != which.SHA256 { // a file has no manifest that says so beforehand
-		return Fetched{}, fail(snapshot.NotTrusted, nil, "%s has changed since it was verified: its SHA-256 is %s, and was %s. Restore from a copy that nothing overwrites", st.Where(fetched.Key), fetched.Plain.SHA256, which.SHA256)
+		return Fetched{}, snapshot.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. Restore from a copy that nothing overwrites", st.Where(fetched.Key), fetched.Plain.SHA256, which.SHA256)
 	}
 	return fetched, nil
 }

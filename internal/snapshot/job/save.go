@@ -49,10 +49,10 @@ type SaveOptions struct {
 
 func (o *SaveOptions) check() error {
 	if err := snapshot.CheckName(o.Name); err != nil {
-		return fail(snapshot.BadRequest, err, "save")
+		return snapshot.BadRequest.Errorf("save: %w", err)
 	}
 	if o.Keep != "" && o.Stream.Encrypted() && o.Identities.Empty() {
-		return fail(snapshot.BadRequest, nil, "save %s: to prove an encrypted backup by restoring it, the Secret must have identities as well as recipients", o.Name)
+		return snapshot.BadRequest.Errorf("save %s: to prove an encrypted backup by restoring it, the Secret must have identities as well as recipients", o.Name)
 	}
 	if o.Verification == "" || o.Keep != "" {
 		o.Verification = snapshot.VerificationHash
@@ -111,7 +111,7 @@ func Save(ctx context.Context, source Source, st Store, o SaveOptions) (Saved, e
 // ended tells the time that is over from what happened in it last.
 func ended(ctx context.Context, last error) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fail(snapshot.TimedOut, last, "the time for the Job is over")
+		return snapshot.TimedOut.Errorf("the time for the Job is over: %w", last)
 	}
 	return last
 }
@@ -155,13 +155,13 @@ func earlier(ctx context.Context, st Store, o SaveOptions) (Saved, error) {
 		return Saved{}, err
 	}
 	if m.Cluster.UID != o.Cluster.UID || m.Cluster.Namespace != o.Cluster.Namespace || m.Cluster.Name != o.Cluster.Name {
-		return Saved{}, fail(snapshot.NameTaken, nil, "%s is a backup of cluster %s/%s with UID %s: choose another name or prefix", st.Where(o.Name), m.Cluster.Namespace, m.Cluster.Name, m.Cluster.UID)
+		return Saved{}, snapshot.NameTaken.Errorf("%s is a backup of cluster %s/%s with UID %s: choose another name or prefix", st.Where(o.Name), m.Cluster.Namespace, m.Cluster.Name, m.Cluster.UID)
 	}
 	if err := signedBy(st, m, o.Signer); err != nil {
 		return Saved{}, err
 	}
 	if o.Stream.Encrypted() && m.Encryption == nil {
-		return Saved{}, fail(snapshot.NotTrusted, nil, "%s has a manifest of a backup that is not encrypted, and this one shall be: somebody else has written it; look who may write to the store", st.Where(o.Name))
+		return Saved{}, snapshot.NotTrusted.Errorf("%s has a manifest of a backup that is not encrypted, and this one shall be: somebody else has written it; look who may write to the store", st.Where(o.Name))
 	}
 	tag, err := prove(ctx, st, m, o) // another attempt may have written its own data since
 	if err != nil {
@@ -181,8 +181,10 @@ func clean(ctx context.Context, st Store, name string) error {
 			return err
 		}
 		// Another Job of this name may have become complete in between.
-		if _, err := Manifest(ctx, st, name); ReasonOf(err) != snapshot.NoBackup {
-			return fail(snapshot.Exists, err, "another Job has written %s meanwhile", st.Where(name))
+		if _, err := Manifest(ctx, st, name); err == nil {
+			return snapshot.Exists.Errorf("another Job has written %s meanwhile", st.Where(name))
+		} else if ReasonOf(err) != snapshot.NoBackup {
+			return snapshot.Exists.Errorf("another Job has written %s meanwhile: %w", st.Where(name), err)
 		}
 		if err := st.Delete(ctx, key); err != nil {
 			return fmt.Errorf("remove what an earlier attempt has left: %w", err)

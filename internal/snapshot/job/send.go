@@ -57,7 +57,7 @@ func spread(ctx context.Context, from io.Reader, plain snapshot.Content, targets
 		all.Go(func() {
 			err := target.Put(ctx, plain, reader)
 			if err != nil {
-				failures[i] = fail(snapshot.NotTaken, err, "%s does not take it", target.Name())
+				failures[i] = snapshot.NotTaken.Errorf("%s does not take it: %w", target.Name(), err)
 				cancel() // the others would have it in vain
 			}
 			// Whatever it has not read it does not want.
@@ -69,7 +69,7 @@ func spread(ctx context.Context, from io.Reader, plain snapshot.Content, targets
 		_ = pipe.CloseWithError(err) // nil: the end, which proves what came before
 	}
 	all.Wait()
-	if _, ok := errors.AsType[*stream.Error](err); ok {
+	if _, ok := errors.AsType[*snapshot.Error](err); ok {
 		return err // whoever was to take it says only that it broke off
 	}
 	if err != nil && !errors.Is(err, errEnough) && ctx.Err() == nil {

@@ -42,7 +42,7 @@ func upload(ctx context.Context, source Source, st Store, o SaveOptions) (snapsh
 	err = st.Put(ctx, m.Data(), true, func(w io.Writer) error {
 		from, err := open(ctx, source, member.Endpoint, o.Stall)
 		if err != nil {
-			return fail(snapshot.SnapshotFailed, err, "snapshot of member %s", member.ID)
+			return snapshot.SnapshotFailed.Errorf("snapshot of member %s: %w", member.ID, err)
 		}
 		defer func() { _ = from.Close() }()
 		sums, err := stream.Encode(w, o.Pace.Of(ctx, from), o.Stream)

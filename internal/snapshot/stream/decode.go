@@ -2,7 +2,6 @@ package stream
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"strings"
 
@@ -29,7 +28,7 @@ type Reader struct {
 }
 
 // NewReader reads the data of a backup from src and compares it with its
-// manifest. An Error says that the two do not belong together or that no
+// manifest. A snapshot.Error says that the two do not belong together or that no
 // identity fits; any other is src's own.
 func NewReader(src io.Reader, m snapshot.Manifest, ids Identities) (*Reader, error) {
 	r := &Reader{source: &source{from: src, sum: newCounter(), limit: m.Stored.Size}, plain: newDigest(), want: &m, close: func() {}}
@@ -38,7 +37,7 @@ func NewReader(src io.Reader, m snapshot.Manifest, ids Identities) (*Reader, err
 	r.source.unhashed = m.Encryption == nil && m.Compression == snapshot.CompressionNone
 	if m.Encryption != nil {
 		if ids.Empty() {
-			return nil, &Error{snapshot.WrongKey, fmt.Sprintf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s", strings.Join(m.Encryption.Recipients, ", "))}
+			return nil, snapshot.WrongKey.Errorf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s", strings.Join(m.Encryption.Recipients, ", "))
 		}
 		opened, err := age.Decrypt(r.source, ids.keys...)
 		if err != nil {
@@ -136,7 +135,7 @@ func (r *Reader) unopened(err error) error {
 	if got := r.source.sum.content(); got != r.want.Stored {
 		return differs("stored", got, r.want.Stored)
 	}
-	return &Error{snapshot.WrongKey, fmt.Sprintf("none of the identities opens the snapshot: give that of one of its recipients, %s", strings.Join(r.want.Encryption.Recipients, ", "))}
+	return snapshot.WrongKey.Errorf("none of the identities opens the snapshot: give that of one of its recipients, %s", strings.Join(r.want.Encryption.Recipients, ", "))
 }
 
 // source hashes what is read, no more than limit bytes, and keeps the error
@@ -166,4 +165,8 @@ func (s *source) Read(p []byte) (int, error) {
 		s.err = err
 	}
 	return n, err
+}
+
+func damaged(format string, args ...any) error {
+	return snapshot.Damaged.Errorf("snapshot is damaged: "+format, args...)
 }

@@ -32,8 +32,8 @@ func (o Options) Encrypted() bool { return len(o.Recipients.keys) > 0 }
 type Sums struct{ Plain, Stored snapshot.Content }
 
 // Encode reads a snapshot as etcd sends it from src to its end, and writes what
-// is stored to dst. A snapshot that does not end with its own SHA-256 is an
-// Error: what was written must then not be kept.
+// is stored to dst. A snapshot that does not end with its own SHA-256 is
+// Damaged: what was written must then not be kept.
 func Encode(dst io.Writer, src io.Reader, o Options) (Sums, error) {
 	plain := newDigest()
 	stored := newCounter()
@@ -109,16 +109,7 @@ func pump(dst io.Writer, plain *digest, src io.Reader) error {
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("read snapshot: %w", &SourceError{err})
+			return snapshot.SnapshotFailed.Errorf("read snapshot: %w", err)
 		}
 	}
 }
-
-// SourceError is what reading the snapshot from etcd failed with.
-type SourceError struct{ Err error }
-
-// Error implements error.
-func (e *SourceError) Error() string { return e.Err.Error() }
-
-// Unwrap gives the source's own error.
-func (e *SourceError) Unwrap() error { return e.Err }

@@ -64,6 +64,14 @@ func content(b []byte) snapshot.Content {
 	return snapshot.Content{Size: int64(len(b)), SHA256: hex.EncodeToString(sum[:])}
 }
 
+// reasonOf is empty for an error that is passed on as it came.
+func reasonOf(err error) snapshot.Reason {
+	if e, ok := errors.AsType[*snapshot.Error](err); ok {
+		return e.Reason
+	}
+	return ""
+}
+
 // ways are all ways to store.
 func ways(key keyPair) map[string]Options {
 	return map[string]Options{
@@ -126,11 +134,10 @@ func TestEncodeChecksTheTrailer(t *testing.T) {
 	flipped := bytes.Clone(good)
 	flipped[700] ^= 1
 	for name, bad := range map[string][]byte{"flip": flipped, "empty": {}, "trailer only": good[len(good)-32:], "cut to pages": good[:10*page], "cut": good[:10*page+32], "longer": append(bytes.Clone(good), 0)} {
-		var fault *Error
-		if _, err := Encode(io.Discard, bytes.NewReader(bad), Options{Compression: snapshot.CompressionZstd}); !errors.As(err, &fault) || fault.Fault != snapshot.Damaged {
+		if _, err := Encode(io.Discard, bytes.NewReader(bad), Options{Compression: snapshot.CompressionZstd}); reasonOf(err) != snapshot.Damaged {
 			t.Errorf("%s: %v", name, err)
 		}
-		if _, err := io.Copy(io.Discard, NewPlainReader(bytes.NewReader(bad))); !errors.As(err, &fault) || fault.Fault != snapshot.Damaged {
+		if _, err := io.Copy(io.Discard, NewPlainReader(bytes.NewReader(bad))); reasonOf(err) != snapshot.Damaged {
 			t.Errorf("%s as a plain file: %v", name, err)
 		}
 	}
@@ -158,12 +165,11 @@ func TestDatabase(t *testing.T) {
 func TestErrorsOfTheEnds(t *testing.T) {
 	broken := errors.New("the line is dead")
 	_, err := Encode(io.Discard, io.MultiReader(bytes.NewReader(taken(1, 3)), iotest.ErrReader(broken)), Options{Compression: snapshot.CompressionNone})
-	var source *SourceError
-	if !errors.As(err, &source) || !errors.Is(err, broken) {
+	if reasonOf(err) != snapshot.SnapshotFailed || !errors.Is(err, broken) {
 		t.Errorf("source: %v", err)
 	}
 	_, err = Encode(failing{broken}, bytes.NewReader(taken(1, 3)), Options{Compression: snapshot.CompressionNone})
-	if errors.As(err, &source) || !errors.Is(err, broken) {
+	if reasonOf(err) != "" || !errors.Is(err, broken) {
 		t.Errorf("destination: %v", err)
 	}
 	key := newKey(t)
@@ -214,8 +220,7 @@ func TestDamage(t *testing.T) {
 		want := func(what string, bytesOf []byte, m snapshot.Manifest, ids Identities, fault snapshot.Reason) {
 			t.Helper()
 			err := readBack(bytes.NewReader(bytesOf), m, ids)
-			var e *Error
-			if !errors.As(err, &e) || e.Fault != fault {
+			if reasonOf(err) != fault {
 				t.Errorf("%s: %s: %v, want a fault that is %s", name, what, err, fault)
 			}
 		}
@@ -263,10 +268,9 @@ func swap(random *rand.Rand, good []byte) ([]byte, string) {
 
 func TestKeysAreNotTold(t *testing.T) {
 	key := newKey(t)
-	var fault *Error
 	check := func(err error) {
 		t.Helper()
-		if !errors.As(err, &fault) || fault.Fault != snapshot.BadKey {
+		if reasonOf(err) != snapshot.BadKey {
 			t.Errorf("error %v", err)
 		}
 		if err != nil && strings.Contains(strings.ToUpper(err.Error()), strings.ToUpper(key.private[:30])) {
