@@ -2,7 +2,7 @@ package job
 
 import (
 	"context"
-	"fmt"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot"
@@ -14,11 +14,10 @@ import (
 // ones. With a series it is of the backups of one schedule alone.
 func List(ctx context.Context, st Store, of snapshot.Series, orphansBefore time.Time) (snapshot.Listing, error) {
 	var listing snapshot.Listing
-	var names []string
-	var data []snapshot.Orphan
+	var names, oldData []string
 	owned := map[string]bool{}
-	broken := func(name, why string) {
-		listing.Broken = append(listing.Broken, snapshot.Broken{Name: name, Message: why})
+	broken := func(name string) {
+		listing.Broken = append(listing.Broken, name)
 		for _, key := range snapshot.DataNames(name) { // whose data are its own nobody can say: none is an orphan
 			owned[key] = true
 		}
@@ -27,11 +26,11 @@ func List(ctx context.Context, st Store, of snapshot.Series, orphansBefore time.
 		switch is := snapshot.ParseObject(o.Key); {
 		case !of.Has(is.Name):
 		case is.Kind == snapshot.KindManifest && o.Size > snapshot.MaxManifestSize:
-			broken(is.Name, fmt.Sprintf("%s is no manifest: it has %d bytes", st.Where(o.Key), o.Size))
+			broken(is.Name)
 		case is.Kind == snapshot.KindManifest:
 			names = append(names, is.Name)
-		case is.Kind == snapshot.KindData:
-			data = append(data, snapshot.Orphan{Key: o.Key, Name: is.Name, Size: o.Size, ModTime: o.ModTime})
+		case is.Kind == snapshot.KindData && o.ModTime.Before(orphansBefore):
+			oldData = append(oldData, o.Key)
 		}
 		return true
 	})
@@ -42,7 +41,7 @@ func List(ctx context.Context, st Store, of snapshot.Series, orphansBefore time.
 		m, err := Manifest(ctx, st, name)
 		switch ReasonOf(err) {
 		case snapshot.BrokenManifest:
-			broken(name, err.Error())
+			broken(name)
 			continue
 		case snapshot.NoBackup: // deleted meanwhile
 			continue
@@ -53,11 +52,7 @@ func List(ctx context.Context, st Store, of snapshot.Series, orphansBefore time.
 		owned[m.Data()] = true
 		listing.Backups = append(listing.Backups, m)
 	}
-	for _, d := range data {
-		if !owned[d.Key] && d.ModTime.Before(orphansBefore) {
-			listing.Orphans = append(listing.Orphans, d)
-		}
-	}
+	listing.Orphans = slices.DeleteFunc(oldData, func(key string) bool { return owned[key] })
 	listing.Sort()
 	return listing, nil
 }
@@ -104,12 +99,12 @@ func Clean(ctx context.Context, st Store, of snapshot.Series, before time.Time) 
 	}
 	cleaned := 0
 	for _, orphan := range listing.Orphans {
-		if m, err := Manifest(ctx, st, orphan.Name); err == nil && m.Data() == orphan.Key {
+		if m, err := Manifest(ctx, st, snapshot.ParseObject(orphan).Name); err == nil && m.Data() == orphan {
 			continue
 		} else if err != nil && ReasonOf(err) != snapshot.NoBackup {
 			return cleaned, err
 		}
-		if err := st.Delete(ctx, orphan.Key); err != nil {
+		if err := st.Delete(ctx, orphan); err != nil {
 			return cleaned, err
 		}
 		cleaned++

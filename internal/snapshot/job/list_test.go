@@ -42,17 +42,10 @@ func TestList(t *testing.T) {
 	if got := strings.Join(names, " "); got != "x prod/demo/b2 prod/demo/b1" {
 		t.Errorf("listed %s", got)
 	}
-	var orphans, broken []string
-	for _, o := range listing.Orphans {
-		orphans = append(orphans, o.Key)
-	}
-	for _, b := range listing.Broken {
-		broken = append(broken, b.Name)
-	}
-	if got := strings.Join(orphans, " "); got != "orphan.db.zst snapshots/plain.db x.db" {
+	if got := strings.Join(listing.Orphans, " "); got != "orphan.db.zst snapshots/plain.db x.db" {
 		t.Errorf("orphans %s", got)
 	}
-	if got := strings.Join(broken, " "); got != "b copy later" {
+	if got := strings.Join(listing.Broken, " "); got != "b copy later" {
 		t.Errorf("broken %s", got)
 	}
 	if n, err := Clean(t.Context(), st, "", time.Now().Add(time.Hour)); err != nil || n != 3 {

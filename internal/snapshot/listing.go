@@ -8,31 +8,15 @@ import (
 	"time"
 )
 
-// Orphan is data without a manifest: an attempt that was broken off, or one
-// that still runs.
-type Orphan struct {
-	// Key is the object's name in the store, below its prefix.
-	Key string
-	// Name is that of the backup that it was to be.
-	Name string
-	// Size is in bytes.
-	Size int64
-	// ModTime is when the store got it.
-	ModTime time.Time
-}
-
-// Broken is a manifest that cannot be relied on.
-type Broken struct {
-	Name    string
-	Message string
-}
-
 // Listing is what lies in a store.
 type Listing struct {
 	// Backups are those whose manifests have been read, newest first.
 	Backups []Manifest
-	Orphans []Orphan
-	Broken  []Broken
+	// Orphans are the keys of data without a manifest: of an attempt that was
+	// broken off, or of one that still runs.
+	Orphans []string
+	// Broken are the names of backups whose manifests cannot be relied on.
+	Broken []string
 }
 
 // Sort puts the newest first, and what is equally old in the order of names.
@@ -40,8 +24,8 @@ func (l *Listing) Sort() {
 	slices.SortFunc(l.Backups, func(a, b Manifest) int {
 		return cmp.Or(b.CreatedAt.Compare(a.CreatedAt), strings.Compare(a.Name, b.Name))
 	})
-	slices.SortFunc(l.Orphans, func(a, b Orphan) int { return strings.Compare(a.Key, b.Key) })
-	slices.SortFunc(l.Broken, func(a, b Broken) int { return strings.Compare(a.Name, b.Name) })
+	slices.Sort(l.Orphans)
+	slices.Sort(l.Broken)
 }
 
 // Latest are the newest backups that were begun at or before a time: one of each cluster
