@@ -68,13 +68,28 @@ type Fetched struct {
 // Fetch writes the plain snapshot of a backup into a file, which is there only
 // when every byte was verified.
 func Fetch(ctx context.Context, st Store, which Which, ids stream.Identities, to string) (Fetched, error) {
+	return consume(ctx, st, which, ids, "fetch", func(from io.Reader) error { return keep(to, from) })
+}
+
+// Read reads a backup through and keeps nothing: it succeeds only when every byte was
+// verified.
+func Read(ctx context.Context, st Store, which Which, ids stream.Identities) (Fetched, error) {
+	fetched, err := consume(ctx, st, which, ids, "read", drain)
+	if err == nil && which.SHA256 != "" && fetched.Plain.SHA256 != which.SHA256 { // a file has no manifest that says so beforehand
+		return Fetched{}, snapshot.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. Restore from a copy that nothing overwrites", st.Where(fetched.Key), fetched.Plain.SHA256, which.SHA256)
+	}
+	return fetched, err
+}
+
+// consume has use read the plain snapshot of a backup to its end. verb is for messages.
+func consume(ctx context.Context, st Store, which Which, ids stream.Identities, verb string, use func(io.Reader) error) (Fetched, error) {
 	from, fetched, err := Open(ctx, st, which, ids)
 	if err != nil {
 		return Fetched{}, err
 	}
 	defer func() { _ = from.Close() }()
-	if err := keep(to, from); err != nil {
-		return Fetched{}, fmt.Errorf("fetch %s: %w", fetched.Key, err)
+	if err := use(from); err != nil {
+		return Fetched{}, fmt.Errorf("%s %s: %w", verb, fetched.Key, err)
 	}
 	fetched.Plain = from.Sums().Plain
 	return fetched, nil
