@@ -130,7 +130,7 @@ func saveOnce(ctx context.Context, source Source, st Store, o SaveOptions) (Save
 		return Saved{}, err
 	}
 	reading := time.Now()
-	tag, err := prove(ctx, st, m, o)
+	tag, err := verify(ctx, st, m, o)
 	if err != nil {
 		return Saved{}, err
 	}
@@ -163,7 +163,7 @@ func earlier(ctx context.Context, st Store, o SaveOptions) (Saved, error) {
 	if o.Stream.Encrypted() && m.Encryption == nil {
 		return Saved{}, snapshot.NotTrusted.Errorf("%s has a manifest of a backup that is not encrypted, and this one shall be: somebody else has written it; look who may write to the store", st.Where(o.Name))
 	}
-	tag, err := prove(ctx, st, m, o) // another attempt may have written its own data since
+	tag, err := verify(ctx, st, m, o) // another attempt may have written its own data since
 	if err != nil {
 		return Saved{}, err
 	}

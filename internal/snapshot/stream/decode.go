@@ -71,7 +71,7 @@ func (r *Reader) Read(p []byte) (int, error) {
 	_, _ = r.plain.Write(p[:n])
 	switch {
 	case errors.Is(err, io.EOF) && r.source.err == nil:
-		r.err = r.prove()
+		r.err = r.verify()
 	case err != nil:
 		r.err = r.told(err)
 	case r.want != nil && r.plain.size > r.want.Plain.Size:
@@ -86,8 +86,8 @@ func (r *Reader) Close() { r.close() }
 // Sums are those of what was read, once Read has given io.EOF.
 func (r *Reader) Sums() Sums { return r.sums }
 
-// prove gives io.EOF, or what is wrong.
-func (r *Reader) prove() error {
+// verify gives io.EOF, or what is wrong.
+func (r *Reader) verify() error {
 	// zstd stops at the end of its frame: what follows is damage too.
 	if _, err := io.Copy(io.Discard, r.source); err != nil {
 		return r.told(err)

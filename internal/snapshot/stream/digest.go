@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"hash"
+	"io"
 
 	"github.com/quorate/quorate/internal/snapshot"
 )
@@ -76,4 +77,16 @@ func (c *counter) Write(p []byte) (int, error) {
 
 func (c *counter) content() snapshot.Content {
 	return snapshot.Content{Size: c.size, SHA256: hex.EncodeToString(c.hash.Sum(nil))}
+}
+
+// Compare reads src to its end. It is Damaged unless it is what was sent.
+func Compare(src io.Reader, sent snapshot.Content) error {
+	sum := newCounter()
+	if _, err := io.Copy(sum, src); err != nil {
+		return err
+	}
+	if got := sum.content(); got != sent {
+		return damaged("%d bytes with SHA-256 %s come back, and %d with %s were sent", got.Size, got.SHA256, sent.Size, sent.SHA256)
+	}
+	return nil
 }

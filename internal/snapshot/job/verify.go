@@ -2,8 +2,6 @@ package job
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"io"
 
@@ -12,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/snapshot/stream"
 )
 
-// prove reads back all that was written and compares it with what was sent. It
+// verify reads back all that was written and compares it with what was sent. It
 // returns the store's tag for what it has read.
-func prove(ctx context.Context, st Store, m snapshot.Manifest, o SaveOptions) (string, error) {
+func verify(ctx context.Context, st Store, m snapshot.Manifest, o SaveOptions) (string, error) {
 	if o.Verification == snapshot.VerificationNone {
 		data, err := st.Stat(ctx, m.Data())
 		if err != nil {
@@ -31,14 +29,11 @@ func prove(ctx context.Context, st Store, m snapshot.Manifest, o SaveOptions) (s
 		return "", err
 	}
 	stored := o.Pace.Of(ctx, from)
-	switch {
-	case o.Keep != "":
-		err = decode(stored, m, o.Identities, o.Keep)
-	case m.Encryption != nil && o.Identities.Empty():
+	if o.Keep == "" && m.Encryption != nil && o.Identities.Empty() {
 		// Who may only write compares the very bytes that were written.
-		err = same(stored, m)
-	default:
-		err = decode(stored, m, o.Identities, "")
+		err = stream.Compare(stored, m.Stored)
+	} else {
+		err = decode(stored, m, o.Identities, o.Keep)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read %s back: %w", m.Name, err)
@@ -49,18 +44,6 @@ func prove(ctx context.Context, st Store, m snapshot.Manifest, o SaveOptions) (s
 func sized(st Store, m snapshot.Manifest, data store.Object) error {
 	if data.Size != m.Stored.Size {
 		return snapshot.Damaged.Errorf("%s has %d bytes, and its manifest says %d: one of the two is damaged, or they are of two backups", st.Where(m.Data()), data.Size, m.Stored.Size)
-	}
-	return nil
-}
-
-func same(from io.Reader, m snapshot.Manifest) error {
-	hash := sha256.New()
-	size, err := io.Copy(hash, from)
-	if err != nil {
-		return err
-	}
-	if got := (snapshot.Content{Size: size, SHA256: hex.EncodeToString(hash.Sum(nil))}); got != m.Stored {
-		return snapshot.Damaged.Errorf("snapshot is damaged: %d bytes with SHA-256 %s come back, and %d with %s were sent", got.Size, got.SHA256, m.Stored.Size, m.Stored.SHA256)
 	}
 	return nil
 }
