@@ -57,39 +57,6 @@ func List(ctx context.Context, st Store, of snapshot.Series, orphansBefore time.
 	return listing, nil
 }
 
-// Owned is the backup of one EtcdBackup.
-type Owned struct {
-	Name string
-	// UID is the EtcdBackup's. SHA256 is that of its database: by it one of a former release
-	// is known, whose name has no UID.
-	UID, SHA256 string
-}
-
-// Delete removes the backup of one EtcdBackup, and never another's: the manifest first, so
-// that it never exists without its data. What is not there is no error.
-func Delete(ctx context.Context, st Store, o Owned) error {
-	if err := snapshot.CheckName(o.Name); err != nil {
-		return snapshot.BadRequest.Errorf("delete: %w", err)
-	}
-	m, err := Manifest(ctx, st, o.Name)
-	reason := ReasonOf(err)
-	switch owner := snapshot.Owner(o.Name); {
-	case owner != "" && owner == o.UID && (err == nil || reason == snapshot.NoBackup || reason == snapshot.BrokenManifest):
-	case reason == snapshot.NoBackup:
-		return nil // without a manifest nobody can say whose it was
-	case err != nil:
-		return err
-	case owner != "" || m.Plain.SHA256 != o.SHA256:
-		return snapshot.NameTaken.Errorf("%s is the backup of another EtcdBackup, of %s", st.Where(o.Name), m.CreatedAt.Format(time.RFC3339))
-	}
-	for _, key := range append([]string{snapshot.ManifestName(o.Name)}, snapshot.DataNames(o.Name)...) {
-		if err := st.Delete(ctx, key); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // Clean deletes the orphans that List finds, unless a manifest has come since,
 // and ends the uploads that were begun before the same time. It says how many of both.
 func Clean(ctx context.Context, st Store, of snapshot.Series, before time.Time) (int, error) {
