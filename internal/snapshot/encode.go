@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 )
 
@@ -43,6 +42,7 @@ func Decode(text []byte) (Manifest, error) {
 	var format struct {
 		FormatVersion *int `json:"formatVersion"`
 	}
+	// Unlike the decoder below, Unmarshal refuses anything after the manifest.
 	if err := json.Unmarshal(text, &format); err != nil {
 		return Manifest{}, fmt.Errorf("decode manifest: %w", err)
 	}
@@ -57,9 +57,6 @@ func Decode(text []byte) (Manifest, error) {
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&m); err != nil {
 		return Manifest{}, fmt.Errorf("decode manifest: %w", err)
-	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return Manifest{}, errors.New("decode manifest: something follows it")
 	}
 	if err := m.Check(); err != nil {
 		return Manifest{}, fmt.Errorf("decode manifest: %w", err)
