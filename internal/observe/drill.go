@@ -80,7 +80,7 @@ func askDrills(at *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.T
 		return schedule.Terms{}
 	}
 	at.Asked, at.Timeout = true, duration(asked.Timeout, drillTimeout)
-	at.Drill = schedule.Drill{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: duration(s.Spec.Jitter, 0)}
+	at.Drill = schedule.Spec{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: duration(s.Spec.Jitter, 0)}
 	slots, err := drillSlots(s)
 	if err != nil {
 		at.Malformed = "drill." + err.Error()

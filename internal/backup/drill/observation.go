@@ -14,7 +14,7 @@ type Observation struct {
 	// Malformed says why what is asked for cannot be used, beginning with the field
 	// below spec; Drill then has no Slots.
 	Malformed string
-	Drill     schedule.Drill
+	Drill     schedule.Spec
 	// Timeout is how long a drill may take.
 	Timeout time.Duration
 	// Created is when the schedule was, Since when its terms for drills began to

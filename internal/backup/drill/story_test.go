@@ -40,7 +40,7 @@ func TestStories(t *testing.T) {
 			}
 			s := &story{t: t, Observation: Observation{
 				Asked: true, Timeout: time.Hour, Created: created, Cluster: Cluster{Name: "demo", Found: true},
-				Drill: schedule.Drill{Schedule: "nightly", UID: "uid", Slots: slots},
+				Drill: schedule.Spec{Schedule: "nightly", UID: "uid", Slots: slots},
 			}}
 			for line := range strings.Lines(d.Input) {
 				s.tell(strings.Fields(line))

@@ -5,19 +5,6 @@ import (
 	"time"
 )
 
-// Drill is what is asked for: the newest verified backup is restored into a
-// throw-away cluster in each slot.
-type Drill struct {
-	// Schedule and UID are the EtcdBackupSchedule's.
-	Schedule, UID string
-	// Slots are a Cron or an Interval. With an Interval from when the schedule
-	// was created, the first drill is made as soon as there is a backup to try.
-	Slots     Slots
-	Suspended bool
-	// Jitter is over how long schedules with the same slots are spread.
-	Jitter time.Duration
-}
-
 // Backup is one of the schedule's.
 type Backup struct {
 	Name    string
@@ -26,15 +13,16 @@ type Backup struct {
 	Verified bool
 }
 
-// NextDrill decides whether a drill is to be made now, and of which backup.
+// NextDrill decides whether a drill is to be made now, and of which backup: the
+// newest verified one is restored into a throw-away cluster in each slot.
 // State is that of drills. A slot that has nothing to try stays due: the drill
 // is made, once, when something is verified.
-func NextDrill(drill Drill, state State, backups []Backup, now time.Time) Decision {
-	_, regular := drill.Slots.(Interval)
-	d := next(Spec{
-		Schedule: drill.Schedule, UID: drill.UID, Slots: drill.Slots,
-		Suspended: drill.Suspended, Immediate: regular, Jitter: drill.Jitter,
-	}, state, now, kind{noun: "drill", name: DrillName})
+//
+// Slots are a Cron or an Interval. With an Interval from when the schedule
+// was created, the first drill is made as soon as there is a backup to try.
+func NextDrill(spec Spec, state State, backups []Backup, now time.Time) Decision {
+	_, spec.Immediate = spec.Slots.(Interval)
+	d := next(spec, state, now, kind{noun: "drill", name: DrillName})
 	if d.Outcome != Run {
 		return d
 	}

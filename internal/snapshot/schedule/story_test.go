@@ -152,7 +152,7 @@ func tellNames(a arguments) string {
 
 func tellDrill(a arguments) string {
 	created, now := a.moment("created"), a.moment("now")
-	drill := Drill{Schedule: "demo", UID: "3f0c"}
+	drill := Spec{Schedule: "demo", UID: "3f0c"}
 	var err error
 	if every := a.duration("every", "0s"); every > 0 {
 		drill.Slots, err = NewInterval(every, created)
@@ -177,6 +177,6 @@ func tellDrill(a arguments) string {
 		}
 	}
 	d := NextDrill(drill, state, backups, now)
-	w := world{now: now, spec: Spec{Slots: drill.Slots}}
+	w := world{now: now, spec: drill}
 	return w.tell(d)
 }
