@@ -1,7 +1,7 @@
 package schedule
 
 import (
-	"errors"
+	"fmt"
 	"time"
 )
 
@@ -12,11 +12,11 @@ type Interval struct {
 }
 
 // NewInterval has its first slot in the minute of a moment, such as when the
-// schedule was created. It is a whole number of minutes; the error is a
-// *FieldError.
+// schedule was created. It is a whole number of minutes; the error begins
+// with the field, as those of Parse do.
 func NewInterval(every time.Duration, first time.Time) (Interval, error) {
 	if every < time.Minute || every%time.Minute != 0 {
-		return Interval{}, &FieldError{"interval", every.String(), errors.New("it takes whole minutes, at least one")}
+		return Interval{}, fmt.Errorf("interval %q: it takes whole minutes, at least one", every)
 	}
 	return Interval{every, minute(first)}, nil
 }

@@ -10,20 +10,6 @@ import (
 	"github.com/robfig/cron/v3"
 )
 
-// FieldError names what cannot be used. Its text begins with the field, so
-// that "spec." before it names the field's place.
-type FieldError struct {
-	// Field is schedule, timeZone or interval.
-	Field string
-	Value string
-	Err   error
-}
-
-func (e *FieldError) Error() string { return fmt.Sprintf("%s %q: %v", e.Field, e.Value, e.Err) }
-
-// Unwrap gives the cause.
-func (e *FieldError) Unwrap() error { return e.Err }
-
 // fields are those of an expression, in their order.
 var fields = []struct {
 	name string
@@ -44,19 +30,20 @@ var shorthands = map[string]string{
 }
 
 // Parse reads a cron expression of five fields, or one of @hourly, @daily,
-// @weekly, @monthly and @yearly, in an IANA time zone; none is UTC. The error
-// is a *FieldError. An expression that never comes true is one, too.
+// @weekly, @monthly and @yearly, in an IANA time zone; none is UTC. An expression
+// that never comes true is an error, too. An error begins with the field, schedule
+// or timeZone, so that "spec." before it names the field's place.
 func Parse(expression, timeZone string) (*Cron, error) {
 	zone, err := parseZone(timeZone)
 	if err != nil {
-		return nil, &FieldError{"timeZone", timeZone, err}
+		return nil, fmt.Errorf("timeZone %q: %w", timeZone, err)
 	}
 	c := &Cron{text: expression, zone: zone}
 	if c.spec, err = parseFields(expression); err != nil {
-		return nil, &FieldError{"schedule", expression, err}
+		return nil, fmt.Errorf("schedule %q: %w", expression, err)
 	}
 	if c.within(0, time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
-		return nil, &FieldError{"schedule", expression, errors.New("it never comes true: no month that it names has such a day")}
+		return nil, fmt.Errorf("schedule %q: it never comes true: no month that it names has such a day", expression)
 	}
 	return c, nil
 }

@@ -1,7 +1,6 @@
 package schedule
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -128,9 +127,6 @@ func newWorld(a arguments) *world {
 func tellSlots(a arguments) string {
 	c, err := Parse(a.d.Input, a.text("zone", ""))
 	if err != nil {
-		if bad := new(FieldError); !errors.As(err, &bad) {
-			a.d.Fatalf(a.t, "not a FieldError: %v", err)
-		}
 		return "spec." + err.Error() + "\n"
 	}
 	a.zone = c.Zone()
