@@ -64,11 +64,6 @@ type Backup struct {
 	Failure string
 }
 
-// Proven says whether it can be relied on.
-func (b Backup) Proven() bool {
-	return b.State == retention.Complete && (b.Verified == retention.Hash || b.Verified == retention.Restore)
-}
-
 // staying are the backups that nobody has deleted.
 func staying(backups []Backup) []Backup {
 	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !b.Leaving.IsZero() })

@@ -20,11 +20,11 @@ type Verdict struct {
 func Judge(backups []Backup, policy Policy, now time.Time) []Verdict {
 	all := newestFirst(backups)
 	past := only(all, func(b Backup) bool { return !b.Created.After(now) })
-	why := reasons{}
-	why.protect(past)
 	complete := only(past, func(b Backup) bool { return b.State == Complete })
-	verified := only(past, Backup.verified)
-	// Proven ones are judged as if there were no others: those take no place.
+	verified := only(past, Backup.Proven)
+	why := reasons{}
+	why.protect(verified)
+	// Verified ones are judged as if there were no others: those take no place.
 	why.apply(policy, verified, verified)
 	why.apply(policy, complete, verified)
 	why.failed(policy, only(past, func(b Backup) bool { return b.State == Failed }), now)
@@ -46,22 +46,17 @@ func (r reasons) add(b Backup, reason string) {
 }
 
 // protect keeps what no policy may delete. The backups are the newest first.
-func (r reasons) protect(past []Backup) {
-	for _, last := range []struct {
-		is     func(Backup) bool
-		reason string
-	}{
-		{Backup.verified, "it is the newest verified backup, which is never deleted"},
-		{func(b Backup) bool { return b.verified() && b.Verified == Restore }, "it is the newest backup that was verified by a restore, which is never deleted"},
-	} {
-		if found := only(past, last.is); len(found) > 0 {
-			r.add(found[0], last.reason)
-		}
+func (r reasons) protect(verified []Backup) {
+	if len(verified) > 0 {
+		r.add(verified[0], "it is the newest verified backup, which is never deleted")
+	}
+	if restored := only(verified, func(b Backup) bool { return b.Verified == Restore }); len(restored) > 0 {
+		r.add(restored[0], "it is the newest backup that was verified by a restore, which is never deleted")
 	}
 	// Another cluster came in the place of one that is gone: what it backs up takes
 	// nobody's place.
 	seen := map[string]bool{}
-	for _, b := range only(past, Backup.verified) {
+	for _, b := range verified {
 		if !seen[b.Cluster] && len(seen) > 0 {
 			r.add(b, fmt.Sprintf("it is the newest verified backup of cluster %s, in whose place another one has come: delete it by hand", b.Cluster))
 		}

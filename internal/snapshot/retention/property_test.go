@@ -51,7 +51,7 @@ func holds(t *testing.T, backups []Backup, policy Policy, now time.Time) {
 	sameVerdicts(t, backups, verdicts, policy, now)
 }
 
-// sameVerdicts: neither the order of the backups nor how many of the doomed
+// sameVerdicts: neither the order of the backups nor how many of those to be deleted
 // are gone already changes what becomes of the others.
 func sameVerdicts(t *testing.T, backups []Backup, verdicts []Verdict, policy Policy, now time.Time) {
 	t.Helper()
