@@ -1,23 +1,16 @@
 package main
 
 import (
-	"crypto/ed25519"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/etcdclient"
 	"github.com/quorate/quorate/internal/snapshot"
 	"github.com/quorate/quorate/internal/snapshot/job"
 	"github.com/quorate/quorate/internal/snapshot/store"
@@ -176,25 +169,6 @@ func (o *options) bindSigning(flags *flag.FlagSet) {
 	flags.StringVar(&o.signing, "signing", "", "directory with private-key, an Ed25519 key in PEM that signs the manifest; without, it is not signed")
 }
 
-// signer reads the key that signs manifests; nil where none shall.
-func (o *options) signer() (ed25519.PrivateKey, error) {
-	if o.signing == "" {
-		if uid := os.Getenv("JOB_UID"); uid != "" {
-			return snapshot.JobKey(uid), nil
-		}
-		return nil, nil
-	}
-	text, err := os.ReadFile(filepath.Join(o.signing, "private-key"))
-	if err != nil {
-		return nil, snapshot.BadKey.Errorf("read the signing key: %w: fix the Secret", err)
-	}
-	key, err := snapshot.ParsePrivateKey(text)
-	if err != nil {
-		return nil, snapshot.BadKey.Errorf("%w", err)
-	}
-	return key, nil
-}
-
 func (o *options) bindFetch(flags *flag.FlagSet, name *string) {
 	flags.StringVar(name, "name", "", "name of the backup in the store; the newest where neither name nor key is given")
 	flags.StringVar(&o.which.Key, "key", "", "an object that etcdctl snapshot save wrote, without manifest")
@@ -219,52 +193,4 @@ func oneOf(s string, of ...string) error {
 		return nil
 	}
 	return fmt.Errorf("want %s", strings.Join(of, " or "))
-}
-
-// keys reads the keys of age, where a directory is given. A backup that is to
-// be encrypted needs recipients: without, it would go in the clear.
-func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities, err error) {
-	if o.age == "" {
-		return r, ids, nil
-	}
-	text, err := os.ReadFile(filepath.Join(o.age, "recipients"))
-	switch {
-	case encrypt && err != nil:
-		return r, ids, snapshot.BadKey.Errorf("read the recipients: %w: fix the Secret", err)
-	case encrypt:
-		if r, err = stream.ParseRecipients(text); err != nil {
-			return r, ids, err
-		}
-	}
-	text, err = os.ReadFile(filepath.Join(o.age, "identities"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return r, ids, nil
-	}
-	if err != nil {
-		return r, ids, snapshot.BadKey.Errorf("read the identities: %w: fix the Secret", err)
-	}
-	ids, err = stream.ParseIdentities(text)
-	return r, ids, err
-}
-
-// target says how etcd is spoken to.
-func (o *options) target() (etcdclient.Target, error) {
-	t := etcdclient.Target{Endpoints: o.endpoints, ServerName: o.serverName}
-	if o.tls == "" {
-		return t, nil
-	}
-	authority, err := os.ReadFile(filepath.Join(o.tls, "client-ca.crt"))
-	if err != nil {
-		return t, fmt.Errorf("read etcd's certificates: %w", err)
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(authority) {
-		return t, errors.New("read etcd's certificates: client-ca.crt holds none")
-	}
-	pair, err := tls.LoadX509KeyPair(filepath.Join(o.tls, "client.crt"), filepath.Join(o.tls, "client.key"))
-	if err != nil {
-		return t, fmt.Errorf("read etcd's certificates: %w", err)
-	}
-	t.TLS = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: pool, Certificates: []tls.Certificate{pair}}
-	return t, nil
 }

@@ -2,13 +2,9 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -67,21 +63,4 @@ func parseVolumes(text string) ([]volume, error) {
 		all = append(all, volume{host: host, id: id})
 	}
 	return all, nil
-}
-
-// controlTLS reads what the agents' control port asks for.
-func controlTLS(dir string) (*tls.Config, error) {
-	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "restore.crt"), filepath.Join(dir, "restore.key"))
-	if err != nil {
-		return nil, fmt.Errorf("read the certificate for the control port: %w", err)
-	}
-	bundle, err := os.ReadFile(filepath.Join(dir, "control-ca.crt"))
-	if err != nil {
-		return nil, fmt.Errorf("read the authority of the control port: %w", err)
-	}
-	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(bundle) {
-		return nil, fmt.Errorf("control-ca.crt holds no certificate")
-	}
-	return &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, RootCAs: roots}, nil
 }
