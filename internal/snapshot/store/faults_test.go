@@ -2,18 +2,14 @@ package store
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"io"
-	"math/big"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -24,6 +20,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/test/freeport"
+	"github.com/quorate/quorate/test/storeserver"
 )
 
 // Credentials that no message and no log may hold.
@@ -51,51 +48,16 @@ func secretDir(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-// authority signs the servers' certificates.
-type authority struct {
-	certificate *x509.Certificate
-	key         *ecdsa.PrivateKey
-	pem         string
-}
-
-func newAuthority(t *testing.T) *authority {
+// newCertificate makes a server's certificate for 127.0.0.1, under an authority of its own.
+func newCertificate(t *testing.T) *storeserver.Certificate {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	c, err := storeserver.NewCertificate("127.0.0.1")
 	must(t, err)
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "test"}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	must(t, err)
-	certificate, err := x509.ParseCertificate(der)
-	must(t, err)
-	return &authority{certificate, key, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))}
-}
-
-// leaf writes tls.crt and tls.key for 127.0.0.1.
-func (a *authority) leaf(t *testing.T) (certificate, key string) {
-	t.Helper()
-	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	must(t, err)
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(2), NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, private.Public(), a.key)
-	must(t, err)
-	text, err := x509.MarshalPKCS8PrivateKey(private)
-	must(t, err)
-	dir := t.TempDir()
-	certificate, key = filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")
-	for name, block := range map[string]*pem.Block{certificate: {Type: "CERTIFICATE", Bytes: der}, key: {Type: "PRIVATE KEY", Bytes: text}} {
-		must(t, os.WriteFile(name, pem.EncodeToMemory(block), 0o600))
-	}
-	return certificate, key
+	return c
 }
 
 // tokens is the server at which Google's service accounts get their tokens.
-func tokens(t *testing.T, a *authority, refuse bool) string {
+func tokens(t *testing.T, cert *storeserver.Certificate, refuse bool) string {
 	t.Helper()
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -106,8 +68,7 @@ func tokens(t *testing.T, a *authority, refuse bool) string {
 		}
 		_, _ = io.WriteString(w, `{"access_token":"`+canaryToken+`","token_type":"Bearer","expires_in":3600}`)
 	}))
-	certificate, key := a.leaf(t)
-	pair, err := tls.LoadX509KeyPair(certificate, key)
+	pair, err := tls.X509KeyPair(cert.Cert, cert.Key)
 	must(t, err)
 	server.TLS = &tls.Config{Certificates: []tls.Certificate{pair}}
 	server.StartTLS()
@@ -139,15 +100,15 @@ func s3Files(ca string) map[string]string {
 }
 
 // clouds are the three kinds of stores behind an endpoint of the test's own.
-func clouds(t *testing.T, a *authority, endpoint string) map[string]Options {
+func clouds(t *testing.T, cert *storeserver.Certificate, endpoint string) map[string]Options {
 	t.Helper()
 	sas := "sv=2024-11-04&ss=b&srt=sco&sp=rwdlac&se=2099-01-01T00:00:00Z&sig=" + canarySAS
-	session := s3Files(a.pem)
+	session := s3Files(string(cert.CA))
 	session[fileSessionToken] = canaryToken
 	return map[string]Options{
-		"s3":         {URL: "s3://bucket/prefix", Endpoint: endpoint, Credentials: secretDir(t, s3Files(a.pem))},
+		"s3":         {URL: "s3://bucket/prefix", Endpoint: endpoint, Credentials: secretDir(t, s3Files(string(cert.CA)))},
 		"s3 session": {URL: "s3://bucket", Endpoint: endpoint, Credentials: secretDir(t, session)},
-		"gs":         {URL: "gs://bucket/prefix", Endpoint: endpoint, Credentials: secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, a, false)), fileCA: a.pem})},
+		"gs":         {URL: "gs://bucket/prefix", Endpoint: endpoint, Credentials: secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, cert, false)), fileCA: string(cert.CA)})},
 		"azblob":     {URL: "azblob://bucket/prefix", Endpoint: endpoint + "/" + azureAccount, Credentials: secretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: canaryAzure})},
 		"azblob sas": {URL: "azblob://bucket", Endpoint: endpoint + "/" + azureAccount, Credentials: secretDir(t, map[string]string{fileSAS: sas})},
 	}
@@ -189,8 +150,8 @@ func whileTrying(t *testing.T, o Options, want ...Reason) {
 }
 
 func TestUnreachable(t *testing.T) {
-	a := newAuthority(t)
-	for name, o := range clouds(t, a, "http://"+freeport.Address(t)) {
+	cert := newCertificate(t)
+	for name, o := range clouds(t, cert, "http://"+freeport.Address(t)) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o.Stall = time.Second
@@ -200,7 +161,7 @@ func TestUnreachable(t *testing.T) {
 }
 
 func TestNoSuchHost(t *testing.T) {
-	for name, o := range clouds(t, newAuthority(t), "https://store.quorate.invalid") {
+	for name, o := range clouds(t, newCertificate(t), "https://store.quorate.invalid") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o.Stall = time.Second
@@ -212,7 +173,7 @@ func TestNoSuchHost(t *testing.T) {
 // TestSilent has a server that takes everything and never answers: every call
 // ends, in a small multiple of the time without progress.
 func TestSilent(t *testing.T) {
-	a := newAuthority(t)
+	cert := newCertificate(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	t.Cleanup(func() { _ = listener.Close() })
@@ -229,7 +190,7 @@ func TestSilent(t *testing.T) {
 		}
 	}()
 	const stall = 200 * time.Millisecond
-	for name, o := range clouds(t, a, "http://"+listener.Addr().String()) {
+	for name, o := range clouds(t, cert, "http://"+listener.Addr().String()) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o.Stall = stall
@@ -253,7 +214,7 @@ func TestSilent(t *testing.T) {
 
 // TestAnswers has a server say no in each way that stores do.
 func TestAnswers(t *testing.T) {
-	a := newAuthority(t)
+	cert := newCertificate(t)
 	for _, c := range []struct {
 		of     string
 		status int
@@ -287,7 +248,7 @@ func TestAnswers(t *testing.T) {
 				}
 			}))
 			t.Cleanup(server.Close)
-			o := clouds(t, a, server.URL)[c.of]
+			o := clouds(t, cert, server.URL)[c.of]
 			// A HEAD has no body to say more in.
 			p := place{options: o, canaries: canaries}
 			s := p.opened(t)
@@ -305,8 +266,8 @@ func TestAnswers(t *testing.T) {
 }
 
 func TestGoogleRefusesTheAccount(t *testing.T) {
-	a := newAuthority(t)
-	whileTrying(t, Options{URL: "gs://bucket", Endpoint: "http://127.0.0.1:1", Credentials: secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, a, true)), fileCA: a.pem})}, BadCredentials)
+	cert := newCertificate(t)
+	whileTrying(t, Options{URL: "gs://bucket", Endpoint: "http://127.0.0.1:1", Credentials: secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, cert, true)), fileCA: string(cert.CA)})}, BadCredentials)
 }
 
 func TestCredentialsRefused(t *testing.T) {

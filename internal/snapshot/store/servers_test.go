@@ -21,6 +21,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/sas"
 
 	"github.com/quorate/quorate/test/freeport"
+	"github.com/quorate/quorate/test/storeserver"
 )
 
 // wrong has what every server must refuse: another authority, another bucket.
@@ -35,7 +36,7 @@ func wrong(t *testing.T, p place) {
 			must(t, err)
 			files[e.Name()] = strings.TrimSpace(string(text))
 		}
-		files[fileCA] = newAuthority(t).pem
+		files[fileCA] = string(newCertificate(t).CA)
 		o.Credentials = secretDir(t, files)
 		whileTrying(t, o, UntrustedCertificate)
 	})
@@ -59,14 +60,21 @@ func wrong(t *testing.T, p place) {
 	})
 }
 
-func versitygw(t *testing.T, root, tmpfs string, a *authority, flags ...string) place {
+// pemFiles gives a server its certificate and key.
+func pemFiles(t *testing.T, cert *storeserver.Certificate) (certificate, key string) {
+	t.Helper()
+	dir := secretDir(t, map[string]string{"tls.crt": string(cert.Cert), "tls.key": string(cert.Key)})
+	return filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")
+}
+
+func versitygw(t *testing.T, root, tmpfs string, cert *storeserver.Certificate, flags ...string) place {
 	t.Helper()
 	port := freeport.Port(t)
 	args := append([]string{built(t, "versitygw"), "--port", "127.0.0.1:" + port, "--quiet"}, flags...)
 	scheme, ca := "http", ""
-	if a != nil {
-		certificate, key := a.leaf(t)
-		scheme, ca = "https", a.pem
+	if cert != nil {
+		certificate, key := pemFiles(t, cert)
+		scheme, ca = "https", string(cert.CA)
 		args = append(args, "--cert", certificate, "--key", key)
 	}
 	run(t, port, tmpfs, []string{"ROOT_ACCESS_KEY_ID=" + canaryKey, "ROOT_SECRET_ACCESS_KEY=" + canarySecret}, append(args, "posix", root)...)
@@ -85,7 +93,8 @@ func s3Root(t *testing.T) string {
 
 func TestS3(t *testing.T) {
 	root := s3Root(t)
-	p := versitygw(t, root, "", newAuthority(t))
+	cert := newCertificate(t)
+	p := versitygw(t, root, "", cert)
 	conform(t, p)
 	wrong(t, p)
 	t.Run("plain text", func(t *testing.T) {
@@ -101,15 +110,15 @@ func TestS3(t *testing.T) {
 	})
 	t.Run("wrong key", func(t *testing.T) {
 		o := p.options
-		o.Credentials = secretDir(t, map[string]string{fileAccessKey: canaryKey, fileSecretKey: canarySecret + "x", fileCA: caOf(t, p)})
+		o.Credentials = secretDir(t, map[string]string{fileAccessKey: canaryKey, fileSecretKey: canarySecret + "x", fileCA: string(cert.CA)})
 		whileTrying(t, o, BadCredentials, AccessDenied)
-		o.Credentials = secretDir(t, map[string]string{fileAccessKey: "AKNOBODY", fileSecretKey: canarySecret, fileCA: caOf(t, p)})
+		o.Credentials = secretDir(t, map[string]string{fileAccessKey: "AKNOBODY", fileSecretKey: canarySecret, fileCA: string(cert.CA)})
 		whileTrying(t, o, BadCredentials, AccessDenied)
 		s := place{options: o, canaries: canaries}.opened(t)
 		p.refuses(t, s.Check(t.Context()), BadCredentials)
 	})
 	t.Run("read only", func(t *testing.T) {
-		q := versitygw(t, root, "", newAuthority(t), "--readonly")
+		q := versitygw(t, root, "", newCertificate(t), "--readonly")
 		s := q.opened(t)
 		if err := s.Check(t.Context()); err != nil {
 			t.Error(err)
@@ -120,16 +129,9 @@ func TestS3(t *testing.T) {
 	})
 	t.Run("full", func(t *testing.T) {
 		dir := t.TempDir()
-		q := versitygw(t, dir, dir+"=24m", newAuthority(t))
+		q := versitygw(t, dir, dir+"=24m", newCertificate(t))
 		full(t, q, 40<<20, StoreFull, Interrupted)
 	})
-}
-
-func caOf(t *testing.T, p place) string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(p.options.Credentials, fileCA))
-	must(t, err)
-	return string(text)
 }
 
 // full writes more than there is room for, and then what fits.
@@ -148,8 +150,8 @@ func full(t *testing.T, p place, size int, want ...Reason) {
 }
 
 func TestGoogle(t *testing.T) {
-	a := newAuthority(t)
-	certificate, key := a.leaf(t)
+	cert := newCertificate(t)
+	certificate, key := pemFiles(t, cert)
 	port := freeport.Port(t)
 	endpoint := "https://127.0.0.1:" + port
 	run(t, port, "", nil, built(t, "fake-gcs-server"), "-scheme", "https", "-host", "127.0.0.1", "-port", port, "-public-host", "127.0.0.1:"+port, "-external-url", endpoint,
@@ -157,7 +159,7 @@ func TestGoogle(t *testing.T) {
 	p := place{
 		options: Options{
 			URL: "gs://bucket/deep/prefix", Endpoint: endpoint,
-			Credentials: secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, a, false)), fileCA: a.pem}),
+			Credentials: secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, cert, false)), fileCA: string(cert.CA)}),
 		},
 		canaries: canaries,
 	}
@@ -174,21 +176,21 @@ func TestGoogle(t *testing.T) {
 	wrong(t, p)
 	t.Run("wrong account", func(t *testing.T) {
 		o := p.options
-		o.Credentials = secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, a, true)), fileCA: a.pem})
+		o.Credentials = secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, cert, true)), fileCA: string(cert.CA)})
 		whileTrying(t, o, BadCredentials)
 	})
 }
 
 func TestAzure(t *testing.T) {
-	a := newAuthority(t)
-	certificate, key := a.leaf(t)
+	cert := newCertificate(t)
+	certificate, key := pemFiles(t, cert)
 	port := freeport.Port(t)
 	run(t, port, "", []string{"AZURITE_ACCOUNTS=" + azureAccount + ":" + canaryAzure}, "node", built(t, "azurite/node_modules/azurite/dist/src/blob/main.js"),
 		"--blobHost", "127.0.0.1", "--blobPort", port, "--location", t.TempDir(), "--silent", "--skipApiVersionCheck", "--disableTelemetry", "--disableProductStyleUrl", "--cert", certificate, "--key", key)
 	p := place{
 		options: Options{
 			URL: "azblob://bucket/deep/prefix", Endpoint: "https://127.0.0.1:" + port + "/" + azureAccount,
-			Credentials: secretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: canaryAzure, fileCA: a.pem}),
+			Credentials: secretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: canaryAzure, fileCA: string(cert.CA)}),
 		},
 		canaries: canaries,
 	}
@@ -197,7 +199,7 @@ func TestAzure(t *testing.T) {
 	wrong(t, p)
 	t.Run("wrong key", func(t *testing.T) {
 		o := p.options
-		o.Credentials = secretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: strings.ToUpper(canaryAzure), fileCA: a.pem})
+		o.Credentials = secretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: strings.ToUpper(canaryAzure), fileCA: string(cert.CA)})
 		whileTrying(t, o, BadCredentials, AccessDenied)
 	})
 	for name, permissions := range map[string]sas.ContainerPermissions{
@@ -209,7 +211,7 @@ func TestAzure(t *testing.T) {
 			must(t, err)
 			_, token, _ := strings.Cut(signed, "?")
 			q := p
-			q.options.Credentials = secretDir(t, map[string]string{fileSAS: token, fileCA: a.pem})
+			q.options.Credentials = secretDir(t, map[string]string{fileSAS: token, fileCA: string(cert.CA)})
 			_, signature, _ := strings.Cut(token, "sig=")
 			q.canaries = append([]string{signature}, canaries...)
 			if permissions.Write {
