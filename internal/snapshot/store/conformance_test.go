@@ -13,6 +13,8 @@ import (
 	"testing"
 	"testing/iotest"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // place is one kind of store under test.
@@ -82,12 +84,10 @@ func get(t *testing.T, s *Store, key string) []byte {
 func keys(t *testing.T, s *Store, prefix string) []string {
 	t.Helper()
 	var found []string
-	if err := s.List(t.Context(), prefix, func(o Object) bool {
+	must(t, s.List(t.Context(), prefix, func(o Object) bool {
 		found = append(found, o.Key)
 		return true
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))
 	slices.Sort(found)
 	return found
 }
@@ -156,22 +156,12 @@ func testList(t *testing.T, p place) {
 	if got := keys(t, s, ""); len(got) != 0 {
 		t.Errorf("an empty prefix lists %v", got)
 	}
-	var wait sync.WaitGroup
-	work := make(chan int)
-	for range 8 {
-		wait.Go(func() {
-			for i := range work {
-				if err := s.PutBytes(t.Context(), fmt.Sprintf("many/%05d.json", i), true, []byte("{}")); err != nil {
-					t.Error(err)
-				}
-			}
-		})
-	}
+	var writers errgroup.Group
+	writers.SetLimit(8)
 	for i := range many {
-		work <- i
+		writers.Go(func() error { return s.PutBytes(t.Context(), fmt.Sprintf("many/%05d.json", i), true, []byte("{}")) })
 	}
-	close(work)
-	wait.Wait()
+	must(t, writers.Wait())
 	for _, key := range []string{"other.json", "manyfold.json"} {
 		put(t, s, key, []byte("{}"))
 	}
@@ -265,18 +255,14 @@ func testConcurrent(t *testing.T, p place) {
 func testLarge(t *testing.T, p place) {
 	s := p.opened(t)
 	want := content(1, 5*partSize+12345)
-	if err := s.Put(t.Context(), "large", true, func(w io.Writer) error {
-		for rest := want; len(rest) > 0; {
-			n, err := w.Write(rest[:min(len(rest), 100_001)])
-			if err != nil {
+	must(t, s.Put(t.Context(), "large", true, func(w io.Writer) error {
+		for piece := range slices.Chunk(want, 100_001) {
+			if _, err := w.Write(piece); err != nil {
 				return err
 			}
-			rest = rest[n:]
 		}
 		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))
 	if !bytes.Equal(get(t, s, "large"), want) {
 		t.Error("another object comes back")
 	}

@@ -194,16 +194,8 @@ func TestSilent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o.Stall = stall
-			p := place{options: o, canaries: canaries}
-			s := p.opened(t)
 			begun := time.Now()
-			for call, err := range everyCall(t.Context(), s) {
-				if err == nil || ReasonOf(err) != Interrupted {
-					t.Errorf("%s: %v", call, err)
-				} else {
-					p.refuses(t, err, Interrupted)
-				}
-			}
+			whileTrying(t, o, Interrupted)
 			// Nine calls, each tried a few times with pauses between.
 			if took := time.Since(begun); took > 60*time.Second {
 				t.Errorf("took %v", took)
@@ -255,10 +247,6 @@ func TestAnswers(t *testing.T) {
 			p.refuses(t, s.Check(t.Context()), c.want)
 			p.refuses(t, s.PutBytes(t.Context(), "a/b", true, []byte("text")), c.want)
 			for _, err := range everyCall(t.Context(), s) {
-				if err == nil {
-					t.Error("no error")
-					continue
-				}
 				p.refuses(t, err, c.want, AccessDenied, WrongBucket)
 			}
 		})

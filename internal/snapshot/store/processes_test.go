@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -86,29 +85,11 @@ func listened(m *testing.M) int {
 	return code
 }
 
-// output is what a server says, for whoever looks why a test failed.
-type output struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (o *output) Write(p []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.Write(p)
-}
-
-func (o *output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.String()
-}
-
 // run starts a server and waits until it listens. tmpfs is the folder and size
 // of a file system of its own, or empty.
 func run(t *testing.T, port, tmpfs string, env []string, args ...string) {
 	t.Helper()
-	said := &output{}
+	said := &bytes.Buffer{} // read only after the server has ended
 	command := exec.Command(args[0], args[1:]...)
 	command.Env = append(os.Environ(), env...)
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -11,7 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,12 +29,10 @@ func wrong(t *testing.T, p place) {
 	t.Run("untrusted certificate", func(t *testing.T) {
 		o := p.options
 		files := map[string]string{}
-		entries, err := os.ReadDir(o.Credentials)
+		creds, err := readCredentials(o.Credentials)
 		must(t, err)
-		for _, e := range entries {
-			text, err := os.ReadFile(filepath.Join(o.Credentials, e.Name()))
-			must(t, err)
-			files[e.Name()] = strings.TrimSpace(string(text))
+		for name := range creds {
+			files[name] = creds.get(name)
 		}
 		files[fileCA] = string(newCertificate(t).CA)
 		o.Credentials = secretDir(t, files)
@@ -51,9 +49,7 @@ func wrong(t *testing.T, p place) {
 		whileTrying(t, o, WrongBucket)
 	})
 	t.Run("TLS for plain text", func(t *testing.T) {
-		o := p.options
-		o.Endpoint = strings.Replace(o.Endpoint, "https", "http", 1)
-		s := p.opened(t, func(to *Options) { to.Endpoint = o.Endpoint })
+		s := p.opened(t, func(o *Options) { o.Endpoint = strings.Replace(o.Endpoint, "https", "http", 1) })
 		if err := s.Check(t.Context()); err == nil {
 			t.Error("no error")
 		}
@@ -163,11 +159,7 @@ func TestGoogle(t *testing.T) {
 		},
 		canaries: canaries,
 	}
-	creds, err := readCredentials(p.options.Credentials)
-	must(t, err)
-	client, err := newClient(Options{Stall: time.Minute}, creds, &(&Store{}).moved)
-	must(t, err)
-	resp, err := client.Post(endpoint+"/storage/v1/b?project=test", "application/json", strings.NewReader(`{"name":"bucket"}`))
+	resp, err := trusting(t, cert).Post(endpoint+"/storage/v1/b?project=test", "application/json", strings.NewReader(`{"name":"bucket"}`))
 	if err != nil || resp.StatusCode != http.StatusOK {
 		t.Fatalf("make the bucket: %v", err)
 	}
@@ -194,7 +186,7 @@ func TestAzure(t *testing.T) {
 		},
 		canaries: canaries,
 	}
-	made := azureContainer(t, p)
+	made := azureContainer(t, p, trusting(t, cert))
 	conform(t, p)
 	wrong(t, p)
 	t.Run("wrong key", func(t *testing.T) {
@@ -228,19 +220,22 @@ func TestAzure(t *testing.T) {
 	}
 }
 
-func azureContainer(t *testing.T, p place) *container.Client {
+// trusting is a client for a server with that certificate.
+func trusting(t *testing.T, cert *storeserver.Certificate) *http.Client {
 	t.Helper()
-	creds, err := readCredentials(p.options.Credentials)
+	client, err := newClient(Options{Stall: time.Minute}, secret{fileCA: cert.CA}, new(atomic.Int64))
 	must(t, err)
-	client, err := newClient(Options{Stall: time.Minute}, creds, &(&Store{}).moved)
-	must(t, err)
+	return client
+}
+
+func azureContainer(t *testing.T, p place, client *http.Client) *container.Client {
+	t.Helper()
 	shared, err := azblob.NewSharedKeyCredential(azureAccount, canaryAzure)
 	must(t, err)
 	made, err := container.NewClientWithSharedKeyCredential(p.options.Endpoint+"/bucket", shared, &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: client}})
 	must(t, err)
-	if _, err := made.Create(t.Context(), nil); err != nil {
-		t.Fatal(err)
-	}
+	_, err = made.Create(t.Context(), nil)
+	must(t, err)
 	return made
 }
 
@@ -273,16 +268,13 @@ func cutAfter(t *testing.T, address string, bytes int64) string {
 	must(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	t.Cleanup(cancel)
-	var mu sync.Mutex
-	left := bytes
+	context.AfterFunc(ctx, func() { _ = l.Close() })
+	var passed atomic.Int64
 	copyTo := func(to, from net.Conn) {
 		buffer := make([]byte, 32<<10)
 		for {
 			n, err := from.Read(buffer)
-			mu.Lock()
-			left -= int64(n)
-			over := left < 0
-			mu.Unlock()
+			over := passed.Add(int64(n)) > bytes
 			if over {
 				cancel()
 			}
@@ -293,10 +285,6 @@ func cutAfter(t *testing.T, address string, bytes int64) string {
 			}
 		}
 	}
-	go func() {
-		<-ctx.Done()
-		_ = l.Close()
-	}()
 	go func() {
 		for {
 			from, err := l.Accept()
