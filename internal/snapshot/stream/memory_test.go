@@ -2,49 +2,30 @@ package stream
 
 import (
 	"crypto/sha256"
-	"hash"
 	"io"
 	"math/rand"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
-	"sync/atomic"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/quorate/quorate/internal/snapshot"
 )
 
-// generated is a snapshot of any size that nobody holds.
-type generated struct {
-	left int
-	from *rand.Rand
-	hash hash.Hash
-	sum  []byte
+// generate is a snapshot of any size that nobody holds.
+func generate(pages int) io.Reader {
+	return Database(io.LimitReader(halfRandom{rand.New(rand.NewSource(1))}, int64(pages*page)))
 }
 
-func generate(pages int) *generated {
-	return &generated{left: pages * page, from: rand.New(rand.NewSource(1)), hash: sha256.New()}
-}
+// halfRandom has no end, and half of it compresses.
+type halfRandom struct{ from *rand.Rand }
 
-func (g *generated) Read(p []byte) (int, error) {
-	if g.left > 0 {
-		n := min(len(p), g.left)
-		_, _ = g.from.Read(p[:n/2]) // half of it compresses
-		clear(p[n/2 : n])
-		g.hash.Write(p[:n])
-		g.left -= n
-		if g.left == 0 {
-			g.sum = g.hash.Sum(nil)
-		}
-		return n, nil
-	}
-	if len(g.sum) == 0 {
-		return 0, io.EOF
-	}
-	n := copy(p, g.sum)
-	g.sum = g.sum[n:]
-	return n, nil
+func (h halfRandom) Read(p []byte) (int, error) {
+	_, _ = h.from.Read(p[:len(p)/2])
+	clear(p[len(p)/2:])
+	return len(p), nil
 }
 
 // limit is what a stream may hold above what the test holds anyway.
@@ -63,28 +44,26 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-func peak(t *testing.T, o Options, ids Identities, pages int) (most uint64) {
+func peak(t *testing.T, o Options, ids Identities, pages int) uint64 {
 	t.Helper()
 	runtime.GC()
 	debug.FreeOSMemory()
 	start := inUse()
-	var highest atomic.Uint64
-	stop, stopped := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(stopped)
+	highest := start // the watcher's alone, until it has ended
+	stop := make(chan struct{})
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
 		tick := time.NewTicker(time.Millisecond)
 		defer tick.Stop()
 		for {
-			if now := inUse(); now > highest.Load() {
-				highest.Store(now)
-			}
+			highest = max(highest, inUse())
 			select {
 			case <-stop:
 				return
 			case <-tick.C:
 			}
 		}
-	}()
+	})
 	// The manifest is known only after the whole stream, so it goes twice.
 	sums, err := Encode(io.Discard, generate(pages), o)
 	must(t, err)
@@ -102,11 +81,8 @@ func peak(t *testing.T, o Options, ids Identities, pages int) (most uint64) {
 		t.Errorf("%d bytes came back: %v", n, err)
 	}
 	close(stop)
-	<-stopped
-	if high := highest.Load(); high > start {
-		return high - start
-	}
-	return 0
+	watcher.Wait()
+	return highest - start
 }
 
 // inUse is what the heap occupies, garbage and room for more included.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -116,8 +117,8 @@ func TestDigest(t *testing.T) {
 	want := taken(1, 3)
 	for _, step := range []int{1, 7, 31, 32, 33, 64, 511, 5000} {
 		d := newDigest()
-		for rest := want; len(rest) > 0; rest = rest[min(step, len(rest)):] {
-			_, _ = d.Write(rest[:min(step, len(rest))])
+		for piece := range slices.Chunk(want, step) {
+			_, _ = d.Write(piece)
 		}
 		if err := d.trailer(); err != nil {
 			t.Errorf("step %d: %v", step, err)
