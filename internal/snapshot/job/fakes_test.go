@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"io"
 	"math/rand"
+	"os"
 	"path/filepath"
 	"sync"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"filippo.io/age"
@@ -90,15 +92,9 @@ func (c *cluster) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser,
 		return io.NopCloser(io.MultiReader(half, hanging{ctx})), nil
 	case c.broken > 0:
 		c.broken--
-		return io.NopCloser(io.MultiReader(half, hanging{expired()})), nil
+		return io.NopCloser(io.MultiReader(half, iotest.ErrReader(errors.New("transport is closing")))), nil
 	}
 	return io.NopCloser(bytes.NewReader(c.content)), nil
-}
-
-func expired() context.Context {
-	ctx, cancel := context.WithCancelCause(context.Background())
-	cancel(errors.New("transport is closing"))
-	return ctx
 }
 
 // hanging gives nothing until a context ends.
@@ -200,6 +196,13 @@ func fetchTo(t *testing.T, st Store, which Which, ids stream.Identities) (Fetche
 	to := filepath.Join(t.TempDir(), "snapshot.db")
 	fetched, err := Fetch(t.Context(), st, which, ids, to)
 	return fetched, to, err
+}
+
+func wantFile(t *testing.T, path string, want []byte) {
+	t.Helper()
+	if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, want) {
+		t.Errorf("%s has another snapshot: %v", path, err)
+	}
 }
 
 func wantReason(t *testing.T, err error, want snapshot.Reason) {

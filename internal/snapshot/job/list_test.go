@@ -1,11 +1,9 @@
 package job
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -140,9 +138,7 @@ func TestDelete(t *testing.T) {
 			}
 		}
 		for range 2 {
-			if err := Delete(t.Context(), st, own); err != nil {
-				t.Error(err)
-			}
+			must(t, Delete(t.Context(), st, own))
 		}
 		if left := everything(t, st); len(left) != 0 {
 			t.Errorf("left: %v", left)
@@ -167,9 +163,7 @@ func TestDeleteLeavesOthers(t *testing.T) {
 	if left := everything(t, st); len(left) != len(before) {
 		t.Errorf("of %v are left %v", before, left)
 	}
-	if err := Delete(t.Context(), st, Owned{Name: names[1], UID: "u2"}); err != nil {
-		t.Error(err)
-	}
+	must(t, Delete(t.Context(), st, Owned{Name: names[1], UID: "u2"}))
 	if _, _, err := fetchTo(t, st, Which{Name: names[0]}, stream.Identities{}); err != nil || len(everything(t, st)) != 2 {
 		t.Errorf("the other's is not whole: %v", err)
 	}
@@ -182,9 +176,7 @@ func TestDeleteOfFormerRelease(t *testing.T) {
 	for _, sha256 := range []string{"", strings.Repeat("0", 64)} {
 		wantReason(t, Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: sha256}), snapshot.NameTaken)
 	}
-	if err := Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: saved.Manifest.Plain.SHA256}); err != nil {
-		t.Error(err)
-	}
+	must(t, Delete(t.Context(), st, Owned{Name: "prod/demo/nightly", UID: "u1", SHA256: saved.Manifest.Plain.SHA256}))
 	if left := everything(t, st); len(left) != 0 {
 		t.Errorf("left: %v", left)
 	}
@@ -232,9 +224,7 @@ func TestFetchPlainFile(t *testing.T) {
 	if err != nil || fetched.Manifest != nil || fetched.Plain.Size != int64(len(good)) || len(fetched.Plain.SHA256) != 64 {
 		t.Errorf("%+v: %v", fetched, err)
 	}
-	if got, err := os.ReadFile(to); err != nil || !bytes.Equal(got, good) {
-		t.Errorf("another file: %v", err)
-	}
+	wantFile(t, to, good)
 	for _, key := range []string{"cut.db", "flipped.snapshot"} {
 		_, _, err := fetchTo(t, st, Which{Key: key}, stream.Identities{})
 		wantReason(t, err, snapshot.Damaged)

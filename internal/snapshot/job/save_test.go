@@ -1,7 +1,6 @@
 package job
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"os"
@@ -14,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/quorate/quorate/internal/etcdclient"
 	"github.com/quorate/quorate/internal/snapshot"
 	"github.com/quorate/quorate/internal/snapshot/store"
 	"github.com/quorate/quorate/internal/snapshot/stream"
@@ -64,10 +62,7 @@ func TestSaveAndFetch(t *testing.T) {
 			}
 			fetched, to, err := fetchTo(t, st, Which{Name: "prod/demo/b1"}, ids)
 			must(t, err)
-			got, err := os.ReadFile(to)
-			if err != nil || !bytes.Equal(got, source.content) {
-				t.Errorf("another snapshot comes back: %v", err)
-			}
+			wantFile(t, to, source.content)
 			if fetched.Plain != read.Plain || fetched.Key != c.objects[0] || fetched.Manifest.Name != read.Name {
 				t.Errorf("%+v", fetched)
 			}
@@ -159,10 +154,7 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 	wantReason(t, err, snapshot.BadRequest)
 	o.Identities = ids
 	saved := save(t, source, st, o)
-	kept, err := os.ReadFile(o.Keep)
-	if err != nil || !bytes.Equal(kept, source.content) {
-		t.Errorf("another snapshot is kept: %v", err)
-	}
+	wantFile(t, o.Keep, source.content)
 	_, err = Manifest(t.Context(), st, "b1")
 	wantReason(t, err, snapshot.NoBackup)
 	draft := filepath.Join(dir, "manifest.json")
@@ -185,9 +177,7 @@ func TestSaveKeepsAndCommits(t *testing.T) {
 	if saved, err = Save(t.Context(), source, st, o); err != nil || !saved.Existing {
 		t.Errorf("%+v: %v", saved, err)
 	}
-	if kept, err := os.ReadFile(o.Keep); err != nil || !bytes.Equal(kept, source.content) {
-		t.Errorf("another snapshot is kept: %v", err)
-	}
+	wantFile(t, o.Keep, source.content)
 	if found, err := filepath.Glob(filepath.Join(dir, ".*")); err != nil || len(found) != 0 {
 		t.Errorf("left: %v", found)
 	}
@@ -199,16 +189,14 @@ func TestCommitFindsReplacedData(t *testing.T) {
 	o := saving("b1")
 	o.Keep = filepath.Join(t.TempDir(), "snapshot.db")
 	saved := save(t, source, st, o)
-	replace := func(string, string) error {
+	replacing := &damaging{Store: st, before: func(call, _ string) error {
+		if call != "put" {
+			return nil
+		}
 		data, err := st.GetBytes(t.Context(), "b1.db.zst", 1<<20)
 		return errors.Join(err, st.PutBytes(t.Context(), "b1.db.zst", false, data))
-	}
-	_, err := Commit(t.Context(), &damaging{Store: st, before: func(call, key string) error {
-		if call == "put" {
-			return replace(call, key)
-		}
-		return nil
-	}}, saved, snapshot.VerificationRestore)
+	}}
+	_, err := Commit(t.Context(), replacing, saved, snapshot.VerificationRestore)
 	wantReason(t, err, snapshot.Exists)
 	_, err = Commit(t.Context(), st, saved, snapshot.VerificationRestore)
 	wantReason(t, err, snapshot.Exists)
@@ -218,7 +206,6 @@ func TestCommitFindsReplacedData(t *testing.T) {
 }
 
 func TestChoose(t *testing.T) {
-	status := func(c *cluster, i int) *etcdclient.MemberStatus { return &c.statuses[i] }
 	for name, c := range map[string]struct {
 		change   func(*cluster)
 		survivor bool
@@ -226,25 +213,25 @@ func TestChoose(t *testing.T) {
 		reason   snapshot.Reason
 	}{
 		"a follower":                   {func(*cluster) {}, false, "2", ""},
-		"none that is behind":          {func(c *cluster) { status(c, 1).Applied = 8000; status(c, 0).Applied = 9500 }, false, "1", ""},
+		"none that is behind":          {func(c *cluster) { c.statuses[1].Applied = 8000; c.statuses[0].Applied = 9500 }, false, "1", ""},
 		"the leader in need":           {func(c *cluster) { c.statuses = c.statuses[2:] }, false, "3", ""},
-		"the leader before one behind": {func(c *cluster) { c.statuses = c.statuses[1:]; status(c, 0).Applied = 10 }, false, "3", ""},
-		"no learner":                   {func(c *cluster) { status(c, 1).IsLearner = true }, false, "1", ""},
+		"the leader before one behind": {func(c *cluster) { c.statuses = c.statuses[1:]; c.statuses[0].Applied = 10 }, false, "3", ""},
+		"no learner":                   {func(c *cluster) { c.statuses[1].IsLearner = true }, false, "1", ""},
 		"no learner of the list":       {func(c *cluster) { c.list.Members[1].IsLearner = true }, false, "1", ""},
 		"none that was removed":        {func(c *cluster) { c.list.Members = slices.Delete(c.list.Members, 1, 2) }, false, "1", ""},
-		"none without a leader":        {func(c *cluster) { status(c, 1).Leader = 0 }, false, "1", ""},
-		"none that is corrupt":         {func(c *cluster) { status(c, 1).Problems = []string{"memberID:2 alarm:CORRUPT "} }, false, "1", ""},
-		"one that is full":             {func(c *cluster) { status(c, 1).Problems = []string{"memberID:2 alarm:NOSPACE "} }, false, "2", ""},
+		"none without a leader":        {func(c *cluster) { c.statuses[1].Leader = 0 }, false, "1", ""},
+		"none that is corrupt":         {func(c *cluster) { c.statuses[1].Problems = []string{"memberID:2 alarm:CORRUPT "} }, false, "1", ""},
+		"one that is full":             {func(c *cluster) { c.statuses[1].Problems = []string{"memberID:2 alarm:NOSPACE "} }, false, "2", ""},
 		"nobody answers":               {func(c *cluster) { c.statuses = nil }, false, "", snapshot.NoMember},
-		"only learners":                {func(c *cluster) { c.statuses = c.statuses[:1]; status(c, 0).IsLearner = true }, false, "", snapshot.NoMember},
-		"another cluster":              {func(c *cluster) { status(c, 0).ClusterID = 0xbad }, false, "", snapshot.WrongCluster},
+		"only learners":                {func(c *cluster) { c.statuses = c.statuses[:1]; c.statuses[0].IsLearner = true }, false, "", snapshot.NoMember},
+		"another cluster":              {func(c *cluster) { c.statuses[0].ClusterID = 0xbad }, false, "", snapshot.WrongCluster},
 		"no quorum":                    {func(c *cluster) { c.listErr = errors.New("no leader") }, false, "", snapshot.NoQuorum},
 		"a survivor": {func(c *cluster) {
 			c.listErr = errors.New("no leader")
 			for i := range c.statuses {
-				status(c, i).Leader = 0
+				c.statuses[i].Leader = 0
 			}
-			status(c, 0).Term, status(c, 0).Index = 5, 9000
+			c.statuses[0].Term, c.statuses[0].Index = 5, 9000
 		}, true, "1", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -45,13 +45,6 @@ func (v *volume) Put(_ context.Context, plain snapshot.Content, body io.Reader) 
 	return nil
 }
 
-func targets(volumes ...*volume) (all []Target) {
-	for _, v := range volumes {
-		all = append(all, v)
-	}
-	return all
-}
-
 // Every volume gets the very snapshot, also one that etcdctl wrote; a volume that has it
 // already holds nobody up; when all have it nothing is read.
 func TestSend(t *testing.T) {
@@ -69,7 +62,7 @@ func TestSend(t *testing.T) {
 			}
 			a, b, c := &volume{name: "a"}, &volume{name: "b", has: source.content}, &volume{name: "c"}
 			for range 2 {
-				sent, err := Send(t.Context(), st, which, ids, targets(a, b, c))
+				sent, err := Send(t.Context(), st, which, ids, []Target{a, b, c})
 				must(t, err)
 				if sent.Plain.Size != int64(len(source.content)) || len(sent.Plain.SHA256) != 64 {
 					t.Errorf("it tells %+v", sent.Plain)
@@ -95,7 +88,7 @@ func TestSendFails(t *testing.T) {
 	save(t, source, st, o)
 	full := &volume{name: "demo-1", refuses: errors.New("there is no room")}
 	a, c := &volume{name: "a"}, &volume{name: "c"}
-	_, err := Send(t.Context(), st, Which{Name: "good"}, ids, targets(a, full, c))
+	_, err := Send(t.Context(), st, Which{Name: "good"}, ids, []Target{a, full, c})
 	if ReasonOf(err) != snapshot.NotTaken || !strings.Contains(err.Error(), "demo-1 does not take it: there is no room") {
 		t.Errorf("with a full volume: %v", err)
 	}
@@ -104,48 +97,33 @@ func TestSendFails(t *testing.T) {
 		b[len(b)/2] ^= 1
 		return b
 	}}
-	reasons := map[string]snapshot.Reason{"overwritten since it was verified": snapshot.NotTrusted, "damaged": snapshot.Damaged, "wrong key": snapshot.WrongKey, "none": snapshot.NoBackup}
-	for name, try := range map[string]func(*volume) error{
-		"damaged, read through": func(*volume) error {
-			_, err := Read(t.Context(), flipped, Which{Name: "good"}, ids)
-			return err
-		},
-		"damaged": func(v *volume) error {
-			_, err := Send(t.Context(), flipped, Which{Name: "good"}, ids, targets(v))
-			return err
-		},
-		"wrong key": func(v *volume) error {
-			_, err := Send(t.Context(), st, Which{Name: "good"}, wrong, targets(v))
-			return err
-		},
-		"none": func(v *volume) error {
-			_, err := Send(t.Context(), st, Which{Name: "bad"}, ids, targets(v))
-			return err
-		},
-		"overwritten since it was verified": func(v *volume) error {
-			must(t, st.PutBytes(t.Context(), "nightly.db", true, source.content))
-			_, err := Send(t.Context(), st, Which{Key: "nightly.db", Trust: Trust{SHA256: strings.Repeat("0", 64)}}, ids, targets(v))
-			return err
-		},
-		"plain": func(v *volume) error {
-			must(t, st.PutBytes(t.Context(), "cut.db", true, source.content[:512*20]))
-			_, err := Send(t.Context(), st, Which{Key: "cut.db"}, ids, targets(v))
-			return err
-		},
+	_, err = Read(t.Context(), flipped, Which{Name: "good"}, ids)
+	wantReason(t, err, snapshot.Damaged)
+	must(t, st.PutBytes(t.Context(), "nightly.db", true, source.content))
+	must(t, st.PutBytes(t.Context(), "cut.db", true, source.content[:512*20]))
+	for name, c := range map[string]struct {
+		store  Store
+		which  Which
+		ids    stream.Identities
+		reason snapshot.Reason
+	}{
+		"damaged":   {flipped, Which{Name: "good"}, ids, snapshot.Damaged},
+		"wrong key": {st, Which{Name: "good"}, wrong, snapshot.WrongKey},
+		"none":      {st, Which{Name: "bad"}, ids, snapshot.NoBackup},
+		"plain":     {st, Which{Key: "cut.db"}, ids, snapshot.Damaged},
+
+		"overwritten since it was verified": {st, Which{Key: "nightly.db", Trust: Trust{SHA256: strings.Repeat("0", 64)}}, ids, snapshot.NotTrusted},
 	} {
 		v := &volume{name: "v"}
-		err := try(v)
-		if err == nil || v.has != nil {
-			t.Errorf("%s: %v, the volume has %d bytes", name, err, len(v.has))
-		}
+		_, err := Send(t.Context(), c.store, c.which, c.ids, []Target{v})
 		// It is the data that is to blame, and not the volume that got only a part.
-		if reason := reasons[name]; reason != "" && ReasonOf(err) != reason {
-			t.Errorf("%s: the reason is %s: %v", name, ReasonOf(err), err)
+		if ReasonOf(err) != c.reason || v.has != nil {
+			t.Errorf("%s: %v with reason %s, the volume has %d bytes", name, err, ReasonOf(err), len(v.has))
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := Send(ctx, st, Which{Name: "good"}, ids, targets(&volume{name: "v"})); err == nil {
+	if _, err := Send(ctx, st, Which{Name: "good"}, ids, []Target{&volume{name: "v"}}); err == nil {
 		t.Error("nothing stops it")
 	}
 }
@@ -160,7 +138,7 @@ func TestSendOfADeletedBackup(t *testing.T) {
 	for _, key := range []string{m.Data(), snapshot.ManifestName(m.Name)} {
 		must(t, st.Delete(t.Context(), key))
 		v := &volume{name: "a"}
-		_, err := Send(t.Context(), st, which, stream.Identities{}, targets(v))
+		_, err := Send(t.Context(), st, which, stream.Identities{}, []Target{v})
 		if ReasonOf(err) != snapshot.NoBackup || !strings.Contains(err.Error(), "Restore another backup") || v.puts > 0 {
 			t.Errorf("without %s: %d volumes were written to: %v", key, v.puts, err)
 		}
