@@ -15,6 +15,15 @@ var wallClocks = []string{
 	"Pacific/Apia", "Africa/Casablanca", "Asia/Kolkata", "Asia/Tehran", "America/Caracas", "UTC",
 }
 
+func mustParse(t testing.TB, expression, zone string) *Cron {
+	t.Helper()
+	c, err := Parse(expression, zone)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
 // drawn is an expression whose fields are also known as sets.
 type drawn struct {
 	text                             string
@@ -140,10 +149,7 @@ func TestSlotsOfAnyExpression(t *testing.T) {
 // (The year is beyond what a time zone's file lists.)
 func TestLastDayOfLeapYear(t *testing.T) {
 	t.Parallel()
-	c, err := Parse("30 2 * 2 *", "Europe/Berlin")
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := mustParse(t, "30 2 * 2 *", "Europe/Berlin")
 	want := time.Date(2041, time.February, 1, 1, 30, 0, 0, time.UTC)
 	for _, at := range []time.Time{
 		time.Date(2040, time.December, 1, 0, 0, 0, 0, time.UTC), time.Date(2040, time.December, 31, 0, 0, 0, 0, time.UTC),
@@ -212,10 +218,7 @@ func FuzzParse(f *testing.F) {
 }
 
 func BenchmarkNewestOfTenYears(b *testing.B) {
-	c, err := Parse("0 3 29 2 *", "Europe/Berlin")
-	if err != nil {
-		b.Fatal(err)
-	}
+	c := mustParse(b, "0 3 29 2 *", "Europe/Berlin")
 	until := time.Date(2026, time.November, 28, 9, 0, 0, 0, time.UTC)
 	for range b.N {
 		latest(c, until.AddDate(-10, 0, 0), until)

@@ -26,10 +26,7 @@ func (l *life) note(format string, args ...any) {
 func newLife(t *testing.T, seed int64) *life {
 	random := rand.New(rand.NewSource(seed))
 	pick := func(texts ...string) string { return texts[random.Intn(len(texts))] }
-	c, err := Parse(pick("0 * * * *", "*/5 * * * *", "30 2 * * *", "0 0 * * 0", "15 1-5 * * *", "* * * * *"), pick(wallClocks...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := mustParse(t, pick("0 * * * *", "*/5 * * * *", "30 2 * * *", "0 0 * * 0", "15 1-5 * * *", "* * * * *"), pick(wallClocks...))
 	length := func(most time.Duration) time.Duration {
 		return time.Duration(most.Seconds()*random.Float64()) * time.Second * time.Duration(random.Intn(2))
 	}
@@ -93,23 +90,12 @@ func (l *life) decideAndDo() {
 	}
 }
 
-// live lets the operator live for a while, and counts what it makes.
-func (l *life) live(length time.Duration) int {
-	before := len(l.everMade)
+// live lets the operator live for a while.
+func (l *life) live(length time.Duration) {
 	for until := l.now.Add(length); l.now.Before(until); {
 		l.decideAndDo()
-		next := until
-		if d := l.decide(); d.After > 0 && l.now.Add(d.After).Before(next) {
-			next = l.now.Add(d.After)
-		}
-		for _, b := range l.backups {
-			if !b.done && b.ends.Before(next) {
-				next = b.ends
-			}
-		}
-		l.at(next)
+		l.sleep(l.decide(), until)
 	}
-	return len(l.everMade) - before
 }
 
 func (l *life) disturb() {
@@ -186,10 +172,7 @@ func (l *life) comesToRest() {
 // evenly over the time given, and the same each hour.
 func TestJitterSpreads(t *testing.T) {
 	t.Parallel()
-	c, err := Parse("0 * * * *", "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := mustParse(t, "0 * * * *", "")
 	now := time.Date(2026, time.November, 28, 9, 59, 59, 0, time.UTC)
 	perMinute := make([]int, 30)
 	for i := range 1000 {

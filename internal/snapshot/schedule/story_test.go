@@ -102,11 +102,7 @@ func (a arguments) duration(key, otherwise string) time.Duration {
 }
 
 func (a arguments) cron(zone string) *Cron {
-	c, err := Parse(strings.TrimSpace(a.d.Input), zone)
-	if err != nil {
-		a.d.Fatalf(a.t, "%v", err)
-	}
-	return c
+	return mustParse(a.t, strings.TrimSpace(a.d.Input), zone)
 }
 
 func (a arguments) set(spec *Spec, takes *time.Duration) {

@@ -111,25 +111,29 @@ func (w *world) run(until time.Time) string {
 	for {
 		d := w.decide()
 		out.WriteString(w.tell(d))
-		next := until
 		if d.Outcome == Run {
 			w.make(d)
 			continue
 		}
-		if at := w.now.Add(d.After); d.After > 0 && at.Before(next) {
-			next = at
-		}
-		for _, b := range w.backups {
-			if !b.done && b.ends.Before(next) {
-				next = b.ends
-			}
-		}
-		if !next.Before(until) {
-			w.at(until)
+		w.sleep(d, until)
+		if !w.now.Before(until) {
 			return out.String()
 		}
-		w.at(next)
 	}
+}
+
+// sleep lets time go on until a decision says to ask again or a backup ends, and not beyond a moment.
+func (w *world) sleep(d Decision, until time.Time) {
+	next := until
+	if at := w.now.Add(d.After); d.After > 0 && at.Before(next) {
+		next = at
+	}
+	for _, b := range w.backups {
+		if !b.done && b.ends.Before(next) {
+			next = b.ends
+		}
+	}
+	w.at(next)
 }
 
 // jump sets the clock; what runs takes as long as before.
