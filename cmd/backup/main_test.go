@@ -40,20 +40,13 @@ func TestResults(t *testing.T) {
 		"no such volume":         {[]string{"list", "--store=file:///no-such-volume/etcd"}, 1, snapshot.WrongBucket},
 	} {
 		t.Run(name, func(t *testing.T) {
-			file := filepath.Join(t.TempDir(), "termination-log")
-			var stderr bytes.Buffer
-			if code := run(t.Context(), append(c.args, "--result="+file), &stderr); code != c.code {
-				t.Errorf("it ends with %d, want %d: %s", code, c.code, stderr.String())
-			}
-			text, err := os.ReadFile(file)
-			must(t, err)
-			result, err := snapshot.DecodeResult(text)
+			result := resultOf(t, c.code, c.args...)
 			// A Go program holds a few MiB, and no test here more than a gigabyte.
 			if result.PeakBytes < 1<<20 || result.PeakBytes > 1<<30 {
 				t.Errorf("the most memory that it held is told as %d bytes", result.PeakBytes)
 			}
-			if err != nil || result.Command != c.args[0] || result.Reason != c.reason || (result.Message == "") != (c.code == 0) {
-				t.Errorf("the result is %s: %v", text, err)
+			if result.Command != c.args[0] || result.Reason != c.reason || (result.Message == "") != (c.code == 0) {
+				t.Errorf("the result is %+v", result)
 			}
 		})
 	}
@@ -97,20 +90,10 @@ func TestListExpects(t *testing.T) {
 		old := time.Now().Add(-25 * time.Hour)
 		must(t, os.Chtimes(file, old, old))
 	}
-	told := filepath.Join(t.TempDir(), "termination-log")
-	args := []string{
-		"list", "--store=file://" + volume + "/etcd", "--series=prod/demo/nightly-", "--clean-older-than=24h0m0s",
-		"--expect=prod/demo/nightly-202611280300,prod/demo/nightly-202611270300", "--result=" + told,
-	}
-	var stderr bytes.Buffer
-	if code := run(t.Context(), args, &stderr); code != 0 {
-		t.Fatalf("it ends with %d: %s", code, stderr.String())
-	}
-	text, err := os.ReadFile(told)
-	must(t, err)
-	result, err := snapshot.DecodeResult(text)
-	if err != nil || result.Cleaned != 1 || !slices.Equal(result.Missing, []int{0, 1}) {
-		t.Errorf("the result is %s: %v", text, err)
+	result := resultOf(t, 0, "list", "--store=file://"+volume+"/etcd", "--series=prod/demo/nightly-", "--clean-older-than=24h0m0s",
+		"--expect=prod/demo/nightly-202611280300,prod/demo/nightly-202611270300")
+	if result.Cleaned != 1 || !slices.Equal(result.Missing, []int{0, 1}) {
+		t.Errorf("the result is %+v", result)
 	}
 	if _, err := os.Stat(left); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("what was left behind is there: %v", err)
@@ -132,10 +115,25 @@ func TestRefusedForGood(t *testing.T) {
 	must(t, os.MkdirAll(filepath.Join(volume, "prod/demo"), 0o700))
 	must(t, os.WriteFile(filepath.Join(volume, "prod/demo/nightly.json"), manifest, 0o600))
 	var stderr bytes.Buffer
-	code := run(t.Context(), []string{"read", "--store=file://" + volume, "--name=prod/demo/nightly", "--sha256=" + strings.Repeat("0f", 32)}, &stderr)
+	code := run(t.Context(), []string{"read", "--store=file://" + volume, "--name=prod/demo/nightly", "--sha256=" + strings.Repeat("0f", 32), "--result="}, &stderr)
 	if code != snapshot.ExitRefused || !strings.Contains(stderr.String(), string(snapshot.NotTrusted)) {
 		t.Errorf("it ends with %d: %s", code, stderr.String())
 	}
+}
+
+// resultOf runs a command that must end with a code, and reads its termination message.
+func resultOf(t *testing.T, code int, args ...string) snapshot.Result {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "termination-log")
+	var stderr bytes.Buffer
+	if got := run(t.Context(), append(args, "--result="+file), &stderr); got != code {
+		t.Errorf("it ends with %d, want %d: %s", got, code, stderr.String())
+	}
+	text, err := os.ReadFile(file)
+	must(t, err)
+	result, err := snapshot.DecodeResult(text)
+	must(t, err)
+	return result
 }
 
 func must(t *testing.T, err error) {
