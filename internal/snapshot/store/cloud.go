@@ -44,8 +44,8 @@ func (c *cloud) put(ctx context.Context, key string, absent bool, from io.Reader
 	})
 }
 
-func (c *cloud) open(ctx context.Context, key string, offset, length int64) (io.ReadCloser, error) {
-	return c.bucket.NewRangeReader(ctx, key, offset, length, nil)
+func (c *cloud) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	return c.bucket.NewRangeReader(ctx, key, offset, -1, nil)
 }
 
 func (c *cloud) stat(ctx context.Context, key string) (Object, error) {

@@ -81,6 +81,16 @@ func get(t *testing.T, s *Store, key string) []byte {
 	return b
 }
 
+// resume reads from the middle of an object, as Get does after a connection has broken.
+func resume(ctx context.Context, s *Store, key string, offset, length int64) ([]byte, error) {
+	r := &resuming{ctx: ctx, store: s, key: key, at: offset, size: offset + length}
+	if err := r.connect(); err != nil {
+		return nil, err
+	}
+	defer func() { _ = r.Close() }()
+	return io.ReadAll(io.LimitReader(r, length))
+}
+
 func keys(t *testing.T, s *Store, prefix string) []string {
 	t.Helper()
 	var found []string
@@ -138,7 +148,7 @@ func testRanges(t *testing.T, p place) {
 	want := content(1, 100_000)
 	put(t, s, "ranges", want)
 	for _, r := range [][2]int64{{0, 1}, {0, 100}, {99_999, 1}, {50_000, 50_000}, {7, 4096}} {
-		got, err := s.GetRange(t.Context(), "ranges", r[0], r[1])
+		got, err := resume(t.Context(), s, "ranges", r[0], r[1])
 		if err != nil || !bytes.Equal(got, want[r[0]:r[0]+r[1]]) {
 			t.Errorf("range %v: %d bytes, %v", r, len(got), err)
 		}
@@ -187,7 +197,7 @@ func testMissing(t *testing.T, p place) {
 	s := p.opened(t)
 	_, _, err := s.Get(t.Context(), "not/there")
 	p.refuses(t, err, NotFound)
-	_, err = s.GetRange(t.Context(), "not/there", 0, 1)
+	_, err = resume(t.Context(), s, "not/there", 0, 1)
 	p.refuses(t, err, NotFound)
 	_, err = s.GetBytes(t.Context(), "not/there", 10)
 	p.refuses(t, err, NotFound)
@@ -348,8 +358,8 @@ type breaking struct {
 	after int64
 }
 
-func (b breaking) open(ctx context.Context, key string, offset, length int64) (io.ReadCloser, error) {
-	r, err := b.backend.open(ctx, key, offset, length)
+func (b breaking) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	r, err := b.backend.open(ctx, key, offset)
 	if err != nil {
 		return nil, err
 	}

@@ -136,7 +136,7 @@ func (d *directory) sync(dir string) error {
 	return nil
 }
 
-func (d *directory) open(_ context.Context, key string, offset, length int64) (io.ReadCloser, error) {
+func (d *directory) open(_ context.Context, key string, offset int64) (io.ReadCloser, error) {
 	f, err := d.root.Open(key)
 	if err != nil {
 		return nil, err
@@ -153,13 +153,7 @@ func (d *directory) open(_ context.Context, key string, offset, length int64) (i
 		_ = f.Close()
 		return nil, err
 	}
-	if length < 0 {
-		return f, nil
-	}
-	return struct {
-		io.Reader
-		io.Closer
-	}{io.LimitReader(f, length), f}, nil
+	return f, nil
 }
 
 func (d *directory) stat(_ context.Context, key string) (Object, error) {

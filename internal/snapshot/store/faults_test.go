@@ -126,7 +126,7 @@ func everyCall(ctx context.Context, s *Store) map[string]error {
 	})
 	_, errs["stat"] = s.Stat(ctx, "a/b")
 	_, _, errs["get"] = s.Get(ctx, "a/b")
-	_, errs["range"] = s.GetRange(ctx, "a/b", 0, 1)
+	_, errs["range"] = resume(ctx, s, "a/b", 0, 1)
 	errs["list"] = s.List(ctx, "a", func(Object) bool { return true })
 	errs["delete"] = s.Delete(ctx, "a/b")
 	return errs

@@ -22,25 +22,6 @@ func (s *Store) Get(ctx context.Context, key string) (io.ReadCloser, Object, err
 	return r, o, nil
 }
 
-// GetRange reads length bytes of an object from offset on.
-func (s *Store) GetRange(ctx context.Context, key string, offset, length int64) ([]byte, error) {
-	full, err := s.full(key)
-	if err != nil {
-		return nil, err
-	}
-	var text []byte
-	err = s.brief(ctx, func(ctx context.Context) error {
-		r, err := s.backend.open(ctx, full, offset, length)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = r.Close() }()
-		text, err = io.ReadAll(r)
-		return err
-	})
-	return text, s.missing(ctx, "read", key, err)
-}
-
 // GetBytes reads a small object; a larger one than limit is an error.
 func (s *Store) GetBytes(ctx context.Context, key string, limit int64) ([]byte, error) {
 	r, o, err := s.Get(ctx, key)
@@ -51,9 +32,7 @@ func (s *Store) GetBytes(ctx context.Context, key string, limit int64) ([]byte, 
 	if o.Size > limit {
 		return nil, &Error{Reason: Unknown, Message: fmt.Sprintf("read %s: it has %d bytes, and at most %d are read", s.Where(key), o.Size, limit)}
 	}
-	var text bytes.Buffer
-	_, err = io.Copy(&text, r)
-	return text.Bytes(), err
+	return io.ReadAll(r)
 }
 
 // tries is how often a connection may bring nothing.
@@ -82,7 +61,7 @@ func (r *resuming) connect() error {
 		r.body = io.NopCloser(bytes.NewReader(nil))
 		return nil
 	}
-	body, err := r.store.backend.open(r.ctx, full, r.at, -1)
+	body, err := r.store.backend.open(r.ctx, full, r.at)
 	if err != nil {
 		return r.store.missing(r.ctx, "read", r.key, withCause(r.ctx, err))
 	}

@@ -36,8 +36,8 @@ type Store struct {
 type backend interface {
 	// put writes all of from, or nothing.
 	put(ctx context.Context, key string, absent bool, from io.Reader) error
-	// open reads length bytes from offset on, all where length is negative.
-	open(ctx context.Context, key string, offset, length int64) (io.ReadCloser, error)
+	// open reads from offset to the end.
+	open(ctx context.Context, key string, offset int64) (io.ReadCloser, error)
 	stat(ctx context.Context, key string) (Object, error)
 	// list calls yield for what begins with prefix, until it gives false.
 	list(ctx context.Context, prefix string, page int, yield func(Object) bool) error
