@@ -13,6 +13,8 @@ import (
 	"testing"
 	"testing/iotest"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // place is one kind of store under test.
@@ -79,15 +81,23 @@ func get(t *testing.T, s *Store, key string) []byte {
 	return b
 }
 
+// resume reads from the middle of an object, as Get does after a connection has broken.
+func resume(ctx context.Context, s *Store, key string, offset, length int64) ([]byte, error) {
+	r := &resuming{ctx: ctx, store: s, key: key, at: offset, size: offset + length}
+	if err := r.connect(); err != nil {
+		return nil, err
+	}
+	defer func() { _ = r.Close() }()
+	return io.ReadAll(io.LimitReader(r, length))
+}
+
 func keys(t *testing.T, s *Store, prefix string) []string {
 	t.Helper()
 	var found []string
-	if err := s.List(t.Context(), prefix, func(o Object) bool {
+	must(t, s.List(t.Context(), prefix, func(o Object) bool {
 		found = append(found, o.Key)
 		return true
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))
 	slices.Sort(found)
 	return found
 }
@@ -138,7 +148,7 @@ func testRanges(t *testing.T, p place) {
 	want := content(1, 100_000)
 	put(t, s, "ranges", want)
 	for _, r := range [][2]int64{{0, 1}, {0, 100}, {99_999, 1}, {50_000, 50_000}, {7, 4096}} {
-		got, err := s.GetRange(t.Context(), "ranges", r[0], r[1])
+		got, err := resume(t.Context(), s, "ranges", r[0], r[1])
 		if err != nil || !bytes.Equal(got, want[r[0]:r[0]+r[1]]) {
 			t.Errorf("range %v: %d bytes, %v", r, len(got), err)
 		}
@@ -156,22 +166,12 @@ func testList(t *testing.T, p place) {
 	if got := keys(t, s, ""); len(got) != 0 {
 		t.Errorf("an empty prefix lists %v", got)
 	}
-	var wait sync.WaitGroup
-	work := make(chan int)
-	for range 8 {
-		wait.Go(func() {
-			for i := range work {
-				if err := s.PutBytes(t.Context(), fmt.Sprintf("many/%05d.json", i), true, []byte("{}")); err != nil {
-					t.Error(err)
-				}
-			}
-		})
-	}
+	var writers errgroup.Group
+	writers.SetLimit(8)
 	for i := range many {
-		work <- i
+		writers.Go(func() error { return s.PutBytes(t.Context(), fmt.Sprintf("many/%05d.json", i), true, []byte("{}")) })
 	}
-	close(work)
-	wait.Wait()
+	must(t, writers.Wait())
 	for _, key := range []string{"other.json", "manyfold.json"} {
 		put(t, s, key, []byte("{}"))
 	}
@@ -197,7 +197,7 @@ func testMissing(t *testing.T, p place) {
 	s := p.opened(t)
 	_, _, err := s.Get(t.Context(), "not/there")
 	p.refuses(t, err, NotFound)
-	_, err = s.GetRange(t.Context(), "not/there", 0, 1)
+	_, err = resume(t.Context(), s, "not/there", 0, 1)
 	p.refuses(t, err, NotFound)
 	_, err = s.GetBytes(t.Context(), "not/there", 10)
 	p.refuses(t, err, NotFound)
@@ -265,18 +265,14 @@ func testConcurrent(t *testing.T, p place) {
 func testLarge(t *testing.T, p place) {
 	s := p.opened(t)
 	want := content(1, 5*partSize+12345)
-	if err := s.Put(t.Context(), "large", true, func(w io.Writer) error {
-		for rest := want; len(rest) > 0; {
-			n, err := w.Write(rest[:min(len(rest), 100_001)])
-			if err != nil {
+	must(t, s.Put(t.Context(), "large", true, func(w io.Writer) error {
+		for piece := range slices.Chunk(want, 100_001) {
+			if _, err := w.Write(piece); err != nil {
 				return err
 			}
-			rest = rest[n:]
 		}
 		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))
 	if !bytes.Equal(get(t, s, "large"), want) {
 		t.Error("another object comes back")
 	}
@@ -362,8 +358,8 @@ type breaking struct {
 	after int64
 }
 
-func (b breaking) open(ctx context.Context, key string, offset, length int64) (io.ReadCloser, error) {
-	r, err := b.backend.open(ctx, key, offset, length)
+func (b breaking) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	r, err := b.backend.open(ctx, key, offset)
 	if err != nil {
 		return nil, err
 	}
