@@ -115,10 +115,7 @@ func (k *kube) claimOf(ctx context.Context, c *v1alpha1.EtcdCluster, store strin
 func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBackup) error {
 	began := time.Now()
 	var refused error
-	err := k.follow(ctx, w, "The backup goes on without you: kubectl get etcdbackup "+b.Name, func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(b), b); err != nil {
-			return "", false, err
-		}
+	err := k.followObject(ctx, b, w, "The backup goes on without you: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
 		if failed := holds(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
 			return "", false, endWith(exitFailed, "EtcdBackup %s has failed (%s): %s Then make another one", b.Name, failed.Reason, failed.Message)
 		}

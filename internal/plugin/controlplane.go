@@ -112,10 +112,7 @@ var localLink = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=[^\s"]+`)
 func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error) {
 	var link *url.URL
 	began := time.Now()
-	err := k.follow(ctx, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was removed.", func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
-			return "", false, err
-		}
+	err := k.followObject(ctx, pod, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was removed.", func(ctx context.Context) (string, bool, error) {
 		if pod.Status.Phase != corev1.PodRunning {
 			return k.whyNot(ctx, pod, time.Since(began))
 		}

@@ -96,13 +96,20 @@ func passes(err error) bool {
 	return !errors.As(err, &own) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err)
 }
 
+// followObject reads an object again before each look at it.
+func (k *kube) followObject(ctx context.Context, o client.Object, w waiting, goesOn string, ask look) error {
+	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
+		if err := k.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return "", false, err
+		}
+		return ask(ctx)
+	})
+}
+
 // followCluster follows an EtcdCluster until done says so. An error from done ends it, too.
 func (k *kube) followCluster(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, goesOn string, done func(*v1alpha1.EtcdCluster) (bool, error)) error {
 	began := time.Now()
-	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(c), c); err != nil {
-			return "", false, err
-		}
+	return k.followObject(ctx, c, w, goesOn, func(context.Context) (string, bool, error) {
 		if c.Status.ObservedGeneration < c.Generation {
 			return unseen(began), false, nil
 		}

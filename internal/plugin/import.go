@@ -132,9 +132,8 @@ func (k *kube) operatorAnswers(ctx context.Context, made *v1alpha1.EtcdCluster, 
 	}
 	defer func() { err = cmp.Or(err, k.takeBack(ctx, r)) }()
 	silent := fmt.Sprintf("No operator has answered in namespace %s, so nothing was done. Check that it runs, and that this is one of its watchNamespaces", made.Namespace)
-	return k.follow(ctx, waiting{wait: true, timeout: cmp.Or(timeout, time.Minute)}, silent, func(ctx context.Context) (string, bool, error) {
-		err := k.Get(ctx, client.ObjectKeyFromObject(r), r)
-		return "", len(r.Status.Conditions) > 0, err
+	return k.followObject(ctx, r, waiting{wait: true, timeout: cmp.Or(timeout, time.Minute)}, silent, func(context.Context) (string, bool, error) {
+		return "", len(r.Status.Conditions) > 0, nil
 	})
 }
 

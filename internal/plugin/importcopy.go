@@ -86,10 +86,7 @@ func (k *kube) copyOnce(ctx context.Context, old *source, pod *corev1.Pod, timeo
 		return err
 	}
 	defer func() { _ = k.takeBack(ctx, pod) }()
-	return k.follow(ctx, waiting{wait: true, timeout: timeout}, "No copy was taken. Can other pods connect to the old etcd? A NetworkPolicy may forbid it", func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
-			return "", false, err
-		}
+	return k.followObject(ctx, pod, waiting{wait: true, timeout: timeout}, "No copy was taken. Can other pods connect to the old etcd? A NetworkPolicy may forbid it", func(ctx context.Context) (string, bool, error) {
 		switch pod.Status.Phase {
 		case corev1.PodSucceeded:
 			return "", true, nil

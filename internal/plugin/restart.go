@@ -83,10 +83,7 @@ func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, 
 		goesOn += " These were not restarted: " + strings.Join(left, ", ") + "."
 	}
 	var before types.UID
-	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(c), c); err != nil {
-			return "", false, err
-		}
+	return k.followObject(ctx, c, w, goesOn, func(ctx context.Context) (string, bool, error) {
 		if err := active(c); err != nil {
 			return "", false, err
 		}

@@ -69,10 +69,7 @@ func (k *kube) carryOut(ctx context.Context, r *v1alpha1.EtcdRestore) error {
 func (k *kube) followRestore(ctx context.Context, w waiting, r *v1alpha1.EtcdRestore) error {
 	goesOn := fmt.Sprintf("The restore goes on without you: kubectl get etcdrestore %s. To take it back before the cluster has formed: kubectl delete etcdrestore %s", r.Name, r.Name)
 	began := time.Now()
-	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil {
-			return "", false, err
-		}
+	return k.followObject(ctx, r, w, goesOn, func(context.Context) (string, bool, error) {
 		if r.Status.ObservedGeneration < r.Generation {
 			return unseen(began), false, nil
 		}

@@ -23,10 +23,7 @@ func (k *kube) preview(ctx context.Context, r *v1alpha1.EtcdRestore) (said strin
 	}
 	defer func() { err = cmp.Or(err, k.takeBack(ctx, r)) }()
 	began := time.Now()
-	err = k.follow(ctx, waiting{wait: true}, "Nothing was done.", func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil {
-			return "", false, err
-		}
+	err = k.followObject(ctx, r, waiting{wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
 		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
 		if c == nil || r.Status.ObservedGeneration < r.Generation {
 			return unseen(began), false, nil
