@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -49,7 +48,7 @@ func TestSuccessor(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := oldEtcd(corev1.PodSpec{Containers: []corev1.Container{{}}})
-			s.version, s.size, s.set.Spec.Replicas = c.version, c.size, ptr.To(c.replicas)
+			s.version, s.size, s.set.Spec.Replicas = c.version, c.size, new(c.replicas)
 			s.claim = &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(c.volume)}}}}
 			made, err := s.successor("new")
 			if c.fail != "" {

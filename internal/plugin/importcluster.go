@@ -28,9 +28,9 @@ func (s *source) successor(name string) (*v1alpha1.EtcdCluster, error) {
 	if !ok {
 		return nil, endWith(exitStalled, "%s runs etcd %s, and Quorate runs 3.5 to 3.7. Upgrade it first, one minor version at a time", s.set.Name, s.version)
 	}
-	storage := v1alpha1.Storage{Size: ptr.To(resource.MustParse("8Gi"))}
+	storage := v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}
 	if s.claim != nil {
-		storage.Size, storage.StorageClassName = ptr.To(s.claim.Spec.Resources.Requests[corev1.ResourceStorage]), s.claim.Spec.StorageClassName
+		storage.Size, storage.StorageClassName = new(s.claim.Spec.Resources.Requests[corev1.ResourceStorage]), s.claim.Spec.StorageClassName
 	}
 	// etcd's quota is a little less than half of the volume, and the database is to fill half of that at most.
 	if least := gibibytes(4*s.size + 1<<29); storage.Size.Cmp(least) < 0 {

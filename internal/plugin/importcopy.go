@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -140,22 +139,22 @@ func (s *source) copyPod(claim, image string) *corev1.Pod {
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.set.Namespace, GenerateName: claim + "-", Labels: own},
 		Spec: corev1.PodSpec{
 			RestartPolicy:                corev1.RestartPolicyNever,
-			AutomountServiceAccountToken: ptr.To(false),
-			EnableServiceLinks:           ptr.To(false), // a Service called etcdctl would give it settings
+			AutomountServiceAccountToken: new(false),
+			EnableServiceLinks:           new(false), // a Service called etcdctl would give it settings
 			ImagePullSecrets:             like.ImagePullSecrets,
 			NodeSelector:                 like.NodeSelector,
 			Tolerations:                  like.Tolerations,
 			HostAliases:                  []corev1.HostAlias{{IP: s.pod.Status.PodIP, Hostnames: []string{s.name}}},
 			Affinity:                     &corev1.Affinity{PodAffinity: &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: near}}}},
 			SecurityContext: &corev1.PodSecurityContext{
-				RunAsNonRoot: ptr.To(true), RunAsUser: ptr.To[int64](copyUser), RunAsGroup: ptr.To[int64](copyUser), FSGroup: ptr.To[int64](copyUser),
+				RunAsNonRoot: new(true), RunAsUser: new(int64(copyUser)), RunAsGroup: new(int64(copyUser)), FSGroup: new(int64(copyUser)),
 				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 			},
 			Containers: []corev1.Container{{
 				Name: "copy", Image: cmp.Or(image, etcdContainer(s.pod.Spec).Image), Command: []string{"etcdctl"}, Resources: like.Resources,
 				Args: []string{fmt.Sprintf("--endpoints=%s://%s:%d", s.login.scheme(), s.name, etcdPort(s.pod)), "--dial-timeout=30s", "snapshot", "save", copyMount + "/" + copyFile},
 				SecurityContext: &corev1.SecurityContext{
-					AllowPrivilegeEscalation: ptr.To(false), ReadOnlyRootFilesystem: ptr.To(true), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+					AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 				},
 				VolumeMounts: []corev1.VolumeMount{{Name: "copy", MountPath: copyMount}},
 			}},

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -94,7 +94,7 @@ func (k *kube) logs(ctx context.Context, c *v1alpha1.EtcdCluster, options logOpt
 func (o logOptions) query() *corev1.PodLogOptions {
 	query := &corev1.PodLogOptions{Container: memberContainer, Timestamps: true, Previous: o.previous}
 	if o.since > 0 {
-		query.SinceSeconds = ptr.To(int64(o.since.Seconds()))
+		query.SinceSeconds = new(int64(o.since.Seconds()))
 	}
 	if o.tail >= 0 {
 		query.TailLines = &o.tail
@@ -154,11 +154,20 @@ const together = 300 * time.Millisecond
 func (k *kube) followLogs(ctx context.Context, c *v1alpha1.EtcdCluster, last map[string]time.Time, began time.Time) error {
 	lines := make(chan logLine)
 	followed := map[string]bool{}
+	followNew := func() {
+		pods, _ := k.memberPods(ctx, c) // the next look may succeed
+		for _, p := range pods {
+			if !followed[p.Name] {
+				followed[p.Name] = true
+				go k.followPod(ctx, c.Namespace, p.Name, last[p.Name], began, lines)
+			}
+		}
+	}
 	look, flush := time.NewTicker(3*time.Second), time.NewTicker(together)
 	defer look.Stop()
 	defer flush.Stop()
 	var held []logLine
-	k.followNew(ctx, c, followed, last, began, lines)
+	followNew()
 	for {
 		select {
 		case l := <-lines:
@@ -170,23 +179,9 @@ func (k *kube) followLogs(ctx context.Context, c *v1alpha1.EtcdCluster, last map
 			}
 			held = held[:0]
 		case <-look.C:
-			k.followNew(ctx, c, followed, last, began, lines)
+			followNew()
 		case <-ctx.Done():
 			return nil // that is how one leaves
-		}
-	}
-}
-
-// followNew begins with each member's pod that is not followed yet.
-func (k *kube) followNew(ctx context.Context, c *v1alpha1.EtcdCluster, followed map[string]bool, last map[string]time.Time, began time.Time, lines chan<- logLine) {
-	pods, err := k.memberPods(ctx, c)
-	if err != nil {
-		return // the next look may succeed
-	}
-	for _, p := range pods {
-		if !followed[p.Name] {
-			followed[p.Name] = true
-			go k.followPod(ctx, c.Namespace, p.Name, last[p.Name], began, lines)
 		}
 	}
 }
@@ -196,7 +191,7 @@ func (k *kube) followNew(ctx context.Context, c *v1alpha1.EtcdCluster, followed 
 func logsFrom(after time.Time, running time.Duration) *corev1.PodLogOptions {
 	options := &corev1.PodLogOptions{Container: memberContainer, Timestamps: true, Follow: true}
 	if after.IsZero() {
-		options.SinceSeconds = ptr.To(int64(running.Seconds()) + 2)
+		options.SinceSeconds = new(int64(running.Seconds()) + 2)
 	} else {
 		options.SinceTime = &metav1.Time{Time: after} // to the second: what was shown comes again
 	}
@@ -205,24 +200,22 @@ func logsFrom(after time.Time, running time.Duration) *corev1.PodLogOptions {
 
 // followPod reads a member's log, and that of the pods that come after it.
 func (k *kube) followPod(ctx context.Context, namespace, pod string, after, began time.Time, lines chan<- logLine) {
-	for ctx.Err() == nil {
-		if stream, err := k.logStream(ctx, namespace, pod, logsFrom(after, time.Since(began))); err == nil {
-			source := &logSource{member: pod, from: bufio.NewReader(stream)}
-			for source.next(); !source.ended; source.next() {
-				if !source.line.at.After(after) {
-					continue
-				}
-				after = source.line.at
-				select {
-				case lines <- source.line:
-				case <-ctx.Done():
-				}
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		stream, err := k.logStream(ctx, namespace, pod, logsFrom(after, time.Since(began)))
+		if err != nil {
+			return
+		}
+		defer func() { _ = stream.Close() }()
+		source := &logSource{member: pod, from: bufio.NewReader(stream)}
+		for source.next(); !source.ended; source.next() {
+			if !source.line.at.After(after) {
+				continue
 			}
-			_ = stream.Close()
+			after = source.line.at
+			select {
+			case lines <- source.line:
+			case <-ctx.Done():
+			}
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-		}
-	}
+	}, time.Second)
 }
