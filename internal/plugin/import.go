@@ -160,11 +160,11 @@ func (k *kube) createOrUnfence(ctx context.Context, old *source, made *v1alpha1.
 
 // undoImport is for the time until clients write to the new cluster.
 func (k *kube) undoImport(ctx context.Context, old *source, agreed consent) error {
-	fenced, err := old.fenced(ctx)
+	fences, err := old.fences(ctx)
 	if err != nil {
 		return err
 	}
-	if !fenced {
+	if len(fences) == 0 {
 		fmt.Fprintf(k.Out, "No import stops the writes of %s. Nothing was done.\n", old.set.Name)
 		return nil
 	}

@@ -13,6 +13,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/test/realetcd"
 )
 
 // TestReleases: an import makes clusters of releases whose images are built.
@@ -169,5 +171,27 @@ func TestSameAddress(t *testing.T) {
 	for _, name := range []string{"etcd-0", "etcd-1"} {
 		former := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, UID: "other"}}
 		wantError(t, k.sameAddress(t.Context(), former), exitFailed, "was replaced")
+	}
+}
+
+// TestStillFenced: an import finds out that somebody has let the old etcd accept writes again, also behind its back.
+func TestStillFenced(t *testing.T) {
+	etcd, err := keyspace.Open(t.Context(), keyspace.Target{Endpoints: []string{realetcd.Cluster(t, "etcd-0")[0].Client}})
+	must(t, err)
+	t.Cleanup(etcd.Close)
+	s := &source{set: &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "etcd"}}, etcd: etcd, fence: keyspace.NewFence(), login: &login{}}
+	must(t, s.stopWrites(t.Context()))
+	if err := s.stillFenced(t.Context()); err != nil {
+		t.Error(err)
+	}
+	must(t, s.unfence(t.Context())) // as --undo does
+	wantError(t, s.stillFenced(t.Context()), exitFailed, "accept writes again")
+}
+
+func TestUserIsNotExpanded(t *testing.T) {
+	pod := &corev1.PodSpec{Containers: []corev1.Container{{}}}
+	(&login{user: "a$$b", passwordFrom: &corev1.SecretKeySelector{}}).give(pod)
+	if got := pod.Containers[0].Env[0].Value; got != "a$$$$b" {
+		t.Errorf("the user is %q", got)
 	}
 }

@@ -11,15 +11,15 @@ import (
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
-// fenced reports whether an import has stopped the writes of the old etcd.
-func (s *source) fenced(ctx context.Context) (bool, error) {
+// fences are those of all imports that have stopped the writes of the old etcd.
+func (s *source) fences(ctx context.Context) (all []keyspace.Fence, err error) {
 	alarms, err := s.alarms(ctx)
 	for _, a := range alarms {
-		if _, is := a.Fence(); is {
-			return true, nil
+		if fence, is := a.Fence(); is {
+			all = append(all, fence)
 		}
 	}
-	return false, err
+	return all, err
 }
 
 // unfenced is an error where an alarm says that the data is damaged, or an earlier import did not end.
@@ -50,8 +50,8 @@ func (s *source) stopWrites(ctx context.Context) error {
 // stillFenced is an error where somebody has ended this import's fence: by --undo, or by `etcdctl alarm disarm`, which
 // jobs do that defragment. Nobody raises it again, so while it stands it has stood since the copy began.
 func (s *source) stillFenced(ctx context.Context) error {
-	alarms, err := s.alarms(ctx)
-	if err != nil || slices.ContainsFunc(alarms, func(a keyspace.Alarm) bool { fence, is := a.Fence(); return is && fence == s.fence }) {
+	fences, err := s.fences(ctx)
+	if err != nil || slices.Contains(fences, s.fence) {
 		return err
 	}
 	return endWith(exitFailed, "somebody has let %s accept writes again (`--undo` or `etcdctl alarm disarm`), so the copy may lack writes", s.set.Name)
@@ -63,7 +63,7 @@ func (s *source) unfenceAfter(ctx context.Context, failed error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()
 	err := insist(ctx, func() error { return s.etcd.Unfence(ctx, s.fence) })
-	if others, _ := s.fenced(ctx); err == nil && others {
+	if others, _ := s.fences(ctx); err == nil && len(others) > 0 {
 		return failed
 	}
 	if err == nil {
@@ -79,11 +79,9 @@ func (s *source) alarms(ctx context.Context) (all []keyspace.Alarm, err error) {
 
 // unfence ends the fences of all imports.
 func (s *source) unfence(ctx context.Context) error {
-	alarms, err := s.alarms(ctx)
-	for _, a := range alarms {
-		if fence, is := a.Fence(); is {
-			err = errors.Join(err, insist(ctx, func() error { return s.etcd.Unfence(ctx, fence) }))
-		}
+	fences, err := s.fences(ctx)
+	for _, fence := range fences {
+		err = errors.Join(err, insist(ctx, func() error { return s.etcd.Unfence(ctx, fence) }))
 	}
 	return err
 }
