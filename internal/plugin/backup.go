@@ -78,10 +78,8 @@ func (k *kube) backup(ctx context.Context, c *v1alpha1.EtcdCluster, options back
 	switch {
 	case apierrors.IsAlreadyExists(err):
 		return fmt.Errorf("there is an EtcdBackup %s already, and a backup is made once. Choose another --name", b.Name)
-	case apierrors.IsInvalid(err):
-		return badUsage("%w", err)
 	case err != nil:
-		return err
+		return invalidAsUsage(err)
 	case options.dryRun:
 		fmt.Fprintf(k.Out, "A backup %s\nNothing was done: --dry-run.\n", where)
 		return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
 // Exit codes. docs/kubectl-quorate.md has them for people.
@@ -39,6 +40,14 @@ func endWith(code int, format string, args ...any) error {
 }
 
 func badUsage(format string, args ...any) error { return endWith(exitUsage, format, args...) }
+
+// invalidAsUsage blames the command line for an object that the API server finds invalid.
+func invalidAsUsage(err error) error {
+	if apierrors.IsInvalid(err) {
+		return exitError{exitUsage, err}
+	}
+	return err
+}
 
 func exitCode(err error) int {
 	switch own, ok := errors.AsType[exitError](err); {

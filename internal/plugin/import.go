@@ -80,11 +80,8 @@ func (k *kube) importInto(ctx context.Context, old *source, options importOption
 	if err := k.fitsQuotas(ctx, made, old.copyClaim(made)); err != nil {
 		return err
 	}
-	switch err := k.Create(ctx, made.DeepCopy(), client.DryRunAll); {
-	case apierrors.IsInvalid(err):
-		return badUsage("%w. Nothing was done", err)
-	case err != nil:
-		return fmt.Errorf("%w. Nothing was done", err)
+	if err := k.Create(ctx, made.DeepCopy(), client.DryRunAll); err != nil {
+		return fmt.Errorf("%w. Nothing was done", invalidAsUsage(err))
 	}
 	if agreed.dryRun {
 		if err := k.printManifest(made); err != nil {
@@ -152,10 +149,7 @@ func (k *kube) createOrUnfence(ctx context.Context, old *source, made *v1alpha1.
 	case !apierrors.IsNotFound(there): // what is written to the old etcd would be missing in that cluster
 		return endWith(exitStalled, "%w. EtcdCluster %s may exist, so %s still refuses writes. If it does not, let it accept them again: %s", err, made.Name, old.set.Name, old.wayBack())
 	}
-	if apierrors.IsInvalid(err) {
-		err = badUsage("%w", err)
-	}
-	return old.unfenceAfter(ctx, err)
+	return old.unfenceAfter(ctx, invalidAsUsage(err))
 }
 
 // undoImport is for the time until clients write to the new cluster.

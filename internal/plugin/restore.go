@@ -122,10 +122,8 @@ func (k *kube) restoreInto(ctx context.Context, c *v1alpha1.EtcdCluster, options
 	}
 	if err := k.Create(ctx, made); apierrors.IsAlreadyExists(err) {
 		return taken
-	} else if apierrors.IsInvalid(err) {
-		return badUsage("%w", err)
 	} else if err != nil {
-		return err
+		return invalidAsUsage(err)
 	}
 	return k.followCluster(ctx, w, made, "The new cluster is made without you, too.", untilReady)
 }
