@@ -121,7 +121,7 @@ func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBack
 			return "", true, nil
 		}
 		said := conditionText(b.Status.Conditions, v1alpha1.ConditionComplete)
-		return cmp.Or(said, unseen(began)), meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete), nil
+		return cmp.Or(said, unseen(began)), isComplete(*b), nil
 	})
 	if refused == nil {
 		return err
@@ -169,9 +169,7 @@ func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 		return v1alpha1.BackupTemplate{}, "", err
 	}
 	// One that was refused or has failed may name a store that takes none.
-	last := slices.IndexFunc(backups, func(b v1alpha1.EtcdBackup) bool {
-		return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
-	})
+	last := slices.IndexFunc(backups, isComplete)
 	if last < 0 {
 		return v1alpha1.BackupTemplate{}, "", badUsage("no backup of %s is complete, so say where to: --store s3://BUCKET/PREFIX --secret NAME. docs/backup.md has all kinds of stores", c.Name)
 	}
@@ -189,4 +187,8 @@ func (k *kube) backupsOf(ctx context.Context, c *v1alpha1.EtcdCluster) ([]v1alph
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(b.Name, a.Name))
 	})
 	return all, nil
+}
+
+func isComplete(b v1alpha1.EtcdBackup) bool {
+	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -74,7 +73,7 @@ func (k *kube) whichBackup(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 	}
 	var names []string
 	for _, b := range backups {
-		if meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete) {
+		if isComplete(b) {
 			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, b.CreationTimestamp.UTC().Format(time.RFC3339), b.Status.Size))
 		}
 	}
@@ -99,7 +98,7 @@ func (k *kube) restorable(ctx context.Context, name string) error {
 		return badUsage("there is no EtcdBackup %s in the namespace %s, so nothing was done. Without --backup this command lists what can be restored", name, k.namespace)
 	case list.Items[i].DeletionTimestamp != nil, list.Items[i].Annotations[v1alpha1.AnnotationDeleteData] == "true":
 		return badUsage("EtcdBackup %s is being deleted, so nothing was done. Without --backup this command lists what can be restored", name)
-	case !meta.IsStatusConditionTrue(list.Items[i].Status.Conditions, v1alpha1.ConditionComplete):
+	case !isComplete(list.Items[i]):
 		return badUsage("EtcdBackup %s is not complete, so nothing was done. Without --backup this command lists what can be restored", name)
 	}
 	return nil
