@@ -22,7 +22,7 @@ and waits until that member is back.`,
 		Example: `  kubectl quorate approve demo
   kubectl quorate approve demo --all    # one after the other, until all have the change`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			return k.approve(ctx, c, w, all, dryRun)
 		}),

@@ -36,7 +36,7 @@ signature.`,
 		Example: `  kubectl quorate backup demo
   kubectl quorate backup demo --store s3://my-bucket/etcd --secret s3-credentials`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			return k.backup(ctx, c, options, w)
 		}),

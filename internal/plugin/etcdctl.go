@@ -31,7 +31,7 @@ It exits with etcdctl's own codes.`,
 		Example: `  kubectl quorate etcdctl demo -- get --prefix --keys-only /
   kubectl quorate etcdctl demo -- endpoint status --cluster -w table
   kubectl quorate etcdctl demo -- snapshot save demo.db`,
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			at := cmd.ArgsLenAtDash()
 			if at < 0 || at > 1 {

@@ -19,7 +19,7 @@ func (k *kube) hibernateCommand() *cobra.Command {
 		Long: `Stop all members of a cluster together. Its volumes, certificates and Services stay, and ` + "`wake`" + ` brings the same
 cluster back. Clients are not served meanwhile.`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			if err := paused(c); err != nil {
 				return err
@@ -42,7 +42,7 @@ func (k *kube) wakeCommand() *cobra.Command {
 		Short:             "Start a hibernated cluster again",
 		Long:              "Start the members of a hibernated cluster again, on their own data, and wait until they serve.",
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			if !c.Spec.Hibernated && isReady(c) {
 				fmt.Fprintf(k.Out, "%s is awake already.\n", c.Name)

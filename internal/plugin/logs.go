@@ -34,7 +34,7 @@ func (k *kube) logsCommand() *cobra.Command {
 		Example: `  kubectl quorate logs demo -f
   kubectl quorate logs demo --since 10m | grep -v '"level":"info"'`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			return k.logs(ctx, c, options)
 		}),

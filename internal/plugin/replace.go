@@ -25,7 +25,7 @@ func (k *kube) replaceCommand() *cobra.Command {
 others copy their data. Quorate does so by itself where it can prove that the data is lost. Do it by hand where only you know.`,
 		Example:           `  kubectl quorate replace demo demo-1`,
 		Args:              atMost(2),
-		ValidArgsFunction: k.completeMembers,
+		ValidArgsFunction: k.complete(k.clusterThenMemberNames),
 		RunE: k.verb(func(ctx context.Context, args []string) error {
 			if len(args) < 2 {
 				return badUsage("name the cluster and the member, such as: kubectl quorate replace demo demo-1")

@@ -22,8 +22,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-var listAll = metav1.ListOptions{}
-
 func (k *kube) reportCommand() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
@@ -34,7 +32,7 @@ its members say. Neither a Secret is in it, nor the value of any environment var
 it: names of nodes, images and addresses are in it.`,
 		Example:           `  kubectl quorate report demo`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			name := "quorate-" + dated(c.Name, time.Now(), 1)
 			if file == "-" {
@@ -85,7 +83,7 @@ func (k *kube) report(ctx context.Context, c *v1alpha1.EtcdCluster, name string,
 	a := newArchive(name, out)
 	var pods []corev1.Pod
 	for _, kind := range reported {
-		list, err := objects.Resource(kind).Namespace(c.Namespace).List(ctx, listAll)
+		list, err := objects.Resource(kind).Namespace(c.Namespace).List(ctx, metav1.ListOptions{})
 		if err != nil {
 			a.lacks(kind.Resource, err)
 			continue

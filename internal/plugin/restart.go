@@ -30,7 +30,7 @@ A change of the spec needs no restart by hand: Quorate restarts the members for 
 		Example: `  kubectl quorate restart demo
   kubectl quorate restart demo demo-1`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: k.completeMembers,
+		ValidArgsFunction: k.complete(k.clusterThenMemberNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
 			if err := active(c); err != nil {
 				return err

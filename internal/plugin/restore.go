@@ -37,7 +37,7 @@ With --survivor no backup is taken, but the member that has most: the last resor
   kubectl quorate restore demo --backup demo-first
   kubectl quorate restore demo --backup demo-first --into demo-copy`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			switch {
 			case options.survivor && (options.backup != "" || options.into != ""):
@@ -61,7 +61,7 @@ With --survivor no backup is taken, but the member that has most: the last resor
 	flags.StringSliceVar(&options.lost, "lost-member", nil, "with --survivor: ID of a member that never runs again, anywhere")
 	agreed.addFlags(flags)
 	w.addFlags(flags)
-	_ = cmd.RegisterFlagCompletionFunc("backup", k.completeBackups)
+	_ = cmd.RegisterFlagCompletionFunc("backup", k.complete(k.backupNames))
 	return cmd
 }
 

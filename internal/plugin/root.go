@@ -79,7 +79,8 @@ also those that are not listed here.
 	add("see", k.statusCommand(), k.uiCommand(), k.etcdctlCommand(), k.logsCommand(), k.reportCommand())
 	add("do", k.backupCommand(), k.restoreCommand(), k.importCommand(), k.approveCommand(), k.replaceCommand(), k.restartCommand(),
 		k.hibernateCommand(), k.wakeCommand())
-	k.completeFlags(root)
+	_ = root.RegisterFlagCompletionFunc("context", k.complete(k.contextNames))
+	_ = root.RegisterFlagCompletionFunc("namespace", k.complete(k.namespaceNames))
 	return root
 }
 

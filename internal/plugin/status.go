@@ -26,7 +26,7 @@ It exits with 3 where a cluster is stalled, so that you must act, or has no quor
   kubectl quorate status demo
   kubectl quorate status demo -o json | jq -r .next`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.verb(func(ctx context.Context, args []string) error {
 			if output != "" && output != "json" {
 				return badUsage("-o takes json, and not %q", output)

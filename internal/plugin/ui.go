@@ -38,7 +38,7 @@ objects, on minikube, kind and kubeadm: a pod on a control-plane node serves it,
   kubectl quorate ui --control-plane
   kubectl quorate ui --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert client.crt --key client.key`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(options.files.endpoints) > 0 {
 				if len(args) > 0 || options.controlPlane {
