@@ -37,13 +37,9 @@ It exits with etcdctl's own codes.`,
 			if at < 0 || at > 1 {
 				return badUsage("write -- before what is for etcdctl, such as: kubectl quorate etcdctl demo -- endpoint status")
 			}
-			return k.verb(func(ctx context.Context, args []string) error {
-				c, err := k.cluster(ctx, args[:at])
-				if err != nil {
-					return err
-				}
+			return k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 				return k.etcdctl(ctx, c, args[at:])
-			})(cmd, args)
+			})(cmd, args[:at])
 		},
 	}
 }
@@ -64,7 +60,9 @@ func (k *kube) etcdctl(ctx context.Context, c *v1alpha1.EtcdCluster, args []stri
 	if err := useProxy(members.url()); err != nil {
 		return err
 	}
-	forget("API", "ENDPOINTS", "CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY", "DISCOVERY_SRV")
+	for _, setting := range []string{"API", "ENDPOINTS", "CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY", "DISCOVERY_SRV"} {
+		_ = os.Unsetenv("ETCDCTL_" + setting) // it is for another cluster
+	}
 	own := []string{"etcdctl"}
 	if target.TLS != nil {
 		// The proxy checks whom it speaks to. Between it and etcdctl is this process alone.
@@ -84,13 +82,6 @@ func (k *kube) etcdctl(ctx context.Context, c *v1alpha1.EtcdCluster, args []stri
 	cobra.EnablePrefixMatching = true           // as etcdctl has it
 	ctlv3.MustStart()
 	return nil
-}
-
-// forget takes settings of etcdctl out of the environment that are for another cluster.
-func forget(settings ...string) {
-	for _, s := range settings {
-		_ = os.Unsetenv("ETCDCTL_" + s)
-	}
 }
 
 // useProxy makes a proxy that of all gRPC in this process. Go reads the environment for it once, so that is as

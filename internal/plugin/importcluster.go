@@ -57,12 +57,17 @@ func (k *kube) nameFree(ctx context.Context, made *v1alpha1.EtcdCluster) error {
 	case !apierrors.IsNotFound(err):
 		return err
 	}
-	for name, o := range map[string]client.Object{
-		made.Name: &appsv1.StatefulSet{}, peersService(made.Name): &corev1.Service{}, clientService(made.Name): &corev1.Service{},
+	for _, needed := range []struct {
+		kind, name string
+		object     client.Object
+	}{
+		{"StatefulSet", made.Name, &appsv1.StatefulSet{}},
+		{"Service", peersService(made.Name), &corev1.Service{}},
+		{"Service", clientService(made.Name), &corev1.Service{}},
 	} {
-		switch err := k.Get(ctx, client.ObjectKey{Namespace: made.Namespace, Name: name}, o); {
+		switch err := k.Get(ctx, client.ObjectKey{Namespace: made.Namespace, Name: needed.name}, needed.object); {
 		case err == nil:
-			return badUsage("a %s %s exists already, and the new cluster would need that name, so nothing was done. Choose another name for --into", kindOf(o), name)
+			return badUsage("a %s %s exists already, and the new cluster would need that name, so nothing was done. Choose another name for --into", needed.kind, needed.name)
 		case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err): // who may not see it is told later
 			return err
 		}
@@ -80,13 +85,6 @@ func (k *kube) nameFree(ctx context.Context, made *v1alpha1.EtcdCluster) error {
 		}
 	}
 	return nil
-}
-
-func kindOf(o client.Object) string {
-	if _, is := o.(*appsv1.StatefulSet); is {
-		return "StatefulSet"
-	}
-	return "Service"
 }
 
 // printManifest shows what a person may keep in Git.

@@ -39,34 +39,7 @@ objects, on minikube, kind and kubeadm: a pod on a control-plane node serves it,
   kubectl quorate ui --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert client.crt --key client.key`,
 		Args:              atMost(1),
 		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(options.files.endpoints) > 0 {
-				if len(args) > 0 || options.controlPlane {
-					return badUsage("--endpoints names an etcd by itself: leave out NAME and --control-plane")
-				}
-				place, err := k.filePlace(cmd.Context(), options)
-				if err != nil {
-					return err
-				}
-				return k.serve(cmd.Context(), options, place)
-			}
-			if options.files.isSet() {
-				return badUsage("--cacert, --cert, --key, --user and --password-file are for --endpoints: name these, too")
-			}
-			if options.controlPlane && len(args) > 0 {
-				return badUsage("--control-plane shows the etcd of Kubernetes itself, and not %s: leave out one of them", args[0])
-			}
-			return k.verb(func(ctx context.Context, args []string) error {
-				if options.controlPlane {
-					return k.showControlPlane(ctx, options)
-				}
-				places, err := k.places(ctx, args, options)
-				if err != nil {
-					return err
-				}
-				return k.serve(ctx, options, places...)
-			})(cmd, args)
-		},
+		RunE:              func(cmd *cobra.Command, args []string) error { return k.ui(cmd.Context(), args, options) },
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&options.noBrowser, "no-browser", false, "only print the link")
@@ -78,6 +51,35 @@ objects, on minikube, kind and kubeadm: a pod on a control-plane node serves it,
 	flags.StringVar(&options.certificates, "certificates", "", "with --control-plane: folder of kubeadm's certificates on its node, where it is not /etc/kubernetes/pki")
 	options.files.addFlags(flags)
 	return cmd
+}
+
+func (k *kube) ui(ctx context.Context, args []string, options uiOptions) error {
+	hasEndpoints := len(options.files.endpoints) > 0
+	switch {
+	case hasEndpoints && (len(args) > 0 || options.controlPlane):
+		return badUsage("--endpoints names an etcd by itself: leave out NAME and --control-plane")
+	case !hasEndpoints && options.files.isSet():
+		return badUsage("--cacert, --cert, --key, --user and --password-file are for --endpoints: name these, too")
+	case options.controlPlane && len(args) > 0:
+		return badUsage("--control-plane shows the etcd of Kubernetes itself, and not %s: leave out one of them", args[0])
+	case hasEndpoints: // it needs no Kubernetes
+		place, err := k.filePlace(ctx, options)
+		if err != nil {
+			return err
+		}
+		return k.serve(ctx, options, place)
+	}
+	if err := k.connect(); err != nil {
+		return err
+	}
+	if options.controlPlane {
+		return k.showControlPlane(ctx, options)
+	}
+	places, err := k.places(ctx, args, options)
+	if err != nil {
+		return err
+	}
+	return k.serve(ctx, options, places...)
 }
 
 // places are the clusters that are shown: the one that is named, or all of the namespace.
