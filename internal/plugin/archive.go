@@ -8,8 +8,6 @@ import (
 	"io"
 	"strings"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
 )
 
 // archive is a tar.gz with one folder.
@@ -44,52 +42,4 @@ func (a *archive) close() error {
 		a.add("missing.txt", []byte(a.missing.String()))
 	}
 	return errors.Join(a.err, a.tar.Close(), a.zip.Close())
-}
-
-const leftOut = "(left out)"
-
-// withoutValues returns a part of an object without what may be secret: the values of environment variables, and
-// annotations that repeat them. References to Secrets stay: they are names.
-func withoutValues(part any) any {
-	switch part := part.(type) {
-	case []any:
-		clean := make([]any, len(part))
-		for i, p := range part {
-			clean[i] = withoutValues(p)
-		}
-		return clean
-	case map[string]any:
-		clean := make(map[string]any, len(part))
-		for key, value := range part {
-			switch key {
-			case "managedFields":
-				continue
-			case corev1.LastAppliedConfigAnnotation, inputs:
-				clean[key] = leftOut
-			case "env":
-				clean[key] = withoutEnvironment(value)
-			default:
-				clean[key] = withoutValues(value)
-			}
-		}
-		return clean
-	default:
-		return part
-	}
-}
-
-func withoutEnvironment(variables any) any {
-	list, ok := variables.([]any)
-	if !ok {
-		return leftOut
-	}
-	clean := make([]any, len(list))
-	for i, v := range list {
-		variable, _ := withoutValues(v).(map[string]any)
-		if _, ok := variable["value"]; ok {
-			variable["value"] = leftOut
-		}
-		clean[i] = variable
-	}
-	return clean
 }

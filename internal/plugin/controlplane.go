@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"os/user"
+	"path"
 	"regexp"
 	"strings"
 	"time"
@@ -19,6 +20,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	manifests "github.com/quorate/quorate/config/explorer"
 )
 
 const controlPlaneLabel = "node-role.kubernetes.io/control-plane"
@@ -192,4 +196,27 @@ func (k *kube) untilEnded(ctx context.Context, pod *corev1.Pod) error {
 			return fmt.Errorf("the pod has ended, perhaps because nobody used it for long. Start again for a new one")
 		}
 	}
+}
+
+// Where the certificates of the control plane's etcd lie on its node.
+const (
+	kubeadmCertificates  = "/etc/kubernetes/pki/"
+	minikubeCertificates = "/var/lib/minikube/certs/"
+)
+
+// controlPlanePod is the pod of config/explorer, under a name of its own. Folder has the certificates on the node.
+func controlPlanePod(name, image, folder string) (*corev1.Pod, error) {
+	pod := &corev1.Pod{}
+	if err := yaml.UnmarshalStrict(manifests.Pod, pod); err != nil {
+		return nil, fmt.Errorf("read the pod's manifest: %w", err)
+	}
+	pod.Name = name
+	pod.Labels = map[string]string{"app.kubernetes.io/name": "quorate", "app.kubernetes.io/component": "control-plane-explorer", "app.kubernetes.io/managed-by": "kubectl-quorate"}
+	if image != "" {
+		pod.Spec.Containers[0].Image = image
+	}
+	for _, v := range pod.Spec.Volumes {
+		v.HostPath.Path = path.Join(folder, strings.TrimPrefix(v.HostPath.Path, kubeadmCertificates))
+	}
+	return pod, nil
 }

@@ -4,6 +4,6 @@
 // fields and annotations that a person would, and reaches etcd through port-forwards. The operator decides and acts as
 // ever, so nothing here is needed for anything. It imports nothing that the operator runs.
 //
-// Each verb has its file. What all of them share: kube.go (the API server), etcd.go and tunnel.go (a cluster's
-// members), follow.go (what the operator says while one waits), ask.go, exit.go.
+// Each verb has its file. What all of them share: kube.go (the API server), cluster.go and conditions.go (the EtcdCluster),
+// etcd.go and tunnel.go (its members), follow.go (what the operator says while one waits), create.go, ask.go, exit.go.
 package plugin

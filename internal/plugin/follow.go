@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -127,44 +126,4 @@ func unseen(since time.Time) string {
 		return ""
 	}
 	return "The operator has not noticed the change yet. Does it run? kubectl get pods -A -l app.kubernetes.io/name=quorate"
-}
-
-// conditionText is "Reason: message" of a condition.
-func conditionText(conditions []metav1.Condition, kind string) string {
-	c := meta.FindStatusCondition(conditions, kind)
-	if c == nil {
-		return ""
-	}
-	return c.Reason + ": " + c.Message
-}
-
-// holds returns a condition where it is true, and otherwise nil.
-func holds(conditions []metav1.Condition, kind string) *metav1.Condition {
-	if !meta.IsStatusConditionTrue(conditions, kind) {
-		return nil
-	}
-	return meta.FindStatusCondition(conditions, kind)
-}
-
-// stalled is an error where Quorate cannot go on by itself; it says what to do.
-func stalled(c *v1alpha1.EtcdCluster) error {
-	if s := holds(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
-		return endWith(exitStalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
-	}
-	return nil
-}
-
-// untilReady has followCluster wait until the cluster is Ready, or stalled.
-func untilReady(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stalled(c) }
-
-// isReady reports whether the present generation is served.
-func isReady(c *v1alpha1.EtcdCluster) bool {
-	r := holds(c.Status.Conditions, v1alpha1.ConditionReady)
-	return r != nil && r.ObservedGeneration == c.Generation
-}
-
-// lostQuorum reports whether a cluster that should serve is known to have no quorum.
-func lostQuorum(c *v1alpha1.EtcdCluster) bool {
-	q := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
-	return q != nil && q.Status == metav1.ConditionFalse && q.Reason == reasonQuorumLost
 }

@@ -100,48 +100,6 @@ func (k *kube) onCluster(do func(ctx context.Context, c *v1alpha1.EtcdCluster, a
 	})
 }
 
-// cluster reads the EtcdCluster that the arguments begin with, or the only one of the namespace.
-func (k *kube) cluster(ctx context.Context, args []string) (*v1alpha1.EtcdCluster, error) {
-	if len(args) > 0 {
-		c := &v1alpha1.EtcdCluster{}
-		err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: clusterName(args[0])}, c)
-		if apierrors.IsNotFound(err) {
-			return nil, fmt.Errorf("there is no EtcdCluster %s in the namespace %s. `kubectl quorate status -A` lists all", clusterName(args[0]), k.namespace)
-		}
-		return c, err
-	}
-	all, err := k.clusters(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if len(all) > 1 {
-		names := namesOf(all, (*v1alpha1.EtcdCluster).GetName)
-		return nil, badUsage("there are %d etcd clusters in the namespace %s. Name one of them: %s", len(names), k.namespace, strings.Join(names, ", "))
-	}
-	return &all[0], nil
-}
-
-// clusters are those of the namespace; it is an error that there is none.
-func (k *kube) clusters(ctx context.Context) ([]v1alpha1.EtcdCluster, error) {
-	list := &v1alpha1.EtcdClusterList{}
-	err := k.List(ctx, list, client.InNamespace(k.namespace))
-	if err == nil && len(list.Items) == 0 {
-		err = fmt.Errorf("there is no EtcdCluster in the namespace %s. Name another one with -n; `kubectl quorate status -A` lists all", k.namespace)
-	}
-	return list.Items, err
-}
-
-func namesOf[T any](items []T, name func(*T) string) []string {
-	names := make([]string, len(items))
-	for i := range items {
-		names[i] = name(&items[i])
-	}
-	return names
-}
-
-// clusterName takes a name as `kubectl get` prints it, too.
-func clusterName(arg string) string { return arg[strings.LastIndex(arg, "/")+1:] }
-
 // explain adds to an error what the person can do about it.
 func explain(err error) string {
 	text := strings.TrimSuffix(err.Error(), ".")

@@ -142,26 +142,3 @@ func replacement(c *v1alpha1.EtcdCluster, member *v1alpha1.MemberStatus) (string
 	}
 	return what, nil
 }
-
-func memberOf(c *v1alpha1.EtcdCluster, name string) *v1alpha1.MemberStatus {
-	i := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Name == name })
-	if i < 0 {
-		return nil
-	}
-	return &c.Status.Members[i]
-}
-
-func memberNames(c *v1alpha1.EtcdCluster) []string {
-	return namesOf(c.Status.Members, func(m *v1alpha1.MemberStatus) string { return m.Name })
-}
-
-func noMember(c *v1alpha1.EtcdCluster, name string) error {
-	return badUsage("%s has no member %s. It has %s", c.Name, name, strings.Join(memberNames(c), ", "))
-}
-
-// change writes what edit changes of an EtcdCluster, and nothing else.
-func (k *kube) change(ctx context.Context, c *v1alpha1.EtcdCluster, edit func()) error {
-	before := c.DeepCopy()
-	edit()
-	return k.Patch(ctx, c, client.MergeFrom(before), client.FieldOwner("kubectl-quorate"))
-}

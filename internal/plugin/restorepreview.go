@@ -12,9 +12,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// madeHere are the labels of what this command makes.
-var madeHere = map[string]string{"app.kubernetes.io/created-by": "kubectl-quorate"}
-
 // preview has the operator say what a restore would do. The EtcdRestore that asks it is gone when a person reads that:
 // whoever is killed then leaves nothing.
 func (k *kube) preview(ctx context.Context, r *v1alpha1.EtcdRestore) (said string, err error) {

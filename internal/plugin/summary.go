@@ -83,13 +83,6 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	return s
 }
 
-func message(c *v1alpha1.EtcdCluster, kind string) string {
-	if found := meta.FindStatusCondition(c.Status.Conditions, kind); found != nil {
-		return found.Message
-	}
-	return ""
-}
-
 // next is what the person does now. Where a command of ours does it, that is named.
 func next(c *v1alpha1.EtcdCluster, s Summary) string {
 	away := slices.IndexFunc(s.Members, func(m MemberSummary) bool {

@@ -9,6 +9,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
+// madeHere are the labels of what this command makes.
+var madeHere = map[string]string{"app.kubernetes.io/created-by": "kubectl-quorate"}
+
 // createDated creates an object under a name that is free: two people may begin in the same second.
 func (k *kube) createDated(ctx context.Context, o client.Object, cluster string, how ...client.CreateOption) error {
 	const tries = 20
