@@ -25,26 +25,19 @@ func (c *call) target() error {
 
 // level shows some rows of a folder, each as soon as it is found.
 func (c *call) level() error {
-	page := keyspace.Page{Limit: rows}
-	var err, bad error
-	if page.Prefix, err = c.text("prefix"); err != nil {
-		return err
+	p := c.params()
+	page := keyspace.Page{Prefix: p.text("prefix"), From: p.text("from"), Revision: p.number("revision"), Limit: rows}
+	if limit := p.number("limit"); limit > 0 && limit < rows {
+		page.Limit = int(limit)
 	}
-	if page.From, err = c.text("from"); err != nil {
-		return err
+	if p.err != nil {
+		return p.err
 	}
 	if page.From != "" && !strings.HasPrefix(page.From, page.Prefix) {
 		return Refuse(Invalid, "A level goes on from a key below its own prefix.")
 	}
-	if page.Revision, err = c.number("revision"); err != nil {
-		return err
-	}
-	if limit, err := c.number("limit"); err != nil {
-		return err
-	} else if limit > 0 && limit < rows {
-		page.Limit = int(limit)
-	}
 	c.tell("list", page.Prefix)
+	var err, bad error
 	shown, isLate := 0, false
 	look := func() {
 		ctx, cancel := context.WithTimeout(c.r.Context(), levelTime)
@@ -72,13 +65,10 @@ func (c *call) level() error {
 
 // search looks for a text in all keys below a prefix, until the page no longer wants to know.
 func (c *call) search() error {
-	prefix, err := c.text("prefix")
-	if err != nil {
-		return err
-	}
-	text, err := c.text("text")
-	if err != nil {
-		return err
+	p := c.params()
+	prefix, text := p.text("prefix"), p.text("text")
+	if p.err != nil {
+		return p.err
 	}
 	ctx, end := c.limits.onlySearch(c.r.Context(), c.visitor.Name())
 	defer end()

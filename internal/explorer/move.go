@@ -7,13 +7,10 @@ import (
 
 // remove deletes one key, as it was read.
 func (c *call) remove() error {
-	key, err := c.key()
-	if err != nil {
-		return err
-	}
-	modified, err := c.number("modified")
-	if err != nil {
-		return err
+	p := c.params()
+	key, modified := p.key(), p.number("modified")
+	if p.err != nil {
+		return p.err
 	}
 	if modified == 0 {
 		return Refuse(Invalid, "A key is deleted as it was read: name the revision.")

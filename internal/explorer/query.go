@@ -1,7 +1,9 @@
 package explorer
 
 import (
+	"cmp"
 	"encoding/base64"
+	"net/url"
 	"strconv"
 )
 
@@ -16,27 +18,35 @@ func decode(name, text string) (string, error) {
 	return string(of), nil
 }
 
-// text is a part of the query that may be any bytes.
-func (c *call) text(name string) (string, error) { return decode(name, c.r.URL.Query().Get(name)) }
-
-// key is the one that the query names.
-func (c *call) key() (string, error) {
-	key, err := c.text("key")
-	if err == nil && key == "" {
-		err = Refuse(Invalid, "No key is named.")
-	}
-	return key, err
+// params reads the parameters of a request, and keeps the first error.
+type params struct {
+	query url.Values
+	err   error
 }
 
-// number is a part of the query, 0 if it is not there.
-func (c *call) number(name string) (int64, error) {
-	text := c.r.URL.Query().Get(name)
-	if text == "" {
-		return 0, nil
+func (c *call) params() *params { return &params{query: c.r.URL.Query()} }
+
+// text is a parameter that may be any bytes.
+func (p *params) text(name string) string {
+	text, err := decode(name, p.query.Get(name))
+	p.err = cmp.Or(p.err, err)
+	return text
+}
+
+// key is the one that the request names.
+func (p *params) key() string {
+	key := p.text("key")
+	if key == "" {
+		p.err = cmp.Or(p.err, Refuse(Invalid, "No key is named."))
 	}
-	n, err := strconv.ParseInt(text, 10, 64)
+	return key
+}
+
+// number is 0 if it is not there.
+func (p *params) number(name string) int64 {
+	n, err := strconv.ParseInt(cmp.Or(p.query.Get(name), "0"), 10, 64)
 	if err != nil || n < 0 {
-		return 0, Refuse(Invalid, "%s is no number.", name)
+		p.err = cmp.Or(p.err, Refuse(Invalid, "%s is no number.", name))
 	}
-	return n, nil
+	return n
 }

@@ -31,28 +31,18 @@ func (c *call) read(key string, revision int64, use func(keyspace.KeyValue)) err
 	return c.limits.decode(ctx, func() { use(kv) })
 }
 
-// sight is what of Secrets is shown: everything only to whoever asks for it and may.
-func (c *call) sight(key string) (kubevalue.Sight, error) {
-	if c.r.URL.Query().Get("reveal") != "true" {
-		return kubevalue.Masked, nil
+// asked is what the requests for one value have in common. All of a Secret is shown only to whoever asks for it and may.
+func (c *call) asked() (key string, revision int64, sight kubevalue.Sight, err error) {
+	p := c.params()
+	key, revision = p.key(), p.number("revision")
+	if p.err != nil || p.query.Get("reveal") != "true" {
+		return key, revision, kubevalue.Masked, p.err
 	}
 	if err := c.may(Reveal); err != nil {
-		return kubevalue.Masked, err
+		return "", 0, kubevalue.Masked, err
 	}
 	c.tell("reveal", key)
-	return kubevalue.Revealed, nil
-}
-
-// asked is what the requests for one value have in common.
-func (c *call) asked() (key string, revision int64, sight kubevalue.Sight, err error) {
-	if key, err = c.key(); err != nil {
-		return "", 0, kubevalue.Masked, err
-	}
-	if revision, err = c.number("revision"); err != nil {
-		return "", 0, kubevalue.Masked, err
-	}
-	sight, err = c.sight(key)
-	return key, revision, sight, err
+	return key, revision, kubevalue.Revealed, nil
 }
 
 func (c *call) value() error {

@@ -12,13 +12,10 @@ import (
 
 // watch tells which keys below a prefix change, until the page is closed.
 func (c *call) watch() error {
-	prefix, err := c.text("prefix")
-	if err != nil {
-		return err
-	}
-	revision, err := c.number("revision")
-	if err != nil {
-		return err
+	p := c.params()
+	prefix, revision := p.text("prefix"), p.number("revision")
+	if p.err != nil {
+		return p.err
 	}
 	leave, err := c.limits.enter("watches", c.place.ID, maxWatches)
 	if err != nil {
