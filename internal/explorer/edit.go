@@ -81,7 +81,7 @@ func (c *call) edit() (change, error) {
 }
 
 func (c *call) newKey(key string, edit Edit) (made change, err error) {
-	if isRegistry(key) && !c.AllowRegistryWrites {
+	if c.isProtected(key) {
 		return change{}, Refuse(Refused, "Only Kubernetes writes here. Use kubectl apply.")
 	}
 	if edit.Lease != "" {

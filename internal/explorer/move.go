@@ -15,7 +15,7 @@ func (c *call) remove() error {
 	if modified == 0 {
 		return Refuse(Invalid, "A key is deleted as it was read: name the revision.")
 	}
-	if isRegistry(key) && !c.AllowRegistryWrites {
+	if c.isProtected(key) {
 		return Refuse(Refused, "Kubernetes keeps this key. A deletion here would bypass finalizers and owners. Use kubectl delete.")
 	}
 	c.tell("delete", key)
@@ -40,7 +40,7 @@ func (c *call) rename() error {
 	if err != nil {
 		return err
 	}
-	if isRegistry(read.Key) && !c.AllowRegistryWrites {
+	if c.isProtected(read.Key) {
 		return Refuse(Refused, "Kubernetes keeps this key, and would no longer find it.")
 	}
 	c.tell("rename", read.Key)
@@ -66,7 +66,7 @@ func (c *call) move() (read keyspace.KeyValue, name string, err error) {
 		return read, "", Refuse(Invalid, "A key, the revision at which it was read, and a name are needed.")
 	case key == name:
 		return read, "", Refuse(Refused, "The key has this name already. Choose another one.")
-	case isRegistry(name) && !c.AllowRegistryWrites:
+	case c.isProtected(name):
 		return read, "", Refuse(Refused, "Only Kubernetes writes at this name. Use kubectl apply.")
 	}
 	hidden := c.may(Reveal)

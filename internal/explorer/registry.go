@@ -2,11 +2,21 @@ package explorer
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 )
+
+// isRegistry reports whether a Kubernetes API server keeps this key. OpenShift's has other folders.
+func isRegistry(key string) bool {
+	folders := []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(key, folder) })
+}
+
+// isProtected reports whether nobody may change a key here, because Kubernetes keeps it.
+func (s *Server) isProtected(key string) bool { return isRegistry(key) && !s.AllowRegistryWrites }
 
 // registryRefusal names the way that passes by admission and validation.
 func registryRefusal(v Value) string {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -153,7 +152,7 @@ func (c *call) describe(kv keyspace.KeyValue, sight kubevalue.Sight) Value {
 	switch {
 	case c.place.ReadOnly != "":
 		v.Refusal = c.place.ReadOnly
-	case isRegistry(kv.Key) && !c.AllowRegistryWrites:
+	case c.isProtected(kv.Key):
 		v.Refusal = registryRefusal(v)
 	case v.Masked:
 		v.Refusal = "Values of Secrets are masked in it. Reveal them to edit it."
@@ -210,10 +209,4 @@ func leaseID(id int64) string {
 		return ""
 	}
 	return strconv.FormatInt(id, 16)
-}
-
-// isRegistry reports whether a Kubernetes API server keeps this key. OpenShift's has other folders.
-func isRegistry(key string) bool {
-	folders := []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
-	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(key, folder) })
 }
