@@ -161,42 +161,30 @@ func (c *call) preview() error {
 }
 
 func (c *call) create() error {
-	return c.changed(func(made change) (int64, error) {
-		if made.read.Modified != 0 {
-			return 0, Refuse(Invalid, "A new key has no revision yet.")
-		}
-		c.tell("create", made.read.Key)
-		if made.seconds == 0 {
-			return c.Create(c.r.Context(), made.read.Key, made.value, made.lease)
-		}
-		lease, err := c.Grant(c.r.Context(), made.seconds)
-		if err != nil {
-			return 0, err
-		}
-		revision, err := c.Create(c.r.Context(), made.read.Key, made.value, lease)
-		if err != nil && !errors.Is(err, keyspace.ErrUnclear) { // where that is unclear, the key may be there
-			_ = c.Revoke(c.r.Context(), lease) // it ends by itself, if late
-		}
-		return revision, err
-	})
-}
-
-func (c *call) put() error {
-	return c.changed(func(made change) (int64, error) {
-		if made.read.Modified == 0 {
-			return 0, Refuse(Invalid, "An edit needs the revision at which the key was read.")
-		}
-		c.tell("update", made.read.Key)
-		return c.Put(c.r.Context(), made.read, made.value)
-	})
-}
-
-func (c *call) changed(write func(change) (int64, error)) error {
 	made, err := c.edit()
 	if err != nil {
 		return err
 	}
-	return c.done(write(made))
+	if made.read.Modified != 0 {
+		return Refuse(Invalid, "A new key has no revision yet.")
+	}
+	c.tell("create", made.read.Key)
+	if made.seconds > 0 {
+		return c.done(c.CreateExpiring(c.r.Context(), made.read.Key, made.value, made.seconds))
+	}
+	return c.done(c.Create(c.r.Context(), made.read.Key, made.value, made.lease))
+}
+
+func (c *call) put() error {
+	made, err := c.edit()
+	if err != nil {
+		return err
+	}
+	if made.read.Modified == 0 {
+		return Refuse(Invalid, "An edit needs the revision at which the key was read.")
+	}
+	c.tell("update", made.read.Key)
+	return c.done(c.Put(c.r.Context(), made.read, made.value))
 }
 
 // done tells from which revision on a change is seen.

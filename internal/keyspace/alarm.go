@@ -3,7 +3,6 @@ package keyspace
 import (
 	"context"
 	"fmt"
-	"strings"
 )
 
 // Alarm is what etcd complains of until somebody ends it: a member's database is full (NOSPACE), or its
@@ -23,7 +22,7 @@ func (c *Client) Alarms(ctx context.Context) ([]Alarm, error) {
 	}
 	alarms := make([]Alarm, len(answer.Alarms))
 	for i, a := range answer.Alarms {
-		alarms[i] = Alarm{Name: strings.ToUpper(a.Alarm.String()), Member: fmt.Sprintf("%x", a.MemberID)}
+		alarms[i] = Alarm{Name: a.Alarm.String(), Member: fmt.Sprintf("%x", a.MemberID)}
 	}
 	return alarms, nil
 }

@@ -10,7 +10,6 @@ import (
 
 // Lease ends its keys unless somebody keeps it alive.
 type Lease struct {
-	ID int64
 	// Seconds are left, of those that it was granted for.
 	Seconds, Granted int64
 	Keys             []string
@@ -19,23 +18,21 @@ type Lease struct {
 // ErrNoLease is returned for a lease that has ended.
 var ErrNoLease = errors.New("there is no such lease")
 
-// Grant makes a lease. Without a key, or somebody who keeps it alive, it ends by itself.
-func (c *Client) Grant(ctx context.Context, seconds int64) (id int64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// CreateExpiring writes a key that does not exist yet, with a new lease that ends it after so many seconds.
+func (c *Client) CreateExpiring(ctx context.Context, key, value string, seconds int64) (revision int64, err error) {
+	grantCtx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	answer, err := c.whole.Grant(ctx, seconds)
+	lease, err := c.whole.Grant(grantCtx, seconds)
 	if err != nil {
 		return 0, err
 	}
-	return int64(answer.ID), nil
-}
-
-// Revoke ends a lease, and deletes its keys.
-func (c *Client) Revoke(ctx context.Context, id int64) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
-	defer cancel()
-	_, err := c.whole.Revoke(ctx, clientv3.LeaseID(id))
-	return err
+	revision, err = c.Create(ctx, key, value, int64(lease.ID))
+	if err != nil && !errors.Is(err, ErrUnclear) { // where that is unclear, the key may be there
+		revokeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+		defer cancel()
+		_, _ = c.whole.Revoke(revokeCtx, lease.ID) // it ends by itself, if late
+	}
+	return revision, err
 }
 
 // Leases gives the IDs of all leases.
@@ -64,7 +61,7 @@ func (c *Client) Lease(ctx context.Context, id int64) (Lease, error) {
 	if err != nil {
 		return Lease{}, err
 	}
-	lease := Lease{ID: id, Seconds: answer.TTL, Granted: answer.GrantedTTL}
+	lease := Lease{Seconds: answer.TTL, Granted: answer.GrantedTTL}
 	for _, key := range answer.Keys {
 		lease.Keys = append(lease.Keys, string(key))
 	}

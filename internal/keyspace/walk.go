@@ -137,12 +137,5 @@ const unbounded = "\x00"
 
 func isBefore(from, end string) bool { return end == unbounded || from < end }
 
-// after is the first text behind all that begin with a prefix.
-func after(prefix string) string {
-	for i := len(prefix) - 1; i >= 0; i-- {
-		if prefix[i] < 0xff {
-			return prefix[:i] + string([]byte{prefix[i] + 1})
-		}
-	}
-	return unbounded
-}
+// after is the first text behind all that begin with a prefix; unbounded, if there is none.
+func after(prefix string) string { return clientv3.GetPrefixRangeEnd(prefix) }
