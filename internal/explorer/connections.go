@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
@@ -17,8 +19,8 @@ type connections struct {
 // connection is used by some requests. Once it is dropped, the last one closes it.
 type connection struct {
 	*keyspace.Client
-	way     string        // Place.Way
-	reading chan struct{} // has room for maxRead values
+	way     string              // Place.Way
+	reading *semaphore.Weighted // has room for maxRead values
 	ready   chan struct{}
 	err     error
 	users   int
@@ -42,7 +44,7 @@ func (c *connections) use(ctx context.Context, place Place) (to *connection, rel
 		to = nil
 	}
 	if to == nil {
-		to = &connection{way: place.Way, ready: make(chan struct{}), reading: make(chan struct{}, maxRead)}
+		to = &connection{way: place.Way, ready: make(chan struct{}), reading: semaphore.NewWeighted(maxRead)}
 		if c.all == nil {
 			c.all = map[string]*connection{}
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 )
 
 // What one process and one target give at most.
@@ -29,7 +31,7 @@ const (
 
 // limits counts what is going on.
 type limits struct {
-	decoding chan struct{}
+	decoding *semaphore.Weighted
 	mu       sync.Mutex
 	going    map[string]int // by what, and target
 	searches map[string]*search
@@ -42,17 +44,15 @@ type search struct {
 }
 
 func (l *limits) init() {
-	l.decoding, l.going, l.searches = make(chan struct{}, maxDecoded), map[string]int{}, map[string]*search{}
+	l.decoding, l.going, l.searches = semaphore.NewWeighted(maxDecoded), map[string]int{}, map[string]*search{}
 }
 
 // decode does what takes memory, when it is its turn.
 func (l *limits) decode(ctx context.Context, what func()) error {
-	select {
-	case l.decoding <- struct{}{}:
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := l.decoding.Acquire(ctx, 1); err != nil {
+		return err
 	}
-	defer func() { <-l.decoding }()
+	defer l.decoding.Release(1)
 	what()
 	return nil
 }

@@ -17,12 +17,10 @@ import (
 // read has a value fetched and made readable, when there is memory for it.
 func (c *call) read(key string, revision int64, use func(keyspace.KeyValue)) error {
 	ctx := c.r.Context()
-	select {
-	case c.reading <- struct{}{}:
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := c.reading.Acquire(ctx, 1); err != nil {
+		return err
 	}
-	defer func() { <-c.reading }()
+	defer c.reading.Release(1)
 	kv, err := c.Get(ctx, key, revision)
 	if err != nil {
 		return err

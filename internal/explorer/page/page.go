@@ -16,12 +16,4 @@ import (
 var dist embed.FS
 
 // Files are the page's files, without a folder before them.
-var Files = files()
-
-func files() fs.FS {
-	below, err := fs.Sub(dist, "dist")
-	if err != nil {
-		panic(err) // "dist" is a valid name
-	}
-	return below
-}
+var Files, _ = fs.Sub(dist, "dist") // it fails only for a name that is not valid

@@ -11,8 +11,8 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 
+	"golang.org/x/sync/errgroup"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -67,22 +67,19 @@ func (v visitor) Places(ctx context.Context) ([]explorer.Place, error) {
 		return nil, explorer.Refuse(explorer.Unavailable, "Kubernetes does not list the clusters: %v", err)
 	}
 	all := make([]*explorer.Place, len(clusters.Items))
-	errs := make([]error, len(clusters.Items))
-	var asked sync.WaitGroup
-	turn := make(chan struct{}, atOnce)
+	var asked errgroup.Group
+	asked.SetLimit(atOnce)
 	for i := range clusters.Items {
-		turn <- struct{}{}
-		asked.Go(func() {
-			defer func() { <-turn }()
-			all[i], errs[i] = v.place(ctx, &clusters.Items[i])
+		asked.Go(func() (err error) {
+			all[i], err = v.place(ctx, &clusters.Items[i])
+			return err
 		})
 	}
-	asked.Wait()
+	if err := asked.Wait(); err != nil {
+		return nil, err
+	}
 	var places []explorer.Place
-	for i, place := range all {
-		if errs[i] != nil {
-			return nil, errs[i]
-		}
+	for _, place := range all {
 		if place != nil {
 			places = append(places, *place)
 		}
