@@ -73,7 +73,7 @@ func (p *inPod) serve(ctx context.Context, _ io.Writer, log *slog.Logger) error 
 	go func() {
 		_ = bounds.Server(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(health)
 	}()
-	door := &shareddoor.Door{Kubernetes: kubernetes}
+	door := shareddoor.NewDoor(kubernetes)
 	server := &explorer.Server{Admit: door.Admit, Stranger: http.HandlerFunc(door.SignIn), Shared: true, AllowRegistryWrites: p.registryWrites, Log: log,
 		IsHost: func(name string) bool { return slices.Contains(p.hosts, name) }}
 	log.Info("the explorer listens", "address", p.listen, "hosts", p.hosts)

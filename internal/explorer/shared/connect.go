@@ -34,7 +34,7 @@ func way(c *v1alpha1.EtcdCluster) string {
 
 func (d *Door) connect(c *v1alpha1.EtcdCluster) func(context.Context) (*keyspace.Client, error) {
 	return func(ctx context.Context) (*keyspace.Client, error) {
-		config, err := access.TLS(ctx, d.Kubernetes, c)
+		config, err := access.TLS(ctx, d.kubernetes, c)
 		if err != nil {
 			return nil, err
 		}

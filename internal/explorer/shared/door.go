@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	authenticationv1 "k8s.io/api/authentication/v1"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -23,13 +24,16 @@ import (
 
 // Door lets in whom Kubernetes knows.
 type Door struct {
-	// Kubernetes asks the API server, without a cache.
-	Kubernetes client.Client
 	// Dial connects to a member's address; nil does so directly.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
-	people  answers[authenticationv1.UserInfo]
-	reviews answers[bool]
+	kubernetes     client.Client
+	users, reviews *cache.Expiring
+}
+
+// NewDoor takes a client that asks the API server, without a cache.
+func NewDoor(kubernetes client.Client) *Door {
+	return &Door{kubernetes: kubernetes, users: cache.NewExpiring(), reviews: cache.NewExpiring()}
 }
 
 // Admit is explorer.Server's.
@@ -63,7 +67,7 @@ const atOnce = 16
 // Places implements explorer.Visitor.
 func (v visitor) Places(ctx context.Context) ([]explorer.Place, error) {
 	clusters := &v1alpha1.EtcdClusterList{}
-	if err := v.Kubernetes.List(ctx, clusters); err != nil {
+	if err := v.kubernetes.List(ctx, clusters); err != nil {
 		return nil, explorer.Refuse(explorer.Unavailable, "Kubernetes does not list the clusters: %v", err)
 	}
 	all := make([]*explorer.Place, len(clusters.Items))
@@ -101,7 +105,7 @@ func (v visitor) Place(ctx context.Context, target string, right explorer.Right)
 			return explorer.Place{}, explorer.Refuse(explorer.Denied, "%s", refusal(cluster, needed))
 		}
 	}
-	if err := v.Kubernetes.Get(ctx, client.ObjectKeyFromObject(cluster), cluster); err != nil {
+	if err := v.kubernetes.Get(ctx, client.ObjectKeyFromObject(cluster), cluster); err != nil {
 		return explorer.Place{}, explorer.Refuse(explorer.Missing, "There is no EtcdCluster %s in %s.", name, namespace)
 	}
 	place, err := v.place(ctx, cluster)

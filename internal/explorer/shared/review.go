@@ -5,11 +5,11 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"sync"
 	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
+	"k8s.io/apimachinery/pkg/util/cache"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/access"
@@ -24,9 +24,9 @@ func (d *Door) who(ctx context.Context, token string) (authenticationv1.UserInfo
 	if token == "" {
 		return authenticationv1.UserInfo{}, explorer.Refuse(explorer.Unknown, "Sign in: a bearer token of Kubernetes is needed.")
 	}
-	return d.people.get([]byte(token), func() (authenticationv1.UserInfo, error) {
+	return cached(d.users, []byte(token), func() (authenticationv1.UserInfo, error) {
 		review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
-		if err := d.Kubernetes.Create(ctx, review); err != nil {
+		if err := d.kubernetes.Create(ctx, review); err != nil {
 			return review.Status.User, explorer.Refuse(explorer.Unavailable, "Kubernetes does not say who you are: %v", err)
 		}
 		if !review.Status.Authenticated {
@@ -65,7 +65,7 @@ func (v visitor) may(ctx context.Context, cluster *v1alpha1.EtcdCluster, right e
 	}
 	return v.reviewed(spec, func() (bool, error) {
 		review := &authorizationv1.SubjectAccessReview{Spec: spec}
-		err := v.Kubernetes.Create(ctx, review)
+		err := v.kubernetes.Create(ctx, review)
 		return review.Status.Allowed && !review.Status.Denied, err
 	})
 }
@@ -77,7 +77,7 @@ func (d *Door) mayConnect(ctx context.Context, cluster *v1alpha1.EtcdCluster) (b
 	}}
 	return d.reviewed(spec, func() (bool, error) {
 		review := &authorizationv1.SelfSubjectAccessReview{Spec: spec}
-		err := d.Kubernetes.Create(ctx, review)
+		err := d.kubernetes.Create(ctx, review)
 		return review.Status.Allowed && !review.Status.Denied, err
 	})
 }
@@ -87,7 +87,7 @@ func (d *Door) reviewed(spec any, ask func() (bool, error)) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return d.reviews.get(question, func() (bool, error) {
+	return cached(d.reviews, question, func() (bool, error) {
 		allowed, err := ask()
 		if err != nil {
 			return false, explorer.Refuse(explorer.Unavailable, "Kubernetes does not say who may read the keys: %v", err)
@@ -96,43 +96,15 @@ func (d *Door) reviewed(spec any, ask func() (bool, error)) (bool, error) {
 	})
 }
 
-// answers keeps what the API server said while that is fresh. It keeps only the hash of a question, which may be a token, or long.
-type answers[T any] struct {
-	mu    sync.Mutex
-	kept  map[[sha256.Size]byte]answer[T]
-	clean time.Time // when old ones were last thrown away
-}
-
-type answer[T any] struct {
-	is    T
-	asked time.Time
-}
-
-func (a *answers[T]) get(text []byte, ask func() (T, error)) (T, error) {
-	question, asked := sha256.Sum256(text), time.Now()
-	a.mu.Lock()
-	known, ok := a.kept[question]
-	a.mu.Unlock()
-	if ok && asked.Sub(known.asked) < fresh {
-		return known.is, nil
+// cached keeps what the API server says while that is fresh. It keeps only the hash of a question, which may be a token, or long.
+func cached[T any](answers *cache.Expiring, question []byte, ask func() (T, error)) (T, error) {
+	key, asked := sha256.Sum256(question), time.Now()
+	if known, ok := answers.Get(key); ok {
+		return known.(T), nil
 	}
-	is, err := ask()
-	if err != nil {
-		return is, err
+	answer, err := ask()
+	if err == nil {
+		answers.Set(key, answer, fresh-time.Since(asked))
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if asked.Sub(a.clean) > fresh {
-		for question, old := range a.kept {
-			if asked.Sub(old.asked) > fresh {
-				delete(a.kept, question)
-			}
-		}
-		a.clean = asked
-	}
-	if a.kept == nil {
-		a.kept = map[[sha256.Size]byte]answer[T]{}
-	}
-	a.kept[question] = answer[T]{is, asked}
-	return is, nil
+	return answer, err
 }
