@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -47,14 +48,18 @@ func (l *logged) String() string {
 	return l.text.String()
 }
 
+func listen(t *testing.T) net.Listener {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	return listener
+}
+
 // serve runs a door until the test ends. Nobody has opened it yet.
 func serve(t *testing.T, door *Local) *browser {
 	t.Helper()
 	if door.Listener == nil {
-		var err error
-		if door.Listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
-			t.Fatal(err)
-		}
+		door.Listener = listen(t)
 	}
 	log := &logged{}
 	door.Log = slog.New(slog.NewTextHandler(log, nil))
@@ -76,11 +81,14 @@ func serve(t *testing.T, door *Local) *browser {
 func open(t *testing.T, door *Local) *browser {
 	t.Helper()
 	b := serve(t, door)
-	if status, text := b.ask("GET", strings.TrimPrefix(door.URL(), b.base), nil); status != http.StatusOK {
+	if status, text := b.ask("GET", b.link(), nil); status != http.StatusOK {
 		t.Fatalf("the link: %d\n%s", status, text)
 	}
 	return b
 }
+
+// link is the path that opens the door.
+func (b *browser) link() string { return strings.TrimPrefix(b.door.URL(), b.base) }
 
 // browse runs an etcd of one member, and has a visitor at its door.
 func browse(t *testing.T) (*browser, *clientv3.Client) {
@@ -123,6 +131,14 @@ func (b *browser) begin(method, path string, body any, headers ...string) *http.
 		b.Fatalf("%s %s: %v", method, path, err)
 	}
 	return answer
+}
+
+// watch gives the lines of a watch, which lasts until the test ends.
+func (b *browser) watch(pairs ...string) *bufio.Scanner {
+	b.Helper()
+	answer := b.begin("GET", at("watch", pairs...), nil)
+	b.Cleanup(func() { _ = answer.Body.Close() })
+	return bufio.NewScanner(answer.Body)
 }
 
 // get asks for something of the target "etcd". Pairs are names and values of the query; those of keys and
@@ -203,9 +219,14 @@ func cluster(t *testing.T, names ...string) (Place, *clientv3.Client, []*realetc
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: endpoints})
 	must(t, err)
 	t.Cleanup(func() { _ = etcd.Close() })
-	return Place{Target: Target{ID: "etcd", Title: "etcd", Reveals: true}, Connect: func(ctx context.Context) (*keyspace.Client, error) {
-		return keyspace.Open(ctx, keyspace.Target{Endpoints: endpoints})
-	}}, etcd, members
+	return placeAt(keyspace.Target{Endpoints: endpoints}), etcd, members
+}
+
+func placeAt(target keyspace.Target) Place {
+	return Place{
+		Target:  Target{ID: "etcd", Title: "etcd", Reveals: true},
+		Connect: func(ctx context.Context) (*keyspace.Client, error) { return keyspace.Open(ctx, target) },
+	}
 }
 
 func putKey(t *testing.T, etcd *clientv3.Client, key, value string) int64 {

@@ -192,9 +192,7 @@ func TestMemberEnds(t *testing.T) {
 	place, etcd, members := cluster(t, "a", "b", "c")
 	b := open(t, &Local{Places: []Place{place}})
 	putKey(t, etcd, "a", "1")
-	watch := b.begin("GET", at("watch"), nil)
-	defer func() { _ = watch.Body.Close() }()
-	lines := bufio.NewScanner(watch.Body)
+	lines := b.watch()
 	first := answering(t, lines)
 	isFirst := func(m *realetcd.Member) bool { return m.Client == first.Member }
 	if first.Away != "" || !slices.ContainsFunc(members, isFirst) {
@@ -240,20 +238,15 @@ func (s silence) Write(text []byte) (int, error) {
 // A member hangs, and does not even close its connections. The page goes on with another one all the same.
 func TestMemberHangs(t *testing.T) {
 	t.Parallel()
-	place, etcd, members := cluster(t, "a", "b", "c")
+	_, etcd, _ := cluster(t, "a", "b", "c")
 	putKey(t, etcd, "a", "1")
 	var hangs atomic.Value
-	place.Connect = func(ctx context.Context) (*keyspace.Client, error) {
-		return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{members[0].Client, members[1].Client, members[2].Client},
-			Dial: func(ctx context.Context, address string) (net.Conn, error) {
-				conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
-				return silence{conn, &hangs}, err
-			}})
-	}
+	place := placeAt(keyspace.Target{Endpoints: etcd.Endpoints(), Dial: func(ctx context.Context, address string) (net.Conn, error) {
+		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+		return silence{conn, &hangs}, err
+	}})
 	b := open(t, &Local{Places: []Place{place}})
-	watch := b.begin("GET", at("watch"), nil)
-	defer func() { _ = watch.Body.Close() }()
-	lines := bufio.NewScanner(watch.Body)
+	lines := b.watch()
 	first := answering(t, lines)
 	hangs.Store(strings.TrimPrefix(first.Member, "http://"))
 	if rows := linesOf[LevelLine](b, "level"); len(rows) != 2 || rows[0].Row == nil {

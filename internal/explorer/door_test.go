@@ -2,7 +2,6 @@ package explorer
 
 import (
 	"net/http"
-	"net/http/cookiejar"
 	"strings"
 	"testing"
 )
@@ -35,7 +34,7 @@ func TestRefusals(t *testing.T) {
 		"no cookie, the page":       {&stranger, "GET", "/", nil, "", 401, "the link that it printed"},
 		"no cookie, a write":        {&stranger, "PUT", api + "etcd/value", put, "", 401, "the link"},
 		"a wrong token":             {&stranger, "GET", "/?token=x", nil, "", 401, "the link that it printed"},
-		"the token once more":       {&stranger, "GET", strings.TrimPrefix(b.door.URL(), b.base), nil, "", 403, "start the explorer again"},
+		"the token once more":       {&stranger, "GET", b.link(), nil, "", 403, "start the explorer again"},
 		"another host":              {b, "GET", api + "etcd", nil, "Host: evil.example:80", 421, "not known by this name"},
 		"another host, the page":    {b, "GET", "/", nil, "Host: evil.example", 421, "not known by this name"},
 		"a write from another site": {b, "PUT", api + "etcd/value", put, "Sec-Fetch-Site: cross-site", 403, "cross-origin"},
@@ -87,7 +86,7 @@ func TestLink(t *testing.T) {
 	if status, _ := second.ask("GET", "/", nil); status != http.StatusUnauthorized {
 		t.Errorf("the cookie of one explorer opens another one: %d", status)
 	}
-	if status, _ := second.ask("GET", strings.TrimPrefix(second.door.URL(), second.base), nil); status != http.StatusOK {
+	if status, _ := second.ask("GET", second.link(), nil); status != http.StatusOK {
 		t.Errorf("the second link: %d", status)
 	}
 	for _, b := range []*browser{first, second} {
@@ -98,10 +97,8 @@ func TestLink(t *testing.T) {
 			t.Errorf("the page: %d with %q", answer.StatusCode, policy)
 		}
 	}
-	jar, _ := cookiejar.New(nil)
 	third := serve(t, &Local{})
-	third.Client = &http.Client{Jar: jar}
-	answer := third.begin("GET", strings.TrimPrefix(third.door.URL(), third.base), nil)
+	answer := third.begin("GET", third.link(), nil)
 	_ = answer.Body.Close()
 	if cookies := answer.Cookies(); len(cookies) != 1 || !cookies[0].HttpOnly || cookies[0].SameSite != http.SameSiteStrictMode {
 		t.Errorf("the cookie is %v", cookies)

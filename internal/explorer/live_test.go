@@ -1,7 +1,6 @@
 package explorer
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,10 +40,8 @@ func TestWatch(t *testing.T) {
 	if _, err := etcd.Delete(t.Context(), "a/"); err != nil {
 		t.Fatal(err)
 	}
-	answer := b.begin("GET", at("watch", "prefix", "a/", "revision", fmt.Sprint(from)), nil)
-	defer func() { _ = answer.Body.Close() }()
 	told, all := 0, 0
-	for lines := bufio.NewScanner(answer.Body); lines.Scan(); {
+	for lines := b.watch("prefix", "a/", "revision", fmt.Sprint(from)); lines.Scan(); {
 		text, isData := strings.CutPrefix(lines.Text(), "data: ")
 		if !isData || strings.Contains(text, `"member"`) {
 			continue
@@ -118,13 +115,11 @@ func TestOneSearchAPerson(t *testing.T) {
 // A user of etcd's own who may read one folder.
 func TestWithoutRights(t *testing.T) {
 	t.Parallel()
-	place, etcd, members := cluster(t, "a")
+	_, etcd, _ := cluster(t, "a")
 	putKey(t, etcd, "mine/a", "1")
 	putKey(t, etcd, "other", "1")
 	realetcd.OnlyReads(t, etcd, "reader", "mine/")
-	place.Connect = func(ctx context.Context) (*keyspace.Client, error) {
-		return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{members[0].Client}, Username: "reader", Password: realetcd.Password})
-	}
+	place := placeAt(keyspace.Target{Endpoints: etcd.Endpoints(), Username: "reader", Password: realetcd.Password})
 	b := open(t, &Local{Places: []Place{place}})
 	if rows := linesOf[LevelLine](b, "level", "prefix", "mine/"); len(rows) != 2 {
 		t.Errorf("the folder has %v", rows)
@@ -201,9 +196,7 @@ func (n narrow) Accept() (net.Conn, error) {
 func TestSlowReaders(t *testing.T) {
 	t.Parallel()
 	place, etcd, _ := cluster(t, "a")
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	b := open(t, &Local{Places: []Place{place}, Listener: narrow{listener}})
+	b := open(t, &Local{Places: []Place{place}, Listener: narrow{listen(t)}})
 	putKey(t, etcd, "large", strings.Repeat("x", maxShown))
 	putKey(t, etcd, "small", "1")
 	address, err := url.Parse(b.base)
