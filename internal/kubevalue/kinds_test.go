@@ -28,9 +28,7 @@ func kubernetesOwn(t testing.TB, release string) map[string][]byte {
 	all := map[string][]byte{}
 	for _, file := range files {
 		stored, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		kind := strings.TrimSuffix(filepath.Base(file), ".pb")
 		if !neverStored[kind] && !strings.HasSuffix(kind, ".after_roundtrip") {
 			all[kind] = stored
@@ -89,14 +87,10 @@ func TestUnknownFieldIsNeverLost(t *testing.T) {
 	for kind, stored := range kubernetesOwn(t, "HEAD") {
 		for name, field := range later {
 			var envelope runtime.Unknown
-			if err := envelope.Unmarshal(stored[len(protobufPrefix):]); err != nil {
-				t.Fatal(err)
-			}
+			must(t, envelope.Unmarshal(stored[len(protobufPrefix):]))
 			envelope.Raw = append(bytes.Clone(envelope.Raw), field...)
 			body, err := envelope.Marshal()
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			v := Read(append(bytes.Clone(protobufPrefix), body...), Masked)
 			if !strings.Contains(v.ReadOnly, "does not know field /2/99") || v.YAML == "" {
 				t.Errorf("%s with %s: %q", kind, name, v.ReadOnly)

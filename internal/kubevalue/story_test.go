@@ -25,9 +25,7 @@ func TestStories(t *testing.T) {
 				return fmt.Sprintf("%.60q\n", stored)
 			case "bytes":
 				text, err := strconv.Unquote(strings.TrimSpace(d.Input))
-				if err != nil {
-					d.Fatalf(t, "%v", err)
-				}
+				must(t, err)
 				stored = []byte(text)
 				return tell(Read(stored, Masked))
 			case "read":
@@ -50,45 +48,29 @@ func TestStories(t *testing.T) {
 
 func store(t *testing.T, d *datadriven.TestData) []byte {
 	plain, err := yaml.YAMLToJSONStrict([]byte(d.Input))
-	if err != nil {
-		d.Fatalf(t, "%v", err)
-	}
+	must(t, err)
 	switch as := d.CmdArgs[0].Key; as {
 	case "json":
 		return append(plain, '\n')
 	case "cbor":
 		var object any
-		if err := yaml.Unmarshal(plain, &object); err != nil {
-			d.Fatalf(t, "%v", err)
-		}
+		must(t, yaml.Unmarshal(plain, &object))
 		out, err := direct.Marshal(object)
-		if err != nil {
-			d.Fatalf(t, "%v", err)
-		}
+		must(t, err)
 		return append(bytes.Clone(cborPrefix), out...)
 	case "protobuf":
 		object, err := fromYAML(plain, nil)
-		if err != nil {
-			d.Fatalf(t, "%v", err)
-		}
+		must(t, err)
 		out, err := encode(object)
-		if err != nil {
-			d.Fatalf(t, "%v", err)
-		}
+		must(t, err)
 		return out
 	case "unknown": // as a kind that only a newer Kubernetes has
 		object, err := fromYAML(plain, nil)
-		if err != nil {
-			d.Fatalf(t, "%v", err)
-		}
+		must(t, err)
 		body, err := object.(interface{ Marshal() ([]byte, error) }).Marshal()
-		if err != nil {
-			d.Fatalf(t, "%v", err)
-		}
+		must(t, err)
 		body, err = (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "batch/v3", Kind: "Dance"}, Raw: body}).Marshal()
-		if err != nil {
-			d.Fatalf(t, "%v", err)
-		}
+		must(t, err)
 		return append(bytes.Clone(protobufPrefix), body...)
 	default:
 		d.Fatalf(t, "unknown format %s", as)
@@ -125,5 +107,12 @@ func TestNestedWithoutEnd(t *testing.T) {
 	v := Read([]byte(`{"apiVersion":"a/v1","kind":"B","spec":`+deep+`}`), Masked)
 	if v.Kind != "B" || v.YAML != "" || !strings.Contains(v.ReadOnly, "nested too deeply") {
 		t.Errorf("%.200v", v)
+	}
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }
