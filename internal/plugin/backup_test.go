@@ -40,14 +40,11 @@ func TestBackupCommandRefused(t *testing.T) {
 	for _, reason := range []string{reasonMembersVolume, v1alpha1.ReasonSecretInvalid} {
 		for _, begun := range []bool{false, true} {
 			c := clusterOf("")
-			k := fakeKube(t, func(api client.Client, o client.Object) {
+			k := fakeKube(t, func(_ client.Client, o client.Object) {
 				b := o.(*v1alpha1.EtcdBackup)
 				b.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reason, "It is refused.")}
 				if begun {
 					b.Status.StartedAt = &metav1.Time{Time: time.Now()}
-				}
-				if err := api.Status().Update(t.Context(), b); err != nil {
-					t.Error(err)
 				}
 			}, c)
 			wantError(t, k.backup(t.Context(), c, backupOptions{store: "s3://x"}, waiting{wait: true}), exitStalled, reason, "It is refused")

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// fakeKube has objects, and an operator that answers what is created at once.
+// fakeKube has objects, and an operator that at once sets the status of what is created.
 func fakeKube(t *testing.T, operator func(client.Client, client.Object), objects ...client.Object) *kube {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -36,10 +36,19 @@ func fakeKube(t *testing.T, operator func(client.Client, client.Object), objects
 			if err := c.Create(ctx, o, options...); err != nil || operator == nil {
 				return err
 			}
-			operator(c, o.DeepCopyObject().(client.Object))
+			seen := o.DeepCopyObject().(client.Object)
+			operator(c, seen)
+			must(t, c.Status().Update(ctx, seen))
 			return nil
 		}}).Build()
 	return &kube{Client: c, namespace: "prod", IOStreams: genericiooptions.IOStreams{In: &bytes.Buffer{}, Out: &bytes.Buffer{}, ErrOut: &bytes.Buffer{}}}
+}
+
+// run runs the plugin, and gives all that it prints.
+func run(t *testing.T, args ...string) (code int, said string) {
+	var out bytes.Buffer
+	code = Run(t.Context(), args, genericiooptions.IOStreams{In: &bytes.Buffer{}, Out: &out, ErrOut: &out})
+	return code, out.String()
 }
 
 // count is how many objects there are.

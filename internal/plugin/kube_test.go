@@ -1,7 +1,6 @@
 package plugin
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"net/http"
@@ -10,8 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
 // TestContext: --context names another cluster and its namespace, and nobody speaks to the present one.
@@ -36,9 +33,8 @@ clusters: [{name: present, cluster: {server: %q}}, {name: other, cluster: {serve
 contexts: [{name: present, context: {cluster: present}}, {name: other, context: {cluster: other, namespace: team}}]}`, present, other)
 	must(t, os.WriteFile(config, []byte(text), 0o600))
 	for _, of := range []struct{ context, want string }{{"other", "no EtcdCluster in the namespace team"}, {"gone", "context was not found for specified context: gone"}} {
-		said := &bytes.Buffer{}
-		code := Run(t.Context(), []string{"ui", "--kubeconfig", config, "--context", of.context}, genericiooptions.IOStreams{In: said, Out: said, ErrOut: said})
-		if code != exitFailed || !strings.Contains(said.String(), of.want) {
+		code, said := run(t, "ui", "--kubeconfig", config, "--context", of.context)
+		if code != exitFailed || !strings.Contains(said, of.want) {
 			t.Errorf("--context %s: it ends with %d: %s", of.context, code, said)
 		}
 	}

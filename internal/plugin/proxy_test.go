@@ -3,6 +3,7 @@ package plugin
 import (
 	"bufio"
 	"context"
+	"encoding/base64"
 	"io"
 	"net"
 	"net/http"
@@ -41,9 +42,7 @@ func TestProxy(t *testing.T) {
 				request.URL.Path = ""
 			}
 			if visit.user != nil {
-				request.SetBasicAuth(visit.user.Username(), password(visit.user))
-				request.Header.Set("Proxy-Authorization", request.Header.Get("Authorization"))
-				request.Header.Del("Authorization")
+				request.Header.Set("Proxy-Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(visit.user.String())))
 			}
 			must(t, request.Write(conn))
 			from := bufio.NewReader(conn)
@@ -58,9 +57,4 @@ func TestProxy(t *testing.T) {
 			}
 		})
 	}
-}
-
-func password(user *url.Userinfo) string {
-	p, _ := user.Password()
-	return p
 }

@@ -56,15 +56,10 @@ func TestRestoreWithdrawn(t *testing.T) {
 					condition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "RestoreFailed", "The backup is no good."),
 					condition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "RestoreFailed", "The backup is no good."),
 				}
-				if err := api.Status().Update(t.Context(), r); err != nil {
-					t.Error(err)
-				}
 				if test.begun {
 					now := c.DeepCopy()
 					now.Status.Restore = &v1alpha1.RestoreRecord{Name: r.Name, UID: string(r.UID), Source: r.Spec.Source}
-					if err := api.Status().Update(t.Context(), now); err != nil {
-						t.Error(err)
-					}
+					must(t, api.Status().Update(t.Context(), now))
 				}
 			}, c)
 			err := k.restoreInPlace(t.Context(), c, fromFirst, consent{yes: true}, waiting{wait: true})
@@ -85,12 +80,9 @@ func TestPreviewIsGone(t *testing.T) {
 		return r
 	}
 	c := clusterOf("")
-	k := fakeKube(t, func(api client.Client, o client.Object) {
+	k := fakeKube(t, func(_ client.Client, o client.Object) {
 		r := o.(*v1alpha1.EtcdRestore)
 		r.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reasonDryRun, "All is replaced.")}
-		if err := api.Status().Update(t.Context(), r); err != nil {
-			t.Error(err)
-		}
 	}, c, old("killed", madeHere, time.Hour), old("theirs", nil, time.Hour), old("asking", madeHere, time.Minute))
 	k.In = readerFunc(func([]byte) (int, error) {
 		list := &v1alpha1.EtcdRestoreList{}

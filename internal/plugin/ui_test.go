@@ -1,13 +1,11 @@
 package plugin
 
 import (
-	"bytes"
 	"net"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
 // TestPortInUse: the page's port may be another program's.
@@ -25,9 +23,8 @@ func TestPortInUse(t *testing.T) {
 // TestControlPlaneHasNoName: a name beside --control-plane would be passed over.
 func TestControlPlaneHasNoName(t *testing.T) {
 	t.Parallel()
-	said := &bytes.Buffer{}
-	code := Run(t.Context(), []string{"ui", "demo", "--control-plane"}, genericiooptions.IOStreams{In: said, Out: said, ErrOut: said})
-	if code != exitUsage || !strings.Contains(said.String(), "leave out one of them") {
+	code, said := run(t, "ui", "demo", "--control-plane")
+	if code != exitUsage || !strings.Contains(said, "leave out one of them") {
 		t.Errorf("it ends with %d: %s", code, said)
 	}
 }

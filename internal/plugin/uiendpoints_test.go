@@ -120,8 +120,7 @@ func restrict(t *testing.T, m *realetcd.Member, folder string) {
 // TestPassword: etcd's own users get in by a password from a file. It is asked for only where somebody can type it.
 func TestPassword(t *testing.T) {
 	t.Parallel()
-	m := realetcd.New(t, "a")
-	m.Start(t, t.TempDir(), "new", "a="+m.Peer)
+	m := realetcd.Cluster(t, "a")[0]
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
 	must(t, err)
 	defer func() { _ = etcd.Close() }()
