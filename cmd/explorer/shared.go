@@ -74,7 +74,7 @@ func (p *inPod) serve(ctx context.Context, _ io.Writer, log *slog.Logger) error 
 		_ = bounds.Server(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(health)
 	}()
 	door := shareddoor.NewDoor(kubernetes)
-	server := &explorer.Server{Admit: door.Admit, Stranger: http.HandlerFunc(door.SignIn), Shared: true, AllowRegistryWrites: p.registryWrites, Log: log,
+	server := &explorer.Server{Authenticate: door.Authenticate, Unauthenticated: http.HandlerFunc(door.SignIn), Shared: true, AllowRegistryWrites: p.registryWrites, Log: log,
 		IsHost: func(name string) bool { return slices.Contains(p.hosts, name) }}
 	log.Info("the explorer listens", "address", p.listen, "hosts", p.hosts)
 	return server.Serve(ctx, listener)

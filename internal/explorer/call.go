@@ -53,7 +53,7 @@ func (s *Server) api() http.Handler {
 
 // targets shows where this visitor may go.
 func (s *Server) targets(w http.ResponseWriter, r *http.Request) {
-	visitor, err := s.Admit(r)
+	visitor, err := s.Authenticate(r)
 	if err != nil {
 		fail(w, err)
 		return
@@ -81,7 +81,7 @@ func (s *Server) at(right Right, answer func(*call) error) http.HandlerFunc {
 }
 
 func (c *call) answer(right Right, answer func(*call) error) (err error) {
-	if c.visitor, err = c.Admit(c.r); err != nil {
+	if c.visitor, err = c.Authenticate(c.r); err != nil {
 		return err
 	}
 	if c.place, err = c.visitor.Place(c.r.Context(), c.r.PathValue("target"), right); err != nil {
@@ -109,13 +109,13 @@ func (c *call) answer(right Right, answer func(*call) error) (err error) {
 	return err
 }
 
-// reviewing is how often a request that lasts is reviewed.
-const reviewing = 4 * time.Second
+// reviewInterval is how often a request that lasts is reviewed.
+const reviewInterval = 4 * time.Second
 
 // review ends a request whose visitor has lost the right to read, or is no longer known. To the door, whoever looks on
 // still asks.
 func (c *call) review(ctx context.Context, end context.CancelCauseFunc) {
-	tick := time.NewTicker(reviewing)
+	tick := time.NewTicker(reviewInterval)
 	defer tick.Stop()
 	for {
 		select {
@@ -123,7 +123,7 @@ func (c *call) review(ctx context.Context, end context.CancelCauseFunc) {
 			return
 		case <-tick.C:
 		}
-		visitor, err := c.Admit(c.r)
+		visitor, err := c.Authenticate(c.r)
 		if err == nil {
 			_, err = visitor.Place(ctx, c.place.ID, Read)
 		}
@@ -148,9 +148,9 @@ func (c *call) may(right Right) error {
 	return err
 }
 
-// tell says in the log who does what. Values are never told. Who only reads what anybody sees is of no
+// audit says in the log who does what. Values are never told. Who only reads what anybody sees is of no
 // interest to a person who is alone.
-func (c *call) tell(verb, key string) {
+func (c *call) audit(verb, key string) {
 	level := slog.LevelInfo
 	switch verb {
 	case "get", "search", "history", "list", "watch":
@@ -170,7 +170,7 @@ func send(w http.ResponseWriter, status int, answer any) {
 
 func write(w http.ResponseWriter, status int, text []byte) {
 	w.Header().Set("Content-Type", "application/json")
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writing))
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout))
 	w.WriteHeader(status)
 	_, _ = w.Write(text)
 }
@@ -211,7 +211,7 @@ func (c *call) line(line any) error {
 
 func (c *call) flush(text []byte) error {
 	out := http.NewResponseController(c.w)
-	_ = out.SetWriteDeadline(time.Now().Add(writing))
+	_ = out.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if _, err := c.w.Write(text); err != nil {
 		return err
 	}

@@ -31,8 +31,8 @@ type connection struct {
 const (
 	// unusedFor is how long a connection stays that nobody needs.
 	unusedFor = 5 * time.Minute
-	// connecting may take so long: etcd's members are asked how they are, perhaps through a port-forward.
-	connecting = 15 * time.Second
+	// connectTimeout is long: etcd's members are asked how they are, perhaps through a port-forward.
+	connectTimeout = 15 * time.Second
 )
 
 // use gives the connection to a place. Who has used it says whether it is of use to others.
@@ -70,7 +70,7 @@ func (c *connections) use(ctx context.Context, place Place) (to *connection, rel
 }
 
 func (t *connection) open(ctx context.Context, place Place) {
-	ctx, cancel := context.WithTimeout(ctx, connecting)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	t.Client, t.err = place.Connect(ctx)
 	close(t.ready)

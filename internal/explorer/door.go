@@ -40,14 +40,14 @@ type Visitor interface {
 	Place(ctx context.Context, target string, right Right) (Place, error)
 }
 
-// placesOf is a visitor who may do whatever the places allow.
-type placesOf []Place
+// localVisitor is a visitor who may do whatever the places allow.
+type localVisitor []Place
 
-func (p placesOf) Name() string { return "" }
+func (p localVisitor) Name() string { return "" }
 
-func (p placesOf) Places(context.Context) ([]Place, error) { return p, nil }
+func (p localVisitor) Places(context.Context) ([]Place, error) { return p, nil }
 
-func (p placesOf) Place(_ context.Context, target string, right Right) (Place, error) {
+func (p localVisitor) Place(_ context.Context, target string, right Right) (Place, error) {
 	for _, place := range p {
 		if place.ID == target {
 			return place, place.Allows(right)

@@ -154,7 +154,7 @@ func (c *call) preview() error {
 		return err
 	}
 	if made.reveals {
-		c.tell("reveal", made.read.Key) // its former values are in the answer
+		c.audit("reveal", made.read.Key) // its former values are in the answer
 	}
 	send(c.w, http.StatusOK, Preview{Before: made.before, After: made.after})
 	return nil
@@ -168,7 +168,7 @@ func (c *call) create() error {
 	if made.read.Modified != 0 {
 		return Refuse(Invalid, "A new key has no revision yet.")
 	}
-	c.tell("create", made.read.Key)
+	c.audit("create", made.read.Key)
 	if made.seconds > 0 {
 		return c.done(c.CreateExpiring(c.r.Context(), made.read.Key, made.value, made.seconds))
 	}
@@ -183,7 +183,7 @@ func (c *call) put() error {
 	if made.read.Modified == 0 {
 		return Refuse(Invalid, "An edit needs the revision at which the key was read.")
 	}
-	c.tell("update", made.read.Key)
+	c.audit("update", made.read.Key)
 	return c.done(c.Put(c.r.Context(), made.read, made.value))
 }
 

@@ -25,8 +25,8 @@ const (
 	maxWatches = 20
 	// perSecond is how many changes a watch tells at most.
 	perSecond = 200
-	// writing may take so long: a slow reader holds nobody else up, but for the memory of its answer.
-	writing = 30 * time.Second
+	// writeTimeout is how long an answer may take: a slow reader holds nobody else up, but for the memory of its answer.
+	writeTimeout = 30 * time.Second
 )
 
 // limits counts what is going on.

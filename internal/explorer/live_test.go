@@ -69,16 +69,16 @@ func TestVisitorIsForgotten(t *testing.T) {
 	t.Parallel()
 	place, _, _ := cluster(t, "a")
 	var isForgotten atomic.Bool
-	s := &Server{IsHost: isLoopback, Admit: func(*http.Request) (Visitor, error) {
+	s := &Server{IsHost: isLoopback, Authenticate: func(*http.Request) (Visitor, error) {
 		if isForgotten.Load() {
 			return nil, Refuse(Unknown, "Sign in again.")
 		}
-		return placesOf{place}, nil
+		return localVisitor{place}, nil
 	}}
 	door := httptest.NewServer(s.Handler())
 	defer door.Close()
 	visitor := door.Client()
-	visitor.Timeout = 5 * reviewing
+	visitor.Timeout = 5 * reviewInterval
 	answer, err := visitor.Get(door.URL + at("watch"))
 	must(t, err)
 	defer func() { _ = answer.Body.Close() }()
@@ -205,14 +205,14 @@ func TestSlowReaders(t *testing.T) {
 		conn, err := net.Dial("tcp", address.Host)
 		must(t, err)
 		defer func() { _ = conn.Close() }()
-		must(t, errors.Join(conn.SetDeadline(time.Now().Add(writing/2)), conn.(*net.TCPConn).SetReadBuffer(4<<10)))
+		must(t, errors.Join(conn.SetDeadline(time.Now().Add(writeTimeout/2)), conn.(*net.TCPConn).SetReadBuffer(4<<10)))
 		_, err = fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: localhost\r\nCookie: %s\r\n\r\n", at("value", "key", "large"), b.Jar.Cookies(address)[0])
 		must(t, err)
 		if _, err := conn.Read(make([]byte, 1)); err != nil { // its answer has begun
 			t.Fatal(err)
 		}
 	}
-	b.Timeout = writing / 2
+	b.Timeout = writeTimeout / 2
 	if v := get[Value](b, "value", "key", "small"); v.Text != "1" {
 		t.Errorf("it is %v", v)
 	}

@@ -18,7 +18,7 @@ func (c *call) remove() error {
 	if c.isProtected(key) {
 		return Refuse(Refused, "Kubernetes keeps this key. A deletion here would bypass finalizers and owners. Use kubectl delete.")
 	}
-	c.tell("delete", key)
+	c.audit("delete", key)
 	return c.done(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))
 }
 
@@ -27,8 +27,8 @@ func (c *call) copy() error {
 	if err != nil {
 		return err
 	}
-	c.tell("copy", read.Key)
-	c.tell("create", name)
+	c.audit("copy", read.Key)
+	c.audit("create", name)
 	return c.done(c.Create(c.r.Context(), name, read.Value, 0)) // without the lease: a copy is made to stay
 }
 
@@ -43,8 +43,8 @@ func (c *call) rename() error {
 	if c.isProtected(read.Key) {
 		return Refuse(Refused, "Kubernetes keeps this key, and would no longer find it.")
 	}
-	c.tell("rename", read.Key)
-	c.tell("create", name)
+	c.audit("rename", read.Key)
+	c.audit("create", name)
 	return c.done(c.Rename(c.r.Context(), read, name))
 }
 

@@ -22,10 +22,10 @@ import (
 
 // Server serves the page and its API behind a door.
 type Server struct {
-	// Admit tells who sends a request; an *Error, if that is not known.
-	Admit func(*http.Request) (Visitor, error)
-	// Stranger answers somebody without a name who wants to see the page.
-	Stranger http.Handler
+	// Authenticate tells who sends a request; an *Error, if that is not known.
+	Authenticate func(*http.Request) (Visitor, error)
+	// Unauthenticated answers somebody without a name who wants to see the page.
+	Unauthenticated http.Handler
 	// IsHost reports whether this server is known by that name: under another one, a page from elsewhere
 	// could speak to it.
 	IsHost func(name string) bool
@@ -91,7 +91,7 @@ func (s *Server) Handler() http.Handler {
 		header.Set("Cross-Origin-Resource-Policy", "same-origin")
 		header.Set("Cross-Origin-Opener-Policy", "same-origin")
 		if !s.IsHost(hostOf(r.Host)) {
-			sayPlainly(w, http.StatusMisdirectedRequest, "The explorer is not known by this name", "Open it by the address that it was started with.")
+			sendPlainPage(w, http.StatusMisdirectedRequest, "The explorer is not known by this name", "Open it by the address that it was started with.")
 			return
 		}
 		guarded.ServeHTTP(w, r)
@@ -114,8 +114,8 @@ func policy(styles string) string {
 
 // page gives the page's files.
 func (s *Server) page(w http.ResponseWriter, r *http.Request) {
-	if _, err := s.Admit(r); err != nil {
-		s.Stranger.ServeHTTP(w, r)
+	if _, err := s.Authenticate(r); err != nil {
+		s.Unauthenticated.ServeHTTP(w, r)
 		return
 	}
 	if r.Method != http.MethodGet {
@@ -128,7 +128,7 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	}
 	index, err := fs.ReadFile(page.Files, "index.html")
 	if err != nil {
-		sayPlainly(w, http.StatusInternalServerError, "The explorer was built without its page", "Build it again with `make generate`.")
+		sendPlainPage(w, http.StatusInternalServerError, "The explorer was built without its page", "Build it again with `make generate`.")
 		return
 	}
 	nonce := rand.Text() // for the styles that the editor makes
@@ -137,8 +137,8 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(bytes.ReplaceAll(index, []byte("{{.}}"), []byte(nonce)))
 }
 
-// sayPlainly is a page for people who cannot have the real one.
-func sayPlainly(w http.ResponseWriter, status int, title, text string) {
+// sendPlainPage is a page for people who cannot have the real one.
+func sendPlainPage(w http.ResponseWriter, status int, title, text string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = fmt.Fprintf(w, "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\"><title>%[1]s</title></head><body><h1>%[1]s</h1><p>%[2]s</p></body></html>\n",

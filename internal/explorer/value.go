@@ -38,7 +38,7 @@ func (c *call) asked() (key string, revision int64, sight kubevalue.Sight, err e
 	if err := c.may(Reveal); err != nil {
 		return "", 0, kubevalue.Masked, err
 	}
-	c.tell("reveal", key)
+	c.audit("reveal", key)
 	return key, revision, kubevalue.Revealed, nil
 }
 
@@ -47,7 +47,7 @@ func (c *call) value() error {
 	if err != nil {
 		return err
 	}
-	c.tell("get", key)
+	c.audit("get", key)
 	var answer []byte
 	err = c.read(key, revision, func(kv keyspace.KeyValue) { answer, err = json.Marshal(c.describe(kv, sight)) })
 	if errors.Is(err, keyspace.ErrNoKey) {
@@ -75,7 +75,7 @@ func (c *call) download() error {
 	if err != nil {
 		return err
 	}
-	c.tell("download", key)
+	c.audit("download", key)
 	var stored []byte
 	isMasked := false
 	err = c.read(key, revision, func(kv keyspace.KeyValue) {
@@ -91,7 +91,7 @@ func (c *call) download() error {
 	c.w.Header().Set("Content-Type", "application/octet-stream")
 	c.w.Header().Set("Content-Length", strconv.Itoa(len(stored)))
 	c.w.Header().Set("Content-Disposition", "attachment; filename="+strconv.Quote(fileName(key)))
-	_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(4 * writing)) // may be large
+	_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(4 * writeTimeout)) // may be large
 	_, _ = c.w.Write(stored)
 	return nil
 }
@@ -118,7 +118,7 @@ func (c *call) history() error {
 	if err != nil {
 		return err
 	}
-	c.tell("history", key)
+	c.audit("history", key)
 	history, size := History{Values: []Value{}}, 0
 	for {
 		var value Value

@@ -22,7 +22,7 @@ func (c *call) watch() error {
 		return err
 	}
 	defer leave()
-	c.tell("watch", prefix)
+	c.audit("watch", prefix)
 	ctx, cancel := context.WithCancel(c.r.Context())
 	defer cancel()
 	c.w.Header().Set("Content-Type", "text/event-stream")

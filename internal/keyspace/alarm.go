@@ -14,7 +14,7 @@ type Alarm struct {
 
 // Alarms asks the cluster for those that are raised.
 func (c *Client) Alarms(ctx context.Context) ([]Alarm, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	answer, err := c.whole.AlarmList(ctx)
 	if err != nil {

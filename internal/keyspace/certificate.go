@@ -34,7 +34,7 @@ func refusal(ctx context.Context, target Target) error {
 		return nil
 	}
 	for _, endpoint := range target.Endpoints {
-		if isReached, said := shakeHands(ctx, target, endpoint); said != nil {
+		if isReached, said := handshake(ctx, target, endpoint); said != nil {
 			return fmt.Errorf("%w (%w)", ErrCertificate, said)
 		} else if isReached {
 			return nil
@@ -43,8 +43,8 @@ func refusal(ctx context.Context, target Target) error {
 	return nil
 }
 
-// shakeHands tells whether there was a connection, and what the member says against it.
-func shakeHands(ctx context.Context, target Target, endpoint string) (isReached bool, said error) {
+// handshake tells whether there was a connection, and what the member says against it.
+func handshake(ctx context.Context, target Target, endpoint string) (isReached bool, said error) {
 	at, err := url.Parse(endpoint)
 	if err != nil {
 		return false, nil

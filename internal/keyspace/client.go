@@ -53,8 +53,8 @@ type member struct {
 	counts atomic.Bool
 }
 
-// patience is how long one answer may take.
-const patience = 5 * time.Second
+// requestTimeout is how long one answer may take.
+const requestTimeout = 5 * time.Second
 
 // window is how much a member sends before it waits for us: what is on its way when enough has come
 // was read for nothing.
@@ -78,7 +78,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 	c := &Client{whole: whole}
 	var failed error
 	for _, endpoint := range target.Endpoints {
-		one, err := open(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: impatient})
+		one, err := open(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})
 		if err != nil {
 			failed = err // with a password each is spoken to at once
 			continue
@@ -100,8 +100,8 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 	return c, nil
 }
 
-// impatient has a member that cannot be reached say so at once: another one is asked. clientv3 would wait for it.
-var impatient = []grpc.DialOption{
+// failFast has a member that cannot be reached say so at once: another one is asked. clientv3 would wait for it.
+var failFast = []grpc.DialOption{
 	grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 		return invoke(ctx, method, req, reply, cc, append(opts, grpc.WaitForReady(false))...)
 	}),
@@ -110,8 +110,8 @@ var impatient = []grpc.DialOption{
 	}),
 }
 
-// soon is how long a member that is back waits for us at most: by default, two minutes.
-var soon = backoff.Config{BaseDelay: 500 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 3 * time.Second}
+// reconnectBackoff is how long a member that is back waits for us at most: by default, two minutes.
+var reconnectBackoff = backoff.Config{BaseDelay: 500 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 3 * time.Second}
 
 func open(target Target, config clientv3.Config) (*clientv3.Client, error) {
 	options := append([]grpc.DialOption{grpc.WithInitialWindowSize(window), grpc.WithInitialConnWindowSize(1 << 20)}, config.DialOptions...)
@@ -119,9 +119,9 @@ func open(target Target, config clientv3.Config) (*clientv3.Client, error) {
 		options = append(options, grpc.WithContextDialer(target.Dial))
 	}
 	config.TLS, config.Username, config.Password = target.TLS, target.Username, target.Password
-	options = append(options, grpc.WithConnectParams(grpc.ConnectParams{Backoff: soon, MinConnectTimeout: patience}))
+	options = append(options, grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnectBackoff, MinConnectTimeout: requestTimeout}))
 	// The first is for a login alone, for which a member hashes the password and asks the others.
-	config.DialTimeout, config.DialKeepAliveTime, config.DialKeepAliveTimeout = 3*patience, 10*time.Second, patience
+	config.DialTimeout, config.DialKeepAliveTime, config.DialKeepAliveTimeout = 3*requestTimeout, 10*time.Second, requestTimeout
 	config.MaxCallRecvMsgSize, config.DialOptions, config.Logger = maxAnswer, options, zap.NewNop()
 	client, err := clientv3.New(config)
 	if err != nil {
@@ -153,7 +153,7 @@ func (m Member) answers() bool { return m.Err == nil || errors.Is(m.Err, rpctype
 
 // Members asks each member how it is. The next questions go to a follower.
 func (c *Client) Members(ctx context.Context) []Member {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	all := make([]Member, len(c.members))
 	var asked sync.WaitGroup
@@ -197,7 +197,7 @@ func (c *Client) lookAgain(m *member) {
 		return
 	}
 	go func() {
-		ctx, cancel := context.WithTimeout(m.Ctx(), patience)
+		ctx, cancel := context.WithTimeout(m.Ctx(), requestTimeout)
 		defer cancel()
 		if s, err := m.Status(ctx, m.endpoint); err == nil && s.Leader != 0 {
 			c.away.CompareAndSwap(m, nil)

@@ -7,8 +7,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// farthest is how many revisions back a deleted key is looked for: with that, etcd is asked about 40 times at most.
-const farthest = 1 << 20
+// maxLookBack is how many revisions back a deleted key is looked for: with that, etcd is asked about 40 times at most.
+const maxLookBack = 1 << 20
 
 // LastThere finds the last revision at which a key was there that is missing at the given one; 0 is the present one. etcd has
 // no list of a key's revisions, so some are tried: a key that was there for a short time, long ago, may not be found.
@@ -19,7 +19,7 @@ func (c *Client) LastThere(ctx context.Context, key string, revision int64) (int
 	}
 	s := past{Client: c, key: key, missing: now.revision}
 	for back := int64(1); s.before == 0 && back < now.revision; back *= 2 {
-		if back > farthest {
+		if back > maxLookBack {
 			return 0, ErrNoKey
 		}
 		if err := s.try(ctx, now.revision-back); err != nil {

@@ -55,7 +55,7 @@ func (c *Client) Rename(ctx context.Context, read KeyValue, name string) (revisi
 // change does something if all keys are still as they were read, and tells the revision from which on it is
 // seen.
 func (c *Client) change(ctx context.Context, read []KeyValue, operations ...clientv3.Op) (revision int64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var same []clientv3.Cmp
 	var present []clientv3.Op

@@ -25,7 +25,7 @@ func NewFence() Fence { return Fence(fences<<8 | rand.N[uint64](1<<8)) }
 //
 // etcd has no switch for it but the alarm CORRUPT. Reads, snapshots and changes of members go on, and leases do not expire.
 func (c *Client) Fence(ctx context.Context, f Fence) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	raise := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}
 	member := c.members[c.present.Load()]
@@ -37,7 +37,7 @@ func (c *Client) Fence(ctx context.Context, f Fence) error {
 
 // Unfence lets writes through again, unless another alarm stops them. It does no harm where there is no such fence.
 func (c *Client) Unfence(ctx context.Context, f Fence) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	if _, err := c.whole.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}); err != nil {
 		return fmt.Errorf("end the alarm that stops writes: %w", err)
@@ -53,7 +53,7 @@ func (a Alarm) Fence() (Fence, bool) {
 
 // UsersRevision changes with each change of users, roles and rights.
 func (c *Client) UsersRevision(ctx context.Context) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	status, err := c.whole.AuthStatus(ctx)
 	if err != nil {

@@ -20,7 +20,7 @@ var ErrNoLease = errors.New("there is no such lease")
 
 // CreateExpiring writes a key that does not exist yet, with a new lease that ends it after so many seconds.
 func (c *Client) CreateExpiring(ctx context.Context, key, value string, seconds int64) (revision int64, err error) {
-	grantCtx, cancel := context.WithTimeout(ctx, patience)
+	grantCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	lease, err := c.whole.Grant(grantCtx, seconds)
 	if err != nil {
@@ -28,7 +28,7 @@ func (c *Client) CreateExpiring(ctx context.Context, key, value string, seconds 
 	}
 	revision, err = c.Create(ctx, key, value, int64(lease.ID))
 	if err != nil && !errors.Is(err, ErrUnclear) { // where that is unclear, the key may be there
-		revokeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+		revokeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 		defer cancel()
 		_, _ = c.whole.Revoke(revokeCtx, lease.ID) // it ends by itself, if late
 	}
@@ -37,7 +37,7 @@ func (c *Client) CreateExpiring(ctx context.Context, key, value string, seconds 
 
 // Leases gives the IDs of all leases.
 func (c *Client) Leases(ctx context.Context) ([]int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	answer, err := c.whole.Leases(ctx)
 	if err != nil {
@@ -52,7 +52,7 @@ func (c *Client) Leases(ctx context.Context) ([]int64, error) {
 
 // Lease tells how long a lease lasts, and which keys end with it.
 func (c *Client) Lease(ctx context.Context, id int64) (Lease, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	answer, err := c.whole.TimeToLive(ctx, clientv3.LeaseID(id), clientv3.WithAttachedKeys())
 	if errors.Is(err, rpctypes.ErrLeaseNotFound) || err == nil && answer.TTL < 0 {

@@ -21,7 +21,7 @@ type view struct {
 // revision is given the time to catch up.
 func (v *view) read(ctx context.Context, question func(context.Context, *member, ...clientv3.OpOption) error) error {
 	err := v.ask(ctx, func(ctx context.Context, m *member) error {
-		ctx, cancel := context.WithTimeout(ctx, patience)
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
 		err := question(ctx, m, clientv3.WithRev(v.revision), clientv3.WithSerializable())
 		if errors.Is(err, rpctypes.ErrFutureRev) {

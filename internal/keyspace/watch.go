@@ -15,9 +15,9 @@ type Event struct {
 	Deleted bool
 }
 
-// furthest is how many revisions a watch may begin before the present one. To find those of a prefix, etcd reads all that was
+// maxWatchAge is how many revisions a watch may begin before the present one. To find those of a prefix, etcd reads all that was
 // written since, with the values, while others wait.
-const furthest = 5000
+const maxWatchAge = 5000
 
 // Watch shows what happens to the keys that begin with a prefix, after a revision; 0 is the present one. One of long ago is
 // treated as if it were compacted. It ends with ctx, or with an error.
@@ -29,7 +29,7 @@ func (c *Client) Watch(ctx context.Context, prefix string, revision int64, see f
 		if _, err := now.get(ctx, cmp.Or(prefix, first), clientv3.WithKeysOnly()); err != nil {
 			return err
 		}
-		if now.revision-revision > furthest {
+		if now.revision-revision > maxWatchAge {
 			return ErrCompacted
 		}
 		revision++

@@ -125,7 +125,7 @@ func servePod(t *testing.T, member *realetcd.Member, people map[string]string) *
 	door.Dial = func(ctx context.Context, _ string) (net.Conn, error) {
 		return (&net.Dialer{}).DialContext(ctx, "tcp", strings.TrimPrefix(member.Client, "http://"))
 	}
-	s := &explorer.Server{Admit: door.Admit, Stranger: http.HandlerFunc(door.SignIn), IsHost: func(name string) bool { return name == "127.0.0.1" }}
+	s := &explorer.Server{Authenticate: door.Authenticate, Unauthenticated: http.HandlerFunc(door.SignIn), IsHost: func(name string) bool { return name == "127.0.0.1" }}
 	page := &inPod{httptest.NewServer(s.Handler()), people}
 	t.Cleanup(page.Close)
 	return page

@@ -36,8 +36,8 @@ func NewDoor(kubernetes client.Client) *Door {
 	return &Door{kubernetes: kubernetes, users: cache.NewExpiring(), reviews: cache.NewExpiring()}
 }
 
-// Admit is explorer.Server's.
-func (d *Door) Admit(r *http.Request) (explorer.Visitor, error) {
+// Authenticate is explorer.Server's.
+func (d *Door) Authenticate(r *http.Request) (explorer.Visitor, error) {
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !strings.EqualFold(scheme, "Bearer") {
 		token = ""

@@ -36,7 +36,7 @@ func (c *call) level() error {
 	if page.From != "" && !strings.HasPrefix(page.From, page.Prefix) {
 		return Refuse(Invalid, "A level goes on from a key below its own prefix.")
 	}
-	c.tell("list", page.Prefix)
+	c.audit("list", page.Prefix)
 	var err, bad error
 	shown, isLate := 0, false
 	look := func() {
@@ -77,7 +77,7 @@ func (c *call) search() error {
 		return err
 	}
 	defer leave()
-	c.tell("search", prefix)
+	c.audit("search", prefix)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	line, shown := SearchLine{}, 0
@@ -107,7 +107,7 @@ const (
 )
 
 func (c *call) leases() error {
-	c.tell("list", "leases")
+	c.audit("list", "leases")
 	all, err := c.Leases(c.r.Context())
 	if err != nil {
 		return err
