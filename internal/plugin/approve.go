@@ -37,7 +37,7 @@ and waits until that member is back.`,
 var asked = regexp.MustCompile(regexp.QuoteMeta(v1alpha1.AnnotationApprove) + `=([a-z0-9-]+@([0-9A-Za-z]+))`)
 
 func approvalAsked(c *v1alpha1.EtcdCluster) (approval, change, message string) {
-	s := holds(c.Status.Conditions, v1alpha1.ConditionStalled)
+	s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
 	if s == nil {
 		return "", "", ""
 	}

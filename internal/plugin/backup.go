@@ -114,7 +114,7 @@ func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBack
 	began := time.Now()
 	var refused error
 	err := k.followObject(ctx, b, w, "The backup goes on without you: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
-		if failed := holds(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
+		if failed := trueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
 			return "", false, endWith(exitFailed, "EtcdBackup %s has failed (%s): %s Then make another one", b.Name, failed.Reason, failed.Message)
 		}
 		if refused = refusedBackup(b); refused != nil {
@@ -129,7 +129,7 @@ func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBack
 	if b.Status.StartedAt != nil {
 		return refused
 	}
-	if err := k.takeBack(ctx, b); err != nil {
+	if err := k.deleteOwn(ctx, b); err != nil {
 		return endWith(exitStalled, "%w\nEtcdBackup %s is still there (%w). `kubectl delete etcdbackup %s` deletes it", refused, b.Name, err, b.Name)
 	}
 	return endWith(exitStalled, "%w\nNothing was written, and EtcdBackup %s was deleted again. Once the cause is gone, repeat this command", refused, b.Name)

@@ -38,8 +38,8 @@ func conditionText(conditions []metav1.Condition, kind string) string {
 	return c.Reason + ": " + c.Message
 }
 
-// holds returns a condition where it is true, and otherwise nil.
-func holds(conditions []metav1.Condition, kind string) *metav1.Condition {
+// trueCondition returns a condition where it is true, and otherwise nil.
+func trueCondition(conditions []metav1.Condition, kind string) *metav1.Condition {
 	if !meta.IsStatusConditionTrue(conditions, kind) {
 		return nil
 	}
@@ -48,7 +48,7 @@ func holds(conditions []metav1.Condition, kind string) *metav1.Condition {
 
 // stalled is an error where Quorate cannot go on by itself; it says what to do.
 func stalled(c *v1alpha1.EtcdCluster) error {
-	if s := holds(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
+	if s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
 		return endWith(exitStalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
 	}
 	return nil
@@ -59,7 +59,7 @@ func untilReady(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stal
 
 // isReady reports whether the present generation is served.
 func isReady(c *v1alpha1.EtcdCluster) bool {
-	r := holds(c.Status.Conditions, v1alpha1.ConditionReady)
+	r := trueCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	return r != nil && r.ObservedGeneration == c.Generation
 }
 

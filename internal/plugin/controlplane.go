@@ -95,7 +95,7 @@ func (o uiOptions) certificatesOn(node corev1.Node) string {
 
 // removePod waits until a pod is gone.
 func (k *kube) removePod(ctx context.Context, pod *corev1.Pod) error {
-	return wait.PollUntilContextCancel(ctx, lookAgain, true, func(ctx context.Context) (bool, error) {
+	return wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
 		err := k.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}}, client.GracePeriodSeconds(0))
 		return apierrors.IsNotFound(err), client.IgnoreNotFound(err)
 	})
@@ -109,7 +109,7 @@ func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error)
 	began := time.Now()
 	err := k.followObject(ctx, pod, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was removed.", func(ctx context.Context) (string, bool, error) {
 		if pod.Status.Phase != corev1.PodRunning {
-			return k.whyNot(ctx, pod, time.Since(began))
+			return k.whyNotRunning(ctx, pod, time.Since(began))
 		}
 		log, err := k.podLog(ctx, pod, corev1.PodLogOptions{})
 		if err != nil {
@@ -124,8 +124,8 @@ func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error)
 	return link, err
 }
 
-// whyNot says why a pod does not run yet, or that it never will.
-func (k *kube) whyNot(ctx context.Context, pod *corev1.Pod, waited time.Duration) (string, bool, error) {
+// whyNotRunning says why a pod does not run yet, or that it never will.
+func (k *kube) whyNotRunning(ctx context.Context, pod *corev1.Pod, waited time.Duration) (string, bool, error) {
 	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
 		log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{})
 		return "", false, endWith(exitFailed, "the pod has ended: %s %s", pod.Status.Message, strings.TrimSpace(string(log)))

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// madeHere are the labels of what this command makes.
-var madeHere = map[string]string{"app.kubernetes.io/created-by": "kubectl-quorate"}
+// ownLabels are the labels of what this command makes.
+var ownLabels = map[string]string{"app.kubernetes.io/created-by": "kubectl-quorate"}
 
 // createDated creates an object under a name that is free: two people may begin in the same second.
 func (k *kube) createDated(ctx context.Context, o client.Object, cluster string, how ...client.CreateOption) error {
@@ -34,8 +34,8 @@ func dated(cluster string, now time.Time, n int) string {
 	return cluster[:min(len(cluster), 52-len(stamp))] + stamp
 }
 
-// takeBack deletes what this command has made, and no other object of that name. It does so also where the person has left.
-func (k *kube) takeBack(ctx context.Context, o client.Object) error {
+// deleteOwn deletes what this command has made, and no other object of that name. It does so also where the person has left.
+func (k *kube) deleteOwn(ctx context.Context, o client.Object) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
 	uid := o.GetUID()

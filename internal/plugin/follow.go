@@ -26,7 +26,7 @@ func (w *waiting) addFlags(flags *pflag.FlagSet) {
 }
 
 const (
-	lookAgain = 500 * time.Millisecond
+	pollInterval = 500 * time.Millisecond
 	// unseenFor is how long the operator may take to notice a change before one wonders.
 	unseenFor = 20 * time.Second
 	// stalledFor is how long it has to be stalled until nobody waits any more: a step that failed may succeed the next time.
@@ -58,7 +58,7 @@ func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) e
 			if since.IsZero() {
 				since = time.Now()
 			}
-		case !passes(err):
+		case !isTransient(err):
 			return err
 		default:
 			said = err.Error()
@@ -79,7 +79,7 @@ func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) e
 // pause lets some time pass, or says why nobody waits any more.
 func (w *waiting) pause(ctx context.Context, goesOn string) error {
 	select {
-	case <-time.After(lookAgain):
+	case <-time.After(pollInterval):
 		return nil
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -89,8 +89,8 @@ func (w *waiting) pause(ctx context.Context, goesOn string) error {
 	}
 }
 
-// passes reports whether an error may be gone the next time.
-func passes(err error) bool {
+// isTransient reports whether an error may be gone the next time.
+func isTransient(err error) bool {
 	var own exitError
 	return !errors.As(err, &own) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err)
 }

@@ -30,7 +30,7 @@ func TestFollow(t *testing.T) {
 	}{
 		"done":        {waiting{wait: true}, false, 4, exitDone, "one\nthe API server is away\ntwo\n", ""},
 		"interrupted": {waiting{wait: true}, true, 99, exitInterrupted, "one\n", goesOn},
-		"too long":    {waiting{wait: true, timeout: lookAgain / 2}, false, 99, exitFailed, "one\n", goesOn},
+		"too long":    {waiting{wait: true, timeout: pollInterval / 2}, false, 99, exitFailed, "one\n", goesOn},
 		"stalled":     {waiting{wait: true}, false, 99, exitStalled, "one\nthe API server is away\ntwo\n", "no node"},
 		"not awaited": {waiting{}, false, 99, exitDone, goesOn + "\n", ""},
 	} {
@@ -43,7 +43,7 @@ func TestFollow(t *testing.T) {
 			looks := 0
 			err := k.follow(ctx, test.w, goesOn, func(context.Context) (string, bool, error) {
 				if looks++; test.leave {
-					time.AfterFunc(lookAgain/4, leave)
+					time.AfterFunc(pollInterval/4, leave)
 				}
 				s := steps[min(looks, len(steps))-1]
 				if name == "stalled" && looks >= len(steps) {

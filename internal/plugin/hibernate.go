@@ -27,7 +27,7 @@ cluster back. Clients are not served meanwhile.`,
 			if goOn, err := k.agree(ctx, agreed, fmt.Sprintf("All members of %s stop, and no client is served until you wake it. All data stays.", c.Name)); !goOn {
 				return err
 			}
-			return k.rest(ctx, c, w, true)
+			return k.setHibernated(ctx, c, w, true)
 		}),
 	}
 	agreed.addFlags(cmd.Flags())
@@ -51,15 +51,15 @@ func (k *kube) wakeCommand() *cobra.Command {
 			if err := paused(c); err != nil {
 				return err
 			}
-			return k.rest(ctx, c, w, false)
+			return k.setHibernated(ctx, c, w, false)
 		}),
 	}
 	w.addFlags(cmd.Flags())
 	return cmd
 }
 
-// rest sets spec.hibernated, and waits until it is so.
-func (k *kube) rest(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, hibernated bool) error {
+// setHibernated sets spec.hibernated, and waits until it is so.
+func (k *kube) setHibernated(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, hibernated bool) error {
 	if err := k.change(ctx, c, func() { c.Spec.Hibernated = hibernated }); err != nil {
 		return err
 	}
@@ -68,12 +68,12 @@ func (k *kube) rest(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, hib
 		goesOn = "It goes to rest without you, too."
 	}
 	return k.followCluster(ctx, w, c, goesOn, func(c *v1alpha1.EtcdCluster) (bool, error) {
-		return rests(c, hibernated)
+		return hibernationDone(c, hibernated)
 	})
 }
 
-// rests reports whether a cluster has gone to rest, or has woken, as it was told.
-func rests(c *v1alpha1.EtcdCluster, hibernated bool) (bool, error) {
+// hibernationDone reports whether a cluster is hibernated, or has woken, as it was told.
+func hibernationDone(c *v1alpha1.EtcdCluster, hibernated bool) (bool, error) {
 	switch {
 	case c.Spec.Hibernated && !hibernated:
 		return false, endWith(exitFailed, "%s does not wake: somebody has hibernated it meanwhile, and spec.hibernated is true again", c.Name)

@@ -123,11 +123,11 @@ func (k *kube) makeSuccessor(ctx context.Context, old *source, made *v1alpha1.Et
 // nobody makes. It asks for the preview of a restore, which changes nothing.
 func (k *kube) operatorAnswers(ctx context.Context, made *v1alpha1.EtcdCluster, timeout time.Duration) (err error) {
 	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: made.Name, Source: v1alpha1.RestoreFromSurvivor, DryRun: true}}
-	r.Namespace, r.Labels = made.Namespace, madeHere
+	r.Namespace, r.Labels = made.Namespace, ownLabels
 	if err := k.createDated(ctx, r, made.Name); err != nil {
 		return err
 	}
-	defer func() { err = cmp.Or(err, k.takeBack(ctx, r)) }()
+	defer func() { err = cmp.Or(err, k.deleteOwn(ctx, r)) }()
 	silent := fmt.Sprintf("No operator has answered in namespace %s, so nothing was done. Check that it runs, and that this is one of its watchNamespaces", made.Namespace)
 	return k.followObject(ctx, r, waiting{wait: true, timeout: cmp.Or(timeout, time.Minute)}, silent, func(context.Context) (string, bool, error) {
 		return "", len(r.Status.Conditions) > 0, nil

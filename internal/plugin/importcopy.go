@@ -36,7 +36,7 @@ func (k *kube) copyAll(ctx context.Context, old *source, made *v1alpha1.EtcdClus
 		if err := k.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
 			return err
 		}
-		if !labels.SelectorFromSet(madeHere).Matches(labels.Set(claim.Labels)) {
+		if !labels.SelectorFromSet(ownLabels).Matches(labels.Set(claim.Labels)) {
 			return badUsage("the PVC %s is somebody else's, so nothing was done. Choose another name for --into", claim.Name)
 		}
 	} else if err != nil {
@@ -45,8 +45,8 @@ func (k *kube) copyAll(ctx context.Context, old *source, made *v1alpha1.EtcdClus
 	pod := old.copyPod(claim.Name, image)
 	fmt.Fprintf(k.Out, "Copying %s to the PVC %s. Applications can still write.\n", old.set.Name, claim.Name)
 	began := time.Now()
-	patience := 2*time.Minute + time.Duration(old.size/10_000_000)*time.Second
-	if err := k.copyOnce(ctx, old, pod.DeepCopy(), patience); err != nil {
+	timeout := 2*time.Minute + time.Duration(old.size/10_000_000)*time.Second
+	if err := k.copyOnce(ctx, old, pod.DeepCopy(), timeout); err != nil {
 		return fmt.Errorf("%w. %s was not changed", err, old.set.Name)
 	}
 	bound := time.Minute + 3*time.Since(began)
@@ -84,7 +84,7 @@ func (k *kube) copyOnce(ctx context.Context, old *source, pod *corev1.Pod, timeo
 	if err := k.Create(ctx, pod); err != nil {
 		return err
 	}
-	defer func() { _ = k.takeBack(ctx, pod) }()
+	defer func() { _ = k.deleteOwn(ctx, pod) }()
 	return k.followObject(ctx, pod, waiting{wait: true, timeout: timeout}, "No copy was taken. Can other pods connect to the old etcd? A NetworkPolicy may forbid it", func(ctx context.Context) (string, bool, error) {
 		switch pod.Status.Phase {
 		case corev1.PodSucceeded:
@@ -96,7 +96,7 @@ func (k *kube) copyOnce(ctx context.Context, old *source, pod *corev1.Pod, timeo
 		if err := k.sameAddress(ctx, old.pod); err != nil {
 			return "", false, err
 		}
-		return k.whyNot(ctx, pod, 0)
+		return k.whyNotRunning(ctx, pod, 0)
 	})
 }
 
@@ -114,7 +114,7 @@ func (k *kube) sameAddress(ctx context.Context, copied *corev1.Pod) error {
 // copyClaim has room for two copies: etcdctl writes the new one beside the old one.
 func (s *source) copyClaim(made *v1alpha1.EtcdCluster) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: made.Namespace, Name: copyClaim(made.Name), Labels: madeHere},
+		ObjectMeta: metav1.ObjectMeta{Namespace: made.Namespace, Name: copyClaim(made.Name), Labels: ownLabels},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			StorageClassName: made.Spec.Storage.StorageClassName,
@@ -132,7 +132,7 @@ func gibibytes(n int64) resource.Quantity {
 // copyPod runs etcdctl beside the old etcd, whose image the node has: registries no longer have each image of Bitnami's.
 func (s *source) copyPod(claim, image string) *corev1.Pod {
 	own := map[string]string{s.set.Name + "-client": "true"} // the chart's NetworkPolicy may ask for it
-	maps.Copy(own, madeHere)
+	maps.Copy(own, ownLabels)
 	like := s.podSettings()
 	near := corev1.PodAffinityTerm{LabelSelector: s.set.Spec.Selector, TopologyKey: corev1.LabelHostname}
 	pod := &corev1.Pod{

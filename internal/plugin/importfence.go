@@ -41,7 +41,7 @@ func (s *source) unfenced(ctx context.Context) error {
 
 // stopWrites does so unless another import has done it: of two, none goes on.
 func (s *source) stopWrites(ctx context.Context) error {
-	if err := insist(ctx, func() error { return s.etcd.Fence(ctx, s.fence) }); err != nil {
+	if err := retryTimeouts(ctx, func() error { return s.etcd.Fence(ctx, s.fence) }); err != nil {
 		return err
 	}
 	return s.unfenced(ctx)
@@ -62,7 +62,7 @@ func (s *source) stillFenced(ctx context.Context) error {
 func (s *source) unfenceAfter(ctx context.Context, failed error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()
-	err := insist(ctx, func() error { return s.etcd.Unfence(ctx, s.fence) })
+	err := retryTimeouts(ctx, func() error { return s.etcd.Unfence(ctx, s.fence) })
 	if others, _ := s.fences(ctx); err == nil && len(others) > 0 {
 		return failed
 	}
@@ -73,7 +73,7 @@ func (s *source) unfenceAfter(ctx context.Context, failed error) error {
 }
 
 func (s *source) alarms(ctx context.Context) (all []keyspace.Alarm, err error) {
-	err = insist(ctx, func() error { all, err = s.etcd.Alarms(ctx); return err })
+	err = retryTimeouts(ctx, func() error { all, err = s.etcd.Alarms(ctx); return err })
 	return all, err
 }
 
@@ -81,7 +81,7 @@ func (s *source) alarms(ctx context.Context) (all []keyspace.Alarm, err error) {
 func (s *source) unfence(ctx context.Context) error {
 	fences, err := s.fences(ctx)
 	for _, fence := range fences {
-		err = errors.Join(err, insist(ctx, func() error { return s.etcd.Unfence(ctx, fence) }))
+		err = errors.Join(err, retryTimeouts(ctx, func() error { return s.etcd.Unfence(ctx, fence) }))
 	}
 	return err
 }

@@ -86,7 +86,7 @@ func (k *kube) podsOf(ctx context.Context, set *appsv1.StatefulSet) ([]corev1.Po
 // connect finds a member that serves.
 func (s *source) connect(ctx context.Context, pods []corev1.Pod, k *kube) error {
 	target := keyspace.Target{TLS: s.login.tls, Username: s.login.user, Password: s.login.password, Dial: k.dialMember(s.set.Namespace)}
-	return insist(ctx, func() error {
+	return retryTimeouts(ctx, func() error {
 		failed := errors.New("no member of it is a voter")
 		for i, p := range pods {
 			target.Endpoints = []string{fmt.Sprintf("%s://%s:%d", s.login.scheme(), p.Name, etcdPort(&p))}
@@ -107,8 +107,8 @@ func (s *source) connect(ctx context.Context, pods []corev1.Pod, k *kube) error 
 	})
 }
 
-// insist tries again what a busy etcd has not done in time.
-func insist(ctx context.Context, do func() error) error {
+// retryTimeouts tries again what a busy etcd has not done in time.
+func retryTimeouts(ctx context.Context, do func() error) error {
 	const tries = 5
 	for n := 1; ; n++ {
 		err := do()

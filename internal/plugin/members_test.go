@@ -95,12 +95,12 @@ func TestPausedMeanwhile(t *testing.T) {
 // TestRests: who waits for a cluster to rest or wake learns that somebody wants the opposite.
 func TestRests(t *testing.T) {
 	c := clusterOf("")
-	_, err := rests(c, true)
+	_, err := hibernationDone(c, true)
 	wantError(t, err, exitFailed, "somebody has woken it")
 	c.Spec.Hibernated = true
-	_, err = rests(c, false)
+	_, err = hibernationDone(c, false)
 	wantError(t, err, exitFailed, "somebody has hibernated it")
-	if done, err := rests(c, true); done || err != nil {
+	if done, err := hibernationDone(c, true); done || err != nil {
 		t.Errorf("on its way: %v, %v", done, err)
 	}
 	wantError(t, active(c), exitStalled, "kubectl quorate wake demo")

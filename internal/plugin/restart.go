@@ -87,8 +87,8 @@ func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, 
 		if err := active(c); err != nil {
 			return "", false, err
 		}
-		if before == "" && others(c, name) != "" {
-			return fmt.Sprintf("Waiting for %s before %s restarts.", others(c, name), name), false, stalled(c)
+		if before == "" && othersNotReady(c, name) != "" {
+			return fmt.Sprintf("Waiting for %s before %s restarts.", othersNotReady(c, name), name), false, stalled(c)
 		}
 		pod := &corev1.Pod{}
 		err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod)
@@ -106,15 +106,15 @@ func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, 
 			}
 			before = pod.UID
 			return name + " restarts.", false, nil
-		case pod.UID != before && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && others(c, name) == "":
+		case pod.UID != before && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && othersNotReady(c, name) == "":
 			return name + " serves again.", true, nil
 		}
 		return "", false, nil
 	})
 }
 
-// others names the members beside one that do not serve; empty when all do.
-func others(c *v1alpha1.EtcdCluster, name string) string {
+// othersNotReady names the members beside one that do not serve; empty when all do.
+func othersNotReady(c *v1alpha1.EtcdCluster, name string) string {
 	var away []string
 	for _, m := range c.Status.Members {
 		if m.Name != name && !m.Ready {

@@ -83,7 +83,7 @@ func TestPreviewIsGone(t *testing.T) {
 	k := fakeKube(t, func(_ client.Client, o client.Object) {
 		r := o.(*v1alpha1.EtcdRestore)
 		r.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reasonDryRun, "All is replaced.")}
-	}, c, old("killed", madeHere, time.Hour), old("theirs", nil, time.Hour), old("asking", madeHere, time.Minute))
+	}, c, old("killed", ownLabels, time.Hour), old("theirs", nil, time.Hour), old("asking", ownLabels, time.Minute))
 	k.In = readerFunc(func([]byte) (int, error) {
 		list := &v1alpha1.EtcdRestoreList{}
 		if err := k.List(t.Context(), list); err != nil || len(list.Items) != 2 || list.Items[0].Name != "asking" || list.Items[1].Name != "theirs" {

@@ -19,7 +19,7 @@ func (k *kube) restoreInPlace(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 	}
 	// It is made as a preview: where the answer is lost, nothing stays that begins later.
 	r := &v1alpha1.EtcdRestore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Labels: madeHere},
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Labels: ownLabels},
 		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreFromSurvivor, LostMembers: options.lost, DryRun: true},
 	}
 	if !options.survivor {
@@ -81,7 +81,7 @@ func stalledRestore(r *v1alpha1.EtcdRestore) error {
 	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == reasonNextUp {
 		return endWith(exitStalled, "the restore does not begin: %s", c.Message)
 	}
-	if s := holds(r.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
+	if s := trueCondition(r.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
 		return endWith(exitStalled, "the restore cannot go on (%s): %s", s.Reason, s.Message)
 	}
 	return nil

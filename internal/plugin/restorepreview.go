@@ -18,7 +18,7 @@ func (k *kube) preview(ctx context.Context, r *v1alpha1.EtcdRestore) (said strin
 	if err := k.createDated(ctx, r, r.Spec.ClusterName); err != nil {
 		return "", err
 	}
-	defer func() { err = cmp.Or(err, k.takeBack(ctx, r)) }()
+	defer func() { err = cmp.Or(err, k.deleteOwn(ctx, r)) }()
 	began := time.Now()
 	err = k.followObject(ctx, r, waiting{wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
 		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
@@ -54,12 +54,12 @@ const previewFor = 10 * time.Minute
 // dropPreviews deletes those of commands that were killed while they waited. They do nothing, and would stay for ever.
 func (k *kube) dropPreviews(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 	left := &v1alpha1.EtcdRestoreList{}
-	if err := k.List(ctx, left, client.InNamespace(c.Namespace), client.MatchingLabels(madeHere)); err != nil {
+	if err := k.List(ctx, left, client.InNamespace(c.Namespace), client.MatchingLabels(ownLabels)); err != nil {
 		return err
 	}
 	for _, r := range left.Items {
 		if r.Spec.DryRun && r.Spec.ClusterName == c.Name && time.Since(r.CreationTimestamp.Time) > previewFor {
-			if err := k.takeBack(ctx, &r); err != nil {
+			if err := k.deleteOwn(ctx, &r); err != nil {
 				return err
 			}
 		}

@@ -58,7 +58,7 @@ func (k *kube) withdraw(ctx context.Context, r *v1alpha1.EtcdRestore, why error)
 		return endWith(exitCode(why), "%s.\nEtcdRestore %s has begun, and goes on once that is done", text, r.Name)
 	}
 	if err == nil {
-		err = k.takeBack(ctx, r)
+		err = k.deleteOwn(ctx, r)
 	}
 	if err != nil {
 		return endWith(exitCode(why), "%s.\nEtcdRestore %s is still there, and may replace the data later (%w). `kubectl delete etcdrestore %s` prevents that", text, r.Name, err, r.Name)

@@ -68,7 +68,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); r != nil {
 		s.Reason, s.Message = r.Reason, r.Message
 	}
-	if st := holds(c.Status.Conditions, v1alpha1.ConditionStalled); st != nil {
+	if st := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); st != nil {
 		s.Stalled, s.Reason, s.Message = true, st.Reason, st.Message
 	}
 	for _, m := range c.Status.Members {

@@ -53,7 +53,7 @@ func TestPasswordIsTyped(t *testing.T) {
 	ask := func(ctx context.Context) <-chan answer {
 		answers := make(chan answer, 1)
 		go func() {
-			password, err := k.password(ctx, fileTarget{user: "reader"})
+			password, err := k.password(ctx, endpointOptions{user: "reader"})
 			answers <- answer{password, err}
 		}()
 		shows(t, at, false)

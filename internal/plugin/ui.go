@@ -21,7 +21,7 @@ type uiOptions struct {
 	noBrowser, controlPlane, readOnly, registryWrites bool
 	port                                              int
 	image, certificates                               string
-	files                                             fileTarget
+	files                                             endpointOptions
 }
 
 func (k *kube) uiCommand() *cobra.Command {
@@ -63,7 +63,7 @@ func (k *kube) ui(ctx context.Context, args []string, options uiOptions) error {
 	case options.controlPlane && len(args) > 0:
 		return badUsage("--control-plane shows the etcd of Kubernetes itself, and not %s: leave out one of them", args[0])
 	case hasEndpoints: // it needs no Kubernetes
-		place, err := k.filePlace(ctx, options)
+		place, err := k.endpointsPlace(ctx, options)
 		if err != nil {
 			return err
 		}

@@ -36,10 +36,10 @@ func TestNoCertificates(t *testing.T) {
 	must(t, err)
 	pod.Spec.NodeName, pod.Status.Phase = "node-1", corev1.PodPending
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
-	if said, _, err := (&kube{}).whyNot(t.Context(), pod, creating/2); err != nil || said != "" {
+	if said, _, err := (&kube{}).whyNotRunning(t.Context(), pod, creating/2); err != nil || said != "" {
 		t.Errorf("at first it says %q, %v", said, err)
 	}
-	said, _, err := (&kube{}).whyNot(t.Context(), pod, 2*creating)
+	said, _, err := (&kube{}).whyNotRunning(t.Context(), pod, 2*creating)
 	for _, part := range []string{"node-1", "/etc/kubernetes/pki/apiserver-etcd-client.crt", "--certificates"} {
 		if err != nil || !strings.Contains(said, part) {
 			t.Errorf("then it lacks %s: %q, %v", part, said, err)

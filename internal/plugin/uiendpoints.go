@@ -18,14 +18,14 @@ import (
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
-// fileTarget is an etcd of which a person has the addresses and the certificate. A password is never an argument:
+// endpointOptions is an etcd of which a person has the addresses and the certificate. A password is never an argument:
 // others on the machine could read it.
-type fileTarget struct {
+type endpointOptions struct {
 	endpoints                             []string
 	cacert, cert, key, user, passwordFile string
 }
 
-func (f *fileTarget) addFlags(flags *pflag.FlagSet) {
+func (f *endpointOptions) addFlags(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&f.endpoints, "endpoints", nil, "URLs of any etcd's members, such as https://10.0.0.5:2379")
 	flags.StringVar(&f.cacert, "cacert", "", "with --endpoints: file with the authorities that signed the members' certificates")
 	flags.StringVar(&f.cert, "cert", "", "with --endpoints: file with your certificate")
@@ -34,11 +34,11 @@ func (f *fileTarget) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.passwordFile, "password-file", "", "with --user: file with the password")
 }
 
-func (f *fileTarget) isSet() bool {
+func (f *endpointOptions) isSet() bool {
 	return f.cacert != "" || f.cert != "" || f.key != "" || f.user != "" || f.passwordFile != ""
 }
 
-func (k *kube) filePlace(ctx context.Context, options uiOptions) (explorer.Place, error) {
+func (k *kube) endpointsPlace(ctx context.Context, options uiOptions) (explorer.Place, error) {
 	f := options.files
 	var err error
 	if f.endpoints, err = f.urls(); err != nil {
@@ -64,7 +64,7 @@ func (k *kube) filePlace(ctx context.Context, options uiOptions) (explorer.Place
 }
 
 // urls are the endpoints as the page and clientv3 need them. etcdctl takes them without a scheme, and so do people.
-func (f *fileTarget) urls() ([]string, error) {
+func (f *endpointOptions) urls() ([]string, error) {
 	scheme := "http://"
 	if f.cacert != "" || f.cert != "" {
 		scheme = "https://"
@@ -84,7 +84,7 @@ func (f *fileTarget) urls() ([]string, error) {
 }
 
 // tls is nil for plain text.
-func (f *fileTarget) tls() (*tls.Config, error) {
+func (f *endpointOptions) tls() (*tls.Config, error) {
 	if !strings.HasPrefix(f.endpoints[0], "https://") {
 		if f.cacert != "" || f.cert != "" {
 			return nil, badUsage("--cacert and --cert need endpoints that begin with https://")
@@ -115,7 +115,7 @@ func (f *fileTarget) tls() (*tls.Config, error) {
 	return config, nil
 }
 
-func (k *kube) password(ctx context.Context, f fileTarget) (string, error) {
+func (k *kube) password(ctx context.Context, f endpointOptions) (string, error) {
 	switch {
 	case f.user == "" && f.passwordFile != "":
 		return "", badUsage("--password-file is for --user: name that, too")

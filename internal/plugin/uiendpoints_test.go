@@ -27,7 +27,7 @@ func TestEndpoints(t *testing.T) {
 		{"unix:///run/etcd.sock", "", ""},
 		{"", "", ""},
 	} {
-		files := fileTarget{endpoints: []string{of.endpoint}, cert: of.cert}
+		files := endpointOptions{endpoints: []string{of.endpoint}, cert: of.cert}
 		urls, err := files.urls()
 		if of.want == "" {
 			wantError(t, err, exitUsage, "no URL")
@@ -35,7 +35,7 @@ func TestEndpoints(t *testing.T) {
 			t.Errorf("%q becomes %q, %v", of.endpoint, urls, err)
 		}
 	}
-	place, err := (&kube{}).filePlace(t.Context(), uiOptions{files: fileTarget{endpoints: []string{"127.0.0.1:2379"}}})
+	place, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: endpointOptions{endpoints: []string{"127.0.0.1:2379"}}})
 	if err != nil || place.Title != "http://127.0.0.1:2379" {
 		t.Errorf("the target is %q, %v", place.Title, err)
 	}
@@ -76,11 +76,11 @@ func TestCertificates(t *testing.T) {
 
 	connect := func(cert string) (*keyspace.Client, error) {
 		t.Helper()
-		files := fileTarget{endpoints: []string{m.Client}, cacert: filepath.Join(own, "ca.crt")}
+		files := endpointOptions{endpoints: []string{m.Client}, cacert: filepath.Join(own, "ca.crt")}
 		if cert != "" {
 			files.cert, files.key = filepath.Join(cert, "tls.crt"), filepath.Join(cert, "tls.key")
 		}
-		place, err := (&kube{}).filePlace(t.Context(), uiOptions{files: files})
+		place, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: files})
 		must(t, err)
 		return place.Connect(t.Context())
 	}
@@ -108,7 +108,7 @@ func TestCertificates(t *testing.T) {
 // restrict lets the user whom a certificate names read one folder alone.
 func restrict(t *testing.T, m *realetcd.Member, folder string) {
 	t.Helper()
-	files := fileTarget{endpoints: []string{m.Client}, cacert: filepath.Join(folder, "ca.crt"), cert: filepath.Join(folder, "tls.crt"), key: filepath.Join(folder, "tls.key")}
+	files := endpointOptions{endpoints: []string{m.Client}, cacert: filepath.Join(folder, "ca.crt"), cert: filepath.Join(folder, "tls.crt"), key: filepath.Join(folder, "tls.key")}
 	config, err := files.tls()
 	must(t, err)
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: files.endpoints, TLS: config})
@@ -130,10 +130,10 @@ func TestPassword(t *testing.T) {
 	realetcd.OnlyReads(t, etcd, "reader", "mine/")
 
 	file := filepath.Join(t.TempDir(), "password")
-	files := fileTarget{endpoints: []string{m.Client}, user: "reader", passwordFile: file}
+	files := endpointOptions{endpoints: []string{m.Client}, user: "reader", passwordFile: file}
 	for password, want := range map[string]string{realetcd.Password + "\n": "", "guessed": "authentication failed"} {
 		must(t, os.WriteFile(file, []byte(password), 0o600))
-		place, err := (&kube{}).filePlace(t.Context(), uiOptions{files: files})
+		place, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: files})
 		must(t, err)
 		c, err := place.Connect(t.Context())
 		if err == nil {
@@ -145,7 +145,7 @@ func TestPassword(t *testing.T) {
 		}
 	}
 	files.passwordFile = ""
-	if _, err := (&kube{}).filePlace(t.Context(), uiOptions{files: files}); err == nil || !strings.Contains(err.Error(), "--password-file") {
+	if _, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: files}); err == nil || !strings.Contains(err.Error(), "--password-file") {
 		t.Errorf("without a terminal: %v", err)
 	}
 }
