@@ -31,7 +31,7 @@ type connection struct {
 const (
 	// unusedFor is how long a connection stays that nobody needs.
 	unusedFor = 5 * time.Minute
-	// connectTimeout is long: etcd's members are asked how they are, perhaps through a port-forward.
+	// connectTimeout is how long connecting may take: etcd's members are asked how they are, perhaps through a port-forward.
 	connectTimeout = 15 * time.Second
 )
 

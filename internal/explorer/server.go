@@ -137,7 +137,7 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(bytes.ReplaceAll(index, []byte("{{.}}"), []byte(nonce)))
 }
 
-// sendPlainPage is a page for people who cannot have the real one.
+// sendPlainPage answers with a page for people who cannot have the real one.
 func sendPlainPage(w http.ResponseWriter, status int, title, text string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)

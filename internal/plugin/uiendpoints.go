@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
-// endpointOptions is an etcd of which a person has the addresses and the certificate. A password is never an argument:
+// endpointOptions name an etcd of which a person has the addresses and the certificate. A password is never an argument:
 // others on the machine could read it.
 type endpointOptions struct {
 	endpoints                             []string
