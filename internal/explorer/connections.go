@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
@@ -17,8 +19,8 @@ type connections struct {
 // connection is used by some requests. Once it is dropped, the last one closes it.
 type connection struct {
 	*keyspace.Client
-	way     string        // Place.Way
-	reading chan struct{} // has room for maxRead values
+	way     string              // Place.Way
+	reading *semaphore.Weighted // has room for maxRead values
 	ready   chan struct{}
 	err     error
 	users   int
@@ -29,8 +31,8 @@ type connection struct {
 const (
 	// unusedFor is how long a connection stays that nobody needs.
 	unusedFor = 5 * time.Minute
-	// connecting may take so long: etcd's members are asked how they are, perhaps through a port-forward.
-	connecting = 15 * time.Second
+	// connectTimeout is how long connecting may take: etcd's members are asked how they are, perhaps through a port-forward.
+	connectTimeout = 15 * time.Second
 )
 
 // use gives the connection to a place. Who has used it says whether it is of use to others.
@@ -42,7 +44,7 @@ func (c *connections) use(ctx context.Context, place Place) (to *connection, rel
 		to = nil
 	}
 	if to == nil {
-		to = &connection{way: place.Way, ready: make(chan struct{}), reading: make(chan struct{}, maxRead)}
+		to = &connection{way: place.Way, ready: make(chan struct{}), reading: semaphore.NewWeighted(maxRead)}
 		if c.all == nil {
 			c.all = map[string]*connection{}
 		}
@@ -68,7 +70,7 @@ func (c *connections) use(ctx context.Context, place Place) (to *connection, rel
 }
 
 func (t *connection) open(ctx context.Context, place Place) {
-	ctx, cancel := context.WithTimeout(ctx, connecting)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	t.Client, t.err = place.Connect(ctx)
 	close(t.ready)

@@ -7,21 +7,18 @@ import (
 
 // remove deletes one key, as it was read.
 func (c *call) remove() error {
-	key, err := c.key()
-	if err != nil {
-		return err
-	}
-	modified, err := c.number("modified")
-	if err != nil {
-		return err
+	p := c.params()
+	key, modified := p.key(), p.number("modified")
+	if p.err != nil {
+		return p.err
 	}
 	if modified == 0 {
 		return Refuse(Invalid, "A key is deleted as it was read: name the revision.")
 	}
-	if isRegistry(key) && !c.AllowRegistryWrites {
+	if c.isProtected(key) {
 		return Refuse(Refused, "Kubernetes keeps this key. A deletion here would bypass finalizers and owners. Use kubectl delete.")
 	}
-	c.tell("delete", key)
+	c.audit("delete", key)
 	return c.done(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))
 }
 
@@ -30,8 +27,8 @@ func (c *call) copy() error {
 	if err != nil {
 		return err
 	}
-	c.tell("copy", read.Key)
-	c.tell("create", name)
+	c.audit("copy", read.Key)
+	c.audit("create", name)
 	return c.done(c.Create(c.r.Context(), name, read.Value, 0)) // without the lease: a copy is made to stay
 }
 
@@ -43,11 +40,11 @@ func (c *call) rename() error {
 	if err != nil {
 		return err
 	}
-	if isRegistry(read.Key) && !c.AllowRegistryWrites {
+	if c.isProtected(read.Key) {
 		return Refuse(Refused, "Kubernetes keeps this key, and would no longer find it.")
 	}
-	c.tell("rename", read.Key)
-	c.tell("create", name)
+	c.audit("rename", read.Key)
+	c.audit("create", name)
 	return c.done(c.Rename(c.r.Context(), read, name))
 }
 
@@ -69,7 +66,7 @@ func (c *call) move() (read keyspace.KeyValue, name string, err error) {
 		return read, "", Refuse(Invalid, "A key, the revision at which it was read, and a name are needed.")
 	case key == name:
 		return read, "", Refuse(Refused, "The key has this name already. Choose another one.")
-	case isRegistry(name) && !c.AllowRegistryWrites:
+	case c.isProtected(name):
 		return read, "", Refuse(Refused, "Only Kubernetes writes at this name. Use kubectl apply.")
 	}
 	hidden := c.may(Reveal)

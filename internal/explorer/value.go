@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,12 +17,10 @@ import (
 // read has a value fetched and made readable, when there is memory for it.
 func (c *call) read(key string, revision int64, use func(keyspace.KeyValue)) error {
 	ctx := c.r.Context()
-	select {
-	case c.reading <- struct{}{}:
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := c.reading.Acquire(ctx, 1); err != nil {
+		return err
 	}
-	defer func() { <-c.reading }()
+	defer c.reading.Release(1)
 	kv, err := c.Get(ctx, key, revision)
 	if err != nil {
 		return err
@@ -31,28 +28,18 @@ func (c *call) read(key string, revision int64, use func(keyspace.KeyValue)) err
 	return c.limits.decode(ctx, func() { use(kv) })
 }
 
-// sight is what of Secrets is shown: everything only to whoever asks for it and may.
-func (c *call) sight(key string) (kubevalue.Sight, error) {
-	if c.r.URL.Query().Get("reveal") != "true" {
-		return kubevalue.Masked, nil
+// asked is what the requests for one value have in common. All of a Secret is shown only to whoever asks for it and may.
+func (c *call) asked() (key string, revision int64, sight kubevalue.Sight, err error) {
+	p := c.params()
+	key, revision = p.key(), p.number("revision")
+	if p.err != nil || p.query.Get("reveal") != "true" {
+		return key, revision, kubevalue.Masked, p.err
 	}
 	if err := c.may(Reveal); err != nil {
-		return kubevalue.Masked, err
-	}
-	c.tell("reveal", key)
-	return kubevalue.Revealed, nil
-}
-
-// asked is what the requests for one value have in common.
-func (c *call) asked() (key string, revision int64, sight kubevalue.Sight, err error) {
-	if key, err = c.key(); err != nil {
 		return "", 0, kubevalue.Masked, err
 	}
-	if revision, err = c.number("revision"); err != nil {
-		return "", 0, kubevalue.Masked, err
-	}
-	sight, err = c.sight(key)
-	return key, revision, sight, err
+	c.audit("reveal", key)
+	return key, revision, kubevalue.Revealed, nil
 }
 
 func (c *call) value() error {
@@ -60,7 +47,7 @@ func (c *call) value() error {
 	if err != nil {
 		return err
 	}
-	c.tell("get", key)
+	c.audit("get", key)
 	var answer []byte
 	err = c.read(key, revision, func(kv keyspace.KeyValue) { answer, err = json.Marshal(c.describe(kv, sight)) })
 	if errors.Is(err, keyspace.ErrNoKey) {
@@ -88,7 +75,7 @@ func (c *call) download() error {
 	if err != nil {
 		return err
 	}
-	c.tell("download", key)
+	c.audit("download", key)
 	var stored []byte
 	isMasked := false
 	err = c.read(key, revision, func(kv keyspace.KeyValue) {
@@ -104,7 +91,7 @@ func (c *call) download() error {
 	c.w.Header().Set("Content-Type", "application/octet-stream")
 	c.w.Header().Set("Content-Length", strconv.Itoa(len(stored)))
 	c.w.Header().Set("Content-Disposition", "attachment; filename="+strconv.Quote(fileName(key)))
-	_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(4 * writing)) // may be large
+	_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(4 * writeTimeout)) // may be large
 	_, _ = c.w.Write(stored)
 	return nil
 }
@@ -131,7 +118,7 @@ func (c *call) history() error {
 	if err != nil {
 		return err
 	}
-	c.tell("history", key)
+	c.audit("history", key)
 	history, size := History{Values: []Value{}}, 0
 	for {
 		var value Value
@@ -163,7 +150,7 @@ func (c *call) describe(kv keyspace.KeyValue, sight kubevalue.Sight) Value {
 	switch {
 	case c.place.ReadOnly != "":
 		v.Refusal = c.place.ReadOnly
-	case isRegistry(kv.Key) && !c.AllowRegistryWrites:
+	case c.isProtected(kv.Key):
 		v.Refusal = registryRefusal(v)
 	case v.Masked:
 		v.Refusal = "Values of Secrets are masked in it. Reveal them to edit it."
@@ -220,10 +207,4 @@ func leaseID(id int64) string {
 		return ""
 	}
 	return strconv.FormatInt(id, 16)
-}
-
-// isRegistry reports whether a Kubernetes API server keeps this key. OpenShift's has other folders.
-func isRegistry(key string) bool {
-	folders := []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
-	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(key, folder) })
 }

@@ -36,7 +36,7 @@ signature.`,
 		Example: `  kubectl quorate backup demo
   kubectl quorate backup demo --store s3://my-bucket/etcd --secret s3-credentials`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			return k.backup(ctx, c, options, w)
 		}),
@@ -78,10 +78,8 @@ func (k *kube) backup(ctx context.Context, c *v1alpha1.EtcdCluster, options back
 	switch {
 	case apierrors.IsAlreadyExists(err):
 		return fmt.Errorf("there is an EtcdBackup %s already, and a backup is made once. Choose another --name", b.Name)
-	case apierrors.IsInvalid(err):
-		return badUsage("%w", err)
 	case err != nil:
-		return err
+		return invalidAsUsage(err)
 	case options.dryRun:
 		fmt.Fprintf(k.Out, "A backup %s\nNothing was done: --dry-run.\n", where)
 		return nil
@@ -115,18 +113,15 @@ func (k *kube) claimOf(ctx context.Context, c *v1alpha1.EtcdCluster, store strin
 func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBackup) error {
 	began := time.Now()
 	var refused error
-	err := k.follow(ctx, w, "The backup goes on without you: kubectl get etcdbackup "+b.Name, func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(b), b); err != nil {
-			return "", false, err
-		}
-		if failed := holds(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
+	err := k.followObject(ctx, b, w, "The backup goes on without you: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
+		if failed := trueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
 			return "", false, endWith(exitFailed, "EtcdBackup %s has failed (%s): %s Then make another one", b.Name, failed.Reason, failed.Message)
 		}
 		if refused = refusedBackup(b); refused != nil {
 			return "", true, nil
 		}
 		said := conditionText(b.Status.Conditions, v1alpha1.ConditionComplete)
-		return cmp.Or(said, unseen(began)), meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete), nil
+		return cmp.Or(said, unseen(began)), isComplete(*b), nil
 	})
 	if refused == nil {
 		return err
@@ -134,7 +129,7 @@ func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBack
 	if b.Status.StartedAt != nil {
 		return refused
 	}
-	if err := k.takeBack(ctx, b); err != nil {
+	if err := k.deleteOwn(ctx, b); err != nil {
 		return endWith(exitStalled, "%w\nEtcdBackup %s is still there (%w). `kubectl delete etcdbackup %s` deletes it", refused, b.Name, err, b.Name)
 	}
 	return endWith(exitStalled, "%w\nNothing was written, and EtcdBackup %s was deleted again. Once the cause is gone, repeat this command", refused, b.Name)
@@ -174,9 +169,7 @@ func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 		return v1alpha1.BackupTemplate{}, "", err
 	}
 	// One that was refused or has failed may name a store that takes none.
-	last := slices.IndexFunc(backups, func(b v1alpha1.EtcdBackup) bool {
-		return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
-	})
+	last := slices.IndexFunc(backups, isComplete)
 	if last < 0 {
 		return v1alpha1.BackupTemplate{}, "", badUsage("no backup of %s is complete, so say where to: --store s3://BUCKET/PREFIX --secret NAME. docs/backup.md has all kinds of stores", c.Name)
 	}
@@ -194,4 +187,8 @@ func (k *kube) backupsOf(ctx context.Context, c *v1alpha1.EtcdCluster) ([]v1alph
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(b.Name, a.Name))
 	})
 	return all, nil
+}
+
+func isComplete(b v1alpha1.EtcdBackup) bool {
+	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -27,7 +26,7 @@ func (w *waiting) addFlags(flags *pflag.FlagSet) {
 }
 
 const (
-	lookAgain = 500 * time.Millisecond
+	pollInterval = 500 * time.Millisecond
 	// unseenFor is how long the operator may take to notice a change before one wonders.
 	unseenFor = 20 * time.Second
 	// stalledFor is how long it has to be stalled until nobody waits any more: a step that failed may succeed the next time.
@@ -59,7 +58,7 @@ func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) e
 			if since.IsZero() {
 				since = time.Now()
 			}
-		case !passes(err):
+		case !isTransient(err):
 			return err
 		default:
 			said = err.Error()
@@ -80,7 +79,7 @@ func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) e
 // pause lets some time pass, or says why nobody waits any more.
 func (w *waiting) pause(ctx context.Context, goesOn string) error {
 	select {
-	case <-time.After(lookAgain):
+	case <-time.After(pollInterval):
 		return nil
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -90,19 +89,26 @@ func (w *waiting) pause(ctx context.Context, goesOn string) error {
 	}
 }
 
-// passes reports whether an error may be gone the next time.
-func passes(err error) bool {
+// isTransient reports whether an error may be gone the next time.
+func isTransient(err error) bool {
 	var own exitError
 	return !errors.As(err, &own) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err)
+}
+
+// followObject reads an object again before each look at it.
+func (k *kube) followObject(ctx context.Context, o client.Object, w waiting, goesOn string, ask look) error {
+	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
+		if err := k.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return "", false, err
+		}
+		return ask(ctx)
+	})
 }
 
 // followCluster follows an EtcdCluster until done says so. An error from done ends it, too.
 func (k *kube) followCluster(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, goesOn string, done func(*v1alpha1.EtcdCluster) (bool, error)) error {
 	began := time.Now()
-	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(c), c); err != nil {
-			return "", false, err
-		}
+	return k.followObject(ctx, c, w, goesOn, func(context.Context) (string, bool, error) {
 		if c.Status.ObservedGeneration < c.Generation {
 			return unseen(began), false, nil
 		}
@@ -120,44 +126,4 @@ func unseen(since time.Time) string {
 		return ""
 	}
 	return "The operator has not noticed the change yet. Does it run? kubectl get pods -A -l app.kubernetes.io/name=quorate"
-}
-
-// conditionText is "Reason: message" of a condition.
-func conditionText(conditions []metav1.Condition, kind string) string {
-	c := meta.FindStatusCondition(conditions, kind)
-	if c == nil {
-		return ""
-	}
-	return c.Reason + ": " + c.Message
-}
-
-// holds returns a condition where it is true, and otherwise nil.
-func holds(conditions []metav1.Condition, kind string) *metav1.Condition {
-	if !meta.IsStatusConditionTrue(conditions, kind) {
-		return nil
-	}
-	return meta.FindStatusCondition(conditions, kind)
-}
-
-// stalled is an error where Quorate cannot go on by itself; it says what to do.
-func stalled(c *v1alpha1.EtcdCluster) error {
-	if s := holds(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
-		return endWith(exitStalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
-	}
-	return nil
-}
-
-// untilReady has followCluster wait until the cluster is Ready, or stalled.
-func untilReady(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stalled(c) }
-
-// isReady reports whether the present generation is served.
-func isReady(c *v1alpha1.EtcdCluster) bool {
-	r := holds(c.Status.Conditions, v1alpha1.ConditionReady)
-	return r != nil && r.ObservedGeneration == c.Generation
-}
-
-// lostQuorum reports whether a cluster that should serve is known to have no quorum.
-func lostQuorum(c *v1alpha1.EtcdCluster) bool {
-	q := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
-	return q != nil && q.Status == metav1.ConditionFalse && q.Reason == reasonQuorumLost
 }

@@ -22,8 +22,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-var listAll = metav1.ListOptions{}
-
 func (k *kube) reportCommand() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
@@ -34,7 +32,7 @@ its members say. Neither a Secret is in it, nor the value of any environment var
 it: names of nodes, images and addresses are in it.`,
 		Example:           `  kubectl quorate report demo`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			name := "quorate-" + dated(c.Name, time.Now(), 1)
 			if file == "-" {
@@ -85,7 +83,7 @@ func (k *kube) report(ctx context.Context, c *v1alpha1.EtcdCluster, name string,
 	a := newArchive(name, out)
 	var pods []corev1.Pod
 	for _, kind := range reported {
-		list, err := objects.Resource(kind).Namespace(c.Namespace).List(ctx, listAll)
+		list, err := objects.Resource(kind).Namespace(c.Namespace).List(ctx, metav1.ListOptions{})
 		if err != nil {
 			a.lacks(kind.Resource, err)
 			continue
@@ -185,4 +183,52 @@ func (k *kube) reportOperator(ctx context.Context, c *v1alpha1.EtcdCluster, a *a
 		}
 		a.add("logs/operator-"+p.Name+".log", own.Bytes())
 	}
+}
+
+const leftOut = "(left out)"
+
+// withoutValues returns a part of an object without what may be secret: the values of environment variables, and
+// annotations that repeat them. References to Secrets stay: they are names.
+func withoutValues(part any) any {
+	switch part := part.(type) {
+	case []any:
+		clean := make([]any, len(part))
+		for i, p := range part {
+			clean[i] = withoutValues(p)
+		}
+		return clean
+	case map[string]any:
+		clean := make(map[string]any, len(part))
+		for key, value := range part {
+			switch key {
+			case "managedFields":
+				continue
+			case corev1.LastAppliedConfigAnnotation, inputs:
+				clean[key] = leftOut
+			case "env":
+				clean[key] = withoutEnvironment(value)
+			default:
+				clean[key] = withoutValues(value)
+			}
+		}
+		return clean
+	default:
+		return part
+	}
+}
+
+func withoutEnvironment(variables any) any {
+	list, ok := variables.([]any)
+	if !ok {
+		return leftOut
+	}
+	clean := make([]any, len(list))
+	for i, v := range list {
+		variable, _ := withoutValues(v).(map[string]any)
+		if _, ok := variable["value"]; ok {
+			variable["value"] = leftOut
+		}
+		clean[i] = variable
+	}
+	return clean
 }

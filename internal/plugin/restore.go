@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -38,7 +37,7 @@ With --survivor no backup is taken, but the member that has most: the last resor
   kubectl quorate restore demo --backup demo-first
   kubectl quorate restore demo --backup demo-first --into demo-copy`,
 		Args:              atMost(1),
-		ValidArgsFunction: k.completeClusters,
+		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			switch {
 			case options.survivor && (options.backup != "" || options.into != ""):
@@ -62,7 +61,7 @@ With --survivor no backup is taken, but the member that has most: the last resor
 	flags.StringSliceVar(&options.lost, "lost-member", nil, "with --survivor: ID of a member that never runs again, anywhere")
 	agreed.addFlags(flags)
 	w.addFlags(flags)
-	_ = cmd.RegisterFlagCompletionFunc("backup", k.completeBackups)
+	_ = cmd.RegisterFlagCompletionFunc("backup", k.complete(k.backupNames))
 	return cmd
 }
 
@@ -74,7 +73,7 @@ func (k *kube) whichBackup(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 	}
 	var names []string
 	for _, b := range backups {
-		if meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete) {
+		if isComplete(b) {
 			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, b.CreationTimestamp.UTC().Format(time.RFC3339), b.Status.Size))
 		}
 	}
@@ -99,7 +98,7 @@ func (k *kube) restorable(ctx context.Context, name string) error {
 		return badUsage("there is no EtcdBackup %s in the namespace %s, so nothing was done. Without --backup this command lists what can be restored", name, k.namespace)
 	case list.Items[i].DeletionTimestamp != nil, list.Items[i].Annotations[v1alpha1.AnnotationDeleteData] == "true":
 		return badUsage("EtcdBackup %s is being deleted, so nothing was done. Without --backup this command lists what can be restored", name)
-	case !meta.IsStatusConditionTrue(list.Items[i].Status.Conditions, v1alpha1.ConditionComplete):
+	case !isComplete(list.Items[i]):
 		return badUsage("EtcdBackup %s is not complete, so nothing was done. Without --backup this command lists what can be restored", name)
 	}
 	return nil
@@ -122,10 +121,8 @@ func (k *kube) restoreInto(ctx context.Context, c *v1alpha1.EtcdCluster, options
 	}
 	if err := k.Create(ctx, made); apierrors.IsAlreadyExists(err) {
 		return taken
-	} else if apierrors.IsInvalid(err) {
-		return badUsage("%w", err)
 	} else if err != nil {
-		return err
+		return invalidAsUsage(err)
 	}
 	return k.followCluster(ctx, w, made, "The new cluster is made without you, too.", untilReady)
 }

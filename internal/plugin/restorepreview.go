@@ -12,21 +12,15 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// madeHere are the labels of what this command makes.
-var madeHere = map[string]string{"app.kubernetes.io/created-by": "kubectl-quorate"}
-
 // preview has the operator say what a restore would do. The EtcdRestore that asks it is gone when a person reads that:
 // whoever is killed then leaves nothing.
 func (k *kube) preview(ctx context.Context, r *v1alpha1.EtcdRestore) (said string, err error) {
 	if err := k.createDated(ctx, r, r.Spec.ClusterName); err != nil {
 		return "", err
 	}
-	defer func() { err = cmp.Or(err, k.takeBack(ctx, r)) }()
+	defer func() { err = cmp.Or(err, k.deleteOwn(ctx, r)) }()
 	began := time.Now()
-	err = k.follow(ctx, waiting{wait: true}, "Nothing was done.", func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil {
-			return "", false, err
-		}
+	err = k.followObject(ctx, r, waiting{wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
 		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
 		if c == nil || r.Status.ObservedGeneration < r.Generation {
 			return unseen(began), false, nil
@@ -60,12 +54,12 @@ const previewFor = 10 * time.Minute
 // dropPreviews deletes those of commands that were killed while they waited. They do nothing, and would stay for ever.
 func (k *kube) dropPreviews(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 	left := &v1alpha1.EtcdRestoreList{}
-	if err := k.List(ctx, left, client.InNamespace(c.Namespace), client.MatchingLabels(madeHere)); err != nil {
+	if err := k.List(ctx, left, client.InNamespace(c.Namespace), client.MatchingLabels(ownLabels)); err != nil {
 		return err
 	}
 	for _, r := range left.Items {
 		if r.Spec.DryRun && r.Spec.ClusterName == c.Name && time.Since(r.CreationTimestamp.Time) > previewFor {
-			if err := k.takeBack(ctx, &r); err != nil {
+			if err := k.deleteOwn(ctx, &r); err != nil {
 				return err
 			}
 		}

@@ -1,13 +1,11 @@
 package plugin
 
 import (
-	"bytes"
 	"net"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
 // TestPortInUse: the page's port may be another program's.
@@ -25,9 +23,8 @@ func TestPortInUse(t *testing.T) {
 // TestControlPlaneHasNoName: a name beside --control-plane would be passed over.
 func TestControlPlaneHasNoName(t *testing.T) {
 	t.Parallel()
-	said := &bytes.Buffer{}
-	code := Run(t.Context(), []string{"ui", "demo", "--control-plane"}, genericiooptions.IOStreams{In: said, Out: said, ErrOut: said})
-	if code != exitUsage || !strings.Contains(said.String(), "leave out one of them") {
+	code, said := run(t, "ui", "demo", "--control-plane")
+	if code != exitUsage || !strings.Contains(said, "leave out one of them") {
 		t.Errorf("it ends with %d: %s", code, said)
 	}
 }
@@ -39,10 +36,10 @@ func TestNoCertificates(t *testing.T) {
 	must(t, err)
 	pod.Spec.NodeName, pod.Status.Phase = "node-1", corev1.PodPending
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
-	if said, _, err := (&kube{}).whyNot(t.Context(), pod, creating/2); err != nil || said != "" {
+	if said, _, err := (&kube{}).whyNotRunning(t.Context(), pod, creating/2); err != nil || said != "" {
 		t.Errorf("at first it says %q, %v", said, err)
 	}
-	said, _, err := (&kube{}).whyNot(t.Context(), pod, 2*creating)
+	said, _, err := (&kube{}).whyNotRunning(t.Context(), pod, 2*creating)
 	for _, part := range []string{"node-1", "/etc/kubernetes/pki/apiserver-etcd-client.crt", "--certificates"} {
 		if err != nil || !strings.Contains(said, part) {
 			t.Errorf("then it lacks %s: %q, %v", part, said, err)

@@ -11,9 +11,10 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 
+	"golang.org/x/sync/errgroup"
 	authenticationv1 "k8s.io/api/authentication/v1"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -23,17 +24,20 @@ import (
 
 // Door lets in whom Kubernetes knows.
 type Door struct {
-	// Kubernetes asks the API server, without a cache.
-	Kubernetes client.Client
 	// Dial connects to a member's address; nil does so directly.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
-	people  answers[authenticationv1.UserInfo]
-	reviews answers[bool]
+	kubernetes     client.Client
+	users, reviews *cache.Expiring
 }
 
-// Admit is explorer.Server's.
-func (d *Door) Admit(r *http.Request) (explorer.Visitor, error) {
+// NewDoor takes a client that asks the API server, without a cache.
+func NewDoor(kubernetes client.Client) *Door {
+	return &Door{kubernetes: kubernetes, users: cache.NewExpiring(), reviews: cache.NewExpiring()}
+}
+
+// Authenticate is explorer.Server's.
+func (d *Door) Authenticate(r *http.Request) (explorer.Visitor, error) {
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !strings.EqualFold(scheme, "Bearer") {
 		token = ""
@@ -63,26 +67,23 @@ const atOnce = 16
 // Places implements explorer.Visitor.
 func (v visitor) Places(ctx context.Context) ([]explorer.Place, error) {
 	clusters := &v1alpha1.EtcdClusterList{}
-	if err := v.Kubernetes.List(ctx, clusters); err != nil {
+	if err := v.kubernetes.List(ctx, clusters); err != nil {
 		return nil, explorer.Refuse(explorer.Unavailable, "Kubernetes does not list the clusters: %v", err)
 	}
 	all := make([]*explorer.Place, len(clusters.Items))
-	errs := make([]error, len(clusters.Items))
-	var asked sync.WaitGroup
-	turn := make(chan struct{}, atOnce)
+	var asked errgroup.Group
+	asked.SetLimit(atOnce)
 	for i := range clusters.Items {
-		turn <- struct{}{}
-		asked.Go(func() {
-			defer func() { <-turn }()
-			all[i], errs[i] = v.place(ctx, &clusters.Items[i])
+		asked.Go(func() (err error) {
+			all[i], err = v.place(ctx, &clusters.Items[i])
+			return err
 		})
 	}
-	asked.Wait()
+	if err := asked.Wait(); err != nil {
+		return nil, err
+	}
 	var places []explorer.Place
-	for i, place := range all {
-		if errs[i] != nil {
-			return nil, errs[i]
-		}
+	for _, place := range all {
 		if place != nil {
 			places = append(places, *place)
 		}
@@ -104,7 +105,7 @@ func (v visitor) Place(ctx context.Context, target string, right explorer.Right)
 			return explorer.Place{}, explorer.Refuse(explorer.Denied, "%s", refusal(cluster, needed))
 		}
 	}
-	if err := v.Kubernetes.Get(ctx, client.ObjectKeyFromObject(cluster), cluster); err != nil {
+	if err := v.kubernetes.Get(ctx, client.ObjectKeyFromObject(cluster), cluster); err != nil {
 		return explorer.Place{}, explorer.Refuse(explorer.Missing, "There is no EtcdCluster %s in %s.", name, namespace)
 	}
 	place, err := v.place(ctx, cluster)
