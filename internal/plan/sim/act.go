@@ -134,7 +134,7 @@ func (w *World) one(o order, n *node) {
 	case markVolumes:
 		w.mark(o, n)
 	case growClaims:
-		if size := uint8(o.number); n.claim != noClaim && n.size < size && !w.refuses { //nolint:gosec // a small number
+		if size := uint8(o.number); n.claim != noClaim && n.size < size && !w.refuses {
 			n.size, n.growing = size, true
 		}
 	case withdraw:

@@ -62,7 +62,7 @@ func (w *World) form(token uint8) bool {
 			n.id = fresh
 		}
 		if n.started && w.leader == nobody {
-			w.leader = int8(i) //nolint:gosec // at most ordinals
+			w.leader = int8(i)
 		}
 	}
 	return true
@@ -203,7 +203,7 @@ func (w *World) simplify() {
 		n := &w.nodes[i]
 		n.joined = serves && n.up() && n.started
 		if n.joined && w.leader == nobody {
-			w.leader = int8(i) //nolint:gosec // at most ordinals
+			w.leader = int8(i)
 		}
 		if n.log == far && n.holds() {
 			n.log = behind
@@ -252,5 +252,5 @@ func (w *World) bootstrapOrder(o order, a plan.Action) order {
 }
 
 func tokenNumber(token string) uint8 {
-	return uint8(max(0, slices.Index(tokens[:], token))) //nolint:gosec // an index of a short list
+	return uint8(max(0, slices.Index(tokens[:], token)))
 }

@@ -17,7 +17,7 @@ func (w *World) elect(i int) bool {
 	if !etcd.HasQuorum(votes, w.size()) {
 		return false
 	}
-	w.leader = int8(i) //nolint:gosec // at most ordinals
+	w.leader = int8(i)
 	if c.log != current {
 		w.breach(!w.excused, "a leader was elected that lacks acknowledged writes")
 		c.log = current

@@ -96,10 +96,10 @@ func (v visited) add(w *World) bool {
 // start is the world in which an exploration begins.
 func (o Options) start() World {
 	w := New(o.Members)
-	w.faults, w.changes = int8(o.Faults), int8(o.Changes) //nolint:gosec // small numbers
-	w.limit = max(w.limit, int8(o.Limit))                 //nolint:gosec // small numbers
+	w.faults, w.changes = int8(o.Faults), int8(o.Changes)
+	w.limit = max(w.limit, int8(o.Limit))
 	w.bloats, w.rotates, w.idles, w.refuses = o.Bloats, o.Rotates, o.Idle, o.Refuses
-	w.beyond, w.laws, w.configs = o.Beyond, o.Laws, uint8(o.Configs) //nolint:gosec // at most configs
+	w.beyond, w.laws, w.configs = o.Beyond, o.Laws, uint8(o.Configs)
 	w.copies, w.lies, w.breaks, w.deletes = o.Copies, o.Lies, o.Breaks, o.Deletes
 	if o.Flips {
 		w.compared()
@@ -160,7 +160,7 @@ func Explore(o Options) Result {
 		for k := range all {
 			if s := &all[k]; seen.add(&s.to) {
 				r.count(s)
-				edges = append(edges, edge{int32(at), int16(k), depth + 1}) //nolint:gosec // few steps
+				edges = append(edges, edge{int32(at), int16(k), depth + 1})
 				queue = append(queue, s.to)
 			}
 		}

@@ -64,7 +64,7 @@ func (w *World) podFaults(s *steps, i int) {
 			return true
 		})
 		if w.lies && w.liar == 0 && n.up() {
-			w.try(s, saysWrong, i, func(w *World) bool { w.liar = int8(i + 1); return true }) //nolint:gosec // at most ordinals
+			w.try(s, saysWrong, i, func(w *World) bool { w.liar = int8(i + 1); return true })
 		}
 		if !n.hidden {
 			w.try(s, unreached, i, func(w *World) bool { w.nodes[i].hidden = true; return true })
@@ -88,7 +88,7 @@ func (w *World) crash(s *steps, i int) {
 func (w *World) freeze(s *steps, i int) {
 	if n := &w.nodes[i]; w.frozen.ordinal == 0 && n.exists() {
 		w.try(s, freezes, i, func(w *World) bool {
-			w.frozen = frozen{int8(i + 1), int(w.leader) == i, w.nodes[i]} //nolint:gosec // at most ordinals
+			w.frozen = frozen{int8(i + 1), int(w.leader) == i, w.nodes[i]}
 			return true
 		})
 	}
@@ -132,7 +132,7 @@ func (w *World) lose(s *steps, v verb, i int, change func(*node)) {
 	next := *w
 	change(&next.nodes[i])
 	if v == dataDiverges {
-		next.alarm = ref{int8(i), next.nodes[i].id} //nolint:gosec // at most ordinals
+		next.alarm = ref{int8(i), next.nodes[i].id}
 	}
 	after := next
 	for k := range after.nodes {

@@ -178,7 +178,7 @@ func (w *World) unblock(s *steps, i int) {
 
 // declare is a person who does what the condition says, where a claim has another's volume.
 func (w *World) declare(s *steps, i int) {
-	self := ref{int8(i), w.nodes[i].id} //nolint:gosec // at most ordinals
+	self := ref{int8(i), w.nodes[i].id}
 	advised := self.id != 0 && w.spec.replace != self && strings.Contains(w.Decide(false).Message, "replace="+self.memberID().String())
 	if advised {
 		w.try(s, isDeclared, i, func(w *World) bool { w.spec.replace = self; return true })

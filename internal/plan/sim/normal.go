@@ -25,7 +25,7 @@ func (w *World) normalize() {
 		n.forgetDeleted()
 		n.joined = n.alive() && n.holds() && !n.refuses() && (n.joined || w.serves() && n.up() && n.started)
 		if w.only != telling {
-			w.renumber(int8(i), n) //nolint:gosec // at most ordinals
+			w.renumber(int8(i), n)
 		}
 	}
 	w.breach(w.twoClusters(), "a quorum of old members runs, and another one has survived them")

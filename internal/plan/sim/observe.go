@@ -25,7 +25,7 @@ func clusterID(token uint8) etcd.ClusterID {
 }
 
 // tokenOf is the inverse of clusterID.
-func tokenOf(id etcd.ClusterID) uint8 { return uint8(id & 0xff) } //nolint:gosec // as clusterID made it
+func tokenOf(id etcd.ClusterID) uint8 { return uint8(id & 0xff) }
 
 const otherCluster = etcd.ClusterID(0xd01)
 
@@ -70,7 +70,7 @@ func refOf(id etcd.MemberID) ref {
 	if id == 0 {
 		return ref{}
 	}
-	return ref{ordinal: int8(id>>8) & 0xf, id: uint8(id & 0xff)} //nolint:gosec // as memberID made it
+	return ref{ordinal: int8(id>>8) & 0xf, id: uint8(id & 0xff)}
 }
 
 var volumeIDs = func() (ids [ordinals][16]string) {

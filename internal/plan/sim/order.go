@@ -119,7 +119,7 @@ func (w *World) order(a plan.Action, live bool) order {
 	if known < 0 {
 		panic("no world has a use for " + a.String())
 	}
-	switch o := (order{kind: kind(known)}); { //nolint:gosec // an index of a short list
+	switch o := (order{kind: kind(known)}); {
 	case o.kind >= proveBackup:
 		return o.replacement(a)
 	case o.kind >= beginRestore:
@@ -141,9 +141,9 @@ func (w *World) aimed(o order, a plan.Action) order {
 	case plan.UpdateTemplate, plan.ValidateSpec:
 		o.config = w.spec.config
 	case plan.ScaleStatefulSet:
-		o.from, o.number = int8(a.From), int8(a.To) //nolint:gosec // at most ordinals
+		o.from, o.number = int8(a.From), int8(a.To)
 	case plan.ExpandVolumes:
-		o.members, o.number = maskOf(a.Claims), int8(a.Size/gib) //nolint:gosec // a small number
+		o.members, o.number = maskOf(a.Claims), int8(a.Size/gib)
 	case plan.MarkVolumes:
 		o.members, o.token = maskOf(a.Claims), w.bootstrap.formed
 	case plan.LeaveService, plan.JoinService, plan.RecreatePods:
@@ -172,7 +172,7 @@ func (w *World) aimed(o order, a plan.Action) order {
 func (w *World) addressed(o order, live bool) order {
 	single := o.members != 0 && o.members&(o.members-1) == 0
 	if single {
-		o.at = int8(bits.TrailingZeros8(o.members)) //nolint:gosec // at most ordinals
+		o.at = int8(bits.TrailingZeros8(o.members))
 	}
 	if single || slices.Contains([]kind{clearMember, dropPod, drain, restart, defragment}, o.kind) {
 		n := w.seen(int(o.at), live)
@@ -197,7 +197,7 @@ func (o order) records() bool {
 func (o order) several() bool { return o.members != 0 && o.podUID == 0 && o.claimUID == 0 }
 
 func ordinal(name etcd.MemberName) int8 {
-	return int8(slices.Index(names[:], name)) //nolint:gosec // an index of a short list
+	return int8(slices.Index(names[:], name))
 }
 
 // maskOf finds the members that are named, or whose claims are.

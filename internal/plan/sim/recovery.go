@@ -180,7 +180,7 @@ func (w *World) halt(o order, n *node) {
 func (o order) recovery(a plan.Action) order {
 	switch a := a.(type) {
 	case plan.BeginRestore:
-		o.number = int8(a.Epoch) //nolint:gosec // a small number, for a restore in place
+		o.number = int8(a.Epoch)
 	case plan.HaltEtcd:
 		o.members = maskOf(a.Members)
 		if a.Grant != "" {

@@ -84,7 +84,7 @@ func (w *World) pods() int { return w.count(func(n *node) bool { return n.pod !=
 
 // replace does what belongs to a restore in place.
 func (w *World) replace(r *replacement, o order) {
-	switch epoch := uint8(o.number); o.kind { //nolint:gosec // a small number
+	switch epoch := uint8(o.number); o.kind {
 	case proveBackup:
 		r.verified = true
 	case send:
@@ -125,7 +125,7 @@ func (r *replacement) begin(epoch, cluster uint8) {
 	for e := range r.volumes {
 		for i, n := range r.volumes[e].nodes {
 			if n.marked != 0 && r.volumes[e].superseded[i] == epoch && !r.volumes[e].kept {
-				r.from, r.cluster = uint8(e), n.marked //nolint:gosec // a small number
+				r.from, r.cluster = uint8(e), n.marked
 			}
 		}
 	}
@@ -171,7 +171,7 @@ func (o order) replacement(a plan.Action) order {
 	case plan.SupersedeVolumes:
 		o.members = maskOf(a.Claims)
 	case plan.RecordEpoch:
-		o.number = int8(a.Epoch) //nolint:gosec // a small number
+		o.number = int8(a.Epoch)
 	case plan.DeleteOldVolumes:
 		for _, claim := range a.Claims {
 			for e := range epochClaims {

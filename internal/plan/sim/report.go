@@ -109,7 +109,7 @@ func (w *World) status(i int, n *node) *memberapi.Etcd {
 	}
 	leader := w.leader
 	if int(w.frozen.ordinal) == i+1 && n == &w.frozen.node && w.frozen.leader {
-		leader = int8(i) //nolint:gosec // at most ordinals
+		leader = int8(i)
 	}
 	if leader != nobody {
 		e.Leader = memberID(int(leader), w.nodes[leader].id)

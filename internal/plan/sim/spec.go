@@ -27,7 +27,7 @@ func (w *World) wishes(s *steps) {
 		}
 		if n := &next.nodes[i]; n.id != 0 {
 			next.try(s, replaces, i, func(w *World) bool {
-				r := ref{int8(i), w.nodes[i].id} //nolint:gosec // at most ordinals
+				r := ref{int8(i), w.nodes[i].id}
 				changed := w.spec.replace != r
 				w.spec.replace = r
 				return changed

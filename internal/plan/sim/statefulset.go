@@ -16,7 +16,7 @@ func (w *World) createSet() {
 	if w.hibernates() {
 		count = 0
 	}
-	w.makeSet(int8(count)) //nolint:gosec // at most ordinals
+	w.makeSet(int8(count))
 }
 
 // hibernates reports whether all pods may stop.

@@ -146,7 +146,7 @@ func (s Step) String() string {
 	case catchesUp, claimsDeleted, dayPasses, setDeleted, setScaled, unmarked, rewound, reapplied, withdrawn, asks, appliedAgain, stripped, timePasses, rotates, hibernates, wakes, pauses, resumes, decides, acts:
 		return text
 	case writes:
-		return fmt.Sprintf(text, namesOf(uint8(s.at), " and ")) //nolint:gosec // a set of ordinals
+		return fmt.Sprintf(text, namesOf(uint8(s.at), " and "))
 	case arrives, fails, dies, hangs:
 		return fmt.Sprintf(text, s.text)
 	case reachesOne, missesOne:
@@ -171,7 +171,7 @@ func namesOf(set uint8, between string) string {
 type steps []Step
 
 func (s *steps) add(v verb, at int, to World) {
-	*s = append(*s, Step{verb: v, at: int8(at), to: to}) //nolint:gosec // a small number
+	*s = append(*s, Step{verb: v, at: int8(at), to: to})
 	(*s)[len(*s)-1].to.normalize()
 }
 
@@ -183,7 +183,7 @@ func (s *steps) addTold(v verb, at int, to World, text string) {
 
 // try adds a step that changes something.
 func (w *World) try(s *steps, v verb, at int, change func(*World) bool) {
-	all := append(*s, Step{verb: v, at: int8(at), to: *w}) //nolint:gosec // a small number
+	all := append(*s, Step{verb: v, at: int8(at), to: *w})
 	if next := &all[len(all)-1].to; change(next) {
 		next.normalize()
 		*s = all

@@ -96,7 +96,7 @@ func (s *Story) clusterWords() words {
 		"quota":      parsed(func(mib int64) { o.Template.Quota = mib << 20 }),
 		"class":      oneOf(classes[:], func(c uint8) { spec.class, o.StaleClaims = c, "storageClassName is "+classes[c] }),
 		"size": parsed(func(bytes int64) { // whole GiB
-			spec.size, o.StaleClaims = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes) //nolint:gosec // a small number
+			spec.size, o.StaleClaims = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
 		}),
 		"replace": func(id string) {
 			if assign(&d.Replace, id) != nil {
@@ -163,7 +163,7 @@ type toldEtcd struct {
 func (s *Story) etcdWords() words {
 	w, e := &s.w, &s.etcd
 	member := func(use func(ref)) any {
-		return oneOf(names[:], func(i uint8) { use(ref{int8(i), w.nodes[i].id}) }) //nolint:gosec // at most ordinals
+		return oneOf(names[:], func(i uint8) { use(ref{int8(i), w.nodes[i].id}) })
 	}
 	return words{
 		"revision":     &s.keys.revision,

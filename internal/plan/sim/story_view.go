@@ -115,7 +115,7 @@ func (t *toldMember) overlayReport(n *node, r *memberapi.Report) {
 		r.Volume.Authorization.MemberID = v.other
 	}
 	if v.whole > 0 {
-		r.Database = &memberapi.DatabasePosition{Term: 2, Index: v.whole, Revision: int64(v.whole) - 900} //nolint:gosec // a small number
+		r.Database = &memberapi.DatabasePosition{Term: 2, Index: v.whole, Revision: int64(v.whole) - 900}
 	}
 	if r.Log != nil {
 		r.Log.Index += v.ahead

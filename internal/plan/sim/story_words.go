@@ -64,7 +64,7 @@ func oneOf[S ~string](all []S, use func(uint8)) func(string) error {
 	return func(value string) error {
 		for i, name := range all {
 			if string(name) == value {
-				use(uint8(i)) //nolint:gosec // an index of a short list
+				use(uint8(i))
 				return nil
 			}
 		}

@@ -8,7 +8,7 @@ import (
 // Walk takes random ways from the start, each of so many steps, and shortens
 // the story of the first breach. Equal seeds walk equal ways.
 func Walk(o Options, seed uint64, ways, steps int) Result {
-	random := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // that it repeats is the point
+	random := rand.New(rand.NewPCG(seed, 0))
 	seen, rests := newVisited(), newVisited()
 	r := Result{Actions: map[string]int{}}
 	for range ways {

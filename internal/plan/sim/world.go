@@ -109,7 +109,7 @@ type frozen struct {
 
 // New is a cluster of n members at rest.
 func New(n int) World {
-	w := World{plain: plain{limit: int8(n), bootstrap: formedLongAgo, set: statefulSet{replicas: int8(n), class: 1, size: 1}, spec: spec{replicas: int8(n), size: 1}}} //nolint:gosec // at most ordinals
+	w := World{plain: plain{limit: int8(n), bootstrap: formedLongAgo, set: statefulSet{replicas: int8(n), class: 1, size: 1}, spec: spec{replicas: int8(n), size: 1}}}
 	for i := range n {
 		w.nodes[i] = node{
 			pod: running, podUID: 1, claim: bound, claimUID: 1, mark: 1, marked: 1, class: 1, size: 1,

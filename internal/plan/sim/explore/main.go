@@ -44,7 +44,7 @@ func main() {
 	flag.Parse()
 	began := time.Now() //nolint:forbidigo // a budget of time needs a clock
 	if *seed == 0 {
-		*seed = uint64(began.UnixNano()) //nolint:gosec // any number will do
+		*seed = uint64(began.UnixNano())
 	}
 	e := explorer{only: *only, stop: func() bool {
 		return time.Since(began).Minutes() > *minutes //nolint:forbidigo // as above
