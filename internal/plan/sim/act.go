@@ -94,7 +94,7 @@ func (w *World) doPod(o order) {
 	case validate:
 		w.validated = o.config + 1
 	case followSpec:
-		if !w.set.absent && !w.refuses {
+		if !w.set.absent && !w.options.Refuses {
 			w.set.config = o.config
 		}
 	case restart:
@@ -134,7 +134,7 @@ func (w *World) one(o order, n *node) {
 	case markVolumes:
 		w.mark(o, n)
 	case growClaims:
-		if size := uint8(o.number); n.claim != noClaim && n.size < size && !w.refuses {
+		if size := uint8(o.number); n.claim != noClaim && n.size < size && !w.options.Refuses {
 			n.size, n.growing = size, true
 		}
 	case withdraw:

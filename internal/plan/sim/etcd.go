@@ -93,7 +93,7 @@ func (w *World) addLearner(i int) {
 		return
 	}
 	w.commit()
-	n.id, n.learner, n.started, n.bootstrapped = fresh, !w.laws.AddsVoters, false, false
+	n.id, n.learner, n.started, n.bootstrapped = fresh, !w.options.AddsVoters, false, false
 	w.breach(!n.learner, "a member is added as a voter")
 }
 

@@ -45,7 +45,9 @@ type Options struct {
 	Survives bool
 	// Restores: nothing is explored but restores of a backup in place.
 	Restores bool
-	Laws     Laws
+	// NoSecondLook and AddsVoters each break a rule that the operator keeps beside the planner's, to see that
+	// it is missed: the membership is changed on the cached view; AddLearner adds a voter.
+	NoSecondLook, AddsVoters bool
 	// Stop ends the exploration early; nil: never.
 	Stop func() bool
 }
@@ -96,11 +98,7 @@ func (v visited) add(w *World) bool {
 // start is the world in which an exploration begins.
 func (o Options) start() World {
 	w := New(o.Members)
-	w.faults, w.changes = int8(o.Faults), int8(o.Changes)
-	w.limit = max(w.limit, int8(o.Limit))
-	w.bloats, w.rotates, w.idles, w.refuses = o.Bloats, o.Rotates, o.Idle, o.Refuses
-	w.beyond, w.laws, w.configs = o.Beyond, o.Laws, uint8(o.Configs)
-	w.copies, w.lies, w.breaks, w.deletes = o.Copies, o.Lies, o.Breaks, o.Deletes
+	w.options, w.faults, w.changes = &o, int8(o.Faults), int8(o.Changes)
 	if o.Flips {
 		w.compared()
 	}

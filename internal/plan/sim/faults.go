@@ -30,7 +30,7 @@ func (w *World) faultsOf(s *steps) {
 	next.operatorFaults(s)
 	next.rewind(s)
 	next.scaleByHand(s)
-	if next.copies {
+	if next.options.Copies {
 		next.try(s, unmarked, 0, func(w *World) bool {
 			taken := false
 			for i := 1; i < len(w.nodes); i++ {
@@ -63,7 +63,7 @@ func (w *World) podFaults(s *steps, i int) {
 			n.pod, n.written = absent, n.holds() && !n.refuses()
 			return true
 		})
-		if w.lies && w.liar == 0 && n.up() {
+		if w.options.Lies && w.liar == 0 && n.up() {
 			w.try(s, saysWrong, i, func(w *World) bool { w.liar = int8(i + 1); return true })
 		}
 		if !n.hidden {
@@ -102,7 +102,7 @@ func (w *World) volumeFaults(s *steps, i int) {
 	if n.claim == noClaim {
 		return
 	}
-	if w.deleteClaim(s, i); n.claim == bound && !w.deletes {
+	if w.deleteClaim(s, i); n.claim == bound && !w.options.Deletes {
 		w.lose(s, claimDeleted, i, func(n *node) { n.claim = deleting })
 	}
 	if n.stranded || n.data == empty {
@@ -112,7 +112,7 @@ func (w *World) volumeFaults(s *steps, i int) {
 		n.wiped()
 		n.volume, n.down = fresh, n.pod == running
 	})
-	if w.copies && n.data == data && n.foreign == own {
+	if w.options.Copies && n.data == data && n.foreign == own {
 		for _, whose := range [...]owner{ofPeer, ofOtherCluster} {
 			w.lose(s, volumeOfPeer+verb(whose-ofPeer), i, func(n *node) {
 				n.volume, n.authorized, n.foreign, n.log, n.unapplied, n.down = fresh, fresh, whose, far, false, n.pod == running
@@ -141,7 +141,7 @@ func (w *World) lose(s *steps, v verb, i int, change func(*node)) {
 		}
 	}
 	if !after.recoverable() || !after.safe() {
-		if !w.beyond {
+		if !w.options.Beyond {
 			return
 		}
 		next.excused = true

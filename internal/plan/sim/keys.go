@@ -22,9 +22,8 @@ const (
 // day is how often keys are compared, in seconds.
 const day = 86400
 
-// compared makes it a world in which a byte may flip. All members agreed a moment ago.
+// compared has all members agree on their keys a moment ago.
 func (w *World) compared() {
-	w.flips = true
 	for i := range w.nodes {
 		if n := &w.nodes[i]; n.holds() {
 			n.hashes[beforeFlip] = rightKeys
@@ -38,14 +37,14 @@ func (w *World) flipped() bool { return w.count(func(n *node) bool { return n.od
 // flip changes a byte in a value, which etcd does not notice. Nobody can notice one that flips just after
 // a comparison, so the last one is old by then.
 func (w *World) flip(s *steps, i int) {
-	if n := &w.nodes[i]; w.flips && n.voter() && n.data == data && w.size() > 1 && !w.flipped() {
+	if n := &w.nodes[i]; w.options.Flips && n.voter() && n.data == data && w.size() > 1 && !w.flipped() {
 		w.try(s, byteFlips, i, func(w *World) bool { w.nodes[i].odd, w.due = true, true; return true })
 	}
 }
 
 // age lets a day pass where another comparison would tell something new.
 func (w *World) age(s *steps) {
-	if !w.flips || w.due {
+	if !w.options.Flips || w.due {
 		return
 	}
 	next := *w
@@ -56,7 +55,7 @@ func (w *World) age(s *steps) {
 
 // compareKeys has the voters hash their keys that the operator reaches.
 func (w *World) compareKeys() {
-	if !w.flips {
+	if !w.options.Flips {
 		return // a Story has its own hashes
 	}
 	at := beforeFlip
@@ -79,7 +78,7 @@ func (w *World) compareKeys() {
 
 // reportHashes adds to a report what a volume remembers of comparisons.
 func (w *World) reportHashes(n *node, e *memberapi.Etcd) {
-	if !w.flips {
+	if !w.options.Flips {
 		return
 	}
 	e.Comparing = &memberapi.Comparing{}

@@ -5,7 +5,7 @@ import "github.com/quorate/quorate/internal/etcd"
 // deleteClaims is kubectl delete pvc --all. A pod that runs keeps its claim, so that all data is there
 // until somebody stops pods. That may be a fault too: then no write is promised any more.
 func (w *World) deleteClaims(s *steps) {
-	if !w.deletes {
+	if !w.options.Deletes {
 		return
 	}
 	w.try(s, claimsDeleted, 0, func(w *World) bool {
@@ -22,7 +22,7 @@ func (w *World) deleteClaims(s *steps) {
 
 // deleteClaim deletes one claim, however many others are lost.
 func (w *World) deleteClaim(s *steps, i int) {
-	if w.deletes && w.nodes[i].claim == bound {
+	if w.options.Deletes && w.nodes[i].claim == bound {
 		w.try(s, claimDeleted, i, func(w *World) bool { w.nodes[i].claim, w.excused = deleting, true; return true })
 	}
 }

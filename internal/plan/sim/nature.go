@@ -119,7 +119,7 @@ func (w *World) process(s *steps, i int) {
 			if n.learner && n.log == far { // it gets the leader's database
 				n.odd = w.nodes[w.leader].odd
 			}
-			n.log, n.unapplied = current, w.idles && n.log == far
+			n.log, n.unapplied = current, w.options.Idle && n.log == far
 			return true
 		})
 	}

@@ -93,7 +93,7 @@ func volumeID(i int, number uint8) string {
 func (w *World) desired() plan.Desired {
 	return plan.Desired{
 		Replicas: int(w.spec.replicas), Version: usualRelease, Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
-		Defragmentation: plan.Defragmentation{Now: w.bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
+		Defragmentation: plan.Defragmentation{Now: w.options.Bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
 		CompareEvery:    day,
 		Replace:         w.spec.replace.memberID(), StorageClass: classes[w.spec.class], StorageSize: int64(w.spec.size) * gib,
 	}
@@ -122,7 +122,7 @@ func (w *World) observe(live bool) plan.Observation {
 			o.Template.Validation = plan.ValidationPassed // what is bad shows on members only
 		}
 	}
-	if w.refuses {
+	if w.options.Refuses {
 		o.Refused = refused
 	}
 	w.certificates(&o)

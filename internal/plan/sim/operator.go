@@ -6,15 +6,6 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
-// Laws are the rules of conduct that the operator keeps beside the planner's:
-// an exploration may do without one to see that it is missed.
-type Laws struct {
-	// NoSecondLook: what changes the membership is done on the cached view.
-	NoSecondLook bool
-	// AddsVoters: AddLearner adds a voter.
-	AddsVoters bool
-}
-
 // operator is the next thing that an operator does that does not fail: it
 // decides, then does. Anything may happen in between.
 func (w *World) operator(s *steps) {
@@ -36,7 +27,7 @@ func (w *World) operator(s *steps) {
 		}
 		return
 	}
-	live := plan.Live(d.Action) && !w.laws.NoSecondLook
+	live := plan.Live(d.Action) && !w.options.NoSecondLook
 	if live && w.frozen.ordinal != 0 {
 		if again := w.Decide(true); !reflect.DeepEqual(again.Action, d.Action) {
 			s.add(decides, 0, next) // it looks anew

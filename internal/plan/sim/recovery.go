@@ -88,14 +88,14 @@ func (w *World) nodeFaults(s *steps, i int) {
 	if n.holds() && !n.halted && i > 0 {
 		w.try(s, losesAll, i, func(w *World) bool { w.nodes[i].pod, w.nodes[i].claim = absent, noClaim; return true })
 	}
-	if w.breaks && n.holds() && !n.halted && !n.survived {
+	if w.options.Breaks && n.holds() && !n.halted && !n.survived {
 		w.try(s, losesLog, i, func(w *World) bool {
 			n := &w.nodes[i]
 			n.data, n.whole, n.log, n.down = corrupt, n.log+1, far, n.pod == running
 			return true
 		})
 	}
-	if w.breaks && i == 2 && n.old() && w.count((*node).old) == 3 {
+	if w.options.Breaks && i == 2 && n.old() && w.count((*node).old) == 3 {
 		w.try(s, wasAway, i, func(w *World) bool { return w.write(1<<0 | 1<<1) })
 	}
 	if i == 2 && n.old() {

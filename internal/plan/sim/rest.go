@@ -107,7 +107,7 @@ func (w *World) unfinished() string {
 		why = expect(w.count(func(n *node) bool { return n.told }) == 0, "volumes that have served are not used")
 	case w.bootstrap.formed != 0 && r.servedLater():
 		why = "older data is served in the place of the latest"
-	case w.deletes && w.serves() && w.count(func(n *node) bool { return n.told }) == 0:
+	case w.options.Deletes && w.serves() && w.count(func(n *node) bool { return n.told }) == 0:
 		why = expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
 	case w.only != whole || w.bootstrap.formed == 0:
 		why = w.incomplete(d)
@@ -188,7 +188,7 @@ func expect(ok bool, otherwise string) string {
 func (w *World) imperfect(d plan.Decision) string {
 	replicas := int(w.spec.replicas)
 	small := w.highest(func(n *node) bool { return n.claim == bound && n.size < w.spec.size }) > 0
-	refused := w.refuses && (small || w.set.config != w.spec.config)
+	refused := w.options.Refuses && (small || w.set.config != w.spec.config)
 	switch {
 	case refused && d.Reason != plan.ReasonQuotaExceeded:
 		return "a refused action keeps the rest from being done, or is not told"
@@ -199,7 +199,7 @@ func (w *World) imperfect(d plan.Decision) string {
 	case w.authorities.asked:
 		return "the authorities are not replaced"
 	}
-	if w.refuses { // the members run what the template has
+	if w.options.Refuses { // the members run what the template has
 		held := *w
 		held.spec.config = w.set.config
 		if small {
@@ -257,7 +257,7 @@ func (w *World) imperfectMember(i int) string {
 		return "serves no clients"
 	case n.mark != n.id:
 		return "is not what its claim says"
-	case (n.size < w.spec.size || n.growing) && !w.refuses:
+	case (n.size < w.spec.size || n.growing) && !w.options.Refuses:
 		return "has not grown"
 	default:
 		return ""

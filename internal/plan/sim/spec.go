@@ -8,7 +8,7 @@ func (w *World) wishes(s *steps) {
 	next := *w
 	next.changes--
 	next.sizeWishes(s)
-	if next.rotates && !next.authorities.asked {
+	if next.options.Rotates && !next.authorities.asked {
 		next.try(s, rotates, 0, func(w *World) bool { w.authorities.asked = true; return true })
 	}
 	if next.spec.hibernated {
@@ -22,7 +22,7 @@ func (w *World) wishes(s *steps) {
 		next.try(s, pauses, 0, func(w *World) bool { w.spec.paused = true; return true })
 	}
 	for i := range next.nodes {
-		if n := &next.nodes[i]; next.bloats && n.voter() && n.holds() && !n.bloated {
+		if n := &next.nodes[i]; next.options.Bloats && n.voter() && n.holds() && !n.bloated {
 			next.try(s, bloats, i, func(w *World) bool { w.nodes[i].bloated = true; return true })
 		}
 		if n := &next.nodes[i]; n.id != 0 {
@@ -39,7 +39,7 @@ func (w *World) wishes(s *steps) {
 // sizeWishes change how many members there are, and on what volumes.
 func (w *World) sizeWishes(s *steps) {
 	for _, replicas := range []int8{1, 3, 5} {
-		if replicas != w.spec.replicas && replicas <= w.limit {
+		if replicas != w.spec.replicas && int(replicas) <= max(w.options.Members, w.options.Limit) {
 			w.try(s, scales, int(replicas), func(w *World) bool { w.spec.replicas = replicas; return true })
 		}
 	}
@@ -49,7 +49,7 @@ func (w *World) sizeWishes(s *steps) {
 		}
 	}
 	for _, config := range []uint8{0, 1, badConfig} {
-		if config != w.spec.config && config < w.configs {
+		if config != w.spec.config && int(config) < w.options.Configs {
 			w.try(s, changesConfig, int(config), func(w *World) bool { w.spec.config = config; return true })
 		}
 	}

@@ -28,6 +28,7 @@ type Story struct {
 func NewStory(replicas int) *Story {
 	s := &Story{desired: plan.Desired{Version: usualRelease}, keys: keyspace{revision: 100}}
 	s.w.plain = plain{only: telling, stuck: true, leader: nobody, set: statefulSet{absent: true}}
+	s.w.options = &Options{}
 	s.w.spec = spec{replicas: int8(replicas), config: configs}
 	s.seen.Self = self
 	s.seen.Certificates.LostAuthorities = []string{"demo-peer-ca", "demo-client-ca"}

@@ -148,7 +148,7 @@ func (s *Story) podWords(i int) words {
 		"olderagent": func(why string) { p.says = refusal(why) },
 		"starting":   func(why string) { p.says = agentSays{state: memberapi.StateStarting, message: why} },
 		// Its database came from the leader, and nobody has written since.
-		"idle": func() { s.w.idles, n.unapplied = true, true },
+		"idle": func() { s.w.options.Idle, n.unapplied = true, true },
 		// It is being defragmented.
 		"copies": parsed(func(does bool) { p.copies, n.copying = does, does }),
 		// Clients are about to be sent elsewhere, or have been.

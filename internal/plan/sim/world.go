@@ -12,29 +12,19 @@ type World struct {
 	plain
 	// restore is a replacement where backups are restored; nil elsewhere.
 	restore any
+	// options are the same in all worlds of an exploration, and so no part of the hash.
+	options *Options
 }
 
 // plain is what all worlds have. It holds no pointer, so that it is hashed where it lies.
 type plain struct {
 	faults  int8 // left
 	changes int8 // of the spec, left
-	limit   int8 // the largest size that a user asks for
 	// validated is the revision, and one more, that was found to be good.
 	validated   uint8
-	configs     uint8 // how many revisions of spec.etcd a user tries
-	bloats      bool  // half of a database may become free
-	idles       bool  // a database that the leader has sent counts with the next entry
-	rotates     bool  // the certificate authorities may be replaced
-	refuses     bool  // the API server refuses larger volumes and another template for good
-	copies      bool  // a claim may get a volume that belongs to another pod
-	lies        bool  // a member may say what is not so
-	breaks      bool  // a log may become corrupt beside a whole database
-	deletes     bool  // the claims of any number of members may be deleted
-	flips       bool  // a byte may flip in a value, and keys are compared
-	due         bool  // the last comparison is a day old
-	backedUp    int8  // members that the API server's backup knows; zero: there is none
+	due         bool // the last comparison is a day old
+	backedUp    int8 // members that the API server's backup knows; zero: there is none
 	authorities authorities
-	beyond      bool // faults may take more than a quorum survives
 	nodes       [ordinals]node
 	leader      int8 // ordinal, or nobody
 	// alarm is the member that a CORRUPT alarm names.
@@ -57,7 +47,6 @@ type plain struct {
 	// nothing can be promised about writes.
 	excused bool
 	broken  Breach
-	laws    Laws
 }
 
 // nobody leads.
@@ -109,7 +98,8 @@ type frozen struct {
 
 // New is a cluster of n members at rest.
 func New(n int) World {
-	w := World{plain: plain{limit: int8(n), bootstrap: formedLongAgo, set: statefulSet{replicas: int8(n), class: 1, size: 1}, spec: spec{replicas: int8(n), size: 1}}}
+	w := World{options: &Options{Members: n}}
+	w.bootstrap, w.set, w.spec = formedLongAgo, statefulSet{replicas: int8(n), class: 1, size: 1}, spec{replicas: int8(n), size: 1}
 	for i := range n {
 		w.nodes[i] = node{
 			pod: running, podUID: 1, claim: bound, claimUID: 1, mark: 1, marked: 1, class: 1, size: 1,

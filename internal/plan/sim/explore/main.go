@@ -39,8 +39,8 @@ func main() {
 	flag.BoolVar(&one.Restores, "restores", false, "of that world: nothing happens but restores of a backup in place")
 	flag.IntVar(&one.Configs, "configs", 0, "of that world: how many revisions of what members are started with; the third is bad")
 	flag.BoolVar(&one.Beyond, "beyond", false, "of that world: faults may cost the quorum")
-	flag.BoolVar(&one.Laws.NoSecondLook, "no-second-look", false, "of that world: act on the cached view")
-	flag.BoolVar(&one.Laws.AddsVoters, "adds-voters", false, "of that world: add voters in place of learners")
+	flag.BoolVar(&one.NoSecondLook, "no-second-look", false, "of that world: act on the cached view")
+	flag.BoolVar(&one.AddsVoters, "adds-voters", false, "of that world: add voters in place of learners")
 	flag.Parse()
 	began := time.Now() //nolint:forbidigo // a budget of time needs a clock
 	if *seed == 0 {
