@@ -61,7 +61,7 @@ func (w *World) diesHaving(s *steps, v verb, i int, reached uint8) {
 	next, o := *w, w.pending
 	next.pending, o.members = order{}, reached
 	next.finish(o)
-	s.addTold(v, i, next, w.pending.String())
+	s.addOrder(v, i, next, w.pending)
 }
 
 // judgeBootstrap says which rule of a bootstrap an action breaks, by nothing but what was

@@ -228,7 +228,7 @@ func (s Step) tale(w *World) string {
 		d := w.Decide(false)
 		return fmt.Sprintf("%s\n    %s\n", s, tell(d))
 	case acts:
-		return fmt.Sprintf("%s\n    done: %s\n", s, s.text)
+		return fmt.Sprintf("%s\n    done: %s\n", s, s.order)
 	default:
 		return s.String() + "\n"
 	}

@@ -113,11 +113,8 @@ func (w *World) volumeFaults(s *steps, i int) {
 		n.volume, n.down = fresh, n.pod == running
 	})
 	if w.options.Copies && n.data == data && n.foreign == own {
-		for _, whose := range [...]owner{ofPeer, ofOtherCluster} {
-			w.lose(s, volumeOfPeer+verb(whose-ofPeer), i, func(n *node) {
-				n.volume, n.authorized, n.foreign, n.log, n.unapplied, n.down = fresh, fresh, whose, far, false, n.pod == running
-			})
-		}
+		w.lose(s, volumeOfPeer, i, func(n *node) { n.getsVolume(ofPeer) })
+		w.lose(s, volumeOfOthers, i, func(n *node) { n.getsVolume(ofOtherCluster) })
 	}
 	if n.data == data {
 		w.lose(s, volumeCorrupted, i, func(n *node) { n.data, n.log, n.unapplied, n.down = corrupt, far, false, n.pod == running })
@@ -125,6 +122,11 @@ func (w *World) volumeFaults(s *steps, i int) {
 	if n.voter() && n.up() && w.alarm.id == 0 && w.size() > 2 {
 		w.lose(s, dataDiverges, i, func(n *node) { n.data = diverged })
 	}
+}
+
+// getsVolume gives a claim the volume of another pod.
+func (n *node) getsVolume(whose owner) {
+	n.volume, n.authorized, n.foreign, n.log, n.unapplied, n.down = fresh, fresh, whose, far, false, n.pod == running
 }
 
 // lose adds a step that costs an ordinal's data.
@@ -160,7 +162,7 @@ func (w *World) operatorFaults(s *steps) {
 	next := *w
 	next.pending = order{}
 	if w.only != surviving { // where that costs nothing: see chance
-		s.addTold(fails, 0, next, o.String())
+		s.addOrder(fails, 0, next, o)
 	}
 	if next.late.kind == nothing && !w.fleeting(o) {
 		hung := next
@@ -168,7 +170,7 @@ func (w *World) operatorFaults(s *steps) {
 		if w.only == surviving && o.members != 0 {
 			hung.late.members = o.members & -o.members // they are asked one after the other
 		}
-		s.addTold(hangs, 0, hung, o.String())
+		s.addOrder(hangs, 0, hung, o)
 	}
 	if o.kind == joinMember && o.step > 0 {
 		short := next
@@ -182,7 +184,7 @@ func (w *World) operatorFaults(s *steps) {
 		return
 	}
 	if rest := next.do(o); rest.kind != nothing {
-		s.addTold(dies, 0, next, o.String())
+		s.addOrder(dies, 0, next, o)
 	}
 }
 

@@ -138,13 +138,13 @@ func (w *World) chance(s *steps) {
 	if w.only == surviving && w.pending.kind != nothing {
 		next := *w
 		next.pending = order{}
-		s.addTold(fails, 0, next, w.pending.String())
+		s.addOrder(fails, 0, next, w.pending)
 	}
 	if w.late.kind != nothing {
 		next, o := *w, w.late
 		next.late = order{}
 		next.arrive(o)
-		s.addTold(arrives, 0, next, o.String())
+		s.addOrder(arrives, 0, next, o)
 	}
 }
 

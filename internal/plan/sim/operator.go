@@ -15,7 +15,7 @@ func (w *World) operator(s *steps) {
 			next.finish(next.pending) // agents are asked at once: see reachesSome
 			next.pending = order{}
 		}
-		s.addTold(acts, 0, next, w.pending.String())
+		s.addOrder(acts, 0, next, w.pending)
 		return
 	}
 	d := w.Decide(false)
@@ -44,7 +44,7 @@ func (w *World) operator(s *steps) {
 		next.breach(true, lost)
 	}
 	next.breach(w.spec.paused, "a paused cluster is acted on")
-	s.addTold(decides, 0, next, d.Action.String())
+	s.add(decides, 0, next)
 }
 
 // scope is what a world is about. What changes a formed cluster is explored from New, and left

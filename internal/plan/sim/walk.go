@@ -22,7 +22,7 @@ func Walk(o Options, seed uint64, ways, steps int) Result {
 		w := o.start()
 		var story []string
 		for depth := range steps {
-			s, ok := choose(random, w.Steps())
+			s, ok := w.choose(random)
 			if !ok {
 				break
 			}
@@ -48,20 +48,14 @@ func Walk(o Options, seed uint64, ways, steps int) Result {
 const maxRests = 20_000_000
 
 // choose picks a step: mostly what an ordinary day brings.
-func choose(random *rand.Rand, all []Step) (Step, bool) {
-	var usual, chances, faults, wishes []Step
-	for _, s := range all {
-		switch {
-		case s.verb >= decides || s.verb < podIsCollected:
-			usual = append(usual, s)
-		case s.verb < crashes:
-			chances = append(chances, s)
-		case s.verb < scales:
-			faults = append(faults, s)
-		default:
-			wishes = append(wishes, s)
-		}
-	}
+func (w *World) choose(random *rand.Rand) (Step, bool) {
+	var usual, chances, faults, wishes steps
+	w.operator(&usual)
+	w.nature(&usual)
+	w.chance(&chances)
+	w.replacementSteps(&faults)
+	w.faultsOf(&faults)
+	w.wishes(&wishes)
 	from := usual
 	switch dice := random.IntN(100); {
 	case dice < 7 && len(faults) > 0:
@@ -71,7 +65,7 @@ func choose(random *rand.Rand, all []Step) (Step, bool) {
 	case dice < 20 && len(chances) > 0 || len(from) == 0:
 		from = chances
 	}
-	for _, others := range [][]Step{wishes, faults} {
+	for _, others := range []steps{wishes, faults} {
 		if len(from) == 0 {
 			from = others
 		}
