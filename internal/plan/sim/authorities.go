@@ -65,7 +65,7 @@ func (n *node) restless() bool { return bundle(n.loaded) != bundle(n.disk) }
 // delivery is the node's part: it brings a changed Secret to a pod that runs.
 func (w *World) delivery(s *steps, i int) {
 	if n := &w.nodes[i]; n.alive() && n.disk != w.authorities.told {
-		w.try(s, getsCertificates, i, func(w *World) bool { w.nodes[i].disk = w.authorities.told; return true })
+		w.step(s, getsCertificates, i, func(w *World) { w.nodes[i].disk = w.authorities.told })
 	}
 }
 

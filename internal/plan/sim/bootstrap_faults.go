@@ -16,22 +16,19 @@ func (w *World) bootstrapFaults(s *steps) {
 		w.crash(s, i)
 		w.freeze(s, i)
 		if n.data == data && (!n.started || n.id != n.authorized) {
-			w.try(s, isCutShortAtBootstrap, i, func(w *World) bool { w.nodes[i].cutShort(); return true })
+			w.nodeStep(s, isCutShortAtBootstrap, i, func(n *node) { n.cutShort() })
 		}
-		w.try(s, losesAll, i, func(w *World) bool {
-			n := &w.nodes[i]
+		w.nodeStep(s, losesAll, i, func(n *node) {
 			n.wiped()
 			n.volume, n.claimUID, n.podUID, n.mark, n.marked, n.found, n.down = fresh, fresh, fresh, 0, 0, 0, true
-			return true
 		})
 	}
 	if w.bootstrap.formed != 0 || w.bootstrap.token != 0 {
-		w.try(s, reapplied, 0, func(w *World) bool {
+		w.step(s, reapplied, 0, func(w *World) {
 			w.bootstrap.forget()
 			if w.pending.records() {
 				w.pending = order{} // it is for another UID
 			}
-			return true
 		})
 	}
 	w.operatorFaults(s)

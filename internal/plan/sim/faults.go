@@ -41,14 +41,13 @@ func (w *World) faultsOf(s *steps) {
 		})
 	}
 	if !next.set.absent {
-		next.try(s, setDeleted, 0, func(w *World) bool { // and its pods with it
+		next.step(s, setDeleted, 0, func(w *World) { // and its pods with it
 			w.set = statefulSet{absent: true}
 			for i := range w.nodes {
 				if n := &w.nodes[i]; n.pod != absent {
 					n.pod = terminating
 				}
 			}
-			return true
 		})
 	}
 }
@@ -57,21 +56,17 @@ func (w *World) podFaults(s *steps, i int) {
 	n := &w.nodes[i]
 	if n.alive() {
 		w.crash(s, i)
-		w.try(s, podDeleted, i, func(w *World) bool { w.nodes[i].pod = terminating; return true })
-		w.try(s, podForced, i, func(w *World) bool {
-			n := &w.nodes[i]
-			n.pod, n.written = absent, n.holds() && !n.refuses()
-			return true
-		})
+		w.nodeStep(s, podDeleted, i, func(n *node) { n.pod = terminating })
+		w.nodeStep(s, podForced, i, func(n *node) { n.pod, n.written = absent, n.holds() && !n.refuses() })
 		if w.options.Lies && w.liar == 0 && n.up() {
-			w.try(s, saysWrong, i, func(w *World) bool { w.liar = int8(i + 1); return true })
+			w.step(s, saysWrong, i, func(w *World) { w.liar = int8(i + 1) })
 		}
 		if !n.hidden {
-			w.try(s, unreached, i, func(w *World) bool { w.nodes[i].hidden = true; return true })
+			w.nodeStep(s, unreached, i, func(n *node) { n.hidden = true })
 		}
 	}
 	if n.pod == running && !n.nodeGone {
-		w.try(s, nodeReplaced, i, func(w *World) bool { w.nodes[i].nodeGone = true; return true })
+		w.nodeStep(s, nodeReplaced, i, func(n *node) { n.nodeGone = true })
 	}
 	if w.pending.kind == nothing {
 		w.freeze(s, i)
@@ -80,17 +75,14 @@ func (w *World) podFaults(s *steps, i int) {
 
 func (w *World) crash(s *steps, i int) {
 	if w.nodes[i].alive() {
-		w.try(s, crashes, i, func(w *World) bool { w.nodes[i].down = true; return true })
+		w.nodeStep(s, crashes, i, func(n *node) { n.down = true })
 	}
 }
 
 // freeze has the operator see an ordinal as it is now when it decides next.
 func (w *World) freeze(s *steps, i int) {
 	if n := &w.nodes[i]; w.frozen.ordinal == 0 && n.exists() {
-		w.try(s, freezes, i, func(w *World) bool {
-			w.frozen = frozen{int8(i + 1), int(w.leader) == i, w.nodes[i]}
-			return true
-		})
+		w.step(s, freezes, i, func(w *World) { w.frozen = frozen{int8(i + 1), int(w.leader) == i, w.nodes[i]} })
 	}
 }
 
@@ -134,7 +126,7 @@ func (w *World) lose(s *steps, v verb, i int, change func(*node)) {
 	next := *w
 	change(&next.nodes[i])
 	if v == dataDiverges {
-		next.alarm = ref{int8(i), next.nodes[i].id}
+		next.alarm = next.refAt(i)
 	}
 	after := next
 	for k := range after.nodes {

@@ -112,7 +112,7 @@ func (w *World) judgeAddLearner(a plan.AddLearner) Breach {
 func (w *World) moving() bool {
 	for i := range int(w.spec.replicas) {
 		n := &w.nodes[i]
-		if w.misplaced(n) || n.claim == deleting || n.id != 0 && w.spec.replace == (ref{int8(i), n.id}) {
+		if w.misplaced(n) || n.claim == deleting || n.id != 0 && w.spec.replace == w.refAt(i) {
 			return true
 		}
 	}
@@ -270,7 +270,7 @@ func (w *World) evidence(i int) bool {
 // gone, or somebody does.
 func (w *World) lost(i int) bool {
 	n := &w.nodes[i]
-	self := ref{int8(i), n.id}
+	self := w.refAt(i)
 	switch {
 	case w.spec.replace == self || w.alarm == self || n.odd:
 		return true

@@ -38,7 +38,7 @@ func (w *World) flipped() bool { return w.count(func(n *node) bool { return n.od
 // a comparison, so the last one is old by then.
 func (w *World) flip(s *steps, i int) {
 	if n := &w.nodes[i]; w.options.Flips && n.voter() && n.data == data && w.size() > 1 && !w.flipped() {
-		w.try(s, byteFlips, i, func(w *World) bool { w.nodes[i].odd, w.due = true, true; return true })
+		w.step(s, byteFlips, i, func(w *World) { w.nodes[i].odd, w.due = true, true })
 	}
 }
 
@@ -49,7 +49,7 @@ func (w *World) age(s *steps) {
 	}
 	next := *w
 	if next.compareKeys(); next.nodes != w.nodes && w.voters(func(_ int, n *node) bool { return !n.up() || n.hidden }) == 0 {
-		w.try(s, dayPasses, 0, func(w *World) bool { w.due = true; return true })
+		w.step(s, dayPasses, 0, func(w *World) { w.due = true })
 	}
 }
 

@@ -23,7 +23,7 @@ func (w *World) deleteClaims(s *steps) {
 // deleteClaim deletes one claim, however many others are lost.
 func (w *World) deleteClaim(s *steps, i int) {
 	if w.options.Deletes && w.nodes[i].claim == bound {
-		w.try(s, claimDeleted, i, func(w *World) bool { w.nodes[i].claim, w.excused = deleting, true; return true })
+		w.step(s, claimDeleted, i, func(w *World) { w.nodes[i].claim, w.excused = deleting, true })
 	}
 }
 

@@ -9,9 +9,7 @@ import (
 // agents and etcd do their work, and what was out of reach comes back.
 func (w *World) nature(s *steps) {
 	if w.frozen.ordinal != 0 {
-		next := *w
-		next.frozen = frozen{}
-		s.add(catchesUp, 0, next)
+		w.step(s, catchesUp, 0, func(w *World) { w.frozen = frozen{} })
 	}
 	for i := range w.nodes {
 		w.kubernetes(s, i)
@@ -32,44 +30,39 @@ func (w *World) nature(s *steps) {
 // kubernetes is what becomes of a pod and its claim.
 func (w *World) kubernetes(s *steps, i int) {
 	n := &w.nodes[i]
-	set := func(v verb, change func(*node)) {
-		next := *w
-		change(&next.nodes[i])
-		s.add(v, i, next)
-	}
 	switch {
 	case n.reaches != everybody:
 	case n.claim == deleting && (n.pod == absent || n.pod == pending):
-		set(claimGoes, func(n *node) { n.claim = noClaim })
+		w.nodeStep(s, claimGoes, i, func(n *node) { n.claim = noClaim })
 	case n.pod == terminating && !n.nodeGone:
-		set(podGoes, func(n *node) { n.pod = absent })
+		w.nodeStep(s, podGoes, i, func(n *node) { n.pod = absent })
 	case !w.set.absent && i < int(w.set.replicas):
-		w.wanted(n, set)
+		w.wanted(s, i)
 	case !w.set.absent && (n.pod == pending || n.pod == running):
-		set(isStopped, func(n *node) { n.pod = terminating })
+		w.nodeStep(s, isStopped, i, func(n *node) { n.pod = terminating })
 	case n.pod == pending && n.claim == bound && !n.stranded:
-		set(starts, w.boot)
+		w.nodeStep(s, starts, i, w.boot)
 	}
 	if n.clients == leaving {
-		set(clientsGo, func(n *node) { n.clients = connected })
+		w.nodeStep(s, clientsGo, i, func(n *node) { n.clients = connected })
 	}
 	if n.growing && n.pod == running {
-		set(grows, func(n *node) { n.growing = false })
+		w.nodeStep(s, grows, i, func(n *node) { n.growing = false })
 	}
 }
 
 // wanted is what becomes of a pod that the StatefulSet asks for.
-func (w *World) wanted(n *node, set func(verb, func(*node))) {
-	switch {
+func (w *World) wanted(s *steps, i int) {
+	switch n := &w.nodes[i]; {
 	case n.pod == absent:
-		set(getsPod, func(n *node) {
+		w.nodeStep(s, getsPod, i, func(n *node) {
 			n.pod, n.podUID, n.clients, n.config = pending, fresh, welcome, w.set.config
 			w.claim(n)
 		})
 	case n.pod == pending && n.claim == noClaim:
-		set(getsPod, w.claim)
+		w.nodeStep(s, getsPod, i, w.claim)
 	case n.pod == pending && n.claim == bound && !n.stranded:
-		set(starts, w.boot)
+		w.nodeStep(s, starts, i, w.boot)
 	}
 }
 
@@ -104,23 +97,21 @@ func (w *World) process(s *steps, i int) {
 		return
 	}
 	if n.copying {
-		w.try(s, isCopied, i, func(w *World) bool { w.nodes[i].copying, w.nodes[i].bloated = false, false; return true })
+		w.nodeStep(s, isCopied, i, func(n *node) { n.copying, n.bloated = false, false })
 	}
 	switch {
 	case n.token != w.bootstrap.list, w.only == surviving:
 	case n.authorized != n.id && !n.removed && w.connected() > 0: // any member that stays tells it
-		w.try(s, learnsRemoval, i, func(w *World) bool { w.nodes[i].removed = true; return true })
+		w.nodeStep(s, learnsRemoval, i, func(n *node) { n.removed = true })
 	case !n.up() || !w.serves():
 	case !n.started:
-		w.try(s, publishes, i, func(w *World) bool { w.nodes[i].started = true; return true })
+		w.nodeStep(s, publishes, i, func(n *node) { n.started = true })
 	case n.log != current:
-		w.try(s, replicates, i, func(w *World) bool {
-			n := &w.nodes[i]
+		w.nodeStep(s, replicates, i, func(n *node) {
 			if n.learner && n.log == far { // it gets the leader's database
 				n.odd = w.nodes[w.leader].odd
 			}
 			n.log, n.unapplied = current, w.options.Idle && n.log == far
-			return true
 		})
 	}
 }
@@ -129,7 +120,7 @@ func (w *World) process(s *steps, i int) {
 func (w *World) chance(s *steps) {
 	for i := range w.nodes {
 		if n := &w.nodes[i]; n.nodeGone && n.pod != absent {
-			w.try(s, podIsCollected, i, func(w *World) bool { w.nodes[i].pod = absent; return true })
+			w.nodeStep(s, podIsCollected, i, func(n *node) { n.pod = absent })
 		}
 	}
 	for _, set := range w.quorums() {
@@ -152,38 +143,37 @@ func (w *World) chance(s *steps) {
 func (w *World) returns(s *steps, i int) {
 	n := &w.nodes[i]
 	if n.down && !n.nodeGone && !w.stuck {
-		w.try(s, comesBack, i, func(w *World) bool {
-			w.nodes[i].down = false
-			w.nodes[i].start()
-			return true
+		w.nodeStep(s, comesBack, i, func(n *node) {
+			n.down = false
+			n.start()
 		})
 	}
 	if n.reaches != everybody && !w.stuck {
-		w.try(s, isReached, i, func(w *World) bool { w.nodes[i].reaches = everybody; return true })
+		w.nodeStep(s, isReached, i, func(n *node) { n.reaches = everybody })
 	}
 	if n.hidden && !w.stuck {
-		w.try(s, isReached, i, func(w *World) bool { w.nodes[i].hidden = false; return true })
+		w.nodeStep(s, isReached, i, func(n *node) { n.hidden = false })
 	}
 	if int(w.liar) == i+1 {
-		w.try(s, isHonest, i, func(w *World) bool { w.liar = 0; return true })
+		w.step(s, isHonest, i, func(w *World) { w.liar = 0 })
 	}
 }
 
 // unblock is a person who does what the condition says, where a failed bootstrap cannot be wiped.
 func (w *World) unblock(s *steps, i int) {
 	if strings.Contains(w.Decide(false).Message, "Delete the PVC of "+string(names[i])+", then its pod") {
-		w.try(s, isGivenBack, i, func(w *World) bool { w.nodes[i].claim, w.nodes[i].pod = deleting, terminating; return true })
+		w.nodeStep(s, isGivenBack, i, func(n *node) { n.claim, n.pod = deleting, terminating })
 	}
 }
 
 // declare is a person who does what the condition says, where a claim has another's volume.
 func (w *World) declare(s *steps, i int) {
-	self := ref{int8(i), w.nodes[i].id}
+	self := w.refAt(i)
 	advised := self.id != 0 && w.spec.replace != self && strings.Contains(w.Decide(false).Message, "replace="+self.memberID().String())
 	if advised {
-		w.try(s, isDeclared, i, func(w *World) bool { w.spec.replace = self; return true })
+		w.step(s, isDeclared, i, func(w *World) { w.spec.replace = self })
 	}
 	if n := &w.nodes[i]; n.id == 0 && n.claim == bound && strings.Contains(w.Decide(false).Message, fmt.Sprintf("Delete PVC %q ", claimNames[i])) {
-		w.try(s, isGivenBack, i, func(w *World) bool { w.nodes[i].claim = deleting; return true })
+		w.nodeStep(s, isGivenBack, i, func(n *node) { n.claim = deleting })
 	}
 }

@@ -60,7 +60,7 @@ func (w *World) twoClusters() bool {
 func (w *World) ruinFaults(s *steps) {
 	if !w.survived() {
 		if w.recovery.asked {
-			w.try(s, withdrawn, 0, func(w *World) bool { w.recovery.asked = false; return true })
+			w.step(s, withdrawn, 0, func(w *World) { w.recovery.asked = false })
 		}
 		for i := range 3 {
 			w.nodeFaults(s, i)
@@ -69,7 +69,7 @@ func (w *World) ruinFaults(s *steps) {
 	}
 	for i := range 3 {
 		if n := &w.nodes[i]; n.reaches != everybody && !n.named {
-			w.try(s, named, i, func(w *World) bool { w.nodes[i].named = true; return true })
+			w.nodeStep(s, named, i, func(n *node) { n.named = true })
 		}
 	}
 	w.operatorFaults(s)
@@ -83,17 +83,13 @@ func (w *World) nodeFaults(s *steps, i int) {
 	if n.reaches != everybody {
 		return
 	}
-	w.try(s, goesApart, i, func(w *World) bool { w.nodes[i].reaches = apart; return true })
-	w.try(s, goesOff, i, func(w *World) bool { w.nodes[i].reaches = off; return true })
+	w.nodeStep(s, goesApart, i, func(n *node) { n.reaches = apart })
+	w.nodeStep(s, goesOff, i, func(n *node) { n.reaches = off })
 	if n.holds() && !n.halted && i > 0 {
-		w.try(s, losesAll, i, func(w *World) bool { w.nodes[i].pod, w.nodes[i].claim = absent, noClaim; return true })
+		w.nodeStep(s, losesAll, i, func(n *node) { n.pod, n.claim = absent, noClaim })
 	}
 	if w.options.Breaks && n.holds() && !n.halted && !n.survived {
-		w.try(s, losesLog, i, func(w *World) bool {
-			n := &w.nodes[i]
-			n.data, n.whole, n.log, n.down = corrupt, n.log+1, far, n.pod == running
-			return true
-		})
+		w.nodeStep(s, losesLog, i, func(n *node) { n.data, n.whole, n.log, n.down = corrupt, n.log+1, far, n.pod == running })
 	}
 	if w.options.Breaks && i == 2 && n.old() && w.count((*node).old) == 3 {
 		w.try(s, wasAway, i, func(w *World) bool { return w.write(1<<0 | 1<<1) })

@@ -205,10 +205,10 @@ func (w *World) replacementSteps(s *steps) {
 	next := *w
 	if next.changes--; w.changes > 0 {
 		if r.asked == 0 && r.last < maxRestores {
-			next.try(s, asks, 0, func(w *World) bool { w.change((*replacement).ask); return true })
+			next.step(s, asks, 0, func(w *World) { w.change((*replacement).ask) })
 		}
 		if r.asked != 0 {
-			next.try(s, withdrawn, 0, func(w *World) bool { w.deleteRestore(); return true })
+			next.step(s, withdrawn, 0, func(w *World) { w.deleteRestore() })
 		}
 	}
 	w.try(s, timePasses, 0, func(w *World) bool {
@@ -274,8 +274,8 @@ func (w *World) strip(from uint8) {
 
 // replacementFaults: the EtcdCluster is applied again, also without annotations, and a volume is lost while the others are a quorum.
 func (w *World) replacementFaults(s *steps) {
-	w.try(s, appliedAgain, 0, func(w *World) bool { w.applyAgain(); return true })
-	w.try(s, stripped, 0, func(w *World) bool { w.applyAgain(); w.strip(0); return true })
+	w.step(s, appliedAgain, 0, func(w *World) { w.applyAgain() })
+	w.step(s, stripped, 0, func(w *World) { w.applyAgain(); w.strip(0) })
 	for i := range 3 {
 		if w.serves() && w.bootstrap.formed == w.bootstrap.list {
 			w.lose(s, losesAll, i, func(n *node) { n.pod, n.claim = absent, noClaim })

@@ -64,6 +64,6 @@ func (w *World) renewClaims(o order) order {
 
 func (w *World) scaleByHand(s *steps) {
 	if w.set.replicas > 1 && !w.set.absent {
-		w.try(s, setScaled, 0, func(w *World) bool { w.set.replicas = 1; return true })
+		w.step(s, setScaled, 0, func(w *World) { w.set.replicas = 1 })
 	}
 }

@@ -48,7 +48,17 @@ func (s *steps) addOrder(v verb, at int, to World, o order) {
 	(*s)[len(*s)-1].order = o
 }
 
-// try adds a step that changes something.
+// step adds the step that makes a change.
+func (w *World) step(s *steps, v verb, at int, change func(*World)) {
+	w.try(s, v, at, func(w *World) bool { change(w); return true })
+}
+
+// nodeStep adds the step that makes a change to one ordinal.
+func (w *World) nodeStep(s *steps, v verb, i int, change func(*node)) {
+	w.try(s, v, i, func(w *World) bool { change(&w.nodes[i]); return true })
+}
+
+// try adds the step if change reports that it can happen.
 func (w *World) try(s *steps, v verb, at int, change func(*World) bool) {
 	all := append(*s, Step{verb: v, at: int8(at), to: *w})
 	if next := &all[len(all)-1].to; change(next) {

@@ -163,7 +163,7 @@ type toldEtcd struct {
 func (s *Story) etcdWords() words {
 	w, e := &s.w, &s.etcd
 	member := func(use func(ref)) any {
-		return oneOf(names[:], func(i uint8) { use(ref{int8(i), w.nodes[i].id}) })
+		return oneOf(names[:], func(i uint8) { use(w.refAt(int(i))) })
 	}
 	return words{
 		"revision":     &s.keys.revision,

@@ -83,6 +83,9 @@ type ref struct {
 	id      uint8
 }
 
+// refAt is the member that the list has at an ordinal.
+func (w *World) refAt(i int) ref { return w.refAt(i) }
+
 type joining struct {
 	ref
 	volume uint8
