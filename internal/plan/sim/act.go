@@ -71,7 +71,7 @@ func (w *World) doRare(o order) order {
 }
 
 func (w *World) removeMember(o order) {
-	if n := &w.nodes[o.at]; n.alive() && !n.hidden && n.foreign != own {
+	if n := &w.nodes[o.at]; n.says() && n.foreign != own {
 		n.shunned = true
 	}
 	w.remove(int(o.at), o.id)
@@ -165,9 +165,6 @@ func (w *World) mark(o order, n *node) {
 	}
 }
 
-// says reports whether the operator hears the agent.
-func (n *node) says() bool { return n.alive() && !n.hidden }
-
 // restart is an eviction, which the budget allows or not: it counts who is
 // ready, of the voters that there are or shall be.
 func (w *World) restart(o order) {
@@ -206,7 +203,7 @@ func (w *World) ready(i int) bool {
 // identity than it was once given.
 func (w *World) join(o order) bool {
 	n := &w.nodes[o.at]
-	if !n.alive() || n.hidden || n.volume != o.volume || n.data != empty || n.authorized != 0 && n.authorized != o.id {
+	if !n.says() || n.volume != o.volume || n.data != empty || n.authorized != 0 && n.authorized != o.id {
 		return false
 	}
 	w.breach(n.id == o.id && n.bootstrapped && n.authorized != o.id, "an ID goes to a second volume")

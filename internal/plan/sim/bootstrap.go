@@ -68,31 +68,21 @@ func (w *World) form(token uint8) bool {
 	return true
 }
 
-// count is how many ordinals pass.
-func (w *World) count(pass func(*node) bool) (count int) {
-	for i := range w.nodes {
-		if pass(&w.nodes[i]) {
-			count++
-		}
-	}
-	return count
-}
-
 // remembersOther reports whether anything still shows that another cluster was recorded, or served.
 func (w *World) remembersOther(token uint8) bool {
 	if w.bootstrap.formed != 0 && w.bootstrap.formed != token {
 		return true
 	}
-	return w.count(func(n *node) bool {
+	return w.some(func(n *node) bool {
 		return n.marked != 0 && n.marked != token || n.told && n.token != token
-	}) > 0
+	})
 }
 
 // record writes what an order says of the bootstrap: all at once. Like act it looks at the
 // claims before; what agents say may have changed since it asked them.
 func (w *World) record(o order) {
 	b := &w.bootstrap
-	marked := w.count(func(n *node) bool { return n.marked != 0 }) > 0
+	marked := w.some(func(n *node) bool { return n.marked != 0 })
 	if (o.kind == grant || o.kind == recordDiscard) && (b.formed != 0 || marked) {
 		return
 	}
@@ -196,7 +186,7 @@ func (b *bootstrap) view() *plan.Bootstrap {
 // led before. A member whose claim is deleted hands leadership over, so there it does.
 func (w *World) simplify() {
 	serves := w.serves()
-	if w.count(func(n *node) bool { return n.claim == deleting }) == 0 {
+	if !w.some(func(n *node) bool { return n.claim == deleting }) {
 		w.leader = nobody
 	}
 	for i := range w.nodes {
@@ -214,7 +204,7 @@ func (w *World) simplify() {
 // settle forgets a grant of which no volume waits any more, since no rule asks for it then.
 func (w *World) settle() {
 	b := &w.bootstrap
-	if w.only == telling || b.formed == 0 || b.formed != b.list || w.count(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) > 0 {
+	if w.only == telling || b.formed == 0 || b.formed != b.list || w.some(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) {
 		return
 	}
 	b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false

@@ -66,7 +66,7 @@ func (w *World) nudge() {
 // quorums are the smallest sets of running voters that can acknowledge a write,
 // the leader among them.
 func (w *World) quorums() (sets []uint8) {
-	served := w.count(func(n *node) bool { return n.up() && n.told }) > 0
+	served := w.some(func(n *node) bool { return n.up() && n.told })
 	if !w.serves() || w.alarm.id != 0 || !served || w.only == surviving || w.simple() && w.bootstrap.wrote {
 		return nil
 	}
@@ -89,7 +89,7 @@ func (w *World) addLearner(i int) {
 	n := &w.nodes[i]
 	voters := w.size()
 	enough := voters == 1 || w.connected() >= etcd.Quorum(voters+1)
-	if !w.reached() || n.id != 0 || w.learners() > 0 || !enough {
+	if !w.reached() || n.id != 0 || w.hasLearner() || !enough {
 		return
 	}
 	w.commit()

@@ -95,7 +95,7 @@ func (w *World) judgeAddLearner(a plan.AddLearner) Breach {
 	i := int(ordinal(a.Name))
 	n := &w.nodes[i]
 	switch {
-	case w.learners() > 0:
+	case w.hasLearner():
 		return "two learners at a time"
 	case n.id != 0:
 		return "a member is added whose address is in use"
@@ -176,7 +176,7 @@ func (w *World) judgeExit(i int) Breach {
 	switch {
 	case n.clients != gone && n.joined && w.size() > 1:
 		return "a member is removed to which clients are still sent, or connected"
-	case w.learners() > 0:
+	case w.hasLearner():
 		return "a sound voter is removed while a learner joins"
 	case !w.replaced(i) && w.voters(func(k int, _ *node) bool { return w.replaced(k) }) > 0:
 		return "a voter on a good volume goes before one on a volume that ends with its pod"
@@ -227,7 +227,7 @@ func (w *World) judgeRestart(i int) Breach {
 		return "the leader is restarted while another can take over"
 	case w.sound(i) && n.clients != gone && w.size() > 1:
 		return "a member is restarted to which clients are still sent, or connected"
-	case w.learners() > 0:
+	case w.hasLearner():
 		return "a member restarts while a learner joins"
 	case w.set.config != w.spec.config:
 		return "a member restarts on what the spec does not ask for"
@@ -248,7 +248,7 @@ func (w *World) judgeDefragment(i int) Breach {
 		return "two databases are copied at a time"
 	case away > 0:
 		return "a database is copied while another member is away"
-	case n.learner || w.learners() > 0:
+	case n.learner || w.hasLearner():
 		return "a database is copied while a learner joins"
 	case w.size() == 1:
 		return ""
@@ -277,7 +277,7 @@ func (w *World) lost(i int) bool {
 	case n.claim != bound || n.stranded:
 		return true
 	default:
-		return n.alive() && !n.hidden && n.foreign == own && (n.authorized != n.id || !n.holds() || n.removed)
+		return n.says() && n.foreign == own && (n.authorized != n.id || !n.holds() || n.removed)
 	}
 }
 

@@ -32,7 +32,7 @@ func (w *World) compared() {
 }
 
 // flipped reports whether some member has wrong keys.
-func (w *World) flipped() bool { return w.count(func(n *node) bool { return n.odd && n.id != 0 }) > 0 }
+func (w *World) flipped() bool { return w.some(func(n *node) bool { return n.odd && n.id != 0 }) }
 
 // flip changes a byte in a value, which etcd does not notice. Nobody can notice one that flips just after
 // a comparison, so the last one is old by then.

@@ -5,18 +5,16 @@ import "github.com/quorate/quorate/internal/etcd"
 // deleteClaims is kubectl delete pvc --all. A pod that runs keeps its claim, so that all data is there
 // until somebody stops pods. That may be a fault too: then no write is promised any more.
 func (w *World) deleteClaims(s *steps) {
-	if !w.options.Deletes {
+	if !w.options.Deletes || !w.some(func(n *node) bool { return n.claim == bound }) {
 		return
 	}
-	w.try(s, claimsDeleted, 0, func(w *World) bool {
-		deleted := false
+	w.step(s, claimsDeleted, 0, func(w *World) {
+		w.excused = true
 		for i := range w.nodes {
 			if n := &w.nodes[i]; n.claim == bound {
-				n.claim, deleted = deleting, true
+				n.claim = deleting
 			}
 		}
-		w.excused = true
-		return deleted
 	})
 }
 

@@ -138,6 +138,9 @@ func (n *node) alive() bool {
 	return n.pod == running && !n.down && !n.nodeGone && n.reaches == everybody
 }
 
+// says reports whether the operator hears the agent.
+func (n *node) says() bool { return n.alive() && !n.hidden }
+
 // refuses reports whether the agent in the pod does not start etcd on what it finds,
 // or with what it is told.
 func (n *node) refuses() bool {

@@ -47,7 +47,7 @@ func (n *node) old() bool {
 
 // survived reports whether some member has become the cluster.
 func (w *World) survived() bool {
-	return w.count(func(n *node) bool { return n.survived }) > 0
+	return w.some(func(n *node) bool { return n.survived })
 }
 
 // twoClusters reports whether a quorum of old members runs beside one that has survived them:
@@ -135,7 +135,7 @@ func (w *World) survive(i int) {
 	}
 	more := w.count(func(other *node) bool { return other.says() && other.holds() && !other.survived && other.log > n.log })
 	w.breach(more > 0, "one survives that has less than another member that is there")
-	w.breach(w.count(func(other *node) bool { return other.whole > n.log+1 }) > 0, "one survives that has less than a database that is there")
+	w.breach(w.some(func(other *node) bool { return other.whole > n.log+1 }), "one survives that has less than a database that is there")
 	w.breach(w.survived(), "two members survive, each as a cluster of its own")
 	n.halted, n.survived = false, true
 	for k := range w.nodes {
@@ -164,7 +164,7 @@ func (w *World) judgeGiveUp(i int) Breach {
 // halt is the agent's part: it refuses where it knows a leader. Without a grant etcd starts again.
 func (w *World) halt(o order, n *node) {
 	switch {
-	case !n.says() || !n.holds():
+	case !n.holds():
 	case o.token == 0:
 		n.halted = false
 	case !n.survived && !w.serves():
@@ -232,7 +232,7 @@ func (w *World) outcome(n *node, r *memberapi.Report) {
 
 // unrecovered says why a restore from a survivor must not rest like this.
 func (w *World) unrecovered(d plan.Decision) string {
-	halted := w.count(func(n *node) bool { return n.halted && n.says() }) > 0
+	halted := w.some(func(n *node) bool { return n.halted && n.says() })
 	switch {
 	case !w.quorate() && d.Outcome == plan.OutcomeSteady:
 		return "there is no quorum, and it says that all is well"

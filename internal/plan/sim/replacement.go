@@ -80,7 +80,7 @@ func (w *World) goTo(r *replacement, epoch uint8) {
 	w.joining, w.leader = next.joining, nobody // the record keeps it: no other cluster has that ID
 }
 
-func (w *World) pods() int { return w.count(func(n *node) bool { return n.pod != absent }) }
+func (w *World) hasPods() bool { return w.some(func(n *node) bool { return n.pod != absent }) }
 
 // replace does what belongs to a restore in place.
 func (w *World) replace(r *replacement, o order) {
@@ -100,7 +100,7 @@ func (w *World) replace(r *replacement, o order) {
 			}
 		}
 	case switchEpoch:
-		w.breach(w.pods() > 0, "other volumes come while members run")
+		w.breach(w.hasPods(), "other volumes come while members run")
 		w.goTo(r, r.to)
 	case recordEpoch:
 		w.goTo(r, epoch)
@@ -138,7 +138,7 @@ func (w *World) takeBack(r *replacement) {
 		return
 	}
 	if r.epoch != r.from {
-		w.breach(w.pods() > 0, "other volumes come while members run")
+		w.breach(w.hasPods(), "other volumes come while members run")
 		w.breach(w.bootstrap.formed != 0, "a cluster that has formed anew is given up")
 		r.volumes[r.epoch].kept, r.volumes[r.epoch].due = true, true
 		w.goTo(r, r.from)

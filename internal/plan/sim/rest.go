@@ -37,15 +37,15 @@ func (w World) comesToRest(rests visited) (broken, after string) {
 	if broken, after = w.goesOn(rests); broken != "" {
 		return broken, after
 	}
-	if w.stuck = w.silent() > 0; w.stuck {
+	if w.stuck = w.silent(); w.stuck {
 		return w.goesOn(rests)
 	}
 	return "", ""
 }
 
-// silent counts the members of which the operator hears nothing.
-func (w *World) silent() int {
-	return w.count(func(n *node) bool { return n.id != 0 && (n.down || n.hidden || n.reaches != everybody) })
+// silent reports whether the operator hears nothing of some member.
+func (w *World) silent() bool {
+	return w.some(func(n *node) bool { return n.id != 0 && (n.down || n.hidden || n.reaches != everybody) })
 }
 
 // goesOn follows a world to its end. Worlds known to rest are remembered.
@@ -102,12 +102,12 @@ func (w *World) unfinished() string {
 	case w.spec.hibernated:
 		why = w.awake(d)
 	case w.stuck:
-		why = expect(w.silent() == 0 || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
+		why = expect(!w.silent() || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case r.stripped && d.Reason == plan.ReasonVolumeMismatch: // a person says which data it shall be
-		why = expect(w.count(func(n *node) bool { return n.told }) == 0, "volumes that have served are not used")
+		why = expect(!w.some(func(n *node) bool { return n.told }), "volumes that have served are not used")
 	case w.bootstrap.formed != 0 && r.servedLater():
 		why = "older data is served in the place of the latest"
-	case w.options.Deletes && w.serves() && w.count(func(n *node) bool { return n.told }) == 0:
+	case w.options.Deletes && w.serves() && !w.some(func(n *node) bool { return n.told }):
 		why = expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
 	case w.only != whole || w.bootstrap.formed == 0:
 		why = w.incomplete(d)
@@ -125,7 +125,7 @@ func (w *World) awake(d plan.Decision) string {
 	if (w.stuck || !w.quorate() || w.divided()) && w.podKeepsClaim() {
 		return expect(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
 	}
-	return expect(d.Reason == plan.ReasonHibernated && w.highest(func(n *node) bool { return n.pod != absent }) == 0, "it does not hibernate")
+	return expect(d.Reason == plan.ReasonHibernated && !w.hasPods(), "it does not hibernate")
 }
 
 // unhealed says why a cluster that has formed must not rest like this.
@@ -133,7 +133,7 @@ func (w *World) unhealed(d plan.Decision) string {
 	switch {
 	case !w.recoverable():
 		return w.unsaid(d)
-	case !w.quorate() && w.count(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }) > 0: // only another pod would start etcd
+	case !w.quorate() && w.some(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }): // only another pod would start etcd
 		return expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete"), "data would end with its pod, and nobody is warned")
 	case w.divided():
 		return expect(d.Reason == plan.ReasonKeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
@@ -146,7 +146,7 @@ func (w *World) unhealed(d plan.Decision) string {
 
 // podKeepsClaim reports whether a member's data would end with its pod: it moves before the cluster hibernates.
 func (w *World) podKeepsClaim() bool {
-	return w.highest(func(n *node) bool { return n.pod == running && n.claim == deleting && n.mark != 0 }) > 0
+	return w.some(func(n *node) bool { return n.pod == running && n.claim == deleting && n.mark != 0 })
 }
 
 // incomplete says why a bootstrap or a restore must not rest like this.
@@ -187,7 +187,7 @@ func expect(ok bool, otherwise string) string {
 // imperfect says what is missing to a cluster as the spec asks for it.
 func (w *World) imperfect(d plan.Decision) string {
 	replicas := int(w.spec.replicas)
-	small := w.highest(func(n *node) bool { return n.claim == bound && n.size < w.spec.size }) > 0
+	small := w.some(func(n *node) bool { return n.claim == bound && n.size < w.spec.size })
 	refused := w.options.Refuses && (small || w.set.config != w.spec.config)
 	switch {
 	case refused && d.Reason != plan.ReasonQuotaExceeded:

@@ -13,7 +13,7 @@ func (w *World) backUp() {
 // was deleted since comes back without one. Not while a learner joins: that would be forgotten,
 // and its ID go to a second volume. Only etcd notices that, and ends it.
 func (w *World) rewind(s *steps) {
-	if w.backedUp == 0 || w.learners() > 0 {
+	if w.backedUp == 0 || w.hasLearner() {
 		return
 	}
 	next := *w

@@ -112,6 +112,19 @@ func New(n int) World {
 	return w
 }
 
+// count is how many ordinals pass.
+func (w *World) count(pass func(*node) bool) (count int) {
+	for i := range w.nodes {
+		if pass(&w.nodes[i]) {
+			count++
+		}
+	}
+	return count
+}
+
+// some reports whether an ordinal passes.
+func (w *World) some(pass func(*node) bool) bool { return w.highest(pass) > 0 }
+
 // voters counts the voters that pass.
 func (w *World) voters(pass func(int, *node) bool) (count int) {
 	for i := range w.nodes {
@@ -134,9 +147,9 @@ func (w *World) quorate() bool { return etcd.HasQuorum(w.connected(), w.size()) 
 // serves reports whether there is a leader with a quorum.
 func (w *World) serves() bool { return w.leader != nobody }
 
-// learners is how many learners there are.
-func (w *World) learners() int {
-	return w.count(func(n *node) bool { return n.id != 0 && n.learner })
+// hasLearner reports whether the member list has one.
+func (w *World) hasLearner() bool {
+	return w.some(func(n *node) bool { return n.id != 0 && n.learner })
 }
 
 // reached reports whether the operator gets a linearizable member list.
