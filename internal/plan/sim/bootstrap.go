@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"slices"
-
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plan"
 )
@@ -176,7 +174,7 @@ func (b *bootstrap) view() *plan.Bootstrap {
 	bootstrap := &plan.Bootstrap{Token: tokens[b.token], Discarding: b.retrying}
 	for i, v := range b.volumes {
 		if v != 0 {
-			bootstrap.Members = append(bootstrap.Members, plan.BootstrapMember{Name: names[i], VolumeID: volumeID(i, v)})
+			bootstrap.Members = append(bootstrap.Members, plan.BootstrapMember{Name: names[i], VolumeID: volumeIDs[i][v]})
 		}
 	}
 	return bootstrap
@@ -239,8 +237,4 @@ func (w *World) bootstrapOrder(o order, a plan.Action) order {
 		o.members, o.token = maskOf(a.Members), w.bootstrap.token
 	}
 	return o
-}
-
-func tokenNumber(token string) uint8 {
-	return uint8(max(0, slices.Index(tokens[:], token)))
 }

@@ -173,7 +173,7 @@ func (w *World) declare(s *steps, i int) {
 	if advised {
 		w.step(s, isDeclared, i, func(w *World) { w.spec.replace = self })
 	}
-	if n := &w.nodes[i]; n.id == 0 && n.claim == bound && strings.Contains(w.Decide(false).Message, fmt.Sprintf("Delete PVC %q ", claimNames[i])) {
+	if n := &w.nodes[i]; n.id == 0 && n.claim == bound && strings.Contains(w.Decide(false).Message, fmt.Sprintf("Delete PVC %q ", claimNames[1][i])) {
 		w.nodeStep(s, isGivenBack, i, func(n *node) { n.claim = deleting })
 	}
 }

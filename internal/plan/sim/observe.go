@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"fmt"
-
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
@@ -16,80 +14,10 @@ const (
 	gib = 1 << 30
 )
 
-// clusterID is the ID of the cluster that forms under a token; others have higher ones.
-func clusterID(token uint8) etcd.ClusterID {
-	if token == 0 {
-		return 0
-	}
-	return 0xc00 + etcd.ClusterID(token)
-}
+// refused is what the API server says where it refuses larger volumes and another template.
+var refused = map[string]string{plan.Name(plan.ExpandVolumes{}): "exceeded quota", plan.Name(plan.UpdateTemplate{}): "exceeded quota"}
 
-// tokenOf is the inverse of clusterID.
-func tokenOf(id etcd.ClusterID) uint8 { return uint8(id & 0xff) }
-
-const otherCluster = etcd.ClusterID(0xd01)
-
-var (
-	names      [ordinals]etcd.MemberName
-	peerURLs   [ordinals]string
-	clientURLs [ordinals][]string
-	claimNames [ordinals]string
-	tokens     [16]string
-	classes    = [...]string{"", "standard", "fast"}
-	revisions  [16]string
-	peers      [ordinals][]string
-	// refused is what the API server says where it refuses larger volumes and another template.
-	refused = map[string]string{plan.Name(plan.ExpandVolumes{}): "exceeded quota", plan.Name(plan.UpdateTemplate{}): "exceeded quota"}
-)
-
-func init() {
-	for t := range tokens {
-		tokens[t], revisions[t] = fmt.Sprintf("t%d", t), fmt.Sprintf("r%d", t)
-	}
-	for i := range ordinals {
-		names[i] = etcd.MemberName(fmt.Sprintf("demo-%d", i))
-		peerURLs[i] = fmt.Sprintf("https://demo-%d.demo-peers:2380", i)
-		clientURLs[i] = []string{fmt.Sprintf("https://demo-%d:2379", i)}
-		claimNames[i] = fmt.Sprintf("data-demo-%d", i)
-		peers[i] = peerURLs[i : i+1]
-	}
-}
-
-// memberID is the ID of the member with that number.
-func memberID(i int, number uint8) etcd.MemberID {
-	if number == 0 {
-		return 0
-	}
-	return etcd.MemberID(0xa000 + i<<8 + int(number))
-}
-
-func (r ref) memberID() etcd.MemberID { return memberID(int(r.ordinal), r.id) }
-
-// refOf is the inverse of memberID.
-func refOf(id etcd.MemberID) ref {
-	if id == 0 {
-		return ref{}
-	}
-	return ref{ordinal: int8(id>>8) & 0xf, id: uint8(id & 0xff)}
-}
-
-var volumeIDs = func() (ids [ordinals][16]string) {
-	for i := range ids {
-		for k := range ids[i] {
-			ids[i][k] = fmt.Sprintf("volume-%d.%d", i, k)
-		}
-	}
-	return ids
-}()
-
-func volumeID(i int, number uint8) string {
-	if number == 0 {
-		return ""
-	}
-	return volumeIDs[i][number]
-}
-
-// Desired is what the spec asks for.
+// desired is what the spec asks for.
 func (w *World) desired() plan.Desired {
 	return plan.Desired{
 		Replicas: int(w.spec.replicas), Version: usualRelease, Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
@@ -108,7 +36,7 @@ func (w *World) observe(live bool) plan.Observation {
 	}
 	if w.joining.id != 0 {
 		i := int(w.joining.ordinal)
-		o.Record.Joining = &plan.Joining{ID: w.joining.memberID(), Name: names[i], VolumeID: volumeID(i, w.joining.volume)}
+		o.Record.Joining = &plan.Joining{ID: w.joining.memberID(), Name: names[i], VolumeID: volumeIDs[i][w.joining.volume]}
 	}
 	if w.set.absent {
 		o.Pods, o.Objects[0].State = plan.NoStatefulSet, plan.ObjectMissing
@@ -159,7 +87,7 @@ func (w *World) list(live bool) plan.EtcdView {
 		if n.id == 0 {
 			continue
 		}
-		m := etcd.Member{ID: memberID(i, n.id), PeerURLs: peers[i], IsLearner: n.learner}
+		m := etcd.Member{ID: memberID(i, n.id), PeerURLs: peerURLs[i], IsLearner: n.learner}
 		if n.started {
 			m.Name, m.ClientURLs = names[i], clientURLs[i]
 		}
@@ -175,7 +103,7 @@ var (
 
 func (w *World) member(i int, n *node) plan.Member {
 	m := plan.Member{
-		Name: names[i], PeerURL: peerURLs[i], Pod: podStates[n.pod], Clients: clientStates[n.clients],
+		Name: names[i], PeerURL: peerURLs[i][0], Pod: podStates[n.pod], Clients: clientStates[n.clients],
 		NodeGone: n.nodeGone, AgentError: "its pod has no address",
 	}
 	if n.pod == absent {
@@ -229,7 +157,7 @@ func (w *World) claimView(i int, n *node) *plan.Claim {
 		return nil
 	}
 	c := &plan.Claim{
-		Name: claimNames[i], Deleting: n.claim == deleting, Class: classes[n.class], Size: int64(n.size) * gib,
+		Name: claimNames[1][i], Deleting: n.claim == deleting, Class: classes[n.class], Size: int64(n.size) * gib,
 		Growable: true, Member: memberID(i, n.mark), Formed: clusterID(n.marked), Unused: w.recovery.begun && n.marked == 0,
 	}
 	c.Foreign, c.UniqueWrites = n.shunned, n.noted

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
-	"strings"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -195,25 +193,3 @@ func (o order) records() bool {
 
 // several reports whether an order is for more than one member.
 func (o order) several() bool { return o.members != 0 && o.podUID == 0 && o.claimUID == 0 }
-
-func ordinal(name etcd.MemberName) int8 {
-	return int8(slices.Index(names[:], name))
-}
-
-// maskOf finds the members that are named, or whose claims are.
-func maskOf[S ~string](all []S) (mask uint8) {
-	for _, s := range all {
-		for i := range ordinals {
-			if strings.HasSuffix(string(s), string(names[i])) {
-				mask |= 1 << i
-			}
-		}
-	}
-	return mask
-}
-
-func volumeNumber(id string) (number uint8) {
-	var at int
-	_, _ = fmt.Sscanf(id, "volume-%d.%d", &at, &number)
-	return number
-}

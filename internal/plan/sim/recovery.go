@@ -225,7 +225,7 @@ func (w *World) outcome(n *node, r *memberapi.Report) {
 	if (w.only == surviving || n.halted && w.recovery.chosen != 0) && n.holds() && (n.halted || n.id == 0 || !w.serves()) {
 		r.Listed = nil
 		for i := range int(w.spec.replicas) {
-			r.Listed = append(r.Listed, etcd.Member{ID: memberID(i, 1), PeerURLs: peers[i]})
+			r.Listed = append(r.Listed, etcd.Member{ID: memberID(i, 1), PeerURLs: peerURLs[i]})
 		}
 	}
 }

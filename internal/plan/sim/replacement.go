@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/internal/plan"
@@ -174,8 +173,8 @@ func (o order) replacement(a plan.Action) order {
 		o.number = int8(a.Epoch)
 	case plan.DeleteOldVolumes:
 		for _, claim := range a.Claims {
-			for e := range epochClaims {
-				if i := slices.Index(epochClaims[e][:], claim); i >= 0 {
+			for e := range claimNames {
+				if i := slices.Index(claimNames[e][:], claim); i >= 0 {
 					o.drops[i] |= 1 << e
 				}
 			}
@@ -183,18 +182,6 @@ func (o order) replacement(a plan.Action) order {
 	}
 	return o
 }
-
-var epochClaims = func() (claims [epochs][3]string) {
-	for e := range claims {
-		for i := range claims[e] {
-			claims[e][i] = fmt.Sprintf("data-%d-demo-%d", e, i)
-			if e == 1 {
-				claims[e][i] = fmt.Sprintf("data-demo-%d", i)
-			}
-		}
-	}
-	return claims
-}()
 
 // replacementSteps are what people do, and what time does, while backups are restored.
 func (w *World) replacementSteps(s *steps) {

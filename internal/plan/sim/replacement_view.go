@@ -36,7 +36,7 @@ func (w *World) restores(o *plan.Observation) {
 	}
 	for i := range o.Members {
 		if c := o.Members[i].Claim; c != nil {
-			c.Name = epochClaims[r.epoch][i]
+			c.Name = claimNames[r.epoch][i]
 			c.Unused, c.Superseded = active && c.Formed == 0, int(r.volumes[r.epoch].superseded[i])
 			c.Inherited = r.reapplied && c.Formed == 0
 		}
@@ -60,7 +60,7 @@ func (r *replacement) former(o *plan.Observation) {
 			if e == int(r.epoch) || n.claim == noClaim {
 				continue
 			}
-			volume := plan.Volume{Claim: epochClaims[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due, Bound: true}
+			volume := plan.Volume{Claim: claimNames[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due, Bound: true}
 			if volume.Superseded != 0 {
 				volume.SupersededBy = restoreName(v.by)
 			}

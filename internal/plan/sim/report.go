@@ -30,7 +30,7 @@ func (w *World) authorization(i int, n *node) *memberapi.Authorization {
 
 func (w *World) report(i int, n *node) *memberapi.Report {
 	r := &memberapi.Report{Member: names[i], Binary: usualRelease, State: memberapi.StateRunning}
-	r.Volume = memberapi.Volume{ID: volumeID(i, n.volume), Contents: memberapi.ContentsData}
+	r.Volume = memberapi.Volume{ID: volumeIDs[i][n.volume], Contents: memberapi.ContentsData}
 	r.Volume.Authorization = w.authorization(i, n)
 	switch {
 	case n.foreign != own:
@@ -59,7 +59,7 @@ func (w *World) report(i int, n *node) *memberapi.Report {
 	if r.Etcd != nil && w.leader == nobody && n.token == w.bootstrap.list {
 		for k := range w.nodes {
 			if id := w.nodes[k].id; id != 0 {
-				r.Listed = append(r.Listed, etcd.Member{ID: memberID(k, id), PeerURLs: peers[k], IsLearner: w.nodes[k].learner})
+				r.Listed = append(r.Listed, etcd.Member{ID: memberID(k, id), PeerURLs: peerURLs[k], IsLearner: w.nodes[k].learner})
 			}
 		}
 	}

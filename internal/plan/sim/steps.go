@@ -23,17 +23,6 @@ func (s Step) String() string {
 	return strings.Replace(line, "%s", s.order.String(), 1)
 }
 
-// namesOf joins the names of a set of ordinals.
-func namesOf(set uint8, between string) string {
-	var of []string
-	for i := range ordinals {
-		if set&(1<<i) != 0 {
-			of = append(of, string(names[i]))
-		}
-	}
-	return strings.Join(of, between)
-}
-
 // steps gathers what may happen next.
 type steps []Step
 

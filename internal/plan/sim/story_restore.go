@@ -59,7 +59,7 @@ func (s *Story) restoreWords() words {
 		"gone":     w.deleteRestore,
 		"kept":     func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
 		"unlabelled": parsed(func(epoch int) { // the claim of demo-0 in another epoch
-			s.seen.Unlabelled = plan.Unlabelled{Claims: []plan.Volume{{Claim: epochClaims[epoch][0], Epoch: epoch}}, Labels: "LABELS"}
+			s.seen.Unlabelled = plan.Unlabelled{Claims: []plan.Volume{{Claim: claimNames[epoch][0], Epoch: epoch}}, Labels: "LABELS"}
 		}),
 		"proof": func(value string) { // Done, or Failed:"why"
 			state, failure, _ := strings.Cut(value, ":")

@@ -37,8 +37,9 @@ func (u *toldURLs) overlay(o *plan.Observation) {
 			continue
 		}
 		o.Etcd.Members[i].PeerURLs = []string{url}
-		for n := len(o.Members); n <= slices.Index(peerURLs[:], url); n++ {
-			o.Members = append(o.Members, plan.Member{Name: names[n], PeerURL: peerURLs[n], Pod: plan.PodAbsent, Clients: plan.ClientsGone})
+		at := slices.IndexFunc(peerURLs[:], func(urls []string) bool { return urls[0] == url })
+		for n := len(o.Members); n <= at; n++ {
+			o.Members = append(o.Members, plan.Member{Name: names[n], PeerURL: peerURLs[n][0], Pod: plan.PodAbsent, Clients: plan.ClientsGone})
 		}
 	}
 }
