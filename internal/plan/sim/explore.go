@@ -204,11 +204,7 @@ func (o Options) Tell(story []string) string {
 		out.WriteString(s.tale(&w))
 		w = s.to
 	}
-	broken, after := string(w.broken), ""
-	if broken == "" {
-		broken, after = w.comesToRest(newVisited())
-	}
-	return out.String() + after + broken + "\n"
+	return out.String() + w.firstBreach(newVisited()) + "\n"
 }
 
 // find returns the step of that name.

@@ -10,12 +10,6 @@ import (
 // patience is how many steps a world may take to come to rest.
 const patience = 400
 
-// end is a world without further faults, changes and late messages.
-func (w World) end() World {
-	w.faults, w.changes, w.late = 0, 0, order{}
-	return w.normal()
-}
-
 // next is the step that a fair world takes: what comes by itself first, then
 // the operator. It returns false when nothing is left to do.
 func (w *World) next(s *steps) (*Step, bool) {
@@ -29,18 +23,22 @@ func (w *World) next(s *steps) (*Step, bool) {
 	return &(*s)[0], true
 }
 
-// comesToRest lets a world go on without faults until nothing is left to do,
-// and judges the end; and once more while what is out of reach stays so. What
-// it then does is told after.
-func (w World) comesToRest(rests visited) (broken, after string) {
-	w = w.end()
-	if broken, after = w.goesOn(rests); broken != "" {
-		return broken, after
+// firstBreach says which promise a world has broken, or breaks as it goes on without faults, changes and late
+// messages until nothing is left to do; and once more while what is out of reach stays so. Before the
+// promise it tells the way there. It is empty if none breaks.
+func (w World) firstBreach(rests visited) string {
+	if w.broken != "" {
+		return string(w.broken)
+	}
+	w.faults, w.changes, w.late = 0, 0, order{}
+	w.normalize()
+	if broken := w.goesOn(rests); broken != "" {
+		return broken
 	}
 	if w.stuck = w.silent(); w.stuck {
 		return w.goesOn(rests)
 	}
-	return "", ""
+	return ""
 }
 
 // silent reports whether the operator hears nothing of some member.
@@ -49,29 +47,29 @@ func (w *World) silent() bool {
 }
 
 // goesOn follows a world to its end. Worlds known to rest are remembered.
-func (w World) goesOn(rests visited) (broken, after string) {
+func (w World) goesOn(rests visited) string {
 	start, path := w, make([]uint64, 0, 8)
 	for h, known := rests.hash(&w); !known; h, known = rests.hash(&w) {
 		path = append(path, h)
 		s, more := w.next(rests.scratch)
 		if !more {
 			if why := w.unfinished(); why != "" {
-				return why, start.replay(len(path))
+				return start.replay(len(path)) + why
 			}
 			break
 		}
 		if s.to.broken != "" {
-			return string(s.to.broken), start.replay(len(path))
+			return start.replay(len(path)) + string(s.to.broken)
 		}
 		if len(path) == patience {
-			return "it goes on for ever", start.replay(60)
+			return start.replay(60) + "it goes on for ever"
 		}
 		w = s.to
 	}
 	for _, h := range path {
 		rests.hashes[h] = struct{}{}
 	}
-	return "", ""
+	return ""
 }
 
 // replay tells how a world goes on by itself, for so many steps.
@@ -186,7 +184,6 @@ func expect(ok bool, otherwise string) string {
 
 // imperfect says what is missing to a cluster as the spec asks for it.
 func (w *World) imperfect(d plan.Decision) string {
-	replicas := int(w.spec.replicas)
 	small := w.some(func(n *node) bool { return n.claim == bound && n.size < w.spec.size })
 	refused := w.options.Refuses && (small || w.set.config != w.spec.config)
 	switch {
@@ -211,13 +208,6 @@ func (w *World) imperfect(d plan.Decision) string {
 		return why
 	}
 	for i := range w.nodes {
-		n := &w.nodes[i]
-		if i >= replicas && n.exists() {
-			return fmt.Sprintf("demo-%d is left over", i)
-		}
-		if i >= replicas {
-			continue
-		}
 		if why := w.imperfectMember(i); why != "" {
 			return fmt.Sprintf("demo-%d %s", i, why)
 		}
@@ -241,6 +231,8 @@ func (s statefulSet) imperfect(spec spec) string {
 func (w *World) imperfectMember(i int) string {
 	n := &w.nodes[i]
 	switch {
+	case i >= int(w.spec.replicas):
+		return expect(!n.exists(), "is left over")
 	case !w.sound(i) || n.log != current || n.unapplied:
 		return "is no sound voter"
 	case n.clients != welcome:

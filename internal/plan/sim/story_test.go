@@ -76,8 +76,7 @@ func (w *World) run(t *testing.T, until string) string {
 			if why := w.unfinished(); why != "" {
 				t.Fatalf("%s%s", out.String(), why)
 			}
-			d := w.Decide(false)
-			return out.String() + fmt.Sprintf("%s %s/%s\n    %s\n", d.Outcome, d.Rule, d.Reason, d.Message)
+			return out.String() + tell(w.Decide(false)) + "\n"
 		}
 		out.WriteString(brief(*s, *w))
 		*w = s.to

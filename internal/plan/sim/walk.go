@@ -76,15 +76,6 @@ func (w *World) choose(random *rand.Rand) (Step, bool) {
 	return from[random.IntN(len(from))], true
 }
 
-// firstBreach says which promise a world breaks, or will.
-func (w World) firstBreach(rests visited) string {
-	if w.broken != "" {
-		return string(w.broken)
-	}
-	broken, _ := w.comesToRest(rests)
-	return broken
-}
-
 // shorten leaves out of a story what its end does not need.
 func (o Options) shorten(story []string) []string {
 	rests := newVisited()
