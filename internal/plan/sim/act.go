@@ -14,7 +14,6 @@ func (w *World) do(o order) order {
 	if o.kind >= grant {
 		return w.doRare(o)
 	}
-	done := order{}
 	switch o.kind {
 	case apply:
 		w.createSet()
@@ -52,7 +51,7 @@ func (w *World) do(o order) order {
 	default:
 		w.doPod(o)
 	}
-	return done
+	return order{}
 }
 
 // doRare does what belongs to a bootstrap or a restore.
@@ -172,13 +171,9 @@ func (w *World) restart(o order) {
 	if n.podUID != o.podUID || n.pod != running && n.pod != pending {
 		return
 	}
-	ready := w.voters(func(i int, _ *node) bool { return w.ready(i) })
+	others := w.voters(func(i int, _ *node) bool { return i != int(o.at) && w.ready(i) })
 	voters := max(w.size(), int(w.spec.replicas))
-	allowed := ready
-	if w.ready(int(o.at)) {
-		allowed--
-	}
-	if voters > 1 && !etcd.HasQuorum(allowed, voters) {
+	if voters > 1 && !etcd.HasQuorum(others, voters) {
 		return
 	}
 	n.pod = terminating

@@ -95,7 +95,7 @@ func (w *World) settleAuthorities() {
 		}
 		over = over && (n.pod != running || n.disk == rotated && n.loaded == rotated)
 	}
-	if !over || int(w.frozen.ordinal) != 0 {
+	if !over || w.frozen.ordinal != 0 {
 		return
 	}
 	w.authorities = authorities{}

@@ -91,7 +91,7 @@ func (w *World) record(o order) {
 	case resume, recordDiscard:
 		b.token, b.volumes, b.retrying = o.token, o.volumes, o.kind == recordDiscard
 	case forgetBootstrap:
-		b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false
+		b.forgetGrant()
 	case recordFormed:
 		b.formed = o.token
 		b.named |= 1 << o.token
@@ -163,8 +163,11 @@ func (n *node) wiped() {
 
 // forget is a record that is lost.
 func (b *bootstrap) forget() {
-	b.formed, b.token, b.volumes, b.retrying = 0, 0, [ordinals]uint8{}, false
+	b.formed = 0
+	b.forgetGrant()
 }
+
+func (b *bootstrap) forgetGrant() { b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false }
 
 // view is the record's grant as the planner sees it.
 func (b *bootstrap) view() *plan.Bootstrap {
@@ -205,7 +208,7 @@ func (w *World) settle() {
 	if w.only == telling || b.formed == 0 || b.formed != b.list || w.some(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) {
 		return
 	}
-	b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false
+	b.forgetGrant()
 	for i := range w.nodes {
 		w.nodes[i].founder = false
 	}

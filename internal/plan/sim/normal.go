@@ -14,9 +14,6 @@ func (w *World) normalize() {
 	if w.set.config == w.spec.config {
 		w.validated = 0 // nobody asks
 	}
-	if w.frozen.ordinal == 0 {
-		w.frozen = frozen{}
-	}
 	if l := w.liar; l != 0 && !w.nodes[l-1].alive() {
 		w.liar = 0
 	}
@@ -40,13 +37,10 @@ func (w *World) normalize() {
 // forgetDeleted forgets what belongs to something that is gone.
 func (n *node) forgetDeleted() {
 	if n.pod == absent {
-		n.podUID, n.clients, n.nodeGone, n.config = 0, welcome, false, 0
+		n.podUID, n.clients, n.nodeGone, n.config, n.reaches = 0, welcome, false, 0, everybody
 	}
 	if n.pod != running || n.nodeGone {
 		n.down, n.hidden = false, false
-	}
-	if n.pod == absent {
-		n.reaches = everybody
 	}
 	if n.pod != running || n.nodeGone || n.down || !n.holds() {
 		n.copying = false

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"reflect"
 
 	"github.com/quorate/quorate/internal/plan"
@@ -40,9 +41,7 @@ func (w *World) operator(s *steps) {
 	} else if w.bootstrap.formed == 0 || w.simple() {
 		next.broken = judgeBootstrap(d.Action, w.observe(false))
 	}
-	if lost := w.judgeLoss(next.pending); lost != "" {
-		next.breach(true, lost)
-	}
+	next.broken = cmp.Or(next.broken, w.judgeLoss(next.pending))
 	next.breach(w.spec.paused, "a paused cluster is acted on")
 	s.add(decides, 0, next)
 }

@@ -33,9 +33,7 @@ func (w *World) ruin() {
 	w.only, w.excused, w.recovery.asked = surviving, true, true
 	for i := 3; i < len(w.nodes); i++ {
 		if n := &w.nodes[i]; n.pod == running {
-			listed := node{id: n.id, started: true, bootstrapped: true}
-			*n = listed
-			n.pod, n.podUID, n.claim, n.claimUID, n.class, n.size, n.volume = running, 1, bound, 2, 1, 1, 2
+			*n = node{pod: running, podUID: 1, claim: bound, claimUID: 2, class: 1, size: 1, volume: 2, id: n.id, started: true, bootstrapped: true}
 		}
 	}
 }

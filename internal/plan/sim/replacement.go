@@ -43,6 +43,9 @@ type shelf struct {
 	kept, due  bool
 }
 
+// active reports whether the record shows a restore that is not completed.
+func (r *replacement) active() bool { return r.by != 0 && !r.completed }
+
 // firstEpoch is a cluster whose data no backup has replaced yet.
 var firstEpoch = replacement{epoch: 1, set: 1}
 

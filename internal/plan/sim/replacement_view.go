@@ -14,7 +14,6 @@ func (w *World) restores(o *plan.Observation) {
 	if !explored {
 		return
 	}
-	active := r.by != 0 && !r.completed
 	o.Record.Epoch, o.StaleEpoch = int(r.epoch), !w.set.absent && r.set != r.epoch
 	if r.by != 0 {
 		o.Record.Restore = &plan.Restoration{
@@ -30,14 +29,14 @@ func (w *World) restores(o *plan.Observation) {
 		if r.sent {
 			o.Request.Origin.Sending, o.Request.Origin.SHA256 = plan.SendingDone, snapshot
 		}
-		if active && w.bootstrap.formed == 0 {
+		if w.beginsWithBackup() {
 			o.Origin = &o.Request.Origin
 		}
 	}
 	for i := range o.Members {
 		if c := o.Members[i].Claim; c != nil {
 			c.Name = claimNames[r.epoch][i]
-			c.Unused, c.Superseded = active && c.Formed == 0, int(r.volumes[r.epoch].superseded[i])
+			c.Unused, c.Superseded = r.active() && c.Formed == 0, int(r.volumes[r.epoch].superseded[i])
 			c.Inherited = r.reapplied && c.Formed == 0
 		}
 		if a := o.Members[i].Agent; a != nil && a.State == memberapi.StateWaiting && r.sent {
@@ -79,5 +78,5 @@ func (r *replacement) servedLater() bool {
 // beginsWithBackup reports whether a new cluster begins with a backup.
 func (w *World) beginsWithBackup() bool {
 	r, _ := w.restore.(replacement)
-	return r.by != 0 && !r.completed && w.bootstrap.formed == 0
+	return r.active() && w.bootstrap.formed == 0
 }

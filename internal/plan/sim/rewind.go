@@ -16,8 +16,8 @@ func (w *World) rewind(s *steps) {
 	if w.backedUp == 0 || w.hasLearner() {
 		return
 	}
-	next := *w
-	next.set, next.spec = New(int(w.backedUp)).set, New(int(w.backedUp)).spec
+	next, then := *w, New(int(w.backedUp))
+	next.set, next.spec = then.set, then.spec
 	next.joining, next.validated, next.backedUp = joining{}, 0, 0 // once
 	for i := range next.nodes {
 		next.nodes[i].rewind(i < int(w.backedUp))

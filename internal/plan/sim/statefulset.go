@@ -49,7 +49,7 @@ func (w *World) renewClaims(o order) order {
 			return order{}
 		}
 		w.set = statefulSet{absent: true}
-		if r, ok := w.restore.(replacement); ok && (r.set != r.epoch || r.by != 0 && !r.completed || w.bootstrap.formed == 0) {
+		if r, ok := w.restore.(replacement); ok && (r.set != r.epoch || r.active() || w.bootstrap.formed == 0) {
 			return order{} // it is applied anew for another epoch
 		}
 		o.step = 1

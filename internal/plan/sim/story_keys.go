@@ -66,7 +66,7 @@ func (k *keyspace) tellCompacted(revisions []string) error {
 }
 
 func (s *Story) tellHashed(seconds string) error {
-	s.desired.CompareEvery = 86400
+	s.desired.CompareEvery = day
 	if s.keys.comparing == nil {
 		s.keys.comparing = &memberapi.Comparing{}
 	}
