@@ -48,10 +48,10 @@ func TestStoriesCatchMutants(t *testing.T) {
 	t.Parallel()
 	stories := plant(t, "test", "-c", "..")
 	for _, m := range inStories {
-		if out, failed := runStories(t, stories, "", m.world); failed {
+		if out, failed := runStories(stories, "", m.world); failed {
 			t.Fatalf("without a mutant:\n%s", out)
 		}
-		switch out, failed := runStories(t, stories, m.name, m.world); {
+		switch out, failed := runStories(stories, m.name, m.world); {
 		case !failed:
 			t.Errorf("%s survives the stories of %s", m.name, m.world)
 		case !strings.Contains(out, m.found):
@@ -61,8 +61,7 @@ func TestStoriesCatchMutants(t *testing.T) {
 }
 
 // runStories runs the stories of one file and reports whether one of them ended otherwise.
-func runStories(t *testing.T, stories, mutant, file string) (out string, failed bool) {
-	t.Helper()
+func runStories(stories, mutant, file string) (out string, failed bool) {
 	c := exec.Command(stories, "-test.run", "^TestStories$/^"+file+"$")
 	c.Dir, c.Env = "..", append(os.Environ(), "PLANTED="+mutant)
 	text, err := c.CombinedOutput()
@@ -75,14 +74,10 @@ func plant(t *testing.T, command string, args ...string) string {
 	t.Helper()
 	dir := t.TempDir()
 	rules, err := filepath.Abs("..")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	// Go's test cache knows only the files that this process looks at, and not those that the compiler reads.
 	for _, folder := range []string{rules, "../../etcd", "../../memberapi"} {
-		if err := filepath.WalkDir(folder, func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
-			t.Fatal(err)
-		}
+		must(t, filepath.WalkDir(folder, func(_ string, _ fs.DirEntry, err error) error { return err }))
 	}
 	sources := map[string]string{"planted.go": "package plan\n\nimport \"os\"\n\n" +
 		"var mutant = os.Getenv(\"PLANTED\")\n\nfunc planted(name string) bool { return mutant == name }\n"}
@@ -102,19 +97,13 @@ func plant(t *testing.T, command string, args ...string) string {
 	overlay := map[string]map[string]string{"Replace": {}}
 	for file, text := range sources {
 		path := filepath.Join(dir, file)
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(path, []byte(text), 0o600))
 		overlay["Replace"][filepath.Join(rules, file)] = path
 	}
 	listed, err := json.Marshal(overlay)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	list, bin := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "planted")
-	if err := os.WriteFile(list, listed, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(list, listed, 0o600))
 	build := exec.Command("go", append([]string{command, "-overlay", list, "-o", bin}, args...)...)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
@@ -134,4 +123,11 @@ func run(t *testing.T, explore, mutant, world string) (out string, broken bool) 
 		t.Fatalf("explore %s with %q: %v\n%s", world, mutant, err, out)
 	}
 	return out, broken
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
