@@ -28,10 +28,10 @@ func init() {
 		names[i] = etcd.MemberName(fmt.Sprintf("demo-%d", i))
 		peerURLs[i] = []string{fmt.Sprintf("https://demo-%d.demo-peers:2380", i)}
 		clientURLs[i] = []string{fmt.Sprintf("https://demo-%d:2379", i)}
-		claimNames[1][i] = fmt.Sprintf("data-demo-%d", i)
-		for e := 2; e < epochs; e++ {
+		for e := range epochs {
 			claimNames[e][i] = fmt.Sprintf("data-%d-demo-%d", e, i)
 		}
+		claimNames[1][i] = fmt.Sprintf("data-demo-%d", i)
 		for k := 1; k < len(volumeIDs[i]); k++ {
 			volumeIDs[i][k] = fmt.Sprintf("volume-%d.%d", i, k)
 		}
