@@ -19,13 +19,13 @@ func (w *World) do(o order) order {
 		w.createSet()
 	case resize:
 		w.resize(o)
-	case renewClaims:
-		return w.renewClaims(o)
-	case confirm, markVolumes, growClaims, withdraw, welcomeBack, recreate:
+	case recreateStatefulSet:
+		return w.recreateStatefulSet(o)
+	case confirm, markVolumes, expandVolumes, leaveService, joinService, recreate:
 		return w.each(o)
 	case addLearner:
 		w.addLearner(int(o.at))
-	case joinMember:
+	case authorizeLearner:
 		if o.step == 0 {
 			w.joining = joining{ref{o.at, o.id}, o.volume}
 			o.step = 1
@@ -40,14 +40,14 @@ func (w *World) do(o order) order {
 		w.removeMember(o)
 	case disarm:
 		w.disarm(o)
-	case nudge:
-		w.nudge()
+	case writeNoOp:
+		w.writeNoOp()
 	case compareKeys:
 		w.compareKeys()
 	case issue, rotate:
 		w.replaceAuthorities(o)
-	case clearMember:
-		return w.clear(o)
+	case deleteStaleClaim:
+		return w.deleteStaleClaim(o)
 	default:
 		w.doPod(o)
 	}
@@ -71,7 +71,7 @@ func (w *World) doRare(o order) order {
 
 func (w *World) removeMember(o order) {
 	if n := &w.nodes[o.at]; n.says() && n.foreign != own {
-		n.shunned = true
+		n.markedForeign = true
 	}
 	w.remove(int(o.at), o.id)
 }
@@ -88,11 +88,11 @@ func (w *World) replaceAuthorities(o order) {
 // doPod is what is done to one pod, or to the template of all.
 func (w *World) doPod(o order) {
 	switch n := &w.nodes[o.at]; o.kind {
-	case drain:
-		w.drain(o)
+	case disconnectClients:
+		w.disconnectClients(o)
 	case validate:
 		w.validated = o.config + 1
-	case followSpec:
+	case updateTemplate:
 		if !w.set.absent && !w.options.Refuses {
 			w.set.config = o.config
 		}
@@ -100,7 +100,7 @@ func (w *World) doPod(o order) {
 		w.restart(o)
 	case defragment:
 		w.defragment(o)
-	case dropPod:
+	case forceDeletePod:
 		if n.nodeGone && n.podUID == o.podUID {
 			n.pod = absent
 		}
@@ -112,7 +112,7 @@ func (w *World) each(o order) order {
 	i := bits.TrailingZeros8(o.members)
 	n := &w.nodes[i]
 	switch seen := n.claimUID == o.claimUID && n.podUID == o.podUID; {
-	case o.kind == noteWrites:
+	case o.kind == markUniqueWrites:
 		n.noted = n.claim != noClaim
 	case o.kind >= grant || o.kind == confirm:
 		if n.says() {
@@ -132,15 +132,15 @@ func (w *World) one(o order, n *node) {
 	switch o.kind {
 	case markVolumes:
 		w.mark(o, n)
-	case growClaims:
+	case expandVolumes:
 		if size := uint8(o.number); n.claim != noClaim && n.size < size && !w.options.Refuses {
 			n.size, n.growing = size, true
 		}
-	case withdraw:
+	case leaveService:
 		if n.pod != absent && n.clients == welcome {
 			n.clients = leaving
 		}
-	case welcomeBack:
+	case joinService:
 		w.breach(n.copying, "clients are sent to a member that copies its database")
 		n.clients = welcome
 	case recreate:
@@ -215,16 +215,16 @@ func (w *World) disarm(o order) {
 	}
 }
 
-// drain sends the clients of a member that is withdrawn away.
-func (w *World) drain(o order) {
+// disconnectClients sends the clients of a member that is withdrawn away.
+func (w *World) disconnectClients(o order) {
 	if n := &w.nodes[o.at]; n.podUID == o.podUID && n.up() && !n.hidden && n.clients == connected {
 		n.clients = gone
 	}
 }
 
-// clear asks the list again, deletes a claim that it counts no member on, and
+// deleteStaleClaim asks the list again, deletes a claim that it counts no member on, and
 // then the pod. Time passes in between: the claim must be as it was read.
-func (w *World) clear(o order) order {
+func (w *World) deleteStaleClaim(o order) order {
 	n := &w.nodes[o.at]
 	switch o.step {
 	case 0:

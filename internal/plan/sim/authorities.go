@@ -59,18 +59,18 @@ func (w *World) trust(m *plan.Member, n *node) {
 	}
 }
 
-// restless reports whether a member has still to restart for whom it trusts.
-func (n *node) restless() bool { return bundle(n.loaded) != bundle(n.disk) }
+// trustsOutdated reports whether a member has still to restart for whom it trusts.
+func (n *node) trustsOutdated() bool { return bundle(n.loaded) != bundle(n.disk) }
 
-// delivery is the node's part: it brings a changed Secret to a pod that runs.
-func (w *World) delivery(s *steps, i int) {
+// propagateSecret is the node's part: it brings a changed Secret to a pod that runs.
+func (w *World) propagateSecret(s *steps, i int) {
 	if n := &w.nodes[i]; n.alive() && n.disk != w.authorities.told {
 		w.step(s, getsCertificates, i, func(w *World) { w.nodes[i].disk = w.authorities.told })
 	}
 }
 
-// estranged breaks a promise where one member shows what another does not take.
-func (w *World) estranged() {
+// judgeTrust breaks a promise where one member shows what another does not take.
+func (w *World) judgeTrust() {
 	for i := range w.nodes {
 		for k := range w.nodes {
 			shows, sees := &w.nodes[i], &w.nodes[k]

@@ -81,15 +81,15 @@ func (w *World) remembersOther(token uint8) bool {
 func (w *World) record(o order) {
 	b := &w.bootstrap
 	marked := w.some(func(n *node) bool { return n.marked != 0 })
-	if (o.kind == grant || o.kind == recordDiscard) && (b.formed != 0 || marked) {
+	if (o.kind == grant || o.kind == failBootstrap) && (b.formed != 0 || marked) {
 		return
 	}
 	switch o.kind {
 	case grant:
 		b.grants++
 		b.token, b.volumes, b.retrying = b.grants, o.volumes, false
-	case resume, recordDiscard:
-		b.token, b.volumes, b.retrying = o.token, o.volumes, o.kind == recordDiscard
+	case resume, failBootstrap:
+		b.token, b.volumes, b.retrying = o.token, o.volumes, o.kind == failBootstrap
 	case forgetBootstrap:
 		b.forgetGrant()
 	case recordFormed:

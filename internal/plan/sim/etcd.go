@@ -56,8 +56,8 @@ func (w *World) upVoters() (set uint8) {
 	return set
 }
 
-// nudge commits an entry that changes nothing.
-func (w *World) nudge() {
+// writeNoOp commits an entry that changes nothing.
+func (w *World) writeNoOp() {
 	if w.reached() {
 		w.commit()
 	}

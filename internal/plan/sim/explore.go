@@ -109,7 +109,7 @@ func (o Options) start() World {
 		w.only = forming
 	}
 	if o.Survives {
-		w.ruin()
+		w.askForSurvivor()
 	}
 	if o.Restores {
 		w.replaces()

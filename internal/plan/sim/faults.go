@@ -14,7 +14,7 @@ func (w *World) faultsOf(s *steps) {
 		next.bootstrapFaults(s)
 		return
 	case surviving:
-		next.ruinFaults(s)
+		next.survivorFaults(s)
 		return
 	case restoring:
 		next.replacementFaults(s)
@@ -164,7 +164,7 @@ func (w *World) operatorFaults(s *steps) {
 		}
 		s.addOrder(hangs, 0, hung, o)
 	}
-	if o.kind == joinMember && o.step > 0 {
+	if o.kind == authorizeLearner && o.step > 0 {
 		short := next
 		if n := &short.nodes[o.at]; short.join(o) {
 			n.data, n.down = empty, true // authorized, and nothing laid

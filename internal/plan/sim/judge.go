@@ -24,15 +24,15 @@ func (w *World) judge(a plan.Action) Breach {
 	case plan.RemoveMember:
 		return w.judgeRemove(int(ordinal(a.Name)), refOf(a.ID).id)
 	case plan.LeaveService:
-		return w.judgeWithdraw(a)
+		return w.judgeLeaveService(a)
 	case plan.DeleteStaleClaim:
-		return w.judgeClear(int(ordinal(a.Name)))
+		return w.judgeDeleteStaleClaim(int(ordinal(a.Name)))
 	case plan.RestartMember:
 		return w.judgeRestart(int(ordinal(a.Name)))
 	case plan.Defragment:
 		return w.judgeDefragment(int(ordinal(a.Name)))
 	case plan.DeleteLostMember:
-		return w.judgeGiveUp(int(ordinal(a.Name)))
+		return w.judgeDeleteLostMember(int(ordinal(a.Name)))
 	case plan.ForceNewCluster:
 		return w.judgeSurvivor(&w.nodes[ordinal(a.Name)])
 	case plan.ForceDeletePod:
@@ -54,7 +54,7 @@ func (w *World) judgeMoveLeader(a plan.MoveLeader) Breach {
 			return "leadership moves before the followers have restarted"
 		}
 	}
-	return when(!w.sound(int(ordinal(a.To))), "leadership goes to a member that cannot lead")
+	return when(!w.healthy(int(ordinal(a.To))), "leadership goes to a member that cannot lead")
 }
 
 func when(broken bool, what Breach) Breach {
@@ -64,15 +64,15 @@ func when(broken bool, what Breach) Breach {
 	return ""
 }
 
-// sound reports whether a voter takes part in the quorum with good data.
-func (w *World) sound(i int) bool {
+// healthy reports whether a voter takes part in the quorum with good data.
+func (w *World) healthy(i int) bool {
 	n := &w.nodes[i]
 	return n.voter() && n.up() && n.data == data && !n.copying
 }
 
-// soundWithout counts the voters in the quorum other than one.
-func (w *World) soundWithout(but int) int {
-	return w.voters(func(i int, _ *node) bool { return i != but && w.sound(i) })
+// healthyWithout counts the voters in the quorum other than one.
+func (w *World) healthyWithout(but int) int {
+	return w.voters(func(i int, _ *node) bool { return i != but && w.healthy(i) })
 }
 
 func (w *World) judgeResize(a plan.ScaleStatefulSet) Breach {
@@ -142,7 +142,7 @@ func (w *World) judgePromote(n *node) Breach {
 	switch {
 	case n.log == far || !n.started || !n.up():
 		return "a learner is to vote that has not caught up"
-	case !etcd.HasQuorum(w.soundWithout(nobody)+1, w.size()+1):
+	case !etcd.HasQuorum(w.healthyWithout(nobody)+1, w.size()+1):
 		return "a promotion leaves fewer sound voters than a quorum"
 	default:
 		return ""
@@ -159,19 +159,19 @@ func (w *World) judgeRemove(i int, id uint8) Breach {
 		return "a member is removed without evidence or need"
 	case n.learner:
 		return ""
-	case !etcd.HasQuorum(w.soundWithout(i), w.size()-1):
+	case !etcd.HasQuorum(w.healthyWithout(i), w.size()-1):
 		return "a removal leaves fewer sound voters than a quorum"
-	case int(w.leader) == i && w.soundWithout(i) > 0:
+	case int(w.leader) == i && w.healthyWithout(i) > 0:
 		return "the leader is removed while another can take over"
-	case w.sound(i) && !n.hidden && !n.odd:
-		return w.judgeExit(i)
+	case w.healthy(i) && !n.hidden && !n.odd:
+		return w.judgeHealthyRemoval(i)
 	default:
 		return ""
 	}
 }
 
-// judgeExit is about a voter that is well and has to leave.
-func (w *World) judgeExit(i int) Breach {
+// judgeHealthyRemoval is about a voter that is well and has to leave.
+func (w *World) judgeHealthyRemoval(i int) Breach {
 	n, replicas := &w.nodes[i], int(w.spec.replicas)
 	switch {
 	case n.clients != gone && n.joined && w.size() > 1:
@@ -193,7 +193,7 @@ func (w *World) judgeExit(i int) Breach {
 
 // replaced reports whether a member runs on a volume that ends with its pod.
 func (w *World) replaced(i int) bool {
-	return w.nodes[i].claim == deleting && w.sound(i) && !w.nodes[i].hidden
+	return w.nodes[i].claim == deleting && w.healthy(i) && !w.nodes[i].hidden
 }
 
 // higher reports whether a voter in the quorum with a higher ordinal stays.
@@ -203,13 +203,13 @@ func (w *World) higher(i int) bool {
 
 // stale reports whether a pod was made from another spec.
 func (w *World) stale(i int) bool {
-	return w.nodes[i].config != w.spec.config || w.nodes[i].restless()
+	return w.nodes[i].config != w.spec.config || w.nodes[i].trustsOutdated()
 }
 
 func (w *World) judgeRestart(i int) Breach {
 	n := &w.nodes[i]
-	away := w.voters(func(k int, _ *node) bool { return k != i && !w.sound(k) })
-	others := w.soundWithout(i)
+	away := w.voters(func(k int, _ *node) bool { return k != i && !w.healthy(k) })
+	others := w.healthyWithout(i)
 	switch {
 	case n.id == 0 || n.pod != running:
 		return "" // it happened meanwhile
@@ -225,7 +225,7 @@ func (w *World) judgeRestart(i int) Breach {
 		return "a member restarts while another one is away"
 	case int(w.leader) == i && others > 0:
 		return "the leader is restarted while another can take over"
-	case w.sound(i) && n.clients != gone && w.size() > 1:
+	case w.healthy(i) && n.clients != gone && w.size() > 1:
 		return "a member is restarted to which clients are still sent, or connected"
 	case w.hasLearner():
 		return "a member restarts while a learner joins"
@@ -238,7 +238,7 @@ func (w *World) judgeRestart(i int) Breach {
 
 func (w *World) judgeDefragment(i int) Breach {
 	n := &w.nodes[i]
-	away := w.voters(func(k int, _ *node) bool { return k != i && !w.sound(k) })
+	away := w.voters(func(k int, _ *node) bool { return k != i && !w.healthy(k) })
 	switch {
 	case n.id == 0 || n.pod != running:
 		return "" // it happened meanwhile
@@ -281,13 +281,13 @@ func (w *World) lost(i int) bool {
 	}
 }
 
-func (w *World) judgeWithdraw(a plan.LeaveService) Breach {
+func (w *World) judgeLeaveService(a plan.LeaveService) Breach {
 	out := maskOf(a.Members)
-	stay := w.voters(func(i int, n *node) bool { return out&(1<<i) == 0 && w.sound(i) && n.clients == welcome })
+	stay := w.voters(func(i int, n *node) bool { return out&(1<<i) == 0 && w.healthy(i) && n.clients == welcome })
 	return when(stay == 0 && w.size() > 1, "nobody is left to serve clients")
 }
 
-func (w *World) judgeClear(i int) Breach {
+func (w *World) judgeDeleteStaleClaim(i int) Breach {
 	n := &w.nodes[i]
-	return cmp.Or(when(n.id != 0, "a volume is deleted whose member the list counts"), when(n.shunned, "a volume is deleted that is another's"))
+	return cmp.Or(when(n.id != 0, "a volume is deleted whose member the list counts"), when(n.markedForeign, "a volume is deleted that is another's"))
 }

@@ -53,11 +53,11 @@ func (w *World) dataLeft() (c copies) {
 // and its effect is nobody's fault.
 func (w *World) judgeLoss(o order) Breach {
 	switch o.kind {
-	case apply, resize, removeMember, clearMember, recreate, restart, dropPod, giveUp:
+	case apply, resize, removeMember, deleteStaleClaim, recreate, restart, forceDeletePod, deleteLostMember:
 	default:
 		return ""
 	}
-	if n := &w.nodes[o.at]; o.kind == giveUp && n.named || o.kind == removeMember && w.spec.replace == (ref{o.at, n.id}) {
+	if n := &w.nodes[o.at]; o.kind == deleteLostMember && n.named || o.kind == removeMember && w.spec.replace == (ref{o.at, n.id}) {
 		return "" // a person has given that data up
 	}
 	next := *w

@@ -85,7 +85,7 @@ func (w *World) claim(n *node) {
 func (w *World) process(s *steps, i int) {
 	n := &w.nodes[i]
 	w.returns(s, i)
-	w.delivery(s, i)
+	w.propagateSecret(s, i)
 	if n.foreign != own {
 		w.declare(s, i)
 		return

@@ -45,17 +45,17 @@ type node struct {
 	// saved is the mark of this claim in the API server's backup; zero: it is not in there.
 	saved uint8
 
-	volume     uint8
-	data       contents
-	authorized uint8 // the member that the volume was authorized as
-	token      uint8 // and its cluster, by the token of its bootstrap
-	founder    bool  // under that token, and not as a learner
-	told       bool  // that its cluster is formed
-	alone      bool  // and that is a cluster of one
-	foreign    owner // whose it is, if another pod's
-	shunned    bool  // that was noted on the claim as its member was removed
-	removed    bool  // the cluster has told it so
-	log        logState
+	volume        uint8
+	data          contents
+	authorized    uint8 // the member that the volume was authorized as
+	token         uint8 // and its cluster, by the token of its bootstrap
+	founder       bool  // under that token, and not as a learner
+	told          bool  // that its cluster is formed
+	alone         bool  // and that is a cluster of one
+	foreign       owner // whose it is, if another pod's
+	markedForeign bool  // that was noted on the claim as its member was removed
+	removed       bool  // the cluster has told it so
+	log           logState
 	// unapplied: its database came from the leader, and etcd says that it has applied
 	// it with the next entry.
 	unapplied bool

@@ -8,7 +8,7 @@ func (w World) normal() World {
 // normalize ends what cannot last, and renumbers what is numbered, so that worlds
 // that differ in nothing else are one.
 func (w *World) normalize() {
-	if l := w.leader; l != nobody && (!w.nodes[l].up() || !w.nodes[l].voter() || !w.quorate()) {
+	if l := w.leader; l != nobody && (!w.nodes[l].up() || !w.nodes[l].voter() || !w.hasQuorum()) {
 		w.leader = nobody
 	}
 	if w.set.config == w.spec.config {
@@ -31,7 +31,7 @@ func (w *World) normalize() {
 	}
 	w.settle()
 	w.settleAuthorities()
-	w.estranged()
+	w.judgeTrust()
 }
 
 // forgetDeleted forgets what belongs to something that is gone.
@@ -54,7 +54,7 @@ func (n *node) forgetDeleted() {
 	if n.claim == noClaim && n.pod != running {
 		n.claimUID, n.mark, n.marked, n.class, n.size, n.growing, n.stranded = 0, 0, 0, 0, 0, false, false
 		n.wiped()
-		n.volume, n.found, n.written, n.shunned, n.noted, n.saved = 0, 0, false, false, false, 0
+		n.volume, n.found, n.written, n.markedForeign, n.noted, n.saved = 0, 0, false, false, false, 0
 	}
 	if n.id == 0 {
 		n.learner, n.started, n.bootstrapped = false, false, false

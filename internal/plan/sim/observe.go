@@ -160,7 +160,7 @@ func (w *World) claimView(i int, n *node) *plan.Claim {
 		Name: claimNames[1][i], Deleting: n.claim == deleting, Class: classes[n.class], Size: int64(n.size) * gib,
 		Growable: true, Member: memberID(i, n.mark), Formed: clusterID(n.marked), Unused: w.recovery.begun && n.marked == 0,
 	}
-	c.Foreign, c.UniqueWrites = n.shunned, n.noted
+	c.Foreign, c.UniqueWrites = n.markedForeign, n.noted
 	if n.growing {
 		c.Growing = "its provisioner is at work"
 	}

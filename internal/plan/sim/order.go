@@ -17,15 +17,15 @@ type order struct {
 	volume   uint8
 	claimUID uint8
 	podUID   uint8
-	to       ref   // MoveLeader
-	number   int8  // Resize, RenewClaims: pods
-	from     int8  // Resize: pods
+	to       ref   // moveLeader
+	number   int8  // resize, recreateStatefulSet: pods
+	from     int8  // resize: pods
 	members  uint8 // by bit: those that are still to do
 	step     int8  // of an action with several effects
-	config   uint8 // FollowSpec, RenewClaims: what the template follows then
+	config   uint8 // updateTemplate, recreateStatefulSet: what the template follows then
 	token    uint8 // of a bootstrap
 	volumes  [ordinals]uint8
-	drops    [3]uint8 // DropVolumes: epochs, by bit
+	drops    [3]uint8 // deleteOldVolumes: epochs, by bit
 }
 
 type kind uint8
@@ -36,49 +36,49 @@ const (
 	confirm
 	markVolumes
 	resize
-	renewClaims
-	growClaims
+	recreateStatefulSet
+	expandVolumes
 	addLearner
-	joinMember
+	authorizeLearner
 	promote
 	moveLeader
 	removeMember
 	disarm
-	withdraw
-	drain
-	welcomeBack
-	clearMember
-	dropPod
-	followSpec
+	leaveService
+	disconnectClients
+	joinService
+	deleteStaleClaim
+	forceDeletePod
+	updateTemplate
 	recreate
 	restart
 	validate
 	defragment
-	nudge
+	writeNoOp
 	issue
 	rotate
 	compareKeys
 	grant
 	resume
-	recordDiscard
+	failBootstrap
 	forgetBootstrap
 	recordFormed
 	authorize
 	discard
 	beginRestore
-	forgetRestore
+	cancelRestore
 	halt
-	giveUp
-	noteWrites
-	survive
-	proveBackup
+	deleteLostMember
+	markUniqueWrites
+	forceNewCluster
+	verifyBackup
 	send
 	supersede
 	switchEpoch
 	recordEpoch
-	takeBack
+	rollBackRestore
 	completeRestore
-	dropVolumes
+	deleteOldVolumes
 )
 
 var kindNames = [...]string{
@@ -95,13 +95,13 @@ func (o order) String() string {
 	switch {
 	case o.kind == nothing:
 		return "nothing"
-	case o.kind >= proveBackup || o.records():
+	case o.kind >= verifyBackup || o.records():
 		return kindNames[o.kind]
 	case o.kind == resize:
 		return fmt.Sprintf("ScaleStatefulSet to %d", o.number)
 	case o.kind == moveLeader:
 		return fmt.Sprintf("MoveLeader from demo-%d to demo-%d", o.at, o.to.ordinal)
-	case slices.Contains([]kind{disarm, renewClaims, apply, followSpec, validate, issue, rotate, compareKeys}, o.kind):
+	case slices.Contains([]kind{disarm, recreateStatefulSet, apply, updateTemplate, validate, issue, rotate, compareKeys}, o.kind):
 		return kindNames[o.kind]
 	case o.members != 0:
 		return kindNames[o.kind] + " " + namesOf(o.members, ", ")
@@ -118,7 +118,7 @@ func (w *World) order(a plan.Action, live bool) order {
 		panic("no world has a use for " + a.String())
 	}
 	switch o := (order{kind: kind(known)}); {
-	case o.kind >= proveBackup:
+	case o.kind >= verifyBackup:
 		return o.replacement(a)
 	case o.kind >= beginRestore:
 		return o.recovery(a)
@@ -172,7 +172,7 @@ func (w *World) addressed(o order, live bool) order {
 	if single {
 		o.at = int8(bits.TrailingZeros8(o.members))
 	}
-	if single || slices.Contains([]kind{clearMember, dropPod, drain, restart, defragment}, o.kind) {
+	if single || slices.Contains([]kind{deleteStaleClaim, forceDeletePod, disconnectClients, restart, defragment}, o.kind) {
 		n := w.seen(int(o.at), live)
 		o.claimUID, o.podUID = n.claimUID, n.podUID
 	}
@@ -183,12 +183,13 @@ func (w *World) addressed(o order, live bool) order {
 // acted: what several are told, and what carries the resourceVersion of a
 // StatefulSet, whose status changes with its pods, or that of the record.
 func (w *World) fleeting(o order) bool {
-	return o.records() || o.several() && w.only == whole || o.kind == resize || o.kind == renewClaims || o.kind == followSpec || (o.kind == joinMember || o.kind == survive) && o.step == 0
+	return o.records() || o.several() && w.only == whole || o.kind == resize || o.kind == recreateStatefulSet || o.kind == updateTemplate ||
+		(o.kind == authorizeLearner || o.kind == forceNewCluster) && o.step == 0
 }
 
 // records reports whether an order only writes the record.
 func (o order) records() bool {
-	return o.kind >= grant && o.kind <= recordFormed || o.kind == beginRestore || o.kind == forgetRestore
+	return o.kind >= grant && o.kind <= recordFormed || o.kind == beginRestore || o.kind == cancelRestore
 }
 
 // several reports whether an order is for more than one member.

@@ -27,9 +27,9 @@ const (
 	off
 )
 
-// ruin is a cluster that has an EtcdRestore from a survivor, needed or not. Of five members two
+// askForSurvivor is a cluster that has an EtcdRestore from a survivor, needed or not. Of five members two
 // are lost before it begins, or a quorum could never be.
-func (w *World) ruin() {
+func (w *World) askForSurvivor() {
 	w.only, w.excused, w.recovery.asked = surviving, true, true
 	for i := 3; i < len(w.nodes); i++ {
 		if n := &w.nodes[i]; n.pod == running {
@@ -54,8 +54,8 @@ func (w *World) twoClusters() bool {
 	return w.survived() && etcd.HasQuorum(w.count((*node).old), int(w.spec.replicas))
 }
 
-// ruinFaults are those that a restore from a survivor meets.
-func (w *World) ruinFaults(s *steps) {
+// survivorFaults are those that a restore from a survivor meets.
+func (w *World) survivorFaults(s *steps) {
 	if !w.survived() {
 		if w.recovery.asked {
 			w.step(s, withdrawn, 0, func(w *World) { w.recovery.asked = false })
@@ -104,29 +104,29 @@ func (w *World) recover(o order) order {
 	switch n := &w.nodes[o.at]; o.kind {
 	case beginRestore:
 		r.begun, r.completed = true, false
-	case forgetRestore:
+	case cancelRestore:
 		r.begun, r.chosen = false, 0
 	case completeRestore:
 		*r = recovery{completed: true}
-	case giveUp:
+	case deleteLostMember:
 		if n.claim == bound {
 			n.claim = deleting
 		}
 		if n.pod == running || n.pod == pending {
 			n.pod = terminating
 		}
-	case survive:
+	case forceNewCluster:
 		if o.step == 0 {
 			r.chosen, o.step = o.at+1, 1
 			return o
 		}
-		w.survive(int(o.at))
+		w.forceNewCluster(int(o.at))
 	}
 	return order{}
 }
 
-// survive is the agent's part: it refuses where it was not halted.
-func (w *World) survive(i int) {
+// forceNewCluster is the agent's part: it refuses where it was not halted.
+func (w *World) forceNewCluster(i int) {
 	n := &w.nodes[i]
 	if !n.says() || !n.halted {
 		return
@@ -151,9 +151,9 @@ func (w *World) judgeSurvivor(n *node) Breach {
 	return when(n.claim == deleting && stays > 0 && w.recovery.chosen == 0, "one survives whose claim is being deleted, and another one has as much")
 }
 
-// judgeGiveUp is about a member whose log is corrupt: its database may be the only one that has what was
+// judgeDeleteLostMember is about a member whose log is corrupt: its database may be the only one that has what was
 // acknowledged.
-func (w *World) judgeGiveUp(i int) Breach {
+func (w *World) judgeDeleteLostMember(i int) Breach {
 	n := &w.nodes[i]
 	others := w.count(func(other *node) bool { return other.says() && other.holds() && other.log+1 >= n.whole })
 	return when((n.says() || n.noted) && n.whole > 0 && others == 0, "a volume is deleted whose database goes further than any member")
@@ -232,7 +232,7 @@ func (w *World) outcome(n *node, r *memberapi.Report) {
 func (w *World) unrecovered(d plan.Decision) string {
 	halted := w.some(func(n *node) bool { return n.halted && n.says() })
 	switch {
-	case !w.quorate() && d.Outcome == plan.OutcomeSteady:
+	case !w.hasQuorum() && d.Outcome == plan.OutcomeSteady:
 		return "there is no quorum, and it says that all is well"
 	case halted && !w.recovery.asked && !w.survived():
 		return "a member stays halted although nobody shall survive"

@@ -30,11 +30,11 @@ type replacement struct {
 	set uint8
 	// reapplied: the EtcdCluster was deleted and applied again. stripped: claims have lost their annotations.
 	reapplied, stripped bool
-	volumes             [epochs]shelf
+	volumes             [epochs]epochVolumes
 }
 
-// shelf are the volumes of one epoch. Those of the present one are with the nodes.
-type shelf struct {
+// epochVolumes are the volumes of one epoch. Those of the present one are with the nodes.
+type epochVolumes struct {
 	nodes      [3]node
 	list       uint8
 	joining    joining
@@ -87,7 +87,7 @@ func (w *World) hasPods() bool { return w.some(func(n *node) bool { return n.pod
 // replace does what belongs to a restore in place.
 func (w *World) replace(r *replacement, o order) {
 	switch epoch := uint8(o.number); o.kind {
-	case proveBackup:
+	case verifyBackup:
 		r.verified = true
 	case send:
 		r.sent = true
@@ -106,8 +106,8 @@ func (w *World) replace(r *replacement, o order) {
 		w.goTo(r, r.to)
 	case recordEpoch:
 		w.goTo(r, epoch)
-	case takeBack:
-		w.takeBack(r)
+	case rollBackRestore:
+		w.rollBackRestore(r)
 	case completeRestore:
 		r.completed = true
 		for e := range r.volumes {
@@ -116,7 +116,7 @@ func (w *World) replace(r *replacement, o order) {
 		if r.asked == r.by {
 			r.asked = 0
 		}
-	case dropVolumes:
+	case deleteOldVolumes:
 		w.drop(r, o)
 	}
 }
@@ -133,7 +133,7 @@ func (r *replacement) begin(epoch, cluster uint8) {
 	}
 }
 
-func (w *World) takeBack(r *replacement) {
+func (w *World) rollBackRestore(r *replacement) {
 	if r.from == r.to {
 		w.bootstrap.forget()
 		r.by = 0

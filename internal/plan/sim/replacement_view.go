@@ -70,7 +70,7 @@ func (r *replacement) former(o *plan.Observation) {
 
 // servedLater reports whether clients were served from volumes of a later epoch than the present one.
 func (r *replacement) servedLater() bool {
-	return slices.ContainsFunc(r.volumes[r.epoch+1:], func(v shelf) bool {
+	return slices.ContainsFunc(r.volumes[r.epoch+1:], func(v epochVolumes) bool {
 		return slices.ContainsFunc(v.nodes[:], func(n node) bool { return n.told })
 	})
 }

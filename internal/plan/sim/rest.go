@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
-// patience is how many steps a world may take to come to rest.
-const patience = 400
+// maxSteps is how many steps a world may take to come to rest.
+const maxSteps = 400
 
 // next is the step that a fair world takes: what comes by itself first, then
 // the operator. It returns false when nothing is left to do.
@@ -61,7 +61,7 @@ func (w World) goesOn(rests visited) string {
 		if s.to.broken != "" {
 			return start.replay(len(path)) + string(s.to.broken)
 		}
-		if len(path) == patience {
+		if len(path) == maxSteps {
 			return start.replay(60) + "it goes on for ever"
 		}
 		w = s.to
@@ -120,7 +120,7 @@ func (w *World) unfinished() string {
 
 // awake says why a cluster that is to hibernate must not rest like this.
 func (w *World) awake(d plan.Decision) string {
-	if (w.stuck || !w.quorate() || w.divided()) && w.podKeepsClaim() {
+	if (w.stuck || !w.hasQuorum() || w.divided()) && w.podKeepsClaim() {
 		return expect(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
 	}
 	return expect(d.Reason == plan.ReasonHibernated && !w.hasPods(), "it does not hibernate")
@@ -131,7 +131,7 @@ func (w *World) unhealed(d plan.Decision) string {
 	switch {
 	case !w.recoverable():
 		return w.unsaid(d)
-	case !w.quorate() && w.some(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }): // only another pod would start etcd
+	case !w.hasQuorum() && w.some(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }): // only another pod would start etcd
 		return expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete"), "data would end with its pod, and nobody is warned")
 	case w.divided():
 		return expect(d.Reason == plan.ReasonKeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
@@ -157,7 +157,7 @@ func (w *World) incomplete(d plan.Decision) string {
 	case w.bootstrap.formed == 0:
 		return "no cluster has formed"
 	case w.only == forming && d.Action != nil:
-		return expect(w.quorate(), "its members change without a quorum")
+		return expect(w.hasQuorum(), "its members change without a quorum")
 	case !w.recoverable():
 		return w.unsaid(d)
 	default:
@@ -233,7 +233,7 @@ func (w *World) imperfectMember(i int) string {
 	switch {
 	case i >= int(w.spec.replicas):
 		return expect(!n.exists(), "is left over")
-	case !w.sound(i) || n.log != current || n.unapplied:
+	case !w.healthy(i) || n.log != current || n.unapplied:
 		return "is no sound voter"
 	case n.clients != welcome:
 		return "gets no clients"
@@ -241,7 +241,7 @@ func (w *World) imperfectMember(i int) string {
 		return "is not on the volume that it shall be on"
 	case w.stale(i):
 		return "does not run what the spec asks for"
-	case n.restless() || n.disk != w.authorities.told:
+	case n.trustsOutdated() || n.disk != w.authorities.told:
 		return "has not loaded whom it shall trust"
 	case n.bloated:
 		return "is not defragmented"

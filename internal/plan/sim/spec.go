@@ -1,13 +1,13 @@
 package sim
 
-// wishes are what a user may do to the spec; each costs a change.
-func (w *World) wishes(s *steps) {
+// specChanges are what a user may do to the spec; each costs a change.
+func (w *World) specChanges(s *steps) {
 	if w.changes == 0 || w.only != whole {
 		return
 	}
 	next := *w
 	next.changes--
-	next.sizeWishes(s)
+	next.sizeChanges(s)
 	if next.options.Rotates && !next.authorities.asked {
 		next.step(s, rotates, 0, func(w *World) { w.authorities.asked = true })
 	}
@@ -31,8 +31,8 @@ func (w *World) wishes(s *steps) {
 	}
 }
 
-// sizeWishes change how many members there are, and on what volumes.
-func (w *World) sizeWishes(s *steps) {
+// sizeChanges change how many members there are, and on what volumes.
+func (w *World) sizeChanges(s *steps) {
 	for _, replicas := range []int8{1, 3, 5} {
 		if replicas != w.spec.replicas && int(replicas) <= max(w.options.Members, w.options.Limit) {
 			w.step(s, scales, int(replicas), func(w *World) { w.spec.replicas = replicas })

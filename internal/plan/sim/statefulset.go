@@ -42,8 +42,8 @@ func (w *World) resize(o order) {
 	}
 }
 
-// renewClaims deletes the StatefulSet, leaving its pods, and makes it anew.
-func (w *World) renewClaims(o order) order {
+// recreateStatefulSet deletes the StatefulSet, leaving its pods, and makes it anew.
+func (w *World) recreateStatefulSet(o order) order {
 	if o.step == 0 {
 		if w.set.absent || w.set.replicas != o.number {
 			return order{}

@@ -67,6 +67,6 @@ func (w *World) steps(s *steps) steps {
 	w.chance(s)
 	w.replacementSteps(s)
 	w.faultsOf(s)
-	w.wishes(s)
+	w.specChanges(s)
 	return *s
 }

@@ -42,7 +42,7 @@ func NewStory(replicas int) *Story {
 // Settle takes the steps that come by themselves, until only those are left that the story holds back.
 func (s *Story) Settle() {
 	var all steps
-	for range patience {
+	for range maxSteps {
 		for i := range s.members {
 			s.members[i].number(&s.w.nodes[i])
 			s.members[i].impose(&s.w.nodes[i])

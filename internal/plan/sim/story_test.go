@@ -70,7 +70,7 @@ func (w *World) play(t *testing.T, d *datadriven.TestData) string {
 
 func (w *World) run(t *testing.T, until string) string {
 	var out strings.Builder
-	for range patience {
+	for range maxSteps {
 		s, more := w.next(new(steps))
 		if !more {
 			if why := w.unfinished(); why != "" {

@@ -141,8 +141,8 @@ func (w *World) size() int { return w.count((*node).voter) }
 // connected is how many voters run.
 func (w *World) connected() int { return w.voters(func(_ int, n *node) bool { return n.up() }) }
 
-// quorate reports whether the voters that run are a quorum.
-func (w *World) quorate() bool { return etcd.HasQuorum(w.connected(), w.size()) }
+// hasQuorum reports whether the voters that run are a quorum.
+func (w *World) hasQuorum() bool { return etcd.HasQuorum(w.connected(), w.size()) }
 
 // serves reports whether there is a leader with a quorum.
 func (w *World) serves() bool { return w.leader != nobody }
