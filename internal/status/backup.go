@@ -25,11 +25,14 @@ func Backup(b *v1alpha1.EtcdBackup, o backup.Observation, d backup.Decision, ope
 	if s.StartedAt == nil && !began.IsZero() {
 		s.StartedAt = &began
 	}
+	set := func(kind string, is bool) {
+		setCondition(&s.Conditions, metav1.Condition{Type: kind, Status: statusOf(is), Reason: string(d.Reason), Message: d.Message}, b.Generation, now)
+	}
 	if d.OfDeletion() {
-		setCondition(&s, v1alpha1.ConditionDataDeleted, false, d, now)
+		set(v1alpha1.ConditionDataDeleted, false)
 	} else {
-		setCondition(&s, v1alpha1.ConditionComplete, d.Outcome == backup.OutcomeComplete, d, now)
-		setCondition(&s, v1alpha1.ConditionFailed, d.Outcome == backup.OutcomeFailed, d, now)
+		set(v1alpha1.ConditionComplete, d.Outcome == backup.OutcomeComplete)
+		set(v1alpha1.ConditionFailed, d.Outcome == backup.OutcomeFailed)
 		s.Conditions = forWaiters(s.Conditions, waitFor(d), *meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionComplete))
 	}
 	switch d.Outcome {
@@ -50,13 +53,6 @@ func waitFor(d backup.Decision) string {
 	default:
 		return v1alpha1.ConditionReconciling
 	}
-}
-
-func setCondition(s *v1alpha1.EtcdBackupStatus, kind string, is bool, d backup.Decision, now metav1.Time) {
-	meta.SetStatusCondition(&s.Conditions, metav1.Condition{
-		Type: kind, Status: statusOf(is), Reason: string(d.Reason), Message: d.Message,
-		ObservedGeneration: s.ObservedGeneration, LastTransitionTime: now,
-	})
 }
 
 // describe tells what is known of a backup that is complete.

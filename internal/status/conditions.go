@@ -10,12 +10,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/series"
-	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/plan"
 )
-
-// maxMessage is what the API server accepts in a condition.
-const maxMessage = 32768
 
 // reasonActionFailed: a step failed, and is tried again.
 // Next: If it lasts, read the message and the operator's log.
@@ -29,22 +25,12 @@ func conditions(v View, before []metav1.Condition, now metav1.Time) []metav1.Con
 		return !slices.ContainsFunc(current, func(c metav1.Condition) bool { return c.Type == was.Type })
 	})
 	for _, c := range current {
-		c.ObservedGeneration = v.Generation
-		c.LastTransitionTime = now
-		c.Message = bounds.Cut(c.Message, maxMessage)
 		if was := meta.FindStatusCondition(all, c.Type); countsFromNow(was, c) {
 			was.LastTransitionTime = now
 		}
-		meta.SetStatusCondition(&all, c)
+		setCondition(&all, c, v.Generation, now)
 	}
 	return all
-}
-
-func statusOf(is bool) metav1.ConditionStatus {
-	if is {
-		return metav1.ConditionTrue
-	}
-	return metav1.ConditionFalse
 }
 
 // countsFromNow reports whether there is no quorum for another cause than before, of which it matters how long

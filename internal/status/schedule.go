@@ -9,7 +9,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/series"
-	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/snapshot/schedule"
 )
 
@@ -32,6 +31,7 @@ type ScheduleView struct {
 func Schedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v1alpha1.EtcdBackupScheduleStatus {
 	out := *s.Status.DeepCopy()
 	out.Conditions = slices.DeleteFunc(out.Conditions, func(c metav1.Condition) bool { return !slices.Contains(scheduleConditions, c.Type) })
+	set := func(c metav1.Condition) { setCondition(&out.Conditions, c, s.Generation, now) }
 	out.ObservedGeneration, out.Operator = s.Generation, v.Operator
 	out.Terms = &v1alpha1.ScheduleTerms{Slots: v.Terms.Slots, Suspended: v.Terms.Suspended, Since: moment(v.Terms.Since)}
 	out.NextScheduleTime = moment(v.Decision.Next)
@@ -44,28 +44,21 @@ func Schedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v
 	}
 	if v.Made.Action == series.Record {
 		out.LastStoreCheckTime = moment(v.Observation.Look.Began)
-		meta.SetStatusCondition(&out.Conditions, metav1.Condition{
-			Type: v1alpha1.ConditionStoreChecked, Status: statusOf(v.Made.Because == series.ReasonStoreChecked),
-			Reason: string(v.Made.Because), Message: bounds.Cut(v.Made.Why, maxMessage), ObservedGeneration: s.Generation, LastTransitionTime: now,
-		})
+		checked := statusOf(v.Made.Because == series.ReasonStoreChecked)
+		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Made.Because), Message: v.Made.Why})
 	}
 	for _, b := range v.Backups {
 		if at := b.Status.CompletedAt; at != nil && (out.LastSuccessfulTime == nil || at.After(out.LastSuccessfulTime.Time)) {
 			out.LastSuccessfulTime = at.DeepCopy()
 		}
 	}
-	scheduled := metav1.Condition{Type: v1alpha1.ConditionScheduled, Status: statusOf(v.Decision.Scheduled), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
 	v.Drill.show(&out, now)
-	conditions := []metav1.Condition{scheduled, healthy(v1alpha1.ConditionHealthy, v.Health)}
+	set(metav1.Condition{Type: v1alpha1.ConditionScheduled, Status: statusOf(v.Decision.Scheduled), Reason: string(v.Decision.Reason), Message: v.Decision.Message})
+	set(healthy(v1alpha1.ConditionHealthy, v.Health))
 	if v.Drill.Observation.Asked {
-		conditions = append(conditions, drilled(out.LastDrill, v.Drill.Decision))
+		set(drilled(out.LastDrill, v.Drill.Decision))
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionDrillSucceeded)
-	}
-	for _, c := range conditions {
-		c.ObservedGeneration, c.LastTransitionTime = s.Generation, now
-		c.Message = bounds.Cut(c.Message, maxMessage)
-		meta.SetStatusCondition(&out.Conditions, c)
 	}
 	wait := map[series.Reason]string{series.ReasonBadSchedule: v1alpha1.ConditionStalled, series.ReasonClusterNotFound: v1alpha1.ConditionReconciling}
 	out.Conditions = forWaiters(out.Conditions, wait[v.Decision.Reason], *meta.FindStatusCondition(out.Conditions, v1alpha1.ConditionScheduled))

@@ -7,7 +7,24 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/bounds"
 )
+
+// maxMessage is what the API server accepts in a condition.
+const maxMessage = 32768
+
+// setCondition writes a condition of a generation. It keeps its transition time if its status stays.
+func setCondition(all *[]metav1.Condition, c metav1.Condition, generation int64, now metav1.Time) {
+	c.ObservedGeneration, c.LastTransitionTime, c.Message = generation, now, bounds.Cut(c.Message, maxMessage)
+	meta.SetStatusCondition(all, c)
+}
+
+func statusOf(is bool) metav1.ConditionStatus {
+	if is {
+		return metav1.ConditionTrue
+	}
+	return metav1.ConditionFalse
+}
 
 // forWaiters returns conditions with the one by which Flux and Helm learn that an object has
 // not come to its end (Reconciling), or that a person is needed (Stalled); with neither it is
