@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/series"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -204,15 +203,6 @@ func (v View) neglected() string {
 	}
 }
 
-// overdue says which certificates are to be issued or renewed.
-func (v View) overdue() string {
-	certs := v.Observation.Certificates
-	if !certs.Due {
-		return fmt.Sprintf("Certificates must be issued (%s)", strings.Join(certs.Wanted, ", "))
-	}
-	return fmt.Sprintf("Certificates must be renewed (%s; the first expires %s)", strings.Join(certs.Wanted, ", "), certs.Expiry)
-}
-
 // failure names the cause of a failed action by what the API server said.
 func failure(v View) (reason, message string) {
 	text := strings.ReplaceAll(v.Failure, "\n", "; ")
@@ -224,56 +214,4 @@ func failure(v View) (reason, message string) {
 		reason = v1alpha1.ReasonForbidden
 	}
 	return reason, strings.TrimSuffix(text, ".") + ". Quorate tries again."
-}
-
-func certificatesValid(v View) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid}
-	certs := v.Observation.Certificates
-	switch {
-	case v.Observation.LostAuthority():
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost
-		c.Message = lostAuthorities(certs)
-	case len(certs.Sources) > 0:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.Sources[0].Reason), certs.SourcesMessage()
-	case len(certs.Problems) > 0 && len(certs.Wanted) == 0: // what is about to be issued anew is no fault
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonSecretInvalid, strings.Join(certs.Problems, "; ")
-	case len(certs.Wanted) > 0 && v.Decision.Reason == plan.ReasonPaused:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonPaused), v.overdue()+", and spec.paused is true."
-	case len(certs.Wanted) > 0 && v.Observation.Refused[plan.Name(plan.IssueCertificates{})] != "":
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonForbidden), v.overdue()+", and Kubernetes refuses that. See condition Stalled."
-	case len(certs.Wanted) > 0 || len(certs.LostAuthorities) > 0:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonCertificates), "Certificates are being issued."
-	case certs.Rotation != nil && certs.Rotation.Until != "":
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid, rotationMessage(*certs.Rotation, certs.Expiry)
-	case certs.IssuerFrom != "":
-		c.Status, c.Reason = metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid
-		c.Message = fmt.Sprintf("All certificates are valid. The first expires %s. From %s members use certificates of the issuer in spec.tls.issuerRef. Before that, clients must load ca.crt from their Secret again: it has the issuer's authority beside the old one.", certs.Expiry, certs.IssuerFrom)
-	case certs.Expiry == "":
-		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(v.Decision.Reason), "The certificates have not been checked yet."
-	case certs.Elsewhere:
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid, fmt.Sprintf("All certificates are valid. The first expires %s. You renew those in spec.tls.secretRefs yourself.", certs.Expiry)
-	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid, fmt.Sprintf("All certificates are valid. The first expires %s and is renewed before that.", certs.Expiry)
-	}
-	return c
-}
-
-// healthy is a condition of how backups are.
-func healthy(kind string, h series.Health) metav1.Condition {
-	c := metav1.Condition{Type: kind, Message: h.Message}
-	switch h.State {
-	case series.HealthRecent:
-		c.Status, c.Reason = metav1.ConditionTrue, v1alpha1.ReasonBackupRecent
-	case series.HealthFailed:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupFailed
-	case series.HealthMissing:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupMissing
-	case series.HealthDrillFailed:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonDrillFailed
-	case series.HealthOverdue:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupOverdue
-	default:
-		c.Status, c.Reason = metav1.ConditionUnknown, v1alpha1.ReasonNoBackup
-	}
-	return c
 }

@@ -98,3 +98,23 @@ func moment(t time.Time) *metav1.Time {
 	}
 	return new(metav1.NewTime(t.Truncate(time.Second)))
 }
+
+// healthy is a condition of how backups are.
+func healthy(kind string, h series.Health) metav1.Condition {
+	c := metav1.Condition{Type: kind, Message: h.Message}
+	switch h.State {
+	case series.HealthRecent:
+		c.Status, c.Reason = metav1.ConditionTrue, v1alpha1.ReasonBackupRecent
+	case series.HealthFailed:
+		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupFailed
+	case series.HealthMissing:
+		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupMissing
+	case series.HealthDrillFailed:
+		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonDrillFailed
+	case series.HealthOverdue:
+		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupOverdue
+	default:
+		c.Status, c.Reason = metav1.ConditionUnknown, v1alpha1.ReasonNoBackup
+	}
+	return c
+}
