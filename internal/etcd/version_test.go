@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 )
@@ -34,13 +35,7 @@ func TestVersionOrder(t *testing.T) {
 	ascending := []Version{{2, 9, 9}, {3, 5, 9}, {3, 5, 26}, {3, 6, 0}, {3, 6, 11}, {3, 7, 3}, {3, 10, 0}, {4, 0, 0}}
 	for i, v := range ascending {
 		for j, w := range ascending {
-			want := 0
-			if i < j {
-				want = -1
-			} else if i > j {
-				want = 1
-			}
-			if got := v.Compare(w); got != want {
+			if got, want := v.Compare(w), cmp.Compare(i, j); got != want {
 				t.Errorf("%s.Compare(%s) = %d, want %d", v, w, got, want)
 			}
 		}
