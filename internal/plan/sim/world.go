@@ -84,7 +84,7 @@ type ref struct {
 }
 
 // refAt is the member that the list has at an ordinal.
-func (w *World) refAt(i int) ref { return w.refAt(i) }
+func (w *World) refAt(i int) ref { return ref{int8(i), w.nodes[i].id} }
 
 type joining struct {
 	ref
