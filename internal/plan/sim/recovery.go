@@ -27,7 +27,7 @@ const (
 	off
 )
 
-// askForSurvivor is a cluster that has an EtcdRestore from a survivor, needed or not. Of five members two
+// askForSurvivor makes it a cluster that has an EtcdRestore from a survivor, needed or not. Of five members two
 // are lost before it begins, or a quorum could never be.
 func (w *World) askForSurvivor() {
 	w.only, w.excused, w.recovery.asked = surviving, true, true

@@ -49,23 +49,23 @@ const maxRests = 20_000_000
 
 // choose picks a step: mostly what an ordinary day brings.
 func (w *World) choose(random *rand.Rand) (Step, bool) {
-	var usual, chances, faults, specChanges steps
+	var usual, chances, faults, changes steps
 	w.operator(&usual)
 	w.nature(&usual)
 	w.chance(&chances)
 	w.replacementSteps(&faults)
 	w.faultsOf(&faults)
-	w.specChanges(&specChanges)
+	w.specChanges(&changes)
 	from := usual
 	switch dice := random.IntN(100); {
 	case dice < 7 && len(faults) > 0:
 		from = faults
-	case dice < 10 && len(specChanges) > 0:
-		from = specChanges
+	case dice < 10 && len(changes) > 0:
+		from = changes
 	case dice < 20 && len(chances) > 0 || len(from) == 0:
 		from = chances
 	}
-	for _, others := range []steps{specChanges, faults} {
+	for _, others := range []steps{changes, faults} {
 		if len(from) == 0 {
 			from = others
 		}
