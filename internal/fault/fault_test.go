@@ -160,7 +160,7 @@ func TestDeath(t *testing.T) {
 	child := exec.Command(os.Args[0], "-test.run=^TestDeath$")
 	child.Env = append(os.Environ(), "FAULT_TEST_URL="+url)
 	err := child.Run()
-	if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || exit.ExitCode() != 137 {
+	if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 137 {
 		t.Errorf("the process ended with %v", err)
 	}
 	if got := content(t, log); *reached != 1 || got != "1\tDELETE pods/demo-0#1\t201 Created, died\n" {
@@ -176,7 +176,7 @@ func TestChangesOfEtcd(t *testing.T) {
 		return nil
 	}
 	ask := func(method string, req any) error {
-		return intercept(context.Background(), method, req, nil, nil, invoke)
+		return intercept(t.Context(), method, req, nil, nil, invoke)
 	}
 	if err := ask(etcdserverpb.Cluster_MemberAdd_FullMethodName, &etcdserverpb.MemberAddRequest{}); status.Code(err) != codes.Unavailable {
 		t.Errorf("the lost reply is %v", err)

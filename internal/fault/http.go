@@ -82,11 +82,8 @@ var aside = []string{"leases", "events", "tokenreviews", "subjectaccessreviews"}
 // an EtcdCluster's record the action that it announces, or who writes.
 func kubernetesName(req *http.Request) string {
 	parts := strings.Split(strings.Trim(req.URL.Path, "/"), "/")
-	for i, p := range parts {
-		if p == "namespaces" && i+2 < len(parts) {
-			parts = parts[i+2:]
-			break
-		}
+	if i := slices.Index(parts, "namespaces"); i >= 0 && i+2 < len(parts) {
+		parts = parts[i+2:]
 	}
 	if !changes(req) || slices.Contains(aside, parts[0]) || slices.Contains(aside, parts[len(parts)-1]) {
 		return ""
