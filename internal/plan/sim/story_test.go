@@ -76,7 +76,8 @@ func (w *World) run(t *testing.T, until string) string {
 			if why := w.unfinished(); why != "" {
 				t.Fatalf("%s%s", out.String(), why)
 			}
-			return out.String() + tell(w.Decide(false)) + "\n"
+			d := w.Decide(false)
+			return out.String() + fmt.Sprintf("%s %s/%s\n    %s\n", d.Outcome, d.Rule, d.Reason, d.Message)
 		}
 		out.WriteString(brief(*s, *w))
 		*w = s.to
