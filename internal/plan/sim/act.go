@@ -14,19 +14,18 @@ func (w *World) do(o order) order {
 	if o.kind >= grant {
 		return w.doRare(o)
 	}
-	done := order{}
 	switch o.kind {
 	case apply:
 		w.createSet()
 	case resize:
 		w.resize(o)
-	case renewClaims:
-		return w.renewClaims(o)
-	case confirm, markVolumes, growClaims, withdraw, welcomeBack, recreate:
+	case recreateStatefulSet:
+		return w.recreateStatefulSet(o)
+	case confirm, markVolumes, expandVolumes, leaveService, joinService, recreate:
 		return w.each(o)
 	case addLearner:
 		w.addLearner(int(o.at))
-	case joinMember:
+	case authorizeLearner:
 		if o.step == 0 {
 			w.joining = joining{ref{o.at, o.id}, o.volume}
 			o.step = 1
@@ -41,18 +40,18 @@ func (w *World) do(o order) order {
 		w.removeMember(o)
 	case disarm:
 		w.disarm(o)
-	case nudge:
-		w.nudge()
+	case writeNoOp:
+		w.writeNoOp()
 	case compareKeys:
 		w.compareKeys()
 	case issue, rotate:
 		w.replaceAuthorities(o)
-	case clearMember:
-		return w.clear(o)
+	case deleteStaleClaim:
+		return w.deleteStaleClaim(o)
 	default:
 		w.doPod(o)
 	}
-	return done
+	return order{}
 }
 
 // doRare does what belongs to a bootstrap or a restore.
@@ -71,8 +70,8 @@ func (w *World) doRare(o order) order {
 }
 
 func (w *World) removeMember(o order) {
-	if n := &w.nodes[o.at]; n.alive() && !n.hidden && n.foreign != own {
-		n.shunned = true
+	if n := &w.nodes[o.at]; n.says() && n.foreign != own {
+		n.markedForeign = true
 	}
 	w.remove(int(o.at), o.id)
 }
@@ -89,19 +88,19 @@ func (w *World) replaceAuthorities(o order) {
 // doPod is what is done to one pod, or to the template of all.
 func (w *World) doPod(o order) {
 	switch n := &w.nodes[o.at]; o.kind {
-	case drain:
-		w.drain(o)
+	case disconnectClients:
+		w.disconnectClients(o)
 	case validate:
 		w.validated = o.config + 1
-	case followSpec:
-		if !w.set.absent && !w.refuses {
+	case updateTemplate:
+		if !w.set.absent && !w.options.Refuses {
 			w.set.config = o.config
 		}
 	case restart:
 		w.restart(o)
 	case defragment:
 		w.defragment(o)
-	case dropPod:
+	case forceDeletePod:
 		if n.nodeGone && n.podUID == o.podUID {
 			n.pod = absent
 		}
@@ -113,7 +112,7 @@ func (w *World) each(o order) order {
 	i := bits.TrailingZeros8(o.members)
 	n := &w.nodes[i]
 	switch seen := n.claimUID == o.claimUID && n.podUID == o.podUID; {
-	case o.kind == noteWrites:
+	case o.kind == markUniqueWrites:
 		n.noted = n.claim != noClaim
 	case o.kind >= grant || o.kind == confirm:
 		if n.says() {
@@ -133,15 +132,15 @@ func (w *World) one(o order, n *node) {
 	switch o.kind {
 	case markVolumes:
 		w.mark(o, n)
-	case growClaims:
-		if size := uint8(o.number); n.claim != noClaim && n.size < size && !w.refuses { //nolint:gosec // a small number
+	case expandVolumes:
+		if size := uint8(o.number); n.claim != noClaim && n.size < size && !w.options.Refuses {
 			n.size, n.growing = size, true
 		}
-	case withdraw:
+	case leaveService:
 		if n.pod != absent && n.clients == welcome {
 			n.clients = leaving
 		}
-	case welcomeBack:
+	case joinService:
 		w.breach(n.copying, "clients are sent to a member that copies its database")
 		n.clients = welcome
 	case recreate:
@@ -165,9 +164,6 @@ func (w *World) mark(o order, n *node) {
 	}
 }
 
-// says reports whether the operator hears the agent.
-func (n *node) says() bool { return n.alive() && !n.hidden }
-
 // restart is an eviction, which the budget allows or not: it counts who is
 // ready, of the voters that there are or shall be.
 func (w *World) restart(o order) {
@@ -175,13 +171,9 @@ func (w *World) restart(o order) {
 	if n.podUID != o.podUID || n.pod != running && n.pod != pending {
 		return
 	}
-	ready := w.voters(func(i int, _ *node) bool { return w.ready(i) })
+	others := w.voters(func(i int, _ *node) bool { return i != int(o.at) && w.ready(i) })
 	voters := max(w.size(), int(w.spec.replicas))
-	allowed := ready
-	if w.ready(int(o.at)) {
-		allowed--
-	}
-	if voters > 1 && !etcd.HasQuorum(allowed, voters) {
+	if voters > 1 && !etcd.HasQuorum(others, voters) {
 		return
 	}
 	n.pod = terminating
@@ -206,7 +198,7 @@ func (w *World) ready(i int) bool {
 // identity than it was once given.
 func (w *World) join(o order) bool {
 	n := &w.nodes[o.at]
-	if !n.alive() || n.hidden || n.volume != o.volume || n.data != empty || n.authorized != 0 && n.authorized != o.id {
+	if !n.says() || n.volume != o.volume || n.data != empty || n.authorized != 0 && n.authorized != o.id {
 		return false
 	}
 	w.breach(n.id == o.id && n.bootstrapped && n.authorized != o.id, "an ID goes to a second volume")
@@ -223,16 +215,16 @@ func (w *World) disarm(o order) {
 	}
 }
 
-// drain sends the clients of a member that is withdrawn away.
-func (w *World) drain(o order) {
+// disconnectClients sends the clients of a member that is withdrawn away.
+func (w *World) disconnectClients(o order) {
 	if n := &w.nodes[o.at]; n.podUID == o.podUID && n.up() && !n.hidden && n.clients == connected {
 		n.clients = gone
 	}
 }
 
-// clear asks the list again, deletes a claim that it counts no member on, and
+// deleteStaleClaim asks the list again, deletes a claim that it counts no member on, and
 // then the pod. Time passes in between: the claim must be as it was read.
-func (w *World) clear(o order) order {
+func (w *World) deleteStaleClaim(o order) order {
 	n := &w.nodes[o.at]
 	switch o.step {
 	case 0:

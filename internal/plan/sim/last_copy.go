@@ -5,25 +5,23 @@ import "github.com/quorate/quorate/internal/etcd"
 // deleteClaims is kubectl delete pvc --all. A pod that runs keeps its claim, so that all data is there
 // until somebody stops pods. That may be a fault too: then no write is promised any more.
 func (w *World) deleteClaims(s *steps) {
-	if !w.deletes {
+	if !w.options.Deletes || !w.some(func(n *node) bool { return n.claim == bound }) {
 		return
 	}
-	w.try(s, claimsDeleted, 0, func(w *World) bool {
-		deleted := false
+	w.step(s, claimsDeleted, 0, func(w *World) {
+		w.excused = true
 		for i := range w.nodes {
 			if n := &w.nodes[i]; n.claim == bound {
-				n.claim, deleted = deleting, true
+				n.claim = deleting
 			}
 		}
-		w.excused = true
-		return deleted
 	})
 }
 
 // deleteClaim deletes one claim, however many others are lost.
 func (w *World) deleteClaim(s *steps, i int) {
-	if w.deletes && w.nodes[i].claim == bound {
-		w.try(s, claimDeleted, i, func(w *World) bool { w.nodes[i].claim, w.excused = deleting, true; return true })
+	if w.options.Deletes && w.nodes[i].claim == bound {
+		w.step(s, claimDeleted, i, func(w *World) { w.nodes[i].claim, w.excused = deleting, true })
 	}
 }
 
@@ -55,11 +53,11 @@ func (w *World) dataLeft() (c copies) {
 // and its effect is nobody's fault.
 func (w *World) judgeLoss(o order) Breach {
 	switch o.kind {
-	case apply, resize, removeMember, clearMember, recreate, restart, dropPod, giveUp:
+	case apply, resize, removeMember, deleteStaleClaim, recreate, restart, forceDeletePod, deleteLostMember:
 	default:
 		return ""
 	}
-	if n := &w.nodes[o.at]; o.kind == giveUp && n.named || o.kind == removeMember && w.spec.replace == (ref{o.at, n.id}) {
+	if n := &w.nodes[o.at]; o.kind == deleteLostMember && n.named || o.kind == removeMember && w.spec.replace == (ref{o.at, n.id}) {
 		return "" // a person has given that data up
 	}
 	next := *w

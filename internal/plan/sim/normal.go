@@ -8,14 +8,11 @@ func (w World) normal() World {
 // normalize ends what cannot last, and renumbers what is numbered, so that worlds
 // that differ in nothing else are one.
 func (w *World) normalize() {
-	if l := w.leader; l != nobody && (!w.nodes[l].up() || !w.nodes[l].voter() || !w.quorate()) {
+	if l := w.leader; l != nobody && (!w.nodes[l].up() || !w.nodes[l].voter() || !w.hasQuorum()) {
 		w.leader = nobody
 	}
 	if w.set.config == w.spec.config {
 		w.validated = 0 // nobody asks
-	}
-	if w.frozen.ordinal == 0 {
-		w.frozen = frozen{}
 	}
 	if l := w.liar; l != 0 && !w.nodes[l-1].alive() {
 		w.liar = 0
@@ -25,7 +22,7 @@ func (w *World) normalize() {
 		n.forgetDeleted()
 		n.joined = n.alive() && n.holds() && !n.refuses() && (n.joined || w.serves() && n.up() && n.started)
 		if w.only != telling {
-			w.renumber(int8(i), n) //nolint:gosec // at most ordinals
+			w.renumber(int8(i), n)
 		}
 	}
 	w.breach(w.twoClusters(), "a quorum of old members runs, and another one has survived them")
@@ -34,19 +31,16 @@ func (w *World) normalize() {
 	}
 	w.settle()
 	w.settleAuthorities()
-	w.estranged()
+	w.judgeTrust()
 }
 
 // forgetDeleted forgets what belongs to something that is gone.
 func (n *node) forgetDeleted() {
 	if n.pod == absent {
-		n.podUID, n.clients, n.nodeGone, n.config = 0, welcome, false, 0
+		n.podUID, n.clients, n.nodeGone, n.config, n.reaches = 0, welcome, false, 0, everybody
 	}
 	if n.pod != running || n.nodeGone {
 		n.down, n.hidden = false, false
-	}
-	if n.pod == absent {
-		n.reaches = everybody
 	}
 	if n.pod != running || n.nodeGone || n.down || !n.holds() {
 		n.copying = false
@@ -60,7 +54,7 @@ func (n *node) forgetDeleted() {
 	if n.claim == noClaim && n.pod != running {
 		n.claimUID, n.mark, n.marked, n.class, n.size, n.growing, n.stranded = 0, 0, 0, 0, 0, false, false
 		n.wiped()
-		n.volume, n.found, n.written, n.shunned, n.noted, n.saved = 0, 0, false, false, false, 0
+		n.volume, n.found, n.written, n.markedForeign, n.noted, n.saved = 0, 0, false, false, false, 0
 	}
 	if n.id == 0 {
 		n.learner, n.started, n.bootstrapped = false, false, false

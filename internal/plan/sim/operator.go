@@ -1,19 +1,11 @@
 package sim
 
 import (
+	"cmp"
 	"reflect"
 
 	"github.com/quorate/quorate/internal/plan"
 )
-
-// Laws are the rules of conduct that the operator keeps beside the planner's:
-// an exploration may do without one to see that it is missed.
-type Laws struct {
-	// NoSecondLook: what changes the membership is done on the cached view.
-	NoSecondLook bool
-	// AddsVoters: AddLearner adds a voter.
-	AddsVoters bool
-}
 
 // operator is the next thing that an operator does that does not fail: it
 // decides, then does. Anything may happen in between.
@@ -24,7 +16,7 @@ func (w *World) operator(s *steps) {
 			next.finish(next.pending) // agents are asked at once: see reachesSome
 			next.pending = order{}
 		}
-		s.addTold(acts, 0, next, w.pending.String())
+		s.addOrder(acts, 0, next, w.pending)
 		return
 	}
 	d := w.Decide(false)
@@ -36,7 +28,7 @@ func (w *World) operator(s *steps) {
 		}
 		return
 	}
-	live := plan.Live(d.Action) && !w.laws.NoSecondLook
+	live := plan.Live(d.Action) && !w.options.NoSecondLook
 	if live && w.frozen.ordinal != 0 {
 		if again := w.Decide(true); !reflect.DeepEqual(again.Action, d.Action) {
 			s.add(decides, 0, next) // it looks anew
@@ -49,11 +41,9 @@ func (w *World) operator(s *steps) {
 	} else if w.bootstrap.formed == 0 || w.simple() {
 		next.broken = judgeBootstrap(d.Action, w.observe(false))
 	}
-	if lost := w.judgeLoss(next.pending); lost != "" {
-		next.breach(true, lost)
-	}
+	next.broken = cmp.Or(next.broken, w.judgeLoss(next.pending))
 	next.breach(w.spec.paused, "a paused cluster is acted on")
-	s.addTold(decides, 0, next, d.Action.String())
+	s.add(decides, 0, next)
 }
 
 // scope is what a world is about. What changes a formed cluster is explored from New, and left

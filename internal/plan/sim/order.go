@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
-	"strings"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -19,15 +17,15 @@ type order struct {
 	volume   uint8
 	claimUID uint8
 	podUID   uint8
-	to       ref   // MoveLeader
-	number   int8  // Resize, RenewClaims: pods
-	from     int8  // Resize: pods
+	to       ref   // moveLeader
+	number   int8  // resize, recreateStatefulSet: pods
+	from     int8  // resize: pods
 	members  uint8 // by bit: those that are still to do
 	step     int8  // of an action with several effects
-	config   uint8 // FollowSpec, RenewClaims: what the template follows then
+	config   uint8 // updateTemplate, recreateStatefulSet: what the template follows then
 	token    uint8 // of a bootstrap
 	volumes  [ordinals]uint8
-	drops    [3]uint8 // DropVolumes: epochs, by bit
+	drops    [3]uint8 // deleteOldVolumes: epochs, by bit
 }
 
 type kind uint8
@@ -38,49 +36,49 @@ const (
 	confirm
 	markVolumes
 	resize
-	renewClaims
-	growClaims
+	recreateStatefulSet
+	expandVolumes
 	addLearner
-	joinMember
+	authorizeLearner
 	promote
 	moveLeader
 	removeMember
 	disarm
-	withdraw
-	drain
-	welcomeBack
-	clearMember
-	dropPod
-	followSpec
+	leaveService
+	disconnectClients
+	joinService
+	deleteStaleClaim
+	forceDeletePod
+	updateTemplate
 	recreate
 	restart
 	validate
 	defragment
-	nudge
+	writeNoOp
 	issue
 	rotate
 	compareKeys
 	grant
 	resume
-	recordDiscard
+	failBootstrap
 	forgetBootstrap
 	recordFormed
 	authorize
 	discard
 	beginRestore
-	forgetRestore
+	cancelRestore
 	halt
-	giveUp
-	noteWrites
-	survive
-	proveBackup
+	deleteLostMember
+	markUniqueWrites
+	forceNewCluster
+	verifyBackup
 	send
 	supersede
 	switchEpoch
 	recordEpoch
-	takeBack
+	rollBackRestore
 	completeRestore
-	dropVolumes
+	deleteOldVolumes
 )
 
 var kindNames = [...]string{
@@ -97,13 +95,13 @@ func (o order) String() string {
 	switch {
 	case o.kind == nothing:
 		return "nothing"
-	case o.kind >= proveBackup || o.records():
+	case o.kind >= verifyBackup || o.records():
 		return kindNames[o.kind]
 	case o.kind == resize:
 		return fmt.Sprintf("ScaleStatefulSet to %d", o.number)
 	case o.kind == moveLeader:
 		return fmt.Sprintf("MoveLeader from demo-%d to demo-%d", o.at, o.to.ordinal)
-	case slices.Contains([]kind{disarm, renewClaims, apply, followSpec, validate, issue, rotate, compareKeys}, o.kind):
+	case slices.Contains([]kind{disarm, recreateStatefulSet, apply, updateTemplate, validate, issue, rotate, compareKeys}, o.kind):
 		return kindNames[o.kind]
 	case o.members != 0:
 		return kindNames[o.kind] + " " + namesOf(o.members, ", ")
@@ -119,8 +117,8 @@ func (w *World) order(a plan.Action, live bool) order {
 	if known < 0 {
 		panic("no world has a use for " + a.String())
 	}
-	switch o := (order{kind: kind(known)}); { //nolint:gosec // an index of a short list
-	case o.kind >= proveBackup:
+	switch o := (order{kind: kind(known)}); {
+	case o.kind >= verifyBackup:
 		return o.replacement(a)
 	case o.kind >= beginRestore:
 		return o.recovery(a)
@@ -141,9 +139,9 @@ func (w *World) aimed(o order, a plan.Action) order {
 	case plan.UpdateTemplate, plan.ValidateSpec:
 		o.config = w.spec.config
 	case plan.ScaleStatefulSet:
-		o.from, o.number = int8(a.From), int8(a.To) //nolint:gosec // at most ordinals
+		o.from, o.number = int8(a.From), int8(a.To)
 	case plan.ExpandVolumes:
-		o.members, o.number = maskOf(a.Claims), int8(a.Size/gib) //nolint:gosec // a small number
+		o.members, o.number = maskOf(a.Claims), int8(a.Size/gib)
 	case plan.MarkVolumes:
 		o.members, o.token = maskOf(a.Claims), w.bootstrap.formed
 	case plan.LeaveService, plan.JoinService, plan.RecreatePods:
@@ -172,9 +170,9 @@ func (w *World) aimed(o order, a plan.Action) order {
 func (w *World) addressed(o order, live bool) order {
 	single := o.members != 0 && o.members&(o.members-1) == 0
 	if single {
-		o.at = int8(bits.TrailingZeros8(o.members)) //nolint:gosec // at most ordinals
+		o.at = int8(bits.TrailingZeros8(o.members))
 	}
-	if single || slices.Contains([]kind{clearMember, dropPod, drain, restart, defragment}, o.kind) {
+	if single || slices.Contains([]kind{deleteStaleClaim, forceDeletePod, disconnectClients, restart, defragment}, o.kind) {
 		n := w.seen(int(o.at), live)
 		o.claimUID, o.podUID = n.claimUID, n.podUID
 	}
@@ -185,35 +183,14 @@ func (w *World) addressed(o order, live bool) order {
 // acted: what several are told, and what carries the resourceVersion of a
 // StatefulSet, whose status changes with its pods, or that of the record.
 func (w *World) fleeting(o order) bool {
-	return o.records() || o.several() && w.only == whole || o.kind == resize || o.kind == renewClaims || o.kind == followSpec || (o.kind == joinMember || o.kind == survive) && o.step == 0
+	return o.records() || o.several() && w.only == whole || o.kind == resize || o.kind == recreateStatefulSet || o.kind == updateTemplate ||
+		(o.kind == authorizeLearner || o.kind == forceNewCluster) && o.step == 0
 }
 
 // records reports whether an order only writes the record.
 func (o order) records() bool {
-	return o.kind >= grant && o.kind <= recordFormed || o.kind == beginRestore || o.kind == forgetRestore
+	return o.kind >= grant && o.kind <= recordFormed || o.kind == beginRestore || o.kind == cancelRestore
 }
 
 // several reports whether an order is for more than one member.
 func (o order) several() bool { return o.members != 0 && o.podUID == 0 && o.claimUID == 0 }
-
-func ordinal(name etcd.MemberName) int8 {
-	return int8(slices.Index(names[:], name)) //nolint:gosec // an index of a short list
-}
-
-// maskOf finds the members that are named, or whose claims are.
-func maskOf[S ~string](all []S) (mask uint8) {
-	for _, s := range all {
-		for i := range ordinals {
-			if strings.HasSuffix(string(s), string(names[i])) {
-				mask |= 1 << i
-			}
-		}
-	}
-	return mask
-}
-
-func volumeNumber(id string) (number uint8) {
-	var at int
-	_, _ = fmt.Sscanf(id, "volume-%d.%d", &at, &number)
-	return number
-}

@@ -7,14 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
-// patience is how many steps a world may take to come to rest.
-const patience = 400
-
-// end is a world without further faults, changes and late messages.
-func (w World) end() World {
-	w.faults, w.changes, w.late = 0, 0, order{}
-	return w.normal()
-}
+// maxSteps is how many steps a world may take to come to rest.
+const maxSteps = 400
 
 // next is the step that a fair world takes: what comes by itself first, then
 // the operator. It returns false when nothing is left to do.
@@ -29,49 +23,53 @@ func (w *World) next(s *steps) (*Step, bool) {
 	return &(*s)[0], true
 }
 
-// comesToRest lets a world go on without faults until nothing is left to do,
-// and judges the end; and once more while what is out of reach stays so. What
-// it then does is told after.
-func (w World) comesToRest(rests visited) (broken, after string) {
-	w = w.end()
-	if broken, after = w.goesOn(rests); broken != "" {
-		return broken, after
+// firstBreach says which promise a world has broken, or breaks as it goes on without faults, changes and late
+// messages until nothing is left to do; and once more while what is out of reach stays so. Before the
+// promise it tells the way there. It is empty if none breaks.
+func (w World) firstBreach(rests visited) string {
+	if w.broken != "" {
+		return string(w.broken)
 	}
-	if w.stuck = w.silent() > 0; w.stuck {
+	w.faults, w.changes, w.late = 0, 0, order{}
+	w.normalize()
+	if broken := w.goesOn(rests); broken != "" {
+		return broken
+	}
+	if w.stuck = w.silent(); w.stuck {
 		return w.goesOn(rests)
 	}
-	return "", ""
+	return ""
 }
 
-// silent counts the members of which the operator hears nothing.
-func (w *World) silent() int {
-	return w.count(func(n *node) bool { return n.id != 0 && (n.down || n.hidden || n.reaches != everybody) })
+// silent reports whether the operator hears nothing of some member.
+func (w *World) silent() bool {
+	return w.some(func(n *node) bool { return n.id != 0 && (n.down || n.hidden || n.reaches != everybody) })
 }
 
 // goesOn follows a world to its end. Worlds known to rest are remembered.
-func (w World) goesOn(rests visited) (broken, after string) {
+func (w World) goesOn(rests visited) string {
 	start, path := w, make([]uint64, 0, 8)
 	for h, known := rests.hash(&w); !known; h, known = rests.hash(&w) {
 		path = append(path, h)
 		s, more := w.next(rests.scratch)
 		if !more {
 			if why := w.unfinished(); why != "" {
-				return why, start.replay(len(path))
+				return start.replay(len(path)) + why
 			}
 			break
 		}
 		if s.to.broken != "" {
-			return string(s.to.broken), start.replay(len(path))
+			return start.replay(len(path)) + string(s.to.broken)
 		}
-		if len(path) == patience {
-			return "it goes on for ever", start.replay(60)
+		if len(path) == maxSteps {
+			return start.replay(60) + "it goes on for ever"
 		}
 		w = s.to
 	}
 	for _, h := range path {
 		rests.hashes[h] = struct{}{}
 	}
-	return "", ""
+	return ""
 }
 
 // replay tells how a world goes on by itself, for so many steps.
@@ -102,12 +100,12 @@ func (w *World) unfinished() string {
 	case w.spec.hibernated:
 		why = w.awake(d)
 	case w.stuck:
-		why = expect(w.silent() == 0 || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
+		why = expect(!w.silent() || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case r.stripped && d.Reason == plan.ReasonVolumeMismatch: // a person says which data it shall be
-		why = expect(w.count(func(n *node) bool { return n.told }) == 0, "volumes that have served are not used")
+		why = expect(!w.some(func(n *node) bool { return n.told }), "volumes that have served are not used")
 	case w.bootstrap.formed != 0 && r.servedLater():
 		why = "older data is served in the place of the latest"
-	case w.deletes && w.serves() && w.count(func(n *node) bool { return n.told }) == 0:
+	case w.options.Deletes && w.serves() && !w.some(func(n *node) bool { return n.told }):
 		why = expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
 	case w.only != whole || w.bootstrap.formed == 0:
 		why = w.incomplete(d)
@@ -122,10 +120,10 @@ func (w *World) unfinished() string {
 
 // awake says why a cluster that is to hibernate must not rest like this.
 func (w *World) awake(d plan.Decision) string {
-	if (w.stuck || !w.quorate() || w.divided()) && w.podKeepsClaim() {
+	if (w.stuck || !w.hasQuorum() || w.divided()) && w.podKeepsClaim() {
 		return expect(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
 	}
-	return expect(d.Reason == plan.ReasonHibernated && w.highest(func(n *node) bool { return n.pod != absent }) == 0, "it does not hibernate")
+	return expect(d.Reason == plan.ReasonHibernated && !w.hasPods(), "it does not hibernate")
 }
 
 // unhealed says why a cluster that has formed must not rest like this.
@@ -133,7 +131,7 @@ func (w *World) unhealed(d plan.Decision) string {
 	switch {
 	case !w.recoverable():
 		return w.unsaid(d)
-	case !w.quorate() && w.count(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }) > 0: // only another pod would start etcd
+	case !w.hasQuorum() && w.some(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }): // only another pod would start etcd
 		return expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete"), "data would end with its pod, and nobody is warned")
 	case w.divided():
 		return expect(d.Reason == plan.ReasonKeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
@@ -146,7 +144,7 @@ func (w *World) unhealed(d plan.Decision) string {
 
 // podKeepsClaim reports whether a member's data would end with its pod: it moves before the cluster hibernates.
 func (w *World) podKeepsClaim() bool {
-	return w.highest(func(n *node) bool { return n.pod == running && n.claim == deleting && n.mark != 0 }) > 0
+	return w.some(func(n *node) bool { return n.pod == running && n.claim == deleting && n.mark != 0 })
 }
 
 // incomplete says why a bootstrap or a restore must not rest like this.
@@ -159,7 +157,7 @@ func (w *World) incomplete(d plan.Decision) string {
 	case w.bootstrap.formed == 0:
 		return "no cluster has formed"
 	case w.only == forming && d.Action != nil:
-		return expect(w.quorate(), "its members change without a quorum")
+		return expect(w.hasQuorum(), "its members change without a quorum")
 	case !w.recoverable():
 		return w.unsaid(d)
 	default:
@@ -186,9 +184,8 @@ func expect(ok bool, otherwise string) string {
 
 // imperfect says what is missing to a cluster as the spec asks for it.
 func (w *World) imperfect(d plan.Decision) string {
-	replicas := int(w.spec.replicas)
-	small := w.highest(func(n *node) bool { return n.claim == bound && n.size < w.spec.size }) > 0
-	refused := w.refuses && (small || w.set.config != w.spec.config)
+	small := w.some(func(n *node) bool { return n.claim == bound && n.size < w.spec.size })
+	refused := w.options.Refuses && (small || w.set.config != w.spec.config)
 	switch {
 	case refused && d.Reason != plan.ReasonQuotaExceeded:
 		return "a refused action keeps the rest from being done, or is not told"
@@ -199,7 +196,7 @@ func (w *World) imperfect(d plan.Decision) string {
 	case w.authorities.asked:
 		return "the authorities are not replaced"
 	}
-	if w.refuses { // the members run what the template has
+	if w.options.Refuses { // the members run what the template has
 		held := *w
 		held.spec.config = w.set.config
 		if small {
@@ -211,13 +208,6 @@ func (w *World) imperfect(d plan.Decision) string {
 		return why
 	}
 	for i := range w.nodes {
-		n := &w.nodes[i]
-		if i >= replicas && n.exists() {
-			return fmt.Sprintf("demo-%d is left over", i)
-		}
-		if i >= replicas {
-			continue
-		}
 		if why := w.imperfectMember(i); why != "" {
 			return fmt.Sprintf("demo-%d %s", i, why)
 		}
@@ -241,7 +231,9 @@ func (s statefulSet) imperfect(spec spec) string {
 func (w *World) imperfectMember(i int) string {
 	n := &w.nodes[i]
 	switch {
-	case !w.sound(i) || n.log != current || n.unapplied:
+	case i >= int(w.spec.replicas):
+		return expect(!n.exists(), "is left over")
+	case !w.healthy(i) || n.log != current || n.unapplied:
 		return "is no sound voter"
 	case n.clients != welcome:
 		return "gets no clients"
@@ -249,7 +241,7 @@ func (w *World) imperfectMember(i int) string {
 		return "is not on the volume that it shall be on"
 	case w.stale(i):
 		return "does not run what the spec asks for"
-	case n.restless() || n.disk != w.authorities.told:
+	case n.trustsOutdated() || n.disk != w.authorities.told:
 		return "has not loaded whom it shall trust"
 	case n.bloated:
 		return "is not defragmented"
@@ -257,7 +249,7 @@ func (w *World) imperfectMember(i int) string {
 		return "serves no clients"
 	case n.mark != n.id:
 		return "is not what its claim says"
-	case (n.size < w.spec.size || n.growing) && !w.refuses:
+	case (n.size < w.spec.size || n.growing) && !w.options.Refuses:
 		return "has not grown"
 	default:
 		return ""

@@ -13,11 +13,11 @@ func (w *World) backUp() {
 // was deleted since comes back without one. Not while a learner joins: that would be forgotten,
 // and its ID go to a second volume. Only etcd notices that, and ends it.
 func (w *World) rewind(s *steps) {
-	if w.backedUp == 0 || w.learners() > 0 {
+	if w.backedUp == 0 || w.hasLearner() {
 		return
 	}
-	next := *w
-	next.set, next.spec = New(int(w.backedUp)).set, New(int(w.backedUp)).spec
+	next, then := *w, New(int(w.backedUp))
+	next.set, next.spec = then.set, then.spec
 	next.joining, next.validated, next.backedUp = joining{}, 0, 0 // once
 	for i := range next.nodes {
 		next.nodes[i].rewind(i < int(w.backedUp))

@@ -28,7 +28,8 @@ type Story struct {
 func NewStory(replicas int) *Story {
 	s := &Story{desired: plan.Desired{Version: usualRelease}, keys: keyspace{revision: 100}}
 	s.w.plain = plain{only: telling, stuck: true, leader: nobody, set: statefulSet{absent: true}}
-	s.w.spec = spec{replicas: int8(replicas), config: configs} //nolint:gosec // at most ordinals
+	s.w.options = &Options{}
+	s.w.spec = spec{replicas: int8(replicas), config: configs}
 	s.seen.Self = self
 	s.seen.Certificates.LostAuthorities = []string{"demo-peer-ca", "demo-client-ca"}
 	s.seen.Certificates.Wanted = []string{"demo-member-tls", "demo-client-tls"}
@@ -41,7 +42,7 @@ func NewStory(replicas int) *Story {
 // Settle takes the steps that come by themselves, until only those are left that the story holds back.
 func (s *Story) Settle() {
 	var all steps
-	for range patience {
+	for range maxSteps {
 		for i := range s.members {
 			s.members[i].number(&s.w.nodes[i])
 			s.members[i].impose(&s.w.nodes[i])

@@ -12,29 +12,19 @@ type World struct {
 	plain
 	// restore is a replacement where backups are restored; nil elsewhere.
 	restore any
+	// options are the same in all worlds of an exploration, and so no part of the hash.
+	options *Options
 }
 
 // plain is what all worlds have. It holds no pointer, so that it is hashed where it lies.
 type plain struct {
 	faults  int8 // left
 	changes int8 // of the spec, left
-	limit   int8 // the largest size that a user asks for
 	// validated is the revision, and one more, that was found to be good.
 	validated   uint8
-	configs     uint8 // how many revisions of spec.etcd a user tries
-	bloats      bool  // half of a database may become free
-	idles       bool  // a database that the leader has sent counts with the next entry
-	rotates     bool  // the certificate authorities may be replaced
-	refuses     bool  // the API server refuses larger volumes and another template for good
-	copies      bool  // a claim may get a volume that belongs to another pod
-	lies        bool  // a member may say what is not so
-	breaks      bool  // a log may become corrupt beside a whole database
-	deletes     bool  // the claims of any number of members may be deleted
-	flips       bool  // a byte may flip in a value, and keys are compared
-	due         bool  // the last comparison is a day old
-	backedUp    int8  // members that the API server's backup knows; zero: there is none
+	due         bool // the last comparison is a day old
+	backedUp    int8 // members that the API server's backup knows; zero: there is none
 	authorities authorities
-	beyond      bool // faults may take more than a quorum survives
 	nodes       [ordinals]node
 	leader      int8 // ordinal, or nobody
 	// alarm is the member that a CORRUPT alarm names.
@@ -57,7 +47,6 @@ type plain struct {
 	// nothing can be promised about writes.
 	excused bool
 	broken  Breach
-	laws    Laws
 }
 
 // nobody leads.
@@ -94,6 +83,9 @@ type ref struct {
 	id      uint8
 }
 
+// refAt is the member that the list has at an ordinal.
+func (w *World) refAt(i int) ref { return ref{int8(i), w.nodes[i].id} }
+
 type joining struct {
 	ref
 	volume uint8
@@ -109,7 +101,8 @@ type frozen struct {
 
 // New is a cluster of n members at rest.
 func New(n int) World {
-	w := World{plain: plain{limit: int8(n), bootstrap: formedLongAgo, set: statefulSet{replicas: int8(n), class: 1, size: 1}, spec: spec{replicas: int8(n), size: 1}}} //nolint:gosec // at most ordinals
+	w := World{options: &Options{Members: n}}
+	w.bootstrap, w.set, w.spec = formedLongAgo, statefulSet{replicas: int8(n), class: 1, size: 1}, spec{replicas: int8(n), size: 1}
 	for i := range n {
 		w.nodes[i] = node{
 			pod: running, podUID: 1, claim: bound, claimUID: 1, mark: 1, marked: 1, class: 1, size: 1,
@@ -118,6 +111,19 @@ func New(n int) World {
 	}
 	return w
 }
+
+// count is how many ordinals pass.
+func (w *World) count(pass func(*node) bool) (count int) {
+	for i := range w.nodes {
+		if pass(&w.nodes[i]) {
+			count++
+		}
+	}
+	return count
+}
+
+// some reports whether an ordinal passes.
+func (w *World) some(pass func(*node) bool) bool { return w.highest(pass) > 0 }
 
 // voters counts the voters that pass.
 func (w *World) voters(pass func(int, *node) bool) (count int) {
@@ -135,15 +141,15 @@ func (w *World) size() int { return w.count((*node).voter) }
 // connected is how many voters run.
 func (w *World) connected() int { return w.voters(func(_ int, n *node) bool { return n.up() }) }
 
-// quorate reports whether the voters that run are a quorum.
-func (w *World) quorate() bool { return etcd.HasQuorum(w.connected(), w.size()) }
+// hasQuorum reports whether the voters that run are a quorum.
+func (w *World) hasQuorum() bool { return etcd.HasQuorum(w.connected(), w.size()) }
 
 // serves reports whether there is a leader with a quorum.
 func (w *World) serves() bool { return w.leader != nobody }
 
-// learners is how many learners there are.
-func (w *World) learners() int {
-	return w.count(func(n *node) bool { return n.id != 0 && n.learner })
+// hasLearner reports whether the member list has one.
+func (w *World) hasLearner() bool {
+	return w.some(func(n *node) bool { return n.id != 0 && n.learner })
 }
 
 // reached reports whether the operator gets a linearizable member list.
