@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -55,7 +56,7 @@ func (c *client) Remove(ctx context.Context, id etcd.MemberID) error {
 
 // MoveLeader implements Changer. The leader alone takes it.
 func (c *client) MoveLeader(ctx context.Context, from, to etcd.MemberID) error {
-	ctx, cancel := context.WithTimeout(ctx, c.changing)
+	ctx, cancel := context.WithTimeout(ctx, bounds.ChangeEtcd)
 	defer cancel()
 	voters := c.voters(ctx)
 	i := slices.IndexFunc(voters, func(v voter) bool { return v.id == from && v.leads })
@@ -68,9 +69,55 @@ func (c *client) MoveLeader(ctx context.Context, from, to etcd.MemberID) error {
 	return nil
 }
 
+// Downgrade implements Changer. One that is under way already is no error: etcd
+// tells so whatever line that goes to, which the caller sees when it looks again.
+func (c *client) Downgrade(ctx context.Context, line string) error {
+	version := line + ".0"
+	err := c.change(ctx, fmt.Sprintf("downgrade the cluster to %s", line), 0, func(ctx context.Context, v voter) error {
+		if _, err := v.etcd.Downgrade(ctx, clientv3.DowngradeValidate, version); err != nil {
+			return err
+		}
+		_, err := v.etcd.Downgrade(ctx, clientv3.DowngradeEnable, version)
+		return err
+	})
+	return ignoring(err, rpctypes.ErrDowngradeInProcess)
+}
+
+// CancelDowngrade implements Changer.
+func (c *client) CancelDowngrade(ctx context.Context) error {
+	err := c.change(ctx, "cancel the downgrade of the cluster", 0, func(ctx context.Context, v voter) error {
+		_, err := v.etcd.Downgrade(ctx, clientv3.DowngradeCancel, "")
+		return err
+	})
+	return ignoring(err, rpctypes.ErrNoInflightDowngrade)
+}
+
+// Compact implements Changer. It waits until the member that is asked has freed
+// the space, if that does not take too long. A revision that is compacted
+// already is no error.
+func (c *client) Compact(ctx context.Context, revision int64) error {
+	err := c.change(ctx, fmt.Sprintf("compact to revision %d", revision), 0, func(ctx context.Context, v voter) error {
+		_, err := v.etcd.Compact(ctx, revision, clientv3.WithCompactPhysical())
+		return err
+	})
+	return ignoring(err, rpctypes.ErrCompacted)
+}
+
 // Disarm implements Changer.
 func (c *client) Disarm(ctx context.Context, id etcd.MemberID) error {
 	return c.disarm(ctx, id, etcdserverpb.AlarmType_CORRUPT)
+}
+
+// DisarmNoSpace implements Changer.
+func (c *client) DisarmNoSpace(ctx context.Context, id etcd.MemberID) error {
+	return c.disarm(ctx, id, etcdserverpb.AlarmType_NOSPACE)
+}
+
+func (c *client) disarm(ctx context.Context, id etcd.MemberID, kind etcdserverpb.AlarmType) error {
+	return c.change(ctx, fmt.Sprintf("disarm the %s alarm of %s", kind, id), 0, func(ctx context.Context, v voter) error {
+		_, err := v.etcd.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: uint64(id), Alarm: kind})
+		return err
+	})
 }
 
 // WriteNoOp implements Changer. To list the alarms is an entry like any other.
@@ -87,7 +134,7 @@ func (c *client) WriteNoOp(ctx context.Context) error {
 // has none that are old. That refusal comes before anything was proposed;
 // after any other error the change may be made already, so nobody else is asked.
 func (c *client) change(ctx context.Context, what string, last etcd.MemberID, do func(context.Context, voter) error) error {
-	ctx, cancel := context.WithTimeout(ctx, c.changing)
+	ctx, cancel := context.WithTimeout(ctx, bounds.ChangeEtcd)
 	defer cancel()
 	err := errNobodyAnswers
 	voters := c.voters(ctx)

@@ -73,8 +73,8 @@ type Target struct {
 // for one member only, and a member that hangs must not answer for the others.
 type client struct {
 	members []*clientv3.Client
-	// asking bounds every question, changing every change.
-	asking, changing time.Duration
+	// asking bounds every question.
+	asking time.Duration
 }
 
 // redial is how soon a connection that failed is tried again: by default that

@@ -66,7 +66,7 @@ func (p *Pool) Get(cluster string, target Target, version string) (Changer, erro
 		}
 		have.members[endpoint] = made
 	}
-	c := &client{asking: bounds.AskEtcd, changing: bounds.ChangeEtcd}
+	c := &client{asking: bounds.AskEtcd}
 	for _, endpoint := range slices.Sorted(maps.Keys(have.members)) {
 		c.members = append(c.members, have.members[endpoint])
 	}

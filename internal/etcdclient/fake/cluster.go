@@ -168,6 +168,47 @@ func (c *Cluster) Disarm(_ context.Context, id etcd.MemberID) error {
 	})
 }
 
+// Compact implements etcdclient.Changer.
+func (c *Cluster) Compact(_ context.Context, revision int64) error {
+	return c.call(fmt.Sprintf("Compact %d", revision), func() error { return nil })
+}
+
+// DisarmNoSpace implements etcdclient.Changer.
+func (c *Cluster) DisarmNoSpace(_ context.Context, id etcd.MemberID) error {
+	return c.call("DisarmNoSpace "+id.String(), func() error { return nil })
+}
+
+// Downgrade implements etcdclient.Changer.
+func (c *Cluster) Downgrade(_ context.Context, line string) error {
+	return c.call("Downgrade "+line, func() error {
+		c.lowers = line
+		return nil
+	})
+}
+
+// CancelDowngrade implements etcdclient.Changer.
+func (c *Cluster) CancelDowngrade(context.Context) error {
+	return c.call("CancelDowngrade", func() error {
+		c.lowers = ""
+		return nil
+	})
+}
+
+// HashKVs implements etcdclient.Changer.
+func (c *Cluster) HashKVs(_ context.Context, revision int64) (hashes map[string]etcdclient.HashKV, err error) {
+	err = c.call(fmt.Sprintf("HashKVs %d", revision), func() error {
+		if revision > c.hash.Revision {
+			return etcdclient.ErrAhead
+		}
+		hashes = map[string]etcdclient.HashKV{}
+		for _, m := range c.members {
+			hashes[string(m.Name)] = c.hash
+		}
+		return nil
+	})
+	return hashes, err
+}
+
 // connected counts the voters that are up and have been for long.
 func (c *Cluster) connected() int {
 	n := 0

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcdclient"
 )
 
 // When says on which side of a call a fault lies.
@@ -125,4 +126,18 @@ func (c *Cluster) Corrupt(id etcd.MemberID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.corrupt[id]
+}
+
+// Lowers is the release line that the cluster is being downgraded to.
+func (c *Cluster) Lowers() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.lowers
+}
+
+// Hash sets what every member says of its keys, up to and at the hash's revision.
+func (c *Cluster) Hash(hash etcdclient.HashKV) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.hash = hash
 }
