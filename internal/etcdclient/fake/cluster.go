@@ -209,15 +209,14 @@ func (c *Cluster) HashKVs(_ context.Context, revision int64) (hashes map[string]
 	return hashes, err
 }
 
+// up are the voters that run.
+func (c *Cluster) up() etcd.Members {
+	return slices.DeleteFunc(c.members.Voters(), func(m etcd.Member) bool { return c.down[m.ID] })
+}
+
 // connected counts the voters that are up and have been for long.
 func (c *Cluster) connected() int {
-	n := 0
-	for _, m := range c.members.Voters() {
-		if !c.down[m.ID] && !c.fresh[m.ID] {
-			n++
-		}
-	}
-	return n
+	return len(slices.DeleteFunc(c.up(), func(m etcd.Member) bool { return c.fresh[m.ID] }))
 }
 
 func (c *Cluster) index(id etcd.MemberID) int {
@@ -227,23 +226,11 @@ func (c *Cluster) index(id etcd.MemberID) int {
 // elect makes the first voter that is up the leader, if there is a quorum.
 func (c *Cluster) elect() {
 	c.leader = 0
-	if !c.hasQuorum() {
-		return
-	}
-	for _, m := range c.members.Voters() {
-		if !c.down[m.ID] {
-			c.leader = m.ID
-			return
-		}
+	if c.hasQuorum() {
+		c.leader = c.up()[0].ID
 	}
 }
 
 func (c *Cluster) hasQuorum() bool {
-	up := 0
-	for _, m := range c.members.Voters() {
-		if !c.down[m.ID] {
-			up++
-		}
-	}
-	return etcd.HasQuorum(up, len(c.members.Voters()))
+	return etcd.HasQuorum(len(c.up()), len(c.members.Voters()))
 }
