@@ -1,12 +1,15 @@
 package etcdclient
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
@@ -154,19 +157,14 @@ func memberList(ctx context.Context, member *clientv3.Client) (MemberList, error
 // telling chooses the error that says most, the same whatever the order of the
 // answers: what etcd said, or else that nothing was said in time.
 func telling(errs []error) error {
-	var told error
-	for _, err := range errs {
-		switch {
-		case told == nil, rank(err) > rank(told), rank(err) == rank(told) && err.Error() < told.Error():
-			told = err
-		}
-	}
-	return told
+	return slices.MinFunc(errs, func(a, b error) int {
+		return cmp.Or(cmp.Compare(rank(b), rank(a)), cmp.Compare(a.Error(), b.Error()))
+	})
 }
 
 func rank(err error) int {
-	switch {
-	case saidByEtcd(err):
+	switch _, saidByEtcd := errors.AsType[rpctypes.EtcdError](err); {
+	case saidByEtcd:
 		return 2
 	case errors.Is(err, context.DeadlineExceeded):
 		return 1

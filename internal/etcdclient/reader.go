@@ -7,7 +7,7 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strings"
+	"sync"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -88,32 +88,17 @@ func (r *Reader) Close() error {
 func (r *Reader) Statuses(ctx context.Context) ([]MemberStatus, error) {
 	ctx, cancel := context.WithTimeout(ctx, bounds.AskEtcd)
 	defer cancel()
-	type answer struct {
-		status MemberStatus
-		err    error
+	endpoints := slices.Sorted(maps.Keys(r.members))
+	statuses, errs := make([]MemberStatus, len(endpoints)), make([]error, len(endpoints))
+	var wg sync.WaitGroup
+	for i, endpoint := range endpoints {
+		wg.Go(func() { statuses[i], errs[i] = statusOf(ctx, r.members[endpoint], endpoint) })
 	}
-	answers := make(chan answer, len(r.members))
-	for endpoint, member := range r.members {
-		go func() {
-			status, err := statusOf(ctx, member, endpoint)
-			answers <- answer{status, err}
-		}()
-	}
-	var statuses []MemberStatus
-	var errs []error
-	for range r.members {
-		a := <-answers
-		if a.err != nil {
-			errs = append(errs, a.err)
-			continue
-		}
-		statuses = append(statuses, a.status)
-	}
-	if len(statuses) == 0 {
+	wg.Wait()
+	if !slices.Contains(errs, nil) {
 		return nil, fmt.Errorf("ask the members for their status: %w", telling(errs))
 	}
-	slices.SortFunc(statuses, func(a, b MemberStatus) int { return strings.Compare(a.Endpoint, b.Endpoint) })
-	return statuses, nil
+	return slices.DeleteFunc(statuses, func(s MemberStatus) bool { return s.Endpoint == "" }), nil
 }
 
 func statusOf(ctx context.Context, member *clientv3.Client, endpoint string) (MemberStatus, error) {

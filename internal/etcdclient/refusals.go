@@ -39,8 +39,7 @@ func NotYet(err error) bool {
 	if err == nil {
 		return false
 	}
-	is := func(target error) bool { return errors.Is(err, target) }
-	if slices.ContainsFunc(passing, is) || slices.ContainsFunc(moved, is) || strings.Contains(err.Error(), slowTransfer) {
+	if isAny(err, passing) || isAny(err, moved) || strings.Contains(err.Error(), slowTransfer) {
 		return true
 	}
 	var said interface{ GRPCStatus() *status.Status }
@@ -56,12 +55,8 @@ var unauthorized = []error{rpctypes.ErrUserEmpty, rpctypes.ErrPermissionDenied, 
 
 // Unauthorized reports whether etcd answers and refuses whoever asks: its own authentication
 // is on, and has no user of that name.
-func Unauthorized(err error) bool {
-	return slices.ContainsFunc(unauthorized, func(target error) bool { return errors.Is(err, target) })
-}
+func Unauthorized(err error) bool { return isAny(err, unauthorized) }
 
-// saidByEtcd reports whether an error is a server's own word.
-func saidByEtcd(err error) bool {
-	var said rpctypes.EtcdError
-	return errors.As(err, &said)
+func isAny(err error, targets []error) bool {
+	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })
 }
