@@ -10,8 +10,6 @@ import (
 	"testing"
 	"time"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
-
 	"github.com/quorate/quorate/test/realetcd"
 )
 
@@ -23,23 +21,15 @@ func TestReaderOfARealCluster(t *testing.T) {
 	dir := t.TempDir()
 	one, two := realetcd.New(t, "one"), realetcd.New(t, "two")
 	one.Start(t, dir, "new", "one="+one.Peer)
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{one.Client}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = client.Close() }()
+	client := application(t, one)
 	var revision int64
 	for n := range 20 {
 		put, err := client.Put(t.Context(), fmt.Sprint("key ", n), "value")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		revision = put.Header.Revision
 	}
 	reader, err := NewReader(Target{Endpoints: []string{one.Client, two.Client}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = reader.Close() }()
 
 	list, err := reader.Members(t.Context())
@@ -83,9 +73,7 @@ func TestReaderOfARealCluster(t *testing.T) {
 func trailed(t *testing.T, reader *Reader, endpoint string) {
 	t.Helper()
 	stream, err := reader.Snapshot(t.Context(), endpoint)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = stream.Close() }()
 	content, err := io.ReadAll(stream)
 	if err != nil || len(content) < 1024 {
@@ -103,9 +91,7 @@ func TestHashKVsOfARealCluster(t *testing.T) {
 	t.Parallel()
 	m, c := alone(t)
 	revision := overwrite(t, m)
-	if err := c.Compact(t.Context(), revision-5); err != nil {
-		t.Fatal(err)
-	}
+	must(t, c.Compact(t.Context(), revision-5))
 	hashes, err := c.HashKVs(t.Context(), revision-1)
 	if h := hashes[m.Client]; err != nil || len(hashes) != 1 || h.Revision != revision-1 || h.CompactRevision != revision-5 || h.Hash == 0 {
 		t.Errorf("the hashes are %+v: %v", hashes, err)

@@ -46,24 +46,26 @@ func connect(t *testing.T, endpoints ...string) Changer {
 	pool := NewPool()
 	t.Cleanup(func() { pool.Drop("x") })
 	c, err := pool.Get("x", Target{Endpoints: endpoints}, "1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return c
+}
+
+// application is a client of a member, as users have one.
+func application(t *testing.T, m *realetcd.Member) *clientv3.Client {
+	t.Helper()
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
+	must(t, err)
+	t.Cleanup(func() { _ = client.Close() })
+	return client
 }
 
 // overwrite writes a key ten times, and returns the last revision.
 func overwrite(t *testing.T, m *realetcd.Member) int64 {
 	t.Helper()
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = client.Close() }()
+	client := application(t, m)
 	for i := range 10 {
-		if _, err := client.Put(t.Context(), "key", fmt.Sprint(i)); err != nil {
-			t.Fatal(err)
-		}
+		_, err := client.Put(t.Context(), "key", fmt.Sprint(i))
+		must(t, err)
 	}
 	return m.Server.KV().Rev()
 }
@@ -80,16 +82,12 @@ func TestChangesOfARealCluster(t *testing.T) {
 	defer pool.Drop("x")
 	get := func(endpoints ...string) Changer {
 		c, err := pool.Get("x", Target{Endpoints: endpoints}, "1")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		return c
 	}
 	idA := etcd.MemberID(a.Server.MemberID())
 	idB, err := get(a.Client).AddLearner(ctx, b.Peer)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	_, err = get(a.Client).AddLearner(ctx, b.Peer)
 	// An ID is made of the peer URL and the second: within one it is the same.
 	if !errors.Is(err, rpctypes.ErrPeerURLExist) && !errors.Is(err, rpctypes.ErrMemberExist) || !NotYet(err) {
@@ -157,16 +155,12 @@ func TestSomebodyIsAway(t *testing.T) {
 	a := realetcd.New(t, "a")
 	a.Start(t, t.TempDir(), embed.ClusterStateFlagNew, "a="+a.Peer)
 	hung, err := net.Listen("tcp", "127.0.0.1:0") // takes connections and says nothing
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = hung.Close() }()
 	pool := NewPool()
 	defer pool.Drop("x")
 	c, err := pool.Get("x", Target{Endpoints: []string{"http://" + hung.Addr().String(), "http://" + freeport.Address(t), a.Client}}, "1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	// With so much time to ask, a busy machine is told from one that waits for the hung member.
 	c.(*client).asking = time.Minute
 	began := time.Now()
@@ -180,9 +174,7 @@ func TestSomebodyIsAway(t *testing.T) {
 		t.Errorf("adding: %v", err)
 	}
 	none, err := pool.Get("x", Target{Endpoints: []string{"http://" + freeport.Address(t)}}, "1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if _, err := none.MemberList(t.Context()); err == nil || !NotYet(err) {
 		t.Errorf("nobody answers, and the list gave %v", err)
 	}
@@ -210,12 +202,7 @@ func TestNotYet(t *testing.T) {
 func TestAuthenticationIsTold(t *testing.T) {
 	t.Parallel()
 	m, c := alone(t)
-	root, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = root.Close() }()
-	realetcd.OnlyReads(t, root, "reader", "/")
+	realetcd.OnlyReads(t, application(t, m), "reader", "/")
 	if _, err := c.MemberList(t.Context()); !Unauthorized(err) {
 		t.Errorf("the member list gives %v", err)
 	}
