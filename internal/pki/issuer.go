@@ -22,8 +22,8 @@ const (
 	keyIssuerSince = "issuer-since" // of the last change, RFC 3339
 )
 
-// delivery is how long a node may take to bring members a changed Secret.
-const delivery = 5 * time.Minute
+// propagation is how long a node may take to bring members a changed Secret.
+const propagation = 5 * time.Minute
 
 // issuers are authorities, PEM, and when they changed.
 type issuers struct {
@@ -98,16 +98,16 @@ func (p Plan) show(secrets map[Kind]Content, now time.Time) shown {
 	own := err == nil && signedByAny(chain, secrets[ClientCA][KeyBundle])
 	if p.HasIssuer() {
 		source := p.source(ServerSource, secrets, now)
-		fresh := source.Finding == Current && now.Before(source.NotAfter.Add(-delivery))
+		fresh := source.Finding == Current && now.Before(source.NotAfter.Add(-propagation))
 		// Rather Quorate's own than one that is over: clients trust both.
-		s.issued = fresh || err != nil || !own && now.Before(chain[0].NotAfter.Add(-delivery))
+		s.issued = fresh || err != nil || !own && now.Before(chain[0].NotAfter.Add(-propagation))
 	}
 	s.leaving = !s.issued && err == nil && !own && signedByAny(chain, s.all())
 	if len(s.former) > 0 {
 		s.next = after(now, p.forgotten(s.since))
 	}
 	if s.issued && err == nil {
-		s.next = earliest(s.next, after(now, chain[0].NotAfter.Add(-delivery)))
+		s.next = earliest(s.next, after(now, chain[0].NotAfter.Add(-propagation)))
 	}
 	return s
 }
@@ -143,7 +143,7 @@ func (p Plan) follow(secrets map[Kind]Content, now time.Time) issuers {
 
 // forgotten is when former issuers are not trusted any more: clients have had
 // their time before members changed, and again after.
-func (p Plan) forgotten(since time.Time) time.Time { return since.Add(2*p.Grace + delivery) }
+func (p Plan) forgotten(since time.Time) time.Time { return since.Add(2*p.Grace + propagation) }
 
 // awaitsClients is until when an issuer's certificate is not shown, because
 // clients take up its authority; zero when it can be.
@@ -162,14 +162,14 @@ func (p Plan) awaitsClients(secrets map[Kind]Content, now time.Time) time.Time {
 // signedByAny reports whether a chain leads to one of the authorities, whatever
 // has ended since.
 func signedByAny(chain []*x509.Certificate, authorities []byte) bool {
-	trusted, err := Content{KeyBundle: authorities}.certificates(KeyBundle)
+	trusted, err := parseBundle(authorities)
 	return err == nil && verify(chain, trusted, chain[0].NotBefore, x509.ExtKeyUsageAny) == nil
 }
 
 // join adds to a bundle what it lacks of another one.
 func join(bundle, more []byte) []byte {
-	have, _ := Content{KeyBundle: bundle}.certificates(KeyBundle)
-	added, err := Content{KeyBundle: more}.certificates(KeyBundle)
+	have, _ := parseBundle(bundle)
+	added, err := parseBundle(more)
 	if err != nil {
 		return bundle
 	}

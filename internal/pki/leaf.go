@@ -31,11 +31,11 @@ func (p Plan) assessLeaf(l leaf, content, caContent Content, ca *authority, now 
 	switch {
 	case l.certKey == "server.crt" && p.shown.leaving:
 		r.Finding, r.Message = Superseded, l.certKey+": is an issuer's, and is to be Quorate's own"
-	case !p.signedBy(pair.cert, caContent, trusted) && !superseded(pair.cert, caContent):
+	case !signedByPresent(pair.cert, caContent, trusted) && !superseded(pair.cert, caContent):
 		r.Finding, r.Message = ForeignIssuer, l.certKey+": was not signed by the CA in "+l.ca.SecretName(p.Cluster)
 	case l.mismatch(pair.cert) != "":
 		r.Finding, r.Message = WrongNames, l.certKey+": "+l.mismatch(pair.cert)
-	case ca != nil && !p.signedBy(pair.cert, caContent, trusted):
+	case ca != nil && !signedByPresent(pair.cert, caContent, trusted):
 		r.Finding, r.Message = Superseded, l.certKey+": was signed by the CA that the one in "+l.ca.SecretName(p.Cluster)+" replaces"
 	case !bytes.Equal(content[l.bundle], present):
 		r.Finding, r.Message = StaleBundle, l.bundle+": is not the present bundle of "+l.ca.SecretName(p.Cluster)
@@ -49,26 +49,25 @@ func (p Plan) assessLeaf(l leaf, content, caContent Content, ca *authority, now 
 	return r
 }
 
-// signedBy checks a leaf against the CA that signs now. When that cannot be
+// signedByPresent checks a leaf against the CA that signs now. When that cannot be
 // read, its certificate lost with its key, the bundle beside the leaf stands
 // in: a lost CA makes no leaf worse.
-func (p Plan) signedBy(cert *x509.Certificate, caContent Content, trusted []*x509.Certificate) bool {
-	issuers := trusted
+func signedByPresent(cert *x509.Certificate, caContent Content, trusted []*x509.Certificate) bool {
 	if signer, err := caContent.certificates(KeyCert); err == nil {
-		issuers = signer[:1]
+		return signedBy(cert, signer[:1])
 	}
-	return slices.ContainsFunc(issuers, func(issuer *x509.Certificate) bool {
-		return cert.CheckSignatureFrom(issuer) == nil
-	})
+	return signedBy(cert, trusted)
+}
+
+func signedBy(cert *x509.Certificate, issuers []*x509.Certificate) bool {
+	return slices.ContainsFunc(issuers, func(issuer *x509.Certificate) bool { return cert.CheckSignatureFrom(issuer) == nil })
 }
 
 // superseded reports whether a leaf was signed by a CA that is still trusted, and
 // does not sign any more.
 func superseded(cert *x509.Certificate, caContent Content) bool {
 	trusted, err := caContent.certificates(KeyBundle)
-	return err == nil && slices.ContainsFunc(trusted, func(issuer *x509.Certificate) bool {
-		return cert.CheckSignatureFrom(issuer) == nil
-	})
+	return err == nil && signedBy(cert, trusted)
 }
 
 // presentBundle is what is to be trusted beside a leaf: the bundle of its CA, and
@@ -78,8 +77,8 @@ func presentBundle(ca *authority, caContent Content, have, also []byte) []byte {
 	if ca != nil {
 		return join(ca.bundle, also)
 	}
-	bundle, err := Content{KeyBundle: join(caContent[KeyBundle], also)}.certificates(KeyBundle)
-	trusted, haveErr := Content{KeyBundle: have}.certificates(KeyBundle)
+	bundle, err := parseBundle(join(caContent[KeyBundle], also))
+	trusted, haveErr := parseBundle(have)
 	if err != nil || haveErr != nil || len(caContent[KeyBundle]) == 0 {
 		return join(have, also)
 	}

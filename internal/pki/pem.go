@@ -86,6 +86,19 @@ func (c Content) certificates(name string) ([]*x509.Certificate, error) {
 	return certs, nil
 }
 
+// parseBundle parses authorities that stand under no key.
+func parseBundle(bundle []byte) ([]*x509.Certificate, error) {
+	return Content{KeyBundle: bundle}.certificates(KeyBundle)
+}
+
+func encode(certs []*x509.Certificate) []byte {
+	var out []byte
+	for _, c := range certs {
+		out = append(out, pem.EncodeToMemory(&pem.Block{Type: blockCertificate, Bytes: c.Raw})...)
+	}
+	return out
+}
+
 // sign makes a new ECDSA P-256 key and a certificate for it, both as PEM.
 // With a nil issuer the certificate signs itself.
 func sign(template *x509.Certificate, issuer *keyPair) (certPEM, keyPEM []byte, err error) {

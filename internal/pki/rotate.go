@@ -3,7 +3,6 @@ package pki
 import (
 	"bytes"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"slices"
@@ -247,12 +246,4 @@ func (c Content) retire() (Content, error) {
 	return Content{
 		KeyCert: c[KeyCert], KeyKey: c[KeyKey], KeyBundle: bytes.Clone(c[KeyCert]), KeyRotation: c[KeyRotation], KeySigning: c[KeySigning],
 	}, nil
-}
-
-func encode(certs []*x509.Certificate) []byte {
-	var out []byte
-	for _, c := range certs {
-		out = append(out, pem.EncodeToMemory(&pem.Block{Type: blockCertificate, Bytes: c.Raw})...)
-	}
-	return out
 }
