@@ -46,18 +46,23 @@ func (p Plan) origin(l leaf) leaf {
 	return l
 }
 
-// Wants is what a source's certificate must be good for.
+// Wants is what a certificate must be good for.
 type Wants struct {
 	CommonName string
 	DNS        []string
 	IPs        []string
-	Usages     []x509.ExtKeyUsage
+	// Usages are the extended ones, as cert-manager names them.
+	Usages []string
 }
 
-// Wants returns what to ask an issuer for.
-func (p Plan) Wants(kind Kind) Wants {
-	l := p.sourceLeaf(kind)
-	return Wants{CommonName: l.commonName, DNS: l.dns, IPs: addresses(l.ips), Usages: l.usages}
+// ServerWants returns what to ask an issuer for.
+func (p Plan) ServerWants() Wants {
+	l := p.serverLeaf()
+	wants := Wants{CommonName: l.commonName, DNS: l.dns, IPs: addresses(l.ips)}
+	for _, usage := range l.usages {
+		wants.Usages = append(wants.Usages, usageNames[usage])
+	}
+	return wants
 }
 
 func (p Plan) sourceLeaf(kind Kind) leaf {
@@ -131,18 +136,13 @@ func (p Plan) judge(kind Kind, chain, trusted []*x509.Certificate, now time.Time
 	}
 	for _, usage := range p.sourceLeaf(kind).usages {
 		if verify(chain, trusted, now, usage) != nil {
-			return WrongNames, fmt.Sprintf("%s: lacks the extended key usage %s", KeyCert, usageName(usage))
+			return WrongNames, fmt.Sprintf("%s: lacks the extended key usage %s", KeyCert, usageNames[usage])
 		}
 	}
 	return Current, ""
 }
 
-func usageName(usage x509.ExtKeyUsage) string {
-	if usage == x509.ExtKeyUsageClientAuth {
-		return "client auth"
-	}
-	return "server auth"
-}
+var usageNames = map[x509.ExtKeyUsage]string{x509.ExtKeyUsageClientAuth: "client auth", x509.ExtKeyUsageServerAuth: "server auth"}
 
 // chain reads a source: its certificate with what follows it in tls.crt, and
 // the authorities in ca.crt.

@@ -2,7 +2,6 @@ package resource
 
 import (
 	"cmp"
-	"crypto/x509"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -39,12 +38,11 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 	if ref == nil {
 		return nil
 	}
-	name, wants := p.Sources[pki.ServerSource], p.Wants(pki.ServerSource)
+	name, wants := p.Sources[pki.ServerSource], p.ServerWants()
 	spec := map[string]any{
 		"secretName": name,
 		"commonName": wants.CommonName,
 		"duration":   cmp.Or(duration(cluster.Spec.TLS.Validity), pki.DefaultValidity).String(),
-		"usages":     usages(wants.Usages),
 		"privateKey": map[string]any{"algorithm": "ECDSA", "size": int64(256), "encoding": "PKCS8", "rotationPolicy": "Always"},
 		"issuerRef": map[string]any{
 			"name": ref.Name, "kind": cmp.Or(ref.Kind, "Issuer"), "group": cmp.Or(ref.Group, CertificateKind.Group),
@@ -54,6 +52,7 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 	if before := duration(cluster.Spec.TLS.RenewBefore); before > 0 {
 		spec["renewBefore"] = before.Round(time.Second).String()
 	}
+	setList(spec, "usages", append([]string{"digital signature"}, wants.Usages...))
 	setList(spec, "dnsNames", wants.DNS)
 	setList(spec, "ipAddresses", wants.IPs)
 
@@ -65,19 +64,6 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 	certificate.SetOwnerReferences(Owners(cluster))
 	certificate.SetAnnotations(map[string]string{v1alpha1.AnnotationAppliedHash: ContentHash(certificate.DeepCopy())})
 	return certificate
-}
-
-// usages names them as cert-manager does.
-func usages(extended []x509.ExtKeyUsage) []any {
-	names := []any{"digital signature"}
-	for _, usage := range extended {
-		if usage == x509.ExtKeyUsageClientAuth {
-			names = append(names, "client auth")
-		} else {
-			names = append(names, "server auth")
-		}
-	}
-	return names
 }
 
 func setList(spec map[string]any, field string, values []string) {
