@@ -168,11 +168,10 @@ func Turn(p Plan, kind Kind, from Stage, rotation string, secrets map[Kind]Conte
 	case NotBegun:
 		turned, err = p.announce(kind, rotation, secrets, now)
 	case Announced:
-		if next, lost := content.pair(KeyNextCert, KeyNextKey); lost != nil || now.Before(next.cert.NotBefore) {
-			turned, err = p.announce(kind, rotation, secrets, now) // what cannot sign is announced once more
-			break
+		if next, lost := content.pair(KeyNextCert, KeyNextKey); lost == nil && !now.Before(next.cert.NotBefore) {
+			return content.signWithNext(now), nil
 		}
-		turned, err = content.sign(now)
+		turned, err = p.announce(kind, rotation, secrets, now) // what cannot sign is announced once more
 	case Retiring:
 		turned, err = content.retire()
 	default:
@@ -227,15 +226,12 @@ func (p Plan) trusted(kind Kind, secrets map[Kind]Content) ([]*x509.Certificate,
 	return nil, errors.New("nobody tells any more which authority is trusted")
 }
 
-// sign makes the next CA the one that signs.
-func (c Content) sign(now time.Time) (Content, error) {
-	if err := c.require(KeyNextCert, KeyNextKey, KeyBundle); err != nil {
-		return nil, err
-	}
+// signWithNext makes the next CA the one that signs.
+func (c Content) signWithNext(now time.Time) Content {
 	return Content{
 		KeyCert: c[KeyNextCert], KeyKey: c[KeyNextKey], KeyBundle: c[KeyBundle], KeyRotation: c[KeyRotation],
 		KeySigning: []byte(now.UTC().Format(time.RFC3339)),
-	}, nil
+	}
 }
 
 // retire leaves no CA to be trusted but the one that signs.
