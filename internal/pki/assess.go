@@ -91,9 +91,6 @@ func (a Assessment) With(finding Finding) []Report {
 	return found
 }
 
-// Current reports whether nothing is wrong with any Secret.
-func (a Assessment) Current() bool { return len(a.With(Current)) == len(a.Reports) }
-
 // Assess compares what the Secrets hold (nil or absent: there is no such
 // Secret) with the plan. It decides nothing: whether a missing CA may be
 // minted, and whether a foreign issuer may be followed, depends on whether

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"maps"
 	"net"
 	"testing"
 	"time"
@@ -17,11 +18,7 @@ func parse(t *testing.T, certPEM []byte) *x509.Certificate {
 	if block == nil {
 		t.Fatal("no PEM block")
 	}
-	cert, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return cert
+	return must(x509.ParseCertificate(block.Bytes))(t)
 }
 
 func pool(t *testing.T, bundle []byte) *x509.CertPool {
@@ -36,10 +33,7 @@ func pool(t *testing.T, bundle []byte) *x509.CertPool {
 // server is what a member serves: mutual TLS, as etcd and the agent do it.
 func server(t *testing.T, c pki.Content, name, ca string) *tls.Config {
 	t.Helper()
-	cert, err := tls.X509KeyPair(c[name+".crt"], c[name+".key"])
-	if err != nil {
-		t.Fatal(err)
-	}
+	cert := must(tls.X509KeyPair(c[name+".crt"], c[name+".key"]))(t)
 	return &tls.Config{
 		Certificates: []tls.Certificate{cert}, ClientAuth: tls.RequireAndVerifyClientCert,
 		ClientCAs: pool(t, c[ca]), Time: func() time.Time { return bootstrap },
@@ -53,10 +47,7 @@ const question = "GET / HTTP/1.1\r\n\r\n"
 // with TLS 1.3 a client learns that it was refused only when it reads.
 func exchange(t *testing.T, serverConfig *tls.Config, dial func(net.Conn) net.Conn) (accepted bool) {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 	defer func() { _ = listener.Close() }()
 	go func() {
 		raw, err := listener.Accept()
@@ -70,10 +61,7 @@ func exchange(t *testing.T, serverConfig *tls.Config, dial func(net.Conn) net.Co
 			_, _ = conn.Write(b)
 		}
 	}()
-	raw, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	raw := must(net.Dial("tcp", listener.Addr().String()))(t)
 	conn := dial(raw)
 	defer func() { _ = conn.Close() }()
 	_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
@@ -163,10 +151,7 @@ func TestClientConfigsSayWhatIsWrong(t *testing.T) {
 		func(c pki.Content) { c["client.key"] = c["control.key"] },
 		func(c pki.Content) { c["client-ca.crt"] = []byte("none") },
 	} {
-		broken := pki.Content{}
-		for k, v := range c {
-			broken[k] = v
-		}
+		broken := maps.Clone(c)
 		spoil(broken)
 		if _, err := pki.EtcdTLS(broken); err == nil {
 			t.Error("no error")

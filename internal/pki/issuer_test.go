@@ -61,18 +61,14 @@ func (i issuer) refused(t *testing.T, members secretsMap) {
 // TestIssuerOfServers: a new cluster shows the issuer's certificate at once, its
 // clients trust it, and nobody else whom the issuer signs for is let in.
 func TestIssuerOfServers(t *testing.T) {
-	p, i, s := issued(), newIssuer(t), secretsMap{}
-	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
-		s[kind] = mint(t, p, kind, bootstrap)
-	}
+	p, i := issued(), newIssuer(t)
+	s := newCAs(t, p, bootstrap)
 	if r := pki.Assess(p, s, bootstrap).Of(pki.MemberTLS); r.Usable {
 		t.Errorf("members could start without the issuer: %+v", r)
 	}
 	i.signs(t, s, bootstrap)
 	reissue(t, p, s, bootstrap)
-	if a := pki.Assess(p, s, bootstrap); !a.Current() {
-		t.Errorf("not current: %+v", a.Reports)
-	}
+	wantCurrent(t, p, s, bootstrap)
 	if !bytes.Equal(s[pki.MemberTLS]["server.crt"], s[pki.ServerSource]["tls.crt"]) {
 		t.Error("members show another certificate than the issuer's")
 	}
@@ -126,8 +122,9 @@ func TestChangeOfIssuer(t *testing.T) {
 		now = now.Add(10 * time.Minute)
 		step(p)
 	}
-	atFirst := secretsMap{pki.MemberTLS: first.secrets[pki.MemberTLS]}
-	if config := server(t, atFirst[pki.MemberTLS], "server", "client-ca.crt"); exchange(t, withoutQuestions(config), tlsDialer(must(pki.UserTLS(s[pki.ClientTLS]))(t), host)) {
+	ofFirst := server(t, first.secrets[pki.MemberTLS], "server", "client-ca.crt")
+	ofFirst.ClientAuth = tls.NoClientCert
+	if exchange(t, ofFirst, tlsDialer(must(pki.UserTLS(s[pki.ClientTLS]))(t), host)) {
 		t.Error("clients still trust the issuer before")
 	}
 
@@ -142,15 +139,7 @@ func TestChangeOfIssuer(t *testing.T) {
 	if !bytes.Equal(s[pki.ClientTLS]["ca.crt"], s[pki.ClientCA]["ca.crt"]) || len(s[pki.OperatorTLS]["issuer-since"]) > 0 {
 		t.Error("clients still trust an issuer")
 	}
-	if a := pki.Assess(own, s, now); !a.Current() {
-		t.Errorf("not current: %+v", a.Reports)
-	}
-}
-
-// withoutQuestions takes every client.
-func withoutQuestions(config *tls.Config) *tls.Config {
-	config.ClientAuth = tls.NoClientCert
-	return config
+	wantCurrent(t, own, s, now)
 }
 
 // TestIssuerThatIsGone: members keep its certificate until the end is near, and
@@ -159,10 +148,7 @@ func TestIssuerThatIsGone(t *testing.T) {
 	now := bootstrap.Add(-2 * time.Hour)
 	p, i := issued(), newIssuer(t)
 	i.plan.Validity = time.Hour
-	s := secretsMap{}
-	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
-		s[kind] = mint(t, p, kind, now)
-	}
+	s := newCAs(t, p, now)
 	i.signs(t, s, now)
 	reissue(t, p, s, now)
 	before := clone(s)

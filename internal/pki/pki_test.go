@@ -22,16 +22,24 @@ func plan() pki.Plan {
 	}
 }
 
-// newPKI mints and issues all Secrets of the plan.
-func newPKI(t *testing.T, p pki.Plan, now time.Time) map[pki.Kind]pki.Content {
+// newCAs mints the CAs of the plan.
+func newCAs(t *testing.T, p pki.Plan, now time.Time) secretsMap {
 	t.Helper()
-	secrets := map[pki.Kind]pki.Content{}
+	secrets := secretsMap{}
+	for _, kind := range p.CAs() {
+		secrets[kind] = mint(t, p, kind, now)
+	}
+	return secrets
+}
+
+// newPKI mints and issues all Secrets of the plan.
+func newPKI(t *testing.T, p pki.Plan, now time.Time) secretsMap {
+	t.Helper()
+	secrets := newCAs(t, p, now)
 	for _, kind := range p.Kinds() {
-		if kind.IsCA() {
-			secrets[kind] = mint(t, p, kind, now)
-			continue
+		if !kind.IsCA() {
+			secrets[kind] = issue(t, p, kind, secrets, now)
 		}
-		secrets[kind] = issue(t, p, kind, secrets, now)
 	}
 	return secrets
 }
@@ -44,6 +52,14 @@ func mint(t *testing.T, p pki.Plan, kind pki.Kind, now time.Time) pki.Content {
 func issue(t *testing.T, p pki.Plan, kind pki.Kind, secrets map[pki.Kind]pki.Content, now time.Time) pki.Content {
 	t.Helper()
 	return must(pki.Issue(p, kind, secrets, now))(t)
+}
+
+// wantCurrent fails unless nothing is wrong with any Secret.
+func wantCurrent(t *testing.T, p pki.Plan, s secretsMap, now time.Time) {
+	t.Helper()
+	if a := pki.Assess(p, s, now); len(a.With(pki.Current)) != len(a.Reports) {
+		t.Errorf("not current: %+v", a.Reports)
+	}
 }
 
 func TestKeysOfSecrets(t *testing.T) {
@@ -91,9 +107,7 @@ func TestDisabledKeepsOnlyControl(t *testing.T) {
 			t.Errorf("%s: keys %v", kind, keys)
 		}
 	}
-	if a := pki.Assess(p, secrets, bootstrap); !a.Current() {
-		t.Errorf("not current: %+v", a.Reports)
-	}
+	wantCurrent(t, p, secrets, bootstrap)
 }
 
 func TestNamesAndLives(t *testing.T) {

@@ -20,6 +20,17 @@ func turn(t *testing.T, p pki.Plan, s secretsMap, from pki.Stage, now time.Time)
 	reissue(t, p, s, now)
 }
 
+// finish takes an announced rotation to its end.
+func finish(t *testing.T, p pki.Plan, s secretsMap) {
+	t.Helper()
+	turn(t, p, s, pki.Announced, bootstrap)
+	turn(t, p, s, pki.Retiring, bootstrap)
+	wantCurrent(t, p, s, bootstrap)
+	if got := p.Stage(s, "r1"); got != pki.Rotated {
+		t.Errorf("in the end the stage is %s", got)
+	}
+}
+
 func reissue(t *testing.T, p pki.Plan, s secretsMap, now time.Time) {
 	t.Helper()
 	for _, r := range pki.Assess(p, s, now).Reports {
@@ -56,7 +67,6 @@ func TestRotation(t *testing.T) {
 	p := plan()
 	s := newPKI(t, p, bootstrap)
 	first := clone(s)
-	const pod = "demo-0.demo-peers.prod.svc"
 	meet := func(servers, clients secretsMap, want bool) {
 		t.Helper()
 		member, peer := servers[pki.MemberTLS], clients[pki.MemberTLS]
@@ -69,7 +79,7 @@ func TestRotation(t *testing.T) {
 				RootCAs: pool(t, peer["peer-ca.crt"]), Certificates: []tls.Certificate{cert},
 			}},
 		} {
-			if got := exchange(t, c.server, tlsDialer(c.client, pod)); got != want {
+			if got := exchange(t, c.server, tlsDialer(c.client, host)); got != want {
 				t.Errorf("%s: accepted %t, want %t", port, got, want)
 			}
 		}
@@ -96,9 +106,7 @@ func TestRotation(t *testing.T) {
 	if got := p.Stage(s, "r1"); got != pki.Rotated || p.Begun(s) != "" {
 		t.Errorf("the stage is %s, begun is %q", got, p.Begun(s))
 	}
-	if a := pki.Assess(p, s, bootstrap); !a.Current() {
-		t.Errorf("not current: %+v", a.Reports)
-	}
+	wantCurrent(t, p, s, bootstrap)
 	meet(s, first, false)
 	meet(first, s, false)
 	for _, kind := range p.CAs() {
@@ -126,18 +134,11 @@ func TestRotationOfALostCA(t *testing.T) {
 			if string(s[pki.MemberTLS]["server.crt"]) != leaf {
 				t.Error("a leaf was issued by a CA without a key")
 			}
-			if _, err := pki.UserTLS(s[pki.ClientTLS]); err != nil {
-				t.Error(err)
-			}
 			user := must(pki.UserTLS(s[pki.ClientTLS]))(t)
-			if !exchange(t, server(t, s[pki.MemberTLS], "server", "client-ca.crt"), tlsDialer(user, "demo-0.demo-peers.prod.svc")) {
+			if !exchange(t, server(t, s[pki.MemberTLS], "server", "client-ca.crt"), tlsDialer(user, host)) {
 				t.Error("clients and members do not accept each other")
 			}
-			turn(t, p, s, pki.Announced, bootstrap)
-			turn(t, p, s, pki.Retiring, bootstrap)
-			if a := pki.Assess(p, s, bootstrap); !a.Current() || p.Stage(s, "r1") != pki.Rotated {
-				t.Errorf("in the end: %s, %+v", p.Stage(s, "r1"), a.Reports)
-			}
+			finish(t, p, s)
 			if string(s[pki.MemberTLS]["server.crt"]) == leaf {
 				t.Error("the old leaf is left")
 			}
@@ -159,11 +160,7 @@ func TestNextKeyIsLost(t *testing.T) {
 			if got := p.Stage(s, "r1"); got != pki.Announced || string(s[pki.PeerCA]["next.crt"]) == string(lost) {
 				t.Fatalf("the stage is %s", got)
 			}
-			turn(t, p, s, pki.Announced, bootstrap)
-			turn(t, p, s, pki.Retiring, bootstrap)
-			if a := pki.Assess(p, s, bootstrap); !a.Current() || p.Stage(s, "r1") != pki.Rotated {
-				t.Errorf("in the end: %s, %+v", p.Stage(s, "r1"), a.Reports)
-			}
+			finish(t, p, s)
 		})
 	}
 }

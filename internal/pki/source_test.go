@@ -64,9 +64,7 @@ func TestCertificatesFromElsewhere(t *testing.T) {
 	if want := []pki.Kind{pki.ControlCA, pki.MemberTLS, pki.OperatorTLS}; !slices.Equal(p.Kinds(), want) {
 		t.Errorf("Quorate's own Secrets are %v, want %v", p.Kinds(), want)
 	}
-	if a := pki.Assess(p, s, bootstrap); !a.Current() {
-		t.Errorf("assessed as %+v", a)
-	}
+	wantCurrent(t, p, s, bootstrap)
 	member, operator := s[pki.MemberTLS], s[pki.OperatorTLS]
 	for _, same := range [][2][]byte{
 		{member["peer.crt"], s[pki.PeerSource]["tls.crt"]}, {member["peer.key"], s[pki.PeerSource]["tls.key"]},
@@ -190,9 +188,7 @@ func TestSourceIsFollowed(t *testing.T) {
 	for _, kind := range []pki.Kind{pki.MemberTLS, pki.OperatorTLS} {
 		s[kind] = issue(t, p, kind, s, later)
 	}
-	if a := pki.Assess(p, s, later); !a.Current() {
-		t.Errorf("after the copy: %+v", a)
-	}
+	wantCurrent(t, p, s, later)
 	if !bytes.Equal(s[pki.MemberTLS]["peer.crt"], s[pki.PeerSource]["tls.crt"]) || !bytes.Equal(control, s[pki.MemberTLS]["control-ca.crt"]) {
 		t.Error("the renewal was not taken over as it is")
 	}
