@@ -132,7 +132,7 @@ func certificateObject(c *v1alpha1.EtcdCluster, want, have *unstructured.Unstruc
 	}
 	object.State, object.Detail = belonging(have, c)
 	if object.State == plan.ObjectCurrent {
-		if drift := resource.Drift(have.DeepCopy(), want.DeepCopy()); drift != "" {
+		if drift := resource.Drift(have, want); drift != "" {
 			object.State, object.Detail = plan.ObjectDrifted, drift
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -78,6 +79,9 @@ func seal[T Object](obj T) T {
 // decided returns the fields of an object that a builder decides: no
 // status, and of the metadata what is not the server's.
 func decided(obj Object) map[string]any {
+	if free, ok := obj.(*unstructured.Unstructured); ok {
+		obj = free.DeepCopy() // the converter would return its own content
+	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 	if err != nil {
 		panic(err) // a type of Kubernetes that cannot be converted: impossible

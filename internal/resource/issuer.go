@@ -62,8 +62,7 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 	certificate.SetNamespace(cluster.Namespace)
 	certificate.SetLabels(Labels(cluster.Name))
 	certificate.SetOwnerReferences(Owners(cluster))
-	certificate.SetAnnotations(map[string]string{v1alpha1.AnnotationAppliedHash: ContentHash(certificate.DeepCopy())})
-	return certificate
+	return seal(certificate)
 }
 
 func setList(spec map[string]any, field string, values []string) {
