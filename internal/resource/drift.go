@@ -2,6 +2,7 @@ package resource
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
@@ -160,3 +161,23 @@ func sameAmount(live, want any) bool {
 	b, errB := resource.ParseQuantity(fmt.Sprint(want))
 	return errA == nil && errB == nil && a.Cmp(b) == 0
 }
+
+var index = regexp.MustCompile(`\[[^\]]*\]`)
+
+// indexless returns a path without the entries of lists that it goes through.
+func indexless(path string) string { return index.ReplaceAllString(path, "") }
+
+// join appends a field to a path. One with dots, as labels have, is an entry.
+func join(path, field string) string {
+	switch {
+	case path == "":
+		return field
+	case strings.ContainsAny(field, "./"):
+		return path + "[" + field + "]"
+	}
+	return path + "." + field
+}
+
+func has(m map[string]any, field string) bool { return m[field] != nil }
+
+func sortedKeys(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) }

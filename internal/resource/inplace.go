@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -170,7 +169,7 @@ func Adjusted(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) *corev1.Pod {
 // Labelled reports whether a member's pod bears the labels by which its StatefulSet and the
 // Services find it: somebody may have taken them off.
 func Labelled(pod *corev1.Pod) bool {
-	return labels.SelectorFromSet(selectorOf(pod)).Matches(labels.Set(pod.Labels))
+	return HasLabels(pod, selectorOf(pod))
 }
 
 func selectorOf(pod *corev1.Pod) map[string]string {

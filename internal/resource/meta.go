@@ -53,6 +53,16 @@ func CachedBy(cluster string) map[string]string {
 	return with(Selector(cluster), map[string]string{ManagedByLabel: ManagedByValue})
 }
 
+// HasLabels reports whether an object bears all these labels.
+func HasLabels(o Object, labels map[string]string) bool {
+	for k, v := range labels {
+		if o.GetLabels()[k] != v {
+			return false
+		}
+	}
+	return true
+}
+
 // servingSelector selects the members that clients may be sent to. A member
 // leaves it before it is restarted.
 func servingSelector(cluster string) map[string]string {

@@ -73,6 +73,12 @@ func PodHost(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
 	return fmt.Sprintf("%s.%s.%s.svc", pod, PeersService(cluster.Name), cluster.Namespace)
 }
 
+// ClientHost returns the DNS name of the Service for clients, which every
+// server certificate bears.
+func ClientHost(c *v1alpha1.EtcdCluster) string {
+	return ClientService(c.Name) + "." + c.Namespace + ".svc"
+}
+
 // PeerURL returns where a member's peers find it.
 func PeerURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
 	return memberURL(cluster, pod, PortPeer)

@@ -83,6 +83,15 @@ func container(in Inputs) corev1.Container {
 	}
 }
 
+func memberContainer(spec corev1.PodSpec) corev1.Container {
+	for _, c := range spec.Containers {
+		if c.Name == ContainerName {
+			return c
+		}
+	}
+	return corev1.Container{}
+}
+
 func memberArgs(cluster *v1alpha1.EtcdCluster) []string {
 	mode := "mtls"
 	if cluster.Spec.TLS.Disabled {

@@ -163,28 +163,3 @@ func (in Inputs) fitting(smallest *resource.Quantity, held *restartInputs) Input
 	in.Cluster = small
 	return in
 }
-
-func memberContainer(spec corev1.PodSpec) corev1.Container {
-	for _, c := range spec.Containers {
-		if c.Name == ContainerName {
-			return c
-		}
-	}
-	return corev1.Container{}
-}
-
-// ClientHost returns the DNS name of the Service for clients, which every
-// server certificate bears.
-func ClientHost(c *v1alpha1.EtcdCluster) string {
-	return ClientService(c.Name) + "." + c.Namespace + ".svc"
-}
-
-// HasLabels reports whether an object bears all these labels.
-func HasLabels(o Object, labels map[string]string) bool {
-	for k, v := range labels {
-		if o.GetLabels()[k] != v {
-			return false
-		}
-	}
-	return true
-}

@@ -41,6 +41,14 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 	})
 }
 
+// WithReplicas returns a StatefulSet that runs that many pods and is otherwise
+// as it was built.
+func WithReplicas(set *appsv1.StatefulSet, replicas int32) *appsv1.StatefulSet {
+	resized := set.DeepCopy()
+	resized.Spec.Replicas = &replicas
+	return seal(resized)
+}
+
 // noteFormerPods makes a StatefulSet change when one of these pods has gone, which wakes its controller. That fails to
 // create a pod whose name is taken, and is not told when the name is free: it would try again after up to 16 minutes.
 func noteFormerPods(set *appsv1.StatefulSet, pods []string) {
