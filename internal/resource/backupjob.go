@@ -80,7 +80,7 @@ func storeURL(b *v1alpha1.EtcdBackup) string { return strings.TrimSuffix(b.Spec.
 // not among them: they are no objects of the cluster, and outlive it.
 func backupLabels(label, name string) map[string]string {
 	return map[string]string{
-		labelName: valueName, labelComponent: valueBackup, labelManagedBy: valueQuorate, labelPartOf: valueQuorate,
+		labelName: valueName, labelComponent: valueBackup, ManagedByLabel: ManagedByValue, labelPartOf: valueQuorate,
 		label: name,
 	}
 }

@@ -23,7 +23,7 @@ func PodDisruptionBudget(in Inputs) *policyv1.PodDisruptionBudget {
 	}
 	return seal(&policyv1.PodDisruptionBudget{
 		TypeMeta:   typeMeta("policy/v1", "PodDisruptionBudget"),
-		ObjectMeta: meta(in, in.Cluster.Name),
+		ObjectMeta: meta(in.Cluster, in.Cluster.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MinAvailable: new(intstr.FromInt(etcd.Quorum(in.Voters) + in.Removed)),
 			Selector:     labelSelector(in.Cluster.Name),

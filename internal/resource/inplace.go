@@ -22,7 +22,7 @@ type inPlace struct {
 
 func inPlaceOf(spec v1alpha1.EtcdClusterSpec) inPlace {
 	user := spec.PodTemplate
-	return inPlace{user.Metadata.Labels, user.Metadata.Annotations, resources(user.Resources)}
+	return inPlace{user.Metadata.Labels, user.Metadata.Annotations, Resources(spec)}
 }
 
 // bears is what a pod has of it; false when it does not say.
@@ -192,9 +192,4 @@ func ResizeRefused(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, why string) *
 	next := pod.DeepCopy()
 	next.Annotations = with(next.Annotations, map[string]string{AnnotationResizeRefused: digest(Resources(spec)) + " " + why})
 	return next
-}
-
-// Resources returns what the member's container shall have.
-func Resources(spec v1alpha1.EtcdClusterSpec) corev1.ResourceRequirements {
-	return resources(spec.PodTemplate.Resources)
 }

@@ -13,7 +13,6 @@ const (
 	labelName      = "app.kubernetes.io/name"
 	labelInstance  = "app.kubernetes.io/instance"
 	labelComponent = "app.kubernetes.io/component"
-	labelManagedBy = "app.kubernetes.io/managed-by"
 	labelPartOf    = "app.kubernetes.io/part-of"
 
 	valueName      = "etcd"
@@ -25,7 +24,7 @@ const (
 // ManagedByLabel and ManagedByValue are on every object that Quorate makes:
 // the operator's caches are restricted to them.
 const (
-	ManagedByLabel = labelManagedBy
+	ManagedByLabel = "app.kubernetes.io/managed-by"
 	ManagedByValue = valueQuorate
 )
 
@@ -35,7 +34,7 @@ func Labels(cluster string) map[string]string {
 		labelName:             valueName,
 		labelInstance:         cluster,
 		labelComponent:        valueComponent,
-		labelManagedBy:        valueQuorate,
+		ManagedByLabel:        ManagedByValue,
 		labelPartOf:           valueQuorate,
 		v1alpha1.LabelCluster: cluster,
 	}
@@ -95,12 +94,12 @@ func RetainedOwners(cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
 }
 
 // meta returns the metadata of an object that goes with the EtcdCluster.
-func meta(in Inputs, name string) metav1.ObjectMeta {
+func meta(cluster *v1alpha1.EtcdCluster, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Name:            name,
-		Namespace:       in.Cluster.Namespace,
-		Labels:          Labels(in.Cluster.Name),
-		OwnerReferences: Owners(in.Cluster),
+		Namespace:       cluster.Namespace,
+		Labels:          Labels(cluster.Name),
+		OwnerReferences: Owners(cluster),
 	}
 }
 

@@ -41,7 +41,7 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 	}
 	return seal(&networkingv1.NetworkPolicy{
 		TypeMeta:   typeMeta("networking.k8s.io/v1", "NetworkPolicy"),
-		ObjectMeta: meta(in, in.Cluster.Name),
+		ObjectMeta: meta(in.Cluster, in.Cluster.Name),
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *labelSelector(in.Cluster.Name),
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},

@@ -69,7 +69,7 @@ func container(in Inputs) corev1.Container {
 		Args:            memberArgs(in.Cluster),
 		Env:             environment(user),
 		Ports:           containerPorts(),
-		Resources:       resources(user.Resources),
+		Resources:       Resources(in.Cluster.Spec),
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: ClaimTemplate(Epoch(in.Cluster)), MountPath: mountData},
 			{Name: volumeTLS, MountPath: mountTLS, ReadOnly: true},
@@ -145,10 +145,10 @@ func containerPorts() []corev1.ContainerPort {
 	}
 }
 
-// resources requests a little where the user says nothing at all: a pod
-// without any request is the first that a full node kills.
-func resources(user corev1.ResourceRequirements) corev1.ResourceRequirements {
-	if len(user.Requests)+len(user.Limits)+len(user.Claims) > 0 {
+// Resources returns what the member's container shall have. It requests a little where the user
+// says nothing at all: a pod without any request is the first that a full node kills.
+func Resources(spec v1alpha1.EtcdClusterSpec) corev1.ResourceRequirements {
+	if user := spec.PodTemplate.Resources; len(user.Requests)+len(user.Limits)+len(user.Claims) > 0 {
 		return user
 	}
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{

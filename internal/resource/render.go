@@ -94,7 +94,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 	out := Rendered{Objects: Objects(in)}
 	if PodDisruptionBudget(in) == nil {
 		out.Surplus = append(out.Surplus, &policyv1.PodDisruptionBudget{
-			TypeMeta: typeMeta("policy/v1", "PodDisruptionBudget"), ObjectMeta: meta(in, c.Name),
+			TypeMeta: typeMeta("policy/v1", "PodDisruptionBudget"), ObjectMeta: meta(c, c.Name),
 		})
 	}
 	i := slices.IndexFunc(out.Objects, func(o Object) bool { _, ok := o.(*appsv1.StatefulSet); return ok })

@@ -40,7 +40,7 @@ func PKIPlan(cluster *v1alpha1.EtcdCluster, domains []string) pki.Plan {
 func Secret(cluster *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content) *corev1.Secret {
 	secret := &corev1.Secret{
 		TypeMeta:   typeMeta("v1", "Secret"),
-		ObjectMeta: meta(Inputs{Cluster: cluster}, kind.SecretName(cluster.Name)),
+		ObjectMeta: meta(cluster, kind.SecretName(cluster.Name)),
 		Type:       corev1.SecretTypeOpaque,
 		Data:       content,
 	}

@@ -11,7 +11,7 @@ import (
 func PeersServiceObject(in Inputs) *corev1.Service {
 	return seal(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
-		ObjectMeta: meta(in, PeersService(in.Cluster.Name)),
+		ObjectMeta: meta(in.Cluster, PeersService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
 			Type:                     corev1.ServiceTypeClusterIP,
 			ClusterIP:                corev1.ClusterIPNone,
@@ -31,7 +31,7 @@ func PeersServiceObject(in Inputs) *corev1.Service {
 func ClientServiceObject(in Inputs) *corev1.Service {
 	return seal(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
-		ObjectMeta: meta(in, ClientService(in.Cluster.Name)),
+		ObjectMeta: meta(in.Cluster, ClientService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
 			Type:           corev1.ServiceTypeClusterIP,
 			IPFamilyPolicy: new(corev1.IPFamilyPolicyPreferDualStack),

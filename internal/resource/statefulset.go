@@ -20,7 +20,7 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 	name := in.Cluster.Name
 	return seal(&appsv1.StatefulSet{
 		TypeMeta:   typeMeta("apps/v1", "StatefulSet"),
-		ObjectMeta: meta(in, name),
+		ObjectMeta: meta(in.Cluster, name),
 		Spec: appsv1.StatefulSetSpec{
 			Replicas:             new(in.Replicas),
 			ServiceName:          PeersService(name),
