@@ -3,6 +3,7 @@ package resource
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -90,11 +91,9 @@ func backupLabels(label, name string) map[string]string {
 // image proves that, and the last writes the manifest, which makes it count.
 func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, images BackupImages) *batchv1.Job {
 	save := backupContainer(b, ContainerSave, images.Backup, append(saveArgs(b, c), storeArgs(b)...)...)
-	save.VolumeMounts = append(save.VolumeMounts, etcdMount(c)...)
-	pod := backupPod(b)
-	pod.Volumes = append(pod.Volumes, ageKeys(b.Spec.Encryption, &save)...)
-	pod.Volumes = append(pod.Volumes, etcdVolume(c)...)
-	pod.Volumes = append(pod.Volumes, signing(b, &save)...)
+	etcdTLS := etcdKeys(c, &save)
+	pod := storePod(b.Spec.Store, b.Spec.Job)
+	pod.Volumes = slices.Concat(pod.Volumes, ageKeys(b.Spec.Encryption, &save), etcdTLS, signing(b, &save))
 	if b.Spec.Verification != v1alpha1.VerificationRestore {
 		pod.Containers = []corev1.Container{save}
 		return backupJob(b, SaveJobName(b.Name), pod)
@@ -124,13 +123,12 @@ func signing(b *v1alpha1.EtcdBackup, into *corev1.Container) []corev1.Volume {
 		return nil
 	}
 	into.Args = append(into.Args, "--signing="+mountSigning)
-	into.VolumeMounts = append(into.VolumeMounts, corev1.VolumeMount{Name: volumeSigning, MountPath: mountSigning, ReadOnly: true})
-	return []corev1.Volume{secretVolume(volumeSigning, b.Spec.Signing.SecretName, "private-key")}
+	return mount(into, mountSigning, secretVolume(volumeSigning, b.Spec.Signing.SecretName, "private-key"))
 }
 
 // EraseJob builds the Job that deletes the data of this very EtcdBackup.
 func EraseJob(b *v1alpha1.EtcdBackup, images BackupImages) *batchv1.Job {
-	pod := backupPod(b)
+	pod := storePod(b.Spec.Store, b.Spec.Job)
 	args := []string{"delete", "--uid=" + string(b.UID), "--sha256=" + b.Status.SHA256}
 	pod.Containers = []corev1.Container{backupContainer(b, ContainerDelete, images.Backup, append(args, storeArgs(b)...)...)}
 	return backupJob(b, EraseJobName(b.Name), pod)
@@ -148,26 +146,17 @@ func backupJob(b *v1alpha1.EtcdBackup, name string, pod corev1.PodSpec) *batchv1
 	return storeJob(b, v1alpha1.KindEtcdBackup, name, backupLabels(v1alpha1.LabelBackup, b.Name), deadline(b), pod)
 }
 
-func backupPod(b *v1alpha1.EtcdBackup) corev1.PodSpec { return storePod(b.Spec.Store, b.Spec.Job) }
-
 func backupContainer(b *v1alpha1.EtcdBackup, name, image string, args ...string) corev1.Container {
 	return storeContainer(b.Spec.Store, b.Spec.Job, name, image, args...)
 }
 
-// etcdVolume has of the operator's certificates the one for etcd, and not that for
+// etcdKeys mounts of the operator's certificates the one for etcd, and not that for
 // the agents.
-func etcdVolume(c *v1alpha1.EtcdCluster) []corev1.Volume {
+func etcdKeys(c *v1alpha1.EtcdCluster, into *corev1.Container) []corev1.Volume {
 	if c.Spec.TLS.Disabled {
 		return nil
 	}
-	return []corev1.Volume{secretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt")}
-}
-
-func etcdMount(c *v1alpha1.EtcdCluster) []corev1.VolumeMount {
-	if c.Spec.TLS.Disabled {
-		return nil
-	}
-	return []corev1.VolumeMount{{Name: volumeEtcd, MountPath: mountEtcd, ReadOnly: true}}
+	return mount(into, mountEtcd, secretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
 }
 
 func saveArgs(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) []string {

@@ -175,9 +175,8 @@ func SendJob(c *v1alpha1.EtcdCluster, by Object, from RestoreFrom, volumes map[e
 	args = append(args, whereArgs(from.Store)...)
 	pod := storePod(from.Store, from.Job)
 	send := storeContainer(from.Store, from.Job, ContainerSend, images.Backup, args...)
-	send.VolumeMounts = append(send.VolumeMounts, corev1.VolumeMount{Name: volumeControl, MountPath: mountControl, ReadOnly: true})
-	pod.Volumes = append(pod.Volumes, secretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt"))
-	pod.Volumes = append(pod.Volumes, ageKeys(from.Encryption, &send)...)
+	control := secretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
+	pod.Volumes = slices.Concat(pod.Volumes, mount(&send, mountControl, control), ageKeys(from.Encryption, &send))
 	pod.Containers = []corev1.Container{send}
 	return restoreJob(by, SendJobName(by), with(Labels(c.Name), restoreSelector(c.Name)), pod)
 }

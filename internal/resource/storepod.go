@@ -30,14 +30,19 @@ func storeJob(owner Object, kind, name string, labels map[string]string, deadlin
 	}
 }
 
+// mount gives a container a volume to read, and returns what its pod needs for that.
+func mount(into *corev1.Container, path string, volume corev1.Volume) []corev1.Volume {
+	into.VolumeMounts = append(into.VolumeMounts, corev1.VolumeMount{Name: volume.Name, MountPath: path, ReadOnly: true})
+	return []corev1.Volume{volume}
+}
+
 // ageKeys mounts what a backup is encrypted and decrypted with.
 func ageKeys(e *v1alpha1.BackupEncryption, into *corev1.Container) []corev1.Volume {
 	if e == nil {
 		return nil
 	}
 	into.Args = append(into.Args, "--age="+mountAge)
-	into.VolumeMounts = append(into.VolumeMounts, corev1.VolumeMount{Name: volumeAge, MountPath: mountAge, ReadOnly: true})
-	return []corev1.Volume{secretVolume(volumeAge, e.SecretName)}
+	return mount(into, mountAge, secretVolume(volumeAge, e.SecretName))
 }
 
 // storePod is a pod that reaches a store.
