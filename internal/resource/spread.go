@@ -1,6 +1,8 @@
 package resource
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
@@ -90,34 +92,24 @@ func Fits(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
 		return false
 	}
 	for _, taint := range node.Spec.Taints {
-		if taint.Effect == corev1.TaintEffectPreferNoSchedule || passes(taint.Key) {
-			continue
-		}
-		if !tolerated(user.Tolerations, taint) {
+		binding := taint.Effect != corev1.TaintEffectPreferNoSchedule && !slices.Contains(passingTaints, taint.Key)
+		if binding && !tolerated(user.Tolerations, taint) {
 			return false
 		}
 	}
 	return true
 }
 
-// passes tells the taints that Kubernetes itself puts on nodes for a while.
-func passes(key string) bool {
-	switch key {
-	case corev1.TaintNodeUnschedulable, corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable,
-		corev1.TaintNodeMemoryPressure, corev1.TaintNodeDiskPressure, corev1.TaintNodePIDPressure, corev1.TaintNodeNetworkUnavailable:
-		return true
-	default:
-		return false
-	}
+// passingTaints are those that Kubernetes itself puts on nodes for a while.
+var passingTaints = []string{
+	corev1.TaintNodeUnschedulable, corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable,
+	corev1.TaintNodeMemoryPressure, corev1.TaintNodeDiskPressure, corev1.TaintNodePIDPressure, corev1.TaintNodeNetworkUnavailable,
 }
 
 func tolerated(tolerations []corev1.Toleration, taint corev1.Taint) bool {
-	for _, t := range tolerations {
+	return slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool {
 		alike := t.Key == "" || t.Key == taint.Key
 		same := t.Operator == corev1.TolerationOpExists || t.Value == taint.Value
-		if alike && same && (t.Effect == "" || t.Effect == taint.Effect) {
-			return true
-		}
-	}
-	return false
+		return alike && same && (t.Effect == "" || t.Effect == taint.Effect)
+	})
 }
