@@ -21,30 +21,20 @@ import (
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// empty returns a new object of the same type.
-func empty(t *testing.T, obj client.Object) client.Object {
-	t.Helper()
-	return reflect.New(reflect.TypeOf(obj).Elem()).Interface().(client.Object)
-}
-
 // live returns what a real API server (kube-apiserver 1.37.2) made of the
 // objects of a story, with all its defaults: see record_test.go.
 func live(t *testing.T, name string, objects []client.Object) []client.Object {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", "live", name+".yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var all []client.Object
-	documents := bytes.Split(bytes.TrimPrefix(text, []byte("---\n")), []byte("\n---\n"))
-	if len(documents) != len(objects) {
-		t.Fatalf("%s: %d objects recorded, %d built", name, len(documents), len(objects))
+	recorded := bytes.Split(bytes.TrimPrefix(text, []byte("---\n")), []byte("\n---\n"))
+	if len(recorded) != len(objects) {
+		t.Fatalf("%s: %d objects recorded, %d built", name, len(recorded), len(objects))
 	}
-	for i, document := range documents {
-		obj := empty(t, objects[i])
-		if err := yaml.UnmarshalStrict(document, obj); err != nil {
-			t.Fatal(err)
-		}
+	for i, document := range recorded {
+		obj := resource.EmptyLike(objects[i])
+		must(t, yaml.UnmarshalStrict(document, obj))
 		all = append(all, obj)
 	}
 	return all

@@ -1,10 +1,10 @@
 package resource_test
 
 import (
-	"bytes"
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -103,7 +103,7 @@ func everything() resource.Inputs {
 	return in
 }
 
-func amount(s string) *kresource.Quantity { q := kresource.MustParse(s); return &q }
+func amount(s string) *kresource.Quantity { return new(kresource.MustParse(s)) }
 
 func TestGolden(t *testing.T) {
 	for name, in := range stories() {
@@ -123,29 +123,40 @@ func TestGoldenSecrets(t *testing.T) {
 	golden(t, "secrets-everything", secrets(everything()))
 }
 
+// documents are the objects as YAML.
+func documents(t *testing.T, objects []client.Object) []byte {
+	t.Helper()
+	var all []byte
+	for _, obj := range objects {
+		text, err := yaml.Marshal(obj)
+		must(t, err)
+		all = slices.Concat(all, []byte("---\n"), text)
+	}
+	return all
+}
+
 // golden compares the objects with testdata/<name>.yaml.
 func golden(t *testing.T, name string, objects []client.Object) {
 	t.Helper()
-	var got bytes.Buffer
-	for _, obj := range objects {
-		text, err := yaml.Marshal(obj)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got.WriteString("---\n")
-		got.Write(text)
-	}
+	goldenText(t, name, documents(t, objects))
+}
+
+func goldenText(t *testing.T, name string, got []byte) {
+	t.Helper()
 	path := filepath.Join("testdata", name+".yaml")
 	if *update {
-		if err := os.WriteFile(path, got.Bytes(), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(path, got, 0o644))
 	}
 	want, err := os.ReadFile(path)
+	must(t, err)
+	if diff := cmp.Diff(string(want), string(got)); diff != "" {
+		t.Errorf("%s differs (-golden +built); go test -update writes it anew:\n%s", path, diff)
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), got.String()); diff != "" {
-		t.Errorf("%s differs (-golden +built); go test -update writes it anew:\n%s", path, diff)
 	}
 }

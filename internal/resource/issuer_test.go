@@ -1,13 +1,10 @@
 package resource_test
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
@@ -25,22 +22,8 @@ func TestCertificate(t *testing.T) {
 		t.Errorf("it differs from itself: %s", drift)
 	}
 	got, err := yaml.Marshal(certificate.Object)
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join("testdata", "issued.yaml")
-	if *update {
-		if err := os.WriteFile(path, got, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("differs from %s; read the difference, then run with -update:\n%s", path, diff)
-	}
+	must(t, err)
+	goldenText(t, "issued", got)
 }
 
 // TestSourceRestartsNobody: only a cluster with a source has the flag, and where

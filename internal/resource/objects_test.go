@@ -1,6 +1,7 @@
 package resource_test
 
 import (
+	"crypto/tls"
 	"slices"
 	"strings"
 	"testing"
@@ -50,9 +51,7 @@ func TestSelectorsSelectThePods(t *testing.T) {
 	}
 	selector := func(s *metav1.LabelSelector) labels.Selector {
 		parsed, err := metav1.LabelSelectorAsSelector(s)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		return parsed
 	}
 	for name, s := range map[string]labels.Selector{
@@ -162,16 +161,16 @@ func TestCertificatesFitTheNames(t *testing.T) {
 		} else {
 			content, err = pki.Issue(plan, kind, secrets, now)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		secrets[kind] = content
 	}
 	member := secrets[pki.MemberTLS]
-	for _, key := range []string{"peer.crt", "server.crt", "control.crt"} {
+	for _, name := range []string{"peer", "server", "control"} {
+		pair, err := tls.X509KeyPair(member[name+".crt"], member[name+".key"])
+		must(t, err)
 		for _, host := range []string{"demo-0.demo-peers.prod.svc", "demo-8.demo-peers.prod.svc.cluster.local"} {
-			if err := parse(t, member[key]).VerifyHostname(host); err != nil {
-				t.Errorf("%s: %v", key, err)
+			if err := pair.Leaf.VerifyHostname(host); err != nil {
+				t.Errorf("%s.crt: %v", name, err)
 			}
 		}
 	}
