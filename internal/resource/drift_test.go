@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"reflect"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -114,76 +113,45 @@ func TestDriftOfStatefulSet(t *testing.T) {
 
 func TestDriftOfTheOthers(t *testing.T) {
 	objects := resource.Objects(inputs())
+	const peers, clients, policy, budget = 0, 1, 2, 3 // their places in objects
+	service := func(o client.Object) *corev1.ServiceSpec { return &o.(*corev1.Service).Spec }
+	rules := func(o client.Object) *networkingv1.NetworkPolicySpec { return &o.(*networkingv1.NetworkPolicy).Spec }
+	keeps := func(n intstr.IntOrString) func(client.Object) {
+		return func(o client.Object) { o.(*policyv1.PodDisruptionBudget).Spec.MinAvailable = &n }
+	}
 	for _, tc := range []struct {
 		name  string
-		touch func([]client.Object) client.Object
+		of    int
+		touch func(client.Object)
 		want  string
 	}{
-		{"an address of the server", func(o []client.Object) client.Object {
-			o[1].(*corev1.Service).Spec.ClusterIP = "10.96.0.7"
-			return o[1]
+		{"an address of the server", clients, func(o client.Object) { service(o).ClusterIP = "10.96.0.7" }, ""},
+		{"a port of others", clients, func(o client.Object) {
+			service(o).Ports = append([]corev1.ServicePort{{Name: "x", Port: 1, Protocol: "TCP"}}, service(o).Ports...)
 		}, ""},
-		{"a port of others", func(o []client.Object) client.Object {
-			s := o[1].(*corev1.Service)
-			s.Spec.Ports = append([]corev1.ServicePort{{Name: "x", Port: 1, Protocol: "TCP"}}, s.Spec.Ports...)
-			return s
-		}, ""},
-		{"a node port", func(o []client.Object) client.Object {
-			s := o[1].(*corev1.Service)
-			s.Spec.Ports[0].NodePort = 30000
-			return s
-		}, ""},
-		{"Service type", func(o []client.Object) client.Object {
-			o[1].(*corev1.Service).Spec.Type = corev1.ServiceTypeLoadBalancer
-			return o[1]
-		}, "spec.type"},
-		{"a selector that selects nothing", func(o []client.Object) client.Object {
-			o[1].(*corev1.Service).Spec.Selector["a"] = "b"
-			return o[1]
-		}, "spec.selector"},
-		{"a selector that selects too much", func(o []client.Object) client.Object {
-			delete(o[1].(*corev1.Service).Spec.Selector, v1alpha1.LabelServing)
-			return o[1]
-		}, "spec.selector"},
-		{"port", func(o []client.Object) client.Object {
-			o[0].(*corev1.Service).Spec.Ports[0].TargetPort = intstr.FromInt32(1)
-			return o[0]
-		}, "spec.ports[2380,TCP].targetPort is 1, not 2380"},
-		{"hidden peers", func(o []client.Object) client.Object {
-			o[0].(*corev1.Service).Spec.PublishNotReadyAddresses = false
-			return o[0]
-		}, "spec.publishNotReadyAddresses"},
-		{"an opened control port", func(o []client.Object) client.Object {
-			o[2].(*networkingv1.NetworkPolicy).Spec.Ingress[3].From = nil
-			return o[2]
+		{"a node port", clients, func(o client.Object) { service(o).Ports[0].NodePort = 30000 }, ""},
+		{"Service type", clients, func(o client.Object) { service(o).Type = corev1.ServiceTypeLoadBalancer }, "spec.type"},
+		{"a selector that selects nothing", clients, func(o client.Object) { service(o).Selector["a"] = "b" }, "spec.selector"},
+		{"a selector that selects too much", clients, func(o client.Object) { delete(service(o).Selector, v1alpha1.LabelServing) }, "spec.selector"},
+		{"port", peers, func(o client.Object) { service(o).Ports[0].TargetPort = intstr.FromInt32(1) }, "spec.ports[2380,TCP].targetPort is 1, not 2380"},
+		{"hidden peers", peers, func(o client.Object) { service(o).PublishNotReadyAddresses = false }, "spec.publishNotReadyAddresses"},
+		{"an opened control port", policy, func(o client.Object) { rules(o).Ingress[3].From = nil }, "spec.ingress"},
+		{"a rule more", policy, func(o client.Object) {
+			rules(o).Ingress = append(rules(o).Ingress, networkingv1.NetworkPolicyIngressRule{})
 		}, "spec.ingress"},
-		{"a rule more", func(o []client.Object) client.Object {
-			p := o[2].(*networkingv1.NetworkPolicy)
-			p.Spec.Ingress = append(p.Spec.Ingress, networkingv1.NetworkPolicyIngressRule{})
-			return p
-		}, "spec.ingress"},
-		{"budget", func(o []client.Object) client.Object {
-			o[3].(*policyv1.PodDisruptionBudget).Spec.MinAvailable = new(intstr.FromInt32(1))
-			return o[3]
-		}, "spec.minAvailable is 1, not 2"},
-		{"budget in percent", func(o []client.Object) client.Object {
-			o[3].(*policyv1.PodDisruptionBudget).Spec.MinAvailable = new(intstr.FromString("50%"))
-			return o[3]
-		}, "spec.minAvailable is 50%, not 2"},
-		{"another kind", func([]client.Object) client.Object { return &corev1.Pod{} }, "kind"},
+		{"budget", budget, keeps(intstr.FromInt32(1)), "spec.minAvailable is 1, not 2"},
+		{"budget in percent", budget, keeps(intstr.FromString("50%")), "spec.minAvailable is 50%, not 2"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			got := tc.touch(live(t, "default", objects))
-			want := objects[0]
-			for _, obj := range objects {
-				if obj.GetName() == got.GetName() && reflect.TypeOf(obj) == reflect.TypeOf(got) {
-					want = obj
-				}
-			}
-			if reason := resource.Drift(got, want); reason != tc.want {
+			got := live(t, "default", objects)[tc.of]
+			tc.touch(got)
+			if reason := resource.Drift(got, objects[tc.of]); reason != tc.want {
 				t.Errorf("drift %q, want %q", reason, tc.want)
 			}
 		})
+	}
+	if reason := resource.Drift(&corev1.Pod{}, objects[peers]); reason != "kind" {
+		t.Errorf("another kind: drift %q", reason)
 	}
 }
 
