@@ -151,8 +151,9 @@ func early(reports []pki.Report, now time.Time) bool {
 
 const noAddress = "its pod has no address"
 
-// ask polls every agent at once, then the cluster itself.
-func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) {
+// ask polls every agent at once, then the cluster itself. Who does not answer is part of the
+// observation, and no error.
+func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
 	s.Agents = map[etcd.MemberName]memberclient.Agent{}
 	operator := s.Secrets[pki.OperatorTLS]
 	config, err := pki.ControlTLS(operator)
@@ -161,7 +162,7 @@ func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) {
 			s.Observation.Members[i].AgentError = "the operator's own certificate does not exist yet"
 		}
 		s.Observation.Etcd.Error = "the operator's own certificate does not exist yet"
-		return
+		return nil
 	}
 	var wg sync.WaitGroup
 	for i := range s.Observation.Members {
@@ -194,6 +195,8 @@ func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) {
 	}
 	wg.Wait()
 	s.Observation.Etcd = o.etcd(ctx, c, s)
+	s.addListed(c)
+	return nil
 }
 
 // finished reports whether a pod's address may already be somebody else's.

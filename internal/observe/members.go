@@ -24,7 +24,8 @@ import (
 const maxOrdinal = 31
 
 // members reads pods and claims by label and joins them by ordinal.
-func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, s *Sight) error {
+func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+	live := s.live(c)
 	selector := []client.ListOption{client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))}
 	pods, claims := &corev1.PodList{}, &corev1.PersistentVolumeClaimList{}
 	if err := o.Cached.List(ctx, pods, selector...); err != nil {

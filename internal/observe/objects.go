@@ -20,8 +20,8 @@ import (
 )
 
 // objects compares each object that the cluster shall have with the live one.
-func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, s *Sight) error {
-	present := s.present(live)
+func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+	present := s.present(s.live(c))
 	present.Nodes = o.nodes(ctx, c)
 	rendered := o.Renderer.Render(c, present)
 	s.Wanted = rendered.Objects

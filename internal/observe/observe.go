@@ -115,64 +115,37 @@ type Sight struct {
 // members that cannot be reached are part of the observation.
 func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*Sight, error) {
 	s := &Sight{
-		Desired: o.desired(cluster),
+		Desired: desired(cluster, o.Now()),
 		Observation: plan.Observation{
 			Deleting: cluster.DeletionTimestamp != nil,
 			Self:     o.Self,
 			Record:   record(cluster),
 		},
 	}
+	s.Desired.CompareEvery = o.CompareEvery.Seconds()
 	if s.Observation.Deleting || plan.OwnedByOther(s.Desired, s.Observation) {
 		return s, nil // none of our business: nothing more is read
 	}
-	var err error
-	if s.Backups, err = o.backups(ctx, cluster); err != nil {
-		return nil, err
-	}
-	if err := o.statefulSet(ctx, cluster, s); err != nil {
-		return nil, err
-	}
-	live := s.live(cluster)
-	if err := o.members(ctx, cluster, live, s); err != nil {
-		return nil, err
-	}
-	if err := o.certificates(ctx, cluster, s); err != nil {
-		return nil, err
-	}
-	o.ask(ctx, cluster, s)
-	s.addListed(cluster)
-	if err := o.clients(ctx, cluster, s); err != nil {
-		return nil, err
-	}
-	if err := o.claims(ctx, cluster, s); err != nil {
-		return nil, err
-	}
-	if err := o.objects(ctx, cluster, live, s); err != nil {
-		return nil, err
-	}
-	if err := o.issued(ctx, cluster, s); err != nil {
-		return nil, err
+	// Each step may use what those before it have found.
+	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Sight) error{
+		o.backupHealth, o.statefulSet, o.members, o.certificates, o.ask, o.clients, o.claims,
+		o.objects, o.issued, o.request, o.unlabelledEpochs, o.origin,
+	} {
+		if err := step(ctx, cluster, s); err != nil {
+			return nil, err
+		}
 	}
 	s.trusts()
-	if err := o.origin(ctx, cluster, s); err != nil {
-		return nil, err
-	}
 	s.unused(cluster)
 	s.lostLong(cluster, o.Now())
 	s.waking(cluster, o.Now())
-	if err := o.troubles(ctx, live, s); err != nil {
+	if err := o.troubles(ctx, s.live(cluster), s); err != nil {
 		return nil, err
 	}
 	if err := o.cordons(ctx, s); err != nil {
 		return nil, err
 	}
 	return s, o.evidence(ctx, s)
-}
-
-func (o *Observer) desired(c *v1alpha1.EtcdCluster) plan.Desired {
-	d := desired(c, o.Now())
-	d.CompareEvery = o.CompareEvery.Seconds()
-	return d
 }
 
 // desired extracts what decisions depend on.

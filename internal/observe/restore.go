@@ -22,12 +22,6 @@ import (
 // origin finds the backup that a cluster begins with, and how far it has come to the
 // members. A cluster that was formed has begun.
 func (o *Observer) origin(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
-	if err := o.request(ctx, c, s); err != nil {
-		return err
-	}
-	if err := o.unlabelledEpochs(ctx, c, s); err != nil {
-		return err
-	}
 	if !resource.Restores(c) || c.Status.ClusterID != "" {
 		return nil
 	}

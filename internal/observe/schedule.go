@@ -258,16 +258,16 @@ func source(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) series.Sour
 	return from
 }
 
-// backups says how healthy the backups of a cluster are. Nothing is destroyed by
+// backupHealth says how healthy the backups of a cluster are. Nothing is destroyed by
 // that word: it comes from the cache even where the rest is confirmed.
-func (o *Observer) backups(ctx context.Context, c *v1alpha1.EtcdCluster) (series.Health, error) {
+func (o *Observer) backupHealth(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
 	all := &v1alpha1.EtcdBackupList{}
 	if err := o.comparing().List(ctx, all, client.InNamespace(c.Namespace)); err != nil {
-		return series.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
+		return fmt.Errorf("list EtcdBackups: %w", err)
 	}
 	schedules := &v1alpha1.EtcdBackupScheduleList{}
 	if err := o.comparing().List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
-		return series.Health{}, fmt.Errorf("list EtcdBackupSchedules: %w", err)
+		return fmt.Errorf("list EtcdBackupSchedules: %w", err)
 	}
 	var own []series.Backup
 	for i := range all.Items {
@@ -277,8 +277,8 @@ func (o *Observer) backups(ctx context.Context, c *v1alpha1.EtcdCluster) (series
 	}
 	var sources []series.Source
 	for i := range schedules.Items {
-		if s := &schedules.Items[i]; s.Spec.ClusterName == c.Name && s.DeletionTimestamp == nil {
-			sources = append(sources, source(s, c))
+		if one := &schedules.Items[i]; one.Spec.ClusterName == c.Name && one.DeletionTimestamp == nil {
+			sources = append(sources, source(one, c))
 		}
 	}
 	slices.SortFunc(sources, func(a, b series.Source) int { return strings.Compare(a.Name, b.Name) })
@@ -286,5 +286,6 @@ func (o *Observer) backups(ctx context.Context, c *v1alpha1.EtcdCluster) (series
 		Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
 		Restored: c.Status.Restore != nil,
 	}
-	return o.withStoreClaim(ctx, series.HealthOf(own, sources, of, o.Now()), all.Items), nil
+	s.Backups = o.withStoreClaim(ctx, series.HealthOf(own, sources, of, o.Now()), all.Items)
+	return nil
 }
