@@ -68,9 +68,6 @@ func (o *Observer) Backup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupS
 	return s, nil
 }
 
-// lookedThrough is what a Job says that has looked through a store.
-const lookedThrough = "list"
-
 // touched reports whether a Job was started that deletes the data.
 func touched(b *v1alpha1.EtcdBackup) bool {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)

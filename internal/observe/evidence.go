@@ -90,18 +90,18 @@ func (o *Observer) volumeLoss(ctx context.Context, claim *corev1.PersistentVolum
 		return fmt.Sprintf("its PVC %q has lost its volume %s", claim.Name, claim.Spec.VolumeName), nil
 	}
 	nodes := pinnedTo(volume)
-	var fates []string
+	var losses []string
 	for _, node := range nodes {
-		fate, err := o.nodeFate(ctx, node)
-		if err != nil || fate == "" {
+		loss, err := o.nodeLoss(ctx, node)
+		if err != nil || loss == "" {
 			return "", err
 		}
-		fates = append(fates, fate)
+		losses = append(losses, loss)
 	}
-	if len(fates) == 0 {
+	if len(losses) == 0 {
 		return "", nil
 	}
-	return fmt.Sprintf("its volume %s is pinned to %s", volume.Name, strings.Join(fates, " and to ")), nil
+	return fmt.Sprintf("its volume %s is pinned to %s", volume.Name, strings.Join(losses, " and to ")), nil
 }
 
 // pinned is one way in which a volume names a node.
@@ -141,8 +141,8 @@ func pinnedTo(volume *corev1.PersistentVolume) []pinned {
 	return all
 }
 
-// nodeFate says why a node does not come back; empty when it may.
-func (o *Observer) nodeFate(ctx context.Context, p pinned) (string, error) {
+// nodeLoss says why a node does not come back; empty when it may.
+func (o *Observer) nodeLoss(ctx context.Context, p pinned) (string, error) {
 	node := &corev1.Node{}
 	found, err := o.getLive(ctx, p.value, node)
 	if err != nil {

@@ -148,6 +148,9 @@ func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, err
 	return o.warning(ctx, pod, "Pod", setUpFailed)
 }
 
+// lookedThrough is what a Job says that has looked through a store.
+const lookedThrough = "list"
+
 // result is what a pod's containers have told: the first that failed, otherwise the
 // last.
 func result(pod *corev1.Pod) *snapshot.Result {
