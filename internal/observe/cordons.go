@@ -2,10 +2,8 @@ package observe
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // cordons finds the members whose node takes no new pods: a drain may follow.
@@ -20,11 +18,11 @@ func (o *Observer) cordons(ctx context.Context, s *Sight) error {
 			continue
 		}
 		node := &corev1.Node{}
-		err := o.Cordoned.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, node)
-		if client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("read node %q: %w", pod.Spec.NodeName, err)
+		found, err := read(ctx, o.Cordoned, "node", "", pod.Spec.NodeName, node)
+		if err != nil {
+			return err
 		}
-		m.Cordoned = err == nil && node.Spec.Unschedulable
+		m.Cordoned = found && node.Spec.Unschedulable
 	}
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -106,15 +105,12 @@ func (o *Observer) drillData(ctx context.Context, c *v1alpha1.EtcdCluster, name 
 		shown.Restored = bootstrap.Restore.SHA256
 	}
 	b := &v1alpha1.EtcdBackup{}
-	switch err := o.Cached.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: name}, b); {
-	case apierrors.IsNotFound(err):
-		return shown, "", nil
-	case err != nil:
-		return nil, "", fmt.Errorf("read EtcdBackup %q: %w", name, err)
+	if _, err := read(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, name, b); err != nil {
+		return nil, "", err
 	}
 	shown.BackedUp = b.Status.SHA256
 	promised := b.Status.HashKV
-	if promised == nil {
+	if promised == nil { // also where the EtcdBackup is gone
 		return shown, "", nil
 	}
 	shown.Promised = &drill.Hash{Revision: promised.Revision, CompactRevision: promised.CompactRevision, Hash: uint32(promised.Hash)}

@@ -9,9 +9,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/backup"
@@ -22,12 +20,8 @@ import (
 // not the object's own counts as running: nothing is started beside it.
 func (o *Observer) job(ctx context.Context, b client.Object, name string) (*batchv1.Job, backup.Job, error) {
 	job := &batchv1.Job{}
-	err := o.Cached.Get(ctx, types.NamespacedName{Namespace: b.GetNamespace(), Name: name}, job)
-	if apierrors.IsNotFound(err) {
-		return nil, backup.Job{}, nil
-	}
-	if err != nil {
-		return nil, backup.Job{}, fmt.Errorf("read Job %q: %w", name, err)
+	if found, err := read(ctx, o.Cached, "Job", b.GetNamespace(), name, job); !found {
+		return nil, backup.Job{}, err
 	}
 	if !metav1.IsControlledBy(job, b) {
 		return nil, backup.Job{State: backup.JobRunning, Trouble: fmt.Sprintf("there is a Job %q of somebody else; delete it", name)}, nil

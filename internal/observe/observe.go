@@ -235,12 +235,17 @@ func (o *Observer) look(ctx context.Context, from client.Reader, cached bool, ke
 	if apierrors.IsNotFound(err) && cached {
 		err = o.Live.Get(ctx, key, into)
 	}
-	switch {
-	case err == nil:
-		return true, nil
-	case apierrors.IsNotFound(err):
-		return false, nil
-	default:
+	if client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("read %T %s: %w", into, key, err)
 	}
+	return err == nil, nil
+}
+
+// read reports whether there is an object of that name. An error calls it by its kind.
+func read(ctx context.Context, from client.Reader, kind, namespace, name string, into client.Object) (bool, error) {
+	err := from.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into)
+	if client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("read %s %q: %w", kind, name, err)
+	}
+	return err == nil, nil
 }

@@ -6,10 +6,7 @@ import (
 	"strings"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/types"
-
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -129,19 +126,19 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 		return &from, nil
 	}
 	b := &v1alpha1.EtcdBackup{}
-	err := o.Cached.Get(ctx, types.NamespacedName{Namespace: a.cluster.Namespace, Name: a.source.BackupName}, b)
+	found, err := read(ctx, o.Cached, v1alpha1.KindEtcdBackup, a.cluster.Namespace, a.source.BackupName, b)
 	complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 	switch {
-	case a.begun() && client.IgnoreNotFound(err) == nil && (!complete || a.beganWithOther(b)): // it was complete when the restore began
+	case err != nil:
+		return nil, err
+	case a.begun() && (!complete || a.beganWithOther(b)): // it was complete when the restore began
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot go on. "+
 			"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
 			"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", a.source.BackupName)}
 		return nil, nil
-	case apierrors.IsNotFound(err):
+	case !found:
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("There is no EtcdBackup %q in this namespace (%s.backupName). %s once there is one.", a.source.BackupName, a.field, a.begins)}
 		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("read EtcdBackup %q: %w", a.source.BackupName, err)
 	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backup.Asked:
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q is being deleted. %s again with another one.", b.Name, a.fix)}
 	case !complete:

@@ -7,7 +7,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -50,11 +49,8 @@ func (o *Observer) wroteNothing(ctx context.Context, b *v1alpha1.EtcdBackup) (bo
 	if err := o.Cached.List(ctx, pods, client.InNamespace(b.Namespace), client.MatchingLabels{batchv1.JobNameLabel: name}); err != nil {
 		return false, fmt.Errorf("list the pods of Job %q: %w", name, err)
 	}
-	switch err := o.Cached.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, job); {
-	case apierrors.IsNotFound(err):
-		return b.Status.StartedAt == nil, nil
-	case err != nil:
-		return false, fmt.Errorf("read Job %q: %w", name, err)
+	if found, err := read(ctx, o.Cached, "Job", b.Namespace, name, job); !found {
+		return err == nil && b.Status.StartedAt == nil, err
 	}
 	ended := int(job.Status.Failed + job.Status.Succeeded)
 	if uncounted := job.Status.UncountedTerminatedPods; uncounted != nil {

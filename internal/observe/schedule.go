@@ -6,7 +6,6 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -109,11 +108,8 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 // backedUp is the cluster of a name, or nil.
 func (o *Observer) backedUp(ctx context.Context, namespace, name string) (*v1alpha1.EtcdCluster, error) {
 	cluster := &v1alpha1.EtcdCluster{}
-	switch err := o.Cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cluster); {
-	case apierrors.IsNotFound(err):
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("read EtcdCluster %q: %w", name, err)
+	if found, err := read(ctx, o.Cached, v1alpha1.KindEtcdCluster, namespace, name, cluster); !found {
+		return nil, err
 	}
 	return cluster, nil
 }

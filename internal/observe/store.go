@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -38,12 +37,11 @@ func (o *Observer) forbidden(ctx context.Context, namespace string, store v1alph
 		name, why = defaultAccount, ", and the store has no credentials in a Secret"
 	}
 	account := &corev1.ServiceAccount{}
-	err := o.Live.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, account)
-	switch {
-	case apierrors.IsNotFound(err):
-		return fmt.Sprintf("There is no ServiceAccount %q in this namespace%s", name, why), nil
+	switch found, err := read(ctx, o.Live, "ServiceAccount", namespace, name, account); {
 	case err != nil:
-		return "", fmt.Errorf("read ServiceAccount %q: %w", name, err)
+		return "", err
+	case !found:
+		return fmt.Sprintf("There is no ServiceAccount %q in this namespace%s", name, why), nil
 	case account.Annotations[v1alpha1.AnnotationBackups] != "true":
 		return fmt.Sprintf("ServiceAccount %q does not allow backups to use it%s. Allow it: kubectl -n %s annotate serviceaccount %s %s=true", name, why, namespace, name, v1alpha1.AnnotationBackups), nil
 	}
