@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -76,7 +77,7 @@ func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight
 	if len(certs.Sources) == 0 && o.Issued.known(want, o.Now()) {
 		return nil
 	}
-	have, found, err := o.certificate(ctx, client.ObjectKeyFromObject(want))
+	have, err := o.certificate(ctx, client.ObjectKeyFromObject(want))
 	if meta.IsNoMatchError(err) {
 		certs.Sources = []plan.Source{{Reason: plan.ReasonCertManagerMissing, Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster. Install cert-manager"}}
 		return nil
@@ -84,9 +85,9 @@ func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight
 	if err != nil {
 		return err
 	}
-	object := certificateObject(c, want, have, found)
+	object := compare(c, have, want)
 	s.Observation.Objects = append(s.Observation.Objects, object)
-	trouble := o.notIssued(c, have, object.State)
+	trouble := notIssued(c, have, object.State)
 	if trouble != nil {
 		certs.Sources = slices.DeleteFunc(certs.Sources, func(t plan.Source) bool {
 			return t.Reason == plan.ReasonSecretInvalid // the nearer cause takes its place
@@ -102,11 +103,11 @@ func (o *Observer) formerCertificate(ctx context.Context, c *v1alpha1.EtcdCluste
 	if !pki.HadIssuer(s.Secrets) {
 		return nil
 	}
-	have, found, err := o.certificate(ctx, types.NamespacedName{Namespace: c.Namespace, Name: pki.ServerSource.SecretName(c.Name)})
-	if meta.IsNoMatchError(err) || err == nil && !found {
+	have, err := o.certificate(ctx, types.NamespacedName{Namespace: c.Namespace, Name: pki.ServerSource.SecretName(c.Name)})
+	if meta.IsNoMatchError(err) {
 		return nil
 	}
-	if err != nil {
+	if have == nil {
 		return err
 	}
 	if state, _ := belonging(have, c); state == plan.ObjectCurrent {
@@ -115,38 +116,27 @@ func (o *Observer) formerCertificate(ctx context.Context, c *v1alpha1.EtcdCluste
 	return nil
 }
 
-func (o *Observer) certificate(ctx context.Context, name types.NamespacedName) (have *unstructured.Unstructured, found bool, err error) {
-	have = &unstructured.Unstructured{}
+// certificate is the live one of a name, or nil.
+func (o *Observer) certificate(ctx context.Context, name types.NamespacedName) (client.Object, error) {
+	have := &unstructured.Unstructured{}
 	have.SetGroupVersionKind(resource.CertificateKind)
-	err = o.Live.Get(ctx, name, have)
-	if client.IgnoreNotFound(err) != nil {
-		return nil, false, fmt.Errorf("read Certificate %s: %w", name, err)
+	switch err := o.Live.Get(ctx, name, have); {
+	case apierrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("read Certificate %s: %w", name, err)
 	}
-	return have, err == nil, nil
-}
-
-func certificateObject(c *v1alpha1.EtcdCluster, want, have *unstructured.Unstructured, found bool) plan.Object {
-	object := plan.Object{Kind: resource.CertificateKind.Kind, Name: want.GetName(), State: plan.ObjectMissing}
-	if !found {
-		return object
-	}
-	object.State, object.Detail = belonging(have, c)
-	if object.State == plan.ObjectCurrent {
-		if drift := resource.Drift(have, want); drift != "" {
-			object.State, object.Detail = plan.ObjectDrifted, drift
-		}
-	}
-	return object
+	return have, nil
 }
 
 // notIssued says in cert-manager's own words why a Certificate is not Ready;
 // nil when it is, or is not there.
-func (o *Observer) notIssued(c *v1alpha1.EtcdCluster, have *unstructured.Unstructured, state plan.ObjectState) *plan.Source {
+func notIssued(c *v1alpha1.EtcdCluster, have client.Object, state plan.ObjectState) *plan.Source {
 	if state != plan.ObjectCurrent && state != plan.ObjectDrifted {
 		return nil
 	}
 	said := "cert-manager has not reported anything yet"
-	conditions, _, _ := unstructured.NestedSlice(have.Object, "status", "conditions")
+	conditions, _, _ := unstructured.NestedSlice(have.(*unstructured.Unstructured).Object, "status", "conditions")
 	for _, entry := range conditions {
 		condition, _ := entry.(map[string]any)
 		if condition["type"] != "Ready" {

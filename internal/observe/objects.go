@@ -61,9 +61,7 @@ func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus
 			continue
 		}
 		if state, _ := belonging(have, c); state == plan.ObjectCurrent {
-			s.Observation.Objects = append(s.Observation.Objects, plan.Object{
-				Kind: unwanted.GetObjectKind().GroupVersionKind().Kind, Name: unwanted.GetName(), State: plan.ObjectSurplus,
-			})
+			s.Observation.Objects = append(s.Observation.Objects, plan.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: plan.ObjectSurplus})
 		}
 	}
 	return nil
@@ -172,31 +170,36 @@ func (s *Sight) removed() (n int) {
 }
 
 func (o *Observer) object(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, s *Sight) (plan.Object, error) {
-	name := want.GetName()
-	object := plan.Object{Kind: want.GetObjectKind().GroupVersionKind().Kind, Name: name, ForClients: name == resource.ClientService(c.Name)}
 	have, err := o.counterpart(ctx, want, s)
 	if err != nil {
-		return object, err
+		return plan.Object{}, err
 	}
-	if have == nil {
-		object.State = plan.ObjectMissing
-		return object, nil
-	}
-	object.State, object.Detail = belonging(have, c)
-	if object.State != plan.ObjectCurrent {
-		return object, nil
-	}
-	drift := resource.Drift(have, want)
-	if set, ok := have.(*appsv1.StatefulSet); ok && drift == "" {
-		if drift, err = o.foreign(ctx, set, want.(*appsv1.StatefulSet)); err != nil {
-			return object, err
+	object := compare(c, have, want)
+	if set, ok := have.(*appsv1.StatefulSet); ok && object.State == plan.ObjectCurrent {
+		if object.Detail, err = o.foreign(ctx, set, want.(*appsv1.StatefulSet)); object.Detail != "" {
+			object.State = plan.ObjectDrifted
 		}
 	}
-	if drift != "" {
+	return object, err
+}
+
+// compare says how a live object, or nil for none, stands to what it shall be.
+func compare(c *v1alpha1.EtcdCluster, have, want client.Object) plan.Object {
+	name := want.GetName()
+	object := plan.Object{Kind: kindOf(want), Name: name, State: plan.ObjectMissing, ForClients: name == resource.ClientService(c.Name)}
+	if have == nil {
+		return object
+	}
+	if object.State, object.Detail = belonging(have, c); object.State != plan.ObjectCurrent {
+		return object
+	}
+	if drift := resource.Drift(have, want); drift != "" {
 		object.State, object.Detail = plan.ObjectDrifted, drift
 	}
-	return object, nil
+	return object
 }
+
+func kindOf(o client.Object) string { return o.GetObjectKind().GroupVersionKind().Kind }
 
 // foreign says what somebody has added to the pods of a StatefulSet: a container of theirs can keep a member
 // from starting. Only the API server knows who it was.
