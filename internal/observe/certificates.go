@@ -22,18 +22,22 @@ func (o *Observer) certificates(ctx context.Context, c *v1alpha1.EtcdCluster, s 
 	s.Secrets = map[pki.Kind]pki.Content{}
 	foreign := false
 	var misowned []string
-	if err := o.Secrets.Glance(ctx, secretNames(c, s.PKI.Kinds())); err != nil {
+	var names []types.NamespacedName
+	for _, kind := range s.PKI.Kinds() {
+		names = append(names, secretName(c, kind))
+	}
+	if err := o.Secrets.Glance(ctx, names); err != nil {
 		return err
 	}
 	for _, kind := range s.PKI.Kinds() {
-		secret, state, detail, err := o.secret(ctx, c, kind)
+		secret, err := o.secret(ctx, c, kind)
 		if err != nil {
 			return err
 		}
 		if secret == nil {
 			continue
 		}
-		if state != plan.ObjectCurrent {
+		if state, detail := secretState(c, kind, secret); state != plan.ObjectCurrent {
 			s.Observation.Objects = append(s.Observation.Objects, plan.Object{Kind: "Secret", Name: secret.Name, State: state, Detail: detail})
 			foreign = true
 			continue
@@ -62,32 +66,23 @@ func (o *Observer) certificates(ctx context.Context, c *v1alpha1.EtcdCluster, s 
 	return nil
 }
 
-func secretNames(c *v1alpha1.EtcdCluster, kinds []pki.Kind) []types.NamespacedName {
-	names := make([]types.NamespacedName, len(kinds))
-	for i, kind := range kinds {
-		names[i] = types.NamespacedName{Namespace: c.Namespace, Name: kind.SecretName(c.Name)}
-	}
-	return names
+func secretName(c *v1alpha1.EtcdCluster, kind pki.Kind) types.NamespacedName {
+	return types.NamespacedName{Namespace: c.Namespace, Name: kind.SecretName(c.Name)}
 }
 
 // secret reads one Secret. What is kept of a Secret that is not this cluster's
 // may be out of date, and everything waits for that one to go: it is read anew.
-func (o *Observer) secret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind) (*corev1.Secret, plan.ObjectState, string, error) {
-	name := types.NamespacedName{Namespace: c.Namespace, Name: kind.SecretName(c.Name)}
+func (o *Observer) secret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind) (*corev1.Secret, error) {
+	name := secretName(c, kind)
 	secret, err := o.Secrets.Get(ctx, name)
 	if err != nil || secret == nil {
-		return nil, "", "", err
+		return nil, err
 	}
-	state, detail := secretState(c, kind, secret)
-	if state == plan.ObjectCurrent {
-		return secret, state, detail, nil
+	if state, _ := secretState(c, kind, secret); state == plan.ObjectCurrent {
+		return secret, nil
 	}
 	o.Secrets.Forget(name)
-	if secret, err = o.Secrets.Get(ctx, name); err != nil || secret == nil {
-		return nil, "", "", err
-	}
-	state, detail = secretState(c, kind, secret)
-	return secret, state, detail, nil
+	return o.Secrets.Get(ctx, name)
 }
 
 // gone reports whether a Secret has nothing that could be used, and cannot be issued.

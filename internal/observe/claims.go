@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -87,6 +88,7 @@ func (o *Observer) growable(ctx context.Context, name string) (bool, error) {
 // growing says what of a growth is not done yet, such as "1Gi of 2Gi, and its
 // provisioner is at work".
 func growing(claim *corev1.PersistentVolumeClaim) string {
+	have, want := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	var step string
 	for _, c := range claim.Status.Conditions {
 		if c.Status != corev1.ConditionTrue {
@@ -94,16 +96,13 @@ func growing(claim *corev1.PersistentVolumeClaim) string {
 		}
 		switch c.Type {
 		case corev1.PersistentVolumeClaimControllerResizeError, corev1.PersistentVolumeClaimNodeResizeError:
-			return fmt.Sprintf("%s, but it cannot expand: %s", sizes(claim), strings.TrimSuffix(c.Message, "."))
+			return fmt.Sprintf("%s of %s, but it cannot expand: %s", &have, &want, strings.TrimSuffix(c.Message, "."))
 		case corev1.PersistentVolumeClaimFileSystemResizePending:
 			step = "its node has yet to expand the file system"
 		case corev1.PersistentVolumeClaimResizing:
-			if step == "" {
-				step = "its provisioner is at work"
-			}
+			step = cmp.Or(step, "its provisioner is at work")
 		}
 	}
-	have, want := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	switch {
 	case step != "":
 	case claim.Status.Phase == corev1.ClaimBound && have.Cmp(want) < 0:
@@ -111,10 +110,5 @@ func growing(claim *corev1.PersistentVolumeClaim) string {
 	default:
 		return ""
 	}
-	return sizes(claim) + ", and " + step
-}
-
-func sizes(claim *corev1.PersistentVolumeClaim) string {
-	have, want := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
-	return fmt.Sprintf("%s of %s", &have, &want)
+	return fmt.Sprintf("%s of %s, and %s", &have, &want, step)
 }

@@ -89,7 +89,7 @@ func askDrills(at *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.T
 	at.Drill.Slots = slots
 	terms := schedule.Terms{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	if before := s.Status.DrillTerms; before != nil {
-		terms = readTermsOf(before).Renew(slots, s.Spec.Suspend, terms.Since)
+		terms = readTermsOf(*before).Renew(slots, s.Spec.Suspend, terms.Since)
 	}
 	at.Since = terms.Since
 	return terms

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -50,10 +50,7 @@ func (o *Observer) drillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, en
 	}
 	at.Serving = ready.LastTransitionTime.Time
 	shown, waiting, err := o.drillData(ctx, c, at.Backup)
-	at.Shown = shown
-	if waiting != "" {
-		at.Waiting = waiting
-	}
+	at.Shown, at.Waiting = shown, cmp.Or(waiting, at.Waiting)
 	return at, err
 }
 
@@ -155,7 +152,7 @@ func (o *Observer) drillTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (et
 	scheme := "http"
 	if !c.Spec.TLS.Disabled {
 		scheme, target.ServerName = "https", resource.ClientHost(c)
-		secret, err := o.Secrets.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: pki.OperatorTLS.SecretName(c.Name)})
+		secret, err := o.Secrets.Get(ctx, secretName(c, pki.OperatorTLS))
 		if err != nil || secret == nil {
 			return target, err
 		}

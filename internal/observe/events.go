@@ -47,8 +47,8 @@ func (o *Observer) lastEvent(ctx context.Context, on client.Object, kind string,
 
 // unreadable reports whether a list may not be read, or is longer than bounds.MaxEvents.
 func unreadable(err error) bool {
-	var tooLong *http.MaxBytesError
-	return apierrors.IsForbidden(err) || errors.As(err, &tooLong)
+	_, tooLong := errors.AsType[*http.MaxBytesError](err)
+	return tooLong || apierrors.IsForbidden(err)
 }
 
 // seen is when an Event was last seen; the newer API leaves the old field out.

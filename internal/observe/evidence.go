@@ -118,27 +118,25 @@ func pinnedTo(volume *corev1.PersistentVolume) []pinned {
 	}
 	var all []pinned
 	for _, term := range volume.Spec.NodeAffinity.Required.NodeSelectorTerms {
-		var nodes []pinned
-		for _, r := range term.MatchExpressions {
-			if r.Key == corev1.LabelHostname && r.Operator == corev1.NodeSelectorOpIn {
-				for _, v := range r.Values {
-					nodes = append(nodes, pinned{v, true})
-				}
-			}
-		}
-		for _, r := range term.MatchFields {
-			if r.Key == "metadata.name" && r.Operator == corev1.NodeSelectorOpIn {
-				for _, v := range r.Values {
-					nodes = append(nodes, pinned{v, false})
-				}
-			}
-		}
+		nodes := slices.Concat(named(term.MatchExpressions, corev1.LabelHostname), named(term.MatchFields, "metadata.name"))
 		if len(nodes) == 0 {
 			return nil // this term alone lets it go elsewhere
 		}
 		all = append(all, nodes...)
 	}
 	return all
+}
+
+// named are the nodes that requirements list under a key.
+func named(requirements []corev1.NodeSelectorRequirement, key string) (nodes []pinned) {
+	for _, r := range requirements {
+		if r.Key == key && r.Operator == corev1.NodeSelectorOpIn {
+			for _, value := range r.Values {
+				nodes = append(nodes, pinned{value, key == corev1.LabelHostname})
+			}
+		}
+	}
+	return nodes
 }
 
 // nodeLoss says why a node does not come back; empty when it may.
@@ -148,9 +146,9 @@ func (o *Observer) nodeLoss(ctx context.Context, p pinned) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	nodes := []corev1.Node{*node}
-	if !found {
-		nodes = nil
+	var nodes []corev1.Node
+	if found {
+		nodes = append(nodes, *node)
 	}
 	if p.byLabel {
 		list := &corev1.NodeList{}

@@ -103,7 +103,7 @@ func (o *Observer) formerCertificate(ctx context.Context, c *v1alpha1.EtcdCluste
 	if !pki.HadIssuer(s.Secrets) {
 		return nil
 	}
-	have, err := o.certificate(ctx, types.NamespacedName{Namespace: c.Namespace, Name: pki.ServerSource.SecretName(c.Name)})
+	have, err := o.certificate(ctx, secretName(c, pki.ServerSource))
 	if meta.IsNoMatchError(err) {
 		return nil
 	}

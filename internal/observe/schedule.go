@@ -126,17 +126,14 @@ func readSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, malformed 
 // readTerms are those that hold now. What cannot be used is remembered too: what it
 // is fixed into holds from then on.
 func readTerms(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.Terms {
-	var before schedule.Terms
-	if t := s.Status.Terms; t != nil {
-		before = readTermsOf(t)
-	}
+	before := readTermsOf(ptr.Deref(s.Status.Terms, v1alpha1.ScheduleTerms{}))
 	if slots == nil {
 		return schedule.Terms{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: before.Since}
 	}
 	return before.Renew(slots, s.Spec.Suspend, now.Truncate(time.Second))
 }
 
-func readTermsOf(t *v1alpha1.ScheduleTerms) schedule.Terms {
+func readTermsOf(t v1alpha1.ScheduleTerms) schedule.Terms {
 	terms := schedule.Terms{Slots: t.Slots, Suspended: t.Suspended}
 	if t.Since != nil {
 		terms.Since = t.Since.Time

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -41,7 +42,7 @@ func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *S
 		}
 		t.Validation, t.Verdict = state, message
 		if state == plan.ValidationRuns {
-			t.Trouble = held(pod)
+			t.Trouble = cmp.Or(unscheduled(pod), stuckContainer(pod))
 		}
 	}
 	return nil
@@ -77,12 +78,4 @@ func cause(log string) (line string) {
 		}
 	}
 	return strings.TrimPrefix(line, "member: ")
-}
-
-// held says why a validating pod does not run.
-func held(pod *corev1.Pod) *plan.Trouble {
-	if trouble := unscheduled(pod); trouble != nil {
-		return trouble
-	}
-	return stuckContainer(pod)
 }
