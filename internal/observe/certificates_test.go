@@ -44,9 +44,7 @@ func TestOnlyAgeMakesCertificatesDue(t *testing.T) {
 func TestTLSOverPlaintext(t *testing.T) {
 	p := resource.PKIPlan(cluster(), []string{"cluster.local"})
 	ca, err := pki.MintCA(p, pki.ControlCA, now)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if got := assess(pki.Assess(p, map[pki.Kind]pki.Content{pki.ControlCA: ca}, now), p, now); !got.Blind || len(got.LostAuthorities) != 2 {
 		t.Errorf("%+v", got)
 	}

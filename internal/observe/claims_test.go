@@ -17,6 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/resource"
 )
 
+type claimChanges = []func(*corev1.PersistentVolumeClaim)
+
 func asks(size string) func(*corev1.PersistentVolumeClaim) {
 	return func(c *corev1.PersistentVolumeClaim) {
 		c.Spec.Resources.Requests[corev1.ResourceStorage] = quantity.MustParse(size)
@@ -32,16 +34,16 @@ func is(kind corev1.PersistentVolumeClaimConditionType, message string) func(*co
 func TestGrowing(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
-		change []func(*corev1.PersistentVolumeClaim)
+		change claimChanges
 		want   string
 	}{
 		{"at rest", nil, ""},
-		{"larger than asked for", []func(*corev1.PersistentVolumeClaim){asks("1Gi")}, ""},
-		{"asked for", []func(*corev1.PersistentVolumeClaim){asks("3Gi")}, "2Gi of 3Gi, and its provisioner has yet to begin"},
-		{"begun", []func(*corev1.PersistentVolumeClaim){asks("3Gi"), is(corev1.PersistentVolumeClaimResizing, "")}, "2Gi of 3Gi, and its provisioner is at work"},
-		{"the node's turn", []func(*corev1.PersistentVolumeClaim){asks("3Gi"), is(corev1.PersistentVolumeClaimResizing, ""), is(corev1.PersistentVolumeClaimFileSystemResizePending, "")}, "its node has yet to expand"},
-		{"refused", []func(*corev1.PersistentVolumeClaim){asks("3Gi"), is(corev1.PersistentVolumeClaimControllerResizeError, "out of space.")}, "2Gi of 3Gi, but it cannot expand: out of space"},
-		{"not bound yet", []func(*corev1.PersistentVolumeClaim){asks("3Gi"), func(c *corev1.PersistentVolumeClaim) {
+		{"larger than asked for", claimChanges{asks("1Gi")}, ""},
+		{"asked for", claimChanges{asks("3Gi")}, "2Gi of 3Gi, and its provisioner has yet to begin"},
+		{"begun", claimChanges{asks("3Gi"), is(corev1.PersistentVolumeClaimResizing, "")}, "2Gi of 3Gi, and its provisioner is at work"},
+		{"the node's turn", claimChanges{asks("3Gi"), is(corev1.PersistentVolumeClaimResizing, ""), is(corev1.PersistentVolumeClaimFileSystemResizePending, "")}, "its node has yet to expand"},
+		{"refused", claimChanges{asks("3Gi"), is(corev1.PersistentVolumeClaimControllerResizeError, "out of space.")}, "2Gi of 3Gi, but it cannot expand: out of space"},
+		{"not bound yet", claimChanges{asks("3Gi"), func(c *corev1.PersistentVolumeClaim) {
 			c.Status = corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimPending}
 		}}, ""},
 	} {
@@ -71,9 +73,7 @@ func TestGrowable(t *testing.T) {
 	} {
 		s := missed(nil, claimOf("data-demo-0"))
 		s.Desired.StorageSize = tc.wanted
-		if err := observer(tc.forbidden, tc.objects...).claims(t.Context(), cluster(), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer(tc.forbidden, tc.objects...).claims(t.Context(), cluster(), s))
 		c := s.Observation.Members[0].Claim
 		if c.Growable != tc.want || c.Size != 2<<30 || c.Class != "fast" {
 			t.Errorf("%s: %+v", tc.name, c)
@@ -117,27 +117,25 @@ func TestMarked(t *testing.T) {
 	for _, tc := range []struct {
 		name    string
 		cluster *v1alpha1.EtcdCluster
-		change  []func(*corev1.PersistentVolumeClaim)
+		change  claimChanges
 		agent   *memberapi.Report
 		want    bool
 	}{
-		{"as its agent says", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abc", "a0")}, authorized(0xabc, 0xa0), true},
-		{"another member", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abc", "a0")}, authorized(0xabc, 0xa1), false},
-		{"another cluster", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abd", "a0")}, authorized(0xabc, 0xa0), false},
-		{"without its member", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abc", "")}, authorized(0xabc, 0xa0), false},
-		{"its agent is silent", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abc", "a0")}, nil, true},
-		{"its agent is silent, and nobody else knows the member", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abc", "")}, nil, true},
-		{"its volume is empty", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abc", "a0")}, &memberapi.Report{}, true},
-		{"not at all", cluster(), []func(*corev1.PersistentVolumeClaim){marked("", "")}, authorized(0xabc, 0xa0), false},
-		{"without the owner that it shall have", cluster(deleteVolumes), []func(*corev1.PersistentVolumeClaim){marked("abc", "a0")}, nil, false},
-		{"with it", cluster(deleteVolumes), []func(*corev1.PersistentVolumeClaim){marked("abc", "a0"), ours}, nil, true},
-		{"with an owner that it shall not have", cluster(), []func(*corev1.PersistentVolumeClaim){marked("abc", "a0"), ours}, nil, false},
+		{"as its agent says", cluster(), claimChanges{marked("abc", "a0")}, authorized(0xabc, 0xa0), true},
+		{"another member", cluster(), claimChanges{marked("abc", "a0")}, authorized(0xabc, 0xa1), false},
+		{"another cluster", cluster(), claimChanges{marked("abd", "a0")}, authorized(0xabc, 0xa0), false},
+		{"without its member", cluster(), claimChanges{marked("abc", "")}, authorized(0xabc, 0xa0), false},
+		{"its agent is silent", cluster(), claimChanges{marked("abc", "a0")}, nil, true},
+		{"its agent is silent, and nobody else knows the member", cluster(), claimChanges{marked("abc", "")}, nil, true},
+		{"its volume is empty", cluster(), claimChanges{marked("abc", "a0")}, &memberapi.Report{}, true},
+		{"not at all", cluster(), claimChanges{marked("", "")}, authorized(0xabc, 0xa0), false},
+		{"without the owner that it shall have", cluster(deleteVolumes), claimChanges{marked("abc", "a0")}, nil, false},
+		{"with it", cluster(deleteVolumes), claimChanges{marked("abc", "a0"), ours}, nil, true},
+		{"with an owner that it shall not have", cluster(), claimChanges{marked("abc", "a0"), ours}, nil, false},
 	} {
 		s := missed(nil, claimOf("data-demo-0", tc.change...))
 		s.Observation.Members[0].Agent = tc.agent
-		if err := observer(nil).claims(t.Context(), tc.cluster, s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer(nil).claims(t.Context(), tc.cluster, s))
 		if c := s.Observation.Members[0].Claim; c.Marked != tc.want {
 			t.Errorf("%s: %+v", tc.name, c)
 		}

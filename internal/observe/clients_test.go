@@ -22,16 +22,17 @@ func endpoints(service string, conditions discoveryv1.EndpointConditions, ref *c
 	return slice
 }
 
+func withdrawn(ago time.Duration) func(*corev1.Pod) {
+	return func(p *corev1.Pod) {
+		p.Labels[v1alpha1.LabelServing], p.Status.PodIP = "false", "10.0.0.1"
+		metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.AnnotationWithdrawn, now.Add(-ago).Format(time.RFC3339Nano))
+	}
+}
+
 func TestClients(t *testing.T) {
 	no, yes := new(false), new(true)
 	ready := discoveryv1.EndpointConditions{Ready: yes, Serving: yes}
 	ref := func(uid types.UID) *corev1.ObjectReference { return &corev1.ObjectReference{Kind: "Pod", UID: uid} }
-	withdrawn := func(ago time.Duration) func(*corev1.Pod) {
-		return func(p *corev1.Pod) {
-			p.Labels[v1alpha1.LabelServing], p.Status.PodIP = "false", "10.0.0.1"
-			metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.AnnotationWithdrawn, now.Add(-ago).Format(time.RFC3339Nano))
-		}
-	}
 	long := withdrawn(time.Minute)
 	for _, tc := range []struct {
 		name    string
@@ -53,9 +54,7 @@ func TestClients(t *testing.T) {
 		{"listed for its peers", pod("demo-0", "set", long), []client.Object{endpoints("demo-peers", ready, ref("uid-demo-0"), "10.0.0.1")}, plan.ClientsGone},
 	} {
 		s := missed(tc.pod, nil)
-		if err := observer(nil, tc.objects...).clients(t.Context(), cluster(), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer(nil, tc.objects...).clients(t.Context(), cluster(), s))
 		if got := s.Observation.Members[0].Clients; got != tc.want {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}
@@ -66,10 +65,6 @@ func TestClients(t *testing.T) {
 // for this very withdrawal; one that does not serve has none.
 func TestConnectedClients(t *testing.T) {
 	at := now.Add(-time.Minute).Format(time.RFC3339Nano)
-	withdrawn := pod("demo-0", "set", func(p *corev1.Pod) {
-		p.Labels[v1alpha1.LabelServing] = "false"
-		metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.AnnotationWithdrawn, at)
-	})
 	for _, tc := range []struct {
 		name  string
 		agent *memberapi.Report
@@ -82,11 +77,9 @@ func TestConnectedClients(t *testing.T) {
 		{"it cannot tell them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{}}, plan.ClientsGone},
 		{"it is not reached", nil, plan.ClientsGone},
 	} {
-		s := missed(withdrawn, nil)
+		s := missed(pod("demo-0", "set", withdrawn(time.Minute)), nil)
 		s.Observation.Members[0].Agent = tc.agent
-		if err := observer(nil).clients(t.Context(), cluster(), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer(nil).clients(t.Context(), cluster(), s))
 		if got := s.Observation.Members[0].Clients; got != tc.want {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}

@@ -15,10 +15,7 @@ import (
 
 func node(name string, change ...func(*corev1.Node)) *corev1.Node {
 	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: "host-" + name}}}
-	for _, f := range change {
-		f(n)
-	}
-	return n
+	return changed(n, change)
 }
 
 func tainted(key string) func(*corev1.Node) {
@@ -85,9 +82,7 @@ func TestVolumeLoss(t *testing.T) {
 			tc.claim(claim)
 		}
 		s := missed(nil, claim)
-		if err := observer(nil, tc.objects...).evidence(t.Context(), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer(nil, tc.objects...).evidence(t.Context(), s))
 		if got := s.Observation.Members[0].Loss; (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}
@@ -108,9 +103,7 @@ func TestEvidenceIsOnlySoughtWhereItCounts(t *testing.T) {
 	} {
 		s := missed(nil, claimOf("data-demo-0"))
 		change(s)
-		if err := observer([]string{"Node", "PersistentVolume"}).evidence(t.Context(), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer([]string{"Node", "PersistentVolume"}).evidence(t.Context(), s))
 		if m := s.Observation.Members[0]; m.AgentError != "" || m.Loss != "" || m.NodeGone {
 			t.Errorf("%s: %+v", name, m)
 		}
@@ -122,9 +115,7 @@ func TestEvidenceIsSoughtUntilItHibernates(t *testing.T) {
 	s := missed(nil, claimOf("data-demo-0"))
 	s.Desired.Hibernated = true
 	s.Observation.Members = append(s.Observation.Members, plan.Member{Pod: plan.PodRunning, Agent: &memberapi.Report{}, Claim: &plan.Claim{Deleting: true, Member: 1}})
-	if err := observer(nil).evidence(t.Context(), s); err != nil {
-		t.Fatal(err)
-	}
+	must(t, observer(nil).evidence(t.Context(), s))
 	if s.Observation.Members[0].Loss == "" {
 		t.Error("nobody notices that the volume was deleted")
 	}
@@ -155,9 +146,7 @@ func TestNodeGone(t *testing.T) {
 		{"on no node yet", pod("demo-0", "set"), []client.Object{pinned}, false, `node "a", which was deleted`},
 	} {
 		s := missed(tc.pod, claimOf("data-demo-0"))
-		if err := observer(nil, tc.objects...).evidence(t.Context(), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer(nil, tc.objects...).evidence(t.Context(), s))
 		m := s.Observation.Members[0]
 		if m.NodeGone != tc.gone || (m.Loss == "") != (tc.loss == "") || !strings.Contains(m.Loss, tc.loss) {
 			t.Errorf("%s: node gone %t, loss %q", tc.name, m.NodeGone, m.Loss)
@@ -171,9 +160,7 @@ func TestForbiddenEvidence(t *testing.T) {
 		s := missed(pod("demo-0", "set", onNode), claimOf("data-demo-0", func(c *corev1.PersistentVolumeClaim) { c.Status.Phase = corev1.ClaimLost }))
 		s.Observation.Members[0].AgentError = "no answer in time"
 		s.Observation.Members[0].Trouble = &plan.Trouble{Message: "its node is not ready"}
-		if err := observer([]string{kind}, node("a")).evidence(t.Context(), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer([]string{kind}, node("a")).evidence(t.Context(), s))
 		m := s.Observation.Members[0]
 		if m.Loss != "" || m.NodeGone {
 			t.Errorf("%s: evidence out of nothing: %+v", kind, m)

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -33,11 +34,8 @@ var now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 // plural names of resources.
 func observer(forbidden []string, objects ...client.Object) *Observer {
 	scheme := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
-		if err := add(scheme); err != nil {
-			panic(err)
-		}
-	}
+	utilruntime.Must(clientgoscheme.AddToScheme(scheme))
+	utilruntime.Must(v1alpha1.AddToScheme(scheme))
 	refuse := func(o runtime.Object) error {
 		kinds, _, _ := scheme.ObjectKinds(o)
 		for _, f := range forbidden {
@@ -75,6 +73,21 @@ func observer(forbidden []string, objects ...client.Object) *Observer {
 	}
 }
 
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// changed returns an object after these changes.
+func changed[T any](o T, change []func(T)) T {
+	for _, f := range change {
+		f(o)
+	}
+	return o
+}
+
 func cluster(change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"},
@@ -83,10 +96,7 @@ func cluster(change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 			Storage: v1alpha1.Storage{Size: new(quantity.MustParse("2Gi"))},
 		},
 	}
-	for _, f := range change {
-		f(c)
-	}
-	return c
+	return changed(c, change)
 }
 
 func recordFormed(c *v1alpha1.EtcdCluster) { c.Status.ClusterID = "abc" }
@@ -111,10 +121,7 @@ func statefulSet(replicas int32) *appsv1.StatefulSet {
 func pod(name string, owner types.UID, change ...func(*corev1.Pod)) *corev1.Pod {
 	p := owned(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("uid-" + name), CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))}}, owner)
 	p.Labels[v1alpha1.LabelServing] = "true"
-	for _, f := range change {
-		f(p)
-	}
-	return p
+	return changed(p, change)
 }
 
 func claimOf(name string, change ...func(*corev1.PersistentVolumeClaim)) *corev1.PersistentVolumeClaim {
@@ -129,10 +136,16 @@ func claimOf(name string, change ...func(*corev1.PersistentVolumeClaim)) *corev1
 			Phase: corev1.ClaimBound, Capacity: corev1.ResourceList{corev1.ResourceStorage: quantity.MustParse("2Gi")},
 		},
 	}, "")
-	for _, f := range change {
-		f(c)
+	return changed(c, change)
+}
+
+// secretWith is a Secret that has these keys.
+func secretWith(name string, keys ...string) *corev1.Secret {
+	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{}}
+	for _, key := range keys {
+		s.Data[key] = []byte("x")
 	}
-	return c
+	return s
 }
 
 // missed is a sight of one member that a formed cluster waits for.
@@ -158,8 +171,6 @@ func observed(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Sight {
 	t.Helper()
 	c.Status.Operator = "system/a"
 	s, err := o.Observe(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return s
 }

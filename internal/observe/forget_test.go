@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -36,12 +37,7 @@ func (o *open) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	o.n.Add(1)
-	var once atomic.Bool
-	return &counted{c, func() {
-		if !once.Swap(true) {
-			o.n.Add(-1)
-		}
-	}}, nil
+	return &counted{c, sync.OnceFunc(func() { o.n.Add(-1) })}, nil
 }
 
 func (c *counted) Close() error {
@@ -60,9 +56,7 @@ func TestForgetClosesConnections(t *testing.T) {
 	const address = "127.19.1.1"
 	serve := func(port int, with http.Handler) *open {
 		l, err := net.Listen("tcp", net.JoinHostPort(address, strconv.Itoa(port)))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		t.Cleanup(func() { _ = l.Close() })
 		counting := &open{Listener: l}
 		go hostile.Serve(counting, &tls.Config{Certificates: certificate.TLS.Certificates}, with)
@@ -76,9 +70,7 @@ func TestForgetClosesConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, err := o.Etcd.Get(name.String(), etcdclient.Target{Endpoints: []string{"https://" + address + ":2379"}, TLS: client, ServerName: "example.com"}, "1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if _, err := c.MemberList(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/backup"
 	"github.com/quorate/quorate/internal/snapshot"
@@ -15,9 +16,7 @@ import (
 
 // A pod that is stopped because its Job's time is over does not hide why the ones before it failed.
 func TestCauseOutlivesTheDeadline(t *testing.T) {
-	b := cluster()
-	job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
-	job.UID = "job"
+	job := saveJob()
 	failed := func(name string, age time.Duration, reason snapshot.Reason) *corev1.Pod {
 		p := &corev1.Pod{ObjectMeta: ofSave(name, job, "Job")}
 		p.CreationTimestamp = metav1.NewTime(now.Add(-age))
@@ -27,39 +26,26 @@ func TestCauseOutlivesTheDeadline(t *testing.T) {
 		return p
 	}
 	first, last := failed("a", 2*time.Minute, snapshot.Unreachable), failed("b", time.Minute, snapshot.Interrupted)
-	says := func() snapshot.Reason {
-		t.Helper()
-		_, found, err := observer(nil, job, first, last).job(t.Context(), b, "save")
-		if err != nil {
-			t.Fatal(err)
-		}
-		return found.Result.Reason
-	}
-	if got := says(); got != snapshot.Interrupted {
+	if got := seenOf(t, job, first, last).Result.Reason; got != snapshot.Interrupted {
 		t.Errorf("the connection was lost, and it says %s", got)
 	}
 	last.DeletionTimestamp, last.Finalizers = new(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
-	if got := says(); got != snapshot.Unreachable {
+	if got := seenOf(t, job, first, last).Result.Reason; got != snapshot.Unreachable {
 		t.Errorf("nothing could be reached, and it says %s", got)
 	}
 }
 
 // Kubernetes ends no Job that has a pod on a dead node. Its deadline holds all the same, or no later backup would be made.
 func TestPodOnADeadNode(t *testing.T) {
-	b := cluster()
 	for _, phase := range []corev1.PodPhase{corev1.PodPending, corev1.PodRunning} {
 		after := func(age time.Duration, next corev1.PodPhase) backup.Job {
-			job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
-			job.UID, job.Spec.ActiveDeadlineSeconds, job.Status.StartTime = "job", new(int64(60)), new(metav1.NewTime(now.Add(-age)))
+			job := saveJob()
+			job.Spec.ActiveDeadlineSeconds, job.Status.StartTime = new(int64(60)), new(metav1.NewTime(now.Add(-age)))
 			pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: phase}}
 			pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
 			second := &corev1.Pod{ObjectMeta: ofSave("b", job, "Job"), Status: corev1.PodStatus{Phase: next}}
 			second.CreationTimestamp = metav1.NewTime(now)
-			_, found, err := observer(nil, job, pod, second).job(t.Context(), b, "save")
-			if err != nil {
-				t.Fatal(err)
-			}
-			return found
+			return seenOf(t, job, pod, second)
 		}
 		if j := after(90*time.Second, corev1.PodSucceeded); j.State != backup.JobRunning || !strings.Contains(j.Trouble, "node-1") {
 			t.Errorf("%s, just after the deadline: %+v", phase, j)
@@ -72,19 +58,31 @@ func TestPodOnADeadNode(t *testing.T) {
 
 // A Job has succeeded when the last container of its pod has, and no sooner.
 func TestContainersEndBeforeTheirPod(t *testing.T) {
-	b := cluster()
-	job := &batchv1.Job{ObjectMeta: ofSave("save", b, "EtcdCluster")}
-	job.UID = "job"
+	job := saveJob()
 	exited := func(code int32) corev1.ContainerStatus {
 		return corev1.ContainerStatus{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code}}}
 	}
 	for i, containers := range [][]corev1.ContainerStatus{{exited(0)}, nil, {{}}, {exited(1)}, {exited(0), {}}} {
 		pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: containers}}
-		_, found, err := observer(nil, job, pod).job(t.Context(), b, "save")
-		if err != nil || (found.State == backup.JobSucceeded) != (i == 0) {
-			t.Errorf("with the containers %v the Job is %v: %v", containers, found.State, err)
+		if found := seenOf(t, job, pod); (found.State == backup.JobSucceeded) != (i == 0) {
+			t.Errorf("with the containers %v the Job is %v", containers, found.State)
 		}
 	}
+}
+
+// saveJob is the Job "save" of the cluster.
+func saveJob() *batchv1.Job {
+	job := &batchv1.Job{ObjectMeta: ofSave("save", cluster(), "EtcdCluster")}
+	job.UID = "job"
+	return job
+}
+
+// seenOf is what these objects tell of that Job.
+func seenOf(t *testing.T, objects ...client.Object) backup.Job {
+	t.Helper()
+	_, found, err := observer(nil, objects...).job(t.Context(), cluster(), "save")
+	must(t, err)
+	return found
 }
 
 // ofSave is the metadata of the Job "save" and of its pods.

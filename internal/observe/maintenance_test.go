@@ -14,9 +14,7 @@ func TestDefragmentationByTheClock(t *testing.T) {
 	t.Parallel()
 	at := func(clock string) time.Time {
 		now, err := time.Parse(time.RFC3339, "2026-11-28T"+clock+"+02:00")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		return now
 	}
 	for _, c := range []struct {

@@ -166,12 +166,8 @@ func TestObjectsForClients(t *testing.T) {
 
 // The budget of a cluster that shrank to one member is surplus, if it is ours.
 func TestSurplusBudget(t *testing.T) {
-	budget := func(owner string) *policyv1.PodDisruptionBudget {
-		b := owned(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}, "cluster")
-		if owner == "" {
-			b.OwnerReferences = nil
-		}
-		return b
+	budget := func(owner types.UID) *policyv1.PodDisruptionBudget {
+		return owned(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}, owner)
 	}
 	for name, tc := range map[string]struct {
 		cluster *v1alpha1.EtcdCluster
@@ -226,7 +222,7 @@ func TestPodOfOldRevision(t *testing.T) {
 		return func(p *corev1.Pod) {
 			p.Labels[appsv1.ControllerRevisionHashLabelKey], p.Status.Phase = revision, phase
 			if phase == corev1.PodRunning {
-				p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: resource.ContainerName, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+				memberRuns(p)
 			}
 		}
 	}

@@ -42,13 +42,7 @@ func TestOriginUnchecked(t *testing.T) {
 			t.Errorf("a cluster that began with %s says so of the data that came in its place", c.name)
 		}
 
-		r := &v1alpha1.EtcdRestore{}
-		r.Namespace, r.Name, r.UID = "prod", "back", "u1"
-		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, &c.from
-		request, _, err := observer(nil).Request(t.Context(), cluster(recordFormed), r)
-		if err != nil {
-			t.Fatal(err)
-		}
+		request, _ := requested(t, cluster(recordFormed), restoreOf(c.from))
 		seen := plan.Observation{Request: request, Record: plan.Record{Restore: &plan.Restoration{UID: "u1", Completed: true}}}
 		said := plan.StandingOf(plan.Desired{}, seen, plan.Decision{})
 		if !said.Complete || strings.Contains(said.Message, "was not checked") != c.unchecked {
@@ -59,9 +53,7 @@ func TestOriginUnchecked(t *testing.T) {
 
 // TestBackupGoneDuringRestore: a stopped cluster makes no backup, so the restore that stopped it must not wait for one.
 func TestBackupGoneDuringRestore(t *testing.T) {
-	r := &v1alpha1.EtcdRestore{}
-	r.Namespace, r.Name, r.UID = "prod", "back", "u1"
-	r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "nightly"}
+	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
 	again := &v1alpha1.EtcdBackup{}
 	again.Namespace, again.Name = "prod", "nightly"
 	account := &corev1.ServiceAccount{}
@@ -70,19 +62,16 @@ func TestBackupGoneDuringRestore(t *testing.T) {
 	again.Spec.Store.URL = "s3://b"
 	stopped := cluster(func(c *v1alpha1.EtcdCluster) { c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1"} })
 	for name, c := range map[string]struct {
-		observer *Observer
-		cluster  *v1alpha1.EtcdCluster
-		passing  bool
-		says     string
+		objects []client.Object
+		cluster *v1alpha1.EtcdCluster
+		passing bool
+		says    string
 	}{
-		"applied again before the restore begins": {observer(nil, again, account), cluster(recordFormed), true, "once it is"},
-		"applied again after it has begun":        {observer(nil, again, account), stopped, false, "was deleted after the restore had begun"},
-		"deleted after it has begun":              {observer(nil), stopped, false, "was deleted after the restore had begun"},
+		"applied again before the restore begins": {[]client.Object{again, account}, cluster(recordFormed), true, "once it is"},
+		"applied again after it has begun":        {[]client.Object{again, account}, stopped, false, "was deleted after the restore had begun"},
+		"deleted after it has begun":              {nil, stopped, false, "was deleted after the restore had begun"},
 	} {
-		request, _, err := c.observer.Request(t.Context(), c.cluster, r)
-		if err != nil {
-			t.Fatal(err)
-		}
+		request, _ := requested(t, c.cluster, r, c.objects...)
 		if m := request.Origin.Missing; m == nil || m.Passing != c.passing || !strings.Contains(m.Message, c.says) {
 			t.Errorf("%s: %+v", name, m)
 		}
@@ -119,9 +108,7 @@ func hasRead(r *v1alpha1.EtcdRestore, name string, m snapshot.Manifest) []client
 func requested(t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, objects ...client.Object) (*plan.Request, *resource.RestoreFrom) {
 	t.Helper()
 	request, from, err := observer(nil, objects...).Request(t.Context(), c, r)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return request, from
 }
 

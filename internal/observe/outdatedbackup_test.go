@@ -34,9 +34,7 @@ func TestOutdatedBackup(t *testing.T) {
 		}
 		s.Spec.Template.Store.SecretName = c.secret
 		sight, err := observer(nil, b).Schedule(t.Context(), s)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if got := sight.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
 			t.Errorf("%s: the backups are %+v, want one with Outdated %t", c.name, got, c.want)
 		}
@@ -81,9 +79,7 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		c.change(job, pod)
 		s.Spec.Template.Store.URL = "volume://backups"
 		sight, err := observer(nil, b, job, pod).Schedule(t.Context(), s)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if got := sight.Observation.Backups[0].Outdated; got != c.want {
 			t.Errorf("%s: Outdated is %t", name, got)
 		}

@@ -40,9 +40,7 @@ func TestBackupAfterSurvivor(t *testing.T) {
 			restore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
 			restore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
 		s := &Sight{Restored: c.restored}
-		if err := o.request(t.Context(), cluster(recordFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, o.request(t.Context(), cluster(recordFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), s))
 		if got := s.Observation.Request; got == nil || got.Name != c.want || got.Instead != c.instead {
 			t.Errorf("%s: the request is %+v, want %q, with %q instead", c.name, got, c.want, c.instead)
 		}
@@ -78,9 +76,7 @@ func TestUnlabelledEpochs(t *testing.T) {
 			s.set = statefulSet(3)
 		}
 		s.Observation.Request, s.Observation.Record.Restore = c.asked, c.record
-		if err := o.unlabelledEpochs(t.Context(), e, s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, o.unlabelledEpochs(t.Context(), e, s))
 		if got := s.Observation.Unlabelled.Claims; len(got) != c.want {
 			t.Errorf("%s: found %v, want %d", name, got, c.want)
 		}

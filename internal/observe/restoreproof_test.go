@@ -21,9 +21,7 @@ func TestProofWithoutItsPod(t *testing.T) {
 		job := &batchv1.Job{ObjectMeta: ofSave(name, r, "EtcdRestore")}
 		job.CreationTimestamp = metav1.NewTime(began)
 		job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
-		if err := observer(nil, job).proof(t.Context(), cluster(), r, &out, &from); err != nil {
-			t.Fatal(err)
-		}
+		must(t, observer(nil, job).proof(t.Context(), cluster(), r, &out, &from))
 		return out, from
 	}
 	if out, from := after(resource.ProofJobName(r.Name)); !out.Proof.Old || from.At != began.UTC().Format(time.RFC3339) {

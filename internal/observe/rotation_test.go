@@ -17,9 +17,7 @@ func TestRotationName(t *testing.T) {
 	leafDue := pki.Assessment{Reports: []pki.Report{{Kind: pki.MemberTLS, Finding: pki.RenewDue, NotAfter: now}}}
 	ca := func(rotation string, next bool) map[pki.Kind]pki.Content {
 		authority, err := pki.MintCA(p, pki.PeerCA, now)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		authority[pki.KeyRotation] = []byte(rotation)
 		if next {
 			authority[pki.KeyNextCert] = authority[pki.KeyCert]
@@ -96,9 +94,7 @@ func TestUntil(t *testing.T) {
 			secrets[kind] = authority
 			secrets[kind], err = pki.Turn(p, kind, pki.NotBegun, "r1", secrets, now)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 	}
 	for after, until := range map[time.Duration]string{23 * time.Hour: "2026-01-02T12:00:00Z", 25 * time.Hour: ""} {
 		o, s := &Observer{Now: func() time.Time { return now.Add(after) }}, &Sight{PKI: p, Secrets: secrets}

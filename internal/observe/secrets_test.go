@@ -53,14 +53,10 @@ func TestDeletedSecretsAreMissed(t *testing.T) {
 	look := func() (found []string) {
 		t.Helper()
 		now, server.asked = now.Add(10*time.Second), 0
-		if err := s.Glance(t.Context(), names); err != nil {
-			t.Fatal(err)
-		}
+		must(t, s.Glance(t.Context(), names))
 		for _, name := range names {
 			secret, err := s.Get(t.Context(), name)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if secret != nil {
 				found = append(found, name.Name+secret.ResourceVersion)
 			}
@@ -89,9 +85,7 @@ func TestSecretsAreForgotten(t *testing.T) {
 	s.now = func() time.Time { return now }
 	read := func(namespace string, i int) *corev1.Secret {
 		secret, err := s.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: fmt.Sprint(i)})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		return secret
 	}
 	for i := range 100 {

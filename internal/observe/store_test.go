@@ -16,14 +16,7 @@ func TestIdentityIsAllowed(t *testing.T) {
 	account := func(name, allows string) *corev1.ServiceAccount {
 		return &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Annotations: map[string]string{v1alpha1.AnnotationBackups: allows}}}
 	}
-	secret := func(name string, keys ...string) *corev1.Secret {
-		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{}}
-		for _, k := range keys {
-			s.Data[k] = []byte("x")
-		}
-		return s
-	}
-	keys, place := secret("keys", "access-key-id", "secret-access-key", "endpoint"), secret("place", "endpoint")
+	keys, place := secretWith("keys", "access-key-id", "secret-access-key", "endpoint"), secretWith("place", "endpoint")
 	const refused = "kubectl -n prod annotate serviceaccount default etcd.quorate.dev/backups=true"
 	for _, c := range []struct {
 		name, url, secret, account, allows, want string

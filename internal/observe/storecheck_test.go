@@ -3,7 +3,6 @@ package observe
 import (
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -21,17 +20,11 @@ func TestStoreCheckNeedsCredentials(t *testing.T) {
 		"a Secret for something else":  {[]string{"tls.crt", "tls.key"}, false},
 		"credentials of another cloud": {[]string{"service-account.json"}, false},
 	} {
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "any"}, Data: map[string][]byte{}}
-		for _, key := range c.keys {
-			secret.Data[key] = []byte("x")
-		}
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "yearly", CreationTimestamp: metav1.NewTime(now.AddDate(0, 0, -8))}}
 		s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 0 1 6 *"
 		s.Spec.Template.Store = v1alpha1.BackupStore{URL: "s3://bucket", SecretName: "any"}
-		sight, err := observer(nil, cluster(recordFormed), secret).Schedule(t.Context(), s)
-		if err != nil {
-			t.Fatal(err)
-		}
+		sight, err := observer(nil, cluster(recordFormed), secretWith("any", c.keys...)).Schedule(t.Context(), s)
+		must(t, err)
 		if starts := series.Next(sight.Observation, now).Action == series.CheckStore; starts != c.starts {
 			t.Errorf("%s: the Job starts: %v, want %v", name, starts, c.starts)
 		}

@@ -53,9 +53,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"from a file":                  {inPlace(v1alpha1.RestoreSource{Store: &store, File: "snapshot.db"}), false},
 	} {
 		sight, err := observer(nil, cluster(recordFormed), made(now.Add(-time.Hour)), made(now), c.restore).Schedule(t.Context(), s)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if d := series.Next(sight.Observation, now.Add(2*time.Minute)); (d.Action != series.Delete) != c.kept {
 			t.Errorf("%s: it decides %q %s; the backup of 11:00 is to be kept: %v", name, d.Action, d.Backup, c.kept)
 		}
