@@ -3,16 +3,15 @@ package observe
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -26,41 +25,27 @@ import (
 // is nothing to watch, and a watch on what does not exist holds everything up.
 type Issued struct {
 	ttl  time.Duration
-	mu   sync.Mutex
-	good map[types.NamespacedName]goodCertificate
-}
-
-type goodCertificate struct {
-	hash string // of what was wanted of it
-	at   time.Time
+	good *cache.Expiring // by name, the hash of what was wanted of it
 }
 
 // NewIssued returns a memory that lasts for ttl.
-func NewIssued(ttl time.Duration) *Issued {
-	return &Issued{ttl: ttl, good: map[types.NamespacedName]goodCertificate{}}
-}
+func NewIssued(ttl time.Duration) *Issued { return &Issued{ttl: ttl, good: cache.NewExpiring()} }
 
-func (i *Issued) known(want *unstructured.Unstructured, now time.Time) bool {
+func (i *Issued) known(want client.Object) bool {
 	if i == nil {
 		return false
 	}
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	have, ok := i.good[client.ObjectKeyFromObject(want)]
-	return ok && have.hash == want.GetAnnotations()[v1alpha1.AnnotationAppliedHash] && now.Sub(have.at) < i.ttl
+	hash, ok := i.good.Get(client.ObjectKeyFromObject(want))
+	return ok && hash == want.GetAnnotations()[v1alpha1.AnnotationAppliedHash]
 }
 
-func (i *Issued) remember(want *unstructured.Unstructured, good bool, now time.Time) {
-	if i == nil {
-		return
-	}
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	key := client.ObjectKeyFromObject(want)
-	delete(i.good, key)
-	maps.DeleteFunc(i.good, func(_ types.NamespacedName, c goodCertificate) bool { return now.Sub(c.at) >= i.ttl })
-	if good {
-		i.good[key] = goodCertificate{want.GetAnnotations()[v1alpha1.AnnotationAppliedHash], now}
+func (i *Issued) remember(want client.Object, good bool) {
+	switch key := client.ObjectKeyFromObject(want); {
+	case i == nil:
+	case good:
+		i.good.Set(key, want.GetAnnotations()[v1alpha1.AnnotationAppliedHash], i.ttl)
+	default:
+		i.good.Delete(key)
 	}
 }
 
@@ -74,7 +59,7 @@ func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight
 	}
 	s.Wanted = append(s.Wanted, want)
 	certs := &s.Observation.Certificates
-	if len(certs.Sources) == 0 && o.Issued.known(want, o.Now()) {
+	if len(certs.Sources) == 0 && o.Issued.known(want) {
 		return nil
 	}
 	have, err := o.certificate(ctx, client.ObjectKeyFromObject(want))
@@ -94,7 +79,7 @@ func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight
 		})
 		certs.Sources = append(certs.Sources, *trouble)
 	}
-	o.Issued.remember(want, object.State == plan.ObjectCurrent && len(certs.Sources) == 0, o.Now())
+	o.Issued.remember(want, object.State == plan.ObjectCurrent && len(certs.Sources) == 0)
 	return nil
 }
 
