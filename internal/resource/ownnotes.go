@@ -6,6 +6,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // hugeExponent is a quantity that takes minutes and gigabytes to decode. None that Quorate writes has an
@@ -32,7 +33,7 @@ func decodeNote(text string, into any) error {
 func isHuge(value any) bool {
 	switch value := value.(type) {
 	case string:
-		return hugeExponent.MatchString(value)
+		return hugeExponent.MatchString(strings.TrimSpace(value)) // as a quantity trims it
 	case []any:
 		return slices.ContainsFunc(value, isHuge)
 	case map[string]any:

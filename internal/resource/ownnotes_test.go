@@ -17,6 +17,8 @@ func TestHugeQuantity(t *testing.T) {
 		defer close(ended)
 		for _, note := range []string{
 			`{"resources":{"limits":{"cpu":"1e-999999999"}}}`,
+			`{"resources":{"limits":{"cpu":" 1e-999999999"}}}`,
+			`{"resources":{"limits":{"cpu":"1e-999999999\u00a0"}}}`,
 			`{"resources":{"limits":{"cpu":"1e-999999999","cpu":"1"}},"Resources":{"requests":{"cpu":"1E+999999999"}}}`,
 		} {
 			pod.Annotations[AnnotationInPlace], pod.Annotations[AnnotationInputs] = note, note
