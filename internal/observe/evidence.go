@@ -90,18 +90,18 @@ func (o *Observer) volumeLoss(ctx context.Context, claim *corev1.PersistentVolum
 		return fmt.Sprintf("its PVC %q has lost its volume %s", claim.Name, claim.Spec.VolumeName), nil
 	}
 	nodes := pinnedTo(volume)
-	var fates []string
+	var losses []string
 	for _, node := range nodes {
-		fate, err := o.nodeFate(ctx, node)
-		if err != nil || fate == "" {
+		loss, err := o.nodeLoss(ctx, node)
+		if err != nil || loss == "" {
 			return "", err
 		}
-		fates = append(fates, fate)
+		losses = append(losses, loss)
 	}
-	if len(fates) == 0 {
+	if len(losses) == 0 {
 		return "", nil
 	}
-	return fmt.Sprintf("its volume %s is pinned to %s", volume.Name, strings.Join(fates, " and to ")), nil
+	return fmt.Sprintf("its volume %s is pinned to %s", volume.Name, strings.Join(losses, " and to ")), nil
 }
 
 // pinned is one way in which a volume names a node.
@@ -118,21 +118,7 @@ func pinnedTo(volume *corev1.PersistentVolume) []pinned {
 	}
 	var all []pinned
 	for _, term := range volume.Spec.NodeAffinity.Required.NodeSelectorTerms {
-		var nodes []pinned
-		for _, r := range term.MatchExpressions {
-			if r.Key == corev1.LabelHostname && r.Operator == corev1.NodeSelectorOpIn {
-				for _, v := range r.Values {
-					nodes = append(nodes, pinned{v, true})
-				}
-			}
-		}
-		for _, r := range term.MatchFields {
-			if r.Key == "metadata.name" && r.Operator == corev1.NodeSelectorOpIn {
-				for _, v := range r.Values {
-					nodes = append(nodes, pinned{v, false})
-				}
-			}
-		}
+		nodes := slices.Concat(named(term.MatchExpressions, corev1.LabelHostname), named(term.MatchFields, "metadata.name"))
 		if len(nodes) == 0 {
 			return nil // this term alone lets it go elsewhere
 		}
@@ -141,16 +127,28 @@ func pinnedTo(volume *corev1.PersistentVolume) []pinned {
 	return all
 }
 
-// nodeFate says why a node does not come back; empty when it may.
-func (o *Observer) nodeFate(ctx context.Context, p pinned) (string, error) {
+// named are the nodes that requirements list under a key.
+func named(requirements []corev1.NodeSelectorRequirement, key string) (nodes []pinned) {
+	for _, r := range requirements {
+		if r.Key == key && r.Operator == corev1.NodeSelectorOpIn {
+			for _, value := range r.Values {
+				nodes = append(nodes, pinned{value, key == corev1.LabelHostname})
+			}
+		}
+	}
+	return nodes
+}
+
+// nodeLoss says why a node does not come back; empty when it may.
+func (o *Observer) nodeLoss(ctx context.Context, p pinned) (string, error) {
 	node := &corev1.Node{}
 	found, err := o.getLive(ctx, p.value, node)
 	if err != nil {
 		return "", err
 	}
-	nodes := []corev1.Node{*node}
-	if !found {
-		nodes = nil
+	var nodes []corev1.Node
+	if found {
+		nodes = append(nodes, *node)
 	}
 	if p.byLabel {
 		list := &corev1.NodeList{}

@@ -3,12 +3,9 @@ package observe
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -111,11 +108,8 @@ func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule)
 // backedUp is the cluster of a name, or nil.
 func (o *Observer) backedUp(ctx context.Context, namespace, name string) (*v1alpha1.EtcdCluster, error) {
 	cluster := &v1alpha1.EtcdCluster{}
-	switch err := o.Cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cluster); {
-	case apierrors.IsNotFound(err):
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("read EtcdCluster %q: %w", name, err)
+	if found, err := read(ctx, o.Cached, v1alpha1.KindEtcdCluster, namespace, name, cluster); !found {
+		return nil, err
 	}
 	return cluster, nil
 }
@@ -132,17 +126,14 @@ func readSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, malformed 
 // readTerms are those that hold now. What cannot be used is remembered too: what it
 // is fixed into holds from then on.
 func readTerms(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.Terms {
-	var before schedule.Terms
-	if t := s.Status.Terms; t != nil {
-		before = readTermsOf(t)
-	}
+	before := readTermsOf(ptr.Deref(s.Status.Terms, v1alpha1.ScheduleTerms{}))
 	if slots == nil {
 		return schedule.Terms{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: before.Since}
 	}
 	return before.Renew(slots, s.Spec.Suspend, now.Truncate(time.Second))
 }
 
-func readTermsOf(t *v1alpha1.ScheduleTerms) schedule.Terms {
+func readTermsOf(t v1alpha1.ScheduleTerms) schedule.Terms {
 	terms := schedule.Terms{Slots: t.Slots, Suspended: t.Suspended}
 	if t.Since != nil {
 		terms.Since = t.Since.Time
@@ -256,35 +247,4 @@ func source(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) series.Sour
 		from.Offset = schedule.Offset(string(s.UID), scheduleSpec(s, slots).Jitter)
 	}
 	return from
-}
-
-// backups says how healthy the backups of a cluster are. Nothing is destroyed by
-// that word: it comes from the cache even where the rest is confirmed.
-func (o *Observer) backups(ctx context.Context, c *v1alpha1.EtcdCluster) (series.Health, error) {
-	all := &v1alpha1.EtcdBackupList{}
-	if err := o.comparing().List(ctx, all, client.InNamespace(c.Namespace)); err != nil {
-		return series.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
-	}
-	schedules := &v1alpha1.EtcdBackupScheduleList{}
-	if err := o.comparing().List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
-		return series.Health{}, fmt.Errorf("list EtcdBackupSchedules: %w", err)
-	}
-	var own []series.Backup
-	for i := range all.Items {
-		if b := &all.Items[i]; b.Spec.ClusterName == c.Name && protects(b, c) {
-			own = append(own, oneOf(b, o.Now()))
-		}
-	}
-	var sources []series.Source
-	for i := range schedules.Items {
-		if s := &schedules.Items[i]; s.Spec.ClusterName == c.Name && s.DeletionTimestamp == nil {
-			sources = append(sources, source(s, c))
-		}
-	}
-	slices.SortFunc(sources, func(a, b series.Source) int { return strings.Compare(a.Name, b.Name) })
-	of := series.Cluster{
-		Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
-		Restored: c.Status.Restore != nil,
-	}
-	return o.withStoreClaim(ctx, series.HealthOf(own, sources, of, o.Now()), all.Items), nil
 }
