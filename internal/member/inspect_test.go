@@ -45,7 +45,7 @@ func (p *pod) layout() volume.Layout { return volume.Layout(p.config.Dir) }
 
 // inspect looks at its volume as its process does.
 func (p *pod) inspect() volume.Disk {
-	disk, _ := volume.Inspect(p.config.Dir)
+	disk := volume.Inspect(p.config.Dir)
 	disk.Host = volume.HostOf(p.config.PeerURL)
 	return disk
 }
@@ -183,7 +183,7 @@ func TestInspectReadOnlyVolume(t *testing.T) {
 	if _, err := os.Stat("/proc/self/attr"); err != nil && !os.IsNotExist(err) {
 		t.Fatal(err)
 	}
-	disk, _ := volume.Inspect("/proc/self") // no file can be made there
+	disk := volume.Inspect("/proc/self") // no file can be made there
 	if disk.Unusable == "" {
 		t.Errorf("got %+v", disk)
 	}

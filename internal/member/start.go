@@ -32,7 +32,7 @@ func (m *Member) Boot() error {
 		return m.Follow(boot.Unusable(err.Error()))
 	}
 	began := time.Now()
-	disk, record := volume.Inspect(m.Config.Dir)
+	disk := volume.Inspect(m.Config.Dir)
 	disk.Start, disk.Host = m.startID, volume.HostOf(m.Config.PeerURL)
 	m.Log.Info("volume inspected", zap.String("contents", string(disk.Contents())), zap.Any("log", disk.WAL),
 		zap.Any("database", disk.Database), zap.Int("crashes", disk.Crashes), zap.Duration("took", time.Since(began)))
@@ -41,14 +41,14 @@ func (m *Member) Boot() error {
 	if disk.Unusable == "" {
 		m.Snapshot.Find(disk.Contents(), m.Log)
 	}
-	record, err := m.Layout.UpdateRecord(record, disk, decided.Loss)
+	record, err := m.Layout.UpdateRecord(disk, decided.Loss)
 	if err != nil {
 		decided = boot.Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be written: %v. Repair the volume.", err)
 	}
 	m.Change(func(v *control.View) {
 		v.Contents = disk.Contents()
-		if record != nil {
-			v.Record = *record
+		if record.ID != "" {
+			v.Record = record
 		}
 	})
 	m.FoundStopped(disk.WAL, disk.Database)

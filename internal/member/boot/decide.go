@@ -163,7 +163,7 @@ func othersHaveMore(d volume.Disk) bool {
 // decideOnGoodData: etcd could start, if it shall.
 func decideOnGoodData(d volume.Disk) Boot {
 	switch {
-	case d.Halted != "" && !d.Survives:
+	case d.Halted != "" && d.Survivor == nil:
 		return Halted
 	case d.Crashes >= volume.MaxCrashes && strings.Contains(d.LastError, logTooShort):
 		return lost(memberapi.ReasonCorruptWAL, "The write-ahead log ends at index %d, and the leader knows that this member had more: etcd ended %d times in a row because of that.",
@@ -172,7 +172,7 @@ func decideOnGoodData(d volume.Disk) Boot {
 		return Refusal(memberapi.ReasonCrashed,
 			"etcd crashed %d times in a row while starting; last: %s. It is started again every %s, and when the pod is deleted.",
 			d.Crashes, crashCause(d.LastError), RetryCrashed)
-	case d.Survives:
+	case d.Survivor != nil:
 		return Survivor
 	default:
 		return Boot{Action: StartExisting}

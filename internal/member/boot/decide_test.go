@@ -18,15 +18,17 @@ func founder(formed bool) *memberapi.Authorization {
 	return &memberapi.Authorization{Token: "t", ClusterID: ourCluster, MemberID: ourMember, Formed: formed}
 }
 
-// learns is the authorization of a learner to a formed cluster.
+// learner is the authorization of a learner to a formed cluster.
 func learner() *memberapi.Authorization {
 	return &memberapi.Authorization{ClusterID: ourCluster, MemberID: ourMember, Formed: true}
 }
 
+var granted = &volume.SurvivorGrant{Grant: "g"}
+
 // healthy is the volume of a formed member after a clean stop.
 func healthy(change func(*volume.Disk)) volume.Disk {
 	d := volume.Disk{
-		Authorized: founder(true), HadData: true, Binary: etcd.Version{Major: 3, Minor: 7, Patch: 3},
+		Record: volume.Record{Authorized: founder(true), HadData: true}, Binary: etcd.Version{Major: 3, Minor: 7, Patch: 3},
 		WAL:      volume.WAL{Condition: volume.Readable, ClusterID: ourCluster, MemberID: ourMember, HardState: true, Commit: 20, Last: 21},
 		Database: volume.Database{Condition: volume.Readable, Applied: 20, Storage: &etcd.Version{Major: 3, Minor: 7}, Cluster: &etcd.Version{Major: 3, Minor: 7}},
 	}
@@ -218,11 +220,11 @@ func TestDecide(t *testing.T) {
 			disk: healthy(func(d *volume.Disk) { d.Halted, d.WAL.Condition = "g", volume.Corrupt }), want: Refuse, reason: memberapi.ReasonCorruptWAL},
 		"halted and emptied": {
 			disk: empty(func(d *volume.Disk) { d.Authorized, d.Halted = founder(true), "g" }), want: Refuse, reason: memberapi.ReasonDataLost},
-		"to survive": {disk: healthy(func(d *volume.Disk) { d.Halted, d.Survives = "g", true }), want: BecomeSurvivor, says: "cluster of its own"},
+		"to survive": {disk: healthy(func(d *volume.Disk) { d.Halted, d.Survivor = "g", granted }), want: BecomeSurvivor, says: "cluster of its own"},
 		"to survive, and dying of it": {
-			disk: healthy(func(d *volume.Disk) { d.Halted, d.Survives, d.Crashes = "g", true, 3 }), want: Refuse, reason: memberapi.ReasonCrashed},
+			disk: healthy(func(d *volume.Disk) { d.Halted, d.Survivor, d.Crashes = "g", granted, 3 }), want: Refuse, reason: memberapi.ReasonCrashed},
 		"to survive, on another's data": {
-			disk: healthy(func(d *volume.Disk) { d.Halted, d.Survives, d.WAL.MemberID = "g", true, 0xff }), want: Refuse, reason: memberapi.ReasonForeignData},
+			disk: healthy(func(d *volume.Disk) { d.Halted, d.Survivor, d.WAL.MemberID = "g", granted, 0xff }), want: Refuse, reason: memberapi.ReasonForeignData},
 
 		"unusable": {
 			disk: volume.Disk{Unusable: "read-only file system"}, want: Refuse, reason: memberapi.ReasonVolumeUnusable, says: "read-only"},
@@ -277,10 +279,10 @@ func TestDecideNeverStartsWithoutAHardState(t *testing.T) {
 		for _, bootstrapped := range []bool{false, true} {
 			for _, failures := range []int{0, volume.MaxCrashes} {
 				for _, contents := range []func(*volume.Disk){asIs, unstarted} {
-					for _, survives := range []bool{false, true} {
+					for _, survives := range []*volume.SurvivorGrant{nil, granted} {
 						d := empty(func(d *volume.Disk) {
 							contents(d)
-							d.Authorized, d.HadData, d.Crashes, d.Survives = authorization, bootstrapped, failures, survives
+							d.Authorized, d.HadData, d.Crashes, d.Survivor = authorization, bootstrapped, failures, survives
 						})
 						if got := Decide(d); got.Action == StartExisting || got.Action == BecomeSurvivor {
 							t.Errorf("%+v is started", d)

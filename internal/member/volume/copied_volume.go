@@ -19,8 +19,8 @@ func (d Disk) isBlank() bool { return d.Authorized == nil && d.Contents() != mem
 // member's own database lists it, or its authorization. Never as the pod says that has mounted
 // it: that may have a copy, which would take the member's place among its peers.
 func (d Disk) Owner() string {
-	if d.RecordedOwner != "" || d.Authorized == nil {
-		return cmp.Or(d.RecordedOwner, d.Host)
+	if d.Record.Owner != "" || d.Authorized == nil {
+		return cmp.Or(d.Record.Owner, d.Host)
 	}
 	if self, ok := d.Database.Members.ByID(d.Authorized.MemberID); ok && len(self.PeerURLs) > 0 {
 		return HostOf(self.PeerURLs[0])

@@ -14,25 +14,12 @@ type Disk struct {
 	Unusable string
 	// Damaged says why volume.json could not be understood; empty if it could.
 	Damaged string
-	// RecordedOwner is where peers find the member that the volume belongs to, as far as
-	// that is recorded; Host is where they find the pod that looks.
-	RecordedOwner, Host string
+	// Record is what volume.json says; it has no ID where there is none, or none that can be read.
+	Record
+	// Host is where peers find the pod that looks, and Start names this start of it.
+	Host, Start string
 	// Others is a folder with data of somebody else; empty where there is none, or where members have long used the volume.
 	Others string
-	// Authorized is the identity that was authorized for this volume; nil if none.
-	Authorized *memberapi.Authorization
-	// HadData: data was once put in place under that identity.
-	HadData bool
-	// Removed: the cluster removed this member in an earlier life of the pod.
-	Removed bool
-	// Halted is the grant under which etcd must not start; empty when it may.
-	Halted string
-	// Survives: the member was granted to become a cluster of its own and is not yet.
-	Survives bool
-
-	// Start is the one that looks, Found what an earlier one found; nil if nothing.
-	Start string
-	Found *SuspectedLoss
 
 	WAL      WAL
 	Database Database

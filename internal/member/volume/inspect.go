@@ -13,25 +13,23 @@ import (
 
 // Inspect reads the volume. It leaves everything as it is and cannot fail:
 // what goes wrong is a fact like any other.
-func Inspect(dir string) (Disk, *Record) {
+func Inspect(dir string) Disk {
 	l := Layout(dir)
 	d := Disk{Binary: etcdline.BinaryVersion()}
 	record, err := ReadRecord(l)
 	switch {
 	case errors.Is(err, errRecord):
 		d.Damaged = err.Error()
-		return d, nil
+		return d
 	case err != nil:
 		d.Unusable = err.Error()
-		return d, nil
+		return d
 	case record != nil:
-		d.Authorized, d.HadData, d.Removed = record.Authorized, record.HadData, record.Removed
-		d.RecordedOwner, d.Found = record.Owner, record.Found
-		d.Halted, d.Survives = record.Halted, record.Survivor != nil
+		d.Record = *record
 	}
 	if err := probeWritable(l); err != nil {
 		d.Unusable = err.Error()
-		return d, record
+		return d
 	}
 	if d.Authorized == nil {
 		d.Others = l.othersFolder()
@@ -42,7 +40,7 @@ func Inspect(dir string) (Disk, *Record) {
 		d.Unusable = cmp.Or(d.Database.Problem, d.WAL.Problem)
 	}
 	d.Crashes, d.LastError = readCrashes(l)
-	return d, record
+	return d
 }
 
 // probeWritable finds a read-only or full volume before etcd does: etcd's

@@ -15,13 +15,13 @@ func TestOthersFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if d, _ := Inspect(root); d.Others != "" {
+	if d := Inspect(root); d.Others != "" {
 		t.Errorf("%s is somebody else's", d.Others)
 	}
 	if err := os.Mkdir(filepath.Join(root, "default.etcd"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if d, _ := Inspect(root); d.Others != "default.etcd" {
+	if d := Inspect(root); d.Others != "default.etcd" {
 		t.Errorf("somebody else's is %q", d.Others)
 	}
 }

@@ -107,13 +107,13 @@ func (r Record) Write(l Layout) error {
 
 // UpdateRecord brings the record up to what this start has found, and makes that last. A volume
 // that was never seen gets its identity, and so does the copy of one that holds nothing.
-func (l Layout) UpdateRecord(record *Record, d Disk, loss memberapi.Reason) (*Record, error) {
+func (l Layout) UpdateRecord(d Disk, loss memberapi.Reason) (Record, error) {
 	if d.Unusable != "" || d.Damaged != "" {
-		return record, nil
+		return d.Record, nil
 	}
 	ours, next := d.Owner() == d.Host, Record{ID: uuid.NewString()}
-	if record != nil && (ours || !d.isBlank()) {
-		next = *record
+	if d.Record.ID != "" && (ours || !d.isBlank()) {
+		next = d.Record
 	}
 	if ours || d.isBlank() {
 		next.Owner = d.Host
@@ -129,10 +129,10 @@ func (l Layout) UpdateRecord(record *Record, d Disk, loss memberapi.Reason) (*Re
 	case was.Reason != loss:
 		next.Found = &SuspectedLoss{loss, was.Start}
 	}
-	if record != nil && next == *record {
-		return record, nil
+	if next == d.Record {
+		return next, nil
 	}
-	return &next, next.Write(l)
+	return next, next.Write(l)
 }
 
 // Joins tells the authorization of a learner from that to bootstrap: only the latter
