@@ -2,46 +2,33 @@ package volume
 
 import "google.golang.org/protobuf/encoding/protowire"
 
-// bytesIn reads bytes from a message, without copying them; nil when they are
-// not there.
-func bytesIn(message []byte, field protowire.Number) ([]byte, error) {
-	for len(message) > 0 {
-		number, kind, n := protowire.ConsumeTag(message)
-		if n < 0 {
-			return nil, protowire.ParseError(n)
-		}
-		message = message[n:]
-		if number == field && kind == protowire.BytesType {
-			value, n := protowire.ConsumeBytes(message)
-			return value, protowire.ParseError(min(n, 0))
-		}
-		if n = protowire.ConsumeFieldValue(number, kind, message); n < 0 {
-			return nil, protowire.ParseError(n)
-		}
-		message = message[n:]
-	}
-	return nil, nil
+// fields are the first fields of one of the messages in the log, by their numbers. Those messages
+// are the same on every disk, but every release line has other Go types for them.
+type fields [5]struct {
+	number uint64
+	bytes  []byte // not copied; nil when they are not there
 }
 
-// numberIn reads a number from one of the messages in the log. Those are the
-// same on every disk, but every release line has other Go types for them.
-func numberIn(message []byte, field protowire.Number) (uint64, error) {
-	var value uint64
+// fieldsOf reads a message. With an error it returns the fields before the damage.
+func fieldsOf(message []byte) (f fields, _ error) {
 	for len(message) > 0 {
-		number, kind, n := protowire.ConsumeTag(message)
-		if n < 0 {
-			return 0, protowire.ParseError(n)
+		field, kind, tag := protowire.ConsumeTag(message)
+		if tag < 0 {
+			return f, protowire.ParseError(tag)
 		}
-		message = message[n:]
-		if number == field && kind == protowire.VarintType {
-			value, n = protowire.ConsumeVarint(message)
-		} else {
-			n = protowire.ConsumeFieldValue(number, kind, message)
+		value := message[tag:]
+		size := protowire.ConsumeFieldValue(field, kind, value)
+		if size < 0 {
+			return f, protowire.ParseError(size)
 		}
-		if n < 0 {
-			return 0, protowire.ParseError(n)
+		switch {
+		case int(field) >= len(f):
+		case kind == protowire.VarintType:
+			f[field].number, _ = protowire.ConsumeVarint(value)
+		case kind == protowire.BytesType:
+			f[field].bytes, _ = protowire.ConsumeBytes(value)
 		}
-		message = message[n:]
+		message = value[size:]
 	}
-	return value, nil
+	return f, nil
 }

@@ -108,24 +108,22 @@ func (s *walScan) record(r etcdline.WALRecord) error {
 	case etcdline.EntryRecord:
 		return s.entry(r.Data)
 	case etcdline.StateRecord:
-		commit, err := numberIn(r.Data, 3)
+		const commitField = 3
+		state, err := fieldsOf(r.Data)
 		if err != nil {
 			return fmt.Errorf("read hard state: %w", err)
 		}
-		s.wal.HardState, s.wal.Commit = true, commit
+		s.wal.HardState, s.wal.Commit = true, state[commitField].number
 	case etcdline.SnapshotRecord:
-		index, err := numberIn(r.Data, 1)
+		const indexField, termField = 1, 2
+		mark, err := fieldsOf(r.Data)
 		if err != nil {
 			return fmt.Errorf("read snapshot mark: %w", err)
 		}
+		index := mark[indexField].number
 		s.snapshots = append(s.snapshots, index)
-		if index <= s.wal.Last {
-			break
-		}
-		// After a snapshot from the leader the log goes on beyond a gap.
-		s.wal.Last = index
-		if s.wal.LastTerm, err = numberIn(r.Data, 2); err != nil {
-			return fmt.Errorf("read snapshot mark: %w", err)
+		if index > s.wal.Last { // after a snapshot from the leader the log goes on beyond a gap
+			s.wal.Last, s.wal.LastTerm = index, mark[termField].number
 		}
 	case etcdline.CRCRecord:
 		if crc := s.decoder.LastCRC(); crc != 0 && r.CRC != crc {
@@ -140,18 +138,16 @@ func (s *walScan) record(r etcdline.WALRecord) error {
 }
 
 func (s *walScan) metadata(raw []byte) error {
-	member, err := numberIn(raw, 1)
+	const memberField, clusterField = 1, 2
+	metadata, err := fieldsOf(raw)
 	if err != nil {
 		return fmt.Errorf("read metadata: %w", err)
 	}
-	cluster, err := numberIn(raw, 2)
-	if err != nil {
-		return fmt.Errorf("read metadata: %w", err)
-	}
-	if s.wal.ClusterID != 0 && (cluster != uint64(s.wal.ClusterID) || member != uint64(s.wal.MemberID)) {
+	cluster, member := etcd.ClusterID(metadata[clusterField].number), etcd.MemberID(metadata[memberField].number)
+	if s.wal.ClusterID != 0 && (cluster != s.wal.ClusterID || member != s.wal.MemberID) {
 		return errors.New("it holds the metadata of two members")
 	}
-	s.wal.ClusterID, s.wal.MemberID = etcd.ClusterID(cluster), etcd.MemberID(member)
+	s.wal.ClusterID, s.wal.MemberID = cluster, member
 	return nil
 }
 
@@ -159,22 +155,17 @@ func (s *walScan) metadata(raw []byte) error {
 // none may be left out. The first one may have any index, for etcd deletes old
 // segments.
 func (s *walScan) entry(raw []byte) error {
-	index, err := numberIn(raw, 3)
+	const termField, indexField = 2, 3
+	entry, err := fieldsOf(raw)
 	if err != nil {
 		return fmt.Errorf("read entry: %w", err)
 	}
+	index := entry[indexField].number
 	if s.began && index > s.wal.Last+1 {
 		return fmt.Errorf("entries %d to %d are missing", s.wal.Last+1, index-1)
 	}
-	s.began, s.wal.Last = true, index
-	if s.wal.LastTerm, err = numberIn(raw, 2); err != nil {
-		return fmt.Errorf("read entry %d: %w", index, err)
-	}
-	second, err := ofV2API(raw)
-	if err != nil {
-		return fmt.Errorf("read entry %d: %w", index, err)
-	}
-	if second {
+	s.began, s.wal.Last, s.wal.LastTerm = true, index, entry[termField].number
+	if ofV2API(entry) {
 		s.wal.LastV2 = index
 	}
 	return nil
@@ -183,18 +174,13 @@ func (s *walScan) entry(raw []byte) error {
 // ofV2API reports whether an entry is a request of etcd's v2 API: as it
 // stands, or wrapped into one of the v3 API. Both have a field, the method and the
 // request, where no request of the v3 API has any since.
-func ofV2API(entry []byte) (bool, error) {
+func ofV2API(entry fields) bool {
 	const kindField, dataField, requestField = 1, 4, 2
-	kind, err := numberIn(entry, kindField)
-	if err != nil || kind != 0 {
-		return false, err // a change of the members
+	if entry[kindField].number != 0 {
+		return false // a change of the members
 	}
-	request, err := bytesIn(entry, dataField)
-	if err != nil {
-		return false, err
-	}
-	found, _ := bytesIn(request, requestField) // what nobody can read is for etcd to judge
-	return found != nil, nil
+	request, _ := fieldsOf(entry[dataField].bytes) // what nobody can read is for etcd to judge
+	return request[requestField].bytes != nil
 }
 
 // finish picks the snapshot mark that etcd will: the last that is committed.
