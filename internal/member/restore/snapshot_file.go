@@ -47,7 +47,7 @@ func ReadSnapshot(path string) (snapshotFacts, error) {
 		if tx.Bucket(volume.KeyBucket) == nil {
 			return errors.New("it is no database of etcd: it has no keys")
 		}
-		if err := volume.ReadMeta(tx, &facts.database); err != nil {
+		if err := facts.database.ReadMeta(tx); err != nil {
 			return err
 		}
 		facts.Last = facts.database.Revision

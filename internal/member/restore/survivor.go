@@ -88,7 +88,7 @@ func RaiseCommit(l volume.Layout, least memberapi.LogPosition, log *zap.Logger) 
 // skips what it has applied. The keys stay as they are.
 func rewind(l volume.Layout, end memberapi.LogPosition) error {
 	var found volume.Database
-	if err := volume.ViewFile(l.Database(), func(tx *bbolt.Tx) error { return volume.ReadMeta(tx, &found) }); err != nil || found.Applied <= end.Index {
+	if err := volume.ViewFile(l.Database(), found.ReadMeta); err != nil || found.Applied <= end.Index {
 		return err
 	}
 	db, err := bbolt.Open(l.Database(), 0o600, &bbolt.Options{Timeout: volume.LockPatience})

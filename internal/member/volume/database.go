@@ -50,7 +50,7 @@ func ReadDatabase(l Layout) Database {
 	if db.Received, err = receivedDatabases(l); err != nil {
 		return Database{Condition: Unread, Problem: err.Error()}
 	}
-	if err := ViewBolt(l.Database(), stat.Size(), func(tx *bbolt.Tx) error { return ReadMeta(tx, &db) }); err != nil {
+	if err := ViewBolt(l.Database(), stat.Size(), db.ReadMeta); err != nil {
 		db.Condition, db.Problem = Corrupt, err.Error()
 		if err := readThrough(l.Database()); err != nil {
 			db.Condition, db.Problem = Unread, err.Error()
@@ -121,32 +121,29 @@ func touchBuckets(tx *bbolt.Tx) error {
 }
 
 // ReadMeta reads what a database says of itself.
-func ReadMeta(tx *bbolt.Tx, into *Database) error {
+func (db *Database) ReadMeta(tx *bbolt.Tx) error {
 	if meta := tx.Bucket(MetaBucket); meta != nil {
 		if raw := meta.Get(AppliedKey); len(raw) == 8 {
-			into.Applied = binary.BigEndian.Uint64(raw)
+			db.Applied = binary.BigEndian.Uint64(raw)
 		}
 		if raw := meta.Get(AppliedTermKey); len(raw) == 8 {
-			into.AppliedTerm = binary.BigEndian.Uint64(raw)
+			db.AppliedTerm = binary.BigEndian.Uint64(raw)
 		}
-		into.Storage = recordedVersion(meta.Get(storageVersionKey))
+		db.Storage = recordedVersion(meta.Get(storageVersionKey))
 	}
 	if keys := tx.Bucket(KeyBucket); keys != nil { // each key of it begins with its revision
 		if last, _ := keys.Cursor().Last(); len(last) >= 8 {
-			into.Revision = int64(binary.BigEndian.Uint64(last)) //nolint:gosec // as etcd wrote it
+			db.Revision = int64(binary.BigEndian.Uint64(last)) //nolint:gosec // as etcd wrote it
 		}
 	}
-	into.Members, _ = membersIn(tx) // who is missing from it counts for nothing
+	db.Members = membersIn(tx)
 	if cluster := tx.Bucket(ClusterBucket); cluster != nil {
-		into.Cluster = recordedVersion(cluster.Get(clusterVersionKey))
+		db.Cluster = recordedVersion(cluster.Get(clusterVersionKey))
 	}
 	return nil
 }
 
 func recordedVersion(raw []byte) *etcd.Version {
-	if len(raw) == 0 {
-		return nil
-	}
 	v, err := etcd.ParseVersion(string(raw))
 	if err != nil {
 		return nil

@@ -15,24 +15,17 @@ import (
 // Identity computes the identity that etcd will derive from the same token and
 // members, by etcd's own code.
 func Identity(name etcd.MemberName, token string, members []memberapi.Peer) (memberapi.Authorization, error) {
-	urls, err := PeerURLs(members)
+	authorized := memberapi.Authorization{Token: token, Members: members}
+	cluster, err := FoundingCluster(authorized, zap.NewNop())
 	if err != nil {
 		return memberapi.Authorization{}, err
-	}
-	cluster, err := membership.NewClusterFromURLsMap(zap.NewNop(), token, urls)
-	if err != nil {
-		return memberapi.Authorization{}, fmt.Errorf("derive the cluster's identity: %w", err)
 	}
 	self := cluster.MemberByName(string(name))
 	if self == nil {
 		return memberapi.Authorization{}, fmt.Errorf("the members do not include %s", name)
 	}
-	return memberapi.Authorization{
-		Token:     token,
-		ClusterID: etcd.ClusterID(cluster.ID()),
-		MemberID:  etcd.MemberID(self.ID),
-		Members:   members,
-	}, nil
+	authorized.ClusterID, authorized.MemberID = etcd.ClusterID(cluster.ID()), etcd.MemberID(self.ID)
+	return authorized, nil
 }
 
 // FoundingCluster is the members of a bootstrap, as etcd derives them.

@@ -2,7 +2,6 @@ package volume
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 
@@ -14,20 +13,21 @@ import (
 
 // membersIn reads whom a database lists, as every release line keeps it. It may be of the
 // past: who was added since is known by the others alone.
-func membersIn(tx *bbolt.Tx) (list etcd.Members, err error) {
+// It ends at a member that cannot be read: who is missing from it counts for nothing.
+func membersIn(tx *bbolt.Tx) (list etcd.Members) {
 	members := tx.Bucket(MembersBucket)
 	if members == nil {
-		return nil, errors.New("it lists no members")
+		return nil
 	}
-	err = members.ForEach(func(_, raw []byte) error {
+	_ = members.ForEach(func(_, raw []byte) error {
 		var m membership.Member
 		if err := json.Unmarshal(raw, &m); err != nil {
-			return fmt.Errorf("read member: %w", err)
+			return err
 		}
 		list = append(list, MemberOf(&m))
 		return nil
 	})
-	return list, err
+	return list
 }
 
 // MemberOf is a member as etcd knows it.
