@@ -21,7 +21,7 @@ func (m *Member) watch(s *server.Server, began time.Time) {
 	switch joined := s.AwaitJoined(); {
 	case joined && m.startsQuickly(s):
 		select {
-		case m.restartIt <- s:
+		case m.tasks <- func() error { return m.restart(s) }:
 		case <-s.Ended:
 		case <-m.quit:
 		}

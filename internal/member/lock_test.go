@@ -151,7 +151,7 @@ func TestVolumeWithoutLocks(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 	must(t, os.Remove(p.layout().LockFile()))
-	p.member.retry <- struct{}{}
+	p.member.tasks <- p.member.bootAgain
 	awaitReady(p)
 }
 

@@ -31,14 +31,11 @@ type Member struct {
 
 	startsQuickly func(*server.Server) bool // tests have no database that is slow to load
 
-	requests  chan request
-	pings     chan struct{}
-	taskDone  chan error
-	exited    chan error          // the running etcd ended on its own
-	restartIt chan *server.Server // it has joined and would serve sooner after another start
-	retry     chan struct{}       // time to boot again after a refusal that may pass
-	hurry     chan struct{}       // a second signal: do not drain
-	quit      chan struct{}       // closed when Run returns; ends what the member started
+	tasks  chan func() error // the loop takes one when no other runs
+	pings  chan struct{}
+	exited chan error    // the running etcd ended on its own
+	hurry  chan struct{} // a second signal: do not drain
+	quit   chan struct{} // closed when Run returns; ends what the member started
 
 	closing sync.WaitGroup // what Run leaves to the end of the process
 }
@@ -52,14 +49,11 @@ func New(config server.Config, log *zap.Logger, level zap.AtomicLevel) (*Member,
 	}
 	m := &Member{
 		startID: uuid.NewString(), logLevel: level, startsQuickly: (*server.Server).StartsQuickly,
-		requests:  make(chan request),
-		pings:     make(chan struct{}),
-		taskDone:  make(chan error, 1),
-		exited:    make(chan error, 1),
-		restartIt: make(chan *server.Server),
-		retry:     make(chan struct{}, 1),
-		hurry:     make(chan struct{}),
-		quit:      make(chan struct{}),
+		tasks:  make(chan func() error),
+		pings:  make(chan struct{}),
+		exited: make(chan error, 1),
+		hurry:  make(chan struct{}),
+		quit:   make(chan struct{}),
 	}
 	own := log.Named("member").With(zap.String("cluster", config.Cluster), zap.String("member", string(config.Name)))
 	m.Handler = control.New(config, own, tapped(log.Named("etcd"), m.listen), m)

@@ -151,7 +151,7 @@ func TestVolumeIsTriedAgain(t *testing.T) {
 		t.Fatalf("got %+v", r)
 	}
 	must(t, os.Remove(p.layout().RecordFile()))
-	p.member.retry <- struct{}{}
+	p.member.tasks <- p.member.bootAgain
 	p.await(memberapi.StateWaiting)
 }
 

@@ -10,17 +10,6 @@ import (
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
-// request is one task that somebody else asks for.
-type request struct {
-	task   control.Task
-	answer chan answer
-}
-
-type answer struct {
-	report memberapi.Report
-	err    error
-}
-
 // errStopped ends the loop in good order.
 var errStopped = errors.New("stopped")
 
@@ -28,19 +17,21 @@ var errStopped = errors.New("stopped")
 // on any of them, and so goes on answering pings: that is what /livez asks.
 // A task that returns an error ends the member.
 func (m *Member) loop(ctx context.Context) error {
-	busy := true
-	go m.run(m.Boot)
+	busy, done := false, make(chan error, 1)
+	run := func(task func() error) {
+		busy = true
+		go func() { done <- task() }()
+	}
+	run(m.Boot)
 	stop := ctx.Done()
 	stopping := false
 	for {
-		requests, retry, restartIt, exited := m.requests, m.retry, m.restartIt, m.exited
-		if busy {
-			requests, retry, restartIt, exited = nil, nil, nil, nil
-		}
 		if stopping && !busy {
-			busy = true
-			go m.run(m.stop)
-			continue
+			run(m.stop)
+		}
+		tasks, exited := m.tasks, m.exited
+		if busy {
+			tasks, exited = nil, nil
 		}
 		select {
 		case m.pings <- struct{}{}:
@@ -51,7 +42,7 @@ func (m *Member) loop(ctx context.Context) error {
 				m.stopEarly()
 				return nil
 			}
-		case err := <-m.taskDone:
+		case err := <-done:
 			busy = false
 			if errors.Is(err, errStopped) {
 				return nil
@@ -59,51 +50,44 @@ func (m *Member) loop(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-		case r := <-requests:
-			busy = true
-			go m.run(func() error { return m.answer(r) })
-		case <-retry:
-			busy = true
-			go m.run(m.bootAgain)
-		case s := <-restartIt:
-			busy = true
-			go m.run(func() error { return m.restart(s) })
+		case task := <-tasks:
+			run(task)
 		case err := <-exited:
-			busy = true
-			go m.run(func() error { return m.etcdExited(err) })
+			run(func() error { return m.etcdExited(err) })
 		}
 	}
 }
 
-func (m *Member) run(task func() error) { m.taskDone <- task() }
-
-// answer tells the outcome as soon as that is durable, and may go on afterwards.
-func (m *Member) answer(r request) error {
-	follows, err := r.task()
-	a := answer{err: err}
-	if err == nil {
-		a.report = m.Report()
-	}
-	r.answer <- a
-	if follows == nil {
-		return nil
-	}
-	return follows()
-}
-
-// Do hands a task to the loop and waits for its answer.
+// Do hands a task to the loop and waits for its answer. That comes as soon as the outcome
+// is durable; the task may go on afterwards.
 func (m *Member) Do(ctx context.Context, task control.Task) (memberapi.Report, error) {
-	r := request{task: task, answer: make(chan answer, 1)}
+	type answer struct {
+		report memberapi.Report
+		err    error
+	}
+	answered := make(chan answer, 1)
+	answering := func() error {
+		follows, err := task()
+		a := answer{err: err}
+		if err == nil {
+			a.report = m.Report()
+		}
+		answered <- a
+		if follows == nil {
+			return nil
+		}
+		return follows()
+	}
 	select {
-	case m.requests <- r:
+	case m.tasks <- answering:
 	case <-ctx.Done():
 		return memberapi.Report{}, fmt.Errorf("the member is busy: %w", ctx.Err())
 	case <-m.quit:
 		return memberapi.Report{}, errStopped
 	}
 	select {
-	case answered := <-r.answer:
-		return answered.report, answered.err
+	case a := <-answered:
+		return a.report, a.err
 	case <-ctx.Done():
 		return memberapi.Report{}, fmt.Errorf("the member is busy: %w", ctx.Err())
 	}
@@ -111,14 +95,10 @@ func (m *Member) Do(ctx context.Context, task control.Task) (memberapi.Report, e
 
 // retryAfter has the volume read again later, unless the member has ended.
 func (m *Member) retryAfter(d time.Duration) {
-	go func() {
+	time.AfterFunc(d, func() {
 		select {
-		case <-time.After(d):
-			select {
-			case m.retry <- struct{}{}:
-			default:
-			}
+		case m.tasks <- m.bootAgain:
 		case <-m.quit:
 		}
-	}()
+	})
 }
