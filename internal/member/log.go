@@ -25,9 +25,7 @@ func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 // before zap ends the process on a fatal one. etcd says some things nowhere
 // but in its log: why it dies, and that it was removed.
 func tapped(to *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
-	return to.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
-		return zapcore.NewTee(tapCore{LevelEnabler: zapcore.WarnLevel, tap: tap}, truthful{core})
-	}))
+	return to.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap} }))
 }
 
 // callerLog is for what callers of a port do wrong. Anybody may call, and must not push etcd's lines out of the log.
@@ -51,38 +49,35 @@ func (s seldom) Write(line []byte) (int, error) {
 // has a server for each protocol.
 const onePort = "Running http and grpc server on single port. This is not recommended for production."
 
-// truthful leaves that warning out.
-type truthful struct{ zapcore.Core }
+// tapCore shows lines to tap at any log level, and passes on all but that warning.
+type tapCore struct {
+	zapcore.Core
+	tap func(zapcore.Entry, []zapcore.Field)
+}
 
-func (c truthful) With(fields []zapcore.Field) zapcore.Core { return truthful{c.Core.With(fields)} }
+func (c tapCore) Enabled(level zapcore.Level) bool {
+	return level >= zapcore.WarnLevel || c.Core.Enabled(level)
+}
 
-func (c truthful) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.CheckedEntry {
+func (c tapCore) With(fields []zapcore.Field) zapcore.Core {
+	return tapCore{c.Core.With(fields), c.tap}
+}
+
+func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.CheckedEntry {
+	if e.Level >= zapcore.WarnLevel {
+		ce = ce.AddCore(e, c)
+	}
 	if e.Message == onePort {
 		return ce
 	}
 	return c.Core.Check(e, ce)
 }
 
-type tapCore struct {
-	zapcore.LevelEnabler
-	tap func(zapcore.Entry, []zapcore.Field)
-}
-
-func (c tapCore) With([]zapcore.Field) zapcore.Core { return c }
-
-func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.CheckedEntry {
-	if c.Enabled(e.Level) {
-		return ce.AddCore(e, c)
-	}
-	return ce
-}
-
+// Write only taps: the core below has added itself in Check.
 func (c tapCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
 	c.tap(e, fields)
 	return nil
 }
-
-func (c tapCore) Sync() error { return nil }
 
 // sentence puts a log line's message and its error into one string.
 func sentence(e zapcore.Entry, fields []zapcore.Field) string {
