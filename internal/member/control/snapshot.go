@@ -81,12 +81,11 @@ func (h *Handler) Stage(ctx context.Context, req memberapi.SnapshotRequest, body
 // come to something else meanwhile.
 func (h *Handler) receive(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
 	began := time.Now()
-	facts, err := restore.Receive(h.Layout, req, body, &h.Snapshot)
+	staged, err := h.Snapshot.Receive(req, body)
 	if err != nil {
 		return memberapi.Snapshot{}, err
 	}
 	h.Log.Info("a snapshot has arrived", zap.Int64("size", req.Size), zap.Duration("took", time.Since(began)))
-	staged := facts.Describe(req.SHA256, req.Size)
 	_, err = h.Lifecycle.Do(ctx, func() (func() error, error) {
 		if v := h.View(); v.Stopping || v.State != memberapi.StateWaiting || v.Record.ID != req.VolumeID {
 			return nil, memberapi.Refuse("", "The volume does not wait any more.")

@@ -43,12 +43,6 @@ func unwritable(err error) bool {
 	return false
 }
 
-// unproven says why a snapshot is not verified, as any refusal does; another error is why
-// that could not be found out.
-func unproven(reason memberapi.Reason, format string, args ...any) error {
-	return memberapi.Refuse(reason, "%s", volume.Clip(fmt.Sprintf(format, args...)))
-}
-
 // Run returns an error where nothing was found out about the snapshot.
 func (p Prove) Run(ctx context.Context, log *zap.Logger) (Proof, error) {
 	began := time.Now()
@@ -57,7 +51,7 @@ func (p Prove) Run(ctx context.Context, log *zap.Logger) (Proof, error) {
 	proof.Seconds.Total = time.Since(began).Seconds()
 	switch refused, ok := errors.AsType[*memberapi.Refusal](err); {
 	case ok:
-		proof.Reason, proof.Message = refused.Reason, refused.Message
+		proof.Reason, proof.Message = refused.Reason, volume.Clip(refused.Message)
 	case err != nil:
 		return Proof{}, err
 	default:
@@ -66,6 +60,7 @@ func (p Prove) Run(ctx context.Context, log *zap.Logger) (Proof, error) {
 	return proof, nil
 }
 
+// run says by a refusal why a snapshot is not verified; another error is why that could not be found out.
 func (p Prove) run(ctx context.Context, proof *Proof, log *zap.Logger) (err error) {
 	l := volume.Layout(filepath.Join(p.Dir, "prove"))
 	if err := os.RemoveAll(l.Root()); err != nil { // what one that was killed has left
@@ -75,12 +70,9 @@ func (p Prove) run(ctx context.Context, proof *Proof, log *zap.Logger) (err erro
 	if err := p.checkFile(proof); err != nil {
 		return err
 	}
-	facts, err := ReadSnapshot(p.Snapshot)
+	facts, err := readUsable(p.Snapshot)
 	if err != nil {
-		return unproven(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be read: %v.", err)
-	}
-	if r := facts.refuse(etcdline.BinaryVersion()); r != nil {
-		return r
+		return err
 	}
 	proof.Revision = facts.Revision
 	if err := os.Mkdir(l.Root(), 0o700); err != nil {
@@ -106,16 +98,19 @@ func (p Prove) checkFile(proof *Proof) error {
 	proof.Size = size
 	switch {
 	case sum != p.SHA256:
-		return unproven(memberapi.ReasonCorruptSnapshot, "The file has the SHA-256 %s and not %s.", sum, p.SHA256)
+		return memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The file has the SHA-256 %s and not %s.", sum, p.SHA256)
 	case !IsSnapshotSize(size):
-		return unproven(memberapi.ReasonCorruptSnapshot, "A file of %d bytes is no snapshot of etcd.", size)
+		return memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "A file of %d bytes is no snapshot of etcd.", size)
 	}
 	proof.Compared = ComparedSHA256
 	return nil
 }
 
-// proving is the one member; nobody ever calls it.
-var proving = memberapi.Peer{Name: "prove", PeerURL: "http://127.0.0.1:0"}
+// loopback is the peer URL of an etcd that nobody ever calls.
+var loopback = url.URL{Scheme: "http", Host: "127.0.0.1:0"}
+
+// proving is the one member.
+var proving = memberapi.Peer{Name: "prove", PeerURL: loopback.String()}
 
 func (p Prove) restore(l volume.Layout, log *zap.Logger) error {
 	authorized, err := volume.Identity(proving.Name, uuid.NewString(), []memberapi.Peer{proving})
@@ -130,7 +125,7 @@ func (p Prove) restore(l volume.Layout, log *zap.Logger) error {
 		if unwritable(err) {
 			return err
 		}
-		return unproven(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be restored: %v.", err)
+		return memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be restored: %v.", err)
 	}
 	return nil
 }
@@ -156,15 +151,15 @@ func copyFile(from, to string) error {
 func (p Prove) compare(ctx context.Context, l volume.Layout, facts snapshotFacts, proof *Proof, log *zap.Logger) error {
 	s, err := p.start(ctx, l, log)
 	if err != nil {
-		return unproven(ReasonDoesNotStart, "etcd does not start on the restored data: %v.", err)
+		return memberapi.Refuse(ReasonDoesNotStart, "etcd does not start on the restored data: %v.", err)
 	}
 	defer s.Close()
 	if proof.TotalKeys, err = etcdline.CountKeys(ctx, s, facts.Revision); err != nil {
-		return unproven(ReasonDifferent, "The keys at revision %d cannot be counted: %v.", facts.Revision, err)
+		return memberapi.Refuse(ReasonDifferent, "The keys at revision %d cannot be counted: %v.", facts.Revision, err)
 	}
 	want := p.Expected
 	if want.Revision > facts.Revision {
-		return unproven(ReasonDifferent, "The snapshot ends at revision %d, before revision %d.", facts.Revision, want.Revision)
+		return memberapi.Refuse(ReasonDifferent, "The snapshot ends at revision %d, before revision %d.", facts.Revision, want.Revision)
 	}
 	proof.Compared = ComparedRevision
 	at := want.Revision
@@ -183,11 +178,11 @@ func (p Prove) compare(ctx context.Context, l volume.Layout, facts snapshotFacts
 			want.CompactRevision)
 		return nil
 	case err != nil:
-		return unproven(ReasonDifferent, "HashKV at revision %d: %v.", at, err)
+		return memberapi.Refuse(ReasonDifferent, "HashKV at revision %d: %v.", at, err)
 	case got.CompactRevision < want.CompactRevision:
-		return unproven(ReasonDifferent, "The history begins at revision %d, and in the cluster it began at %d.", got.CompactRevision, want.CompactRevision)
+		return memberapi.Refuse(ReasonDifferent, "The history begins at revision %d, and in the cluster it began at %d.", got.CompactRevision, want.CompactRevision)
 	case got.Hash != want.Hash:
-		return unproven(ReasonDifferent, "HashKV at revision %d is %d and not %d.", at, got.Hash, want.Hash)
+		return memberapi.Refuse(ReasonDifferent, "HashKV at revision %d is %d and not %d.", at, got.Hash, want.Hash)
 	}
 	proof.Compared = ComparedHashKV
 	return nil
@@ -197,12 +192,7 @@ func (p Prove) compare(ctx context.Context, l volume.Layout, facts snapshotFacts
 func (p Prove) start(ctx context.Context, l volume.Layout, log *zap.Logger) (*embed.Etcd, error) {
 	config := embed.NewConfig()
 	config.Name, config.Dir = string(proving.Name), l.EtcdDir()
-	peer, err := url.Parse(proving.PeerURL)
-	if err != nil {
-		return nil, fmt.Errorf("peer URL: %w", err)
-	}
-	config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{*peer}, []url.URL{*peer}
-	config.ListenClientUrls = nil
+	config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{loopback}, []url.URL{loopback}
 	config.InitialCluster, config.ClusterState = "", embed.ClusterStateFlagExisting
 	config.EnableGRPCGateway = false
 	config.QuotaBackendBytes = -1 // it was full, perhaps; nothing is written

@@ -9,42 +9,37 @@ import (
 	"io"
 	"os"
 
-	"github.com/quorate/quorate/internal/member/etcdline"
-	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/writeback"
 )
 
 // Receive writes the snapshot under its temporary name, syncs it, and judges it.
-func Receive(l volume.Layout, req memberapi.SnapshotRequest, body io.Reader, progress io.Writer) (snapshotFacts, error) {
-	f, err := os.OpenFile(l.ArrivingSnapshot(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+func (s *Staging) Receive(req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
+	f, err := os.OpenFile(s.Layout.ArrivingSnapshot(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return snapshotFacts{}, fmt.Errorf("create file for the snapshot: %w", err)
+		return memberapi.Snapshot{}, fmt.Errorf("create file for the snapshot: %w", err)
 	}
 	out := writeback.New(f)
 	buffered := bufio.NewWriterSize(out, 1<<20) // TLS gives 16 KiB at a time
-	err = copySnapshot(buffered, body, req, progress)
+	err = copySnapshot(io.MultiWriter(buffered, s), body, req)
 	if err == nil {
 		err = buffered.Flush()
 	}
 	if err := errors.Join(err, out.Finish(), f.Close()); err != nil {
-		return snapshotFacts{}, fmt.Errorf("take the snapshot: %w", err)
+		return memberapi.Snapshot{}, fmt.Errorf("take the snapshot: %w", err)
 	}
-	facts, err := ReadSnapshot(l.ArrivingSnapshot())
+	facts, err := readUsable(s.Layout.ArrivingSnapshot())
 	if err != nil {
-		return snapshotFacts{}, memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be read: %v.", err)
+		return memberapi.Snapshot{}, err
 	}
-	if r := facts.refuse(etcdline.BinaryVersion()); r != nil {
-		return snapshotFacts{}, r
-	}
-	return facts, nil
+	return facts.describe(req.SHA256), nil
 }
 
 // copySnapshot checks both sums on the way: that of the whole file, and the one
 // that etcd has put at its end, of all before it.
-func copySnapshot(to io.Writer, from io.Reader, req memberapi.SnapshotRequest, progress io.Writer) error {
+func copySnapshot(to io.Writer, from io.Reader, req memberapi.SnapshotRequest) error {
 	hash := sha256.New()
-	out := io.MultiWriter(to, hash, progress)
+	out := io.MultiWriter(to, hash)
 	buffer := make([]byte, 32<<10)
 	if _, err := io.CopyBuffer(out, io.LimitReader(from, req.Size-sha256.Size), buffer); err != nil {
 		return err

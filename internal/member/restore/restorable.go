@@ -3,7 +3,6 @@ package restore
 import (
 	"math"
 
-	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -29,7 +28,7 @@ func (s *Staging) Restorable(wanted *memberapi.Restore, authorized *memberapi.Au
 	if err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be read: %v. Put it onto the volume again.", err)
 	}
-	if r := facts.refuse(etcdline.BinaryVersion()); r != nil {
+	if r := facts.refuse(); r != nil {
 		return nil, r
 	}
 	if err := s.Layout.RoomFor(0); err != nil {

@@ -10,7 +10,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
 )
@@ -69,18 +69,30 @@ func revisionIn(raw []byte) int64 {
 	return int64(binary.BigEndian.Uint64(raw))
 }
 
-// Describe is what is reported of a staged snapshot.
-func (f snapshotFacts) Describe(sha256 string, size int64) memberapi.Snapshot {
-	s := memberapi.Snapshot{SHA256: sha256, Size: size, State: memberapi.SnapshotStaged, Received: size, Revision: f.Revision}
+// describe is what is reported of a staged snapshot.
+func (f snapshotFacts) describe(sha256 string) memberapi.Snapshot {
+	s := memberapi.Snapshot{SHA256: sha256, Size: f.size, State: memberapi.SnapshotStaged, Received: f.size, Revision: f.Revision}
 	if f.database.Storage != nil || f.database.Cluster != nil {
 		s.Etcd = f.database.WrittenBy()
 	}
 	return s
 }
 
+// readUsable reads a snapshot, and refuses one with which this release cannot begin.
+func readUsable(path string) (snapshotFacts, error) {
+	facts, err := ReadSnapshot(path)
+	if err != nil {
+		return snapshotFacts{}, memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be read: %v.", err)
+	}
+	if refused := facts.refuse(); refused != nil {
+		return snapshotFacts{}, refused
+	}
+	return facts, nil
+}
+
 // refuse returns why this release cannot begin with the snapshot; nil when it can.
-func (f snapshotFacts) refuse(binary etcd.Version) *memberapi.Refusal {
-	db := f.database
+func (f snapshotFacts) refuse() *memberapi.Refusal {
+	db, binary := f.database, etcdline.BinaryVersion()
 	switch {
 	case db.TooNew(binary):
 		return memberapi.Refuse(memberapi.ReasonNewerData, "The snapshot was written by etcd %s and this pod runs %s. Set spec.version to that release line or newer.",

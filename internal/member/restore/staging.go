@@ -101,7 +101,7 @@ func (s *Staging) Find(contents memberapi.Contents, log *zap.Logger) {
 	if sha256 != "" && contents != memberapi.ContentsData {
 		facts, err := ReadSnapshot(s.Layout.StagedFile(sha256))
 		if err == nil {
-			found = new(facts.Describe(sha256, facts.size))
+			found = new(facts.describe(sha256))
 		} else {
 			log.Warn("a staged snapshot cannot be read and is deleted", zap.Error(err))
 		}

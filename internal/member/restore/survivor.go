@@ -49,8 +49,7 @@ func startAlone(c server.Config, log *zap.Logger) error {
 		return fmt.Errorf("configure etcd: %w", err)
 	}
 	config.ForceNewCluster = true
-	config.ListenClientUrls = nil
-	config.ListenPeerUrls, config.PeerTLSInfo = []url.URL{{Scheme: "http", Host: "127.0.0.1:0"}}, transport.TLSInfo{}
+	config.ListenPeerUrls, config.PeerTLSInfo = []url.URL{loopback}, transport.TLSInfo{}
 	e, err := server.StartAlone(context.Background(), config, forcedPatience, log)
 	if err != nil {
 		return err

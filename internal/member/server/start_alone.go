@@ -13,6 +13,7 @@ import (
 // StartAlone starts an etcd that serves nobody, and waits until it would.
 func StartAlone(ctx context.Context, config *embed.Config, patience time.Duration, log *zap.Logger) (*embed.Etcd, error) {
 	config.TickMs, config.ElectionMs = 10, 100 // there is nobody to be patient with
+	config.ListenClientUrls = nil
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(log)
 	etcdFlags.RLock()
 	defer etcdFlags.RUnlock()
