@@ -44,9 +44,3 @@ func endOf(last snapshotMark, entries []raftEntry) memberapi.LogPosition {
 func TimeoutNow(self uint64) raftMessage {
 	return raftMessage{Type: timeoutNowMessage, From: self, To: self}
 }
-
-// Committed is the last index that raft knows as committed.
-func Committed(s RaftStatus) uint64 { return s.Commit }
-
-// Term is the term that raft is in.
-func Term(s RaftStatus) uint64 { return s.Term }

@@ -67,12 +67,6 @@ func TimeoutNow(self uint64) *raftpb.Message {
 	return &raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: proto.Uint64(self), To: proto.Uint64(self)}
 }
 
-// Committed is the last index that raft knows as committed.
-func Committed(s RaftStatus) uint64 { return s.GetCommit() }
-
-// Term is the term that raft is in.
-func Term(s RaftStatus) uint64 { return s.GetTerm() }
-
 // UpgradeObstacle says what of the data the release line to come could not read: of 3.7's, there is none.
 func UpgradeObstacle(context.Context, *etcdserver.EtcdServer, func() V2Entries, string) string {
 	return ""

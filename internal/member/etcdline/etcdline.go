@@ -28,6 +28,9 @@ func BinaryVersion() etcd.Version {
 // HardState is raft's, as every release line has it.
 type HardState struct{ Term, Vote, Commit uint64 }
 
+// StateOf is the hard state in raft's status.
+func StateOf(s RaftStatus) HardState { return stateOf(s.HardState) }
+
 // The kinds of records in a write-ahead log.
 const (
 	MetadataRecord int64 = iota + 1

@@ -45,7 +45,7 @@ func (s *Server) MayStand(authorized *memberapi.Authorization) bool {
 // moment later. Where raft cannot be asked the ordinary timeout is waited for.
 func (s *Server) hasApplied() bool {
 	status, known := s.raftStatus()
-	return known && status.Applied >= etcdline.Committed(status)
+	return known && status.Applied >= etcdline.StateOf(status).Commit
 }
 
 // StandForElection returns once an election has begun, or after electionPatience. Of
@@ -63,11 +63,7 @@ func (s *Server) StandForElection(ctx context.Context, log *zap.Logger, bootstra
 				return // etcd is ending
 			}
 		}
-		select {
-		case <-time.After(electionRetry):
-		case <-ctx.Done():
-			return
-		case <-s.Ended:
+		if !s.sleep(ctx, electionRetry) {
 			return
 		}
 	}
@@ -80,7 +76,7 @@ type election struct{ term, leader uint64 }
 // election asks raft itself: etcd learns of a leader only after a write to the disk, and of a term once an entry of it is applied.
 func (s *Server) election() election {
 	if status, known := s.raftStatus(); known {
-		return election{etcdline.Term(status), status.Lead}
+		return election{etcdline.StateOf(status).Term, status.Lead}
 	}
 	return election{leader: s.Server.Lead()}
 }
@@ -104,11 +100,7 @@ func (s *Server) awaitPeers(ctx context.Context) bool {
 		if len(pending) == 0 {
 			return true
 		}
-		select {
-		case <-time.After(electionPause):
-		case <-ctx.Done():
-			return false
-		case <-s.Ended:
+		if !s.sleep(ctx, electionPause) {
 			return false
 		}
 	}

@@ -21,14 +21,15 @@ func (s *Server) HandOver(ctx context.Context) (etcd.MemberID, error) {
 	if s.Server.Lead() != self {
 		return 0, nil
 	}
-	successor, known := s.successor(self)
-	if known && successor == 0 {
-		return 0, nil
-	}
 	ctx, cancel := context.WithTimeout(ctx, handOverPatience)
 	defer cancel()
-	if !known {
+	status, known := s.raftStatus()
+	if !known || len(status.Progress) == 0 {
 		return 0, s.handOverByConnection(ctx)
+	}
+	successor := bestSuccessor(self, status.Progress)
+	if successor == 0 {
+		return 0, nil
 	}
 	if err := s.Server.MoveLeader(ctx, self, successor); err != nil {
 		return 0, fmt.Errorf("move leadership to %s: %w", etcd.MemberID(successor), err)
@@ -58,15 +59,6 @@ func (s *Server) raftStatus() (status etcdline.RaftStatus, known bool) {
 	}
 	status, ok = published.Value().(etcdline.RaftStatus)
 	return status, ok && status.ID == uint64(s.ID())
-}
-
-// successor chooses by raft's view of the followers.
-func (s *Server) successor(self uint64) (id uint64, known bool) {
-	status, known := s.raftStatus()
-	if !known || len(status.Progress) == 0 {
-		return 0, false
-	}
-	return bestSuccessor(self, status.Progress), true
 }
 
 // bestSuccessor prefers a voter that answers and is being replicated to, then

@@ -51,7 +51,7 @@ func (s *Server) AwaitJoined() bool {
 // listed reports whether this member's own list has it as started.
 func (s *Server) listed() bool {
 	self := s.Self()
-	return self != nil && len(self.ClientURLs) > 0
+	return self != nil && self.Started()
 }
 
 // StartsQuickly reports whether a member that has joined and does not serve

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -122,6 +123,17 @@ func (s *Server) Dead() error {
 		}
 		return errors.New("etcd stopped serving")
 	}
+}
+
+// sleep waits so long. It returns false as soon as the context is done or we end etcd.
+func (s *Server) sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+	case <-s.Ended:
+	}
+	return false
 }
 
 // closeGrace is how long a closing etcd waits for requests that are under way.

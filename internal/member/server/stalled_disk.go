@@ -32,7 +32,7 @@ func (w *diskWatch) stalls(at, raft uint64, agree bool, now time.Time) bool {
 // stalled reports whether etcd does not go on.
 func (s *Server) stalled() bool {
 	status, known := s.raftStatus()
-	return known && s.disk.stalls(s.Server.CommittedIndex(), etcdline.Committed(status), status.Lead == uint64(s.Server.Leader()), time.Now())
+	return known && s.disk.stalls(s.Server.CommittedIndex(), etcdline.StateOf(status).Commit, status.Lead == uint64(s.Server.Leader()), time.Now())
 }
 
 // leader is whom etcd follows; zero while it does not go on.

@@ -93,11 +93,7 @@ func (p *Preparation) getReady(ctx context.Context, s *Server, to string, log *z
 		}
 		log.Info("an upgrade is in question", zap.String("to", to), zap.String("problem", problem))
 		p.settle(ctx, memberapi.StepBlocked, problem, l.Kept())
-		select {
-		case <-time.After(lookAgainAfter):
-		case <-ctx.Done():
-			return
-		case <-s.Ended:
+		if !s.sleep(ctx, lookAgainAfter) {
 			return
 		}
 	}
