@@ -123,18 +123,22 @@ func TestAuthorization(t *testing.T) {
 	_, err := p.control().Formed(t.Context(), memberapi.FormedRequest{VolumeID: volume, ClusterID: 1})
 	refusedWith(t, err, "not for 1")
 	for range 2 {
-		_, err = p.formed()
-		must(t, err)
+		must(t, p.formed())
 	}
 	refusedWith(t, send(good), "formed cluster")
 }
 
 func refusedWith(t *testing.T, err error, says string) {
 	t.Helper()
-	var refused *memberapi.Refusal
-	if !errors.As(err, &refused) || !strings.Contains(refused.Message, says) {
+	if refused, ok := errors.AsType[*memberapi.Refusal](err); !ok || !strings.Contains(refused.Message, says) {
 		t.Errorf("got %v, want a refusal that says %q", err, says)
 	}
+}
+
+// refusedFor reports whether an error is a refusal for that reason.
+func refusedFor(err error, reason memberapi.Reason) bool {
+	refused, ok := errors.AsType[*memberapi.Refusal](err)
+	return ok && refused.Reason == reason
 }
 
 // What a kill within etcd's own first start would leave counts as empty, until
@@ -150,10 +154,8 @@ func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Contents != memberapi.ContentsNotBootstrapped || r.Volume.Authorization == nil {
 		t.Fatalf("got %+v", r)
 	}
-	_, err = p.formed()
-	refusedWith(t, err, "no data yet")
-	_, err = p.authorize("other", []memberapi.Peer{p.peer()})
-	refusedWith(t, err, "another token")
+	refusedWith(t, p.formed(), "no data yet")
+	refusedWith(t, p.authorize("other", p), "another token")
 	bootstrap(t, []*pod{p}, "token")
 	confirm(t, []*pod{p})
 }
@@ -165,8 +167,7 @@ func TestDiscard(t *testing.T) {
 	p := pods[0]
 	volume := p.report().Volume.ID
 	must(t, p.discard("nothing to discard")) // idempotent: a reply may have been lost
-	_, err := p.authorize("one", peersOf(pods))
-	must(t, err)
+	must(t, p.authorize("one", pods...))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 	refusedWith(t, p.discard("two"), "another token")
 	must(t, p.discard("one"))
@@ -179,8 +180,7 @@ func TestDiscard(t *testing.T) {
 	putKey(t, etcdClient(t, p.as, pods...), "k", "v")
 	waitFor(t, "the write", func() bool { return p.report().Etcd.Revision > 1 })
 	refusedWith(t, p.discard("two"), "Keys were written")
-	_, err = p.formed()
-	must(t, err)
+	must(t, p.formed())
 	refusedWith(t, p.discard("two"), "formed cluster")
 }
 
@@ -190,8 +190,7 @@ func TestEmptiedDuringBootstrap(t *testing.T) {
 	t.Parallel()
 	pods := newCluster(t, 3, plain)
 	p := pods[0]
-	_, err := p.authorize("one", peersOf(pods))
-	must(t, err)
+	must(t, p.authorize("one", pods...))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 	must(t, p.stop())
 	must(t, os.RemoveAll(p.layout().EtcdDir()))
@@ -200,8 +199,7 @@ func TestEmptiedDuringBootstrap(t *testing.T) {
 	if r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonDataLost || !r.Confirmed {
 		t.Fatalf("got %+v", r)
 	}
-	_, err = p.authorize("one", peersOf(pods))
-	refusedWith(t, err, "Discard this bootstrap")
+	refusedWith(t, p.authorize("one", pods...), "Discard this bootstrap")
 	must(t, p.discard("one"))
 	bootstrap(t, pods, "two")
 }
@@ -212,8 +210,7 @@ func TestAuthorizationThatCannotBeRecordedStartsNothing(t *testing.T) {
 	t.Parallel()
 	p := newCluster(t, 1)[0]
 	obstruct(t, p, func() {
-		_, err := p.authorize("token", peersOf([]*pod{p}))
-		refusedWith(t, err, "cannot be recorded")
+		refusedWith(t, p.authorize("token", p), "cannot be recorded")
 		p.wantUntouched()
 	})
 	bootstrap(t, []*pod{p}, "token")

@@ -131,8 +131,7 @@ func TestBadConfigIsSaidAndNotStarted(t *testing.T) {
 			if r.Reason != memberapi.ReasonBadConfig || !strings.Contains(r.Message, says) {
 				t.Errorf("got %+v", r)
 			}
-			_, err := p.authorize("one", []memberapi.Peer{p.peer()})
-			refusedWith(t, err, says)
+			refusedWith(t, p.authorize("one", p), says)
 			if _, body := p.probe("/readyz"); !strings.Contains(body, says) {
 				t.Errorf("readyz says %q", body)
 			}

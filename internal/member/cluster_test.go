@@ -57,8 +57,7 @@ func peersOf(pods []*pod) []memberapi.Peer {
 func bootstrap(t *testing.T, pods []*pod, token string) {
 	t.Helper()
 	for _, p := range pods {
-		_, err := p.authorize(token, peersOf(pods))
-		must(t, err)
+		must(t, p.authorize(token, pods...))
 	}
 	for _, p := range pods {
 		p.await(memberapi.StateRunning)
@@ -69,8 +68,7 @@ func bootstrap(t *testing.T, pods []*pod, token string) {
 func confirm(t *testing.T, pods []*pod) {
 	t.Helper()
 	for _, p := range pods {
-		_, err := p.formed()
-		must(t, err)
+		must(t, p.formed())
 	}
 	awaitReady(pods...)
 }

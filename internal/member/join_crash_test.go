@@ -66,19 +66,14 @@ func TestJoinCutShort(t *testing.T) {
 				}
 				other := req
 				other.MemberID++
-				_, err := p.join(other)
-				refusedWith(t, err, "cannot become another")
-				_, err = p.formed()
-				refusedWith(t, err, "no data yet")
-				_, err = p.join(req)
-				must(t, err)
+				refusedWith(t, p.join(other), "cannot become another")
+				refusedWith(t, p.formed(), "no data yet")
+				must(t, p.join(req))
 			}
 			promote(t, []*pod{voter}, req.MemberID)
 			awaitReady(p)
-			_, err := p.join(req) // its reply may have been lost
-			must(t, err)
-			_, err = p.formed()
-			must(t, err)
+			must(t, p.join(req)) // its reply may have been lost
+			must(t, p.formed())
 			if _, err := os.Stat(p.layout().AsideDir()); !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("what an earlier join left is still there: %v", err)
 			}
@@ -91,8 +86,7 @@ func TestLearnerEmptied(t *testing.T) {
 	t.Parallel()
 	_, p, req := learner(t, plain)
 	p.start()
-	_, err := p.join(req)
-	must(t, err)
+	must(t, p.join(req))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 	must(t, p.stop())
 	must(t, os.RemoveAll(p.layout().EtcdDir()))
@@ -100,8 +94,7 @@ func TestLearnerEmptied(t *testing.T) {
 	if r := p.report(); r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonDataLost || !r.Confirmed {
 		t.Fatalf("got %+v", r)
 	}
-	_, err = p.join(req)
-	refusedWith(t, err, "its data is gone")
+	refusedWith(t, p.join(req), "its data is gone")
 }
 
 // Catching up goes through a time at which the database lists one member. That

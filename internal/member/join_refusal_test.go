@@ -45,8 +45,7 @@ func TestJoinRefusals(t *testing.T) {
 	must(t, send(func(r *memberapi.JoinRequest) { r.Members[self].Name = "demo-1"; slices.Reverse(r.Members) }))
 	refusedWith(t, send(func(r *memberapi.JoinRequest) { r.MemberID++ }), "cannot become another")
 	refusedWith(t, send(func(r *memberapi.JoinRequest) { r.ClusterID++ }), "cannot become another")
-	_, err := p.authorize("token", []memberapi.Peer{p.peer()})
-	refusedWith(t, err, "formed cluster")
+	refusedWith(t, p.authorize("token", p), "formed cluster")
 	refusedWith(t, p.discard(""), "formed cluster")
 	promote(t, []*pod{voter}, good.MemberID)
 	must(t, send(func(*memberapi.JoinRequest) {}))
@@ -54,8 +53,7 @@ func TestJoinRefusals(t *testing.T) {
 	founder := good
 	founder.MemberID = voter.report().Etcd.MemberID
 	founder.Members = []memberapi.Peer{voter.peer()}
-	_, err = voter.join(founder)
-	refusedWith(t, err, "bootstrap cluster")
+	refusedWith(t, voter.join(founder), "bootstrap cluster")
 }
 
 // A volume with data that nobody authorized is not wiped to make room.
@@ -66,8 +64,7 @@ func TestJoinLeavesForeignDataAlone(t *testing.T) {
 	must(t, p.layout().WriteLearner(memberapi.Authorization{ClusterID: 1, MemberID: 2}, p.log))
 	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11"}.Write(p.layout()))
 	p.start()
-	_, err := p.join(req)
-	refusedWith(t, err, "never authorized")
+	refusedWith(t, p.join(req), "never authorized")
 	if disk := p.inspect(); disk.WAL.MemberID != 2 {
 		t.Errorf("the data is gone: %+v", disk)
 	}
@@ -78,12 +75,10 @@ func TestJoinThatCannotBeRecordedStartsNothing(t *testing.T) {
 	voter, p, req := learner(t, plain)
 	p.start()
 	obstruct(t, p, func() {
-		_, err := p.join(req)
-		refusedWith(t, err, "cannot be recorded")
+		refusedWith(t, p.join(req), "cannot be recorded")
 		p.wantUntouched()
 	})
-	_, err := p.join(req)
-	must(t, err)
+	must(t, p.join(req))
 	promote(t, []*pod{voter}, req.MemberID)
 }
 

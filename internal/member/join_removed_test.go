@@ -39,13 +39,11 @@ func TestLearnerRemoved(t *testing.T) {
 		},
 		"before it started": func(t *testing.T, voter, p *pod, req memberapi.JoinRequest) {
 			remove(t, voter, req)
-			_, err := p.join(req)
-			must(t, err)
+			must(t, p.join(req))
 		},
 		"before it heard of anybody": func(t *testing.T, voter, p *pod, req memberapi.JoinRequest) {
 			must(t, voter.stop())
-			_, err := p.join(req)
-			must(t, err)
+			must(t, p.join(req))
 			waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 			must(t, p.stop())
 			startReady(voter)
@@ -59,8 +57,7 @@ func TestLearnerRemoved(t *testing.T) {
 			p.start()
 			run(t, voter, p, req)
 			checkRemoved(t, p)
-			_, err := p.join(req)
-			refusedWith(t, err, "removed")
+			refusedWith(t, p.join(req), "removed")
 		})
 	}
 }

@@ -48,16 +48,16 @@ func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 }
 
 // join sends the request to p, for the volume that p has.
-func (p *pod) join(req memberapi.JoinRequest) (memberapi.Report, error) {
+func (p *pod) join(req memberapi.JoinRequest) error {
 	req.VolumeID = p.report().Volume.ID
-	return p.control().Join(p.t.Context(), req)
+	_, err := p.control().Join(p.t.Context(), req)
+	return err
 }
 
 // joinAndRun sends the request, and waits until etcd runs.
 func (p *pod) joinAndRun(req memberapi.JoinRequest) {
 	p.t.Helper()
-	_, err := p.join(req)
-	must(p.t, err)
+	must(p.t, p.join(req))
 	p.await(memberapi.StateRunning)
 }
 
@@ -83,8 +83,7 @@ func joinAsVoter(t *testing.T, members []*pod, p *pod) {
 	t.Helper()
 	req := addLearner(t, members, p)
 	began := time.Now()
-	_, err := p.join(req)
-	must(t, err)
+	must(t, p.join(req))
 	listed := awaitListed(t, members[0], req.MemberID)
 	p.await(memberapi.StateRunning)
 	running := time.Since(began)

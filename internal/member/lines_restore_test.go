@@ -3,7 +3,6 @@
 package member
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/quorate/quorate/internal/memberapi"
@@ -28,9 +27,7 @@ func TestLinesRestore(t *testing.T) {
 			s := take(t, old.pods[0])
 			for line, reason := range c.refused {
 				cluster := idleCrew(t, line)
-				_, err := cluster.pods[0].stage(s)
-				var refused *memberapi.Refusal
-				if !errors.As(err, &refused) || refused.Reason != reason {
+				if err := cluster.pods[0].stage(s); !refusedFor(err, reason) {
 					t.Errorf("on %s: %v", line, err)
 				}
 			}

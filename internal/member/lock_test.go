@@ -273,8 +273,7 @@ func TestSurviveAheadOfTheLog(t *testing.T) {
 	aheadOfLog(t, p, 20)
 	p.start()
 	waitFor(t, "etcd without a quorum", func() bool { return len(p.report().Listed) == 3 })
-	_, err := p.halt("g")
-	must(t, err)
+	must(t, p.halt("g"))
 	p.survive("g")
 	for i := range 30 {
 		putKey(t, p.etcd(), fmt.Sprintf("after-%d", i), "v")

@@ -267,8 +267,16 @@ func (p *pod) report() memberapi.Report {
 	return r
 }
 
-func (p *pod) authorize(token string, members []memberapi.Peer) (memberapi.Report, error) {
-	return p.control().Authorize(p.t.Context(), memberapi.AuthorizeRequest{VolumeID: p.report().Volume.ID, Token: token, Members: members})
+// authorize sends the grant to bootstrap a cluster of these pods.
+func (p *pod) authorize(token string, members ...*pod) error {
+	return p.authorizeRestore(token, nil, members...)
+}
+
+func (p *pod) authorizeRestore(token string, restore *memberapi.Restore, members ...*pod) error {
+	_, err := p.control().Authorize(p.t.Context(), memberapi.AuthorizeRequest{
+		VolumeID: p.report().Volume.ID, Token: token, Members: peersOf(members), Restore: restore,
+	})
+	return err
 }
 
 func (p *pod) discard(token string) error {
@@ -284,9 +292,10 @@ func (p *pod) wantUntouched() {
 	}
 }
 
-func (p *pod) formed() (memberapi.Report, error) {
+func (p *pod) formed() error {
 	v := p.report().Volume
-	return p.control().Formed(p.t.Context(), memberapi.FormedRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID})
+	_, err := p.control().Formed(p.t.Context(), memberapi.FormedRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID})
+	return err
 }
 
 func (p *pod) probe(path string) (int, string) {

@@ -34,23 +34,15 @@ func (s snapshotOf) restore() *memberapi.Restore {
 	return &memberapi.Restore{SHA256: s.sha256, BumpRevisions: bump, MarkCompacted: true}
 }
 
-func (p *pod) authorizeTo(token string, pods []*pod, restore *memberapi.Restore) (memberapi.Report, error) {
-	return p.control().Authorize(p.t.Context(), memberapi.AuthorizeRequest{
-		VolumeID: p.report().Volume.ID, Token: token, Members: peersOf(pods), Restore: restore,
-	})
-}
-
 // restoreInto stages a snapshot on the volumes of some of a bootstrap's members,
 // authorizes them and waits until they run.
 func restoreInto(t *testing.T, some, all []*pod, s snapshotOf, restore *memberapi.Restore) {
 	t.Helper()
 	for _, p := range some {
-		_, err := p.stage(s)
-		must(t, err)
+		must(t, p.stage(s))
 	}
 	for _, p := range some {
-		_, err := p.authorizeTo("token-of-restore", all, restore)
-		must(t, err)
+		must(t, p.authorizeRestore("token-of-restore", restore, all...))
 	}
 	for _, p := range some {
 		p.await(memberapi.StateRunning)
@@ -259,12 +251,10 @@ func TestRestoreRefused(t *testing.T) {
 	grant := func(change func(*memberapi.Restore)) error {
 		r := s.restore()
 		change(r)
-		_, err := p.authorizeTo("token", pods, r)
-		return err
+		return p.authorizeRestore("token", r, pods...)
 	}
 	refusedWith(t, grant(func(*memberapi.Restore) {}), "is not staged")
-	_, err := p.stage(s)
-	must(t, err)
+	must(t, p.stage(s))
 	refusedWith(t, grant(func(r *memberapi.Restore) { r.SHA256 = strings.Repeat("0", 64) }), "is not staged")
 	for _, change := range []func(*memberapi.Restore){
 		func(r *memberapi.Restore) { r.BumpRevisions = 0 },
@@ -280,11 +270,9 @@ func TestRestoreRefused(t *testing.T) {
 	must(t, grant(func(*memberapi.Restore) {}))
 	must(t, grant(func(*memberapi.Restore) {}))
 	refusedWith(t, grant(func(r *memberapi.Restore) { r.BumpRevisions++ }), "other data")
-	_, err = p.authorizeTo("token", pods, nil)
-	refusedWith(t, err, "other data")
+	refusedWith(t, p.authorizeRestore("token", nil, pods...), "other data")
 	p.await(memberapi.StateRunning)
-	_, err = p.stage(s)
-	refusedWith(t, err, "in use")
+	refusedWith(t, p.stage(s), "in use")
 }
 
 // A snapshot that this release cannot read is refused also where it was staged by
@@ -293,13 +281,10 @@ func TestRestoreOfOtherReleases(t *testing.T) {
 	t.Parallel()
 	s := source(t)
 	p := newCluster(t, 1, plain)[0]
-	_, err := p.stage(s)
-	must(t, err)
+	must(t, p.stage(s))
 	newer := s.edited(t, putting(volume.ClusterBucket, "clusterVersion", "3.8.0"))
 	edit(t, p.layout().SnapshotFile(s.sha256), func([]byte) []byte { return newer.content })
-	_, err = p.authorizeTo("token", []*pod{p}, s.restore())
-	var refused *memberapi.Refusal
-	if !errors.As(err, &refused) || refused.Reason != memberapi.ReasonNewerData {
+	if err := p.authorizeRestore("token", s.restore(), p); !refusedFor(err, memberapi.ReasonNewerData) {
 		t.Errorf("got %v", err)
 	}
 	p.wantUntouched()
@@ -311,25 +296,21 @@ func TestRestoreOfAChangedFile(t *testing.T) {
 	t.Parallel()
 	s := source(t)
 	p := newCluster(t, 1, plain)[0]
-	_, err := p.stage(s)
-	must(t, err)
+	must(t, p.stage(s))
 	must(t, p.stop())
 	edit(t, p.layout().SnapshotFile(s.sha256), func(b []byte) []byte { b[len(b)-5000] ^= 1; return b })
 	p.start()
-	_, err = p.authorizeTo("token", []*pod{p}, s.restore())
-	must(t, err)
+	must(t, p.authorizeRestore("token", s.restore(), p))
 	waitFor(t, "the snapshot to be deleted", func() bool { return strings.Contains(p.report().Message, "expected sha256") })
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Snapshot != nil || r.Volume.Contents != memberapi.ContentsEmpty || r.Etcd != nil {
 		t.Errorf("got %+v", r)
 	}
 	must(t, p.discard("token"))
-	_, err = p.stage(s)
-	must(t, err)
+	must(t, p.stage(s))
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil {
 		t.Errorf("after the discard: %+v", r)
 	}
-	_, err = p.authorizeTo("token", []*pod{p}, s.restore())
-	must(t, err)
+	must(t, p.authorizeRestore("token", s.restore(), p))
 	p.await(memberapi.StateRunning)
 }
 
@@ -340,10 +321,8 @@ func TestRestoredBootstrapIsDiscarded(t *testing.T) {
 	p := newCluster(t, 1, plain)[0]
 	begin := func() {
 		t.Helper()
-		_, err := p.stage(s)
-		must(t, err)
-		_, err = p.authorizeTo("token", []*pod{p}, s.restore())
-		must(t, err)
+		must(t, p.stage(s))
+		must(t, p.authorizeRestore("token", s.restore(), p))
 		p.await(memberapi.StateRunning)
 	}
 	begin()

@@ -86,8 +86,9 @@ func (s snapshotOf) request(volume string) memberapi.SnapshotRequest {
 	return memberapi.SnapshotRequest{VolumeID: volume, Size: int64(len(s.content)), SHA256: s.sha256}
 }
 
-func (p *pod) stage(s snapshotOf) (memberapi.Snapshot, error) {
-	return p.control().PutSnapshot(p.t.Context(), s.request(p.report().Volume.ID), bytes.NewReader(s.content))
+func (p *pod) stage(s snapshotOf) error {
+	_, err := p.control().PutSnapshot(p.t.Context(), s.request(p.report().Volume.ID), bytes.NewReader(s.content))
+	return err
 }
 
 // files are those of the volume that have to do with snapshots.
@@ -141,7 +142,7 @@ func TestSnapshotIsStaged(t *testing.T) {
 	if r := p.report(); r.Snapshot != nil {
 		t.Errorf("before: %+v", r.Snapshot)
 	}
-	got, err := p.stage(s)
+	got, err := p.control().PutSnapshot(t.Context(), s.request(p.report().Volume.ID), bytes.NewReader(s.content))
 	must(t, err)
 	if got != *p.report().Snapshot {
 		t.Errorf("answered %+v", got)
@@ -158,15 +159,13 @@ func TestSnapshotIsStaged(t *testing.T) {
 	if _, err := os.Stat(p.layout().AsideDir()); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("what an earlier bootstrap has left takes room: %v", err)
 	}
-	_, err = p.stage(other)
-	must(t, err)
+	must(t, p.stage(other))
 	check(other)
 	form(t, []*pod{p})
 	if r := p.report(); r.Snapshot != nil || r.Etcd.Revision != 1 || len(p.snapshotFiles()) != 0 {
 		t.Errorf("after a bootstrap without it: %+v, files %v", r.Snapshot, p.snapshotFiles())
 	}
-	_, err = p.stage(s)
-	refusedWith(t, err, "waits empty")
+	refusedWith(t, p.stage(s), "waits empty")
 }
 
 // gated is a body that stops half-way until it is told how to end.
@@ -224,11 +223,9 @@ func TestSnapshotCutShort(t *testing.T) {
 	}
 	body := s.gated()
 	ended := p.beginToStage(s, body)
-	_, err := p.stage(s)
-	refusedWith(t, err, "arriving already")
-	_, err = p.authorize("token", peersOf([]*pod{p}))
-	refusedWith(t, err, "A snapshot is arriving")
-	_, err = p.control().Join(t.Context(), memberapi.JoinRequest{VolumeID: p.report().Volume.ID, ClusterID: 1, MemberID: 1, Members: peersOf([]*pod{p})})
+	refusedWith(t, p.stage(s), "arriving already")
+	refusedWith(t, p.authorize("token", p), "A snapshot is arriving")
+	_, err := p.control().Join(t.Context(), memberapi.JoinRequest{VolumeID: p.report().Volume.ID, ClusterID: 1, MemberID: 1, Members: peersOf([]*pod{p})})
 	refusedWith(t, err, "A snapshot is arriving")
 	body.half <- errors.New("the store is gone")
 	if err := <-ended; err == nil {
@@ -260,8 +257,7 @@ func TestSnapshotCutShort(t *testing.T) {
 	}
 	p.start()
 	nothing()
-	_, err = p.stage(s)
-	must(t, err)
+	must(t, p.stage(s))
 }
 
 func TestSnapshotRefused(t *testing.T) {
@@ -296,8 +292,7 @@ func TestSnapshotRefused(t *testing.T) {
 			c.change(&req)
 		}
 		_, err := p.control().PutSnapshot(t.Context(), req, bytes.NewReader(c.s.content))
-		var refused *memberapi.Refusal
-		if !errors.As(err, &refused) || refused.Reason != c.reason || !strings.Contains(refused.Message, c.says) {
+		if !refusedFor(err, c.reason) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if r := p.report(); r.Snapshot != nil || r.State != memberapi.StateWaiting || len(p.snapshotFiles()) != 0 {
@@ -328,6 +323,5 @@ func TestRestoreMayOnlyStage(t *testing.T) {
 	refusedWith(t, err, "not for quorate-restore")
 	_, err = c.PutSnapshot(t.Context(), s.request(volume), bytes.NewReader(s.content))
 	must(t, err)
-	_, err = p.stage(s) // and the operator may as well
-	must(t, err)
+	must(t, p.stage(s)) // and the operator may as well
 }

@@ -232,6 +232,5 @@ func checkRemoved(t *testing.T, p *pod) {
 	if status, body := p.probe("/readyz"); status == http.StatusOK || !strings.Contains(body, "removed") {
 		t.Errorf("readyz: %d %s", status, body)
 	}
-	_, err := p.authorize("again", []memberapi.Peer{p.peer()})
-	refusedWith(t, err, "removed")
+	refusedWith(t, p.authorize("again", p), "removed")
 }

@@ -16,11 +16,14 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-func (p *pod) halt(grant string) (memberapi.Report, error) {
-	a := p.report().Volume.Authorization
-	return p.control().Halt(p.t.Context(), memberapi.HaltRequest{
-		VolumeID: p.report().Volume.ID, ClusterID: a.ClusterID, MemberID: a.MemberID, Grant: grant,
-	})
+func (p *pod) haltRequest(grant string) memberapi.HaltRequest {
+	v := p.report().Volume
+	return memberapi.HaltRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: v.Authorization.MemberID, Grant: grant}
+}
+
+func (p *pod) halt(grant string) error {
+	_, err := p.control().Halt(p.t.Context(), p.haltRequest(grant))
+	return err
 }
 
 func (p *pod) survival(grant string) memberapi.SurviveRequest {
@@ -132,8 +135,7 @@ func TestSurvive(t *testing.T) {
 			cluster := p.authorization()
 			p.start()
 			waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
-			_, err := p.halt("lost")
-			must(t, err)
+			must(t, p.halt("lost"))
 			p.survive("lost")
 			keys.check(t, p)
 			if r := p.report(); r.Etcd.ClusterID != cluster.ClusterID || r.Etcd.MemberID != cluster.MemberID {
@@ -159,19 +161,17 @@ func TestSurviveOnce(t *testing.T) {
 	p := pods[0]
 	must(t, stop(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
-	_, err := p.halt("lost")
-	must(t, err)
+	must(t, p.halt("lost"))
 	req := p.survival("lost")
 	p.survive("lost")
 	joined := newMember(t, []*pod{p}, plain)
 	joined.config.Name = "demo-9"
 	joined.start()
 	learner := addLearner(t, []*pod{p}, joined)
-	_, err = joined.join(learner)
-	must(t, err)
+	must(t, joined.join(learner))
 	promote(t, []*pod{p}, learner.MemberID)
 	waitFor(t, "readiness of the new member", joined.ready)
-	_, err = p.control().ForceNewCluster(t.Context(), req)
+	_, err := p.control().ForceNewCluster(t.Context(), req)
 	must(t, err)
 	p.restart()
 	list, err := p.etcd().MemberList(t.Context())
@@ -188,12 +188,11 @@ func TestHalt(t *testing.T) {
 	t.Parallel()
 	pods := formedCluster(t, 3, plain)
 	p := pods[0]
-	_, err := p.halt("lost")
-	refusedWith(t, err, "has a quorum")
+	refusedWith(t, p.halt("lost"), "has a quorum")
 	must(t, stop(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
 	lists(t, p, pods)
-	r, err := p.halt("lost")
+	r, err := p.control().Halt(t.Context(), p.haltRequest("lost"))
 	must(t, err)
 	lists(t, p, pods)
 	if r.State != memberapi.StateHalted || r.Etcd != nil || r.Log == nil || r.Log.Index < 4 || r.Log.Term < 2 || r.Volume.Halted != "lost" {
@@ -209,10 +208,8 @@ func TestHalt(t *testing.T) {
 	if status, _ := p.probe("/livez"); status != 200 || p.ready() {
 		t.Error("a halted member is alive and not ready")
 	}
-	_, err = p.halt("lost")
-	must(t, err)
-	_, err = p.halt("another")
-	refusedWith(t, err, "another occasion")
+	must(t, p.halt("lost"))
+	refusedWith(t, p.halt("another"), "another occasion")
 	good := p.survival("lost")
 	for says, change := range map[string]func(*memberapi.SurviveRequest){
 		"This volume is":    func(r *memberapi.SurviveRequest) { r.VolumeID = "other" },
@@ -226,8 +223,7 @@ func TestHalt(t *testing.T) {
 		_, err = p.control().ForceNewCluster(t.Context(), bad)
 		refusedWith(t, err, says)
 	}
-	_, err = p.halt("")
-	must(t, err)
+	must(t, p.halt(""))
 	for _, other := range pods[1:] {
 		other.start()
 	}
@@ -257,13 +253,11 @@ func TestLearnerSurvivesNothing(t *testing.T) {
 	t.Parallel()
 	voter, p, req := learner(t, plain)
 	p.start()
-	_, err := p.join(req)
-	must(t, err)
+	must(t, p.join(req))
 	waitFor(t, "the learner to be listed", func() bool { r := p.report(); return r.Etcd != nil && r.Etcd.Voters == 1 && r.Etcd.Leader != 0 })
 	must(t, voter.stop())
-	_, err = p.halt("lost")
-	must(t, err)
-	_, err = p.control().ForceNewCluster(t.Context(), p.survival("lost"))
+	must(t, p.halt("lost"))
+	_, err := p.control().ForceNewCluster(t.Context(), p.survival("lost"))
 	refusedWith(t, err, "is a learner")
 	if self, ok := p.report().Listed.ByID(req.MemberID); !ok || !self.IsLearner {
 		t.Errorf("it is told as %+v", self)
