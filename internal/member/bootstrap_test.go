@@ -45,7 +45,7 @@ func TestThreeMembersBootstrap(t *testing.T) {
 // checkAgreement holds the members to one view of the cluster.
 func checkAgreement(t *testing.T, pods []*pod) {
 	t.Helper()
-	putKey(t, etcdClient(t, pods[0].as, pods...), "k", "v")
+	putKey(t, etcdClient(t, pods...), "k", "v")
 	list, err := pods[0].etcd().MemberList(t.Context())
 	must(t, err)
 	if len(list.Members) != len(pods) {
@@ -177,7 +177,7 @@ func TestDiscard(t *testing.T) {
 		t.Fatalf("after discard: %+v", r)
 	}
 	bootstrap(t, pods, "two")
-	putKey(t, etcdClient(t, p.as, pods...), "k", "v")
+	putKey(t, etcdClient(t, pods...), "k", "v")
 	waitFor(t, "the write", func() bool { return p.report().Etcd.Revision > 1 })
 	refusedWith(t, p.discard("two"), "Keys were written")
 	must(t, p.formed())

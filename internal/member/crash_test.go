@@ -108,9 +108,7 @@ func (p *pod) spawn() *process { return p.spawnFrom(os.Args[0]) }
 func (p *pod) spawnFrom(binary string) *process {
 	p.t.Helper()
 	p.calls.end()
-	encoded, err := json.Marshal(p.config)
-	must(p.t, err)
-	member := launch(p.t, binary, memberVariable+"="+string(encoded))
+	member := launch(p.t, binary, encode(p.t, memberVariable, p.config))
 	p.t.Cleanup(func() {
 		_ = member.Kill()
 		_ = member.Wait()

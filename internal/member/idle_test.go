@@ -32,7 +32,7 @@ func TestWholeDatabaseCountsWithTheNextEntry(t *testing.T) {
 	if e.Index != leader.report().Etcd.Index || e.AppliedIndex+maxBehind >= e.Index {
 		t.Fatalf("it says that it has applied %d of %d", e.AppliedIndex, e.Index)
 	}
-	through := etcdClient(t, away.as, away)
+	through := etcdClient(t, away)
 	if _, err := through.Put(t.Context(), "k", "v"); err == nil || err.Error() != rpctypes.ErrTooManyRequests.Error() {
 		t.Errorf("a write through it: %v", err)
 	}

@@ -195,7 +195,7 @@ func TestEveryPrefixOfAFirstLog(t *testing.T) {
 	t.Parallel()
 	l, segment, whole := firstLog(t)
 	must(t, os.RemoveAll(l.SnapDir())) // the database is what may be missing first
-	var unbornSeen, startSeen bool
+	var unstartedSeen, startSeen bool
 	for _, end := range cuts(whole, headEnd(t, whole)) {
 		cut := make([]byte, used(whole)+4096)
 		copy(cut, whole[:end])
@@ -207,10 +207,10 @@ func TestEveryPrefixOfAFirstLog(t *testing.T) {
 		if log.HardState && log.Last != 2 {
 			t.Fatalf("cut at %d: a hard state without its entries: %+v", end, log)
 		}
-		unbornSeen, startSeen = unbornSeen || !log.HardState, startSeen || log.HardState
+		unstartedSeen, startSeen = unstartedSeen || !log.HardState, startSeen || log.HardState
 	}
-	if !unbornSeen || !startSeen {
-		t.Errorf("unstarted seen: %t, complete seen: %t", unbornSeen, startSeen)
+	if !unstartedSeen || !startSeen {
+		t.Errorf("unstarted seen: %t, complete seen: %t", unstartedSeen, startSeen)
 	}
 }
 

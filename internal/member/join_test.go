@@ -28,7 +28,7 @@ func newMember(t *testing.T, of []*pod, change ...func(*server.Config)) *pod {
 func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 	t.Helper()
 	peerURL := p.config.PeerURL
-	c := etcdClient(t, members[0].as, members...)
+	c := etcdClient(t, members...)
 	waitFor(t, "the learner to be added", func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
@@ -64,7 +64,7 @@ func (p *pod) joinAndRun(req memberapi.JoinRequest) {
 // promote makes a voter of a member once the leader finds it caught up.
 func promote(t *testing.T, members []*pod, id etcd.MemberID) {
 	t.Helper()
-	c, began := etcdClient(t, members[0].as, members...), time.Now()
+	c, began := etcdClient(t, members...), time.Now()
 	var refused string
 	waitFor(t, "promotion of "+id.String(), func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)

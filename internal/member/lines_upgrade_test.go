@@ -59,7 +59,7 @@ func (c *crew) roll(line string) {
 	for i, p := range c.pods {
 		c.restart(p, line)
 		waitFor(c.t, fmt.Sprintf("readiness of %s on %s", p.config.Name, line), p.ready)
-		putKey(c.t, etcdClient(c.t, p.as, c.pods...), fmt.Sprintf("during-%s-%d", line, i), "v")
+		putKey(c.t, etcdClient(c.t, c.pods...), fmt.Sprintf("during-%s-%d", line, i), "v")
 	}
 	for _, p := range c.pods {
 		waitFor(c.t, "the cluster's version", func() bool { return strings.HasPrefix(p.report().Etcd.Version, line+".") })
@@ -111,7 +111,7 @@ func (c *crew) refuses(line, why string) {
 // every member has brought its data into that form.
 func (c *crew) downgrade(to string) {
 	c.t.Helper()
-	client := etcdClient(c.t, c.pods[0].as, c.pods...)
+	client := etcdClient(c.t, c.pods...)
 	for _, action := range []clientv3.DowngradeAction{clientv3.DowngradeValidate, clientv3.DowngradeEnable} {
 		_, err := client.Downgrade(c.t.Context(), action, to+".0")
 		must(c.t, err)

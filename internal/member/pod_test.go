@@ -18,13 +18,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/member/server"
-
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/memberclient"
 )
@@ -315,13 +314,13 @@ func (p *pod) ready() bool {
 	return status == http.StatusOK
 }
 
-func (p *pod) etcd() *clientv3.Client { return etcdClient(p.t, p.as, p) }
+func (p *pod) etcd() *clientv3.Client { return etcdClient(p.t, p) }
 
-func etcdClient(t *testing.T, as authorities, pods ...*pod) *clientv3.Client {
+func etcdClient(t *testing.T, pods ...*pod) *clientv3.Client {
 	t.Helper()
 	var secure *tls.Config
 	if pods[0].config.ClientTLS {
-		secure = as.client.client("root")
+		secure = pods[0].as.client.client("root")
 	}
 	return etcdClientWith(t, secure, pods...)
 }

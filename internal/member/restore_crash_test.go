@@ -101,16 +101,15 @@ func TestRestoreKilledAtEachChange(t *testing.T) {
 func restoreKilled(t *testing.T, s snapshotOf, file string, first traced, second int) (at string) {
 	t.Helper()
 	p := newPod(t, newAuthorities(t), "demo-0", plain)
-	variable := restoreVariable + "=" + encode(t, restoring{
+	variable := encode(t, restoreVariable, restoring{
 		Config: p.config, File: file, Request: s.request(""),
 		Authorize: memberapi.AuthorizeRequest{Token: "token", Members: []memberapi.Peer{p.peer()}, Restore: s.restore()},
 	})
-	first.Variable, first.Dir = variable, p.config.Dir
-	if at = kill(t, first); at == "" {
+	if at = p.kill(variable, first); at == "" {
 		t.Fatalf("it ended before change %d%s", first.At, first.Named)
 	}
 	checkKilled(t, p, at)
-	if again := killedAt(t, variable, p.config.Dir, second); again != "" {
+	if again := p.kill(variable, traced{At: second}); again != "" {
 		checkKilled(t, p, at+", then "+again)
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
@@ -128,13 +127,6 @@ func restoreKilled(t *testing.T, s snapshotOf, file string, first traced, second
 		}
 	}
 	return at
-}
-
-func encode(t *testing.T, what restoring) string {
-	t.Helper()
-	encoded, err := json.Marshal(what)
-	must(t, err)
-	return string(encoded)
 }
 
 var stagedName = regexp.MustCompile(`snapshot-([0-9a-f]{64})\.db$`)

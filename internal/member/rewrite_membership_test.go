@@ -21,7 +21,7 @@ import (
 )
 
 // What a restore makes of a snapshot is, entry by entry and in the log byte by byte,
-// what etcd's own restore makes of it, but for what cleanse takes out. It is that too
+// what etcd's own restore makes of it, but for what RemoveOldCluster takes out. It is that too
 // where it goes on after it was cut short behind the change of the database.
 func TestRewrittenMembershipIsEtcdsRestore(t *testing.T) {
 	t.Parallel()

@@ -2,6 +2,7 @@ package member
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -91,7 +92,7 @@ func (p *pod) stage(s snapshotOf) error {
 	return err
 }
 
-// files are those of the volume that have to do with snapshots.
+// snapshotFiles are those of the volume that have to do with snapshots.
 func (p *pod) snapshotFiles() []string {
 	p.t.Helper()
 	var all []string
@@ -168,47 +169,29 @@ func TestSnapshotIsStaged(t *testing.T) {
 	refusedWith(t, p.stage(s), "waits empty")
 }
 
-// gated is a body that stops half-way until it is told how to end.
-type gated struct {
-	content []byte
-	total   int
-	half    chan error
-	passed  bool
-}
+// gate is an empty piece of a body. It waits until it is told whether the body fails there.
+type gate chan error
 
-func (g *gated) Read(b []byte) (int, error) {
-	if !g.passed && len(g.content) <= g.total/2 {
-		if err := <-g.half; err != nil {
-			return 0, err
-		}
-		g.passed = true
-	}
-	if len(g.content) == 0 {
-		return 0, io.EOF
-	}
-	n := copy(b, g.content[:min(len(g.content), 4096)])
-	g.content = g.content[n:]
-	return n, nil
-}
+func (g gate) Read([]byte) (int, error) { return 0, cmp.Or(<-g, io.EOF) }
 
-func (s snapshotOf) gated() *gated {
-	return &gated{content: s.content, total: len(s.content), half: make(chan error, 1)}
-}
-
-// begin starts to send a snapshot, and waits until half of it has arrived.
-func (p *pod) beginToStage(s snapshotOf, body io.Reader) (ended chan error) {
+// stageHalf sends half of a snapshot, and waits until that arrives. finish sends the rest, or
+// fails to read it, and returns what came of the request.
+func (p *pod) stageHalf(s snapshotOf) (finish func(failure error) error) {
 	p.t.Helper()
 	req, c := s.request(p.report().Volume.ID), p.control()
-	ended = make(chan error, 1)
+	half, halfway, ended := len(s.content)/2, make(gate, 1), make(chan error, 1)
 	go func() {
-		_, err := c.PutSnapshot(context.Background(), req, body)
+		_, err := c.PutSnapshot(context.Background(), req, io.MultiReader(bytes.NewReader(s.content[:half]), halfway, bytes.NewReader(s.content[half:])))
 		ended <- err
 	}()
 	waitFor(p.t, "half of the snapshot", func() bool {
 		r, err := p.control().Report(p.t.Context())
 		return err == nil && r.Snapshot != nil && r.Snapshot.State == memberapi.SnapshotReceiving && r.Snapshot.Received > 4096
 	})
-	return ended
+	return func(failure error) error {
+		halfway <- failure
+		return <-ended
+	}
 }
 
 // While a snapshot arrives nothing else is begun; cut short, by either side, it
@@ -221,23 +204,18 @@ func TestSnapshotCutShort(t *testing.T) {
 		t.Helper()
 		waitFor(t, "nothing to be left", func() bool { return p.report().Snapshot == nil && len(p.snapshotFiles()) == 0 })
 	}
-	body := s.gated()
-	ended := p.beginToStage(s, body)
+	finish := p.stageHalf(s)
 	refusedWith(t, p.stage(s), "arriving already")
 	refusedWith(t, p.authorize("token", p), "A snapshot is arriving")
-	_, err := p.control().Join(t.Context(), memberapi.JoinRequest{VolumeID: p.report().Volume.ID, ClusterID: 1, MemberID: 1, Members: peersOf([]*pod{p})})
-	refusedWith(t, err, "A snapshot is arriving")
-	body.half <- errors.New("the store is gone")
-	if err := <-ended; err == nil {
+	refusedWith(t, p.join(memberapi.JoinRequest{ClusterID: 1, MemberID: 1, Members: peersOf([]*pod{p})}), "A snapshot is arriving")
+	if err := finish(errors.New("the store is gone")); err == nil {
 		t.Error("a cut was no failure")
 	}
 	nothing()
 
-	body = s.gated()
-	ended = p.beginToStage(s, body)
+	finish = p.stageHalf(s)
 	must(t, p.stop())
-	body.half <- nil
-	if err := <-ended; err == nil {
+	if err := finish(nil); err == nil {
 		t.Error("the end of the member was no failure")
 	}
 	p.start()
@@ -245,11 +223,9 @@ func TestSnapshotCutShort(t *testing.T) {
 
 	must(t, p.stop())
 	member := p.spawnUntil(memberapi.StateWaiting)
-	body = s.gated()
-	ended = p.beginToStage(s, body)
+	finish = p.stageHalf(s)
 	member.kill(t)
-	body.half <- nil
-	if err := <-ended; err == nil {
+	if err := finish(nil); err == nil {
 		t.Error("a kill was no failure")
 	}
 	if len(p.snapshotFiles()) != 1 {

@@ -2,6 +2,7 @@ package member
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -132,6 +133,14 @@ func launch(t *testing.T, binary string, variables ...string) *process {
 		_ = p.Wait()
 	})
 	return p
+}
+
+// encode makes a variable of the environment for launch.
+func encode(t *testing.T, variable string, value any) string {
+	t.Helper()
+	encoded, err := json.Marshal(value)
+	must(t, err)
+	return variable + "=" + string(encoded)
 }
 
 // exitCode is the error of a process that did not end well.

@@ -12,11 +12,10 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-
-	"github.com/quorate/quorate/internal/member/server"
-
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -85,7 +84,7 @@ func stopsAsLeader(t *testing.T, pods []*pod) {
 	watching, stopWatching := context.WithCancel(t.Context())
 	defer stopWatching()
 	watch := watchThrough(t, watching, leader, others)
-	w := startWriter(etcdClient(t, leader.as, others...), brief)
+	w := startWriter(etcdClient(t, others...), brief)
 	term := others[0].report().Etcd.Term
 
 	began, member := time.Now(), leader.member
@@ -174,17 +173,12 @@ func TestWithoutQuorum(t *testing.T) {
 	waitFor(t, "quorum again", func() bool { return p.ready() && pods[1].ready() })
 }
 
-// removeMember removes p through another pod.
-func removeMember(t *testing.T, p, through *pod) {
-	t.Helper()
-	removeByID(t, uint64(p.report().Etcd.MemberID), through)
-}
-
-func removeByID(t *testing.T, id uint64, through *pod) {
+// removeMember removes a member through another pod.
+func removeMember(t *testing.T, id etcd.MemberID, through *pod) {
 	t.Helper()
 	c := through.etcd()
 	waitFor(t, "removal", func() bool {
-		_, err := c.MemberRemove(t.Context(), id)
+		_, err := c.MemberRemove(t.Context(), uint64(id))
 		return err == nil || errors.Is(err, rpctypes.ErrMemberNotFound) // the answer was lost
 	})
 }
@@ -193,7 +187,7 @@ func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	t.Parallel()
 	pods := formedCluster(t, 3, plain)
 	_, followers := leaderOf(t, pods)
-	removeMember(t, followers[0], followers[1])
+	removeMember(t, followers[0].report().Etcd.MemberID, followers[1])
 	checkRemoved(t, followers[0])
 	must(t, followers[0].stop())
 	followers[0].start()
@@ -206,9 +200,9 @@ func TestMemberRemovedWhileDown(t *testing.T) {
 	pods := formedCluster(t, 3, plain)
 	_, followers := leaderOf(t, pods)
 	gone := followers[0]
-	id := uint64(gone.report().Etcd.MemberID)
+	id := gone.report().Etcd.MemberID
 	must(t, gone.stop())
-	removeByID(t, id, followers[1])
+	removeMember(t, id, followers[1])
 	gone.start()
 	checkRemoved(t, gone)
 }

@@ -53,7 +53,7 @@ type acknowledged struct {
 func (k *acknowledged) write(ctx context.Context, t *testing.T, p *pod) {
 	var writers sync.WaitGroup
 	for w := range 20 {
-		c := etcdClient(t, p.as, p)
+		c := etcdClient(t, p)
 		writers.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
 				key := fmt.Sprintf("acknowledged-%d-%d", w, i)
@@ -301,16 +301,15 @@ func (c *casualty) survivesKill(t *testing.T, first traced, second int) bool {
 	record := volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Owner: volume.HostOf(p.config.PeerURL), Authorized: &c.authorization, HadData: true, Halted: "lost",
 		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: memberapi.LogPosition{Term: c.log.LastTerm, Index: c.log.Last}}}
 	must(t, record.Write(p.layout()))
-	variable := restoreVariable + "=" + encode(t, restoring{Config: p.config})
-	first.Variable, first.Dir = variable, p.config.Dir
-	at := kill(t, first)
+	variable := encode(t, restoreVariable, restoring{Config: p.config})
+	at := p.kill(variable, first)
 	done, err := volume.ReadRecord(p.layout())
 	must(t, err)
 	if at == "" || done.Survived == "lost" && strings.Contains(at, " data/") {
 		return false
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
-	if again := killedAt(t, variable, p.config.Dir, second); again != "" {
+	if again := p.kill(variable, traced{At: second}); again != "" {
 		at += ", then " + again
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile()))

@@ -11,7 +11,6 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
-	"testing"
 	"unsafe"
 )
 
@@ -34,20 +33,14 @@ const (
 	exitTracer = 41 // it could not trace
 )
 
-// killedAt runs this binary with a variable and kills it before its n-th change of
-// a file below dir. It returns at which, or nothing if the process ended before.
-func killedAt(t *testing.T, variable, dir string, n int) string {
+// kill runs this binary with a variable, and kills it before a change of a file on the pod's volume.
+// It returns before which, or nothing if the process ended before.
+func (p *pod) kill(variable string, what traced) string {
+	t := p.t
 	t.Helper()
-	return kill(t, traced{Variable: variable, Dir: dir, At: n})
-}
-
-// kill runs what is to be traced, and returns before which change it was killed.
-func kill(t *testing.T, what traced) string {
-	t.Helper()
-	encoded, err := json.Marshal(what)
-	must(t, err)
-	tracer := launch(t, os.Args[0], traceVariable+"="+string(encoded))
-	err = tracer.Wait()
+	what.Variable, what.Dir = variable, p.config.Dir
+	tracer := launch(t, os.Args[0], encode(t, traceVariable, what))
+	err := tracer.Wait()
 	switch tracer.Code {
 	case exitKilled:
 		return strings.TrimSpace(string(tracer.Out))

@@ -42,15 +42,12 @@ func TestPrepare(t *testing.T) {
 		t.Errorf("its %d bytes do not end in their hash", len(content))
 	}
 	must(t, os.WriteFile(path+".copy", database, 0o600))
-	db, err := bbolt.Open(path+".copy", 0o600, &bbolt.Options{ReadOnly: true})
-	must(t, err)
-	must(t, db.View(func(tx *bbolt.Tx) error {
-		if n := tx.Bucket([]byte("key")).Stats().KeyN; n < 20 {
+	must(t, volume.ViewFile(path+".copy", func(tx *bbolt.Tx) error {
+		if n := tx.Bucket(volume.KeyBucket).Stats().KeyN; n < 20 {
 			t.Errorf("it holds %d revisions", n)
 		}
 		return nil
 	}))
-	must(t, db.Close())
 	must(t, os.Remove(path+".copy"))
 
 	must(t, p.stop())

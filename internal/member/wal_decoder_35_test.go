@@ -26,7 +26,7 @@ func TestLogDecoderIsEtcdsOwn(t *testing.T) {
 		_, err := wal.Verify(zap.NewNop(), l.WALDir(), walpb.Snapshot{})
 		log := volume.ScanWAL(l.WALDir())
 		if (err != nil) != (log.Condition == volume.Corrupt) {
-			t.Errorf("%s at %d: etcd says %v, scanLog %+v", what, at, err, log)
+			t.Errorf("%s at %d: etcd says %v, ScanWAL %+v", what, at, err, log)
 		}
 		verdicts[err != nil]++
 	}

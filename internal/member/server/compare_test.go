@@ -54,15 +54,9 @@ func TestForgetsFormerDatabase(t *testing.T) {
 	dir := volume.Layout(t.TempDir())
 	replace := func() {
 		t.Helper()
-		if err := os.MkdirAll(dir.SnapDir(), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(dir.Database()+".new", nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Rename(dir.Database()+".new", dir.Database()); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.MkdirAll(dir.SnapDir(), 0o700))
+		must(t, os.WriteFile(dir.Database()+".new", nil, 0o600))
+		must(t, os.Rename(dir.Database()+".new", dir.Database()))
 	}
 	start := func() *comparing {
 		c := &comparing{}

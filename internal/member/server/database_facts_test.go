@@ -50,8 +50,6 @@ func TestFactsOfABusyDatabase(t *testing.T) {
 func TestFactsOfADeadEtcd(t *testing.T) {
 	t.Parallel()
 	s := alone(t)
-	defer s.End()
-	<-s.Server.ReadyNotify()
 	for range 50 {
 		_, err := v3client.New(s.Server).Put(t.Context(), "key", "value")
 		must(t, err)
@@ -70,7 +68,7 @@ func TestFactsOfADeadEtcd(t *testing.T) {
 	}
 }
 
-// alone starts the only member of a cluster, in plain text.
+// alone starts the only member of a cluster, in plain text, and waits until it serves.
 func alone(t *testing.T) *Server {
 	t.Helper()
 	const url = "http://127.0.0.1:0"
@@ -80,5 +78,7 @@ func alone(t *testing.T) *Server {
 	must(t, volume.Layout(config.Dir).WriteFounder(identity, zap.NewNop()))
 	s, err := Start(config, zap.NewNop())
 	must(t, err)
+	t.Cleanup(s.End)
+	<-s.Server.ReadyNotify()
 	return s
 }

@@ -81,8 +81,6 @@ func TestLateWatchCanResume(t *testing.T) {
 	watchUntilUnavailable(t, always, 1)
 
 	s := alone(t)
-	defer s.End()
-	<-s.Server.ReadyNotify()
 	watchUntilUnavailable(t, s.grpcServer(ended), 500)
 }
 

@@ -15,8 +15,6 @@ import (
 func TestHashOfAColdDatabase(t *testing.T) {
 	t.Parallel()
 	s := alone(t)
-	defer s.End()
-	<-s.Server.ReadyNotify()
 	const values, size = 32, 1 << 20
 	c := v3client.New(s.Server)
 	for i := range values {

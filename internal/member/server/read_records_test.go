@@ -17,8 +17,6 @@ import (
 func TestWritesWaitForSmallPieces(t *testing.T) {
 	t.Parallel()
 	s := alone(t)
-	defer s.End()
-	<-s.Server.ReadyNotify()
 	c := v3client.New(s.Server)
 	value := strings.Repeat("v", 1<<20)
 	for i := range 40 {

@@ -13,8 +13,6 @@ import (
 func TestHashOfManyKeys(t *testing.T) {
 	t.Parallel()
 	s := alone(t)
-	defer s.End()
-	<-s.Server.ReadyNotify()
 	c := v3client.New(s.Server)
 	for round := range 3 {
 		for i := range 40 {

@@ -11,16 +11,12 @@ func TestOthersFolder(t *testing.T) {
 	root := t.TempDir()
 	l := Layout(root)
 	for _, folder := range []string{l.EtcdDir(), l.DiscardedDir(), l.AsideDir(), filepath.Join(root, "lost+found"), filepath.Join(root, ".snapshot")} {
-		if err := os.Mkdir(folder, 0o700); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.Mkdir(folder, 0o700))
 	}
 	if d := Inspect(root); d.Others != "" {
 		t.Errorf("%s is somebody else's", d.Others)
 	}
-	if err := os.Mkdir(filepath.Join(root, "default.etcd"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Mkdir(filepath.Join(root, "default.etcd"), 0o700))
 	if d := Inspect(root); d.Others != "default.etcd" {
 		t.Errorf("somebody else's is %q", d.Others)
 	}
