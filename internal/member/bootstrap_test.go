@@ -10,7 +10,6 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/test/promise"
 )
 
 func TestThreeMembersBootstrap(t *testing.T) {
@@ -56,17 +55,10 @@ func checkAgreement(t *testing.T, pods []*pod) {
 			t.Errorf("member %v", m)
 		}
 	}
-	var hashes []uint32
+	sameKeysAt(t, pods, 2)
 	for _, p := range pods {
-		c := p.etcd()
-		waitFor(t, "the write", func() bool { r := p.report(); return r.Etcd != nil && r.Etcd.Revision == 2 })
-		h, err := c.HashKV(t.Context(), p.config.ClientURL, 2)
-		must(t, err)
-		hashes = append(hashes, h.Hash)
-	}
-	for _, h := range hashes {
-		if h != hashes[0] {
-			promise.Broken(t, "hashes differ: %v", hashes)
+		if got := p.report().Etcd.Revision; got != 2 {
+			t.Errorf("after one write %s is at revision %d", p.config.Name, got)
 		}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/test/promise"
 )
 
 // defragment has a member copy its database, and returns what came of it. It
@@ -66,11 +65,7 @@ func TestDefragment(t *testing.T) {
 	if after.DBSize*2 > before.DBSize || after.Revision != before.Revision {
 		t.Errorf("the database had %d bytes at revision %d, and has %d at %d", before.DBSize, before.Revision, after.DBSize, after.Revision)
 	}
-	got, err := p.etcd().Get(t.Context(), "left")
-	must(t, err)
-	if len(got.Kvs) != 1 {
-		promise.Broken(t, "the key is lost")
-	}
+	wantKey(t, p, "left")
 	_, err = p.control().Defragment(t.Context(), memberapi.DefragmentRequest{ClusterID: after.ClusterID, MemberID: after.MemberID + 1})
 	refusedWith(t, err, "This is member")
 }

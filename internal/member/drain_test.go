@@ -31,7 +31,7 @@ func TestDrain(t *testing.T) {
 		events := c.Watch(watching, "k", clientv3.WithCreatedNotify())
 		<-events
 		p.silent()
-		w := startWriter(c, 10*time.Second) // an answer that is lost would take so long
+		w := startWriters(t, 10*time.Second, c) // an answer that is lost would take so long
 		for _, withdrawal := range []string{"first", "second"} {
 			moved := reconnects(t, c)
 			r, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
@@ -52,7 +52,6 @@ func TestDrain(t *testing.T) {
 			must(t, err)
 		}
 		w.stop()
-		w.done.Wait()
 		if w.failed > 1 { // the one that was under way when it was stopped
 			t.Errorf("%d writes failed", w.failed)
 		}

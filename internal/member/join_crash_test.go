@@ -3,12 +3,10 @@ package member
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"os"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -120,23 +118,6 @@ func TestLearnerThatKnowsOneMember(t *testing.T) {
 	voter.start()
 	promote(t, []*pod{voter}, req.MemberID)
 	sameKeys(t, []*pod{voter, p})
-}
-
-// fillFast puts keys from many clients at once.
-func fillFast(t *testing.T, p *pod, keys, size int) {
-	t.Helper()
-	c, value := p.etcd(), strings.Repeat("v", size)
-	var writers sync.WaitGroup
-	for w := range 20 {
-		writers.Go(func() {
-			for i := w; i < keys; i += 20 {
-				if _, err := c.Put(t.Context(), fmt.Sprintf("filled-%d", i), value); err != nil {
-					t.Error(err)
-				}
-			}
-		})
-	}
-	writers.Wait()
 }
 
 // insist does what the operator does: it repeats the request for as long as

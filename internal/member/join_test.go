@@ -131,7 +131,12 @@ func awaitListed(t *testing.T, through *pod, id etcd.MemberID) time.Time {
 // sameKeys holds the members to one key space.
 func sameKeys(t *testing.T, pods []*pod) {
 	t.Helper()
-	last := putKey(t, pods[0].etcd(), "last", "one")
+	sameKeysAt(t, pods, putKey(t, pods[0].etcd(), "last", "one"))
+}
+
+// sameKeysAt waits until all members have the last revision, and compares them at it.
+func sameKeysAt(t *testing.T, pods []*pod, last int64) {
+	t.Helper()
 	hashes := map[uint32]int{}
 	for _, p := range pods {
 		waitFor(t, "the last write at "+string(p.config.Name), func() bool {
@@ -150,10 +155,9 @@ func sameKeys(t *testing.T, pods []*pod) {
 func TestClusterGrowsUnderLoad(t *testing.T) {
 	t.Parallel()
 	pods := formedCluster(t, 1)
-	w := startWriter(pods[0].etcd(), brief)
+	w := startWriters(t, brief, pods[0].etcd())
 	pods = grow(t, pods)
 	w.stop()
-	w.done.Wait()
 	t.Logf("the writer's longest gap was %v, %d writes failed", w.gap, w.failed)
 	sameKeys(t, pods)
 	restartsByItself(t, pods)
@@ -166,15 +170,6 @@ const (
 	ofLog      = 50
 	ofDatabase = 150
 )
-
-func fill(t *testing.T, p *pod, keys, size int) {
-	t.Helper()
-	c := p.etcd()
-	value := make([]byte, size)
-	for i := range keys {
-		putKey(t, c, fmt.Sprintf("filled-%d", i), string(value))
-	}
-}
 
 func TestJoinByTheWholeDatabase(t *testing.T) {
 	t.Parallel()

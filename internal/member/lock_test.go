@@ -1,14 +1,12 @@
 package member
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -23,30 +21,6 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// underLoad writes to the members until the end of the test, and returns how many
-// writes were acknowledged.
-func underLoad(t *testing.T, writers int, pods ...*pod) *atomic.Int64 {
-	t.Helper()
-	acknowledged := &atomic.Int64{}
-	ctx, stop := context.WithCancel(context.Background())
-	client := etcdClientWith(t, nil, pods...)
-	var all sync.WaitGroup
-	var next atomic.Int64
-	for range writers {
-		all.Go(func() {
-			for ctx.Err() == nil {
-				within, cancel := context.WithTimeout(ctx, time.Second)
-				if _, err := client.Put(within, fmt.Sprintf("load-%d", next.Add(1)%5000), strings.Repeat("v", 40)); err == nil {
-					acknowledged.Add(1)
-				}
-				cancel()
-			}
-		})
-	}
-	t.Cleanup(func() { stop(); all.Wait() })
-	return acknowledged
-}
-
 // A pod is deleted by force: the next process starts on the volume while the old one
 // still writes to it. Nothing is judged before that has ended, and then nothing is lost.
 func TestNextProcessWaitsForTheOldOne(t *testing.T) {
@@ -57,7 +31,7 @@ func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	old := p.spawn()
 	waitFor(t, "the old process", p.ready)
 	before := p.report().Etcd.MemberID
-	acknowledged := underLoad(t, 20, pods[:2]...)
+	w := startWriters(t, time.Second, slices.Repeat([]*clientv3.Client{etcdClient(t, pods[:2]...)}, 20)...)
 
 	next := *p // another pod, with an address of its own, on the same volume
 	next.host = newHost(t)
@@ -82,8 +56,8 @@ func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	if r := next.report(); r.Etcd.MemberID != before {
 		t.Errorf("it was member %s and is %s", before, r.Etcd.MemberID)
 	}
-	t.Logf("%d writes were acknowledged", acknowledged.Load())
-	if acknowledged.Load() == 0 {
+	t.Logf("%d writes were acknowledged", w.acknowledged())
+	if w.acknowledged() == 0 {
 		t.Error("nothing was written")
 	}
 }

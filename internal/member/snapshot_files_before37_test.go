@@ -3,12 +3,9 @@
 package member
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
-
-	"github.com/quorate/quorate/test/promise"
 )
 
 // Before 3.7 etcd begins with the newest snapshot file that it can read. Where
@@ -38,11 +35,7 @@ func TestSnapshotFilesDamaged(t *testing.T) {
 			}
 			spoil(t, files)
 			startReady(p)
-			got, err := p.etcd().Get(t.Context(), fmt.Sprintf("filled-%d", 59))
-			must(t, err)
-			if len(got.Kvs) != 1 {
-				promise.Broken(t, "a key is lost: got %v", got.Kvs)
-			}
+			wantKey(t, p, "filled-59")
 		})
 	}
 }

@@ -3,11 +3,9 @@ package member
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -36,37 +34,6 @@ func leaderOf(t *testing.T, pods []*pod) (leader *pod, others []*pod) {
 	return leader, others
 }
 
-// writer puts one key after another, each for so long at most, and keeps the
-// longest pause between two that succeeded.
-type writer struct {
-	stop   context.CancelFunc
-	done   sync.WaitGroup
-	gap    time.Duration
-	failed int
-}
-
-func startWriter(c *clientv3.Client, attempt time.Duration) *writer {
-	ctx, cancel := context.WithCancel(context.Background())
-	w := &writer{stop: cancel}
-	w.done.Go(func() {
-		last := time.Now()
-		for i := 0; ctx.Err() == nil; i++ {
-			try, cancel := context.WithTimeout(ctx, attempt)
-			_, err := c.Put(try, fmt.Sprintf("written-%d", i%100), "v")
-			cancel()
-			if err != nil {
-				w.failed++
-				continue
-			}
-			w.gap, last = max(w.gap, time.Since(last)), time.Now()
-		}
-	})
-	return w
-}
-
-// brief is for writes that are dropped when leadership moves: they hang.
-const brief = 300 * time.Millisecond
-
 func TestStopHandsLeadershipOver(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": plain} {
@@ -84,7 +51,7 @@ func stopsAsLeader(t *testing.T, pods []*pod) {
 	watching, stopWatching := context.WithCancel(t.Context())
 	defer stopWatching()
 	watch := watchThrough(t, watching, leader, others)
-	w := startWriter(etcdClient(t, others...), brief)
+	w := startWriters(t, brief, etcdClient(t, others...))
 	term := others[0].report().Etcd.Term
 
 	began, member := time.Now(), leader.member
@@ -102,7 +69,6 @@ func stopsAsLeader(t *testing.T, pods []*pod) {
 	must(t, leader.stop())
 	took := time.Since(began)
 	w.stop()
-	w.done.Wait()
 	t.Logf("stop with an open watch took %v; the writer's longest gap was %v, %d writes failed", took, w.gap, w.failed)
 	if took > 6*time.Second { // etcd alone takes seven
 		t.Errorf("the open watch held the stop up for %v", took)

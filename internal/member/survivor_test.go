@@ -1,19 +1,17 @@
 package member
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"strings"
-	"sync"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/test/promise"
 )
 
 func (p *pod) haltRequest(grant string) memberapi.HaltRequest {
@@ -43,34 +41,9 @@ func (p *pod) survive(grant string) {
 	}
 }
 
-// acknowledged are the keys whose writes a client was told of.
-type acknowledged struct {
-	mu   sync.Mutex
-	keys []string
-}
-
-// write puts keys through one member, from many clients, until ctx is done.
-func (k *acknowledged) write(ctx context.Context, t *testing.T, p *pod) {
-	var writers sync.WaitGroup
-	for w := range 20 {
-		c := etcdClient(t, p)
-		writers.Go(func() {
-			for i := 0; ctx.Err() == nil; i++ {
-				key := fmt.Sprintf("acknowledged-%d-%d", w, i)
-				if _, err := c.Put(ctx, key, "v"); err == nil {
-					k.mu.Lock()
-					k.keys = append(k.keys, key)
-					k.mu.Unlock()
-				}
-			}
-		})
-	}
-	writers.Wait()
-}
-
 // crashed is a cluster of three whose processes were killed at once, while clients
 // wrote through the first one.
-func crashed(t *testing.T) ([]*pod, *acknowledged) {
+func crashed(t *testing.T) ([]*pod, *writers) {
 	t.Helper()
 	as := newAuthorities(t)
 	pods, processes := make([]*pod, 3), make([]*process, 3)
@@ -81,47 +54,23 @@ func crashed(t *testing.T) ([]*pod, *acknowledged) {
 		processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
 	}
 	form(t, pods)
-	ctx, cancel := context.WithCancel(t.Context())
-	var keys acknowledged
-	written := make(chan struct{})
-	go func() { keys.write(ctx, t, pods[0]); close(written) }()
-	enough := 200 + rand.IntN(400)
-	waitFor(t, "writes", func() bool {
-		keys.mu.Lock()
-		defer keys.mu.Unlock()
-		return len(keys.keys) >= enough
-	})
+	clients := make([]*clientv3.Client, 20)
+	for i := range clients {
+		clients[i] = pods[0].etcd()
+	}
+	written, enough := startWriters(t, time.Minute, clients...), 200+rand.IntN(400)
+	waitFor(t, "writes", func() bool { return written.acknowledged() >= enough })
 	for _, p := range processes {
 		must(t, p.Process.Kill())
 	}
 	for _, p := range processes {
 		_ = p.Wait() // it was killed
 	}
-	cancel()
-	<-written
+	written.stop()
 	for _, p := range pods {
 		must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
 	}
-	return pods, &keys
-}
-
-func (k *acknowledged) check(t *testing.T, p *pod) {
-	t.Helper()
-	got, err := p.etcd().Get(t.Context(), "acknowledged-", clientv3.WithPrefix(), clientv3.WithKeysOnly())
-	must(t, err)
-	there := map[string]bool{}
-	for _, kv := range got.Kvs {
-		there[string(kv.Key)] = true
-	}
-	lost := 0
-	for _, key := range k.keys {
-		if !there[key] {
-			lost++
-		}
-	}
-	if lost > 0 {
-		promise.Broken(t, "of %d acknowledged writes %d are lost", len(k.keys), lost)
-	}
+	return pods, written
 }
 
 // Whatever the survivor has acknowledged is there, however its cluster ended.
@@ -130,14 +79,14 @@ func TestSurvive(t *testing.T) {
 	for range 6 {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
-			pods, keys := crashed(t)
+			pods, written := crashed(t)
 			p := pods[0]
 			cluster := p.authorization()
 			p.start()
 			waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 			must(t, p.halt("lost"))
 			p.survive("lost")
-			keys.check(t, p)
+			written.wantAllAt(t, p)
 			if r := p.report(); r.Etcd.ClusterID != cluster.ClusterID || r.Etcd.MemberID != cluster.MemberID {
 				t.Errorf("it is another: %+v", r.Etcd)
 			}
@@ -271,8 +220,8 @@ func TestLearnerSurvivesNothing(t *testing.T) {
 // the survivor finishes what was granted, and loses nothing.
 func TestSurviveKilledAtEachChange(t *testing.T) {
 	t.Parallel()
-	pods, keys := crashed(t)
-	dead := &casualty{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), keys}
+	pods, written := crashed(t)
+	dead := &casualty{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), written}
 	sweep(t, 12, func(t *testing.T, n int) bool { return dead.survivesKill(t, traced{At: n}, 1+n%23) })
 	byName(t, []string{
 		"create starts.json.tmp", "write data/member/wal", "sync data/member/wal", "write data/member/snap/db",
@@ -289,7 +238,7 @@ type casualty struct {
 	*pod
 	authorization memberapi.Authorization
 	log           volume.WAL
-	keys          *acknowledged
+	written       *writers
 }
 
 // survivesKill grants survival to a copy of the volume, kills what comes of it twice,
@@ -315,7 +264,7 @@ func (c *casualty) survivesKill(t *testing.T, first traced, second int) bool {
 	must(t, volume.RemoveDurable(p.layout().CrashesFile()))
 	p.start()
 	waitFor(t, "readiness after a kill at "+at, p.ready)
-	c.keys.check(t, p)
+	c.written.wantAllAt(t, p)
 	if r := p.report(); r.Volume.Survived != "lost" || r.Volume.Halted != "" || r.Etcd.Voters != 1 {
 		t.Errorf("killed at %s: %+v", at, r)
 	}
