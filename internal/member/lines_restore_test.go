@@ -22,17 +22,17 @@ func TestLinesRestore(t *testing.T) {
 	} {
 		t.Run(from, func(t *testing.T) {
 			t.Parallel()
-			old := newCrew(t, from)
+			old := formedOn(t, from)
 			fill(t, old.pods[0], 30, 10)
 			s := take(t, old.pods[0])
 			for line, reason := range c.refused {
-				cluster := idleCrew(t, line)
+				cluster := waitingOn(t, line)
 				if err := cluster.pods[0].stage(s); !refusedFor(err, reason) {
 					t.Errorf("on %s: %v", line, err)
 				}
 			}
 			for line, later := range c.into {
-				cluster := idleCrew(t, line)
+				cluster := waitingOn(t, line)
 				restoreInto(t, cluster.pods, cluster.pods, s, s.restore())
 				cluster.roll(line)
 				for _, next := range later {

@@ -18,8 +18,8 @@ import (
 // other lines: 3.5.test and 3.6.test.
 const linesVariable = "MEMBER_TEST_LINES"
 
-// crew is a cluster whose members are processes, of any release line.
-type crew struct {
+// processCluster is a cluster whose members are processes, of any release line.
+type processCluster struct {
 	t       *testing.T
 	pods    []*pod
 	running map[*pod]*process
@@ -38,7 +38,7 @@ func binaryOf(t *testing.T, line string) string {
 }
 
 // restart stops a member, if it runs, and starts it from a line's binary.
-func (c *crew) restart(p *pod, line string) {
+func (c *processCluster) restart(p *pod, line string) {
 	c.t.Helper()
 	if member := c.running[p]; member != nil {
 		member.terminate(c.t)
@@ -54,7 +54,7 @@ func (c *crew) restart(p *pod, line string) {
 }
 
 // roll restarts all members, one after the other, and writes between.
-func (c *crew) roll(line string) {
+func (c *processCluster) roll(line string) {
 	c.t.Helper()
 	for i, p := range c.pods {
 		c.restart(p, line)
@@ -68,7 +68,7 @@ func (c *crew) roll(line string) {
 }
 
 // prepare has every member prepared for the next line.
-func (c *crew) prepare(to string) {
+func (c *processCluster) prepare(to string) {
 	c.t.Helper()
 	for _, p := range c.pods {
 		awaitReady(p)
@@ -79,7 +79,7 @@ func (c *crew) prepare(to string) {
 }
 
 // step takes the cluster to the next line, and ends the step.
-func (c *crew) step(to string) {
+func (c *processCluster) step(to string) {
 	c.t.Helper()
 	c.prepare(to)
 	c.roll(to)
@@ -97,7 +97,7 @@ func (c *crew) step(to string) {
 }
 
 // refuses checks that a member does not start on another line, and says why.
-func (c *crew) refuses(line, why string) {
+func (c *processCluster) refuses(line, why string) {
 	c.t.Helper()
 	p := c.pods[0]
 	c.restart(p, line)
@@ -109,7 +109,7 @@ func (c *crew) refuses(line, why string) {
 
 // downgrade tells etcd that the cluster goes back to a line, and waits until
 // every member has brought its data into that form.
-func (c *crew) downgrade(to string) {
+func (c *processCluster) downgrade(to string) {
 	c.t.Helper()
 	client := etcdClient(c.t, c.pods...)
 	for _, action := range []clientv3.DowngradeAction{clientv3.DowngradeValidate, clientv3.DowngradeEnable} {
@@ -139,7 +139,7 @@ func TestLines(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cluster := newCrew(t, c.lines[0])
+			cluster := formedOn(t, c.lines[0])
 			for i, line := range c.lines {
 				if i > 0 {
 					cluster.step(line)
@@ -174,7 +174,7 @@ func TestLinesBack(t *testing.T) {
 		newer, older := lines[0], lines[1]
 		t.Run(newer+" to "+older, func(t *testing.T) {
 			t.Parallel()
-			c := newCrew(t, newer)
+			c := formedOn(t, newer)
 			c.prepare(older)
 			c.downgrade(older)
 			c.roll(older)
@@ -190,11 +190,11 @@ func TestLinesBack(t *testing.T) {
 	}
 }
 
-// idleCrew is three members of a line that wait.
-func idleCrew(t *testing.T, line string) *crew {
+// waitingOn is three members of a line that wait.
+func waitingOn(t *testing.T, line string) *processCluster {
 	t.Helper()
 	as := newAuthorities(t)
-	cluster := &crew{t: t, running: map[*pod]*process{}}
+	cluster := &processCluster{t: t, running: map[*pod]*process{}}
 	for i := range 3 {
 		p := newPod(t, as, fmt.Sprintf("demo-%d", i), plain)
 		cluster.pods = append(cluster.pods, p)
@@ -204,16 +204,16 @@ func idleCrew(t *testing.T, line string) *crew {
 	return cluster
 }
 
-// newCrew forms a cluster of three on a line.
-func newCrew(t *testing.T, line string) *crew {
+// formedOn forms a cluster of three on a line.
+func formedOn(t *testing.T, line string) *processCluster {
 	t.Helper()
-	cluster := idleCrew(t, line)
+	cluster := waitingOn(t, line)
 	form(t, cluster.pods)
 	return cluster
 }
 
 // join adds a member of the line.
-func (c *crew) join(line string) {
+func (c *processCluster) join(line string) {
 	c.t.Helper()
 	p := newMember(c.t, c.pods, plain)
 	c.restart(p, line)

@@ -30,17 +30,17 @@ func tapped(to *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logge
 
 // callerLog is for what callers of a port do wrong. Anybody may call, and must not push etcd's lines out of the log.
 func callerLog(to *zap.Logger) *log.Logger {
-	return log.New(seldom{to, rate.NewLimiter(rate.Every(10*time.Second), 10)}, "", 0)
+	return log.New(rateLimited{to, rate.NewLimiter(rate.Every(10*time.Second), 10)}, "", 0)
 }
 
-type seldom struct {
+type rateLimited struct {
 	log   *zap.Logger
 	lines *rate.Limiter
 }
 
-func (s seldom) Write(line []byte) (int, error) {
-	if s.lines.Allow() {
-		s.log.Info(strings.TrimSpace(string(line)))
+func (r rateLimited) Write(line []byte) (int, error) {
+	if r.lines.Allow() {
+		r.log.Info(strings.TrimSpace(string(line)))
 	}
 	return len(line), nil
 }

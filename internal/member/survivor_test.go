@@ -221,7 +221,7 @@ func TestLearnerSurvivesNothing(t *testing.T) {
 func TestSurviveKilledAtEachChange(t *testing.T) {
 	t.Parallel()
 	pods, written := crashed(t)
-	dead := &casualty{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), written}
+	dead := &crashedMember{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), written}
 	sweep(t, 12, func(t *testing.T, n int) bool { return dead.survivesKill(t, traced{At: n}, 1+n%23) })
 	byName(t, []string{
 		"create starts.json.tmp", "write data/member/wal", "sync data/member/wal", "write data/member/snap/db",
@@ -233,8 +233,8 @@ func TestSurviveKilledAtEachChange(t *testing.T) {
 	})
 }
 
-// casualty is the survivor's volume as its processes' deaths have left it.
-type casualty struct {
+// crashedMember is the survivor's volume as its processes' deaths have left it.
+type crashedMember struct {
 	*pod
 	authorization memberapi.Authorization
 	log           volume.WAL
@@ -243,7 +243,7 @@ type casualty struct {
 
 // survivesKill grants survival to a copy of the volume, kills what comes of it twice,
 // and finishes it. It returns false once the first kill comes too late.
-func (c *casualty) survivesKill(t *testing.T, first traced, second int) bool {
+func (c *crashedMember) survivesKill(t *testing.T, first traced, second int) bool {
 	t.Helper()
 	p := newPod(t, c.as, string(c.config.Name), plain, setting(c.config.Options...))
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))

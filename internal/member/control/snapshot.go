@@ -29,7 +29,7 @@ func (h *Handler) putSnapshot(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	// A request that was begun is brought to an end, whether the client waits or not.
-	staged, err := h.Stage(context.WithoutCancel(r.Context()), req, patient{http.NewResponseController(w), r.Body})
+	staged, err := h.Stage(context.WithoutCancel(r.Context()), req, arrivingBody{http.NewResponseController(w), r.Body})
 	h.answer(w, r, staged, err)
 }
 
@@ -117,15 +117,15 @@ func refuseSnapshot(v View, have *memberapi.Snapshot, req memberapi.SnapshotRequ
 	}
 }
 
-// patient reads for as long as anything comes.
-type patient struct {
+// arrivingBody reads for as long as anything comes.
+type arrivingBody struct {
 	connection *http.ResponseController
 	io.Reader
 }
 
-func (p patient) Read(b []byte) (int, error) {
-	if err := p.connection.SetReadDeadline(time.Now().Add(silence)); err != nil {
+func (a arrivingBody) Read(b []byte) (int, error) {
+	if err := a.connection.SetReadDeadline(time.Now().Add(silence)); err != nil {
 		return 0, fmt.Errorf("set deadline: %w", err)
 	}
-	return p.Reader.Read(b)
+	return a.Reader.Read(b)
 }
