@@ -45,7 +45,7 @@ func (p *pod) layout() volume.Layout { return volume.Layout(p.config.Dir) }
 
 // inspect looks at its volume as its process does.
 func (p *pod) inspect() volume.Disk {
-	disk, _ := volume.Inspect(p.config.Dir)
+	disk := volume.Inspect(p.config.Dir)
 	disk.Host = volume.HostOf(p.config.PeerURL)
 	return disk
 }
@@ -183,7 +183,7 @@ func TestInspectReadOnlyVolume(t *testing.T) {
 	if _, err := os.Stat("/proc/self/attr"); err != nil && !os.IsNotExist(err) {
 		t.Fatal(err)
 	}
-	disk, _ := volume.Inspect("/proc/self") // no file can be made there
+	disk := volume.Inspect("/proc/self") // no file can be made there
 	if disk.Unusable == "" {
 		t.Errorf("got %+v", disk)
 	}
@@ -195,7 +195,7 @@ func TestEveryPrefixOfAFirstLog(t *testing.T) {
 	t.Parallel()
 	l, segment, whole := firstLog(t)
 	must(t, os.RemoveAll(l.SnapDir())) // the database is what may be missing first
-	var unbornSeen, startSeen bool
+	var unstartedSeen, startSeen bool
 	for _, end := range cuts(whole, headEnd(t, whole)) {
 		cut := make([]byte, used(whole)+4096)
 		copy(cut, whole[:end])
@@ -207,10 +207,10 @@ func TestEveryPrefixOfAFirstLog(t *testing.T) {
 		if log.HardState && log.Last != 2 {
 			t.Fatalf("cut at %d: a hard state without its entries: %+v", end, log)
 		}
-		unbornSeen, startSeen = unbornSeen || !log.HardState, startSeen || log.HardState
+		unstartedSeen, startSeen = unstartedSeen || !log.HardState, startSeen || log.HardState
 	}
-	if !unbornSeen || !startSeen {
-		t.Errorf("unstarted seen: %t, complete seen: %t", unbornSeen, startSeen)
+	if !unstartedSeen || !startSeen {
+		t.Errorf("unstarted seen: %t, complete seen: %t", unstartedSeen, startSeen)
 	}
 }
 

@@ -28,7 +28,7 @@ func newMember(t *testing.T, of []*pod, change ...func(*server.Config)) *pod {
 func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 	t.Helper()
 	peerURL := p.config.PeerURL
-	c := etcdClient(t, members[0].as, members...)
+	c := etcdClient(t, members...)
 	waitFor(t, "the learner to be added", func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
@@ -48,23 +48,23 @@ func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 }
 
 // join sends the request to p, for the volume that p has.
-func (p *pod) join(req memberapi.JoinRequest) (memberapi.Report, error) {
+func (p *pod) join(req memberapi.JoinRequest) error {
 	req.VolumeID = p.report().Volume.ID
-	return p.control().Join(p.t.Context(), req)
+	_, err := p.control().Join(p.t.Context(), req)
+	return err
 }
 
 // joinAndRun sends the request, and waits until etcd runs.
 func (p *pod) joinAndRun(req memberapi.JoinRequest) {
 	p.t.Helper()
-	_, err := p.join(req)
-	must(p.t, err)
+	must(p.t, p.join(req))
 	p.await(memberapi.StateRunning)
 }
 
 // promote makes a voter of a member once the leader finds it caught up.
 func promote(t *testing.T, members []*pod, id etcd.MemberID) {
 	t.Helper()
-	c, began := etcdClient(t, members[0].as, members...), time.Now()
+	c, began := etcdClient(t, members...), time.Now()
 	var refused string
 	waitFor(t, "promotion of "+id.String(), func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
@@ -83,8 +83,7 @@ func joinAsVoter(t *testing.T, members []*pod, p *pod) {
 	t.Helper()
 	req := addLearner(t, members, p)
 	began := time.Now()
-	_, err := p.join(req)
-	must(t, err)
+	must(t, p.join(req))
 	listed := awaitListed(t, members[0], req.MemberID)
 	p.await(memberapi.StateRunning)
 	running := time.Since(began)
@@ -132,7 +131,12 @@ func awaitListed(t *testing.T, through *pod, id etcd.MemberID) time.Time {
 // sameKeys holds the members to one key space.
 func sameKeys(t *testing.T, pods []*pod) {
 	t.Helper()
-	last := putKey(t, pods[0].etcd(), "last", "one")
+	sameKeysAt(t, pods, putKey(t, pods[0].etcd(), "last", "one"))
+}
+
+// sameKeysAt waits until all members have the last revision, and compares them at it.
+func sameKeysAt(t *testing.T, pods []*pod, last int64) {
+	t.Helper()
 	hashes := map[uint32]int{}
 	for _, p := range pods {
 		waitFor(t, "the last write at "+string(p.config.Name), func() bool {
@@ -151,10 +155,9 @@ func sameKeys(t *testing.T, pods []*pod) {
 func TestClusterGrowsUnderLoad(t *testing.T) {
 	t.Parallel()
 	pods := formedCluster(t, 1)
-	w := startWriter(pods[0].etcd(), brief)
+	w := startWriters(t, brief, pods[0].etcd())
 	pods = grow(t, pods)
 	w.stop()
-	w.done.Wait()
 	t.Logf("the writer's longest gap was %v, %d writes failed", w.gap, w.failed)
 	sameKeys(t, pods)
 	restartsByItself(t, pods)
@@ -167,15 +170,6 @@ const (
 	ofLog      = 50
 	ofDatabase = 150
 )
-
-func fill(t *testing.T, p *pod, keys, size int) {
-	t.Helper()
-	c := p.etcd()
-	value := make([]byte, size)
-	for i := range keys {
-		putKey(t, c, fmt.Sprintf("filled-%d", i), string(value))
-	}
-}
 
 func TestJoinByTheWholeDatabase(t *testing.T) {
 	t.Parallel()

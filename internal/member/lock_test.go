@@ -1,53 +1,25 @@
 package member
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/client/pkg/v3/fileutil"
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/volume"
-
-	clientv3 "go.etcd.io/etcd/client/v3"
-
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/test/promise"
 )
-
-// underLoad writes to the members until the end of the test, and returns how many
-// writes were acknowledged.
-func underLoad(t *testing.T, writers int, pods ...*pod) *atomic.Int64 {
-	t.Helper()
-	acknowledged := &atomic.Int64{}
-	ctx, stop := context.WithCancel(context.Background())
-	client := etcdClientWith(t, nil, pods...)
-	var all sync.WaitGroup
-	var next atomic.Int64
-	for range writers {
-		all.Go(func() {
-			for ctx.Err() == nil {
-				within, cancel := context.WithTimeout(ctx, time.Second)
-				if _, err := client.Put(within, fmt.Sprintf("load-%d", next.Add(1)%5000), strings.Repeat("v", 40)); err == nil {
-					acknowledged.Add(1)
-				}
-				cancel()
-			}
-		})
-	}
-	t.Cleanup(func() { stop(); all.Wait() })
-	return acknowledged
-}
 
 // A pod is deleted by force: the next process starts on the volume while the old one
 // still writes to it. Nothing is judged before that has ended, and then nothing is lost.
@@ -59,7 +31,7 @@ func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	old := p.spawn()
 	waitFor(t, "the old process", p.ready)
 	before := p.report().Etcd.MemberID
-	acknowledged := underLoad(t, 20, pods[:2]...)
+	w := startWriters(t, time.Second, slices.Repeat([]*clientv3.Client{etcdClient(t, pods[:2]...)}, 20)...)
 
 	next := *p // another pod, with an address of its own, on the same volume
 	next.host = newHost(t)
@@ -84,8 +56,8 @@ func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	if r := next.report(); r.Etcd.MemberID != before {
 		t.Errorf("it was member %s and is %s", before, r.Etcd.MemberID)
 	}
-	t.Logf("%d writes were acknowledged", acknowledged.Load())
-	if acknowledged.Load() == 0 {
+	t.Logf("%d writes were acknowledged", w.acknowledged())
+	if w.acknowledged() == 0 {
 		t.Error("nothing was written")
 	}
 }
@@ -151,7 +123,7 @@ func TestVolumeWithoutLocks(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 	must(t, os.Remove(p.layout().LockFile()))
-	p.member.retry <- struct{}{}
+	p.member.tasks <- p.member.bootAgain
 	awaitReady(p)
 }
 
@@ -273,8 +245,7 @@ func TestSurviveAheadOfTheLog(t *testing.T) {
 	aheadOfLog(t, p, 20)
 	p.start()
 	waitFor(t, "etcd without a quorum", func() bool { return len(p.report().Listed) == 3 })
-	_, err := p.halt("g")
-	must(t, err)
+	must(t, p.halt("g"))
 	p.survive("g")
 	for i := range 30 {
 		putKey(t, p.etcd(), fmt.Sprintf("after-%d", i), "v")

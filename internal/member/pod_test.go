@@ -18,13 +18,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/member/server"
-
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/memberclient"
 )
@@ -267,8 +266,16 @@ func (p *pod) report() memberapi.Report {
 	return r
 }
 
-func (p *pod) authorize(token string, members []memberapi.Peer) (memberapi.Report, error) {
-	return p.control().Authorize(p.t.Context(), memberapi.AuthorizeRequest{VolumeID: p.report().Volume.ID, Token: token, Members: members})
+// authorize sends the grant to bootstrap a cluster of these pods.
+func (p *pod) authorize(token string, members ...*pod) error {
+	return p.authorizeRestore(token, nil, members...)
+}
+
+func (p *pod) authorizeRestore(token string, restore *memberapi.Restore, members ...*pod) error {
+	_, err := p.control().Authorize(p.t.Context(), memberapi.AuthorizeRequest{
+		VolumeID: p.report().Volume.ID, Token: token, Members: peersOf(members), Restore: restore,
+	})
+	return err
 }
 
 func (p *pod) discard(token string) error {
@@ -284,9 +291,10 @@ func (p *pod) wantUntouched() {
 	}
 }
 
-func (p *pod) formed() (memberapi.Report, error) {
+func (p *pod) formed() error {
 	v := p.report().Volume
-	return p.control().Formed(p.t.Context(), memberapi.FormedRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID})
+	_, err := p.control().Formed(p.t.Context(), memberapi.FormedRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID})
+	return err
 }
 
 func (p *pod) probe(path string) (int, string) {
@@ -306,13 +314,13 @@ func (p *pod) ready() bool {
 	return status == http.StatusOK
 }
 
-func (p *pod) etcd() *clientv3.Client { return etcdClient(p.t, p.as, p) }
+func (p *pod) etcd() *clientv3.Client { return etcdClient(p.t, p) }
 
-func etcdClient(t *testing.T, as authorities, pods ...*pod) *clientv3.Client {
+func etcdClient(t *testing.T, pods ...*pod) *clientv3.Client {
 	t.Helper()
 	var secure *tls.Config
 	if pods[0].config.ClientTLS {
-		secure = as.client.client("root")
+		secure = pods[0].as.client.client("root")
 	}
 	return etcdClientWith(t, secure, pods...)
 }

@@ -3,20 +3,17 @@ package member
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-
-	"github.com/quorate/quorate/internal/member/server"
-
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -37,37 +34,6 @@ func leaderOf(t *testing.T, pods []*pod) (leader *pod, others []*pod) {
 	return leader, others
 }
 
-// writer puts one key after another, each for so long at most, and keeps the
-// longest pause between two that succeeded.
-type writer struct {
-	stop   context.CancelFunc
-	done   sync.WaitGroup
-	gap    time.Duration
-	failed int
-}
-
-func startWriter(c *clientv3.Client, attempt time.Duration) *writer {
-	ctx, cancel := context.WithCancel(context.Background())
-	w := &writer{stop: cancel}
-	w.done.Go(func() {
-		last := time.Now()
-		for i := 0; ctx.Err() == nil; i++ {
-			try, cancel := context.WithTimeout(ctx, attempt)
-			_, err := c.Put(try, fmt.Sprintf("written-%d", i%100), "v")
-			cancel()
-			if err != nil {
-				w.failed++
-				continue
-			}
-			w.gap, last = max(w.gap, time.Since(last)), time.Now()
-		}
-	})
-	return w
-}
-
-// brief is for writes that are dropped when leadership moves: they hang.
-const brief = 300 * time.Millisecond
-
 func TestStopHandsLeadershipOver(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": plain} {
@@ -85,7 +51,7 @@ func stopsAsLeader(t *testing.T, pods []*pod) {
 	watching, stopWatching := context.WithCancel(t.Context())
 	defer stopWatching()
 	watch := watchThrough(t, watching, leader, others)
-	w := startWriter(etcdClient(t, leader.as, others...), brief)
+	w := startWriters(t, brief, etcdClient(t, others...))
 	term := others[0].report().Etcd.Term
 
 	began, member := time.Now(), leader.member
@@ -103,7 +69,6 @@ func stopsAsLeader(t *testing.T, pods []*pod) {
 	must(t, leader.stop())
 	took := time.Since(began)
 	w.stop()
-	w.done.Wait()
 	t.Logf("stop with an open watch took %v; the writer's longest gap was %v, %d writes failed", took, w.gap, w.failed)
 	if took > 6*time.Second { // etcd alone takes seven
 		t.Errorf("the open watch held the stop up for %v", took)
@@ -174,17 +139,12 @@ func TestWithoutQuorum(t *testing.T) {
 	waitFor(t, "quorum again", func() bool { return p.ready() && pods[1].ready() })
 }
 
-// removeMember removes p through another pod.
-func removeMember(t *testing.T, p, through *pod) {
-	t.Helper()
-	removeByID(t, uint64(p.report().Etcd.MemberID), through)
-}
-
-func removeByID(t *testing.T, id uint64, through *pod) {
+// removeMember removes a member through another pod.
+func removeMember(t *testing.T, id etcd.MemberID, through *pod) {
 	t.Helper()
 	c := through.etcd()
 	waitFor(t, "removal", func() bool {
-		_, err := c.MemberRemove(t.Context(), id)
+		_, err := c.MemberRemove(t.Context(), uint64(id))
 		return err == nil || errors.Is(err, rpctypes.ErrMemberNotFound) // the answer was lost
 	})
 }
@@ -193,7 +153,7 @@ func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	t.Parallel()
 	pods := formedCluster(t, 3, plain)
 	_, followers := leaderOf(t, pods)
-	removeMember(t, followers[0], followers[1])
+	removeMember(t, followers[0].report().Etcd.MemberID, followers[1])
 	checkRemoved(t, followers[0])
 	must(t, followers[0].stop())
 	followers[0].start()
@@ -206,9 +166,9 @@ func TestMemberRemovedWhileDown(t *testing.T) {
 	pods := formedCluster(t, 3, plain)
 	_, followers := leaderOf(t, pods)
 	gone := followers[0]
-	id := uint64(gone.report().Etcd.MemberID)
+	id := gone.report().Etcd.MemberID
 	must(t, gone.stop())
-	removeByID(t, id, followers[1])
+	removeMember(t, id, followers[1])
 	gone.start()
 	checkRemoved(t, gone)
 }
@@ -232,6 +192,5 @@ func checkRemoved(t *testing.T, p *pod) {
 	if status, body := p.probe("/readyz"); status == http.StatusOK || !strings.Contains(body, "removed") {
 		t.Errorf("readyz: %d %s", status, body)
 	}
-	_, err := p.authorize("again", []memberapi.Peer{p.peer()})
-	refusedWith(t, err, "removed")
+	refusedWith(t, p.authorize("again", p), "removed")
 }

@@ -1,26 +1,27 @@
 package member
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"strings"
-	"sync"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/test/promise"
 )
 
-func (p *pod) halt(grant string) (memberapi.Report, error) {
-	a := p.report().Volume.Authorization
-	return p.control().Halt(p.t.Context(), memberapi.HaltRequest{
-		VolumeID: p.report().Volume.ID, ClusterID: a.ClusterID, MemberID: a.MemberID, Grant: grant,
-	})
+func (p *pod) haltRequest(grant string) memberapi.HaltRequest {
+	v := p.report().Volume
+	return memberapi.HaltRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: v.Authorization.MemberID, Grant: grant}
+}
+
+func (p *pod) halt(grant string) error {
+	_, err := p.control().Halt(p.t.Context(), p.haltRequest(grant))
+	return err
 }
 
 func (p *pod) survival(grant string) memberapi.SurviveRequest {
@@ -40,34 +41,9 @@ func (p *pod) survive(grant string) {
 	}
 }
 
-// acknowledged are the keys whose writes a client was told of.
-type acknowledged struct {
-	mu   sync.Mutex
-	keys []string
-}
-
-// write puts keys through one member, from many clients, until ctx is done.
-func (k *acknowledged) write(ctx context.Context, t *testing.T, p *pod) {
-	var writers sync.WaitGroup
-	for w := range 20 {
-		c := etcdClient(t, p.as, p)
-		writers.Go(func() {
-			for i := 0; ctx.Err() == nil; i++ {
-				key := fmt.Sprintf("acknowledged-%d-%d", w, i)
-				if _, err := c.Put(ctx, key, "v"); err == nil {
-					k.mu.Lock()
-					k.keys = append(k.keys, key)
-					k.mu.Unlock()
-				}
-			}
-		})
-	}
-	writers.Wait()
-}
-
 // crashed is a cluster of three whose processes were killed at once, while clients
 // wrote through the first one.
-func crashed(t *testing.T) ([]*pod, *acknowledged) {
+func crashed(t *testing.T) ([]*pod, *writers) {
 	t.Helper()
 	as := newAuthorities(t)
 	pods, processes := make([]*pod, 3), make([]*process, 3)
@@ -78,47 +54,23 @@ func crashed(t *testing.T) ([]*pod, *acknowledged) {
 		processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
 	}
 	form(t, pods)
-	ctx, cancel := context.WithCancel(t.Context())
-	var keys acknowledged
-	written := make(chan struct{})
-	go func() { keys.write(ctx, t, pods[0]); close(written) }()
-	enough := 200 + rand.IntN(400)
-	waitFor(t, "writes", func() bool {
-		keys.mu.Lock()
-		defer keys.mu.Unlock()
-		return len(keys.keys) >= enough
-	})
+	clients := make([]*clientv3.Client, 20)
+	for i := range clients {
+		clients[i] = pods[0].etcd()
+	}
+	written, enough := startWriters(t, time.Minute, clients...), 200+rand.IntN(400)
+	waitFor(t, "writes", func() bool { return written.acknowledged() >= enough })
 	for _, p := range processes {
 		must(t, p.Process.Kill())
 	}
 	for _, p := range processes {
 		_ = p.Wait() // it was killed
 	}
-	cancel()
-	<-written
+	written.stop()
 	for _, p := range pods {
 		must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
 	}
-	return pods, &keys
-}
-
-func (k *acknowledged) check(t *testing.T, p *pod) {
-	t.Helper()
-	got, err := p.etcd().Get(t.Context(), "acknowledged-", clientv3.WithPrefix(), clientv3.WithKeysOnly())
-	must(t, err)
-	there := map[string]bool{}
-	for _, kv := range got.Kvs {
-		there[string(kv.Key)] = true
-	}
-	lost := 0
-	for _, key := range k.keys {
-		if !there[key] {
-			lost++
-		}
-	}
-	if lost > 0 {
-		promise.Broken(t, "of %d acknowledged writes %d are lost", len(k.keys), lost)
-	}
+	return pods, written
 }
 
 // Whatever the survivor has acknowledged is there, however its cluster ended.
@@ -127,15 +79,14 @@ func TestSurvive(t *testing.T) {
 	for range 6 {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
-			pods, keys := crashed(t)
+			pods, written := crashed(t)
 			p := pods[0]
 			cluster := p.authorization()
 			p.start()
 			waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
-			_, err := p.halt("lost")
-			must(t, err)
+			must(t, p.halt("lost"))
 			p.survive("lost")
-			keys.check(t, p)
+			written.wantAllAt(t, p)
 			if r := p.report(); r.Etcd.ClusterID != cluster.ClusterID || r.Etcd.MemberID != cluster.MemberID {
 				t.Errorf("it is another: %+v", r.Etcd)
 			}
@@ -159,19 +110,17 @@ func TestSurviveOnce(t *testing.T) {
 	p := pods[0]
 	must(t, stop(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
-	_, err := p.halt("lost")
-	must(t, err)
+	must(t, p.halt("lost"))
 	req := p.survival("lost")
 	p.survive("lost")
 	joined := newMember(t, []*pod{p}, plain)
 	joined.config.Name = "demo-9"
 	joined.start()
 	learner := addLearner(t, []*pod{p}, joined)
-	_, err = joined.join(learner)
-	must(t, err)
+	must(t, joined.join(learner))
 	promote(t, []*pod{p}, learner.MemberID)
 	waitFor(t, "readiness of the new member", joined.ready)
-	_, err = p.control().ForceNewCluster(t.Context(), req)
+	_, err := p.control().ForceNewCluster(t.Context(), req)
 	must(t, err)
 	p.restart()
 	list, err := p.etcd().MemberList(t.Context())
@@ -188,12 +137,11 @@ func TestHalt(t *testing.T) {
 	t.Parallel()
 	pods := formedCluster(t, 3, plain)
 	p := pods[0]
-	_, err := p.halt("lost")
-	refusedWith(t, err, "has a quorum")
+	refusedWith(t, p.halt("lost"), "has a quorum")
 	must(t, stop(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
 	lists(t, p, pods)
-	r, err := p.halt("lost")
+	r, err := p.control().Halt(t.Context(), p.haltRequest("lost"))
 	must(t, err)
 	lists(t, p, pods)
 	if r.State != memberapi.StateHalted || r.Etcd != nil || r.Log == nil || r.Log.Index < 4 || r.Log.Term < 2 || r.Volume.Halted != "lost" {
@@ -209,10 +157,8 @@ func TestHalt(t *testing.T) {
 	if status, _ := p.probe("/livez"); status != 200 || p.ready() {
 		t.Error("a halted member is alive and not ready")
 	}
-	_, err = p.halt("lost")
-	must(t, err)
-	_, err = p.halt("another")
-	refusedWith(t, err, "another occasion")
+	must(t, p.halt("lost"))
+	refusedWith(t, p.halt("another"), "another occasion")
 	good := p.survival("lost")
 	for says, change := range map[string]func(*memberapi.SurviveRequest){
 		"This volume is":    func(r *memberapi.SurviveRequest) { r.VolumeID = "other" },
@@ -226,8 +172,7 @@ func TestHalt(t *testing.T) {
 		_, err = p.control().ForceNewCluster(t.Context(), bad)
 		refusedWith(t, err, says)
 	}
-	_, err = p.halt("")
-	must(t, err)
+	must(t, p.halt(""))
 	for _, other := range pods[1:] {
 		other.start()
 	}
@@ -257,13 +202,11 @@ func TestLearnerSurvivesNothing(t *testing.T) {
 	t.Parallel()
 	voter, p, req := learner(t, plain)
 	p.start()
-	_, err := p.join(req)
-	must(t, err)
+	must(t, p.join(req))
 	waitFor(t, "the learner to be listed", func() bool { r := p.report(); return r.Etcd != nil && r.Etcd.Voters == 1 && r.Etcd.Leader != 0 })
 	must(t, voter.stop())
-	_, err = p.halt("lost")
-	must(t, err)
-	_, err = p.control().ForceNewCluster(t.Context(), p.survival("lost"))
+	must(t, p.halt("lost"))
+	_, err := p.control().ForceNewCluster(t.Context(), p.survival("lost"))
 	refusedWith(t, err, "is a learner")
 	if self, ok := p.report().Listed.ByID(req.MemberID); !ok || !self.IsLearner {
 		t.Errorf("it is told as %+v", self)
@@ -277,8 +220,8 @@ func TestLearnerSurvivesNothing(t *testing.T) {
 // the survivor finishes what was granted, and loses nothing.
 func TestSurviveKilledAtEachChange(t *testing.T) {
 	t.Parallel()
-	pods, keys := crashed(t)
-	dead := &casualty{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), keys}
+	pods, written := crashed(t)
+	dead := &crashedMember{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), written}
 	sweep(t, 12, func(t *testing.T, n int) bool { return dead.survivesKill(t, traced{At: n}, 1+n%23) })
 	byName(t, []string{
 		"create starts.json.tmp", "write data/member/wal", "sync data/member/wal", "write data/member/snap/db",
@@ -290,39 +233,38 @@ func TestSurviveKilledAtEachChange(t *testing.T) {
 	})
 }
 
-// casualty is the survivor's volume as its processes' deaths have left it.
-type casualty struct {
+// crashedMember is the survivor's volume as its processes' deaths have left it.
+type crashedMember struct {
 	*pod
 	authorization memberapi.Authorization
 	log           volume.WAL
-	keys          *acknowledged
+	written       *writers
 }
 
 // survivesKill grants survival to a copy of the volume, kills what comes of it twice,
 // and finishes it. It returns false once the first kill comes too late.
-func (c *casualty) survivesKill(t *testing.T, first traced, second int) bool {
+func (c *crashedMember) survivesKill(t *testing.T, first traced, second int) bool {
 	t.Helper()
 	p := newPod(t, c.as, string(c.config.Name), plain, setting(c.config.Options...))
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))
 	record := volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Owner: volume.HostOf(p.config.PeerURL), Authorized: &c.authorization, HadData: true, Halted: "lost",
 		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: memberapi.LogPosition{Term: c.log.LastTerm, Index: c.log.Last}}}
 	must(t, record.Write(p.layout()))
-	variable := restoreVariable + "=" + encode(t, restoring{Config: p.config})
-	first.Variable, first.Dir = variable, p.config.Dir
-	at := kill(t, first)
+	variable := encode(t, restoreVariable, restoring{Config: p.config})
+	at := p.kill(variable, first)
 	done, err := volume.ReadRecord(p.layout())
 	must(t, err)
 	if at == "" || done.Survived == "lost" && strings.Contains(at, " data/") {
 		return false
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
-	if again := killedAt(t, variable, p.config.Dir, second); again != "" {
+	if again := p.kill(variable, traced{At: second}); again != "" {
 		at += ", then " + again
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile()))
 	p.start()
 	waitFor(t, "readiness after a kill at "+at, p.ready)
-	c.keys.check(t, p)
+	c.written.wantAllAt(t, p)
 	if r := p.report(); r.Volume.Survived != "lost" || r.Volume.Halted != "" || r.Etcd.Voters != 1 {
 		t.Errorf("killed at %s: %+v", at, r)
 	}

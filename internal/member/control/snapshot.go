@@ -29,7 +29,7 @@ func (h *Handler) putSnapshot(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	// A request that was begun is brought to an end, whether the client waits or not.
-	staged, err := h.Stage(context.WithoutCancel(r.Context()), req, patient{http.NewResponseController(w), r.Body})
+	staged, err := h.Stage(context.WithoutCancel(r.Context()), req, arrivingBody{http.NewResponseController(w), r.Body})
 	h.answer(w, r, staged, err)
 }
 
@@ -81,12 +81,11 @@ func (h *Handler) Stage(ctx context.Context, req memberapi.SnapshotRequest, body
 // come to something else meanwhile.
 func (h *Handler) receive(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
 	began := time.Now()
-	facts, err := restore.Receive(h.Layout, req, body, &h.Snapshot)
+	staged, err := h.Snapshot.Receive(req, body)
 	if err != nil {
 		return memberapi.Snapshot{}, err
 	}
 	h.Log.Info("a snapshot has arrived", zap.Int64("size", req.Size), zap.Duration("took", time.Since(began)))
-	staged := facts.Describe(req.SHA256, req.Size)
 	_, err = h.Lifecycle.Do(ctx, func() (func() error, error) {
 		if v := h.View(); v.Stopping || v.State != memberapi.StateWaiting || v.Record.ID != req.VolumeID {
 			return nil, memberapi.Refuse("", "The volume does not wait any more.")
@@ -118,15 +117,15 @@ func refuseSnapshot(v View, have *memberapi.Snapshot, req memberapi.SnapshotRequ
 	}
 }
 
-// patient reads for as long as anything comes.
-type patient struct {
+// arrivingBody reads for as long as anything comes.
+type arrivingBody struct {
 	connection *http.ResponseController
 	io.Reader
 }
 
-func (p patient) Read(b []byte) (int, error) {
-	if err := p.connection.SetReadDeadline(time.Now().Add(silence)); err != nil {
+func (a arrivingBody) Read(b []byte) (int, error) {
+	if err := a.connection.SetReadDeadline(time.Now().Add(silence)); err != nil {
 		return 0, fmt.Errorf("set deadline: %w", err)
 	}
-	return p.Reader.Read(b)
+	return a.Reader.Read(b)
 }

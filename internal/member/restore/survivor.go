@@ -49,8 +49,7 @@ func startAlone(c server.Config, log *zap.Logger) error {
 		return fmt.Errorf("configure etcd: %w", err)
 	}
 	config.ForceNewCluster = true
-	config.ListenClientUrls = nil
-	config.ListenPeerUrls, config.PeerTLSInfo = []url.URL{{Scheme: "http", Host: "127.0.0.1:0"}}, transport.TLSInfo{}
+	config.ListenPeerUrls, config.PeerTLSInfo = []url.URL{loopback}, transport.TLSInfo{}
 	e, err := server.StartAlone(context.Background(), config, forcedPatience, log)
 	if err != nil {
 		return err
@@ -88,7 +87,7 @@ func RaiseCommit(l volume.Layout, least memberapi.LogPosition, log *zap.Logger) 
 // skips what it has applied. The keys stay as they are.
 func rewind(l volume.Layout, end memberapi.LogPosition) error {
 	var found volume.Database
-	if err := volume.ViewFile(l.Database(), func(tx *bbolt.Tx) error { return volume.ReadMeta(tx, &found) }); err != nil || found.Applied <= end.Index {
+	if err := volume.ViewFile(l.Database(), found.ReadMeta); err != nil || found.Applied <= end.Index {
 		return err
 	}
 	db, err := bbolt.Open(l.Database(), 0o600, &bbolt.Options{Timeout: volume.LockPatience})
