@@ -9,60 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/memberclient"
-	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/resource"
 )
-
-// authorizeVolumes hands the recorded grant to agents. The intent's resourceVersion has
-// just verified that the record is the live one; the agent refuses any volume
-// but the granted one.
-func (a *Actor) authorizeVolumes(ctx context.Context, s *Situation, action plan.AuthorizeVolumes) error {
-	bootstrap := s.Cluster.Status.Bootstrap
-	if bootstrap == nil || bootstrap.Discarding {
-		return errors.New("no bootstrap is granted")
-	}
-	request := memberapi.AuthorizeRequest{Token: bootstrap.Token}
-	if r := bootstrap.Restore; r != nil {
-		request.Restore = &memberapi.Restore{SHA256: r.SHA256, BumpRevisions: r.BumpRevisions, MarkCompacted: r.BumpRevisions > 0}
-	}
-	volumes := map[etcd.MemberName]string{}
-	for _, m := range bootstrap.Members {
-		volumes[etcd.MemberName(m.Name)] = m.VolumeID
-		request.Members = append(request.Members, memberapi.Peer{
-			Name: etcd.MemberName(m.Name), PeerURL: resource.PeerURL(s.Cluster, etcd.PodName(m.Name)),
-		})
-	}
-	return a.each(s, action.Members, func(c *memberclient.Client, name etcd.MemberName) error {
-		authorization := request
-		authorization.VolumeID = volumes[name]
-		_, err := c.Authorize(ctx, authorization)
-		return err
-	})
-}
-
-// confirmFormed tells agents that their cluster is formed.
-func (a *Actor) confirmFormed(ctx context.Context, s *Situation, action plan.ConfirmFormed) error {
-	if s.Cluster.Status.ClusterID != action.ClusterID.String() {
-		return fmt.Errorf("the cluster is not recorded as %s", action.ClusterID)
-	}
-	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
-		_, err := c.Formed(ctx, memberapi.FormedRequest{VolumeID: report.Volume.ID, ClusterID: action.ClusterID})
-		return err
-	})
-}
-
-// discardBootstrap wipes a failed bootstrap. The agent itself refuses once its volume was
-// formed or any key was written.
-func (a *Actor) discardBootstrap(ctx context.Context, s *Situation, action plan.DiscardBootstrap) error {
-	bootstrap := s.Cluster.Status.Bootstrap
-	if bootstrap == nil || !bootstrap.Discarding || bootstrap.Token != action.Token || s.Cluster.Status.ClusterID != "" {
-		return errors.New("no such failed bootstrap is recorded")
-	}
-	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
-		_, err := c.Discard(ctx, memberapi.DiscardRequest{VolumeID: report.Volume.ID, Token: action.Token})
-		return err
-	})
-}
 
 // each calls the agents of members at once.
 func (a *Actor) each(s *Situation, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName) error) error {

@@ -93,27 +93,6 @@ func (a *Actor) content(ctx context.Context, s *Situation, kind pki.Kind, conten
 	return content, nil
 }
 
-// neverFormed fails when the record or any live claim says that the cluster
-// was formed.
-func (a *Actor) neverFormed(ctx context.Context, c *v1alpha1.EtcdCluster) error {
-	if c.Status.ClusterID != "" {
-		return fmt.Errorf("the cluster is formed")
-	}
-	claims, err := a.claims(ctx, c)
-	if err != nil {
-		return err
-	}
-	for _, claim := range claims {
-		if resource.EpochOf(c.Name, claim.Name) < resource.Epoch(c) && claim.Annotations[v1alpha1.AnnotationSuperseded] != "" {
-			continue // what a restore has superseded is another cluster
-		}
-		if claim.Annotations[v1alpha1.AnnotationFormed] != "" {
-			return fmt.Errorf("claim %s remembers a formed cluster", claim.Name)
-		}
-	}
-	return nil
-}
-
 // writeSecret creates the Secret, or replaces the content of one that is ours
 // under the resourceVersion that was read.
 func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content, live *corev1.Secret) error {
@@ -133,5 +112,28 @@ func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind p
 	if err := a.Client.Update(ctx, want, client.FieldOwner(FieldManager)); err != nil {
 		return fmt.Errorf("update Secret %q: %w", want.Name, err)
 	}
+	return nil
+}
+
+// readSources reads the Secrets that certificates are copied from, and asks
+// once more whether anybody runs who has loaded the authorities in use.
+func (a *Actor) readSources(ctx context.Context, s *Situation, contents map[pki.Kind]pki.Content) error {
+	for _, kind := range s.PKI.Sources.Kinds() {
+		secret, err := a.readSecret(ctx, s, s.PKI.Sources[kind])
+		if err != nil {
+			return err
+		}
+		if secret != nil {
+			contents[kind] = secret.Data
+		}
+	}
+	if len(s.PKI.Sources) == 0 || s.PKI.Bound || a.neverFormed(ctx, s.Cluster) == nil {
+		return nil
+	}
+	pods, err := a.pods(ctx, s.Cluster)
+	if err != nil {
+		return err
+	}
+	s.PKI.Bound = len(pods) > 0
 	return nil
 }

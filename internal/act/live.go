@@ -111,3 +111,15 @@ func (a *Actor) listOf(ctx context.Context, c *v1alpha1.EtcdCluster, into client
 func (a *Actor) patch(ctx context.Context, was, is client.Object) error {
 	return a.Client.Patch(ctx, is, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
 }
+
+func (a *Actor) annotate(ctx context.Context, claim *corev1.PersistentVolumeClaim, change func(map[string]string)) error {
+	base := claim.DeepCopy()
+	if claim.Annotations == nil {
+		claim.Annotations = map[string]string{}
+	}
+	change(claim.Annotations)
+	if err := a.patch(ctx, base, claim); err != nil {
+		return fmt.Errorf("annotate claim %s: %w", claim.Name, err)
+	}
+	return nil
+}

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/memberclient"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -55,4 +57,37 @@ func (a *Actor) disarmNoSpace(ctx context.Context, s *Situation, action plan.Dis
 		}
 	}
 	return nil
+}
+
+// disarmCorrupt ends the CORRUPT alarm of a member that is not on the list any more.
+func (a *Actor) disarmCorrupt(ctx context.Context, s *Situation, action plan.DisarmCorrupt) error {
+	members, err := a.list(ctx, s)
+	if err != nil {
+		return err
+	}
+	if _, ok := members.ByID(action.ID); ok {
+		return fmt.Errorf("the member list still shows %s", action.ID)
+	}
+	return changed(s.Etcd.Disarm(ctx, action.ID))
+}
+
+// compareKeys has members begin to hash their keys, all at the same revision.
+func (a *Actor) compareKeys(ctx context.Context, s *Situation, action plan.CompareKeys) error {
+	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+		if report.Etcd == nil || report.State == memberapi.StateStopping { // one that stops answers no request before it has ended
+			return fmt.Errorf("%w: etcd does not run", ErrNotYet)
+		}
+		_, err := c.Compare(ctx, memberapi.CompareRequest{
+			ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, Revision: action.Revision, Round: action.Round,
+		})
+		return err
+	})
+}
+
+// writeNoOp has the cluster that is recorded commit an entry that changes nothing.
+func (a *Actor) writeNoOp(ctx context.Context, s *Situation, _ plan.WriteNoOp) error {
+	if _, err := a.list(ctx, s); err != nil {
+		return err
+	}
+	return changed(s.Etcd.WriteNoOp(ctx))
 }

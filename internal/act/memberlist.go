@@ -8,7 +8,6 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/resource"
 )
 
@@ -61,18 +60,4 @@ func entryOf(s *Situation, members etcd.Members, name etcd.MemberName, id etcd.M
 
 func peerURL(s *Situation, name etcd.MemberName) string {
 	return resource.PeerURL(s.Cluster, etcd.PodName(name))
-}
-
-// emptyVolume asks the agent once more whether its volume is the empty one
-// that was seen.
-func (a *Actor) emptyVolume(ctx context.Context, s *Situation, name etcd.MemberName, volume string) error {
-	report, err := a.reportAgain(ctx, s, name)
-	if err != nil {
-		return err
-	}
-	v := report.Volume
-	if report.Member != name || report.State != memberapi.StateWaiting || v.ID != volume || v.Contents != memberapi.ContentsEmpty || v.Authorization != nil {
-		return fmt.Errorf("the volume of %s is not the empty one that was seen", name)
-	}
-	return nil
 }

@@ -8,22 +8,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plan"
 )
-
-// recreateStatefulSet deletes the StatefulSet and leaves its pods running. The rule for
-// objects makes it anew, and it adopts them.
-func (a *Actor) recreateStatefulSet(ctx context.Context, s *Situation, _ plan.RecreateStatefulSet) error {
-	live, err := a.liveSet(ctx, s)
-	if err != nil {
-		return err
-	}
-	return a.exactly(ctx, live, client.PropagationPolicy(metav1.DeletePropagationOrphan))
-}
 
 // expandVolumes asks for larger volumes. None is ever asked to shrink.
 func (a *Actor) expandVolumes(ctx context.Context, s *Situation, action plan.ExpandVolumes) error {

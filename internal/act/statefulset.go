@@ -6,7 +6,9 @@ import (
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
@@ -56,4 +58,14 @@ func (a *Actor) mayEnd(ctx context.Context, s *Situation, action plan.ScaleState
 		}
 	}
 	return nil
+}
+
+// recreateStatefulSet deletes the StatefulSet and leaves its pods running. The rule for
+// objects makes it anew, and it adopts them.
+func (a *Actor) recreateStatefulSet(ctx context.Context, s *Situation, _ plan.RecreateStatefulSet) error {
+	live, err := a.liveSet(ctx, s)
+	if err != nil {
+		return err
+	}
+	return a.exactly(ctx, live, client.PropagationPolicy(metav1.DeletePropagationOrphan))
 }

@@ -48,3 +48,23 @@ func (a *Actor) without(ctx context.Context, s *Situation, name etcd.MemberName)
 func running(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Running != nil })
 }
+
+// forceDeletePod deletes a pod by force, once a live read says that its node does not
+// exist: nobody is left to stop it.
+func (a *Actor) forceDeletePod(ctx context.Context, s *Situation, action plan.ForceDeletePod) error {
+	pod, err := a.livePod(ctx, s, action.Name)
+	if err != nil || pod == nil {
+		return err
+	}
+	if pod.Spec.NodeName == "" {
+		return fmt.Errorf("pod %q was never on a node", pod.Name)
+	}
+	exists, err := a.found(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &corev1.Node{})
+	if err != nil {
+		return err
+	}
+	if exists {
+		return fmt.Errorf("node %q exists", pod.Spec.NodeName)
+	}
+	return a.exactly(ctx, pod, client.GracePeriodSeconds(0))
+}

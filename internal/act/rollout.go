@@ -7,15 +7,70 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
+
+// validateSpec starts the pod that asks the image to come.
+func (a *Actor) validateSpec(ctx context.Context, s *Situation, action plan.ValidateSpec) error {
+	if s.Next == nil {
+		return fmt.Errorf("nothing has changed")
+	}
+	pod := resource.Validator(s.Cluster, action.Wanted, s.Next)
+	err := a.Client.Create(ctx, pod, client.FieldOwner(FieldManager))
+	if client.IgnoreAlreadyExists(err) != nil {
+		return fmt.Errorf("start pod %q: %w", pod.Name, err)
+	}
+	return nil
+}
+
+// updateTemplate makes the StatefulSet's template what the spec asks for, upon the
+// very one that was read, with as many pods as that runs.
+func (a *Actor) updateTemplate(ctx context.Context, s *Situation, _ plan.UpdateTemplate) error {
+	if s.Next == nil {
+		return fmt.Errorf("nothing has changed")
+	}
+	live, err := a.liveSet(ctx, s)
+	if err != nil {
+		return err
+	}
+	return a.applyUpon(ctx, live, resource.WithReplicas(s.Next, ptr.Deref(live.Spec.Replicas, 1)))
+}
+
+// restartMember evicts the very pod that was seen, once the cluster itself has
+// answered that its member is still the one: the budget arbitrates between us
+// and whoever drains nodes.
+func (a *Actor) restartMember(ctx context.Context, s *Situation, action plan.RestartMember) error {
+	if _, _, err := a.listed(ctx, s, action.Name, action.ID); err != nil {
+		return err
+	}
+	pod, err := a.livePod(ctx, s, action.Name)
+	if err != nil || pod == nil || pod.DeletionTimestamp != nil {
+		return err
+	}
+	eviction := &policyv1.Eviction{
+		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
+		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
+	}
+	err = a.Client.SubResource("eviction").Create(ctx, pod, eviction)
+	switch {
+	case apierrors.IsTooManyRequests(err):
+		return fmt.Errorf("%w: the PodDisruptionBudget does not let pod %q go: %w", ErrNotYet, pod.Name, err)
+	case client.IgnoreNotFound(err) != nil:
+		return fmt.Errorf("evict pod %q: %w", pod.Name, err)
+	default:
+		return nil
+	}
+}
 
 // updatePod changes resources first, then labels and annotations, among them the
 // one that says what the pod has: cut short in between, it is done again. Where

@@ -11,6 +11,43 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
+// addLearner adds a member for an empty volume that waits. One learner at a
+// time, and never a second member at one peer URL.
+func (a *Actor) addLearner(ctx context.Context, s *Situation, action plan.AddLearner) error {
+	if want := peerURL(s, action.Name); action.PeerURL != want {
+		return fmt.Errorf("the peer URL of %s is %s, not %s", action.Name, want, action.PeerURL)
+	}
+	members, err := a.list(ctx, s)
+	if err != nil {
+		return err
+	}
+	if m, ok := members.ByPeerURL(action.PeerURL); ok {
+		return fmt.Errorf("the member list already shows %s at %s", m.ID, action.PeerURL)
+	}
+	if learners := members.Learners(); len(learners) > 0 {
+		return fmt.Errorf("the member list still shows the learner %s", learners[0].ID)
+	}
+	if err := a.emptyVolume(ctx, s, action.Name, action.VolumeID); err != nil {
+		return err
+	}
+	_, err = s.Etcd.AddLearner(ctx, action.PeerURL)
+	return changed(err)
+}
+
+// emptyVolume asks the agent once more whether its volume is the empty one
+// that was seen.
+func (a *Actor) emptyVolume(ctx context.Context, s *Situation, name etcd.MemberName, volume string) error {
+	report, err := a.reportAgain(ctx, s, name)
+	if err != nil {
+		return err
+	}
+	v := report.Volume
+	if report.Member != name || report.State != memberapi.StateWaiting || v.ID != volume || v.Contents != memberapi.ContentsEmpty || v.Authorization != nil {
+		return fmt.Errorf("the volume of %s is not the empty one that was seen", name)
+	}
+	return nil
+}
+
 // authorizeLearner authorizes an empty volume as a learner that was added and never started.
 // Which volume gets the ID is recorded before the agent hears of it: the same
 // ID on a second volume would be a member that forgot what it acknowledged.
@@ -91,4 +128,14 @@ func peers(members etcd.Members, joins plan.AuthorizeLearner) []memberapi.Peer {
 		}
 	}
 	return all
+}
+
+// promote makes a learner a voter. Whether it has caught up is for the leader
+// to say.
+func (a *Actor) promote(ctx context.Context, s *Situation, action plan.Promote) error {
+	m, _, err := a.listed(ctx, s, action.Name, action.ID)
+	if err != nil || !m.IsLearner {
+		return err // a voter already: there is nothing to do
+	}
+	return changed(s.Etcd.Promote(ctx, action.ID))
 }
