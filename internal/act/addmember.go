@@ -73,7 +73,9 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.
 	if err := a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Joining = joining }); err != nil {
 		return err
 	}
-	if err := a.noteJoining(ctx, s, action); err != nil {
+	// The claim changes before its volume gets data. A deletion that an earlier operator has sent for
+	// the empty volume names the resourceVersion from before, and fails however late it arrives.
+	if err := a.annotateClaimOf(ctx, s, action.Name, v1alpha1.AnnotationJoining, action.ID.String()); err != nil {
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[action.Name]).Join(ctx, request)
@@ -81,16 +83,6 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.
 		return err
 	}
 	return fmt.Errorf("%w: %s: %w", ErrNotYet, action.Name, err) // it may have heard, and then goes on by itself
-}
-
-// noteJoining changes the claim before its volume gets data. A deletion that an earlier operator has sent for
-// the empty volume names the resourceVersion from before, and fails however late it arrives.
-func (a *Actor) noteJoining(ctx context.Context, s *Situation, action plan.AuthorizeLearner) error {
-	claim, err := a.liveClaim(ctx, s, action.Name)
-	if err != nil || claim == nil {
-		return err
-	}
-	return a.annotate(ctx, claim, func(annotations map[string]string) { annotations[v1alpha1.AnnotationJoining] = action.ID.String() })
 }
 
 // joinable asks the agent once more whether its volume may bear the member: the

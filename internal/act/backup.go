@@ -70,7 +70,7 @@ func (a *Actor) backup(ctx context.Context, s *BackupSituation, action backup.Ac
 		}
 		return a.createJob(ctx, resource.EraseJob(live, s.Images))
 	case backup.Remove:
-		return client.IgnoreNotFound(a.Client.Delete(ctx, b, client.Preconditions{UID: &b.UID, ResourceVersion: &b.ResourceVersion}))
+		return client.IgnoreNotFound(a.Client.Delete(ctx, b, asRead(b)))
 	default:
 		return fmt.Errorf("unsupported action")
 	}
@@ -88,18 +88,9 @@ func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, job *ba
 	}
 	started := b.DeepCopy()
 	started.Status.StartedAt = new(metav1.NewTime(a.Now()))
-	patch := client.MergeFromWithOptions(b, client.MergeFromWithOptimisticLock{})
-	if err := a.Client.Status().Patch(ctx, started, patch, client.FieldOwner(FieldManager)); err != nil {
+	if err := a.patchStatus(ctx, b, started); err != nil {
 		return fmt.Errorf("record the start: %w", err)
 	}
 	b.Status = started.Status
 	return a.createJob(ctx, job)
-}
-
-// createJob leaves one alone that is there: the cache may be behind.
-func (a *Actor) createJob(ctx context.Context, job *batchv1.Job, options ...client.CreateOption) error {
-	if err := a.Client.Create(ctx, job, append(options, client.FieldOwner(FieldManager))...); client.IgnoreAlreadyExists(err) != nil {
-		return fmt.Errorf("create Job %q: %w", job.Name, err)
-	}
-	return nil
 }

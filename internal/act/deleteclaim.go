@@ -41,7 +41,7 @@ func (a *Actor) deleteStaleClaim(ctx context.Context, s *Situation, action plan.
 // is gone once nobody uses it. Either may be nil.
 func (a *Actor) vacate(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) error {
 	if claim != nil && claim.DeletionTimestamp == nil {
-		if err := a.exactly(ctx, claim); err != nil {
+		if err := a.deleteAsRead(ctx, claim); err != nil {
 			return err
 		}
 	}

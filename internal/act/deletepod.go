@@ -30,8 +30,7 @@ func (a *Actor) recreatePods(ctx context.Context, s *Situation, action plan.Recr
 		if s.Cluster.Status.ClusterID != "" && running(pod) && !a.without(ctx, s, name) {
 			continue
 		}
-		preconditions := client.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
-		if err := a.Client.Delete(ctx, pod, preconditions); client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, pod, asRead(pod)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete pod %q: %w", pod.Name, err)
 		}
 	}
@@ -66,5 +65,5 @@ func (a *Actor) forceDeletePod(ctx context.Context, s *Situation, action plan.Fo
 	if exists {
 		return fmt.Errorf("node %q exists", pod.Spec.NodeName)
 	}
-	return a.exactly(ctx, pod, client.GracePeriodSeconds(0))
+	return a.deleteAsRead(ctx, pod, client.GracePeriodSeconds(0))
 }

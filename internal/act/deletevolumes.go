@@ -28,7 +28,7 @@ func (a *Actor) deleteOldVolumes(ctx context.Context, s *Situation, action plan.
 		if err := a.droppable(s.Cluster, claim); err != nil {
 			return err
 		}
-		if err := a.exactly(ctx, claim); err != nil {
+		if err := a.deleteAsRead(ctx, claim); err != nil {
 			return err
 		}
 	}

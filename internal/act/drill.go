@@ -49,8 +49,7 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 		if err := a.adopt(ctx, c); err != nil {
 			return err
 		}
-		err := a.Client.Delete(ctx, c, client.Preconditions{UID: &c.UID, ResourceVersion: &c.ResourceVersion})
-		if client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, c, asRead(c)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete EtcdCluster %q: %w", c.Name, err)
 		}
 		return nil
@@ -83,10 +82,8 @@ func (a *Actor) adopt(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 		if len(claim.OwnerReferences) > 0 || claim.DeletionTimestamp != nil || claim.CreationTimestamp.Before(&c.CreationTimestamp) {
 			continue
 		}
-		base := claim.DeepCopy()
-		claim.OwnerReferences = resource.RetainedOwners(c)
-		if err := a.patch(ctx, base, claim); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("have claim %s go with %s: %w", claim.Name, c.Name, err)
+		if err := a.own(ctx, c, claim); client.IgnoreNotFound(err) != nil {
+			return err
 		}
 	}
 	return nil

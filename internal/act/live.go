@@ -70,17 +70,6 @@ func (a *Actor) liveSet(ctx context.Context, s *Situation) (*appsv1.StatefulSet,
 	return set, nil
 }
 
-// exactly deletes the object as it was read, and nothing that has changed or
-// come in its place since.
-func (a *Actor) exactly(ctx context.Context, o client.Object, more ...client.DeleteOption) error {
-	uid, version := o.GetUID(), o.GetResourceVersion()
-	options := append(more, client.Preconditions{UID: &uid, ResourceVersion: &version})
-	if err := a.Client.Delete(ctx, o, options...); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete %s: %w", o.GetName(), err)
-	}
-	return nil
-}
-
 // claims and pods are those with the cluster's labels.
 func (a *Actor) claims(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.PersistentVolumeClaim, error) {
 	list := &corev1.PersistentVolumeClaimList{}
@@ -103,23 +92,6 @@ func (a *Actor) pods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.Pod
 func (a *Actor) listOf(ctx context.Context, c *v1alpha1.EtcdCluster, into client.ObjectList) error {
 	if err := a.Live.List(ctx, into, client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))); err != nil {
 		return fmt.Errorf("list what belongs to %s: %w", c.Name, err)
-	}
-	return nil
-}
-
-// patch changes an object only as it was read.
-func (a *Actor) patch(ctx context.Context, was, is client.Object) error {
-	return a.Client.Patch(ctx, is, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
-}
-
-func (a *Actor) annotate(ctx context.Context, claim *corev1.PersistentVolumeClaim, change func(map[string]string)) error {
-	base := claim.DeepCopy()
-	if claim.Annotations == nil {
-		claim.Annotations = map[string]string{}
-	}
-	change(claim.Annotations)
-	if err := a.patch(ctx, base, claim); err != nil {
-		return fmt.Errorf("annotate claim %s: %w", claim.Name, err)
 	}
 	return nil
 }

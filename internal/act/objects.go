@@ -83,7 +83,7 @@ func (a *Actor) pruneOne(ctx context.Context, s *Situation, object string) error
 	if !metav1.IsControlledBy(live, s.Cluster) {
 		return fmt.Errorf("%s is not this cluster's any more", object)
 	}
-	return a.exactly(ctx, live)
+	return a.deleteAsRead(ctx, live)
 }
 
 // prunable holds no kind that keeps data, and no pod of a member.

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
@@ -38,8 +36,7 @@ func (a *Actor) write(ctx context.Context, s *Situation, action plan.Action, cha
 	if last := base.Status.Intent; last != nil {
 		next.Status.Intent.Number = last.Number + 1
 	}
-	patch := client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})
-	if err := a.Client.Status().Patch(ctx, next, patch, client.FieldOwner(FieldManager)); err != nil {
+	if err := a.patchStatus(ctx, base, next); err != nil {
 		return fmt.Errorf("record the intent: %w", err)
 	}
 	*s.Cluster = *next

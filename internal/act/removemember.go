@@ -49,11 +49,7 @@ func (a *Actor) markForeign(ctx context.Context, s *Situation, name etcd.MemberN
 	if err != nil || report.State != memberapi.StateRefused || report.Reason != memberapi.ReasonCopiedVolume {
 		return nil //nolint:nilerr // who says nothing has not said that
 	}
-	claim, err := a.liveClaim(ctx, s, name)
-	if err != nil || claim == nil {
-		return err
-	}
-	return a.annotate(ctx, claim, func(annotations map[string]string) { annotations[v1alpha1.AnnotationForeign] = "true" })
+	return a.annotateClaimOf(ctx, s, name, v1alpha1.AnnotationForeign, "true")
 }
 
 // dismissal bounds what a member that is gone may hold up.

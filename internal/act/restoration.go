@@ -170,7 +170,7 @@ func (a *Actor) deleteProofJobs(ctx context.Context, r *v1alpha1.EtcdRestore) er
 		job := &batchv1.Job{}
 		found, err := a.found(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, job)
 		if found && metav1.IsControlledBy(job, r) {
-			err = a.exactly(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
+			err = a.deleteAsRead(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
 		}
 		if err != nil {
 			return err

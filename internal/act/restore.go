@@ -38,11 +38,7 @@ func (a *Actor) deleteSendJob(ctx context.Context, s *Situation, _ plan.DeleteSe
 	if !metav1.IsControlledBy(job, s.by()) {
 		return fmt.Errorf("job %s is not this cluster's", job.Name)
 	}
-	preconditions := client.Preconditions{UID: &job.UID}
-	if err := a.Client.Delete(ctx, job, preconditions, client.PropagationPolicy(metav1.DeletePropagationBackground)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete Job %q: %w", job.Name, err)
-	}
-	return nil
+	return a.deleteJob(ctx, job)
 }
 
 // by is who restores: the EtcdRestore that is carried out, or the cluster that begins

@@ -71,11 +71,19 @@ func (a *Actor) ownOldVolumes(ctx context.Context, s *Situation, action plan.Own
 		if !slices.Contains(action.Claims, claim.Name) || !resource.OldClaimUnowned(s.Cluster, claim) {
 			continue
 		}
-		base := claim.DeepCopy()
-		claim.OwnerReferences = resource.RetainedOwners(s.Cluster)
-		if err := a.patch(ctx, base, claim); err != nil {
-			return fmt.Errorf("have claim %s go with %s: %w", claim.Name, s.Cluster.Name, err)
+		if err := a.own(ctx, s.Cluster, claim); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+// own makes a claim go with an EtcdCluster whose volumes are not retained.
+func (a *Actor) own(ctx context.Context, c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) error {
+	base := claim.DeepCopy()
+	claim.OwnerReferences = resource.RetainedOwners(c)
+	if err := a.patch(ctx, base, claim); err != nil {
+		return fmt.Errorf("have claim %s go with %s: %w", claim.Name, c.Name, err)
 	}
 	return nil
 }

@@ -26,8 +26,7 @@ func (a *Actor) validateSpec(ctx context.Context, s *Situation, action plan.Vali
 		return fmt.Errorf("nothing has changed")
 	}
 	pod := resource.Validator(s.Cluster, action.Wanted, s.Next)
-	err := a.Client.Create(ctx, pod, client.FieldOwner(FieldManager))
-	if client.IgnoreAlreadyExists(err) != nil {
+	if err := a.create(ctx, pod); err != nil {
 		return fmt.Errorf("start pod %q: %w", pod.Name, err)
 	}
 	return nil
@@ -102,14 +101,8 @@ func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.Reso
 			return nil
 		}
 	}
-	type container struct {
-		Name      string                      `json:"name"`
-		Resources corev1.ResourceRequirements `json:"resources"`
-	}
-	type spec struct {
-		Containers []container `json:"containers"`
-	}
-	patch, err := json.Marshal(map[string]spec{"spec": {[]container{{resource.ContainerName, want}}}})
+	containers := []corev1.Container{{Name: resource.ContainerName, Resources: want}}
+	patch, err := json.Marshal(map[string]any{"spec": map[string]any{"containers": containers}})
 	if err != nil {
 		return fmt.Errorf("encode resources: %w", err)
 	}

@@ -30,8 +30,7 @@ type ScheduleSituation struct {
 func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Decision) error {
 	switch d.Action {
 	case series.Make:
-		err := a.Client.Create(ctx, resource.ScheduledBackup(s.Schedule, d.Backup), client.FieldOwner(FieldManager))
-		if client.IgnoreAlreadyExists(err) != nil {
+		if err := a.create(ctx, resource.ScheduledBackup(s.Schedule, d.Backup)); err != nil {
 			return fmt.Errorf("create EtcdBackup %q: %w", d.Backup, err)
 		}
 		return nil
@@ -59,7 +58,7 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 // the object alone. An outdated one has no data, and a Job that deletes would not start either.
 func (a *Actor) retire(ctx context.Context, b *v1alpha1.EtcdBackup, because series.Reason) error {
 	if b.Spec.DeletionPolicy != v1alpha1.DeletionDelete || because == series.ReasonTemplateChanged {
-		return a.Client.Delete(ctx, b, client.Preconditions{UID: &b.UID, ResourceVersion: &b.ResourceVersion})
+		return a.Client.Delete(ctx, b, asRead(b))
 	}
 	asked := b.DeepCopy()
 	metav1.SetMetaDataAnnotation(&asked.ObjectMeta, v1alpha1.AnnotationDeleteData, backup.Asked)

@@ -67,5 +67,5 @@ func (a *Actor) recreateStatefulSet(ctx context.Context, s *Situation, _ plan.Re
 	if err != nil {
 		return err
 	}
-	return a.exactly(ctx, live, client.PropagationPolicy(metav1.DeletePropagationOrphan))
+	return a.deleteAsRead(ctx, live, client.PropagationPolicy(metav1.DeletePropagationOrphan))
 }

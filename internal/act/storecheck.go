@@ -23,9 +23,8 @@ const maxExpected = 200
 // checkStore makes the Job that looks through the store, once that of the last time is gone.
 func (a *Actor) checkStore(ctx context.Context, s *ScheduleSituation) error {
 	if old := s.StoreCheck; old != nil {
-		err := a.Client.Delete(ctx, old, client.Preconditions{UID: &old.UID}, client.PropagationPolicy(metav1.DeletePropagationBackground))
-		if client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("delete Job %q: %w", old.Name, err)
+		if err := a.deleteJob(ctx, old); err != nil {
+			return err
 		}
 		return fmt.Errorf("%w: Job %q of the last time goes first", ErrNotYet, old.Name)
 	}
@@ -65,8 +64,7 @@ func (a *Actor) mark(ctx context.Context, s *ScheduleSituation, d series.Decisio
 	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionAvailable, Status: status, Reason: string(d.Because), Message: d.Why, ObservedGeneration: b.Generation,
 	})
-	patch := client.MergeFromWithOptions(b, client.MergeFromWithOptimisticLock{})
-	if err := a.Client.Status().Patch(ctx, marked, patch, client.FieldOwner(FieldManager)); client.IgnoreNotFound(err) != nil {
+	if err := a.patchStatus(ctx, b, marked); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("mark EtcdBackup %q: %w", d.Backup, err)
 	}
 	return nil

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd"
@@ -57,11 +56,7 @@ func (a *Actor) recovering(ctx context.Context, s *Situation, grant string) erro
 func (a *Actor) markUniqueWrites(ctx context.Context, s *Situation, action plan.MarkUniqueWrites) error {
 	var errs []error
 	for _, name := range action.Members {
-		claim, err := a.liveClaim(ctx, s, name)
-		if err == nil && claim != nil {
-			err = a.annotate(ctx, claim, func(annotations map[string]string) { annotations[v1alpha1.AnnotationUniqueWrites] = "true" })
-		}
-		errs = append(errs, err)
+		errs = append(errs, a.annotateClaimOf(ctx, s, name, v1alpha1.AnnotationUniqueWrites, "true"))
 	}
 	return errors.Join(errs...)
 }
@@ -150,8 +145,7 @@ func (a *Actor) createRestore(ctx context.Context, s *Situation, _ plan.CreateRe
 	if s.Cluster.Spec.QuorumLoss != v1alpha1.QuorumLossSurvivor {
 		return errors.New("spec.quorumLoss is not Survivor")
 	}
-	err := a.Client.Create(ctx, resource.SurvivorRestore(s.Cluster), client.FieldOwner(FieldManager))
-	if client.IgnoreAlreadyExists(err) != nil {
+	if err := a.create(ctx, resource.SurvivorRestore(s.Cluster)); err != nil {
 		return fmt.Errorf("create EtcdRestore: %w", err)
 	}
 	return nil
