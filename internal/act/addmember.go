@@ -2,7 +2,6 @@ package act
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -27,25 +26,21 @@ func (a *Actor) addLearner(ctx context.Context, s *Situation, action plan.AddLea
 	if learners := members.Learners(); len(learners) > 0 {
 		return fmt.Errorf("the member list still shows the learner %s", learners[0].ID)
 	}
-	if err := a.emptyVolume(ctx, s, action.Name, action.VolumeID); err != nil {
+	report, err := a.reportAgain(ctx, s, action.Name)
+	if err != nil {
 		return err
+	}
+	if !waitsOnEmptyVolume(report, action.Name, action.VolumeID) {
+		return fmt.Errorf("the volume of %s is not the empty one that was seen", action.Name)
 	}
 	_, err = s.Etcd.AddLearner(ctx, action.PeerURL)
 	return changed(err)
 }
 
-// emptyVolume asks the agent once more whether its volume is the empty one
-// that was seen.
-func (a *Actor) emptyVolume(ctx context.Context, s *Situation, name etcd.MemberName, volume string) error {
-	report, err := a.reportAgain(ctx, s, name)
-	if err != nil {
-		return err
-	}
+// waitsOnEmptyVolume reports whether a member waits on that very volume, and nothing was ever authorized on it.
+func waitsOnEmptyVolume(report *memberapi.Report, name etcd.MemberName, volume string) bool {
 	v := report.Volume
-	if report.Member != name || report.State != memberapi.StateWaiting || v.ID != volume || v.Contents != memberapi.ContentsEmpty || v.Authorization != nil {
-		return fmt.Errorf("the volume of %s is not the empty one that was seen", name)
-	}
-	return nil
+	return report.Member == name && report.State == memberapi.StateWaiting && v.ID == volume && v.Contents == memberapi.ContentsEmpty && v.Authorization == nil
 }
 
 // authorizeLearner authorizes an empty volume as a learner that was added and never started.
@@ -79,7 +74,7 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[action.Name]).Join(ctx, request)
-	if refusal := (*memberapi.Refusal)(nil); err == nil || errors.As(err, &refusal) {
+	if answered(err) {
 		return err
 	}
 	return fmt.Errorf("%w: %s: %w", ErrNotYet, action.Name, err) // it may have heard, and then goes on by itself

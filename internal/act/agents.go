@@ -67,8 +67,14 @@ func (a *Actor) reportAgain(ctx context.Context, s *Situation, name etcd.MemberN
 // heard marks what an agent has not refused: it may have heard, and then goes on by
 // itself.
 func heard(err error) error {
-	if refusal := (*memberapi.Refusal)(nil); err == nil || errors.As(err, &refusal) {
+	if answered(err) {
 		return err
 	}
 	return fmt.Errorf("%w: %w", ErrNotYet, err)
+}
+
+// answered reports whether an agent has done what it was told, or has refused it.
+func answered(err error) bool {
+	_, refused := errors.AsType[*memberapi.Refusal](err)
+	return err == nil || refused
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -110,8 +109,7 @@ func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Situation, action plan.
 	if err != nil {
 		return err
 	}
-	v := report.Volume
-	if report.Member != action.Name || report.State != memberapi.StateWaiting || v.ID != action.VolumeID || v.Contents != memberapi.ContentsEmpty || v.Authorization != nil {
+	if !waitsOnEmptyVolume(report, action.Name, action.VolumeID) {
 		return fmt.Errorf("%s does not wait on the empty volume that was seen", action.Name)
 	}
 	return a.vacate(ctx, claim, pod)

@@ -16,8 +16,8 @@ import (
 
 // givesUp reports whether the data of a cluster is being given up for other data.
 func givesUp(c *v1alpha1.EtcdCluster) bool {
-	r := c.Status.Restore
-	return r != nil && r.CompletedAt == nil && r.Source == v1alpha1.RestoreFromBackup && resource.Epoch(c) < int(r.Epoch)
+	r := restoreUnderWay(c)
+	return r != nil && r.Source == v1alpha1.RestoreFromBackup && resource.Epoch(c) < int(r.Epoch)
 }
 
 // supersedeVolumes marks the claims that others come in the place of.

@@ -76,7 +76,7 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Situation, action plan
 		Withdrawal: pod.Annotations[v1alpha1.AnnotationWithdrawn],
 	}
 	_, err = a.Agents.Client(agent).Drain(ctx, request)
-	if refusal := (*memberapi.Refusal)(nil); err == nil || errors.As(err, &refusal) {
+	if answered(err) {
 		return err
 	}
 	return fmt.Errorf("%w: %s: %w", ErrNotYet, action.Name, err) // it may have heard

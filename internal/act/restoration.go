@@ -29,10 +29,10 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 	if action.Epoch > resource.MaxEpoch {
 		return fmt.Errorf("no number is left for new PVCs: delete those whose names begin with %s", resource.ClaimTemplate(resource.MaxEpoch))
 	}
-	was := s.Cluster.Status
-	if was.Restore != nil && was.Restore.CompletedAt == nil {
-		return fmt.Errorf("EtcdRestore %q is under way", was.Restore.Name)
+	if r := restoreUnderWay(s.Cluster); r != nil {
+		return fmt.Errorf("EtcdRestore %q is under way", r.Name)
 	}
+	was := s.Cluster.Status
 	record := &v1alpha1.RestoreRecord{
 		Name: action.Name, UID: action.UID, Source: asked.Spec.Source, Epoch: int32(action.Epoch), //nolint:gosec // at most MaxEpoch
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: was.ClusterID, //nolint:gosec // the same
@@ -81,8 +81,8 @@ func (a *Actor) givenUp(ctx context.Context, s *Situation, by int) (*corev1.Pers
 // completeRestore records that the cluster serves, and until when its former volumes
 // are kept.
 func (a *Actor) completeRestore(ctx context.Context, s *Situation, action plan.CompleteRestore) error {
-	r := s.Cluster.Status.Restore
-	if r == nil || r.Name != action.Name || r.CompletedAt != nil || s.Cluster.Status.ClusterID == "" {
+	r := restoreUnderWay(s.Cluster)
+	if r == nil || r.Name != action.Name || s.Cluster.Status.ClusterID == "" {
 		return fmt.Errorf("EtcdRestore %q is not under way", action.Name)
 	}
 	keep := v1alpha1.DefaultKeepOldFor
@@ -131,8 +131,8 @@ func leftBehind(r *v1alpha1.RestoreRecord, claim *corev1.PersistentVolumeClaim) 
 // restored are the keys of the EtcdRestores whose data the cluster's volumes have had, that of the one
 // that is carried out among them.
 func (s *Situation) restored() []string {
-	r := s.Cluster.Status.Restore
-	if r != nil && r.CompletedAt == nil && r.Source == v1alpha1.RestoreFromBackup && int(r.Epoch) == resource.Epoch(s.Cluster) {
+	r := restoreUnderWay(s.Cluster)
+	if r != nil && r.Source == v1alpha1.RestoreFromBackup && int(r.Epoch) == resource.Epoch(s.Cluster) {
 		return resource.Remember(s.Restored, restoreKey(s, r))
 	}
 	return s.Restored
@@ -192,3 +192,11 @@ func (a *Actor) lastRevision(ctx context.Context, s *Situation) int64 {
 }
 
 func (a *Actor) moment() *metav1.Time { return new(metav1.NewTime(a.Now().Truncate(time.Second))) }
+
+// restoreUnderWay is the record of the restore that has begun and is not complete; nil for none.
+func restoreUnderWay(c *v1alpha1.EtcdCluster) *v1alpha1.RestoreRecord {
+	if r := c.Status.Restore; r != nil && r.CompletedAt == nil {
+		return r
+	}
+	return nil
+}

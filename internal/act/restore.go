@@ -44,7 +44,7 @@ func (a *Actor) deleteSendJob(ctx context.Context, s *Situation, _ plan.DeleteSe
 // by is who restores: the EtcdRestore that is carried out, or the cluster that begins
 // with a backup.
 func (s *Situation) by() client.Object {
-	if r := s.Cluster.Status.Restore; r != nil && r.CompletedAt == nil && s.Restore != nil && string(s.Restore.UID) == r.UID {
+	if r := restoreUnderWay(s.Cluster); r != nil && s.Restore != nil && string(s.Restore.UID) == r.UID {
 		return s.Restore
 	}
 	return s.Cluster

@@ -16,8 +16,8 @@ import (
 // rollBackRestore goes back to the volumes that were given up, while nothing was formed in
 // their place.
 func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.RollBackRestore) error {
-	r := s.Cluster.Status.Restore
-	if r == nil || r.CompletedAt != nil || int(r.FormerEpoch) != action.To {
+	r := restoreUnderWay(s.Cluster)
+	if r == nil || int(r.FormerEpoch) != action.To {
 		return fmt.Errorf("there is no restore to take back")
 	}
 	claims, err := a.epochClaims(ctx, s)

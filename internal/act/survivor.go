@@ -39,8 +39,8 @@ func (a *Actor) haltEtcd(ctx context.Context, s *Situation, action plan.HaltEtcd
 // recovering fails unless the restore from a survivor is recorded and not complete,
 // and no quorum answers at this moment.
 func (a *Actor) recovering(ctx context.Context, s *Situation, grant string) error {
-	r := s.Cluster.Status.Restore
-	if r == nil || r.Source != v1alpha1.RestoreFromSurvivor || r.CompletedAt != nil || r.UID != grant {
+	r := restoreUnderWay(s.Cluster)
+	if r == nil || r.Source != v1alpha1.RestoreFromSurvivor || r.UID != grant {
 		return errors.New("no such restore from a survivor is recorded")
 	}
 	if s.Etcd == nil {
@@ -132,8 +132,8 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Situation, action plan.F
 
 // cancelRestore forgets a restore from a survivor.
 func (a *Actor) cancelRestore(ctx context.Context, s *Situation, action plan.CancelRestore) error {
-	r := s.Cluster.Status.Restore
-	if r == nil || r.Name != action.Name || r.Source != v1alpha1.RestoreFromSurvivor || r.CompletedAt != nil {
+	r := restoreUnderWay(s.Cluster)
+	if r == nil || r.Name != action.Name || r.Source != v1alpha1.RestoreFromSurvivor {
 		return errors.New("there is no restore from a survivor to forget")
 	}
 	return a.record(ctx, s, action, forgetRestore)
