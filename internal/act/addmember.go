@@ -16,7 +16,7 @@ func (a *Actor) addLearner(ctx context.Context, s *Situation, action plan.AddLea
 	if want := peerURL(s, action.Name); action.PeerURL != want {
 		return fmt.Errorf("the peer URL of %s is %s, not %s", action.Name, want, action.PeerURL)
 	}
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (a *Actor) addLearner(ctx context.Context, s *Situation, action plan.AddLea
 		return fmt.Errorf("the volume of %s is not the empty one that was seen", action.Name)
 	}
 	_, err = s.Etcd.AddLearner(ctx, action.PeerURL)
-	return changed(err)
+	return retryable(err)
 }
 
 // waitsOnEmptyVolume reports whether a member waits on that very volume, and nothing was ever authorized on it.
@@ -124,5 +124,5 @@ func (a *Actor) promote(ctx context.Context, s *Situation, action plan.Promote) 
 	if err != nil || !m.IsLearner {
 		return err // a voter already: there is nothing to do
 	}
-	return changed(s.Etcd.Promote(ctx, action.ID))
+	return retryable(s.Etcd.Promote(ctx, action.ID))
 }

@@ -64,9 +64,9 @@ func (a *Actor) reportAgain(ctx context.Context, s *Situation, name etcd.MemberN
 	return report, nil
 }
 
-// heard marks what an agent has not refused: it may have heard, and then goes on by
+// retryUnanswered marks what an agent has not refused: it may have heard, and then goes on by
 // itself.
-func heard(err error) error {
+func retryUnanswered(err error) error {
 	if answered(err) {
 		return err
 	}

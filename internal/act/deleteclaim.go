@@ -15,7 +15,7 @@ import (
 // deleteStaleClaim deletes the claim of a member that the cluster, asked once more, does
 // not count, and then its pod: the claim is gone once nobody uses it.
 func (a *Actor) deleteStaleClaim(ctx context.Context, s *Situation, action plan.DeleteStaleClaim) error {
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -33,12 +33,12 @@ func (a *Actor) deleteStaleClaim(ctx context.Context, s *Situation, action plan.
 	if err := a.uncounted(ctx, s, action.Name, claim, members); err != nil {
 		return err
 	}
-	return a.vacate(ctx, claim, pod)
+	return a.deleteClaimAndPod(ctx, claim, pod)
 }
 
-// vacate deletes the claim as it was read, and then its pod in its own time: the claim
+// deleteClaimAndPod deletes the claim as it was read, and then its pod in its own time: the claim
 // is gone once nobody uses it. Either may be nil.
-func (a *Actor) vacate(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) error {
+func (a *Actor) deleteClaimAndPod(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) error {
 	if claim != nil && claim.DeletionTimestamp == nil {
 		if err := a.deleteAsRead(ctx, claim); err != nil {
 			return err
@@ -112,5 +112,5 @@ func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Situation, action plan.
 	if !waitsOnEmptyVolume(report, action.Name, action.VolumeID) {
 		return fmt.Errorf("%s does not wait on the empty volume that was seen", action.Name)
 	}
-	return a.vacate(ctx, claim, pod)
+	return a.deleteClaimAndPod(ctx, claim, pod)
 }

@@ -27,7 +27,7 @@ func (a *Actor) recreatePods(ctx context.Context, s *Situation, action plan.Recr
 		} else if err != nil || pod.UID != seen.UID {
 			continue
 		}
-		if s.Cluster.Status.ClusterID != "" && running(pod) && !a.without(ctx, s, name) {
+		if s.Cluster.Status.ClusterID != "" && running(pod) && !a.etcdNotStarted(ctx, s, name) {
 			continue
 		}
 		if err := a.Client.Delete(ctx, pod, asRead(pod)); client.IgnoreNotFound(err) != nil {
@@ -37,9 +37,9 @@ func (a *Actor) recreatePods(ctx context.Context, s *Situation, action plan.Recr
 	return nil
 }
 
-// without reports whether the agent that runs in a pod has not started etcd, by its own
+// etcdNotStarted reports whether the agent that runs in a pod has not started etcd, by its own
 // word: it refuses to, or its volume is empty.
-func (a *Actor) without(ctx context.Context, s *Situation, name etcd.MemberName) bool {
+func (a *Actor) etcdNotStarted(ctx context.Context, s *Situation, name etcd.MemberName) bool {
 	report, err := a.report(ctx, s, name)
 	return err == nil && (report.State == memberapi.StateRefused || report.State == memberapi.StateWaiting)
 }

@@ -46,7 +46,7 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 		case !resource.OwnDrill(s.Schedule, c):
 			return fmt.Errorf("EtcdCluster %q belongs to no drill of EtcdBackupSchedule %q", c.Name, s.Schedule.Name)
 		}
-		if err := a.adopt(ctx, c); err != nil {
+		if err := a.ownDrillClaims(ctx, c); err != nil {
 			return err
 		}
 		if err := a.Client.Delete(ctx, c, asRead(c)); client.IgnoreNotFound(err) != nil {
@@ -66,13 +66,13 @@ func (a *Actor) TieDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, c 
 	if c == nil || c.DeletionTimestamp != nil || !resource.OwnDrill(s, c) {
 		return nil
 	}
-	return a.adopt(ctx, c)
+	return a.ownDrillClaims(ctx, c)
 }
 
-// adopt makes the claims of a throw-away cluster go with it. Those of a cluster that was
+// ownDrillClaims makes the claims of a throw-away cluster go with it. Those of a cluster that was
 // never formed are not marked: they would stay. A claim that is older than the cluster
 // was not made for it.
-func (a *Actor) adopt(ctx context.Context, c *v1alpha1.EtcdCluster) error {
+func (a *Actor) ownDrillClaims(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 	claims, err := a.claims(ctx, c)
 	if err != nil {
 		return err

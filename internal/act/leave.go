@@ -95,5 +95,5 @@ func (a *Actor) moveLeader(ctx context.Context, s *Situation, action plan.MoveLe
 	if to.IsLearner || !to.Started() {
 		return fmt.Errorf("%s is no voter that has started", action.To)
 	}
-	return changed(s.Etcd.MoveLeader(ctx, action.FromID, action.ToID))
+	return retryable(s.Etcd.MoveLeader(ctx, action.FromID, action.ToID))
 }

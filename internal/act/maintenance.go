@@ -12,10 +12,10 @@ import (
 
 // compact drops history, of the cluster that is recorded.
 func (a *Actor) compact(ctx context.Context, s *Situation, action plan.Compact) error {
-	if _, err := a.list(ctx, s); err != nil {
+	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
-	return changed(s.Etcd.Compact(ctx, action.Revision))
+	return retryable(s.Etcd.Compact(ctx, action.Revision))
 }
 
 // defragment has a member copy its database: the very one that was seen, as a
@@ -48,12 +48,12 @@ func (a *Actor) defragment(ctx context.Context, s *Situation, action plan.Defrag
 // disarmNoSpace ends NOSPACE alarms. Where a database is full after all, the next
 // write raises it again.
 func (a *Actor) disarmNoSpace(ctx context.Context, s *Situation, action plan.DisarmNoSpace) error {
-	if _, err := a.list(ctx, s); err != nil {
+	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
 	for _, id := range action.IDs {
 		if err := s.Etcd.DisarmNoSpace(ctx, id); err != nil {
-			return changed(err)
+			return retryable(err)
 		}
 	}
 	return nil
@@ -61,14 +61,14 @@ func (a *Actor) disarmNoSpace(ctx context.Context, s *Situation, action plan.Dis
 
 // disarmCorrupt ends the CORRUPT alarm of a member that is not on the list any more.
 func (a *Actor) disarmCorrupt(ctx context.Context, s *Situation, action plan.DisarmCorrupt) error {
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
 	}
 	if _, ok := members.ByID(action.ID); ok {
 		return fmt.Errorf("the member list still shows %s", action.ID)
 	}
-	return changed(s.Etcd.Disarm(ctx, action.ID))
+	return retryable(s.Etcd.Disarm(ctx, action.ID))
 }
 
 // compareKeys has members begin to hash their keys, all at the same revision.
@@ -86,8 +86,8 @@ func (a *Actor) compareKeys(ctx context.Context, s *Situation, action plan.Compa
 
 // writeNoOp has the cluster that is recorded commit an entry that changes nothing.
 func (a *Actor) writeNoOp(ctx context.Context, s *Situation, _ plan.WriteNoOp) error {
-	if _, err := a.list(ctx, s); err != nil {
+	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
-	return changed(s.Etcd.WriteNoOp(ctx))
+	return retryable(s.Etcd.WriteNoOp(ctx))
 }

@@ -41,10 +41,10 @@ func (a *Actor) markVolume(ctx context.Context, s *Situation, name etcd.MemberNa
 	if claim == nil || claim.DeletionTimestamp != nil {
 		return fmt.Errorf("the claim of %s is gone", name)
 	}
-	if was := claim.Annotations[v1alpha1.AnnotationFormed]; was != "" && was != id.String() && a.lives(ctx, s, name, id) == nil {
+	if was := claim.Annotations[v1alpha1.AnnotationFormed]; was != "" && was != id.String() && a.authorizationOf(ctx, s, name, id) == nil {
 		return fmt.Errorf("claim %s is marked for cluster %s, and no agent says otherwise. If its volume is this cluster's, correct the annotation %s", claim.Name, was, v1alpha1.AnnotationFormed)
 	}
-	member, err := a.inhabitant(ctx, s, name, claim, id)
+	member, err := a.memberOn(ctx, s, name, claim, id)
 	if err != nil {
 		return err
 	}
@@ -65,8 +65,8 @@ func (a *Actor) markVolume(ctx context.Context, s *Situation, name etcd.MemberNa
 	return nil
 }
 
-// lives is what the agent of a volume knows of its member, if that is one of this cluster; nil if nothing.
-func (a *Actor) lives(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.ClusterID) *memberapi.Authorization {
+// authorizationOf is what the agent of a volume knows of its member, if that is one of this cluster; nil if nothing.
+func (a *Actor) authorizationOf(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.ClusterID) *memberapi.Authorization {
 	report, err := a.report(ctx, s, name)
 	if err != nil || report.Member != name || report.Volume.Authorization == nil || report.Volume.Authorization.ClusterID != id {
 		return nil
@@ -74,13 +74,13 @@ func (a *Actor) lives(ctx context.Context, s *Situation, name etcd.MemberName, i
 	return report.Volume.Authorization
 }
 
-// inhabitant returns the member that lives on a claim: by its agent, or by the
+// memberOn returns the member that lives on a claim: by its agent, or by the
 // mark that is there when the agent does not answer. A mark keeps its claim
 // from being deleted while the member list shows that member, so it gives way
 // only once the list shows the agent's member instead.
-func (a *Actor) inhabitant(ctx context.Context, s *Situation, name etcd.MemberName, claim *corev1.PersistentVolumeClaim, id etcd.ClusterID) (string, error) {
+func (a *Actor) memberOn(ctx context.Context, s *Situation, name etcd.MemberName, claim *corev1.PersistentVolumeClaim, id etcd.ClusterID) (string, error) {
 	mark := claim.Annotations[v1alpha1.AnnotationMember]
-	authorized := a.lives(ctx, s, name, id)
+	authorized := a.authorizationOf(ctx, s, name, id)
 	if authorized == nil {
 		return mark, nil // what its agent cannot say now is asked again
 	}
@@ -88,7 +88,7 @@ func (a *Actor) inhabitant(ctx context.Context, s *Situation, name etcd.MemberNa
 	if mark == "" || mark == lives.String() {
 		return lives.String(), nil
 	}
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return "", err
 	}

@@ -11,15 +11,15 @@ import (
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// list asks the recorded cluster for its members once more: what was observed
+// memberList asks the recorded cluster for its members once more: what was observed
 // is older than the intent.
-func (a *Actor) list(ctx context.Context, s *Situation) (etcd.Members, error) {
+func (a *Actor) memberList(ctx context.Context, s *Situation) (etcd.Members, error) {
 	if s.Etcd == nil {
 		return nil, errors.New("no member was there to answer")
 	}
 	list, err := s.Etcd.MemberList(ctx)
 	if err != nil {
-		return nil, changed(err)
+		return nil, retryable(err)
 	}
 	if recorded := s.Cluster.Status.ClusterID; list.ClusterID.String() != recorded {
 		return nil, fmt.Errorf("the members that answer are of cluster %s, and the recorded one is %q", list.ClusterID, recorded)
@@ -27,17 +27,17 @@ func (a *Actor) list(ctx context.Context, s *Situation) (etcd.Members, error) {
 	return list.Members, nil
 }
 
-// changed marks what etcd refuses only for now.
-func changed(err error) error {
+// retryable marks what etcd refuses only for now.
+func retryable(err error) error {
 	if etcdclient.NotYet(err) {
 		return fmt.Errorf("%w: %w", ErrNotYet, err)
 	}
 	return err
 }
 
-// listed is list, with the entry that a member must have in it.
+// listed is memberList, with the entry that a member must have in it.
 func (a *Actor) listed(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.MemberID) (etcd.Member, etcd.Members, error) {
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return etcd.Member{}, nil, err
 	}

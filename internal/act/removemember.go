@@ -36,7 +36,7 @@ func (a *Actor) removeMember(ctx context.Context, s *Situation, action plan.Remo
 		return err
 	}
 	if err := s.Etcd.Remove(ctx, action.ID); err != nil {
-		return changed(err)
+		return retryable(err)
 	}
 	a.dismiss(ctx, s, action)
 	return nil

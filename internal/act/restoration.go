@@ -36,7 +36,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 	record := &v1alpha1.RestoreRecord{
 		Name: action.Name, UID: action.UID, Source: asked.Spec.Source, Epoch: int32(action.Epoch), //nolint:gosec // at most MaxEpoch
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: was.ClusterID, //nolint:gosec // the same
-		LastRevision: max(a.lastRevision(ctx, s), recordedRevision(was)), StartedAt: a.moment(),
+		LastRevision: max(a.lastRevision(ctx, s), recordedRevision(was)), StartedAt: a.statusTime(),
 	}
 	if s.From != nil && s.Restore != nil && s.Restore.UID == asked.UID {
 		record.Backup, record.SHA256 = s.From.Name, s.From.SHA256
@@ -113,7 +113,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Situation, action plan.C
 	}
 	revision := a.lastRevision(ctx, s)
 	err = a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) {
-		status.Restore.CompletedAt, status.Restore.Revision = a.moment(), revision
+		status.Restore.CompletedAt, status.Restore.Revision = a.statusTime(), revision
 		status.Restored = restored
 	})
 	if err != nil {
@@ -191,7 +191,7 @@ func (a *Actor) lastRevision(ctx context.Context, s *Situation) int64 {
 	return last
 }
 
-func (a *Actor) moment() *metav1.Time { return new(metav1.NewTime(a.Now().Truncate(time.Second))) }
+func (a *Actor) statusTime() *metav1.Time { return new(metav1.NewTime(a.Now().Truncate(time.Second))) }
 
 // restoreUnderWay is the record of the restore that has begun and is not complete; nil for none.
 func restoreUnderWay(c *v1alpha1.EtcdCluster) *v1alpha1.RestoreRecord {

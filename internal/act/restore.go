@@ -25,25 +25,25 @@ func (a *Actor) sendSnapshot(ctx context.Context, s *Situation, action plan.Send
 	for _, m := range action.Members {
 		volumes[m.Name] = m.VolumeID
 	}
-	return a.createJob(ctx, resource.SendJob(s.Cluster, s.by(), *s.From, volumes, resource.BackupImages{Backup: a.BackupImage}))
+	return a.createJob(ctx, resource.SendJob(s.Cluster, s.restorer(), *s.From, volumes, resource.BackupImages{Backup: a.BackupImage}))
 }
 
 // deleteSendJob deletes that Job, so that another one can be made.
 func (a *Actor) deleteSendJob(ctx context.Context, s *Situation, _ plan.DeleteSendJob) error {
 	job := &batchv1.Job{}
-	job.Namespace, job.Name = s.Cluster.Namespace, resource.SendJobName(s.by())
+	job.Namespace, job.Name = s.Cluster.Namespace, resource.SendJobName(s.restorer())
 	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(job), job); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	if !metav1.IsControlledBy(job, s.by()) {
+	if !metav1.IsControlledBy(job, s.restorer()) {
 		return fmt.Errorf("job %s is not this cluster's", job.Name)
 	}
 	return a.deleteJob(ctx, job)
 }
 
-// by is who restores: the EtcdRestore that is carried out, or the cluster that begins
+// restorer is who restores: the EtcdRestore that is carried out, or the cluster that begins
 // with a backup.
-func (s *Situation) by() client.Object {
+func (s *Situation) restorer() client.Object {
 	if r := restoreUnderWay(s.Cluster); r != nil && s.Restore != nil && string(s.Restore.UID) == r.UID {
 		return s.Restore
 	}

@@ -48,7 +48,7 @@ func (a *Actor) mayEnd(ctx context.Context, s *Situation, action plan.ScaleState
 	if action.To == 0 && (s.Cluster.Spec.Hibernated || givesUp(s.Cluster)) {
 		return nil
 	}
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func (a *Actor) haltEtcd(ctx context.Context, s *Situation, action plan.HaltEtcd
 		})
 		return err
 	})
-	return heard(err)
+	return retryUnanswered(err)
 }
 
 // recovering fails unless the restore from a survivor is recorded and not complete,
@@ -81,7 +81,7 @@ func (a *Actor) deleteLostMember(ctx context.Context, s *Situation, action plan.
 	if err := a.holdsNothing(ctx, s, action.Name, claim); err != nil {
 		return err
 	}
-	return a.vacate(ctx, claim, pod)
+	return a.deleteClaimAndPod(ctx, claim, pod)
 }
 
 // holdsNothing fails when a member answers and holds data, when the claim is of another cluster, or when
@@ -127,7 +127,7 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Situation, action plan.F
 	_, err = a.Agents.Client(s.Agents[action.Name]).ForceNewCluster(ctx, memberapi.SurviveRequest{
 		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: action.ID, Grant: action.Grant, Log: action.Log,
 	})
-	return heard(err)
+	return retryUnanswered(err)
 }
 
 // cancelRestore forgets a restore from a survivor.

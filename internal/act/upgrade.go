@@ -11,15 +11,15 @@ import (
 
 // prepareMember has a member prepare for another release line.
 func (a *Actor) prepareMember(ctx context.Context, s *Situation, action plan.PrepareMember) error {
-	return a.tellStep(ctx, s, action.Name, action.To)
+	return a.sendPrepare(ctx, s, action.Name, action.To)
 }
 
 // endPreparation has a member end that.
 func (a *Actor) endPreparation(ctx context.Context, s *Situation, action plan.EndPreparation) error {
-	return a.tellStep(ctx, s, action.Name, "")
+	return a.sendPrepare(ctx, s, action.Name, "")
 }
 
-func (a *Actor) tellStep(ctx context.Context, s *Situation, name etcd.MemberName, to string) error {
+func (a *Actor) sendPrepare(ctx context.Context, s *Situation, name etcd.MemberName, to string) error {
 	report, err := a.reportAgain(ctx, s, name)
 	if err != nil {
 		return err
@@ -37,16 +37,16 @@ func (a *Actor) tellStep(ctx context.Context, s *Situation, name etcd.MemberName
 // downgrade tells etcd that the cluster goes back to a release line. etcd itself
 // looks whether it can.
 func (a *Actor) downgrade(ctx context.Context, s *Situation, action plan.Downgrade) error {
-	if _, err := a.list(ctx, s); err != nil {
+	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
-	return changed(s.Etcd.Downgrade(ctx, action.To))
+	return retryable(s.Etcd.Downgrade(ctx, action.To))
 }
 
 // cancelDowngrade tells etcd that it does not.
 func (a *Actor) cancelDowngrade(ctx context.Context, s *Situation, _ plan.CancelDowngrade) error {
-	if _, err := a.list(ctx, s); err != nil {
+	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
-	return changed(s.Etcd.CancelDowngrade(ctx))
+	return retryable(s.Etcd.CancelDowngrade(ctx))
 }
