@@ -41,7 +41,7 @@ func (f *fair) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 		return ctrl.Result{RequeueAfter: wait}, nil
 	}
 	defer f.leave(req.Namespace)
-	if f.room != nil && f.room.forbidden.skips(req.Namespace) {
+	if f.room.forbidden.skips(req.Namespace) {
 		return ctrl.Result{RequeueAfter: pollBlocked}, nil
 	}
 	if missing := f.room.missing(req.Namespace); missing != "" {
@@ -56,9 +56,6 @@ func (f *fair) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 
 // pass reconciles within what the namespace may read from the API server.
 func (f *fair) pass(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	if f.room == nil {
-		return f.Reconciler.Reconcile(ctx, req)
-	}
 	ctx, end := f.room.reads.Begin(ctx, req.Namespace)
 	defer end()
 	return f.Reconciler.Reconcile(ctx, req)

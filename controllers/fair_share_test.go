@@ -22,9 +22,6 @@ import (
 	"github.com/quorate/quorate/internal/bounds"
 )
 
-// fairlyOf is for reconciles that need no room.
-func fairlyOf(r reconcile.Reconciler) *fair { return fairly(r, nil, nil) }
-
 func request(namespace string, i int) ctrl.Request {
 	return ctrl.Request{NamespacedName: types.NamespacedName{Namespace: namespace, Name: fmt.Sprint(i)}}
 }
@@ -35,13 +32,13 @@ func TestHungNamespaceHoldsUpNobodyElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, end := context.WithCancel(t.Context())
 		passed := 0
-		f := fairlyOf(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+		f := fairly(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 			if req.Namespace == "tenant" {
 				<-ctx.Done()
 			}
 			passed++
 			return ctrl.Result{}, nil
-		}))
+		}), NewRoom(), nil)
 		waiting := make(chan time.Duration, 2*concurrency)
 		for i := range 2 * concurrency {
 			go func() {
@@ -66,7 +63,7 @@ func TestHungNamespaceHoldsUpNobodyElse(t *testing.T) {
 
 // However many namespaces are hostile, the next one finds a worker.
 func TestManyHungNamespaces(t *testing.T) {
-	f := fairlyOf(nil)
+	f := fairly(nil, NewRoom(), nil)
 	for tenant := range 5 {
 		for i := range concurrency {
 			f.enter(request(fmt.Sprint("tenant", tenant), i).NamespacedName)
@@ -82,10 +79,10 @@ func TestManyHungNamespaces(t *testing.T) {
 func TestPassesOfOneCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		passed := 0
-		f := fairlyOf(reconcile.Func(func(context.Context, ctrl.Request) (ctrl.Result, error) {
+		f := fairly(reconcile.Func(func(context.Context, ctrl.Request) (ctrl.Result, error) {
 			passed++
 			return ctrl.Result{RequeueAfter: soon}, nil
-		}))
+		}), NewRoom(), nil)
 		for began := time.Now(); time.Since(began) < time.Minute; {
 			result, _ := f.Reconcile(t.Context(), request("tenant", 0))
 			time.Sleep(result.RequeueAfter)

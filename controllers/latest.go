@@ -1,11 +1,11 @@
 package controllers
 
 import (
-	"strconv"
 	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -33,7 +33,10 @@ func (l *latest) newer(cached *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	have, ok := l.objects[client.ObjectKeyFromObject(cached)]
-	if ok && have.UID == cached.UID && revision(have) > revision(cached) && time.Since(have.at) < lag {
+	if !ok || have.UID != cached.UID || time.Since(have.at) >= lag {
+		return cached
+	}
+	if order, err := resourceversion.CompareResourceVersion(have.ResourceVersion, cached.ResourceVersion); err == nil && order > 0 {
 		return have.DeepCopy()
 	}
 	return cached
@@ -54,14 +57,4 @@ func (l *latest) forget(name types.NamespacedName) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.objects, name)
-}
-
-// revision compares resourceVersions, which are ordered numbers since
-// Kubernetes says so; one that is not a number counts as oldest.
-func revision(o client.Object) uint64 {
-	n, err := strconv.ParseUint(o.GetResourceVersion(), 10, 64)
-	if err != nil {
-		return 0
-	}
-	return n
 }

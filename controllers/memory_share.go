@@ -128,9 +128,6 @@ func (r *Room) forget(o held) {
 
 // missing describes what there is no room for in a namespace; it is empty where everything is held.
 func (r *Room) missing(namespace string) string {
-	if r == nil {
-		return ""
-	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var names []string
@@ -149,9 +146,6 @@ func (r *Room) missing(namespace string) string {
 
 // forgetDeleted frees the room of what is deleted.
 func (r *Room) forgetDeleted(ctx context.Context, caches cache.Cache) error {
-	if r == nil {
-		return nil
-	}
 	for _, kind := range append(quorates(), &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdRestore{}) {
 		informer, err := caches.GetInformer(ctx, kind)
 		if err != nil {

@@ -25,7 +25,7 @@ type Operator struct {
 	Observer *observe.Observer
 	Actor    *act.Actor
 	Recorder events.EventRecorder
-	Room     *Room // nil: there is enough for all
+	Room     *Room
 }
 
 // ours reports whether this operator acts on a backup or a schedule: it is the one that acts on
