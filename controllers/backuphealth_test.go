@@ -126,7 +126,7 @@ func TestBackupWakesItsCluster(t *testing.T) {
 	s := &v1alpha1.EtcdBackupSchedule{}
 	s.Namespace, s.Name, s.Spec.ClusterName = "prod", "often", "demo"
 	for _, o := range []client.Object{b, s} {
-		if got := backedUp(t.Context(), o); len(got) != 1 || got[0].Namespace != "prod" || got[0].Name != "demo" {
+		if got := clusterOf(t.Context(), o); len(got) != 1 || got[0].Namespace != "prod" || got[0].Name != "demo" {
 			t.Errorf("%T wakes %v", o, got)
 		}
 	}

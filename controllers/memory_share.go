@@ -146,7 +146,7 @@ func (r *Room) missing(namespace string) string {
 
 // forgetDeleted frees the room of what is deleted.
 func (r *Room) forgetDeleted(ctx context.Context, caches cache.Cache) error {
-	for _, kind := range append(quorates(), &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdRestore{}) {
+	for _, kind := range append(managedKinds(), &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdRestore{}) {
 		informer, err := caches.GetInformer(ctx, kind)
 		if err != nil {
 			return fmt.Errorf("watch %T: %w", kind, err)

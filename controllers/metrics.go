@@ -19,24 +19,24 @@ import (
 
 // Metrics of each cluster. Every series bears namespace and name.
 var (
-	metricReady   = gauge("ready", "1 while the cluster's present generation is served.")
-	metricStall   = gauge("stalled", "1 while a person must act; the cluster's condition Stalled says how.")
-	metricMembers = gauge("members", "Number of members by role and health.", "role", "healthy")
-	metricMargin  = gauge("quorum_margin", "How many more healthy voters may fail; negative without a quorum, absent where nobody knows.")
-	metricDBSize  = gauge("database_size_bytes", "Size of a member's database.", "member")
-	metricDBUsed  = gauge("database_in_use_bytes", "How much of a member's database is in use; the rest is given back by defragmentation.", "member")
-	metricQuota   = gauge("database_quota_bytes", "Quota of a member's database; at the quota etcd refuses writes.", "member")
-	metricExpiry  = gauge("certificate_expiry_timestamp_seconds", "When the first of the cluster's certificates ends.")
-	metricProven  = gauge("last_verified_backup_timestamp_seconds", "When the data of the newest verified backup was read: what was written since would be lost with all volumes. Absent while there is none.")
-	metricBackups = gauge("backup_healthy", "1 while the last backup is verified and recent; 0 when it failed or is overdue; absent while nothing is known.")
+	metricReady   = gauge("cluster", "ready", "1 while the cluster's present generation is served.")
+	metricStall   = gauge("cluster", "stalled", "1 while a person must act; the cluster's condition Stalled says how.")
+	metricMembers = gauge("cluster", "members", "Number of members by role and health.", "role", "healthy")
+	metricMargin  = gauge("cluster", "quorum_margin", "How many more healthy voters may fail; negative without a quorum, absent where nobody knows.")
+	metricDBSize  = gauge("cluster", "database_size_bytes", "Size of a member's database.", "member")
+	metricDBUsed  = gauge("cluster", "database_in_use_bytes", "How much of a member's database is in use; the rest is given back by defragmentation.", "member")
+	metricQuota   = gauge("cluster", "database_quota_bytes", "Quota of a member's database; at the quota etcd refuses writes.", "member")
+	metricExpiry  = gauge("cluster", "certificate_expiry_timestamp_seconds", "When the first of the cluster's certificates ends.")
+	metricProven  = gauge("cluster", "last_verified_backup_timestamp_seconds", "When the data of the newest verified backup was read: what was written since would be lost with all volumes. Absent while there is none.")
+	metricBackups = gauge("cluster", "backup_healthy", "1 while the last backup is verified and recent; 0 when it failed or is overdue; absent while nothing is known.")
 	metricActions = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "cluster", Name: "actions_total", Help: "Steps that the operator has taken, by action."}, []string{"namespace", "name", "action"})
 	gauges        = []*prometheus.GaugeVec{metricReady, metricStall, metricMembers, metricMargin, metricDBSize, metricDBUsed, metricQuota, metricExpiry, metricProven, metricBackups}
 )
 
 var metricForbidden = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "operator", Name: "forbidden_lists_total", Help: "How often the operator lacked the right to list a kind in a namespace that it is to watch."}, []string{"namespace"})
 
-func gauge(name, help string, extra ...string) *prometheus.GaugeVec {
-	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "quorate", Subsystem: "cluster", Name: name, Help: help}, append([]string{"namespace", "name"}, extra...))
+func gauge(subsystem, name, help string, extra ...string) *prometheus.GaugeVec {
+	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "quorate", Subsystem: subsystem, Name: name, Help: help}, append([]string{"namespace", "name"}, extra...))
 }
 
 func init() { metrics.Registry.MustRegister(Metrics()...) }
@@ -129,4 +129,38 @@ func forgetMetrics(name types.NamespacedName) {
 		g.DeletePartialMatch(mine)
 	}
 	metricActions.DeletePartialMatch(mine)
+}
+
+// Metrics of the drills of each schedule. Every series bears namespace and name.
+var (
+	metricDrilled = gauge("schedule", "last_drill_timestamp_seconds", "When the last drill of a schedule ended; absent while none has.")
+	metricDrillIn = gauge("schedule", "last_drill_seconds", "How long the last drill of a schedule took until its cluster served; absent where it never did.")
+	metricDrillOK = gauge("schedule", "last_drill_success", "1 where the last drill of a schedule gave a cluster with the data that was backed up, 0 where it did not, absent while nothing is known.")
+	drillGauges   = []*prometheus.GaugeVec{metricDrilled, metricDrillIn, metricDrillOK}
+)
+
+// setDrillMetrics follows the status: an operator that starts knows them at once.
+func setDrillMetrics(of types.NamespacedName, s v1alpha1.EtcdBackupScheduleStatus) {
+	forgetDrillMetrics(of)
+	c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionDrillSucceeded)
+	if s.LastDrill == nil || c == nil {
+		return
+	}
+	metricDrilled.WithLabelValues(of.Namespace, of.Name).Set(float64(s.LastDrill.CompletedAt.Unix()))
+	if took, err := time.ParseDuration(s.LastDrill.Duration); err == nil {
+		metricDrillIn.WithLabelValues(of.Namespace, of.Name).Set(took.Seconds())
+	}
+	switch c.Status {
+	case metav1.ConditionTrue:
+		metricDrillOK.WithLabelValues(of.Namespace, of.Name).Set(1)
+	case metav1.ConditionFalse:
+		metricDrillOK.WithLabelValues(of.Namespace, of.Name).Set(0)
+	}
+}
+
+// forgetDrillMetrics drops the series of a schedule that is gone.
+func forgetDrillMetrics(of types.NamespacedName) {
+	for _, g := range drillGauges {
+		g.DeleteLabelValues(of.Namespace, of.Name)
+	}
 }

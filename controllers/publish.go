@@ -40,7 +40,7 @@ func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.E
 	setMetrics(cluster, sight, decision, want)
 
 	have := withoutRecord(cluster.Status)
-	if equality.Semantic.DeepEqual(have, want) || decision.Outcome == plan.OutcomeAct && failure == nil && saysTheSame(have, want) {
+	if equality.Semantic.DeepEqual(have, want) || decision.Outcome == plan.OutcomeAct && failure == nil && sameButMessages(have, want) {
 		return nil
 	}
 	applied, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, want)
@@ -58,14 +58,14 @@ func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.E
 	return nil
 }
 
-// saysTheSame reports whether two statuses differ in nothing but messages. Of one
+// sameButMessages reports whether two statuses differ in nothing but messages. Of one
 // action among several that follow each other at once the Event tells; what is
 // awaited after them is shown.
-func saysTheSame(a, b v1alpha1.EtcdClusterStatus) bool {
-	return equality.Semantic.DeepEqual(wordless(a), wordless(b))
+func sameButMessages(a, b v1alpha1.EtcdClusterStatus) bool {
+	return equality.Semantic.DeepEqual(withoutMessages(a), withoutMessages(b))
 }
 
-func wordless(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
+func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Conditions, s.Members = slices.Clone(s.Conditions), slices.Clone(s.Members)
 	for i := range s.Conditions {
 		s.Conditions[i].Message = ""

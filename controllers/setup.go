@@ -37,9 +37,9 @@ const concurrency = 64
 // Cordoned are the only nodes that are ever cached: few, or none.
 var Cordoned = fields.OneTermEqualSelector("spec.unschedulable", "true")
 
-// quorates are the kinds of which only what Quorate made is cached: a large cluster's pods are
+// managedKinds are the kinds of which only what Quorate made is cached: a large cluster's pods are
 // none of our business.
-func quorates() []client.Object {
+func managedKinds() []client.Object {
 	return []client.Object{
 		&appsv1.StatefulSet{}, &batchv1.Job{}, &corev1.Service{}, &policyv1.PodDisruptionBudget{}, &networkingv1.NetworkPolicy{},
 		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &discoveryv1.EndpointSlice{}, // these bear the labels of their Service
@@ -52,7 +52,7 @@ func Cache(namespaces []string, room *Room) cache.Options {
 		DefaultTransform: room.transform(cache.TransformStripManagedFields()),
 		ByObject:         map[client.Object]cache.ByObject{&corev1.Node{}: {Field: Cordoned}},
 	}
-	for _, kind := range quorates() {
+	for _, kind := range managedKinds() {
 		options.ByObject[kind] = cache.ByObject{Label: labels.SelectorFromSet(labels.Set{resource.ManagedByLabel: resource.ManagedByValue})}
 	}
 	if len(namespaces) > 0 {
@@ -85,9 +85,9 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.PersistentVolumeClaim{}, toCluster).
 		Watches(&discoveryv1.EndpointSlice{}, toCluster).
 		Watches(&batchv1.Job{}, toCluster).
-		Watches(&v1alpha1.EtcdRestore{}, handler.EnqueueRequestsFromMapFunc(backedUp), builder.WithPredicates(restoreChange())).
-		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(backedUp), builder.WithPredicates(outcomeChange())).
-		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(backedUp), builder.WithPredicates(outcomeChange())).
+		Watches(&v1alpha1.EtcdRestore{}, handler.EnqueueRequestsFromMapFunc(clusterOf), builder.WithPredicates(restoreChange())).
+		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(clusterOf), builder.WithPredicates(outcomeChange())).
+		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(clusterOf), builder.WithPredicates(outcomeChange())).
 		WithOptions(limits()).
 		Complete(fairly(r, r.Room, r.withheld))
 }
@@ -128,8 +128,8 @@ func clusterName(o client.Object) string {
 	return ""
 }
 
-// backedUp is that cluster. There is none where there was no room for more of an object than its name: see Room.
-func backedUp(_ context.Context, o client.Object) []reconcile.Request {
+// clusterOf is that cluster. There is none where there was no room for more of an object than its name: see Room.
+func clusterOf(_ context.Context, o client.Object) []reconcile.Request {
 	return beside(o, clusterName(o))
 }
 
