@@ -69,16 +69,14 @@ func checkDefinitions(ctx context.Context, c client.Reader) error {
 			return fmt.Errorf("read CustomResourceDefinition %s: %w", d.GetName(), err)
 		}
 		if release := live.GetAnnotations()[crd.AnnotationRelease]; newer(release, version.Version) {
-			return &tooNew{fmt.Sprintf("CustomResourceDefinition %s is from Quorate %s, and this is %s, which would drop fields that it does not know: upgrade this operator", d.GetName(), release, version.Version)}
+			return fmt.Errorf("CustomResourceDefinition %s is from Quorate %s, and this is %s, which would drop fields that it does not know: %w", d.GetName(), release, version.Version, errTooNew)
 		}
 	}
 	return nil
 }
 
-// tooNew says that definitions are from a newer release.
-type tooNew struct{ message string }
-
-func (e *tooNew) Error() string { return e.message }
+// errTooNew ends the message that definitions are from a newer release.
+var errTooNew = errors.New("upgrade this operator")
 
 // newer reports whether a release may have fields that another one does not know. Patch releases add none,
 // and a build for development has no release.
@@ -95,8 +93,7 @@ func watchDefinitions(c client.Reader) func(context.Context) error {
 				return nil
 			case <-time.After(definitionsInterval):
 			}
-			var refused *tooNew
-			if err := checkDefinitions(ctx, c); errors.As(err, &refused) {
+			if err := checkDefinitions(ctx, c); errors.Is(err, errTooNew) {
 				return err
 			}
 		}
