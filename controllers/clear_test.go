@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -135,9 +134,7 @@ func TestForceDeletePod(t *testing.T) {
 	f.untouched(0)
 	remove(t, node)
 	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
-	if err := apiServer.Get(t.Context(), keyIn(f.c, "demo-0"), &corev1.Pod{}); !apierrors.IsNotFound(err) {
-		t.Errorf("the pod is still there: %v", err)
-	}
+	wantGone[corev1.Pod](t, keyIn(f.c, "demo-0"))
 	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
 }
 

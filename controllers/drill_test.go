@@ -262,11 +262,8 @@ func TestDrillLeavesOthersAlone(t *testing.T) {
 	if left := s.clusters(); len(taken) != 3 || len(left) != 2 {
 		t.Errorf("of %d clusters %d are left", len(taken), len(left))
 	}
-	for _, name := range []string{c.Name, other.Name} {
-		if err := apiServer.Get(t.Context(), keyIn(s.c, name), &v1alpha1.EtcdCluster{}); apierrors.IsNotFound(err) {
-			t.Errorf("EtcdCluster %s is gone", name)
-		}
-	}
+	fresh(t, c) // both are still there
+	fresh(t, other)
 	s.quiet()
 }
 

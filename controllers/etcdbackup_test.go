@@ -42,17 +42,13 @@ func newBackups(t *testing.T, change func(*v1alpha1.EtcdBackup)) *backups {
 // look lets the controller work until it has nothing more to do, and reads the backup.
 func (s *backups) look() *v1alpha1.EtcdBackup {
 	s.t.Helper()
-	request := requestFor(s.b)
 	for range 6 {
-		if _, err := s.controller.Reconcile(s.t.Context(), request); err != nil {
-			s.t.Fatal(err)
-		}
+		reconcileOnce(s.t, s.controller, s.b)
 	}
 	b := &v1alpha1.EtcdBackup{}
-	if err := apiServer.Get(s.t.Context(), request.NamespacedName, b); err != nil {
-		if apierrors.IsNotFound(err) {
-			return nil
-		}
+	if err := apiServer.Get(s.t.Context(), client.ObjectKeyFromObject(s.b), b); apierrors.IsNotFound(err) {
+		return nil
+	} else if err != nil {
 		s.t.Fatal(err)
 	}
 	return b
@@ -196,10 +192,8 @@ func TestBackupFails(t *testing.T) {
 	s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "The store refuses the credentials. Fix the cause")
 	job := getAs[batchv1.Job](t, keyIn(s.c, builders.SaveJobName("nightly")))
 	remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
-	b := s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "")
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(job), job); !apierrors.IsNotFound(err) {
-		t.Errorf("another Job was made for %+v: %v", b.Status, err)
-	}
+	s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "")
+	wantGone[batchv1.Job](t, client.ObjectKeyFromObject(job))
 }
 
 // No backup goes to the volume of a member.
@@ -208,9 +202,7 @@ func TestBackupOnMembersVolume(t *testing.T) {
 	s := newBackups(t, func(b *v1alpha1.EtcdBackup) { b.Spec.Store = v1alpha1.BackupStore{URL: "volume://data-demo-1/backups"} })
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "MembersVolume", "Nothing was written")
 	s.says(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MembersVolume", "another PVC")
-	if err := apiServer.Get(t.Context(), keyIn(s.c, builders.SaveJobName("nightly")), &batchv1.Job{}); !apierrors.IsNotFound(err) {
-		t.Errorf("a Job was made: %v", err)
-	}
+	wantGone[batchv1.Job](t, keyIn(s.c, builders.SaveJobName("nightly")))
 }
 
 // Another operator's backup is left alone.
@@ -219,10 +211,7 @@ func TestBackupOfAnotherOperator(t *testing.T) {
 	s := newBackups(t, nil)
 	s.credentials()
 	other := newOperator("system/b")
-	controller := &EtcdBackupReconciler{other.Operator}
-	if _, err := controller.Reconcile(t.Context(), requestFor(s.b)); err != nil {
-		t.Fatal(err)
-	}
+	reconcileOnce(t, &EtcdBackupReconciler{other.Operator}, s.b)
 	if n := other.writes.Load(); n != 0 {
 		t.Errorf("the other operator wrote %d times", n)
 	}

@@ -27,20 +27,14 @@ func TestBackupObjectDeleted(t *testing.T) {
 		t.Errorf("the finalizers are %v", b.Finalizers)
 	}
 	remove(t, b)
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(b), b); !apierrors.IsNotFound(err) {
-		t.Errorf("it waits for the operator: %v, %v", b.Finalizers, err)
-	}
+	wantGone[v1alpha1.EtcdBackup](t, client.ObjectKeyFromObject(b))
 	s.look()
 	s.wantNoErasing()
 }
 
 func (s *backups) wantNoErasing() {
 	s.t.Helper()
-	job := &batchv1.Job{}
-	err := apiServer.Get(s.t.Context(), keyIn(s.c, builders.EraseJobName(s.b.Name)), job)
-	if !apierrors.IsNotFound(err) {
-		s.t.Errorf("a Job deletes the data: %v", err)
-	}
+	wantGone[batchv1.Job](s.t, keyIn(s.c, builders.EraseJobName(s.b.Name)))
 }
 
 // A former release has set a finalizer, by which the data went with the object. It is
@@ -144,9 +138,7 @@ func TestRefusedDeletionStopsNoRetention(t *testing.T) {
 	}
 	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
 	b.credentials()
-	if _, err := b.controller.Reconcile(t.Context(), requestFor(b.b)); err != nil {
-		t.Errorf("a pass returns %v", err)
-	}
+	reconcileOnce(t, b.controller, b.b)
 	s.now = s.now.Add(30 * time.Minute)
 	s.look()
 	if s.backupNow(second).Annotations[v1alpha1.AnnotationDeleteData] != "true" {

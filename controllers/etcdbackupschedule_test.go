@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -143,9 +142,7 @@ func TestScheduleRetention(t *testing.T) {
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 2, KeepFailed: 1}
 	})
-	if _, err := s.pass(); err != nil {
-		t.Fatal(err)
-	}
+	reconcileOnce(t, s.controller, s.s)
 	s.want(append([]string{"by-hand"}, names[1:]...)...)
 	read := s.look()
 	s.want(append([]string{"by-hand"}, names[2:]...)...)
@@ -192,12 +189,8 @@ func TestScheduleGone(t *testing.T) {
 	s.want(names...)
 	s.quiet()
 	remove(t, read)
-	if _, err := s.pass(); err != nil {
-		t.Fatal(err)
-	}
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(read), read); !apierrors.IsNotFound(err) {
-		t.Errorf("the schedule is still there: %v", err)
-	}
+	reconcileOnce(t, s.controller, s.s)
+	wantGone[v1alpha1.EtcdBackupSchedule](t, client.ObjectKeyFromObject(read))
 	s.want(names...)
 }
 
@@ -206,9 +199,7 @@ func TestScheduleOfAnotherOperator(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
 	other := newOperator("system/b")
-	if _, err := (&EtcdBackupScheduleReconciler{other.Operator}).Reconcile(t.Context(), requestFor(s.s)); err != nil {
-		t.Fatal(err)
-	}
+	reconcileOnce(t, &EtcdBackupScheduleReconciler{other.Operator}, s.s)
 	if n := other.writes.Load(); n != 0 {
 		t.Errorf("the other operator wrote %d times", n)
 	}

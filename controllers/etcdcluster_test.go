@@ -3,7 +3,6 @@ package controllers
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -137,10 +136,7 @@ func TestNameTaken(t *testing.T) {
 			create(t, taken)
 			version := taken.GetResourceVersion()
 			settled := newOperator("system/a").settle(t, c)
-			stalled := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionStalled)
-			if stalled.Status != metav1.ConditionTrue || stalled.Reason != string(plan.ReasonNameTaken) || !strings.Contains(stalled.Message, taken.GetName()) {
-				t.Errorf("Stalled is %+v", stalled)
-			}
+			wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(plan.ReasonNameTaken), taken.GetName())
 			get(t, client.ObjectKeyFromObject(taken), taken)
 			if taken.GetResourceVersion() != version {
 				t.Error("somebody else's object was written")
@@ -231,9 +227,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 
 func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
-	if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); ready == nil || ready.Reason != string(plan.ReasonPodsStarting) {
-		t.Fatalf("Ready is %+v", ready)
-	}
+	wantCondition(t, c.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonPodsStarting))
 	secrets := &corev1.SecretList{}
 	if err := apiServer.List(t.Context(), secrets, client.InNamespace(c.Namespace)); err != nil || len(secrets.Items) != 6 {
 		t.Fatalf("there are %d Secrets, %v", len(secrets.Items), err)
@@ -258,14 +252,8 @@ func TestAuthorityIsNeverMintedTwice(t *testing.T) {
 	}
 	create(t, claim)
 	settled := newOperator("system/a").settle(t, c)
-	valid := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionCertificatesValid)
-	if valid.Status != metav1.ConditionFalse || valid.Reason != v1alpha1.ReasonCertificateAuthorityLost {
-		t.Errorf("CertificatesValid is %+v", valid)
-	}
-	err := apiServer.Get(t.Context(), keyIn(c, "demo-peer-ca"), &corev1.Secret{})
-	if !apierrors.IsNotFound(err) {
-		t.Errorf("an authority was minted for a formed cluster: %v", err)
-	}
+	wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost)
+	wantGone[corev1.Secret](t, keyIn(c, "demo-peer-ca"))
 }
 
 // The observation of a deleted or foreign cluster reads nothing.

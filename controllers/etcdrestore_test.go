@@ -16,11 +16,21 @@ import (
 	"github.com/quorate/quorate/internal/snapshot"
 )
 
+// restoreSays lets an EtcdRestore be shown, reads it again, and checks its condition Complete.
+func (f *formed) restoreSays(r *v1alpha1.EtcdRestore, reason, words string) {
+	f.t.Helper()
+	reconcileOnce(f.t, f.Restores(), r)
+	get(f.t, client.ObjectKeyFromObject(r), r)
+	c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+	if c == nil || c.Reason != reason || !strings.Contains(c.Message, words) {
+		f.t.Errorf("EtcdRestore %s says %+v, not %s: %s", r.Name, c, reason, words)
+	}
+}
+
 // An EtcdRestore says what it waits for, and in the end what has become of it.
 func TestRestoreStatus(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	restores := f.Restores()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreFromBackup
 	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: "first"}
@@ -28,27 +38,16 @@ func TestRestoreStatus(t *testing.T) {
 	r.Spec.ClusterName, other.Name = "demo", "other"
 	create(t, r)
 	create(t, other)
-	says := func(r *v1alpha1.EtcdRestore, reason, words string) {
-		t.Helper()
-		if _, err := restores.Reconcile(t.Context(), requestFor(r)); err != nil {
-			t.Fatal(err)
-		}
-		get(t, client.ObjectKeyFromObject(r), r)
-		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
-		if c == nil || c.Reason != reason || !strings.Contains(c.Message, words) {
-			t.Errorf("EtcdRestore %s says %+v, not %s: %s", r.Name, c, reason, words)
-		}
-	}
-	says(other, "ClusterNotFound", `no EtcdCluster "nobody"`)
+	f.restoreSays(other, "ClusterNotFound", `no EtcdCluster "nobody"`)
 	if meta.IsStatusConditionTrue(other.Status.Conditions, v1alpha1.ConditionStalled) {
 		t.Error("an EtcdRestore that is applied a moment before its cluster counts as failed")
 	}
-	says(r, "BackupMissing", `no EtcdBackup "first"`)
+	f.restoreSays(r, "BackupMissing", `no EtcdBackup "first"`)
 	later := r.DeepCopy()
 	later.ObjectMeta = metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "later"}
 	later.Spec.Backup.BackupName = "second"
 	create(t, later)
-	says(later, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked: There is no EtcdBackup "first"`)
+	f.restoreSays(later, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked: There is no EtcdBackup "first"`)
 	remove(t, later)
 
 	c := fresh(t, f.c)
@@ -57,11 +56,11 @@ func TestRestoreStatus(t *testing.T) {
 	// The volumes remember it a moment before the cluster does.
 	c.Status.Restored = []string{builders.RestoreKey(r)}
 	updateStatus(t, c)
-	says(r, "StoppingForRestore", "")
+	f.restoreSays(r, "StoppingForRestore", "")
 	c = fresh(t, f.c)
 	c.Status.Restore.CompletedAt = &now
 	updateStatus(t, c)
-	says(r, "Complete", "")
+	f.restoreSays(r, "Complete", "")
 	if s := r.Status; !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionComplete) || s.ClusterID != clusterID.String() || s.FormerClusterID != "c0" || !s.KeptUntil.Equal(new(metav1.NewTime(now.Add(168*time.Hour)))) {
 		t.Errorf("the status is %+v", s)
 	}
@@ -76,7 +75,7 @@ func TestRestoreStatus(t *testing.T) {
 	c = fresh(t, f.c)
 	c.Status.Restore.Name, c.Status.Restore.UID = anyones.Name, string(anyones.UID)
 	updateStatus(t, c)
-	says(anyones, "Complete", "origin of the backup was not checked")
+	f.restoreSays(anyones, "Complete", "origin of the backup was not checked")
 }
 
 // Neither a quota without room for the new volumes nor a database that they could not hold
@@ -97,19 +96,12 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "first"}
 	create(t, r)
-	restores := f.Restores()
 	says := func(reason, message string) {
 		t.Helper()
 		if c := f.settle(t, f.c); c.Status.Restore != nil {
 			t.Errorf("it begins: %+v", c.Status.Restore)
 		}
-		if _, err := restores.Reconcile(t.Context(), requestFor(r)); err != nil {
-			t.Fatal(err)
-		}
-		get(t, client.ObjectKeyFromObject(r), r)
-		if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c == nil || c.Reason != reason || !strings.Contains(c.Message, message) {
-			t.Errorf("it says %+v", c)
-		}
+		f.restoreSays(r, reason, message)
 	}
 	says("QuotaExceeded", "leaves 2 of persistentvolumeclaims, and 3 is needed")
 	remove(t, quota)

@@ -207,3 +207,9 @@ func (f *formed) succeeds(action plan.Action) {
 		f.t.Fatal(err)
 	}
 }
+
+// stalls lets the operator settle, and checks why the cluster stands still.
+func (f *formed) stalls(reason string, words ...string) {
+	f.t.Helper()
+	wantCondition(f.t, f.settle(f.t, f.c).Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, reason, words...)
+}

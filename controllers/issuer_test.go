@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -120,14 +122,12 @@ func TestIssuer(t *testing.T) {
 
 	remove(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo-server-cert"}})
 	o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // as after five minutes
-	deadline := time.Now().Add(time.Minute)
-	for bytes.Equal(first, o.servedBy(t, c)) {
-		if time.Now().After(deadline) {
-			t.Fatal("the renewal was not followed")
+	eventually(t, time.Minute, func() error {
+		if o.settle(t, c); bytes.Equal(first, o.servedBy(t, c)) {
+			return errors.New("the renewal was not followed")
 		}
-		_ = o.settle(t, c)
-		time.Sleep(100 * time.Millisecond)
-	}
+		return nil
+	})
 	eventuallySays(t, o, c, "All certificates are valid")
 
 	newIssuer(t, c, "others")
@@ -168,15 +168,13 @@ func (o *operator) changesIssuer(t *testing.T, c *v1alpha1.EtcdCluster, ref *v1a
 	live := getAs[v1alpha1.EtcdCluster](t, client.ObjectKeyFromObject(c))
 	live.Spec.TLS.IssuerRef = ref
 	update(t, live)
-	deadline := time.Now().Add(time.Minute)
-	for bytes.Equal(before, o.servedBy(t, c)) {
-		if time.Now().After(deadline) {
-			t.Fatal("members show the same certificate as before")
-		}
+	eventually(t, time.Minute, func() error {
 		o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // as after five minutes
-		_ = o.settle(t, c)
-		time.Sleep(100 * time.Millisecond)
-	}
+		if o.settle(t, c); bytes.Equal(before, o.servedBy(t, c)) {
+			return errors.New("members show the same certificate as before")
+		}
+		return nil
+	})
 	eventuallySays(t, o, c, "All certificates are valid")
 	block, _ := pem.Decode(o.servedBy(t, c))
 	served, err := x509.ParseCertificate(block.Bytes)
@@ -195,21 +193,10 @@ func (o *operator) servedBy(t *testing.T, c *v1alpha1.EtcdCluster) []byte {
 
 func eventuallySays(t *testing.T, o *operator, c *v1alpha1.EtcdCluster, words ...string) {
 	t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	for {
-		condition := certificatesCondition(t, o.settle(t, c))
-		missing := ""
-		for _, word := range words {
-			if !strings.Contains(condition.Message, word) {
-				missing = word
-			}
+	eventually(t, time.Minute, func() error {
+		if condition := certificatesCondition(t, o.settle(t, c)); !containsAll(condition.Message, words) {
+			return fmt.Errorf("CertificatesValid does not say %q: %s %s", words, condition.Reason, condition.Message)
 		}
-		if missing == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("CertificatesValid does not say %q: %s %s", missing, condition.Reason, condition.Message)
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+		return nil
+	})
 }

@@ -1,7 +1,6 @@
 package controllers
 
 import (
-	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -47,10 +46,7 @@ func TestOrphansAreTakenBack(t *testing.T) {
 	service := objects[1].(*corev1.Service)
 	service.OwnerReferences, service.Annotations = nil, nil
 	update(t, service)
-	ready := meta.FindStatusCondition(o.settle(t, again).Status.Conditions, v1alpha1.ConditionReady)
-	if ready.Reason != string(plan.ReasonNameTaken) || !strings.Contains(ready.Message, "Service/demo-client") {
-		t.Errorf("a Service without Quorate's mark: %+v", ready)
-	}
+	wantCondition(t, o.settle(t, again).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonNameTaken), "Service/demo-client")
 }
 
 // orphan takes the owner off everything in a cluster's namespace.

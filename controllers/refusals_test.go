@@ -3,18 +3,14 @@ package controllers
 import (
 	"errors"
 	"net/http"
-	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -44,23 +40,8 @@ func refusedObject(t *testing.T, denied error, why string) {
 		}
 		return nil
 	}
-	for _, o := range []client.Object{&corev1.Service{}, &networkingv1.NetworkPolicy{}} {
-		o.SetNamespace(f.c.Namespace)
-		o.SetName("demo")
-		if _, service := o.(*corev1.Service); service {
-			o.SetName("demo-client")
-		}
-		remove(t, o)
-	}
-	c := f.settle(t, f.c)
-	get(t, client.ObjectKeyFromObject(c), &networkingv1.NetworkPolicy{})
-	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if stalled.Status != metav1.ConditionTrue || stalled.Reason != string(plan.ReasonForbidden) {
-		t.Fatalf("Stalled is %+v", stalled)
-	}
-	for _, words := range []string{"Service/demo-client: ", why, "Everything else continues"} {
-		if !strings.Contains(stalled.Message, words) {
-			t.Errorf("the condition does not say %q: %s", words, stalled.Message)
-		}
-	}
+	remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
+	remove(t, getAs[networkingv1.NetworkPolicy](t, keyIn(f.c, "demo")))
+	f.stalls(string(plan.ReasonForbidden), "Service/demo-client: ", why, "Everything else continues")
+	get(t, keyIn(f.c, "demo"), &networkingv1.NetworkPolicy{})
 }

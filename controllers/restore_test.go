@@ -33,7 +33,7 @@ func TestBeginWithABackup(t *testing.T) {
 		f.addClaim(n, nil)
 		f.addPod(n, waiting(f.name(n), "vol-"+string(f.name(n))))
 	}
-	f.stalls(f.settle(t, c), "BackupMissing", `no EtcdBackup "nightly"`)
+	f.stalls("BackupMissing", `no EtcdBackup "nightly"`)
 
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "nightly"}}
 	b.Spec.ClusterName, b.Spec.Store = "old", v1alpha1.BackupStore{URL: "volume://backups"}
@@ -53,7 +53,7 @@ func TestBeginWithABackup(t *testing.T) {
 		}
 	}
 	endJob(t, key, false, snapshot.Result{Reason: snapshot.WrongKey, Message: "the key does not open it"})
-	f.stalls(f.settle(t, c), "RestoreFailed", "the key does not open it", "then delete Job")
+	f.stalls("RestoreFailed", "the key does not open it", "then delete Job")
 	removeJob(t, job)
 	f.settle(t, c)
 	get(t, key, job)
@@ -105,17 +105,14 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	f.settle(t, c)
 	f.addClaim(0, nil)
 	f.addPod(0, waiting(f.name(0), "vol-demo-0"))
-	f.stalls(f.settle(t, c), "SecretInvalid", "annotate serviceaccount cloud")
-	key, job := keyIn(c, builders.SendJobName(c)), &batchv1.Job{}
-	if err := apiServer.Get(t.Context(), key, job); !apierrors.IsNotFound(err) {
-		t.Fatalf("there is a Job before the ServiceAccount allows it (%v)", err)
-	}
+	f.stalls("SecretInvalid", "annotate serviceaccount cloud")
+	key := keyIn(c, builders.SendJobName(c))
+	wantGone[batchv1.Job](t, key)
 
 	account.Annotations = map[string]string{v1alpha1.AnnotationBackups: "true"}
 	update(t, account)
 	f.settle(t, c)
-	get(t, key, job)
-	if got := job.Spec.Template.Spec.ServiceAccountName; got != account.Name {
+	if got := getAs[batchv1.Job](t, key).Spec.Template.Spec.ServiceAccountName; got != account.Name {
 		t.Errorf("the Job runs as %q", got)
 	}
 }
@@ -123,20 +120,6 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 // staged has an agent report the snapshot as lying on its volume.
 func staged(r *memberapi.Report) {
 	r.Snapshot = &memberapi.Snapshot{State: memberapi.SnapshotStaged, SHA256: restoredSHA256, Size: 1, Received: 1}
-}
-
-// stalls checks why a cluster stands still.
-func (f *formed) stalls(c *v1alpha1.EtcdCluster, reason string, words ...string) {
-	f.t.Helper()
-	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if stalled == nil || stalled.Status != metav1.ConditionTrue || stalled.Reason != reason {
-		f.t.Fatalf("Stalled is %+v, want %s", stalled, reason)
-	}
-	for _, w := range words {
-		if !strings.Contains(stalled.Message, w) {
-			f.t.Errorf("Stalled says %q, which lacks %q", stalled.Message, w)
-		}
-	}
 }
 
 // removeJob deletes a Job with its pods, as a person does: nothing collects garbage here.

@@ -112,14 +112,11 @@ func TestRetainHoldsUpNoNamespace(t *testing.T) {
 	installPolicy(t)
 	f := newFormed(t, 1, deletesVolumes)
 	f.whenDeleted(v1alpha1.RetentionRetain)
-	err := f.refusedDeletion()
+	_ = f.refusedDeletion()
 	remove(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.c.Namespace}})
-	for deadline := time.Now().Add(20 * time.Second); err != nil && time.Now().Before(deadline); <-time.After(100 * time.Millisecond) {
-		err = apiServer.DeleteAllOf(t.Context(), &v1alpha1.EtcdCluster{}, client.InNamespace(f.c.Namespace)) // as Kubernetes does
-	}
-	if err != nil {
-		t.Error(err)
-	}
+	eventually(t, 20*time.Second, func() error {
+		return apiServer.DeleteAllOf(t.Context(), &v1alpha1.EtcdCluster{}, client.InNamespace(f.c.Namespace)) // as Kubernetes does
+	})
 }
 
 // TestOldVolumesFollowWhenDeleted: also where it was changed after the restore.

@@ -59,5 +59,5 @@ func TestRefusedDrillAndStoreCheck(t *testing.T) {
 	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "refuses the Job that checks the store")
 	s.before = nil
 	s.begins()
-	getAs[batchv1.Job](t, s.tidyKey())
+	getAs[batchv1.Job](t, s.storeCheckJob())
 }

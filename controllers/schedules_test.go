@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -58,9 +57,7 @@ func (s *schedules) look() *v1alpha1.EtcdBackupSchedule {
 	s.t.Helper()
 	for range 20 {
 		before := s.writes.Load()
-		if _, err := s.pass(); err != nil {
-			s.t.Fatal(err)
-		}
+		reconcileOnce(s.t, s.controller, s.s)
 		if s.writes.Load() == before {
 			return s.read()
 		}
@@ -87,14 +84,6 @@ func (s *schedules) says(kind string, status metav1.ConditionStatus, reason, wor
 	read := s.look()
 	wantCondition(s.t, read.Status.Conditions, kind, status, reason, words)
 	return read
-}
-
-func wantCondition(t *testing.T, conditions []metav1.Condition, kind string, status metav1.ConditionStatus, reason, words string) {
-	t.Helper()
-	c := meta.FindStatusCondition(conditions, kind)
-	if c == nil || c.Status != status || c.Reason != reason || !strings.Contains(c.Message, words) {
-		t.Fatalf("%s is %+v, want %s %s saying %q", kind, c, status, reason, words)
-	}
 }
 
 // turn sets the clock to the schedule's next moment, and returns that.

@@ -30,9 +30,7 @@ func TestScheduleConfirms(t *testing.T) {
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.Observer.Cached = behind{apiServer, past}
 	for range 3 {
-		if _, err := s.pass(); err != nil {
-			t.Fatal(err)
-		}
+		reconcileOnce(t, s.controller, s.s)
 	}
 	s.want(names[0])
 	// Neither is one made that the cache does not show yet.
@@ -40,9 +38,7 @@ func TestScheduleConfirms(t *testing.T) {
 	name := schedule.Name("often", s.turn())
 	s.Observer.Cached = behind{apiServer, past}
 	for range 3 {
-		if _, err := s.pass(); err != nil {
-			t.Fatal(err)
-		}
+		reconcileOnce(t, s.controller, s.s)
 	}
 	s.want(names[0], name)
 	s.quiet()

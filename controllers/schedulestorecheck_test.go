@@ -8,7 +8,6 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -34,7 +33,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	running := s.has(0)
 	s.now = time.Now().Add(8 * 24 * time.Hour)
 	s.look()
-	s.wantNoTidy()
+	wantGone[batchv1.Job](t, s.storeCheckJob())
 	s.now = time.Now().Add(-2 * time.Hour)
 	s.ends(running, false)
 	job := s.checksStore()
@@ -50,7 +49,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 		t.Errorf("a look that finds nothing amiss costs %d writes", n)
 	}
 	if at := read.Status.LastStoreCheckTime; at == nil || !at.Time.Equal(job.CreationTimestamp.Time) {
-		t.Errorf("it was last tidied at %v, want %v", at, job.CreationTimestamp)
+		t.Errorf("it was last checked at %v, want %v", at, job.CreationTimestamp)
 	}
 	s.quiet()
 
@@ -89,7 +88,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	if err := s.Actor.Schedule(t.Context(), situation, series.Decision{Action: series.CheckStore}); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("beside the Job of the last time: %v", err)
 	}
-	s.wantNoTidy()
+	wantGone[batchv1.Job](t, s.storeCheckJob())
 }
 
 func (s *schedules) backupNow(name string) *v1alpha1.EtcdBackup {
@@ -97,15 +96,8 @@ func (s *schedules) backupNow(name string) *v1alpha1.EtcdBackup {
 	return getAs[v1alpha1.EtcdBackup](s.t, keyIn(s.c, name))
 }
 
-func (s *schedules) tidyKey() client.ObjectKey {
+func (s *schedules) storeCheckJob() client.ObjectKey {
 	return keyIn(s.c, resource.StoreCheckJobName(s.s.Name))
-}
-
-func (s *schedules) wantNoTidy() {
-	s.t.Helper()
-	if err := apiServer.Get(s.t.Context(), s.tidyKey(), &batchv1.Job{}); !apierrors.IsNotFound(err) {
-		s.t.Fatalf("there is a Job already: %v", err)
-	}
 }
 
 // has is a backup of the schedule that was begun a while ago, and is complete.
@@ -128,7 +120,7 @@ func (s *schedules) checksStore() *batchv1.Job {
 	s.now = time.Now().Add(8 * 24 * time.Hour)
 	s.look()
 	s.now = time.Now()
-	return getAs[batchv1.Job](s.t, s.tidyKey())
+	return getAs[batchv1.Job](s.t, s.storeCheckJob())
 }
 
 // again does so once the Job of the last time is gone, which was a while ago.
@@ -145,5 +137,5 @@ func (s *schedules) again(last *batchv1.Job) *batchv1.Job {
 // tells has the Job end with a last word.
 func (s *schedules) tells(r snapshot.Result) {
 	s.t.Helper()
-	endJob(s.t, s.tidyKey(), r.Reason == "", r)
+	endJob(s.t, s.storeCheckJob(), r.Reason == "", r)
 }

@@ -3,7 +3,6 @@ package controllers
 import (
 	"bytes"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -11,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/pki"
@@ -60,16 +58,7 @@ func certificatesCondition(t *testing.T, c *v1alpha1.EtcdCluster) metav1.Conditi
 
 func (o *operator) says(t *testing.T, c *v1alpha1.EtcdCluster, reason plan.Reason, words ...string) {
 	t.Helper()
-	settled := o.settle(t, c)
-	condition := certificatesCondition(t, settled)
-	if condition.Status != metav1.ConditionFalse || condition.Reason != string(reason) {
-		t.Fatalf("CertificatesValid is %s %s: %s; want False %s", condition.Status, condition.Reason, condition.Message, reason)
-	}
-	for _, word := range words {
-		if !strings.Contains(condition.Message, word) {
-			t.Errorf("the condition does not say %q: %s", word, condition.Message)
-		}
-	}
+	wantCondition(t, o.settle(t, c).Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason), words...)
 }
 
 // Certificates of one's own: nothing that needs them is made before they are
@@ -80,9 +69,7 @@ func TestOwnSecrets(t *testing.T) {
 	c := newCluster(t, ownSecrets)
 	o := newOperator("system/a")
 	o.says(t, c, plan.ReasonSecretInvalid, `Secret "my-peer" (spec.tls.secretRefs.peer): it does not exist`, "spec.tls.secretRefs.server")
-	if err := apiServer.Get(t.Context(), keyIn(c, "demo"), &appsv1.StatefulSet{}); client.IgnoreNotFound(err) != nil || err == nil {
-		t.Fatalf("there is a StatefulSet without certificates (%v)", err)
-	}
+	wantGone[appsv1.StatefulSet](t, keyIn(c, "demo"))
 	contents := ownAuthority(t, c)
 	for name, content := range contents {
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Data: content}
@@ -111,9 +98,7 @@ func TestOwnSecrets(t *testing.T) {
 		t.Error("members take any peer of an authority that is not theirs alone")
 	}
 	for _, name := range []string{"demo-peer-ca", "demo-client-ca", "demo-client-tls"} {
-		if err := apiServer.Get(t.Context(), keyIn(c, name), &corev1.Secret{}); err == nil {
-			t.Errorf("there is a Secret %s, which nobody uses", name)
-		}
+		wantGone[corev1.Secret](t, keyIn(c, name))
 	}
 }
 

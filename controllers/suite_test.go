@@ -163,9 +163,7 @@ func (o *operator) settle(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdC
 
 func (o *operator) reconcile(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
-	if _, err := o.Reconcile(t.Context(), requestFor(c)); err != nil {
-		t.Fatalf("reconcile: %v", err)
-	}
+	reconcileOnce(t, o, c)
 }
 
 func fresh(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {

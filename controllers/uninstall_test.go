@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -80,7 +81,7 @@ func (s *shelf) kindsGone(operator bool) {
 	s.t.Helper()
 	crds := &metav1.PartialObjectMetadataList{}
 	crds.SetGroupVersionKind(schema.GroupVersionKind{Group: "apiextensions.k8s.io", Version: "v1", Kind: "CustomResourceDefinitionList"})
-	for deadline := time.Now().Add(time.Minute); ; {
+	eventually(s.t, time.Minute, func() error {
 		if operator {
 			_, err := s.controller.Reconcile(s.t.Context(), requestFor(s.b))
 			if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsMethodNotSupported(err) && !meta.IsNoMatchError(err) {
@@ -88,15 +89,11 @@ func (s *shelf) kindsGone(operator bool) {
 			}
 		}
 		listInto(s.t, crds)
-		ours := slices.DeleteFunc(crds.Items, func(crd metav1.PartialObjectMetadata) bool {
-			return !strings.HasSuffix(crd.Name, "."+v1alpha1.GroupName)
-		})
-		if len(ours) == 0 {
-			return
+		for _, crd := range crds.Items {
+			if strings.HasSuffix(crd.Name, "."+v1alpha1.GroupName) {
+				return fmt.Errorf("CRD %s hangs", crd.Name)
+			}
 		}
-		if time.Now().After(deadline) {
-			s.t.Fatalf("%d CRDs hang, such as %s", len(ours), ours[0].Name)
-		}
-		<-time.After(100 * time.Millisecond)
-	}
+		return nil
+	})
 }

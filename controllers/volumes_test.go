@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -154,7 +153,5 @@ func TestPrune(t *testing.T) {
 	if err := f.doOn(fresh(t, f.c), sight, plan.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo", "PodDisruptionBudget/none"}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(f.c), &policyv1.PodDisruptionBudget{}); !apierrors.IsNotFound(err) {
-		t.Errorf("the budget is still there: %v", err)
-	}
+	wantGone[policyv1.PodDisruptionBudget](t, client.ObjectKeyFromObject(f.c))
 }
