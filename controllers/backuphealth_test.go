@@ -19,12 +19,8 @@ func (s *schedules) healthy(status metav1.ConditionStatus, reason, words string)
 	s.t.Helper()
 	c := s.settle(s.t, s.c)
 	wantCondition(s.t, c.Status.Conditions, v1alpha1.ConditionBackupHealthy, status, reason, words)
-	before := s.writes.Load()
 	s.now = s.now.Add(5 * time.Minute) // an age in the message would show
-	s.reconcile(s.t, c)
-	if n := s.writes.Load() - before; n != 0 {
-		s.t.Errorf("at rest it cost %d writes", n)
-	}
+	s.wantWrites(s.t, 0, "a cluster at rest", func() { s.reconcile(s.t, c) })
 }
 
 // The cluster says how its backups are, whoever made them, and its metrics too.

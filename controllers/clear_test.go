@@ -67,11 +67,7 @@ func TestClearOnlyWhatIsNotCounted(t *testing.T) {
 		t.Error("the claim or the pod stayed")
 	}
 	f.untouched(1)
-	before := f.writes.Load()
-	f.succeeds(action) // both are going
-	if n := f.writes.Load() - before; n != 1 {
-		t.Errorf("clearing again wrote %d times, want the intent only", n)
-	}
+	f.wantWrites(t, 1, "the intent to delete what is going already", func() { f.succeeds(action) })
 }
 
 // Another cluster's answer is no answer.

@@ -89,11 +89,7 @@ func TestGoneBetweenLooks(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	f.scale(1)
 	f.Observer.Live = vanished{apiServer}
-	before := f.writes.Load()
-	f.reconcile(t, f.c)
-	if n := f.writes.Load() - before; n != 0 {
-		t.Errorf("%d writes", n)
-	}
+	f.wantWrites(t, 0, "a cluster that is gone", func() { f.reconcile(t, f.c) })
 }
 
 // vanished has no EtcdClusters.

@@ -150,11 +150,7 @@ func TestBackup(t *testing.T) {
 	if b.Status.Revision != 42 || b.Status.Size != "24.0MiB" || b.Status.Verified != v1alpha1.VerificationHash || b.Status.Duration != "1.5s" || b.Status.SavedIn != "800ms" || b.Status.ReadBackIn != "600ms" || b.Status.CompletedAt == nil {
 		t.Errorf("the status is %+v", b.Status)
 	}
-	before := s.writes.Load()
-	s.look()
-	if n := s.writes.Load() - before; n != 0 {
-		t.Errorf("a backup that is complete cost %d writes", n)
-	}
+	s.wantWrites(t, 0, "a backup that is complete", func() { s.look() })
 	// It outlives its cluster and its Job.
 	for _, o := range []client.Object{job, fresh(t, s.c)} {
 		remove(t, o, client.PropagationPolicy(metav1.DeletePropagationBackground))
@@ -211,10 +207,7 @@ func TestBackupOfAnotherOperator(t *testing.T) {
 	s := newBackups(t, nil)
 	s.credentials()
 	other := newOperator("system/b")
-	reconcileOnce(t, &EtcdBackupReconciler{other.Operator}, s.b)
-	if n := other.writes.Load(); n != 0 {
-		t.Errorf("the other operator wrote %d times", n)
-	}
+	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupReconciler{other.Operator}, s.b) })
 }
 
 func podsOf(t *testing.T, job *batchv1.Job) *corev1.PodList {

@@ -1,15 +1,12 @@
 package controllers
 
 import (
-	"errors"
 	"testing"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -130,12 +127,7 @@ func TestRefusedDeletionStopsNoRetention(t *testing.T) {
 	first, second, _ := s.run(true), s.run(true), s.run(true)
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.look()
-	s.before = func(verb string, o runtime.Object) error {
-		if job, ok := o.(*batchv1.Job); ok && verb == "create" {
-			return apierrors.NewForbidden(batchv1.Resource("jobs"), job.Name, errors.New("limits are required"))
-		}
-		return nil
-	}
+	failCreation[*batchv1.Job](s.operator, errNoLimits)
 	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
 	b.credentials()
 	reconcileOnce(t, b.controller, b.b)

@@ -29,11 +29,7 @@ func TestScheduleRuns(t *testing.T) {
 
 	slot := s.turn()
 	first := schedule.Name("often", slot)
-	before := s.writes.Load()
-	read = s.look()
-	if n := s.writes.Load() - before; n != 2 {
-		t.Errorf("a run cost %d writes, want the backup and the status", n)
-	}
+	s.wantWrites(t, 2, "a run, with its backup and the status,", func() { read = s.look() })
 	s.want(first)
 	if st := read.Status; st.LastBackup != first || !st.LastScheduleTime.Time.Equal(slot) || !slices.Equal(st.Active, []string{first}) ||
 		!st.NextScheduleTime.Time.Equal(slot.Add(time.Hour)) || st.Operator != s.Observer.Self {
@@ -199,9 +195,6 @@ func TestScheduleOfAnotherOperator(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
 	other := newOperator("system/b")
-	reconcileOnce(t, &EtcdBackupScheduleReconciler{other.Operator}, s.s)
-	if n := other.writes.Load(); n != 0 {
-		t.Errorf("the other operator wrote %d times", n)
-	}
+	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupScheduleReconciler{other.Operator}, s.s) })
 	s.want()
 }

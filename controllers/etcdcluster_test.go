@@ -42,19 +42,12 @@ func TestSettledIsSilent(t *testing.T) {
 	if ready == nil || ready.Status != metav1.ConditionFalse || ready.ObservedGeneration != settled.Generation || ready.Reason != string(plan.ReasonPodsStarting) {
 		t.Fatalf("Ready is %+v", ready)
 	}
-	before := o.writes.Load()
 	for range 3 {
-		o.reconcile(t, c)
-	}
-	if n := o.writes.Load() - before; n != 0 {
-		t.Fatalf("a settled cluster cost %d writes", n)
+		o.wantWrites(t, 0, "a settled cluster", func() { o.reconcile(t, c) })
 	}
 	// Another process of the same operator remembers nothing, and still is silent.
 	again := newOperator("system/a")
-	again.reconcile(t, c)
-	if n := again.writes.Load(); n != 0 {
-		t.Fatalf("a restarted operator wrote %d times", n)
-	}
+	again.wantWrites(t, 0, "a restart of the operator", func() { again.reconcile(t, c) })
 }
 
 // What somebody changes or deletes comes back; what others add stays.
@@ -152,21 +145,14 @@ func TestOneOperatorActs(t *testing.T) {
 	c := newCluster(t, nil)
 	first, second := newOperator("system/a"), newOperator("other/b")
 	c = first.settle(t, c)
-	second.reconcile(t, c)
-	if n := second.writes.Load(); n != 0 {
-		t.Fatalf("the second operator wrote %d times", n)
-	}
+	second.wantWrites(t, 0, "the second operator", func() { second.reconcile(t, c) })
 	c.Annotations = map[string]string{v1alpha1.AnnotationOperator: "other/b"}
 	update(t, c)
 	c = second.settle(t, c)
 	if c.Status.Operator != "other/b" {
 		t.Fatalf("in charge is %q", c.Status.Operator)
 	}
-	before := first.writes.Load()
-	first.reconcile(t, c)
-	if first.writes.Load() != before {
-		t.Fatal("the first operator went on writing")
-	}
+	first.wantWrites(t, 0, "the first operator", func() { first.reconcile(t, c) })
 }
 
 // An operator that observed before another wrote cannot act on what it saw:
@@ -265,10 +251,7 @@ func TestNothingIsReadOfOthers(t *testing.T) {
 	o := newOperator("system/a")
 	nothing := deny{apiServer}
 	o.Observer.Cached, o.Observer.Live, o.Observer.Secrets = nothing, nothing, observe.NewSecrets(nothing, time.Hour)
-	o.reconcile(t, c)
-	if n := o.writes.Load(); n != 0 {
-		t.Errorf("%d writes on somebody else's cluster", n)
-	}
+	o.wantWrites(t, 0, "somebody else's cluster", func() { o.reconcile(t, c) })
 }
 
 type deny struct{ client.Reader }

@@ -108,12 +108,8 @@ func TestIssuer(t *testing.T) {
 	eventuallySays(t, o, c, "All certificates are valid")
 	first := o.servedBy(t, c)
 
-	before := o.writes.Load()
 	for range 3 {
-		o.reconcile(t, c)
-	}
-	if n := o.writes.Load() - before; n != 0 {
-		t.Errorf("a settled cluster cost %d writes", n)
+		o.wantWrites(t, 0, "a settled cluster", func() { o.reconcile(t, c) })
 	}
 	user := getAs[corev1.Secret](t, keyIn(c, "demo-client-tls"))
 	if _, err := pki.UserTLS(user.Data); err != nil {

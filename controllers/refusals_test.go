@@ -9,7 +9,6 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/quorate/quorate/internal/plan"
 )
@@ -26,22 +25,12 @@ func TestRefusedObjectStopsNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			refusedObject(t, failure, name)
+			f := newFormed(t, 3, nil)
+			failCreation[*corev1.Service](f.operator, failure)
+			remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
+			remove(t, getAs[networkingv1.NetworkPolicy](t, keyIn(f.c, "demo")))
+			f.stalls(string(plan.ReasonForbidden), "Service/demo-client: ", name, "Everything else continues")
+			get(t, keyIn(f.c, "demo"), &networkingv1.NetworkPolicy{})
 		})
 	}
-}
-
-func refusedObject(t *testing.T, denied error, why string) {
-	t.Helper()
-	f := newFormed(t, 3, nil)
-	f.before = func(verb string, o runtime.Object) error {
-		if _, service := o.(*corev1.Service); service && verb == "create" {
-			return denied
-		}
-		return nil
-	}
-	remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
-	remove(t, getAs[networkingv1.NetworkPolicy](t, keyIn(f.c, "demo")))
-	f.stalls(string(plan.ReasonForbidden), "Service/demo-client: ", why, "Everything else continues")
-	get(t, keyIn(f.c, "demo"), &networkingv1.NetworkPolicy{})
 }

@@ -7,7 +7,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -104,12 +103,7 @@ func TestScheduleDropsBackupOfRefusedJob(t *testing.T) {
 	s := newSchedules(t, nil)
 	b := s.waitingForSecret(s.turn())
 	b.credentials()
-	s.before = func(verb string, o runtime.Object) error {
-		if job, ok := o.(*batchv1.Job); ok && verb == "create" {
-			return apierrors.NewForbidden(batchv1.Resource("jobs"), job.Name, errors.New("limits are required"))
-		}
-		return nil
-	}
+	failCreation[*batchv1.Job](s.operator, errNoLimits)
 	b.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "limits are required")
 	s.correctTemplate()
 	s.wantAgain(b.b)

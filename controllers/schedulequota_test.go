@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/snapshot/schedule"
@@ -44,12 +45,7 @@ func TestRefusedDrillAndStoreCheck(t *testing.T) {
 	t.Parallel()
 	s := newDrills(t)
 	(&backups{formed: s.formed}).credentials()
-	s.before = func(verb string, _ runtime.Object) error {
-		if verb == "create" {
-			return apierrors.NewForbidden(v1alpha1.GroupVersion.WithResource("any").GroupResource(), "any", errors.New("exceeded quota"))
-		}
-		return nil
-	}
+	failCreation[client.Object](s.operator, apierrors.NewForbidden(v1alpha1.GroupVersion.WithResource("any").GroupResource(), "any", errors.New("exceeded quota")))
 	s.now = time.Now().Add(8 * 24 * time.Hour)
 	if result, err := s.pass(); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > time.Minute {
 		t.Errorf("a pass returns %v, and looks again after %s", err, result.RequeueAfter)

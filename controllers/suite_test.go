@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,7 +11,9 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -187,3 +190,26 @@ func newCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.Etcd
 	create(t, c)
 	return c
 }
+
+// wantWrites fails the test unless the operator writes that often while something is done.
+func (o *operator) wantWrites(t *testing.T, want int64, what string, do func()) {
+	t.Helper()
+	before := o.writes.Load()
+	do()
+	if n := o.writes.Load() - before; n != want {
+		t.Errorf("%s cost %d writes, want %d", what, n, want)
+	}
+}
+
+// failCreation has the API server answer so to each creation of that kind.
+func failCreation[T client.Object](o *operator, answer error) {
+	o.before = func(verb string, object runtime.Object) error {
+		if _, ok := object.(T); ok && verb == "create" {
+			return answer
+		}
+		return nil
+	}
+}
+
+// errNoLimits is how a policy refuses a Job.
+var errNoLimits = apierrors.NewForbidden(batchv1.Resource("jobs"), "any", errors.New("limits are required"))
