@@ -51,11 +51,11 @@ func newAgent(t *testing.T, namespace string, report memberapi.Report) *agent {
 	mux.HandleFunc("GET "+memberapi.PathReport, func(w http.ResponseWriter, _ *http.Request) { a.answer(w) })
 	mux.HandleFunc("POST "+memberapi.PathFormed, func(w http.ResponseWriter, _ *http.Request) { a.answer(w) })
 	mux.HandleFunc("POST "+memberapi.PathJoin, a.join)
-	mux.HandleFunc("POST "+memberapi.PathDrain, a.drain)
-	mux.HandleFunc("POST "+memberapi.PathPrepare, a.prepare)
-	mux.HandleFunc("POST "+memberapi.PathDefragment, a.defragment)
-	mux.HandleFunc("POST "+memberapi.PathHalt, a.halt)
-	mux.HandleFunc("POST "+memberapi.PathSurvive, a.survive)
+	mux.HandleFunc("POST "+memberapi.PathDrain, obey(a, a.drain))
+	mux.HandleFunc("POST "+memberapi.PathPrepare, obey(a, a.prepare))
+	mux.HandleFunc("POST "+memberapi.PathDefragment, obey(a, a.defragment))
+	mux.HandleFunc("POST "+memberapi.PathHalt, obey(a, a.halt))
+	mux.HandleFunc("POST "+memberapi.PathSurvive, obey(a, a.survive))
 	a.server = &http.Server{Handler: mux} //nolint:gosec // a test
 	go func() { _ = a.server.Serve(listener) }()
 	t.Cleanup(func() { _ = a.server.Close() })
@@ -97,35 +97,39 @@ func (a *agent) answer(w http.ResponseWriter) {
 	_ = json.NewEncoder(w).Encode(report)
 }
 
-func (a *agent) drain(w http.ResponseWriter, r *http.Request) {
-	var request memberapi.DrainRequest
-	_ = json.NewDecoder(r.Body).Decode(&request)
-	a.mu.Lock()
-	a.drained = request.Withdrawal
-	a.mu.Unlock()
-	a.answer(w)
+// obey serves a request that changes the agent, and answers with its report.
+func obey[T any](a *agent, change func(T)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var request T
+		_ = json.NewDecoder(r.Body).Decode(&request)
+		a.mu.Lock()
+		change(request)
+		a.mu.Unlock()
+		a.answer(w)
+	}
 }
 
-func (a *agent) defragment(w http.ResponseWriter, _ *http.Request) {
-	a.set(func(r *memberapi.Report) {
-		e := *r.Etcd
-		e.Defragmenting = true
-		r.Etcd = &e
-	})
-	a.answer(w)
+func (a *agent) drain(r memberapi.DrainRequest) { a.drained = r.Withdrawal }
+
+func (a *agent) defragment(memberapi.DefragmentRequest) {
+	e := *a.report.Etcd
+	e.Defragmenting = true
+	a.report.Etcd = &e
 }
 
-func (a *agent) prepare(w http.ResponseWriter, r *http.Request) {
-	var request memberapi.PrepareRequest
-	_ = json.NewDecoder(r.Body).Decode(&request)
-	a.set(func(r *memberapi.Report) {
-		r.Step = nil
-		if request.To != "" {
-			r.Step = &memberapi.Step{To: request.To, State: memberapi.StepWorking}
-		}
-	})
-	a.answer(w)
+func (a *agent) prepare(r memberapi.PrepareRequest) {
+	a.report.Step = nil
+	if r.To != "" {
+		a.report.Step = &memberapi.Step{To: r.To, State: memberapi.StepWorking}
+	}
 }
+
+func (a *agent) halt(r memberapi.HaltRequest) {
+	a.report.State, a.report.Etcd, a.report.Log = memberapi.StateHalted, nil, &memberapi.LogPosition{Term: 2, Index: 10}
+	a.report.Volume.Halted = r.Grant
+}
+
+func (a *agent) survive(r memberapi.SurviveRequest) { a.report.Volume.Survived = r.Grant }
 
 func (a *agent) join(w http.ResponseWriter, r *http.Request) {
 	var request memberapi.JoinRequest

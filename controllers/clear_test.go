@@ -41,22 +41,15 @@ func TestClearOnlyWhatIsNotCounted(t *testing.T) {
 	f.etcd.Fail("MemberList", fake.Before, context.DeadlineExceeded)
 	f.refuses(action, "not yet")
 
-	if err := f.etcd.Remove(t.Context(), 0xa2); err != nil {
-		t.Fatal(err)
-	}
-	mark := func(annotation, value string) {
-		claim := f.claim(2)
-		claim.Annotations[annotation] = value
-		update(t, claim)
-	}
-	mark(v1alpha1.AnnotationMember, "a1")
+	f.removeMember(0xa2)
+	f.annotateClaim(2, v1alpha1.AnnotationMember, "a1")
 	f.refuses(action, "holds a1, which the member list still shows")
-	mark(v1alpha1.AnnotationMember, "what?")
+	f.annotateClaim(2, v1alpha1.AnnotationMember, "what?")
 	f.refuses(action, "what?")
-	mark(v1alpha1.AnnotationMember, "a2")
-	mark(v1alpha1.AnnotationFormed, "c2")
+	f.annotateClaim(2, v1alpha1.AnnotationMember, "a2")
+	f.annotateClaim(2, v1alpha1.AnnotationFormed, "c2")
 	f.refuses(action, "belongs to cluster c2")
-	mark(v1alpha1.AnnotationFormed, clusterID.String())
+	f.annotateClaim(2, v1alpha1.AnnotationFormed, clusterID.String())
 	f.agents[2].set(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xa0 })
 	f.refuses(action, "holds a0, which the member list still shows")
 	f.untouched(2)
@@ -87,9 +80,7 @@ func TestClearAsksTheRecordedCluster(t *testing.T) {
 func TestOnlyWhatWasSeen(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	if err := f.etcd.Remove(t.Context(), 0xa2); err != nil {
-		t.Fatal(err)
-	}
+	f.removeMember(0xa2)
 	_, sight := f.look()
 	f.replace(f.pod(2))
 	for _, action := range []plan.Action{

@@ -116,11 +116,3 @@ func TestLiveReadFails(t *testing.T) {
 		t.Errorf("demo-2 bears %q", label)
 	}
 }
-
-// scale changes the spec.
-func (f *formed) scale(replicas int32) {
-	f.t.Helper()
-	c := fresh(f.t, f.c)
-	c.Spec.Replicas = replicas
-	update(f.t, c)
-}

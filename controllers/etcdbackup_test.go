@@ -61,11 +61,11 @@ func (s *backups) says(kind string, status metav1.ConditionStatus, reason, words
 	return b
 }
 
-func (s *backups) credentials() {
-	s.t.Helper()
+func (f *formed) credentials() {
+	f.t.Helper()
 	secret := &corev1.Secret{Data: map[string][]byte{"access-key-id": []byte("id"), "secret-access-key": []byte("CANARY")}}
-	secret.Namespace, secret.Name = s.c.Namespace, "s3"
-	create(s.t, secret)
+	secret.Namespace, secret.Name = f.c.Namespace, "s3"
+	create(f.t, secret)
 }
 
 // ends has the Job of a name end, with what its containers tell.
@@ -208,13 +208,6 @@ func TestBackupOfAnotherOperator(t *testing.T) {
 	s.credentials()
 	other := newOperator("system/b")
 	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupReconciler{other.Operator}, s.b) })
-}
-
-func podsOf(t *testing.T, job *batchv1.Job) *corev1.PodList {
-	t.Helper()
-	pods := &corev1.PodList{}
-	listInto(t, pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name})
-	return pods
 }
 
 // completes has the Job make the backup, and returns that.

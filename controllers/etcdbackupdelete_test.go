@@ -105,7 +105,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 		t.Error("retention does not ask for the data of the oldest alone")
 	}
 	s.quiet()
-	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
+	b := s.backupsOf(first)
 	b.credentials()
 	b.look()
 	b.ends(builders.EraseJobName(first), true, snapshot.Result{Command: "delete"})
@@ -128,7 +128,7 @@ func TestRefusedDeletionStopsNoRetention(t *testing.T) {
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.look()
 	failCreation[*batchv1.Job](s.operator, errNoLimits)
-	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
+	b := s.backupsOf(first)
 	b.credentials()
 	reconcileOnce(t, b.controller, b.b)
 	s.now = s.now.Add(30 * time.Minute)

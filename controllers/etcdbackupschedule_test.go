@@ -71,9 +71,7 @@ func TestScheduleMissed(t *testing.T) {
 	s.now = s.now.Add(10 * time.Minute)
 	s.look()
 	s.want(name)
-	b := &v1alpha1.EtcdBackup{}
-	b.Namespace, b.Name = s.c.Namespace, name
-	remove(t, b)
+	remove(t, s.backupNow(name))
 	s.look()
 	s.want()
 }

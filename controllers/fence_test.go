@@ -6,6 +6,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plan"
 )
@@ -19,10 +20,7 @@ func joinOf(f *formed, n int, id etcd.MemberID, volume string) plan.Action {
 func TestEveryChangeIsFenced(t *testing.T) {
 	t.Parallel()
 	f := growing(t)
-	id, err := f.etcd.AddLearner(t.Context(), f.peerURL(3))
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := f.addLearner(3)
 	asked := len(f.etcd.Calls())
 	names := []etcd.MemberName{"demo-1"}
 	for _, action := range []plan.Action{
@@ -46,9 +44,7 @@ func TestEveryChangeIsFenced(t *testing.T) {
 		plan.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-0"}},
 	} {
 		c, sight := f.look()
-		other := fresh(t, f.c)
-		other.Annotations = map[string]string{"example.com/seen": action.String()}
-		update(t, other)
+		f.edit(func(c *v1alpha1.EtcdCluster) { c.Annotations = map[string]string{"example.com/seen": action.String()} })
 		before := f.writes.Load()
 		if err := f.doOn(c, sight, action); !apierrors.IsConflict(err) {
 			t.Errorf("%s on a stale view gave %v, want a conflict", action, err)
@@ -69,15 +65,9 @@ func TestEveryChangeIsFenced(t *testing.T) {
 func TestLateDeletionFails(t *testing.T) {
 	t.Parallel()
 	f := growing(t)
-	id, err := f.etcd.AddLearner(t.Context(), f.peerURL(3))
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := f.addLearner(3)
 	read := f.claim(3)
-	c, sight := f.look()
-	if err := f.doOn(c, sight, joinOf(f, 3, id, "new-demo-3")); err != nil {
-		t.Fatal(err)
-	}
+	f.succeeds(joinOf(f, 3, id, "new-demo-3"))
 	late := client.Preconditions{UID: &read.UID, ResourceVersion: &read.ResourceVersion}
 	if err := apiServer.Delete(t.Context(), read, late); !apierrors.IsConflict(err) {
 		t.Errorf("the late deletion gave %v, want a conflict", err)
@@ -92,7 +82,5 @@ func TestOthersChangeNothing(t *testing.T) {
 	c.Status.Operator = "other/b"
 	f.refusesOn(c, sight, plan.RemoveMember{Name: "demo-2", ID: 0xa2}, "another operator is in charge")
 	f.refusesOn(c, sight, plan.DeleteStaleClaim{Name: "demo-2"}, "another operator is in charge")
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(f.claim(2)), f.claim(2)); err != nil {
-		t.Error(err)
-	}
+	f.claim(2) // it is still there
 }

@@ -213,3 +213,42 @@ func (f *formed) stalls(reason string, words ...string) {
 	f.t.Helper()
 	wantCondition(f.t, f.settle(f.t, f.c).Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, reason, words...)
 }
+
+// edit changes the EtcdCluster as it is now.
+func (f *formed) edit(change func(*v1alpha1.EtcdCluster)) {
+	f.t.Helper()
+	c := fresh(f.t, f.c)
+	change(c)
+	update(f.t, c)
+}
+
+// scale changes the spec.
+func (f *formed) scale(replicas int32) {
+	f.t.Helper()
+	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = replicas })
+}
+
+// annotateClaim sets an annotation of the claim of an ordinal.
+func (f *formed) annotateClaim(n int, key, value string) {
+	f.t.Helper()
+	claim := f.claim(n)
+	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, key, value)
+	update(f.t, claim)
+}
+
+// addLearner and removeMember change the member list without the operator.
+func (f *formed) addLearner(n int) etcd.MemberID {
+	f.t.Helper()
+	id, err := f.etcd.AddLearner(f.t.Context(), f.peerURL(n))
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return id
+}
+
+func (f *formed) removeMember(id etcd.MemberID) {
+	f.t.Helper()
+	if err := f.etcd.Remove(f.t.Context(), id); err != nil {
+		f.t.Fatal(err)
+	}
+}

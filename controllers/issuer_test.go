@@ -148,12 +148,8 @@ func newIssuer(t *testing.T, c *v1alpha1.EtcdCluster, name string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, object := range []client.Object{
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Type: corev1.SecretTypeTLS, Data: authority},
-		issuerObject(c.Namespace, name, map[string]any{"ca": map[string]any{"secretName": name}}),
-	} {
-		create(t, object)
-	}
+	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Type: corev1.SecretTypeTLS, Data: authority})
+	create(t, issuerObject(c.Namespace, name, map[string]any{"ca": map[string]any{"secretName": name}}))
 }
 
 // changesIssuer waits until members show another certificate, and returns who has
@@ -183,8 +179,7 @@ func (o *operator) changesIssuer(t *testing.T, c *v1alpha1.EtcdCluster, ref *v1a
 // servedBy is the certificate that members show to clients.
 func (o *operator) servedBy(t *testing.T, c *v1alpha1.EtcdCluster) []byte {
 	t.Helper()
-	member := getAs[corev1.Secret](t, keyIn(c, "demo-member-tls"))
-	return member.Data["server.crt"]
+	return getAs[corev1.Secret](t, keyIn(c, "demo-member-tls")).Data["server.crt"]
 }
 
 func eventuallySays(t *testing.T, o *operator, c *v1alpha1.EtcdCluster, words ...string) {

@@ -51,10 +51,7 @@ func TestJoin(t *testing.T) {
 	t.Parallel()
 	f := growing(t)
 	f.refuses(joinOf(f, 3, 0xdead, "new-demo-3"), "does not show dead")
-	id, err := f.etcd.AddLearner(t.Context(), f.peerURL(3))
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := f.addLearner(3)
 	f.refuses(joinOf(f, 4, id, "new-demo-4"), "not as demo-4")
 	f.refuses(joinOf(f, 3, id, "another"), "is not the one that was seen")
 	f.agents[3].set(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsData })
@@ -71,10 +68,7 @@ func TestJoin(t *testing.T) {
 func TestPromoteAndMoveLeader(t *testing.T) {
 	t.Parallel()
 	f := growing(t)
-	id, err := f.etcd.AddLearner(t.Context(), f.peerURL(3))
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := f.addLearner(3)
 	move := plan.MoveLeader{From: "demo-0", FromID: 0xa0, To: "demo-3", ToID: id}
 	f.refuses(move, "no voter that has started")
 	f.refuses(plan.Promote{Name: "demo-4", ID: id}, "not as demo-4")
@@ -198,9 +192,7 @@ func TestDisarm(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	f.etcd.SetCorrupt(0xa2)
 	f.refuses(plan.DisarmCorrupt{ID: 0xa2}, "still shows a2")
-	if err := f.etcd.Remove(t.Context(), 0xa2); err != nil {
-		t.Fatal(err)
-	}
+	f.removeMember(0xa2)
 	f.succeeds(plan.DisarmCorrupt{ID: 0xa2})
 	if f.etcd.Corrupt(0xa2) {
 		t.Error("the alarm is still raised")

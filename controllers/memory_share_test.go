@@ -53,12 +53,8 @@ func TestRoomForEverybody(t *testing.T) {
 	if got := r.missing("honest"); got != "" {
 		t.Errorf("%q is still missing", got)
 	}
-	for namespace := range r.used {
-		for o := range r.held {
-			if o.Namespace == namespace {
-				r.forget(o)
-			}
-		}
+	for o := range r.held {
+		r.forget(o)
 	}
 	if r.all != 0 || len(r.used) != 0 {
 		t.Errorf("nothing is held, and %d bytes are taken", r.all)

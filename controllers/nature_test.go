@@ -1,7 +1,6 @@
 package controllers
 
 import (
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -58,9 +57,8 @@ func (n *nature) step() bool {
 func (n *nature) listed() (pods corev1.PodList, claims corev1.PersistentVolumeClaimList) {
 	n.t.Helper()
 	of := []client.ListOption{client.InNamespace(n.c.Namespace), client.MatchingLabels(builders.Selector("demo"))}
-	if err := errors.Join(apiServer.List(n.t.Context(), &pods, of...), apiServer.List(n.t.Context(), &claims, of...)); err != nil {
-		n.t.Fatal(err)
-	}
+	listInto(n.t, &pods, of...)
+	listInto(n.t, &claims, of...)
 	return pods, claims
 }
 

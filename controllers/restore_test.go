@@ -128,7 +128,8 @@ func removeJob(t *testing.T, job *batchv1.Job) {
 	if err := apiServer.Delete(t.Context(), job, client.PropagationPolicy(metav1.DeletePropagationBackground)); err != nil && !apierrors.IsNotFound(err) {
 		t.Fatal(err)
 	}
-	pods := podsOf(t, job)
+	pods := &corev1.PodList{}
+	listInto(t, pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name})
 	for i := range pods.Items {
 		if err := apiServer.Delete(t.Context(), &pods.Items[i], client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
 			t.Fatal(err)

@@ -49,12 +49,8 @@ func TestRestoreActsLookAgain(t *testing.T) {
 	update(t, former)
 	f.refuses(plan.DeleteOldVolumes{Claims: []string{former.Name}}, "is kept until")
 	// A time that somebody gave to a claim in use does not end the volume after the restore.
-	live := f.claim(0)
-	live.Annotations[v1alpha1.AnnotationKeptUntil] = now.UTC().Format(time.RFC3339)
-	update(t, live)
-	if err := f.do(plan.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"}); err != nil {
-		t.Fatal(err)
-	}
+	f.annotateClaim(0, v1alpha1.AnnotationKeptUntil, now.UTC().Format(time.RFC3339))
+	f.succeeds(plan.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"})
 	if until := f.claim(0).Annotations[v1alpha1.AnnotationKeptUntil]; until != "" {
 		t.Errorf("the claim is kept until %s, before the restore has ended", until)
 	}
@@ -62,12 +58,9 @@ func TestRestoreActsLookAgain(t *testing.T) {
 		t.Errorf("the claims have %v and %v", a, b)
 	}
 	// Taken back, nothing is left of it, nor of an earlier EtcdRestore whose record was lost and that this one went on with.
-	earlier := f.claim(1)
-	earlier.Annotations[v1alpha1.AnnotationSuperseded], earlier.Annotations[v1alpha1.AnnotationSupersededBy] = "2", "u0"
-	update(t, earlier)
-	if err := f.do(plan.RollBackRestore{To: 1}); err != nil {
-		t.Fatal(err)
-	}
+	f.annotateClaim(1, v1alpha1.AnnotationSuperseded, "2")
+	f.annotateClaim(1, v1alpha1.AnnotationSupersededBy, "u0")
+	f.succeeds(plan.RollBackRestore{To: 1})
 	if c := fresh(t, f.c); c.Status.Restore != nil || c.Status.ClusterID != clusterID.String() || f.claim(0).Annotations[v1alpha1.AnnotationSupersededBy] != "" {
 		t.Errorf("after it was taken back: %+v, %v", c.Status, f.claim(0).Annotations)
 	}

@@ -23,9 +23,7 @@ import (
 func deletesVolumes(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete }
 
 func (f *formed) whenDeleted(policy v1alpha1.RetentionPolicy) {
-	c := fresh(f.t, f.c)
-	c.Spec.Storage.WhenDeleted = policy
-	update(f.t, c)
+	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = policy })
 }
 
 // tryDelete asks whether the EtcdCluster may be deleted, and leaves it there.

@@ -17,8 +17,7 @@ import (
 // content is what a Secret of the cluster holds.
 func (f *formed) content(kind pki.Kind) pki.Content {
 	f.t.Helper()
-	secret := getAs[corev1.Secret](f.t, keyIn(f.c, kind.SecretName(f.c.Name)))
-	return secret.Data
+	return getAs[corev1.Secret](f.t, keyIn(f.c, kind.SecretName(f.c.Name))).Data
 }
 
 // mounts lets the agents report that the members' Secret has come, and that etcd

@@ -28,9 +28,7 @@ func TestScheduleTellsWhatWasMade(t *testing.T) {
 			}
 			s.quiet()
 			// Whoever deletes it does not make the schedule forget that it was made.
-			b := &v1alpha1.EtcdBackup{}
-			b.Namespace, b.Name = s.c.Namespace, first
-			remove(t, b)
+			remove(t, s.backupNow(first))
 			if st := s.look().Status; st.LastBackup != first {
 				t.Errorf("it forgets the last backup: %+v", st)
 			}

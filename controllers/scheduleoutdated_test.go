@@ -48,7 +48,7 @@ func TestScheduleWithACorrectedClaim(t *testing.T) {
 func (s *schedules) waitingForSecret(slot time.Time) *backups {
 	s.t.Helper()
 	s.look()
-	b := &backups{formed: s.formed, b: s.backupNow(schedule.Name("often", slot)), controller: &EtcdBackupReconciler{s.Operator}}
+	b := s.backupsOf(schedule.Name("often", slot))
 	b.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "SecretInvalid", "")
 	return b
 }

@@ -44,7 +44,7 @@ func TestScheduleAtItsQuota(t *testing.T) {
 func TestRefusedDrillAndStoreCheck(t *testing.T) {
 	t.Parallel()
 	s := newDrills(t)
-	(&backups{formed: s.formed}).credentials()
+	s.credentials()
 	failCreation[client.Object](s.operator, apierrors.NewForbidden(v1alpha1.GroupVersion.WithResource("any").GroupResource(), "any", errors.New("exceeded quota")))
 	s.now = time.Now().Add(8 * 24 * time.Hour)
 	if result, err := s.pass(); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > time.Minute {

@@ -157,3 +157,14 @@ func (s *schedules) quiet() {
 		s.t.Errorf("it looks again after %s", result.RequeueAfter)
 	}
 }
+
+func (s *schedules) backupNow(name string) *v1alpha1.EtcdBackup {
+	s.t.Helper()
+	return getAs[v1alpha1.EtcdBackup](s.t, keyIn(s.c, name))
+}
+
+// backupsOf puts the controller of backups to work on one that the schedule has made.
+func (s *schedules) backupsOf(name string) *backups {
+	s.t.Helper()
+	return &backups{s.formed, &EtcdBackupReconciler{s.Operator}, s.backupNow(name)}
+}

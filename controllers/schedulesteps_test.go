@@ -1,9 +1,7 @@
 package controllers
 
 import (
-	"context"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
@@ -25,10 +23,14 @@ func TestScheduleConfirms(t *testing.T) {
 	names := []string{s.run(true), s.run(true)}
 	past := &v1alpha1.EtcdBackupList{}
 	listInto(t, past, client.InNamespace(s.c.Namespace))
-	newest := past.Items[slices.IndexFunc(past.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == names[1] })]
-	remove(t, &newest)
+	behind := lagging{apiServer, func(o any) {
+		if list, ok := o.(*v1alpha1.EtcdBackupList); ok {
+			past.DeepCopyInto(list)
+		}
+	}}
+	remove(t, s.backupNow(names[1]))
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
-	s.Observer.Cached = behind{apiServer, past}
+	s.Observer.Cached = behind
 	for range 3 {
 		reconcileOnce(t, s.controller, s.s)
 	}
@@ -36,26 +38,12 @@ func TestScheduleConfirms(t *testing.T) {
 	// Neither is one made that the cache does not show yet.
 	s.Observer.Cached = apiServer
 	name := schedule.Name("often", s.turn())
-	s.Observer.Cached = behind{apiServer, past}
+	s.Observer.Cached = behind
 	for range 3 {
 		reconcileOnce(t, s.controller, s.s)
 	}
 	s.want(names[0], name)
 	s.quiet()
-}
-
-// behind is a cache that shows the backups of the past.
-type behind struct {
-	client.Client
-	past *v1alpha1.EtcdBackupList
-}
-
-func (b behind) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	if into, ok := list.(*v1alpha1.EtcdBackupList); ok {
-		b.past.DeepCopyInto(into)
-		return nil
-	}
-	return b.Client.List(ctx, list, opts...)
 }
 
 // Each write in turn is not sent, or sent with its reply lost: in the end there is

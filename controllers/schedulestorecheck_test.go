@@ -28,7 +28,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Schedule, s.Spec.Retention = "0 0 1 "+slot+" *", &v1alpha1.BackupRetention{KeepLast: 2}
 	})
-	(&backups{formed: s.formed}).credentials()
+	s.credentials()
 	older, newer := s.has(time.Hour), s.has(time.Minute)
 	running := s.has(0)
 	s.now = time.Now().Add(8 * 24 * time.Hour)
@@ -89,11 +89,6 @@ func TestScheduleChecksTheStore(t *testing.T) {
 		t.Errorf("beside the Job of the last time: %v", err)
 	}
 	wantGone[batchv1.Job](t, s.storeCheckJob())
-}
-
-func (s *schedules) backupNow(name string) *v1alpha1.EtcdBackup {
-	s.t.Helper()
-	return getAs[v1alpha1.EtcdBackup](s.t, keyIn(s.c, name))
 }
 
 func (s *schedules) storeCheckJob() client.ObjectKey {

@@ -53,23 +53,15 @@ func runOnServer(m *testing.M) int {
 		fmt.Fprintf(os.Stderr, "%v: run `make cluster-binaries`\n", err)
 		return 1
 	}
-	env := &envtest.Environment{
-		BinaryAssetsDirectory: binaries,
-		CRDDirectoryPaths:     []string{filepath.Join("..", "config", "crd", "bases")},
-		ErrorIfCRDPathMissing: true,
-	}
-	config, err := env.Start()
+	server = &envtest.Environment{BinaryAssetsDirectory: binaries, CRDDirectoryPaths: kinds().Paths, ErrorIfCRDPathMissing: true}
+	config, err := server.Start()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "starting a kube-apiserver:", err)
 		return 1
 	}
-	defer func() { _ = env.Stop() }()
-	server = env
+	defer func() { _ = server.Stop() }()
 	scheme := runtime.NewScheme()
-	if err := clientgoscheme.AddToScheme(scheme); err != nil {
-		panic(err)
-	}
-	if err := v1alpha1.AddToScheme(scheme); err != nil {
+	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		panic(err)
 	}
 	if apiServer, err = client.NewWithWatch(config, client.Options{Scheme: scheme}); err != nil {
@@ -213,3 +205,8 @@ func failCreation[T client.Object](o *operator, answer error) {
 
 // errNoLimits is how a policy refuses a Job.
 var errNoLimits = apierrors.NewForbidden(batchv1.Resource("jobs"), "any", errors.New("limits are required"))
+
+// kinds are the CRDs of Quorate.
+func kinds() envtest.CRDInstallOptions {
+	return envtest.CRDInstallOptions{Paths: []string{filepath.Join("..", "config", "crd", "bases")}, ErrorIfPathMissing: true}
+}

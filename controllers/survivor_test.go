@@ -1,8 +1,6 @@
 package controllers
 
 import (
-	"encoding/json"
-	"net/http"
 	"strings"
 	"testing"
 
@@ -15,23 +13,6 @@ import (
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
 )
-
-func (a *agent) halt(w http.ResponseWriter, r *http.Request) {
-	var request memberapi.HaltRequest
-	_ = json.NewDecoder(r.Body).Decode(&request)
-	a.set(func(r *memberapi.Report) {
-		r.State, r.Etcd, r.Log = memberapi.StateHalted, nil, &memberapi.LogPosition{Term: 2, Index: 10}
-		r.Volume.Halted = request.Grant
-	})
-	a.answer(w)
-}
-
-func (a *agent) survive(w http.ResponseWriter, r *http.Request) {
-	var request memberapi.SurviveRequest
-	_ = json.NewDecoder(r.Body).Decode(&request)
-	a.set(func(r *memberapi.Report) { r.Volume.Survived = request.Grant })
-	a.answer(w)
-}
 
 // newLost is a cluster of three of which two members are silent, and an EtcdRestore.
 func newLost(t *testing.T) (*formed, *v1alpha1.EtcdRestore) {
@@ -97,17 +78,14 @@ func TestSurvivorSteps(t *testing.T) {
 	f.refuses(plan.DeleteLostMember{Name: "demo-1"}, "answers and holds data")
 	f.untouched(1)
 	f.agents[1].stop()
-	claim := f.claim(1)
-	claim.Annotations[v1alpha1.AnnotationFormed] = "c2"
-	update(t, claim)
+	f.annotateClaim(1, v1alpha1.AnnotationFormed, "c2")
 	f.refuses(plan.DeleteLostMember{Name: "demo-1"}, "belongs to cluster c2")
 	f.untouched(1)
-	claim.Annotations[v1alpha1.AnnotationFormed] = clusterID.String()
-	update(t, claim)
+	f.annotateClaim(1, v1alpha1.AnnotationFormed, clusterID.String())
 	f.succeeds(plan.MarkUniqueWrites{Members: []etcd.MemberName{"demo-1"}})
 	f.refuses(plan.DeleteLostMember{Name: "demo-1"}, "acknowledged writes that no other member has")
 	f.untouched(1)
-	claim = f.claim(1)
+	claim := f.claim(1)
 	delete(claim.Annotations, v1alpha1.AnnotationUniqueWrites)
 	update(t, claim)
 	f.succeeds(plan.DeleteLostMember{Name: "demo-1"})

@@ -199,9 +199,7 @@ var scenarios = map[string]scenario{
 
 func (f *formed) hibernate(is bool) {
 	f.t.Helper()
-	c := fresh(f.t, f.c)
-	c.Spec.Hibernated = is
-	update(f.t, c)
+	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = is })
 }
 
 func (s scenario) play(t *testing.T, at int, how mode) *run {

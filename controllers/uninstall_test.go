@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -70,10 +69,6 @@ func TestUninstallWithBackups(t *testing.T) {
 			}
 		})
 	}
-}
-
-func kinds() envtest.CRDInstallOptions {
-	return envtest.CRDInstallOptions{Paths: []string{filepath.Join("..", "config", "crd", "bases")}, ErrorIfPathMissing: true}
 }
 
 // kindsGone waits until no CRD of ours is left, which takes that no object is.

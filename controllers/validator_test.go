@@ -28,10 +28,8 @@ func (f *formed) validators() []corev1.Pod {
 func TestValidatorOfALostNode(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	c := fresh(t, f.c)
-	c.Spec.Etcd.SnapshotCount = new(int64(5000))
-	update(t, c)
-	f.settle(t, c)
+	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Etcd.SnapshotCount = new(int64(5000)) })
+	f.settle(t, f.c)
 	pods := f.validators()
 	if len(pods) != 1 {
 		t.Fatalf("%d pods validate, want one", len(pods))
@@ -49,7 +47,7 @@ func TestValidatorOfALostNode(t *testing.T) {
 	// As the taint eviction controller does. With a grace of 0 s nobody waits for
 	// the node to confirm it.
 	remove(t, &first)
-	f.settle(t, c)
+	f.settle(t, f.c)
 	pods = f.validators()
 	if len(pods) != 1 || pods[0].UID == first.UID || pods[0].DeletionTimestamp != nil {
 		t.Fatalf("validating pods after the first was lost: %v, want one other", pods)
@@ -76,10 +74,8 @@ func TestValidatorWithinLimits(t *testing.T) {
 	for apiServer.Create(t.Context(), bare.DeepCopy(), client.DryRunAll) == nil {
 		time.Sleep(10 * time.Millisecond) // the API server does not know the LimitRange yet
 	}
-	c := fresh(t, f.c)
-	c.Spec.Etcd.SnapshotCount = new(int64(5000))
-	update(t, c)
-	f.settle(t, c)
+	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Etcd.SnapshotCount = new(int64(5000)) })
+	f.settle(t, f.c)
 	if pods := f.validators(); len(pods) != 1 {
 		t.Errorf("%d pods validate, want one", len(pods))
 	}

@@ -34,9 +34,7 @@ func TestResize(t *testing.T) {
 		t.Errorf("the hash %s is not that of what is wanted now", hash)
 	}
 	f.succeeds(plan.ScaleStatefulSet{From: 5, To: 3})
-	c := fresh(t, f.c)
-	c.Spec.Hibernated = true
-	update(t, c)
+	f.hibernate(true)
 	f.succeeds(plan.ScaleStatefulSet{From: 3, To: 0})
 }
 
