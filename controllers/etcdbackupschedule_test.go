@@ -7,6 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/snapshot/schedule"
@@ -195,4 +196,25 @@ func TestScheduleOfAnotherOperator(t *testing.T) {
 	other := newOperator("system/b")
 	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupScheduleReconciler{other.Operator}, s.s) })
 	s.want()
+}
+
+// One that was deleted and made again while the operator did not watch is another,
+// though its generation is the same.
+func TestScheduleMadeAgain(t *testing.T) {
+	t.Parallel()
+	old, now := &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdBackupSchedule{}
+	old.UID, old.Generation, now.UID, now.Generation = "a", 1, "b", 1
+	passes := func(old, now client.Object) bool {
+		return specChange().Update(event.UpdateEvent{ObjectOld: old, ObjectNew: now})
+	}
+	if !passes(old, now) {
+		t.Error("another of the same name and generation is passed over")
+	}
+	if passes(old, old) {
+		t.Error("a status wakes us")
+	}
+	now.UID, now.Generation = "a", 2
+	if !passes(old, now) {
+		t.Error("another spec is passed over")
+	}
 }

@@ -131,3 +131,30 @@ func TestScheduleActs(t *testing.T) {
 	}
 	s.want()
 }
+
+// What a pass made and could not tell, because it was interrupted, the next one tells.
+func TestScheduleTellsWhatWasMade(t *testing.T) {
+	t.Parallel()
+	for name, harm := range map[string]int{"its creation has no reply": 1, "its status is not written": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
+			s.harm(harm, harm == 1)
+			s.insist()
+			s.before, s.after = nil, nil
+			slot := s.read().CreationTimestamp.UTC().Truncate(60e9)
+			first := schedule.Name("often", slot)
+			s.want(first)
+			if st := s.look().Status; st.LastBackup != first || st.LastScheduleTime == nil || !st.LastScheduleTime.Time.Equal(slot) {
+				t.Errorf("the status is %+v, want %s as the last backup", st, first)
+			}
+			s.quiet()
+			// Whoever deletes it does not make the schedule forget that it was made.
+			remove(t, s.backupNow(first))
+			if st := s.look().Status; st.LastBackup != first {
+				t.Errorf("it forgets the last backup: %+v", st)
+			}
+			s.want()
+		})
+	}
+}
