@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilversion "k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
@@ -21,8 +22,12 @@ import (
 const minimumKubernetes = "1.31.0"
 
 // checkKubernetes refuses to run where promises could not be kept.
-func checkKubernetes(client kubernetes.Interface) error {
-	found, err := client.Discovery().ServerVersion()
+func checkKubernetes(config *rest.Config) error {
+	client, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return fmt.Errorf("ask the API server for its version: %w", err)
+	}
+	found, err := client.ServerVersion()
 	if err != nil {
 		return fmt.Errorf("ask the API server for its version: %w", err)
 	}
@@ -58,8 +63,12 @@ func newLock(config *rest.Config, o *options) (resourcelock.Interface, error) {
 
 // resizesPods reports whether this Kubernetes changes the resources of pods that
 // run.
-func resizesPods(client kubernetes.Interface) (bool, error) {
-	served, err := client.Discovery().ServerResourcesForGroupVersion("v1")
+func resizesPods(config *rest.Config) (bool, error) {
+	found, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return false, fmt.Errorf("reach the API server: %w", err)
+	}
+	served, err := found.ServerResourcesForGroupVersion("v1")
 	if err != nil {
 		return false, fmt.Errorf("ask the API server what it serves: %w", err)
 	}
@@ -68,8 +77,12 @@ func resizesPods(client kubernetes.Interface) (bool, error) {
 
 // seesNodes reports whether the operator may watch nodes; without that it does
 // not notice a cordon.
-func seesNodes(ctx context.Context, client kubernetes.Interface) (bool, error) {
-	_, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 1, FieldSelector: controllers.Cordoned.String()})
+func seesNodes(ctx context.Context, config *rest.Config) (bool, error) {
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return false, fmt.Errorf("make a client: %w", err)
+	}
+	_, err = client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 1, FieldSelector: controllers.Cordoned.String()})
 	if apierrors.IsForbidden(err) {
 		return false, nil
 	}

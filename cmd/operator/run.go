@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -35,11 +34,7 @@ func run(ctx context.Context, o *options) error {
 	config.QPS, config.Burst = 200, 400 // the API server's own fairness is the bound
 	config.Wrap(fault.Kubernetes)
 	config.Wrap(bounds.Events)
-	server, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		return fmt.Errorf("make a client: %w", err)
-	}
-	if err := checkKubernetes(server); err != nil {
+	if err := checkKubernetes(config); err != nil {
 		return err
 	}
 	room := controllers.NewRoom()
@@ -57,12 +52,14 @@ func run(ctx context.Context, o *options) error {
 		return fmt.Errorf("watch the API server's revision: %w", err)
 	}
 	self := o.namespace + "/" + o.name
-	operator := newOperator(mgr, o, self)
-	operator.Room = room
-	if operator.Observer.Renderer.ResizesPods, err = resizesPods(server); err != nil {
+	resizes, err := resizesPods(config)
+	if err != nil {
 		return err
 	}
-	if seen, err := seesNodes(ctx, server); err != nil {
+	operator := newOperator(mgr, o, self)
+	operator.Room = room
+	operator.Observer.Renderer.ResizesPods = resizes
+	if seen, err := seesNodes(ctx, config); err != nil {
 		return err
 	} else if seen {
 		operator.Observer.Cordoned = mgr.GetClient()
