@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -35,11 +36,19 @@ type agent struct {
 
 var addresses atomic.Int32
 
+// nextAddress is one that no other agent has, not even of the program that has started this one.
+func nextAddress() string {
+	network, n := "127.10", addresses.Add(1)
+	if os.Getenv(ownServer) != "" {
+		network = "127.11"
+	}
+	return fmt.Sprintf("%s.%d.%d", network, n/250, n%250+1)
+}
+
 // newAgent serves the protocol with the certificate of the cluster's members.
 func newAgent(t *testing.T, namespace string, report memberapi.Report) *agent {
 	t.Helper()
-	n := addresses.Add(1)
-	a := &agent{address: fmt.Sprintf("127.10.%d.%d", n/250, n%250+1), report: report}
+	a := &agent{address: nextAddress(), report: report}
 	listener, err := tls.Listen("tcp", net.JoinHostPort(a.address, fmt.Sprint(memberapi.Port)), &tls.Config{
 		MinVersion:         tls.VersionTLS13,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return handshake(namespace) },
