@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,10 +10,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -51,10 +50,7 @@ func (o *Observer) drillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, en
 	}
 	at.Serving = ready.LastTransitionTime.Time
 	shown, waiting, err := o.drillData(ctx, c, at.Backup)
-	at.Shown = shown
-	if waiting != "" {
-		at.Waiting = waiting
-	}
+	at.Shown, at.Waiting = shown, cmp.Or(waiting, at.Waiting)
 	return at, err
 }
 
@@ -106,15 +102,12 @@ func (o *Observer) drillData(ctx context.Context, c *v1alpha1.EtcdCluster, name 
 		shown.Restored = bootstrap.Restore.SHA256
 	}
 	b := &v1alpha1.EtcdBackup{}
-	switch err := o.Cached.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: name}, b); {
-	case apierrors.IsNotFound(err):
-		return shown, "", nil
-	case err != nil:
-		return nil, "", fmt.Errorf("read EtcdBackup %q: %w", name, err)
+	if _, err := read(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, name, b); err != nil {
+		return nil, "", err
 	}
 	shown.BackedUp = b.Status.SHA256
 	promised := b.Status.HashKV
-	if promised == nil {
+	if promised == nil { // also where the EtcdBackup is gone
 		return shown, "", nil
 	}
 	shown.Promised = &drill.Hash{Revision: promised.Revision, CompactRevision: promised.CompactRevision, Hash: uint32(promised.Hash)}
@@ -159,7 +152,7 @@ func (o *Observer) drillTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (et
 	scheme := "http"
 	if !c.Spec.TLS.Disabled {
 		scheme, target.ServerName = "https", resource.ClientHost(c)
-		secret, err := o.Secrets.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: pki.OperatorTLS.SecretName(c.Name)})
+		secret, err := o.Secrets.Get(ctx, secretName(c, pki.OperatorTLS))
 		if err != nil || secret == nil {
 			return target, err
 		}

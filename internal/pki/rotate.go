@@ -3,7 +3,6 @@ package pki
 import (
 	"bytes"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"slices"
@@ -169,11 +168,10 @@ func Turn(p Plan, kind Kind, from Stage, rotation string, secrets map[Kind]Conte
 	case NotBegun:
 		turned, err = p.announce(kind, rotation, secrets, now)
 	case Announced:
-		if next, lost := content.pair(KeyNextCert, KeyNextKey); lost != nil || now.Before(next.cert.NotBefore) {
-			turned, err = p.announce(kind, rotation, secrets, now) // what cannot sign is announced once more
-			break
+		if next, lost := content.pair(KeyNextCert, KeyNextKey); lost == nil && !now.Before(next.cert.NotBefore) {
+			return content.signWithNext(now), nil
 		}
-		turned, err = content.sign(now)
+		turned, err = p.announce(kind, rotation, secrets, now) // what cannot sign is announced once more
 	case Retiring:
 		turned, err = content.retire()
 	default:
@@ -228,15 +226,12 @@ func (p Plan) trusted(kind Kind, secrets map[Kind]Content) ([]*x509.Certificate,
 	return nil, errors.New("nobody tells any more which authority is trusted")
 }
 
-// sign makes the next CA the one that signs.
-func (c Content) sign(now time.Time) (Content, error) {
-	if err := c.require(KeyNextCert, KeyNextKey, KeyBundle); err != nil {
-		return nil, err
-	}
+// signWithNext makes the next CA the one that signs.
+func (c Content) signWithNext(now time.Time) Content {
 	return Content{
 		KeyCert: c[KeyNextCert], KeyKey: c[KeyNextKey], KeyBundle: c[KeyBundle], KeyRotation: c[KeyRotation],
 		KeySigning: []byte(now.UTC().Format(time.RFC3339)),
-	}, nil
+	}
 }
 
 // retire leaves no CA to be trusted but the one that signs.
@@ -247,12 +242,4 @@ func (c Content) retire() (Content, error) {
 	return Content{
 		KeyCert: c[KeyCert], KeyKey: c[KeyKey], KeyBundle: bytes.Clone(c[KeyCert]), KeyRotation: c[KeyRotation], KeySigning: c[KeySigning],
 	}, nil
-}
-
-func encode(certs []*x509.Certificate) []byte {
-	var out []byte
-	for _, c := range certs {
-		out = append(out, pem.EncodeToMemory(&pem.Block{Type: blockCertificate, Bytes: c.Raw})...)
-	}
-	return out
 }

@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
@@ -20,7 +19,7 @@ type Defragmentation struct {
 }
 
 // defragmentation gives space back: one member at a time, the leader last, after
-// all else. A member answers nobody meanwhile, so it is relieved first, as one
+// all else. A member answers nobody meanwhile, so it is drained first, as one
 // that restarts.
 func defragmentation(w *world) *Decision {
 	if w.Defragmentation.Malformed != "" {
@@ -46,7 +45,7 @@ func (w *world) defragment(s listedMember, why string, reason Reason) *Decision 
 		return awaitListed(others, reason, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.", s, hasTo, w.whyNotReady(others)))
 	}
 	if len(w.voters()) > 1 {
-		if d := w.relieve(s, reason, hasTo); d != nil {
+		if d := w.drain(s, reason, hasTo); d != nil {
 			return d
 		}
 	} else {
@@ -74,7 +73,7 @@ func (w *world) fragmented(s listedMember) string {
 	case e.Defragmenting:
 		return told
 	case len(w.Full()) > 0:
-		if gains(e) && failed(e) == "" {
+		if worthDefragmenting(e) && defragmentFailure(e) == "" {
 			return told
 		}
 		return ""
@@ -85,9 +84,9 @@ func (w *world) fragmented(s listedMember) string {
 	}
 }
 
-// failed says that a member's last defragmentation has failed; empty when it has
+// defragmentFailure says that a member's last defragmentation has failed; empty when it has
 // not.
-func failed(e *memberapi.Etcd) string {
+func defragmentFailure(e *memberapi.Etcd) string {
 	if e.Defragmented == nil || e.Defragmented.Error == "" {
 		return ""
 	}
@@ -103,33 +102,10 @@ func (w *world) slowDefragment() *Decision {
 		}
 		switch last := s.at.Agent.Etcd.Defragmented; {
 		case last.Error != "":
-			return blocked(ReasonDefragmenting, fmt.Sprintf("%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.", s, failed(s.at.Agent.Etcd)))
+			return blocked(ReasonDefragmenting, fmt.Sprintf("%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.", s, defragmentFailure(s.at.Agent.Etcd)))
 		case last.Seconds > w.Defragmentation.MaxPause:
 			return blocked(ReasonDefragmenting, fmt.Sprintf("Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.", s, last.Seconds, w.Defragmentation.MaxPause))
 		}
 	}
 	return nil
 }
-
-// nextAway is the voter that is about to be taken away from clients for a while,
-// or for ever: to leave, to be defragmented because nobody can write, to restart,
-// or to be defragmented. That is the order of the rules.
-func (w *world) nextAway() etcd.MemberID {
-	if s, _, ok := w.nextExit(); ok {
-		return s.entry.ID
-	}
-	crowded, _, defragments := w.nextDefragment()
-	if defragments && len(w.Full()) > 0 && len(w.notReady(crowded)) == 0 {
-		return crowded.entry.ID
-	}
-	if s, ok := w.nextRestart(); ok {
-		return s.entry.ID
-	}
-	if w.slowDefragment() != nil {
-		return 0 // none is, and clients may come back
-	}
-	return crowded.entry.ID
-}
-
-// mebibytes writes a size for people.
-func mebibytes(n int64) string { return fmt.Sprintf("%d MiB", (n+1<<19)>>20) }

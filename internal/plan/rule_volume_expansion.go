@@ -2,12 +2,13 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
 // growing reports whether a volume was asked to grow and has not done so yet.
 func (w *world) growing() bool {
-	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && !m.Claim.Deleting && m.Claim.Growing != "" })) > 0
+	return slices.ContainsFunc(w.Members, func(m Member) bool { return m.Claim != nil && !m.Claim.Deleting && m.Claim.Growing != "" })
 }
 
 // volumeExpansion asks for larger volumes where the StorageClass allows it. It disturbs
@@ -24,11 +25,11 @@ func volumeExpansion(w *world) *Decision {
 }
 
 // expandable reports whether a claim is to grow, and its StorageClass allows that.
-func (w *world) expandable(m Member) bool { return w.small(m) && m.Claim.Growable }
+func (w *world) expandable(m Member) bool { return w.smallerThanSpec(m) && m.Claim.Growable }
 
-// small reports whether a claim asks for less than the spec does. One that is
+// smallerThanSpec reports whether a claim asks for less than the spec does. One that is
 // about to go, or moves to another class, need not grow.
-func (w *world) small(m Member) bool {
+func (w *world) smallerThanSpec(m Member) bool {
 	return m.Claim != nil && !m.Claim.Deleting && m.Claim.Size < w.StorageSize && !w.wrongClass(m)
 }
 
@@ -38,7 +39,7 @@ func volumeExpansionProgress(w *world) *Decision {
 	for _, m := range w.Members {
 		switch {
 		case m.Claim == nil:
-		case w.small(m):
+		case w.smallerThanSpec(m):
 			stuck = append(stuck, fmt.Sprintf("%s (StorageClass %q)", m.Claim.Name, m.Claim.Class))
 		case m.Claim.Growing != "":
 			growing = append(growing, fmt.Sprintf("%s: %s", m.Claim.Name, m.Claim.Growing))
@@ -54,17 +55,4 @@ func volumeExpansionProgress(w *world) *Decision {
 		return wait(ReasonExpandingVolumes, "Waiting for volumes to expand: "+strings.Join(growing, "; ")+".")
 	}
 	return nil
-}
-
-// bytes writes a size as a spec would, where it is a whole number of Mi or Gi.
-func bytes(n int64) string {
-	for _, unit := range []struct {
-		name string
-		size int64
-	}{{"Gi", 1 << 30}, {"Mi", 1 << 20}} {
-		if n%unit.size == 0 {
-			return fmt.Sprintf("%d%s", n/unit.size, unit.name)
-		}
-	}
-	return fmt.Sprintf("%d bytes", n)
 }

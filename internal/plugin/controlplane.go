@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"os/user"
+	"path"
 	"regexp"
 	"strings"
 	"time"
@@ -17,7 +18,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	manifests "github.com/quorate/quorate/config/explorer"
 )
 
 const controlPlaneLabel = "node-role.kubernetes.io/control-plane"
@@ -90,20 +95,10 @@ func (o uiOptions) certificatesOn(node corev1.Node) string {
 
 // removePod waits until a pod is gone.
 func (k *kube) removePod(ctx context.Context, pod *corev1.Pod) error {
-	for {
+	return wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
 		err := k.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}}, client.GracePeriodSeconds(0))
-		if apierrors.IsNotFound(err) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		select {
-		case <-time.After(lookAgain):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
+		return apierrors.IsNotFound(err), client.IgnoreNotFound(err)
+	})
 }
 
 var localLink = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=[^\s"]+`)
@@ -112,12 +107,9 @@ var localLink = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=[^\s"]+`)
 func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error) {
 	var link *url.URL
 	began := time.Now()
-	err := k.follow(ctx, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was removed.", func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
-			return "", false, err
-		}
+	err := k.followObject(ctx, pod, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was removed.", func(ctx context.Context) (string, bool, error) {
 		if pod.Status.Phase != corev1.PodRunning {
-			return k.whyNot(ctx, pod, time.Since(began))
+			return k.whyNotRunning(ctx, pod, time.Since(began))
 		}
 		log, err := k.podLog(ctx, pod, corev1.PodLogOptions{})
 		if err != nil {
@@ -132,8 +124,8 @@ func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error)
 	return link, err
 }
 
-// whyNot says why a pod does not run yet, or that it never will.
-func (k *kube) whyNot(ctx context.Context, pod *corev1.Pod, waited time.Duration) (string, bool, error) {
+// whyNotRunning says why a pod does not run yet, or that it never will.
+func (k *kube) whyNotRunning(ctx context.Context, pod *corev1.Pod, waited time.Duration) (string, bool, error) {
 	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
 		log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{})
 		return "", false, endWith(exitFailed, "the pod has ended: %s %s", pod.Status.Message, strings.TrimSpace(string(log)))
@@ -204,4 +196,27 @@ func (k *kube) untilEnded(ctx context.Context, pod *corev1.Pod) error {
 			return fmt.Errorf("the pod has ended, perhaps because nobody used it for long. Start again for a new one")
 		}
 	}
+}
+
+// Where the certificates of the control plane's etcd lie on its node.
+const (
+	kubeadmCertificates  = "/etc/kubernetes/pki/"
+	minikubeCertificates = "/var/lib/minikube/certs/"
+)
+
+// controlPlanePod is the pod of config/explorer, under a name of its own. Folder has the certificates on the node.
+func controlPlanePod(name, image, folder string) (*corev1.Pod, error) {
+	pod := &corev1.Pod{}
+	if err := yaml.UnmarshalStrict(manifests.Pod, pod); err != nil {
+		return nil, fmt.Errorf("read the pod's manifest: %w", err)
+	}
+	pod.Name = name
+	pod.Labels = map[string]string{"app.kubernetes.io/name": "quorate", "app.kubernetes.io/component": "control-plane-explorer", "app.kubernetes.io/managed-by": "kubectl-quorate"}
+	if image != "" {
+		pod.Spec.Containers[0].Image = image
+	}
+	for _, v := range pod.Spec.Volumes {
+		v.HostPath.Path = path.Join(folder, strings.TrimPrefix(v.HostPath.Path, kubeadmCertificates))
+	}
+	return pod, nil
 }

@@ -80,11 +80,8 @@ func (k *kube) importInto(ctx context.Context, old *source, options importOption
 	if err := k.fitsQuotas(ctx, made, old.copyClaim(made)); err != nil {
 		return err
 	}
-	switch err := k.Create(ctx, made.DeepCopy(), client.DryRunAll); {
-	case apierrors.IsInvalid(err):
-		return badUsage("%w. Nothing was done", err)
-	case err != nil:
-		return fmt.Errorf("%w. Nothing was done", err)
+	if err := k.Create(ctx, made.DeepCopy(), client.DryRunAll); err != nil {
+		return fmt.Errorf("%w. Nothing was done", invalidAsUsage(err))
 	}
 	if agreed.dryRun {
 		if err := k.printManifest(made); err != nil {
@@ -126,15 +123,14 @@ func (k *kube) makeSuccessor(ctx context.Context, old *source, made *v1alpha1.Et
 // nobody makes. It asks for the preview of a restore, which changes nothing.
 func (k *kube) operatorAnswers(ctx context.Context, made *v1alpha1.EtcdCluster, timeout time.Duration) (err error) {
 	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: made.Name, Source: v1alpha1.RestoreFromSurvivor, DryRun: true}}
-	r.Namespace, r.Labels = made.Namespace, madeHere
+	r.Namespace, r.Labels = made.Namespace, ownLabels
 	if err := k.createDated(ctx, r, made.Name); err != nil {
 		return err
 	}
-	defer func() { err = cmp.Or(err, k.takeBack(ctx, r)) }()
+	defer func() { err = cmp.Or(err, k.deleteOwn(ctx, r)) }()
 	silent := fmt.Sprintf("No operator has answered in namespace %s, so nothing was done. Check that it runs, and that this is one of its watchNamespaces", made.Namespace)
-	return k.follow(ctx, waiting{wait: true, timeout: cmp.Or(timeout, time.Minute)}, silent, func(ctx context.Context) (string, bool, error) {
-		err := k.Get(ctx, client.ObjectKeyFromObject(r), r)
-		return "", len(r.Status.Conditions) > 0, err
+	return k.followObject(ctx, r, waiting{wait: true, timeout: cmp.Or(timeout, time.Minute)}, silent, func(context.Context) (string, bool, error) {
+		return "", len(r.Status.Conditions) > 0, nil
 	})
 }
 
@@ -153,19 +149,16 @@ func (k *kube) createOrUnfence(ctx context.Context, old *source, made *v1alpha1.
 	case !apierrors.IsNotFound(there): // what is written to the old etcd would be missing in that cluster
 		return endWith(exitStalled, "%w. EtcdCluster %s may exist, so %s still refuses writes. If it does not, let it accept them again: %s", err, made.Name, old.set.Name, old.wayBack())
 	}
-	if apierrors.IsInvalid(err) {
-		err = badUsage("%w", err)
-	}
-	return old.unfenceAfter(ctx, err)
+	return old.unfenceAfter(ctx, invalidAsUsage(err))
 }
 
 // undoImport is for the time until clients write to the new cluster.
 func (k *kube) undoImport(ctx context.Context, old *source, agreed consent) error {
-	fenced, err := old.fenced(ctx)
+	fences, err := old.fences(ctx)
 	if err != nil {
 		return err
 	}
-	if !fenced {
+	if len(fences) == 0 {
 		fmt.Fprintf(k.Out, "No import stops the writes of %s. Nothing was done.\n", old.set.Name)
 		return nil
 	}

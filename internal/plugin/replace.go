@@ -25,7 +25,7 @@ func (k *kube) replaceCommand() *cobra.Command {
 others copy their data. Quorate does so by itself where it can prove that the data is lost. Do it by hand where only you know.`,
 		Example:           `  kubectl quorate replace demo demo-1`,
 		Args:              atMost(2),
-		ValidArgsFunction: k.completeMembers,
+		ValidArgsFunction: k.complete(k.clusterThenMemberNames),
 		RunE: k.verb(func(ctx context.Context, args []string) error {
 			if len(args) < 2 {
 				return badUsage("name the cluster and the member, such as: kubectl quorate replace demo demo-1")
@@ -141,27 +141,4 @@ func replacement(c *v1alpha1.EtcdCluster, member *v1alpha1.MemberStatus) (string
 		what += fmt.Sprintf(" It does not serve now (%s). If it may still come back with its data, wait instead.", strings.TrimPrefix(member.Message, member.Name+": "))
 	}
 	return what, nil
-}
-
-func memberOf(c *v1alpha1.EtcdCluster, name string) *v1alpha1.MemberStatus {
-	i := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Name == name })
-	if i < 0 {
-		return nil
-	}
-	return &c.Status.Members[i]
-}
-
-func memberNames(c *v1alpha1.EtcdCluster) []string {
-	return namesOf(c.Status.Members, func(m *v1alpha1.MemberStatus) string { return m.Name })
-}
-
-func noMember(c *v1alpha1.EtcdCluster, name string) error {
-	return badUsage("%s has no member %s. It has %s", c.Name, name, strings.Join(memberNames(c), ", "))
-}
-
-// change writes what edit changes of an EtcdCluster, and nothing else.
-func (k *kube) change(ctx context.Context, c *v1alpha1.EtcdCluster, edit func()) error {
-	before := c.DeepCopy()
-	edit()
-	return k.Patch(ctx, c, client.MergeFrom(before), client.FieldOwner("kubectl-quorate"))
 }

@@ -30,7 +30,7 @@ A change of the spec needs no restart by hand: Quorate restarts the members for 
 		Example: `  kubectl quorate restart demo
   kubectl quorate restart demo demo-1`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: k.completeMembers,
+		ValidArgsFunction: k.complete(k.clusterThenMemberNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
 			if err := active(c); err != nil {
 				return err
@@ -83,15 +83,12 @@ func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, 
 		goesOn += " These were not restarted: " + strings.Join(left, ", ") + "."
 	}
 	var before types.UID
-	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(c), c); err != nil {
-			return "", false, err
-		}
+	return k.followObject(ctx, c, w, goesOn, func(ctx context.Context) (string, bool, error) {
 		if err := active(c); err != nil {
 			return "", false, err
 		}
-		if before == "" && others(c, name) != "" {
-			return fmt.Sprintf("Waiting for %s before %s restarts.", others(c, name), name), false, stalled(c)
+		if before == "" && othersNotReady(c, name) != "" {
+			return fmt.Sprintf("Waiting for %s before %s restarts.", othersNotReady(c, name), name), false, stalled(c)
 		}
 		pod := &corev1.Pod{}
 		err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod)
@@ -109,15 +106,15 @@ func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, 
 			}
 			before = pod.UID
 			return name + " restarts.", false, nil
-		case pod.UID != before && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && others(c, name) == "":
+		case pod.UID != before && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && othersNotReady(c, name) == "":
 			return name + " serves again.", true, nil
 		}
 		return "", false, nil
 	})
 }
 
-// others names the members beside one that do not serve; empty when all do.
-func others(c *v1alpha1.EtcdCluster, name string) string {
+// othersNotReady names the members beside one that do not serve; empty when all do.
+func othersNotReady(c *v1alpha1.EtcdCluster, name string) string {
 	var away []string
 	for _, m := range c.Status.Members {
 		if m.Name != name && !m.Ready {

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -23,7 +22,7 @@ type inPlace struct {
 
 func inPlaceOf(spec v1alpha1.EtcdClusterSpec) inPlace {
 	user := spec.PodTemplate
-	return inPlace{user.Metadata.Labels, user.Metadata.Annotations, resources(user.Resources)}
+	return inPlace{user.Metadata.Labels, user.Metadata.Annotations, Resources(spec)}
 }
 
 // bears is what a pod has of it; false when it does not say.
@@ -170,7 +169,7 @@ func Adjusted(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) *corev1.Pod {
 // Labelled reports whether a member's pod bears the labels by which its StatefulSet and the
 // Services find it: somebody may have taken them off.
 func Labelled(pod *corev1.Pod) bool {
-	return labels.SelectorFromSet(selectorOf(pod)).Matches(labels.Set(pod.Labels))
+	return HasLabels(pod, selectorOf(pod))
 }
 
 func selectorOf(pod *corev1.Pod) map[string]string {
@@ -193,9 +192,4 @@ func ResizeRefused(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, why string) *
 	next := pod.DeepCopy()
 	next.Annotations = with(next.Annotations, map[string]string{AnnotationResizeRefused: digest(Resources(spec)) + " " + why})
 	return next
-}
-
-// Resources returns what the member's container shall have.
-func Resources(spec v1alpha1.EtcdClusterSpec) corev1.ResourceRequirements {
-	return resources(spec.PodTemplate.Resources)
 }

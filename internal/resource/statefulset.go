@@ -20,7 +20,7 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 	name := in.Cluster.Name
 	return seal(&appsv1.StatefulSet{
 		TypeMeta:   typeMeta("apps/v1", "StatefulSet"),
-		ObjectMeta: meta(in, name),
+		ObjectMeta: meta(in.Cluster, name),
 		Spec: appsv1.StatefulSetSpec{
 			Replicas:             new(in.Replicas),
 			ServiceName:          PeersService(name),
@@ -39,6 +39,14 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 			Template:             podTemplate(in),
 		},
 	})
+}
+
+// WithReplicas returns a StatefulSet that runs that many pods and is otherwise
+// as it was built.
+func WithReplicas(set *appsv1.StatefulSet, replicas int32) *appsv1.StatefulSet {
+	resized := set.DeepCopy()
+	resized.Spec.Replicas = &replicas
+	return seal(resized)
 }
 
 // noteFormerPods makes a StatefulSet change when one of these pods has gone, which wakes its controller. That fails to

@@ -168,15 +168,55 @@ func (c *Cluster) Disarm(_ context.Context, id etcd.MemberID) error {
 	})
 }
 
+// Compact implements etcdclient.Changer.
+func (c *Cluster) Compact(_ context.Context, revision int64) error {
+	return c.call(fmt.Sprintf("Compact %d", revision), func() error { return nil })
+}
+
+// DisarmNoSpace implements etcdclient.Changer.
+func (c *Cluster) DisarmNoSpace(_ context.Context, id etcd.MemberID) error {
+	return c.call("DisarmNoSpace "+id.String(), func() error { return nil })
+}
+
+// Downgrade implements etcdclient.Changer.
+func (c *Cluster) Downgrade(_ context.Context, line string) error {
+	return c.call("Downgrade "+line, func() error {
+		c.lowers = line
+		return nil
+	})
+}
+
+// CancelDowngrade implements etcdclient.Changer.
+func (c *Cluster) CancelDowngrade(context.Context) error {
+	return c.call("CancelDowngrade", func() error {
+		c.lowers = ""
+		return nil
+	})
+}
+
+// HashKVs implements etcdclient.Changer.
+func (c *Cluster) HashKVs(_ context.Context, revision int64) (hashes map[string]etcdclient.HashKV, err error) {
+	err = c.call(fmt.Sprintf("HashKVs %d", revision), func() error {
+		if revision > c.hash.Revision {
+			return etcdclient.ErrAhead
+		}
+		hashes = map[string]etcdclient.HashKV{}
+		for _, m := range c.members {
+			hashes[string(m.Name)] = c.hash
+		}
+		return nil
+	})
+	return hashes, err
+}
+
+// up are the voters that run.
+func (c *Cluster) up() etcd.Members {
+	return slices.DeleteFunc(c.members.Voters(), func(m etcd.Member) bool { return c.down[m.ID] })
+}
+
 // connected counts the voters that are up and have been for long.
 func (c *Cluster) connected() int {
-	n := 0
-	for _, m := range c.members.Voters() {
-		if !c.down[m.ID] && !c.fresh[m.ID] {
-			n++
-		}
-	}
-	return n
+	return len(slices.DeleteFunc(c.up(), func(m etcd.Member) bool { return c.fresh[m.ID] }))
 }
 
 func (c *Cluster) index(id etcd.MemberID) int {
@@ -186,23 +226,11 @@ func (c *Cluster) index(id etcd.MemberID) int {
 // elect makes the first voter that is up the leader, if there is a quorum.
 func (c *Cluster) elect() {
 	c.leader = 0
-	if !c.hasQuorum() {
-		return
-	}
-	for _, m := range c.members.Voters() {
-		if !c.down[m.ID] {
-			c.leader = m.ID
-			return
-		}
+	if c.hasQuorum() {
+		c.leader = c.up()[0].ID
 	}
 }
 
 func (c *Cluster) hasQuorum() bool {
-	up := 0
-	for _, m := range c.members.Voters() {
-		if !c.down[m.ID] {
-			up++
-		}
-	}
-	return etcd.HasQuorum(up, len(c.members.Voters()))
+	return etcd.HasQuorum(len(c.up()), len(c.members.Voters()))
 }

@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"slices"
-
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plan"
 )
@@ -62,20 +60,10 @@ func (w *World) form(token uint8) bool {
 			n.id = fresh
 		}
 		if n.started && w.leader == nobody {
-			w.leader = int8(i) //nolint:gosec // at most ordinals
+			w.leader = int8(i)
 		}
 	}
 	return true
-}
-
-// count is how many ordinals pass.
-func (w *World) count(pass func(*node) bool) (count int) {
-	for i := range w.nodes {
-		if pass(&w.nodes[i]) {
-			count++
-		}
-	}
-	return count
 }
 
 // remembersOther reports whether anything still shows that another cluster was recorded, or served.
@@ -83,27 +71,27 @@ func (w *World) remembersOther(token uint8) bool {
 	if w.bootstrap.formed != 0 && w.bootstrap.formed != token {
 		return true
 	}
-	return w.count(func(n *node) bool {
+	return w.some(func(n *node) bool {
 		return n.marked != 0 && n.marked != token || n.told && n.token != token
-	}) > 0
+	})
 }
 
 // record writes what an order says of the bootstrap: all at once. Like act it looks at the
 // claims before; what agents say may have changed since it asked them.
 func (w *World) record(o order) {
 	b := &w.bootstrap
-	marked := w.count(func(n *node) bool { return n.marked != 0 }) > 0
-	if (o.kind == grant || o.kind == recordDiscard) && (b.formed != 0 || marked) {
+	marked := w.some(func(n *node) bool { return n.marked != 0 })
+	if (o.kind == grant || o.kind == failBootstrap) && (b.formed != 0 || marked) {
 		return
 	}
 	switch o.kind {
 	case grant:
 		b.grants++
 		b.token, b.volumes, b.retrying = b.grants, o.volumes, false
-	case resume, recordDiscard:
-		b.token, b.volumes, b.retrying = o.token, o.volumes, o.kind == recordDiscard
+	case resume, failBootstrap:
+		b.token, b.volumes, b.retrying = o.token, o.volumes, o.kind == failBootstrap
 	case forgetBootstrap:
-		b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false
+		b.forgetGrant()
 	case recordFormed:
 		b.formed = o.token
 		b.named |= 1 << o.token
@@ -175,8 +163,11 @@ func (n *node) wiped() {
 
 // forget is a record that is lost.
 func (b *bootstrap) forget() {
-	b.formed, b.token, b.volumes, b.retrying = 0, 0, [ordinals]uint8{}, false
+	b.formed = 0
+	b.forgetGrant()
 }
+
+func (b *bootstrap) forgetGrant() { b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false }
 
 // view is the record's grant as the planner sees it.
 func (b *bootstrap) view() *plan.Bootstrap {
@@ -186,7 +177,7 @@ func (b *bootstrap) view() *plan.Bootstrap {
 	bootstrap := &plan.Bootstrap{Token: tokens[b.token], Discarding: b.retrying}
 	for i, v := range b.volumes {
 		if v != 0 {
-			bootstrap.Members = append(bootstrap.Members, plan.BootstrapMember{Name: names[i], VolumeID: volumeID(i, v)})
+			bootstrap.Members = append(bootstrap.Members, plan.BootstrapMember{Name: names[i], VolumeID: volumeIDs[i][v]})
 		}
 	}
 	return bootstrap
@@ -196,14 +187,14 @@ func (b *bootstrap) view() *plan.Bootstrap {
 // led before. A member whose claim is deleted hands leadership over, so there it does.
 func (w *World) simplify() {
 	serves := w.serves()
-	if w.count(func(n *node) bool { return n.claim == deleting }) == 0 {
+	if !w.some(func(n *node) bool { return n.claim == deleting }) {
 		w.leader = nobody
 	}
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		n.joined = serves && n.up() && n.started
 		if n.joined && w.leader == nobody {
-			w.leader = int8(i) //nolint:gosec // at most ordinals
+			w.leader = int8(i)
 		}
 		if n.log == far && n.holds() {
 			n.log = behind
@@ -214,10 +205,10 @@ func (w *World) simplify() {
 // settle forgets a grant of which no volume waits any more, since no rule asks for it then.
 func (w *World) settle() {
 	b := &w.bootstrap
-	if w.only == telling || b.formed == 0 || b.formed != b.list || w.count(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) > 0 {
+	if w.only == telling || b.formed == 0 || b.formed != b.list || w.some(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) {
 		return
 	}
-	b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false
+	b.forgetGrant()
 	for i := range w.nodes {
 		w.nodes[i].founder = false
 	}
@@ -249,8 +240,4 @@ func (w *World) bootstrapOrder(o order, a plan.Action) order {
 		o.members, o.token = maskOf(a.Members), w.bootstrap.token
 	}
 	return o
-}
-
-func tokenNumber(token string) uint8 {
-	return uint8(max(0, slices.Index(tokens[:], token))) //nolint:gosec // an index of a short list
 }

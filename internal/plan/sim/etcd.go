@@ -17,7 +17,7 @@ func (w *World) elect(i int) bool {
 	if !etcd.HasQuorum(votes, w.size()) {
 		return false
 	}
-	w.leader = int8(i) //nolint:gosec // at most ordinals
+	w.leader = int8(i)
 	if c.log != current {
 		w.breach(!w.excused, "a leader was elected that lacks acknowledged writes")
 		c.log = current
@@ -56,8 +56,8 @@ func (w *World) upVoters() (set uint8) {
 	return set
 }
 
-// nudge commits an entry that changes nothing.
-func (w *World) nudge() {
+// writeNoOp commits an entry that changes nothing.
+func (w *World) writeNoOp() {
 	if w.reached() {
 		w.commit()
 	}
@@ -66,7 +66,7 @@ func (w *World) nudge() {
 // quorums are the smallest sets of running voters that can acknowledge a write,
 // the leader among them.
 func (w *World) quorums() (sets []uint8) {
-	served := w.count(func(n *node) bool { return n.up() && n.told }) > 0
+	served := w.some(func(n *node) bool { return n.up() && n.told })
 	if !w.serves() || w.alarm.id != 0 || !served || w.only == surviving || w.simple() && w.bootstrap.wrote {
 		return nil
 	}
@@ -89,11 +89,11 @@ func (w *World) addLearner(i int) {
 	n := &w.nodes[i]
 	voters := w.size()
 	enough := voters == 1 || w.connected() >= etcd.Quorum(voters+1)
-	if !w.reached() || n.id != 0 || w.learners() > 0 || !enough {
+	if !w.reached() || n.id != 0 || w.hasLearner() || !enough {
 		return
 	}
 	w.commit()
-	n.id, n.learner, n.started, n.bootstrapped = fresh, !w.laws.AddsVoters, false, false
+	n.id, n.learner, n.started, n.bootstrapped = fresh, !w.options.AddsVoters, false, false
 	w.breach(!n.learner, "a member is added as a voter")
 }
 

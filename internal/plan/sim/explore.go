@@ -45,7 +45,9 @@ type Options struct {
 	Survives bool
 	// Restores: nothing is explored but restores of a backup in place.
 	Restores bool
-	Laws     Laws
+	// NoSecondLook and AddsVoters each break a rule that the operator keeps beside the planner's, to see that
+	// it is missed: the membership is changed on the cached view; AddLearner adds a voter.
+	NoSecondLook, AddsVoters bool
 	// Stop ends the exploration early; nil: never.
 	Stop func() bool
 }
@@ -96,11 +98,7 @@ func (v visited) add(w *World) bool {
 // start is the world in which an exploration begins.
 func (o Options) start() World {
 	w := New(o.Members)
-	w.faults, w.changes = int8(o.Faults), int8(o.Changes) //nolint:gosec // small numbers
-	w.limit = max(w.limit, int8(o.Limit))                 //nolint:gosec // small numbers
-	w.bloats, w.rotates, w.idles, w.refuses = o.Bloats, o.Rotates, o.Idle, o.Refuses
-	w.beyond, w.laws, w.configs = o.Beyond, o.Laws, uint8(o.Configs) //nolint:gosec // at most configs
-	w.copies, w.lies, w.breaks, w.deletes = o.Copies, o.Lies, o.Breaks, o.Deletes
+	w.options, w.faults, w.changes = &o, int8(o.Faults), int8(o.Changes)
 	if o.Flips {
 		w.compared()
 	}
@@ -111,7 +109,7 @@ func (o Options) start() World {
 		w.only = forming
 	}
 	if o.Survives {
-		w.ruin()
+		w.askForSurvivor()
 	}
 	if o.Restores {
 		w.replaces()
@@ -160,7 +158,7 @@ func Explore(o Options) Result {
 		for k := range all {
 			if s := &all[k]; seen.add(&s.to) {
 				r.count(s)
-				edges = append(edges, edge{int32(at), int16(k), depth + 1}) //nolint:gosec // few steps
+				edges = append(edges, edge{int32(at), int16(k), depth + 1})
 				queue = append(queue, s.to)
 			}
 		}
@@ -206,11 +204,7 @@ func (o Options) Tell(story []string) string {
 		out.WriteString(s.tale(&w))
 		w = s.to
 	}
-	broken, after := string(w.broken), ""
-	if broken == "" {
-		broken, after = w.comesToRest(newVisited())
-	}
-	return out.String() + after + broken + "\n"
+	return out.String() + w.firstBreach(newVisited()) + "\n"
 }
 
 // find returns the step of that name.
@@ -230,7 +224,7 @@ func (s Step) tale(w *World) string {
 		d := w.Decide(false)
 		return fmt.Sprintf("%s\n    %s\n", s, tell(d))
 	case acts:
-		return fmt.Sprintf("%s\n    done: %s\n", s, s.text)
+		return fmt.Sprintf("%s\n    done: %s\n", s, s.order)
 	default:
 		return s.String() + "\n"
 	}

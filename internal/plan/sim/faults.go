@@ -14,7 +14,7 @@ func (w *World) faultsOf(s *steps) {
 		next.bootstrapFaults(s)
 		return
 	case surviving:
-		next.ruinFaults(s)
+		next.survivorFaults(s)
 		return
 	case restoring:
 		next.replacementFaults(s)
@@ -30,7 +30,7 @@ func (w *World) faultsOf(s *steps) {
 	next.operatorFaults(s)
 	next.rewind(s)
 	next.scaleByHand(s)
-	if next.copies {
+	if next.options.Copies {
 		next.try(s, unmarked, 0, func(w *World) bool {
 			taken := false
 			for i := 1; i < len(w.nodes); i++ {
@@ -41,14 +41,13 @@ func (w *World) faultsOf(s *steps) {
 		})
 	}
 	if !next.set.absent {
-		next.try(s, setDeleted, 0, func(w *World) bool { // and its pods with it
+		next.step(s, setDeleted, 0, func(w *World) { // and its pods with it
 			w.set = statefulSet{absent: true}
 			for i := range w.nodes {
 				if n := &w.nodes[i]; n.pod != absent {
 					n.pod = terminating
 				}
 			}
-			return true
 		})
 	}
 }
@@ -57,21 +56,17 @@ func (w *World) podFaults(s *steps, i int) {
 	n := &w.nodes[i]
 	if n.alive() {
 		w.crash(s, i)
-		w.try(s, podDeleted, i, func(w *World) bool { w.nodes[i].pod = terminating; return true })
-		w.try(s, podForced, i, func(w *World) bool {
-			n := &w.nodes[i]
-			n.pod, n.written = absent, n.holds() && !n.refuses()
-			return true
-		})
-		if w.lies && w.liar == 0 && n.up() {
-			w.try(s, saysWrong, i, func(w *World) bool { w.liar = int8(i + 1); return true }) //nolint:gosec // at most ordinals
+		w.nodeStep(s, podDeleted, i, func(n *node) { n.pod = terminating })
+		w.nodeStep(s, podForced, i, func(n *node) { n.pod, n.written = absent, n.holds() && !n.refuses() })
+		if w.options.Lies && w.liar == 0 && n.up() {
+			w.step(s, saysWrong, i, func(w *World) { w.liar = int8(i + 1) })
 		}
 		if !n.hidden {
-			w.try(s, unreached, i, func(w *World) bool { w.nodes[i].hidden = true; return true })
+			w.nodeStep(s, unreached, i, func(n *node) { n.hidden = true })
 		}
 	}
 	if n.pod == running && !n.nodeGone {
-		w.try(s, nodeReplaced, i, func(w *World) bool { w.nodes[i].nodeGone = true; return true })
+		w.nodeStep(s, nodeReplaced, i, func(n *node) { n.nodeGone = true })
 	}
 	if w.pending.kind == nothing {
 		w.freeze(s, i)
@@ -80,17 +75,14 @@ func (w *World) podFaults(s *steps, i int) {
 
 func (w *World) crash(s *steps, i int) {
 	if w.nodes[i].alive() {
-		w.try(s, crashes, i, func(w *World) bool { w.nodes[i].down = true; return true })
+		w.nodeStep(s, crashes, i, func(n *node) { n.down = true })
 	}
 }
 
 // freeze has the operator see an ordinal as it is now when it decides next.
 func (w *World) freeze(s *steps, i int) {
 	if n := &w.nodes[i]; w.frozen.ordinal == 0 && n.exists() {
-		w.try(s, freezes, i, func(w *World) bool {
-			w.frozen = frozen{int8(i + 1), int(w.leader) == i, w.nodes[i]} //nolint:gosec // at most ordinals
-			return true
-		})
+		w.step(s, freezes, i, func(w *World) { w.frozen = frozen{int8(i + 1), int(w.leader) == i, w.nodes[i]} })
 	}
 }
 
@@ -102,7 +94,7 @@ func (w *World) volumeFaults(s *steps, i int) {
 	if n.claim == noClaim {
 		return
 	}
-	if w.deleteClaim(s, i); n.claim == bound && !w.deletes {
+	if w.deleteClaim(s, i); n.claim == bound && !w.options.Deletes {
 		w.lose(s, claimDeleted, i, func(n *node) { n.claim = deleting })
 	}
 	if n.stranded || n.data == empty {
@@ -112,12 +104,9 @@ func (w *World) volumeFaults(s *steps, i int) {
 		n.wiped()
 		n.volume, n.down = fresh, n.pod == running
 	})
-	if w.copies && n.data == data && n.foreign == own {
-		for _, whose := range [...]owner{ofPeer, ofOtherCluster} {
-			w.lose(s, volumeOfPeer+verb(whose-ofPeer), i, func(n *node) {
-				n.volume, n.authorized, n.foreign, n.log, n.unapplied, n.down = fresh, fresh, whose, far, false, n.pod == running
-			})
-		}
+	if w.options.Copies && n.data == data && n.foreign == own {
+		w.lose(s, volumeOfPeer, i, func(n *node) { n.getsVolume(ofPeer) })
+		w.lose(s, volumeOfOthers, i, func(n *node) { n.getsVolume(ofOtherCluster) })
 	}
 	if n.data == data {
 		w.lose(s, volumeCorrupted, i, func(n *node) { n.data, n.log, n.unapplied, n.down = corrupt, far, false, n.pod == running })
@@ -127,12 +116,17 @@ func (w *World) volumeFaults(s *steps, i int) {
 	}
 }
 
+// getsVolume gives a claim the volume of another pod.
+func (n *node) getsVolume(whose owner) {
+	n.volume, n.authorized, n.foreign, n.log, n.unapplied, n.down = fresh, fresh, whose, far, false, n.pod == running
+}
+
 // lose adds a step that costs an ordinal's data.
 func (w *World) lose(s *steps, v verb, i int, change func(*node)) {
 	next := *w
 	change(&next.nodes[i])
 	if v == dataDiverges {
-		next.alarm = ref{int8(i), next.nodes[i].id} //nolint:gosec // at most ordinals
+		next.alarm = next.refAt(i)
 	}
 	after := next
 	for k := range after.nodes {
@@ -141,7 +135,7 @@ func (w *World) lose(s *steps, v verb, i int, change func(*node)) {
 		}
 	}
 	if !after.recoverable() || !after.safe() {
-		if !w.beyond {
+		if !w.options.Beyond {
 			return
 		}
 		next.excused = true
@@ -160,7 +154,7 @@ func (w *World) operatorFaults(s *steps) {
 	next := *w
 	next.pending = order{}
 	if w.only != surviving { // where that costs nothing: see chance
-		s.addTold(fails, 0, next, o.String())
+		s.addOrder(fails, 0, next, o)
 	}
 	if next.late.kind == nothing && !w.fleeting(o) {
 		hung := next
@@ -168,9 +162,9 @@ func (w *World) operatorFaults(s *steps) {
 		if w.only == surviving && o.members != 0 {
 			hung.late.members = o.members & -o.members // they are asked one after the other
 		}
-		s.addTold(hangs, 0, hung, o.String())
+		s.addOrder(hangs, 0, hung, o)
 	}
-	if o.kind == joinMember && o.step > 0 {
+	if o.kind == authorizeLearner && o.step > 0 {
 		short := next
 		if n := &short.nodes[o.at]; short.join(o) {
 			n.data, n.down = empty, true // authorized, and nothing laid
@@ -182,7 +176,7 @@ func (w *World) operatorFaults(s *steps) {
 		return
 	}
 	if rest := next.do(o); rest.kind != nothing {
-		s.addTold(dies, 0, next, o.String())
+		s.addOrder(dies, 0, next, o)
 	}
 }
 

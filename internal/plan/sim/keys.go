@@ -22,9 +22,8 @@ const (
 // day is how often keys are compared, in seconds.
 const day = 86400
 
-// compared makes it a world in which a byte may flip. All members agreed a moment ago.
+// compared has all members agree on their keys a moment ago.
 func (w *World) compared() {
-	w.flips = true
 	for i := range w.nodes {
 		if n := &w.nodes[i]; n.holds() {
 			n.hashes[beforeFlip] = rightKeys
@@ -33,30 +32,30 @@ func (w *World) compared() {
 }
 
 // flipped reports whether some member has wrong keys.
-func (w *World) flipped() bool { return w.count(func(n *node) bool { return n.odd && n.id != 0 }) > 0 }
+func (w *World) flipped() bool { return w.some(func(n *node) bool { return n.odd && n.id != 0 }) }
 
 // flip changes a byte in a value, which etcd does not notice. Nobody can notice one that flips just after
 // a comparison, so the last one is old by then.
 func (w *World) flip(s *steps, i int) {
-	if n := &w.nodes[i]; w.flips && n.voter() && n.data == data && w.size() > 1 && !w.flipped() {
-		w.try(s, byteFlips, i, func(w *World) bool { w.nodes[i].odd, w.due = true, true; return true })
+	if n := &w.nodes[i]; w.options.Flips && n.voter() && n.data == data && w.size() > 1 && !w.flipped() {
+		w.step(s, byteFlips, i, func(w *World) { w.nodes[i].odd, w.due = true, true })
 	}
 }
 
 // age lets a day pass where another comparison would tell something new.
 func (w *World) age(s *steps) {
-	if !w.flips || w.due {
+	if !w.options.Flips || w.due {
 		return
 	}
 	next := *w
 	if next.compareKeys(); next.nodes != w.nodes && w.voters(func(_ int, n *node) bool { return !n.up() || n.hidden }) == 0 {
-		w.try(s, dayPasses, 0, func(w *World) bool { w.due = true; return true })
+		w.step(s, dayPasses, 0, func(w *World) { w.due = true })
 	}
 }
 
 // compareKeys has the voters hash their keys that the operator reaches.
 func (w *World) compareKeys() {
-	if !w.flips {
+	if !w.options.Flips {
 		return // a Story has its own hashes
 	}
 	at := beforeFlip
@@ -79,7 +78,7 @@ func (w *World) compareKeys() {
 
 // reportHashes adds to a report what a volume remembers of comparisons.
 func (w *World) reportHashes(n *node, e *memberapi.Etcd) {
-	if !w.flips {
+	if !w.options.Flips {
 		return
 	}
 	e.Comparing = &memberapi.Comparing{}

@@ -27,15 +27,13 @@ const (
 	off
 )
 
-// ruin is a cluster that has an EtcdRestore from a survivor, needed or not. Of five members two
+// askForSurvivor makes it a cluster that has an EtcdRestore from a survivor, needed or not. Of five members two
 // are lost before it begins, or a quorum could never be.
-func (w *World) ruin() {
+func (w *World) askForSurvivor() {
 	w.only, w.excused, w.recovery.asked = surviving, true, true
 	for i := 3; i < len(w.nodes); i++ {
 		if n := &w.nodes[i]; n.pod == running {
-			listed := node{id: n.id, started: true, bootstrapped: true}
-			*n = listed
-			n.pod, n.podUID, n.claim, n.claimUID, n.class, n.size, n.volume = running, 1, bound, 2, 1, 1, 2
+			*n = node{pod: running, podUID: 1, claim: bound, claimUID: 2, class: 1, size: 1, volume: 2, id: n.id, started: true, bootstrapped: true}
 		}
 	}
 }
@@ -47,7 +45,7 @@ func (n *node) old() bool {
 
 // survived reports whether some member has become the cluster.
 func (w *World) survived() bool {
-	return w.count(func(n *node) bool { return n.survived }) > 0
+	return w.some(func(n *node) bool { return n.survived })
 }
 
 // twoClusters reports whether a quorum of old members runs beside one that has survived them:
@@ -56,11 +54,11 @@ func (w *World) twoClusters() bool {
 	return w.survived() && etcd.HasQuorum(w.count((*node).old), int(w.spec.replicas))
 }
 
-// ruinFaults are those that a restore from a survivor meets.
-func (w *World) ruinFaults(s *steps) {
+// survivorFaults are those that a restore from a survivor meets.
+func (w *World) survivorFaults(s *steps) {
 	if !w.survived() {
 		if w.recovery.asked {
-			w.try(s, withdrawn, 0, func(w *World) bool { w.recovery.asked = false; return true })
+			w.step(s, withdrawn, 0, func(w *World) { w.recovery.asked = false })
 		}
 		for i := range 3 {
 			w.nodeFaults(s, i)
@@ -69,7 +67,7 @@ func (w *World) ruinFaults(s *steps) {
 	}
 	for i := range 3 {
 		if n := &w.nodes[i]; n.reaches != everybody && !n.named {
-			w.try(s, named, i, func(w *World) bool { w.nodes[i].named = true; return true })
+			w.nodeStep(s, named, i, func(n *node) { n.named = true })
 		}
 	}
 	w.operatorFaults(s)
@@ -83,19 +81,15 @@ func (w *World) nodeFaults(s *steps, i int) {
 	if n.reaches != everybody {
 		return
 	}
-	w.try(s, goesApart, i, func(w *World) bool { w.nodes[i].reaches = apart; return true })
-	w.try(s, goesOff, i, func(w *World) bool { w.nodes[i].reaches = off; return true })
+	w.nodeStep(s, goesApart, i, func(n *node) { n.reaches = apart })
+	w.nodeStep(s, goesOff, i, func(n *node) { n.reaches = off })
 	if n.holds() && !n.halted && i > 0 {
-		w.try(s, losesAll, i, func(w *World) bool { w.nodes[i].pod, w.nodes[i].claim = absent, noClaim; return true })
+		w.nodeStep(s, losesAll, i, func(n *node) { n.pod, n.claim = absent, noClaim })
 	}
-	if w.breaks && n.holds() && !n.halted && !n.survived {
-		w.try(s, losesLog, i, func(w *World) bool {
-			n := &w.nodes[i]
-			n.data, n.whole, n.log, n.down = corrupt, n.log+1, far, n.pod == running
-			return true
-		})
+	if w.options.Breaks && n.holds() && !n.halted && !n.survived {
+		w.nodeStep(s, losesLog, i, func(n *node) { n.data, n.whole, n.log, n.down = corrupt, n.log+1, far, n.pod == running })
 	}
-	if w.breaks && i == 2 && n.old() && w.count((*node).old) == 3 {
+	if w.options.Breaks && i == 2 && n.old() && w.count((*node).old) == 3 {
 		w.try(s, wasAway, i, func(w *World) bool { return w.write(1<<0 | 1<<1) })
 	}
 	if i == 2 && n.old() {
@@ -110,36 +104,36 @@ func (w *World) recover(o order) order {
 	switch n := &w.nodes[o.at]; o.kind {
 	case beginRestore:
 		r.begun, r.completed = true, false
-	case forgetRestore:
+	case cancelRestore:
 		r.begun, r.chosen = false, 0
 	case completeRestore:
 		*r = recovery{completed: true}
-	case giveUp:
+	case deleteLostMember:
 		if n.claim == bound {
 			n.claim = deleting
 		}
 		if n.pod == running || n.pod == pending {
 			n.pod = terminating
 		}
-	case survive:
+	case forceNewCluster:
 		if o.step == 0 {
 			r.chosen, o.step = o.at+1, 1
 			return o
 		}
-		w.survive(int(o.at))
+		w.forceNewCluster(int(o.at))
 	}
 	return order{}
 }
 
-// survive is the agent's part: it refuses where it was not halted.
-func (w *World) survive(i int) {
+// forceNewCluster is the agent's part: it refuses where it was not halted.
+func (w *World) forceNewCluster(i int) {
 	n := &w.nodes[i]
 	if !n.says() || !n.halted {
 		return
 	}
 	more := w.count(func(other *node) bool { return other.says() && other.holds() && !other.survived && other.log > n.log })
 	w.breach(more > 0, "one survives that has less than another member that is there")
-	w.breach(w.count(func(other *node) bool { return other.whole > n.log+1 }) > 0, "one survives that has less than a database that is there")
+	w.breach(w.some(func(other *node) bool { return other.whole > n.log+1 }), "one survives that has less than a database that is there")
 	w.breach(w.survived(), "two members survive, each as a cluster of its own")
 	n.halted, n.survived = false, true
 	for k := range w.nodes {
@@ -157,9 +151,9 @@ func (w *World) judgeSurvivor(n *node) Breach {
 	return when(n.claim == deleting && stays > 0 && w.recovery.chosen == 0, "one survives whose claim is being deleted, and another one has as much")
 }
 
-// judgeGiveUp is about a member whose log is corrupt: its database may be the only one that has what was
+// judgeDeleteLostMember is about a member whose log is corrupt: its database may be the only one that has what was
 // acknowledged.
-func (w *World) judgeGiveUp(i int) Breach {
+func (w *World) judgeDeleteLostMember(i int) Breach {
 	n := &w.nodes[i]
 	others := w.count(func(other *node) bool { return other.says() && other.holds() && other.log+1 >= n.whole })
 	return when((n.says() || n.noted) && n.whole > 0 && others == 0, "a volume is deleted whose database goes further than any member")
@@ -168,7 +162,7 @@ func (w *World) judgeGiveUp(i int) Breach {
 // halt is the agent's part: it refuses where it knows a leader. Without a grant etcd starts again.
 func (w *World) halt(o order, n *node) {
 	switch {
-	case !n.says() || !n.holds():
+	case !n.holds():
 	case o.token == 0:
 		n.halted = false
 	case !n.survived && !w.serves():
@@ -180,7 +174,7 @@ func (w *World) halt(o order, n *node) {
 func (o order) recovery(a plan.Action) order {
 	switch a := a.(type) {
 	case plan.BeginRestore:
-		o.number = int8(a.Epoch) //nolint:gosec // a small number, for a restore in place
+		o.number = int8(a.Epoch)
 	case plan.HaltEtcd:
 		o.members = maskOf(a.Members)
 		if a.Grant != "" {
@@ -229,16 +223,16 @@ func (w *World) outcome(n *node, r *memberapi.Report) {
 	if (w.only == surviving || n.halted && w.recovery.chosen != 0) && n.holds() && (n.halted || n.id == 0 || !w.serves()) {
 		r.Listed = nil
 		for i := range int(w.spec.replicas) {
-			r.Listed = append(r.Listed, etcd.Member{ID: memberID(i, 1), PeerURLs: peers[i]})
+			r.Listed = append(r.Listed, etcd.Member{ID: memberID(i, 1), PeerURLs: peerURLs[i]})
 		}
 	}
 }
 
 // unrecovered says why a restore from a survivor must not rest like this.
 func (w *World) unrecovered(d plan.Decision) string {
-	halted := w.count(func(n *node) bool { return n.halted && n.says() }) > 0
+	halted := w.some(func(n *node) bool { return n.halted && n.says() })
 	switch {
-	case !w.quorate() && d.Outcome == plan.OutcomeSteady:
+	case !w.hasQuorum() && d.Outcome == plan.OutcomeSteady:
 		return "there is no quorum, and it says that all is well"
 	case halted && !w.recovery.asked && !w.survived():
 		return "a member stays halted although nobody shall survive"

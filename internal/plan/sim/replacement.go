@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/internal/plan"
@@ -31,11 +30,11 @@ type replacement struct {
 	set uint8
 	// reapplied: the EtcdCluster was deleted and applied again. stripped: claims have lost their annotations.
 	reapplied, stripped bool
-	volumes             [epochs]shelf
+	volumes             [epochs]epochVolumes
 }
 
-// shelf are the volumes of one epoch. Those of the present one are with the nodes.
-type shelf struct {
+// epochVolumes are the volumes of one epoch. Those of the present one are with the nodes.
+type epochVolumes struct {
 	nodes      [3]node
 	list       uint8
 	joining    joining
@@ -43,6 +42,9 @@ type shelf struct {
 	by         uint8    // for that restore
 	kept, due  bool
 }
+
+// active reports whether the record shows a restore that is not completed.
+func (r *replacement) active() bool { return r.by != 0 && !r.completed }
 
 // firstEpoch is a cluster whose data no backup has replaced yet.
 var firstEpoch = replacement{epoch: 1, set: 1}
@@ -80,12 +82,12 @@ func (w *World) goTo(r *replacement, epoch uint8) {
 	w.joining, w.leader = next.joining, nobody // the record keeps it: no other cluster has that ID
 }
 
-func (w *World) pods() int { return w.count(func(n *node) bool { return n.pod != absent }) }
+func (w *World) hasPods() bool { return w.some(func(n *node) bool { return n.pod != absent }) }
 
 // replace does what belongs to a restore in place.
 func (w *World) replace(r *replacement, o order) {
-	switch epoch := uint8(o.number); o.kind { //nolint:gosec // a small number
-	case proveBackup:
+	switch epoch := uint8(o.number); o.kind {
+	case verifyBackup:
 		r.verified = true
 	case send:
 		r.sent = true
@@ -100,12 +102,12 @@ func (w *World) replace(r *replacement, o order) {
 			}
 		}
 	case switchEpoch:
-		w.breach(w.pods() > 0, "other volumes come while members run")
+		w.breach(w.hasPods(), "other volumes come while members run")
 		w.goTo(r, r.to)
 	case recordEpoch:
 		w.goTo(r, epoch)
-	case takeBack:
-		w.takeBack(r)
+	case rollBackRestore:
+		w.rollBackRestore(r)
 	case completeRestore:
 		r.completed = true
 		for e := range r.volumes {
@@ -114,7 +116,7 @@ func (w *World) replace(r *replacement, o order) {
 		if r.asked == r.by {
 			r.asked = 0
 		}
-	case dropVolumes:
+	case deleteOldVolumes:
 		w.drop(r, o)
 	}
 }
@@ -125,20 +127,20 @@ func (r *replacement) begin(epoch, cluster uint8) {
 	for e := range r.volumes {
 		for i, n := range r.volumes[e].nodes {
 			if n.marked != 0 && r.volumes[e].superseded[i] == epoch && !r.volumes[e].kept {
-				r.from, r.cluster = uint8(e), n.marked //nolint:gosec // a small number
+				r.from, r.cluster = uint8(e), n.marked
 			}
 		}
 	}
 }
 
-func (w *World) takeBack(r *replacement) {
+func (w *World) rollBackRestore(r *replacement) {
 	if r.from == r.to {
 		w.bootstrap.forget()
 		r.by = 0
 		return
 	}
 	if r.epoch != r.from {
-		w.breach(w.pods() > 0, "other volumes come while members run")
+		w.breach(w.hasPods(), "other volumes come while members run")
 		w.breach(w.bootstrap.formed != 0, "a cluster that has formed anew is given up")
 		r.volumes[r.epoch].kept, r.volumes[r.epoch].due = true, true
 		w.goTo(r, r.from)
@@ -171,11 +173,11 @@ func (o order) replacement(a plan.Action) order {
 	case plan.SupersedeVolumes:
 		o.members = maskOf(a.Claims)
 	case plan.RecordEpoch:
-		o.number = int8(a.Epoch) //nolint:gosec // a small number
+		o.number = int8(a.Epoch)
 	case plan.DeleteOldVolumes:
 		for _, claim := range a.Claims {
-			for e := range epochClaims {
-				if i := slices.Index(epochClaims[e][:], claim); i >= 0 {
+			for e := range claimNames {
+				if i := slices.Index(claimNames[e][:], claim); i >= 0 {
 					o.drops[i] |= 1 << e
 				}
 			}
@@ -183,18 +185,6 @@ func (o order) replacement(a plan.Action) order {
 	}
 	return o
 }
-
-var epochClaims = func() (claims [epochs][3]string) {
-	for e := range claims {
-		for i := range claims[e] {
-			claims[e][i] = fmt.Sprintf("data-%d-demo-%d", e, i)
-			if e == 1 {
-				claims[e][i] = fmt.Sprintf("data-demo-%d", i)
-			}
-		}
-	}
-	return claims
-}()
 
 // replacementSteps are what people do, and what time does, while backups are restored.
 func (w *World) replacementSteps(s *steps) {
@@ -205,10 +195,10 @@ func (w *World) replacementSteps(s *steps) {
 	next := *w
 	if next.changes--; w.changes > 0 {
 		if r.asked == 0 && r.last < maxRestores {
-			next.try(s, asks, 0, func(w *World) bool { w.change((*replacement).ask); return true })
+			next.step(s, asks, 0, func(w *World) { w.change((*replacement).ask) })
 		}
 		if r.asked != 0 {
-			next.try(s, withdrawn, 0, func(w *World) bool { w.deleteRestore(); return true })
+			next.step(s, withdrawn, 0, func(w *World) { w.deleteRestore() })
 		}
 	}
 	w.try(s, timePasses, 0, func(w *World) bool {
@@ -274,8 +264,8 @@ func (w *World) strip(from uint8) {
 
 // replacementFaults: the EtcdCluster is applied again, also without annotations, and a volume is lost while the others are a quorum.
 func (w *World) replacementFaults(s *steps) {
-	w.try(s, appliedAgain, 0, func(w *World) bool { w.applyAgain(); return true })
-	w.try(s, stripped, 0, func(w *World) bool { w.applyAgain(); w.strip(0); return true })
+	w.step(s, appliedAgain, 0, func(w *World) { w.applyAgain() })
+	w.step(s, stripped, 0, func(w *World) { w.applyAgain(); w.strip(0) })
 	for i := range 3 {
 		if w.serves() && w.bootstrap.formed == w.bootstrap.list {
 			w.lose(s, losesAll, i, func(n *node) { n.pod, n.claim = absent, noClaim })

@@ -30,7 +30,7 @@ func (w *World) authorization(i int, n *node) *memberapi.Authorization {
 
 func (w *World) report(i int, n *node) *memberapi.Report {
 	r := &memberapi.Report{Member: names[i], Binary: usualRelease, State: memberapi.StateRunning}
-	r.Volume = memberapi.Volume{ID: volumeID(i, n.volume), Contents: memberapi.ContentsData}
+	r.Volume = memberapi.Volume{ID: volumeIDs[i][n.volume], Contents: memberapi.ContentsData}
 	r.Volume.Authorization = w.authorization(i, n)
 	switch {
 	case n.foreign != own:
@@ -59,7 +59,7 @@ func (w *World) report(i int, n *node) *memberapi.Report {
 	if r.Etcd != nil && w.leader == nobody && n.token == w.bootstrap.list {
 		for k := range w.nodes {
 			if id := w.nodes[k].id; id != 0 {
-				r.Listed = append(r.Listed, etcd.Member{ID: memberID(k, id), PeerURLs: peers[k], IsLearner: w.nodes[k].learner})
+				r.Listed = append(r.Listed, etcd.Member{ID: memberID(k, id), PeerURLs: peerURLs[k], IsLearner: w.nodes[k].learner})
 			}
 		}
 	}
@@ -109,7 +109,7 @@ func (w *World) status(i int, n *node) *memberapi.Etcd {
 	}
 	leader := w.leader
 	if int(w.frozen.ordinal) == i+1 && n == &w.frozen.node && w.frozen.leader {
-		leader = int8(i) //nolint:gosec // at most ordinals
+		leader = int8(i)
 	}
 	if leader != nobody {
 		e.Leader = memberID(int(leader), w.nodes[leader].id)

@@ -16,7 +16,7 @@ func (w *World) createSet() {
 	if w.hibernates() {
 		count = 0
 	}
-	w.makeSet(int8(count)) //nolint:gosec // at most ordinals
+	w.makeSet(int8(count))
 }
 
 // hibernates reports whether all pods may stop.
@@ -42,14 +42,14 @@ func (w *World) resize(o order) {
 	}
 }
 
-// renewClaims deletes the StatefulSet, leaving its pods, and makes it anew.
-func (w *World) renewClaims(o order) order {
+// recreateStatefulSet deletes the StatefulSet, leaving its pods, and makes it anew.
+func (w *World) recreateStatefulSet(o order) order {
 	if o.step == 0 {
 		if w.set.absent || w.set.replicas != o.number {
 			return order{}
 		}
 		w.set = statefulSet{absent: true}
-		if r, ok := w.restore.(replacement); ok && (r.set != r.epoch || r.by != 0 && !r.completed || w.bootstrap.formed == 0) {
+		if r, ok := w.restore.(replacement); ok && (r.set != r.epoch || r.active() || w.bootstrap.formed == 0) {
 			return order{} // it is applied anew for another epoch
 		}
 		o.step = 1
@@ -64,6 +64,6 @@ func (w *World) renewClaims(o order) order {
 
 func (w *World) scaleByHand(s *steps) {
 	if w.set.replicas > 1 && !w.set.absent {
-		w.try(s, setScaled, 0, func(w *World) bool { w.set.replicas = 1; return true })
+		w.step(s, setScaled, 0, func(w *World) { w.set.replicas = 1 })
 	}
 }

@@ -8,7 +8,7 @@ import (
 // Walk takes random ways from the start, each of so many steps, and shortens
 // the story of the first breach. Equal seeds walk equal ways.
 func Walk(o Options, seed uint64, ways, steps int) Result {
-	random := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // that it repeats is the point
+	random := rand.New(rand.NewPCG(seed, 0))
 	seen, rests := newVisited(), newVisited()
 	r := Result{Actions: map[string]int{}}
 	for range ways {
@@ -22,7 +22,7 @@ func Walk(o Options, seed uint64, ways, steps int) Result {
 		w := o.start()
 		var story []string
 		for depth := range steps {
-			s, ok := choose(random, w.Steps())
+			s, ok := w.choose(random)
 			if !ok {
 				break
 			}
@@ -48,30 +48,24 @@ func Walk(o Options, seed uint64, ways, steps int) Result {
 const maxRests = 20_000_000
 
 // choose picks a step: mostly what an ordinary day brings.
-func choose(random *rand.Rand, all []Step) (Step, bool) {
-	var usual, chances, faults, wishes []Step
-	for _, s := range all {
-		switch {
-		case s.verb >= decides || s.verb < podIsCollected:
-			usual = append(usual, s)
-		case s.verb < crashes:
-			chances = append(chances, s)
-		case s.verb < scales:
-			faults = append(faults, s)
-		default:
-			wishes = append(wishes, s)
-		}
-	}
+func (w *World) choose(random *rand.Rand) (Step, bool) {
+	var usual, chances, faults, changes steps
+	w.operator(&usual)
+	w.nature(&usual)
+	w.chance(&chances)
+	w.replacementSteps(&faults)
+	w.faultsOf(&faults)
+	w.specChanges(&changes)
 	from := usual
 	switch dice := random.IntN(100); {
 	case dice < 7 && len(faults) > 0:
 		from = faults
-	case dice < 10 && len(wishes) > 0:
-		from = wishes
+	case dice < 10 && len(changes) > 0:
+		from = changes
 	case dice < 20 && len(chances) > 0 || len(from) == 0:
 		from = chances
 	}
-	for _, others := range [][]Step{wishes, faults} {
+	for _, others := range []steps{changes, faults} {
 		if len(from) == 0 {
 			from = others
 		}
@@ -80,15 +74,6 @@ func choose(random *rand.Rand, all []Step) (Step, bool) {
 		return Step{}, false
 	}
 	return from[random.IntN(len(from))], true
-}
-
-// firstBreach says which promise a world breaks, or will.
-func (w World) firstBreach(rests visited) string {
-	if w.broken != "" {
-		return string(w.broken)
-	}
-	broken, _ := w.comesToRest(rests)
-	return broken
 }
 
 // shorten leaves out of a story what its end does not need.

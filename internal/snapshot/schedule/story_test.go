@@ -1,7 +1,6 @@
 package schedule
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -103,11 +102,7 @@ func (a arguments) duration(key, otherwise string) time.Duration {
 }
 
 func (a arguments) cron(zone string) *Cron {
-	c, err := Parse(strings.TrimSpace(a.d.Input), zone)
-	if err != nil {
-		a.d.Fatalf(a.t, "%v", err)
-	}
-	return c
+	return mustParse(a.t, strings.TrimSpace(a.d.Input), zone)
 }
 
 func (a arguments) set(spec *Spec, takes *time.Duration) {
@@ -128,9 +123,6 @@ func newWorld(a arguments) *world {
 func tellSlots(a arguments) string {
 	c, err := Parse(a.d.Input, a.text("zone", ""))
 	if err != nil {
-		if bad := new(FieldError); !errors.As(err, &bad) {
-			a.d.Fatalf(a.t, "not a FieldError: %v", err)
-		}
 		return "spec." + err.Error() + "\n"
 	}
 	a.zone = c.Zone()
@@ -152,7 +144,7 @@ func tellNames(a arguments) string {
 
 func tellDrill(a arguments) string {
 	created, now := a.moment("created"), a.moment("now")
-	drill := Drill{Schedule: "demo", UID: "3f0c"}
+	drill := Spec{Schedule: "demo", UID: "3f0c"}
 	var err error
 	if every := a.duration("every", "0s"); every > 0 {
 		drill.Slots, err = NewInterval(every, created)
@@ -177,6 +169,6 @@ func tellDrill(a arguments) string {
 		}
 	}
 	d := NextDrill(drill, state, backups, now)
-	w := world{now: now, spec: Spec{Slots: drill.Slots}}
+	w := world{now: now, spec: drill}
 	return w.tell(d)
 }

@@ -1,0 +1,121 @@
+package plan
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Standing is how far an EtcdRestore is, for its condition.
+type Standing struct {
+	Complete bool
+	// Blocked: it goes no further until somebody does what the message says.
+	Blocked bool
+	Reason  Reason
+	Message string
+}
+
+// The reasons that only the condition of an EtcdRestore has.
+const (
+	// ReasonRestored: the cluster serves the restored data.
+	ReasonRestored Reason = "Complete"
+	// ReasonDryRun: spec.dryRun is true: the message says what the restore would do, and what would be lost.
+	// Next: Set spec.dryRun to false to do it.
+	ReasonDryRun Reason = "DryRun"
+	// ReasonQuorumAvailable: the cluster has a quorum, so it needs no recovery from a survivor.
+	// Next: Delete the EtcdRestore.
+	ReasonQuorumAvailable Reason = "QuorumAvailable"
+	// ReasonNextUp: another EtcdRestore of this cluster is carried out first.
+	// Next: Wait, or delete the other one.
+	ReasonNextUp Reason = "WaitingForOtherRestore"
+
+	// ReasonClusterNotFound: there is no EtcdCluster with this name.
+	// Next: Create it, or correct the name.
+	ReasonClusterNotFound Reason = "ClusterNotFound"
+	// ReasonRepeated: an EtcdRestore with this name was carried out before. This one changes nothing.
+	// Next: To restore again, use another name.
+	ReasonRepeated Reason = "AlreadyRestored"
+)
+
+// Done is the standing of an EtcdRestore that is complete; unchecked: of a backup of unknown origin.
+func Done(unchecked bool) Standing {
+	s := Standing{Complete: true, Reason: ReasonRestored, Message: "The cluster serves the restored data."}
+	if unchecked {
+		s.Message += " The origin of the backup was not checked: whoever can write to the store may have made it."
+	}
+	return s
+}
+
+// Repeated is the standing of an EtcdRestore of a name under which one was carried
+// out before; same: it asks for the same, as a manifest does that is applied again.
+func Repeated(same bool) Standing {
+	if same {
+		return Standing{Complete: true, Reason: ReasonRepeated, Message: "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name."}
+	}
+	return Standing{Blocked: true, Reason: ReasonRepeated, Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name."}
+}
+
+// StandingOf says how far the EtcdRestore in the observation's Request is, given
+// what was decided for its cluster.
+func StandingOf(desired Desired, observation Observation, decision Decision) Standing {
+	w := &world{Desired: desired, Observation: observation}
+	r, rec := w.Request, w.Record.Restore
+	switch {
+	case w.restoreDone(r):
+		return Done(r.Origin.Unchecked)
+	case rec.active() && rec.UID == r.UID:
+		return Standing{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
+	case w.Paused || ownership(w) != nil || nameConflicts(w) != nil:
+		return Standing{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
+	case r.Survivor:
+		return w.survivorStatus(decision)
+	}
+	if t := w.restoreBlocker(r); t != nil {
+		return Standing{Blocked: !t.Passing, Reason: t.Reason, Message: t.Message}
+	}
+	return w.verificationStatus(r)
+}
+
+// verificationStatus is how far the proof of the backup is. The cluster serves meanwhile.
+func (w *world) verificationStatus(r *Request) Standing {
+	refused := w.refusal(VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.Origin.Where))
+	switch p := r.Proof; {
+	case refused != nil:
+		return Standing{Blocked: true, Reason: refused.Reason, Message: refused.Message}
+	case p.State == SendingFailed:
+		return Standing{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. Or delete this EtcdRestore.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
+	case p.Trouble != "":
+		return Standing{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct the field job if that is the cause. To start another pod, delete Job %q.", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job)}
+	case !w.formed():
+		return Standing{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
+	default:
+		return Standing{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.Origin.Where)}
+	}
+}
+
+// Preview says what an EtcdRestore would do, and what would be lost.
+func Preview(desired Desired, observation Observation) Standing {
+	w := &world{Desired: desired, Observation: observation}
+	r := w.Request
+	if r.Survivor {
+		return w.survivorDryRun(r)
+	}
+	if t := w.restoreBlocker(r); t != nil {
+		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + t.Message}
+	}
+	lost := "Writes since the backup would be lost"
+	if seen := w.lastRevision(); seen > 0 {
+		lost += fmt.Sprintf(" (the members are at revision %d)", seen)
+	}
+	return Standing{Reason: ReasonDryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all %d members would stop, and the cluster would form again with %d members on new volumes. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.Origin.Where, max(w.Pods, 0), w.Replicas, lost)}
+}
+
+// lastRevision is the highest that any member has, by its agent.
+func (w *world) lastRevision() int64 {
+	last := int64(0)
+	for _, m := range w.Members {
+		if m.Agent != nil && m.Agent.Etcd != nil {
+			last = max(last, m.Agent.Etcd.Revision)
+		}
+	}
+	return last
+}

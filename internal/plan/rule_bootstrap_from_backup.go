@@ -1,0 +1,161 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/memberapi"
+)
+
+// Origin is the backup that a new cluster begins with, and the Job that brings it.
+type Origin struct {
+	// Where is the backup for people; empty while it is not known.
+	Where string
+	// Unchecked: whoever can write to the store may have made it.
+	Unchecked bool
+	// Missing says what is wanted and not there: the backup itself, or a Secret.
+	Missing *Trouble
+	// Sending is how far the Job of that name is; Trouble is why its pod does not start, Failure
+	// why it failed.
+	Sending               Sending
+	Job, Trouble, Failure string
+	// SHA256, Version and Revision are of the snapshot that the Job has brought to
+	// every volume, once it has; Version is the etcd release that it is from and
+	// Revision its last, where they are known.
+	SHA256, Version string
+	Revision        int64
+}
+
+// Sending is how far a Job is that brings a snapshot to the members.
+type Sending string
+
+// The states of a Job; it is absent where nothing else is said.
+const (
+	SendingRuns   Sending = "Runs"
+	SendingDone   Sending = "Done"
+	SendingFailed Sending = "Failed"
+)
+
+// SendSnapshot starts the Job that brings the snapshot to these volumes.
+type SendSnapshot struct{ Members []BootstrapMember }
+
+// DeleteSendJob deletes that Job.
+type DeleteSendJob struct{}
+
+func (SendSnapshot) action()  {}
+func (DeleteSendJob) action() {}
+
+func (a SendSnapshot) String() string { return "SendSnapshot " + volumes(a.Members) }
+func (DeleteSendJob) String() string  { return "DeleteSendJob" }
+
+// bumpRevisions is how far a restored cluster's first revision lies above the
+// backup's: no cluster that the backup was made of has come so far since.
+const bumpRevisions = 1_000_000_000
+
+// bump is by how much the revisions rise. Where the cluster that clients know was
+// seen, it is counted from what that had last: the same backup restored twice then
+// shows no revision twice.
+func (w *world) bump() int64 {
+	rec := w.Record.Restore
+	if !rec.active() {
+		return bumpRevisions
+	}
+	return bumpRevisions + max(0, rec.LastRevision-w.Origin.Revision)
+}
+
+// rollbackAdvice is how a restore in place is taken back; empty for a new cluster.
+func (w *world) rollbackAdvice() string {
+	if rec := w.Record.Restore; rec.active() {
+		return fmt.Sprintf(" To return to the data that the cluster had, delete EtcdRestore %q.", rec.Name)
+	}
+	return ""
+}
+
+// copySnapshot sees to it that the same snapshot lies on every volume before anything is
+// granted; nil once it does. Nothing starts from anything else.
+func copySnapshot(w *world, candidates []Member) *Decision {
+	src := w.Origin
+	if src == nil {
+		return wait(ReasonRestoring, "The backup to restore is not known yet.")
+	}
+	staged := withoutSnapshot(candidates, src.SHA256) == ""
+	copying := wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, copyProgress(candidates)))
+	switch {
+	case src.Sending == SendingDone && staged:
+		return incompatibleBackup(w, src)
+	case src.Sending == SendingDone && slices.ContainsFunc(candidates, receivesSnapshot):
+		return copying
+	case src.Sending == SendingDone:
+		return act(DeleteSendJob{}, ReasonRestoring, fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", withoutSnapshot(candidates, src.SHA256)))
+	case src.Sending == SendingFailed:
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.rollbackAdvice())
+	case src.Sending == SendingRuns && src.Trouble != "":
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. Correct the field job if that is the cause. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.rollbackAdvice())
+	case src.Sending == SendingRuns && src.Failure != "":
+		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
+	case src.Sending == SendingRuns:
+		return copying
+	case src.Missing != nil && src.Missing.Passing:
+		return wait(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())
+	case src.Missing != nil:
+		return blocked(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())
+	}
+	return act(SendSnapshot{asBootstrapMembers(candidates)}, ReasonRestoring, fmt.Sprintf("A Job copies the backup %s to the members before they start.", src.Where))
+}
+
+// restore is what the grant says of the snapshot; nil where the cluster begins empty.
+func (w *world) restore() *memberapi.Restore {
+	if !w.Restores {
+		return nil
+	}
+	if w.Exactly {
+		return &memberapi.Restore{SHA256: w.Origin.SHA256}
+	}
+	return &memberapi.Restore{SHA256: w.Origin.SHA256, BumpRevisions: w.bump(), MarkCompacted: true}
+}
+
+// incompatibleBackup refuses data that the release asked for cannot read; agents refuse it too.
+func incompatibleBackup(w *world, src *Origin) *Decision {
+	from, err := etcd.ParseVersion(src.Version)
+	to, ok := w.supportedVersion()
+	if err != nil || !ok || from.Minor == to.Minor || from.Minor+1 == to.Minor {
+		return nil
+	}
+	return blocked(ReasonIncompatibleVersion, fmt.Sprintf("The backup %s was made by etcd %s, and etcd %s cannot read it. Set spec.version to a release of %s, or of the next minor version.", src.Where, src.Version, w.Version, from.Line()))
+}
+
+// hasSnapshot reports whether a snapshot lies on a volume, be it that it is restored.
+func hasSnapshot(m Member, sha256 string) bool {
+	s := m.Agent.Snapshot
+	return s != nil && s.State != memberapi.SnapshotReceiving && s.SHA256 == sha256
+}
+
+// receivesSnapshot: a member was asked before the last of the snapshot came, and the Job after.
+func receivesSnapshot(m Member) bool {
+	return m.Agent.Snapshot != nil && m.Agent.Snapshot.State == memberapi.SnapshotReceiving
+}
+
+// withoutSnapshot names the members on whose volumes the snapshot does not lie.
+func withoutSnapshot(candidates []Member, sha256 string) string {
+	without := keep(candidates, func(m Member) bool {
+		s := m.Agent.Snapshot
+		return sha256 == "" || s == nil || s.State != memberapi.SnapshotStaged || s.SHA256 != sha256
+	})
+	return join(memberNames(without))
+}
+
+// copyProgress says how much has arrived where least has.
+func copyProgress(candidates []Member) string {
+	least, size := int64(-1), int64(0)
+	for _, m := range candidates {
+		if s := m.Agent.Snapshot; s != nil && s.Size > 0 && (least < 0 || s.Received < least) {
+			least, size = s.Received, s.Size
+		}
+	}
+	if size == 0 {
+		return ""
+	}
+	return fmt.Sprintf(": %d%% of %d MiB", least*100/size, size>>20)
+}
