@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -35,11 +36,19 @@ type agent struct {
 
 var addresses atomic.Int32
 
+// nextAddress is one that no other agent has, not even of the program that has started this one.
+func nextAddress() string {
+	network, n := "127.10", addresses.Add(1)
+	if os.Getenv(ownServer) != "" {
+		network = "127.11"
+	}
+	return fmt.Sprintf("%s.%d.%d", network, n/250, n%250+1)
+}
+
 // newAgent serves the protocol with the certificate of the cluster's members.
 func newAgent(t *testing.T, namespace string, report memberapi.Report) *agent {
 	t.Helper()
-	n := addresses.Add(1)
-	a := &agent{address: fmt.Sprintf("127.10.%d.%d", n/250, n%250+1), report: report}
+	a := &agent{address: nextAddress(), report: report}
 	listener, err := tls.Listen("tcp", net.JoinHostPort(a.address, fmt.Sprint(memberapi.Port)), &tls.Config{
 		MinVersion:         tls.VersionTLS13,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return handshake(namespace) },
@@ -51,11 +60,11 @@ func newAgent(t *testing.T, namespace string, report memberapi.Report) *agent {
 	mux.HandleFunc("GET "+memberapi.PathReport, func(w http.ResponseWriter, _ *http.Request) { a.answer(w) })
 	mux.HandleFunc("POST "+memberapi.PathFormed, func(w http.ResponseWriter, _ *http.Request) { a.answer(w) })
 	mux.HandleFunc("POST "+memberapi.PathJoin, a.join)
-	mux.HandleFunc("POST "+memberapi.PathDrain, a.drain)
-	mux.HandleFunc("POST "+memberapi.PathPrepare, a.prepare)
-	mux.HandleFunc("POST "+memberapi.PathDefragment, a.defragment)
-	mux.HandleFunc("POST "+memberapi.PathHalt, a.halt)
-	mux.HandleFunc("POST "+memberapi.PathSurvive, a.survive)
+	mux.HandleFunc("POST "+memberapi.PathDrain, obey(a, a.drain))
+	mux.HandleFunc("POST "+memberapi.PathPrepare, obey(a, a.prepare))
+	mux.HandleFunc("POST "+memberapi.PathDefragment, obey(a, a.defragment))
+	mux.HandleFunc("POST "+memberapi.PathHalt, obey(a, a.halt))
+	mux.HandleFunc("POST "+memberapi.PathSurvive, obey(a, a.survive))
 	a.server = &http.Server{Handler: mux} //nolint:gosec // a test
 	go func() { _ = a.server.Serve(listener) }()
 	t.Cleanup(func() { _ = a.server.Close() })
@@ -97,35 +106,39 @@ func (a *agent) answer(w http.ResponseWriter) {
 	_ = json.NewEncoder(w).Encode(report)
 }
 
-func (a *agent) drain(w http.ResponseWriter, r *http.Request) {
-	var request memberapi.DrainRequest
-	_ = json.NewDecoder(r.Body).Decode(&request)
-	a.mu.Lock()
-	a.drained = request.Withdrawal
-	a.mu.Unlock()
-	a.answer(w)
+// obey serves a request that changes the agent, and answers with its report.
+func obey[T any](a *agent, change func(T)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var request T
+		_ = json.NewDecoder(r.Body).Decode(&request)
+		a.mu.Lock()
+		change(request)
+		a.mu.Unlock()
+		a.answer(w)
+	}
 }
 
-func (a *agent) defragment(w http.ResponseWriter, _ *http.Request) {
-	a.set(func(r *memberapi.Report) {
-		e := *r.Etcd
-		e.Defragmenting = true
-		r.Etcd = &e
-	})
-	a.answer(w)
+func (a *agent) drain(r memberapi.DrainRequest) { a.drained = r.Withdrawal }
+
+func (a *agent) defragment(memberapi.DefragmentRequest) {
+	e := *a.report.Etcd
+	e.Defragmenting = true
+	a.report.Etcd = &e
 }
 
-func (a *agent) prepare(w http.ResponseWriter, r *http.Request) {
-	var request memberapi.PrepareRequest
-	_ = json.NewDecoder(r.Body).Decode(&request)
-	a.set(func(r *memberapi.Report) {
-		r.Step = nil
-		if request.To != "" {
-			r.Step = &memberapi.Step{To: request.To, State: memberapi.StepWorking}
-		}
-	})
-	a.answer(w)
+func (a *agent) prepare(r memberapi.PrepareRequest) {
+	a.report.Step = nil
+	if r.To != "" {
+		a.report.Step = &memberapi.Step{To: r.To, State: memberapi.StepWorking}
+	}
 }
+
+func (a *agent) halt(r memberapi.HaltRequest) {
+	a.report.State, a.report.Etcd, a.report.Log = memberapi.StateHalted, nil, &memberapi.LogPosition{Term: 2, Index: 10}
+	a.report.Volume.Halted = r.Grant
+}
+
+func (a *agent) survive(r memberapi.SurviveRequest) { a.report.Volume.Survived = r.Grant }
 
 func (a *agent) join(w http.ResponseWriter, r *http.Request) {
 	var request memberapi.JoinRequest

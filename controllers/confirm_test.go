@@ -89,11 +89,7 @@ func TestGoneBetweenLooks(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	f.scale(1)
 	f.Observer.Live = vanished{apiServer}
-	before := f.writes.Load()
-	f.reconcile(t, f.c)
-	if n := f.writes.Load() - before; n != 0 {
-		t.Errorf("%d writes", n)
-	}
+	f.wantWrites(t, 0, "a cluster that is gone", func() { f.reconcile(t, f.c) })
 }
 
 // vanished has no EtcdClusters.
@@ -119,12 +115,4 @@ func TestLiveReadFails(t *testing.T) {
 	if label := f.pod(2).Labels[v1alpha1.LabelServing]; label != "true" {
 		t.Errorf("demo-2 bears %q", label)
 	}
-}
-
-// scale changes the spec.
-func (f *formed) scale(replicas int32) {
-	f.t.Helper()
-	c := fresh(f.t, f.c)
-	c.Spec.Replicas = replicas
-	update(f.t, c)
 }

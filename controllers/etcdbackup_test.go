@@ -42,17 +42,13 @@ func newBackups(t *testing.T, change func(*v1alpha1.EtcdBackup)) *backups {
 // look lets the controller work until it has nothing more to do, and reads the backup.
 func (s *backups) look() *v1alpha1.EtcdBackup {
 	s.t.Helper()
-	request := requestFor(s.b)
 	for range 6 {
-		if _, err := s.controller.Reconcile(s.t.Context(), request); err != nil {
-			s.t.Fatal(err)
-		}
+		reconcileOnce(s.t, s.controller, s.b)
 	}
 	b := &v1alpha1.EtcdBackup{}
-	if err := apiServer.Get(s.t.Context(), request.NamespacedName, b); err != nil {
-		if apierrors.IsNotFound(err) {
-			return nil
-		}
+	if err := apiServer.Get(s.t.Context(), client.ObjectKeyFromObject(s.b), b); apierrors.IsNotFound(err) {
+		return nil
+	} else if err != nil {
 		s.t.Fatal(err)
 	}
 	return b
@@ -65,11 +61,11 @@ func (s *backups) says(kind string, status metav1.ConditionStatus, reason, words
 	return b
 }
 
-func (s *backups) credentials() {
-	s.t.Helper()
+func (f *formed) credentials() {
+	f.t.Helper()
 	secret := &corev1.Secret{Data: map[string][]byte{"access-key-id": []byte("id"), "secret-access-key": []byte("CANARY")}}
-	secret.Namespace, secret.Name = s.c.Namespace, "s3"
-	create(s.t, secret)
+	secret.Namespace, secret.Name = f.c.Namespace, "s3"
+	create(f.t, secret)
 }
 
 // ends has the Job of a name end, with what its containers tell.
@@ -154,11 +150,7 @@ func TestBackup(t *testing.T) {
 	if b.Status.Revision != 42 || b.Status.Size != "24.0MiB" || b.Status.Verified != v1alpha1.VerificationHash || b.Status.Duration != "1.5s" || b.Status.SavedIn != "800ms" || b.Status.ReadBackIn != "600ms" || b.Status.CompletedAt == nil {
 		t.Errorf("the status is %+v", b.Status)
 	}
-	before := s.writes.Load()
-	s.look()
-	if n := s.writes.Load() - before; n != 0 {
-		t.Errorf("a backup that is complete cost %d writes", n)
-	}
+	s.wantWrites(t, 0, "a backup that is complete", func() { s.look() })
 	// It outlives its cluster and its Job.
 	for _, o := range []client.Object{job, fresh(t, s.c)} {
 		remove(t, o, client.PropagationPolicy(metav1.DeletePropagationBackground))
@@ -196,10 +188,8 @@ func TestBackupFails(t *testing.T) {
 	s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "The store refuses the credentials. Fix the cause")
 	job := getAs[batchv1.Job](t, keyIn(s.c, builders.SaveJobName("nightly")))
 	remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
-	b := s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "")
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(job), job); !apierrors.IsNotFound(err) {
-		t.Errorf("another Job was made for %+v: %v", b.Status, err)
-	}
+	s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "")
+	wantGone[batchv1.Job](t, client.ObjectKeyFromObject(job))
 }
 
 // No backup goes to the volume of a member.
@@ -208,9 +198,7 @@ func TestBackupOnMembersVolume(t *testing.T) {
 	s := newBackups(t, func(b *v1alpha1.EtcdBackup) { b.Spec.Store = v1alpha1.BackupStore{URL: "volume://data-demo-1/backups"} })
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "MembersVolume", "Nothing was written")
 	s.says(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MembersVolume", "another PVC")
-	if err := apiServer.Get(t.Context(), keyIn(s.c, builders.SaveJobName("nightly")), &batchv1.Job{}); !apierrors.IsNotFound(err) {
-		t.Errorf("a Job was made: %v", err)
-	}
+	wantGone[batchv1.Job](t, keyIn(s.c, builders.SaveJobName("nightly")))
 }
 
 // Another operator's backup is left alone.
@@ -219,20 +207,7 @@ func TestBackupOfAnotherOperator(t *testing.T) {
 	s := newBackups(t, nil)
 	s.credentials()
 	other := newOperator("system/b")
-	controller := &EtcdBackupReconciler{other.Operator}
-	if _, err := controller.Reconcile(t.Context(), requestFor(s.b)); err != nil {
-		t.Fatal(err)
-	}
-	if n := other.writes.Load(); n != 0 {
-		t.Errorf("the other operator wrote %d times", n)
-	}
-}
-
-func podsOf(t *testing.T, job *batchv1.Job) *corev1.PodList {
-	t.Helper()
-	pods := &corev1.PodList{}
-	listInto(t, pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name})
-	return pods
+	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupReconciler{other.Operator}, s.b) })
 }
 
 // completes has the Job make the backup, and returns that.

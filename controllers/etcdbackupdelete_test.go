@@ -1,15 +1,12 @@
 package controllers
 
 import (
-	"errors"
 	"testing"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -27,20 +24,14 @@ func TestBackupObjectDeleted(t *testing.T) {
 		t.Errorf("the finalizers are %v", b.Finalizers)
 	}
 	remove(t, b)
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(b), b); !apierrors.IsNotFound(err) {
-		t.Errorf("it waits for the operator: %v, %v", b.Finalizers, err)
-	}
+	wantGone[v1alpha1.EtcdBackup](t, client.ObjectKeyFromObject(b))
 	s.look()
 	s.wantNoErasing()
 }
 
 func (s *backups) wantNoErasing() {
 	s.t.Helper()
-	job := &batchv1.Job{}
-	err := apiServer.Get(s.t.Context(), keyIn(s.c, builders.EraseJobName(s.b.Name)), job)
-	if !apierrors.IsNotFound(err) {
-		s.t.Errorf("a Job deletes the data: %v", err)
-	}
+	wantGone[batchv1.Job](s.t, keyIn(s.c, builders.EraseJobName(s.b.Name)))
 }
 
 // A former release has set a finalizer, by which the data went with the object. It is
@@ -114,7 +105,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 		t.Error("retention does not ask for the data of the oldest alone")
 	}
 	s.quiet()
-	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
+	b := s.backupsOf(first)
 	b.credentials()
 	b.look()
 	b.ends(builders.EraseJobName(first), true, snapshot.Result{Command: "delete"})
@@ -136,17 +127,10 @@ func TestRefusedDeletionStopsNoRetention(t *testing.T) {
 	first, second, _ := s.run(true), s.run(true), s.run(true)
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.look()
-	s.before = func(verb string, o runtime.Object) error {
-		if job, ok := o.(*batchv1.Job); ok && verb == "create" {
-			return apierrors.NewForbidden(batchv1.Resource("jobs"), job.Name, errors.New("limits are required"))
-		}
-		return nil
-	}
-	b := &backups{formed: s.formed, b: s.backupNow(first), controller: &EtcdBackupReconciler{s.Operator}}
+	failCreation[*batchv1.Job](s.operator, errNoLimits)
+	b := s.backupsOf(first)
 	b.credentials()
-	if _, err := b.controller.Reconcile(t.Context(), requestFor(b.b)); err != nil {
-		t.Errorf("a pass returns %v", err)
-	}
+	reconcileOnce(t, b.controller, b.b)
 	s.now = s.now.Add(30 * time.Minute)
 	s.look()
 	if s.backupNow(second).Annotations[v1alpha1.AnnotationDeleteData] != "true" {

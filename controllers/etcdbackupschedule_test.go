@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/snapshot/schedule"
@@ -30,11 +30,7 @@ func TestScheduleRuns(t *testing.T) {
 
 	slot := s.turn()
 	first := schedule.Name("often", slot)
-	before := s.writes.Load()
-	read = s.look()
-	if n := s.writes.Load() - before; n != 2 {
-		t.Errorf("a run cost %d writes, want the backup and the status", n)
-	}
+	s.wantWrites(t, 2, "a run, with its backup and the status,", func() { read = s.look() })
 	s.want(first)
 	if st := read.Status; st.LastBackup != first || !st.LastScheduleTime.Time.Equal(slot) || !slices.Equal(st.Active, []string{first}) ||
 		!st.NextScheduleTime.Time.Equal(slot.Add(time.Hour)) || st.Operator != s.Observer.Self {
@@ -76,9 +72,7 @@ func TestScheduleMissed(t *testing.T) {
 	s.now = s.now.Add(10 * time.Minute)
 	s.look()
 	s.want(name)
-	b := &v1alpha1.EtcdBackup{}
-	b.Namespace, b.Name = s.c.Namespace, name
-	remove(t, b)
+	remove(t, s.backupNow(name))
 	s.look()
 	s.want()
 }
@@ -143,9 +137,7 @@ func TestScheduleRetention(t *testing.T) {
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 2, KeepFailed: 1}
 	})
-	if _, err := s.pass(); err != nil {
-		t.Fatal(err)
-	}
+	reconcileOnce(t, s.controller, s.s)
 	s.want(append([]string{"by-hand"}, names[1:]...)...)
 	read := s.look()
 	s.want(append([]string{"by-hand"}, names[2:]...)...)
@@ -192,12 +184,8 @@ func TestScheduleGone(t *testing.T) {
 	s.want(names...)
 	s.quiet()
 	remove(t, read)
-	if _, err := s.pass(); err != nil {
-		t.Fatal(err)
-	}
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(read), read); !apierrors.IsNotFound(err) {
-		t.Errorf("the schedule is still there: %v", err)
-	}
+	reconcileOnce(t, s.controller, s.s)
+	wantGone[v1alpha1.EtcdBackupSchedule](t, client.ObjectKeyFromObject(read))
 	s.want(names...)
 }
 
@@ -206,11 +194,27 @@ func TestScheduleOfAnotherOperator(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
 	other := newOperator("system/b")
-	if _, err := (&EtcdBackupScheduleReconciler{other.Operator}).Reconcile(t.Context(), requestFor(s.s)); err != nil {
-		t.Fatal(err)
-	}
-	if n := other.writes.Load(); n != 0 {
-		t.Errorf("the other operator wrote %d times", n)
-	}
+	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupScheduleReconciler{other.Operator}, s.s) })
 	s.want()
+}
+
+// One that was deleted and made again while the operator did not watch is another,
+// though its generation is the same.
+func TestScheduleMadeAgain(t *testing.T) {
+	t.Parallel()
+	old, now := &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdBackupSchedule{}
+	old.UID, old.Generation, now.UID, now.Generation = "a", 1, "b", 1
+	passes := func(old, now client.Object) bool {
+		return specChange().Update(event.UpdateEvent{ObjectOld: old, ObjectNew: now})
+	}
+	if !passes(old, now) {
+		t.Error("another of the same name and generation is passed over")
+	}
+	if passes(old, old) {
+		t.Error("a status wakes us")
+	}
+	now.UID, now.Generation = "a", 2
+	if !passes(old, now) {
+		t.Error("another spec is passed over")
+	}
 }

@@ -3,7 +3,6 @@ package controllers
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -43,19 +42,12 @@ func TestSettledIsSilent(t *testing.T) {
 	if ready == nil || ready.Status != metav1.ConditionFalse || ready.ObservedGeneration != settled.Generation || ready.Reason != string(plan.ReasonPodsStarting) {
 		t.Fatalf("Ready is %+v", ready)
 	}
-	before := o.writes.Load()
 	for range 3 {
-		o.reconcile(t, c)
-	}
-	if n := o.writes.Load() - before; n != 0 {
-		t.Fatalf("a settled cluster cost %d writes", n)
+		o.wantWrites(t, 0, "a settled cluster", func() { o.reconcile(t, c) })
 	}
 	// Another process of the same operator remembers nothing, and still is silent.
 	again := newOperator("system/a")
-	again.reconcile(t, c)
-	if n := again.writes.Load(); n != 0 {
-		t.Fatalf("a restarted operator wrote %d times", n)
-	}
+	again.wantWrites(t, 0, "a restart of the operator", func() { again.reconcile(t, c) })
 }
 
 // What somebody changes or deletes comes back; what others add stays.
@@ -137,10 +129,7 @@ func TestNameTaken(t *testing.T) {
 			create(t, taken)
 			version := taken.GetResourceVersion()
 			settled := newOperator("system/a").settle(t, c)
-			stalled := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionStalled)
-			if stalled.Status != metav1.ConditionTrue || stalled.Reason != string(plan.ReasonNameTaken) || !strings.Contains(stalled.Message, taken.GetName()) {
-				t.Errorf("Stalled is %+v", stalled)
-			}
+			wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(plan.ReasonNameTaken), taken.GetName())
 			get(t, client.ObjectKeyFromObject(taken), taken)
 			if taken.GetResourceVersion() != version {
 				t.Error("somebody else's object was written")
@@ -156,21 +145,14 @@ func TestOneOperatorActs(t *testing.T) {
 	c := newCluster(t, nil)
 	first, second := newOperator("system/a"), newOperator("other/b")
 	c = first.settle(t, c)
-	second.reconcile(t, c)
-	if n := second.writes.Load(); n != 0 {
-		t.Fatalf("the second operator wrote %d times", n)
-	}
+	second.wantWrites(t, 0, "the second operator", func() { second.reconcile(t, c) })
 	c.Annotations = map[string]string{v1alpha1.AnnotationOperator: "other/b"}
 	update(t, c)
 	c = second.settle(t, c)
 	if c.Status.Operator != "other/b" {
 		t.Fatalf("in charge is %q", c.Status.Operator)
 	}
-	before := first.writes.Load()
-	first.reconcile(t, c)
-	if first.writes.Load() != before {
-		t.Fatal("the first operator went on writing")
-	}
+	first.wantWrites(t, 0, "the first operator", func() { first.reconcile(t, c) })
 }
 
 // An operator that observed before another wrote cannot act on what it saw:
@@ -231,9 +213,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 
 func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
-	if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); ready == nil || ready.Reason != string(plan.ReasonPodsStarting) {
-		t.Fatalf("Ready is %+v", ready)
-	}
+	wantCondition(t, c.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonPodsStarting))
 	secrets := &corev1.SecretList{}
 	if err := apiServer.List(t.Context(), secrets, client.InNamespace(c.Namespace)); err != nil || len(secrets.Items) != 6 {
 		t.Fatalf("there are %d Secrets, %v", len(secrets.Items), err)
@@ -258,14 +238,8 @@ func TestAuthorityIsNeverMintedTwice(t *testing.T) {
 	}
 	create(t, claim)
 	settled := newOperator("system/a").settle(t, c)
-	valid := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionCertificatesValid)
-	if valid.Status != metav1.ConditionFalse || valid.Reason != v1alpha1.ReasonCertificateAuthorityLost {
-		t.Errorf("CertificatesValid is %+v", valid)
-	}
-	err := apiServer.Get(t.Context(), keyIn(c, "demo-peer-ca"), &corev1.Secret{})
-	if !apierrors.IsNotFound(err) {
-		t.Errorf("an authority was minted for a formed cluster: %v", err)
-	}
+	wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost)
+	wantGone[corev1.Secret](t, keyIn(c, "demo-peer-ca"))
 }
 
 // The observation of a deleted or foreign cluster reads nothing.
@@ -277,10 +251,7 @@ func TestNothingIsReadOfOthers(t *testing.T) {
 	o := newOperator("system/a")
 	nothing := deny{apiServer}
 	o.Observer.Cached, o.Observer.Live, o.Observer.Secrets = nothing, nothing, observe.NewSecrets(nothing, time.Hour)
-	o.reconcile(t, c)
-	if n := o.writes.Load(); n != 0 {
-		t.Errorf("%d writes on somebody else's cluster", n)
-	}
+	o.wantWrites(t, 0, "somebody else's cluster", func() { o.reconcile(t, c) })
 }
 
 type deny struct{ client.Reader }

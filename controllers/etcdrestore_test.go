@@ -12,15 +12,26 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plan"
 	builders "github.com/quorate/quorate/internal/resource"
 	"github.com/quorate/quorate/internal/snapshot"
 )
+
+// restoreSays lets an EtcdRestore be shown, reads it again, and checks its condition Complete.
+func (f *formed) restoreSays(r *v1alpha1.EtcdRestore, reason, words string) {
+	f.t.Helper()
+	reconcileOnce(f.t, f.Restores(), r)
+	get(f.t, client.ObjectKeyFromObject(r), r)
+	c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+	if c == nil || c.Reason != reason || !strings.Contains(c.Message, words) {
+		f.t.Errorf("EtcdRestore %s says %+v, not %s: %s", r.Name, c, reason, words)
+	}
+}
 
 // An EtcdRestore says what it waits for, and in the end what has become of it.
 func TestRestoreStatus(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	restores := f.Restores()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreFromBackup
 	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: "first"}
@@ -28,27 +39,16 @@ func TestRestoreStatus(t *testing.T) {
 	r.Spec.ClusterName, other.Name = "demo", "other"
 	create(t, r)
 	create(t, other)
-	says := func(r *v1alpha1.EtcdRestore, reason, words string) {
-		t.Helper()
-		if _, err := restores.Reconcile(t.Context(), requestFor(r)); err != nil {
-			t.Fatal(err)
-		}
-		get(t, client.ObjectKeyFromObject(r), r)
-		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
-		if c == nil || c.Reason != reason || !strings.Contains(c.Message, words) {
-			t.Errorf("EtcdRestore %s says %+v, not %s: %s", r.Name, c, reason, words)
-		}
-	}
-	says(other, "ClusterNotFound", `no EtcdCluster "nobody"`)
+	f.restoreSays(other, "ClusterNotFound", `no EtcdCluster "nobody"`)
 	if meta.IsStatusConditionTrue(other.Status.Conditions, v1alpha1.ConditionStalled) {
 		t.Error("an EtcdRestore that is applied a moment before its cluster counts as failed")
 	}
-	says(r, "BackupMissing", `no EtcdBackup "first"`)
+	f.restoreSays(r, "BackupMissing", `no EtcdBackup "first"`)
 	later := r.DeepCopy()
 	later.ObjectMeta = metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "later"}
 	later.Spec.Backup.BackupName = "second"
 	create(t, later)
-	says(later, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked: There is no EtcdBackup "first"`)
+	f.restoreSays(later, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked: There is no EtcdBackup "first"`)
 	remove(t, later)
 
 	c := fresh(t, f.c)
@@ -57,11 +57,11 @@ func TestRestoreStatus(t *testing.T) {
 	// The volumes remember it a moment before the cluster does.
 	c.Status.Restored = []string{builders.RestoreKey(r)}
 	updateStatus(t, c)
-	says(r, "StoppingForRestore", "")
+	f.restoreSays(r, "StoppingForRestore", "")
 	c = fresh(t, f.c)
 	c.Status.Restore.CompletedAt = &now
 	updateStatus(t, c)
-	says(r, "Complete", "")
+	f.restoreSays(r, "Complete", "")
 	if s := r.Status; !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionComplete) || s.ClusterID != clusterID.String() || s.FormerClusterID != "c0" || !s.KeptUntil.Equal(new(metav1.NewTime(now.Add(168*time.Hour)))) {
 		t.Errorf("the status is %+v", s)
 	}
@@ -76,7 +76,7 @@ func TestRestoreStatus(t *testing.T) {
 	c = fresh(t, f.c)
 	c.Status.Restore.Name, c.Status.Restore.UID = anyones.Name, string(anyones.UID)
 	updateStatus(t, c)
-	says(anyones, "Complete", "origin of the backup was not checked")
+	f.restoreSays(anyones, "Complete", "origin of the backup was not checked")
 }
 
 // Neither a quota without room for the new volumes nor a database that they could not hold
@@ -97,19 +97,12 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "first"}
 	create(t, r)
-	restores := f.Restores()
 	says := func(reason, message string) {
 		t.Helper()
 		if c := f.settle(t, f.c); c.Status.Restore != nil {
 			t.Errorf("it begins: %+v", c.Status.Restore)
 		}
-		if _, err := restores.Reconcile(t.Context(), requestFor(r)); err != nil {
-			t.Fatal(err)
-		}
-		get(t, client.ObjectKeyFromObject(r), r)
-		if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c == nil || c.Reason != reason || !strings.Contains(c.Message, message) {
-			t.Errorf("it says %+v", c)
-		}
+		f.restoreSays(r, reason, message)
 	}
 	says("QuotaExceeded", "leaves 2 of persistentvolumeclaims, and 3 is needed")
 	remove(t, quota)
@@ -119,4 +112,62 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	told.Plain = &snapshot.Content{Size: f.c.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
 	endJob(t, keyIn(f.c, builders.ProofJobName("back")), true, told)
 	says("RestoreFailed", "does not fit on volumes")
+}
+
+// No step of a restore is taken that live objects do not bear out, whoever decided it.
+func TestRestoreActsLookAgain(t *testing.T) {
+	t.Parallel()
+	f := newFormed(t, 3, nil)
+	for reason, action := range map[string]plan.Action{
+		`EtcdRestore "back" is not asked for`: plan.BeginRestore{Name: "back", UID: "u1", Epoch: 2},
+		"no restore supersedes":               plan.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"},
+		"no restore raises the epoch":         plan.SwitchEpoch{From: 1, To: 2},
+		"at epoch 1 is recorded":              plan.RecordEpoch{Epoch: 2},
+		"no restore to take back":             plan.RollBackRestore{To: 1},
+		`EtcdRestore "back" is not under way`: plan.CompleteRestore{Name: "back"},
+		"is the cluster's own":                plan.DeleteOldVolumes{Claims: []string{"data-demo-0"}},
+		"still shows":                         plan.ScaleStatefulSet{From: 3, To: 0},
+		"nobody knows where the backup is":    plan.VerifyBackup{Restore: "back"},
+	} {
+		f.refuses(action, reason)
+	}
+
+	dry := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "dry"}}
+	dry.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromSurvivor, DryRun: true}
+	create(t, dry)
+	f.refuses(plan.BeginRestore{Name: "dry", UID: string(dry.UID), Epoch: 2}, "not asked for")
+
+	// While members run the epoch stays, and what is kept is not deleted before its time.
+	now := metav1.NewTime(f.Observer.Now().Truncate(time.Second))
+	c := fresh(t, f.c)
+	c.Status.Restore = &v1alpha1.RestoreRecord{Name: "back", UID: "u1", Source: v1alpha1.RestoreFromBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: c.Status.ClusterID, StartedAt: &now}
+	updateStatus(t, c)
+	f.refuses(plan.SwitchEpoch{From: 1, To: 2}, "is still there")
+	former := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "data-7-demo-0", Labels: f.claim(0).Labels, Annotations: map[string]string{
+		v1alpha1.AnnotationFormed: "c7", v1alpha1.AnnotationKeptUntil: now.Add(time.Hour).UTC().Format(time.RFC3339),
+	}}, Spec: *f.claim(0).Spec.DeepCopy()}
+	create(t, former)
+	f.refuses(plan.DeleteOldVolumes{Claims: []string{former.Name}}, "is kept until")
+	former.Annotations = nil // which proves nothing
+	update(t, former)
+	f.refuses(plan.DeleteOldVolumes{Claims: []string{former.Name}}, "is kept until")
+	// A time that somebody gave to a claim in use does not end the volume after the restore.
+	f.annotateClaim(0, v1alpha1.AnnotationKeptUntil, now.UTC().Format(time.RFC3339))
+	f.succeeds(plan.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"})
+	if until := f.claim(0).Annotations[v1alpha1.AnnotationKeptUntil]; until != "" {
+		t.Errorf("the claim is kept until %s, before the restore has ended", until)
+	}
+	if a, b := f.claim(0).Annotations, f.claim(1).Annotations; a[v1alpha1.AnnotationSuperseded] != "2" || b[v1alpha1.AnnotationSuperseded] != "" {
+		t.Errorf("the claims have %v and %v", a, b)
+	}
+	// Taken back, nothing is left of it, nor of an earlier EtcdRestore whose record was lost and that this one went on with.
+	f.annotateClaim(1, v1alpha1.AnnotationSuperseded, "2")
+	f.annotateClaim(1, v1alpha1.AnnotationSupersededBy, "u0")
+	f.succeeds(plan.RollBackRestore{To: 1})
+	if c := fresh(t, f.c); c.Status.Restore != nil || c.Status.ClusterID != clusterID.String() || f.claim(0).Annotations[v1alpha1.AnnotationSupersededBy] != "" {
+		t.Errorf("after it was taken back: %+v, %v", c.Status, f.claim(0).Annotations)
+	}
+	if left := f.claim(1).Annotations[v1alpha1.AnnotationSuperseded]; left != "" {
+		t.Errorf("after it was taken back a claim is still superseded by epoch %s", left)
+	}
 }

@@ -3,19 +3,20 @@ package controllers
 import (
 	"errors"
 	"net/http"
-	"strings"
 	"testing"
+	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/snapshot/schedule"
 )
 
 // A webhook refuses the Service for clients, as most do: with code 400 and no reason. The
@@ -30,37 +31,55 @@ func TestRefusedObjectStopsNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			refusedObject(t, failure, name)
+			f := newFormed(t, 3, nil)
+			failCreation[*corev1.Service](f.operator, failure)
+			remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
+			remove(t, getAs[networkingv1.NetworkPolicy](t, keyIn(f.c, "demo")))
+			f.stalls(string(plan.ReasonForbidden), "Service/demo-client: ", name, "Everything else continues")
+			get(t, keyIn(f.c, "demo"), &networkingv1.NetworkPolicy{})
 		})
 	}
 }
 
-func refusedObject(t *testing.T, denied error, why string) {
-	t.Helper()
-	f := newFormed(t, 3, nil)
-	f.before = func(verb string, o runtime.Object) error {
-		if _, service := o.(*corev1.Service); service && verb == "create" {
-			return denied
+// A ResourceQuota refuses the next EtcdBackup. The schedule says so, and its retention makes room.
+func TestScheduleAtItsQuota(t *testing.T) {
+	t.Parallel()
+	s := newSchedules(t, nil)
+	first, second := s.run(true), s.run(true)
+	s.before = func(verb string, o runtime.Object) error {
+		if b, ok := o.(*v1alpha1.EtcdBackup); ok && verb == "create" && len(s.there()) >= 2 {
+			return apierrors.NewForbidden(v1alpha1.GroupVersion.WithResource("etcdbackups").GroupResource(), b.Name, errors.New("exceeded quota"))
 		}
 		return nil
 	}
-	for _, o := range []client.Object{&corev1.Service{}, &networkingv1.NetworkPolicy{}} {
-		o.SetNamespace(f.c.Namespace)
-		o.SetName("demo")
-		if _, service := o.(*corev1.Service); service {
-			o.SetName("demo-client")
-		}
-		remove(t, o)
-	}
-	c := f.settle(t, f.c)
-	get(t, client.ObjectKeyFromObject(c), &networkingv1.NetworkPolicy{})
-	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if stalled.Status != metav1.ConditionTrue || stalled.Reason != string(plan.ReasonForbidden) {
-		t.Fatalf("Stalled is %+v", stalled)
-	}
-	for _, words := range []string{"Service/demo-client: ", why, "Everything else continues"} {
-		if !strings.Contains(stalled.Message, words) {
-			t.Errorf("the condition does not say %q: %s", words, stalled.Message)
+	third := schedule.Name("often", s.turn())
+	for range 2 {
+		if result, err := s.pass(); err != nil || result.RequeueAfter == 0 {
+			t.Errorf("a pass returns %v, and looks again after %s", err, result.RequeueAfter)
 		}
 	}
+	s.want(first, second)
+	wantCondition(t, s.read().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BackupRefused", "exceeded quota")
+	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	s.look()
+	s.want(second, third)
+	wantCondition(t, s.read().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
+}
+
+// A quota refuses the Job that checks the store, and the cluster of a drill. The status tells both, and both come once it allows them.
+func TestRefusedDrillAndStoreCheck(t *testing.T) {
+	t.Parallel()
+	s := newDrills(t)
+	s.credentials()
+	failCreation[client.Object](s.operator, apierrors.NewForbidden(v1alpha1.GroupVersion.WithResource("any").GroupResource(), "any", errors.New("exceeded quota")))
+	s.now = time.Now().Add(8 * 24 * time.Hour)
+	if result, err := s.pass(); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > time.Minute {
+		t.Errorf("a pass returns %v, and looks again after %s", err, result.RequeueAfter)
+	}
+	read := s.read()
+	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionDrillSucceeded, metav1.ConditionUnknown, "DrillRefused", "exceeded quota")
+	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "refuses the Job that checks the store")
+	s.before = nil
+	s.begins()
+	getAs[batchv1.Job](t, s.storeCheckJob())
 }

@@ -23,9 +23,7 @@ import (
 func deletesVolumes(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete }
 
 func (f *formed) whenDeleted(policy v1alpha1.RetentionPolicy) {
-	c := fresh(f.t, f.c)
-	c.Spec.Storage.WhenDeleted = policy
-	update(f.t, c)
+	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = policy })
 }
 
 // tryDelete asks whether the EtcdCluster may be deleted, and leaves it there.
@@ -112,14 +110,11 @@ func TestRetainHoldsUpNoNamespace(t *testing.T) {
 	installPolicy(t)
 	f := newFormed(t, 1, deletesVolumes)
 	f.whenDeleted(v1alpha1.RetentionRetain)
-	err := f.refusedDeletion()
+	_ = f.refusedDeletion()
 	remove(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.c.Namespace}})
-	for deadline := time.Now().Add(20 * time.Second); err != nil && time.Now().Before(deadline); <-time.After(100 * time.Millisecond) {
-		err = apiServer.DeleteAllOf(t.Context(), &v1alpha1.EtcdCluster{}, client.InNamespace(f.c.Namespace)) // as Kubernetes does
-	}
-	if err != nil {
-		t.Error(err)
-	}
+	eventually(t, 20*time.Second, func() error {
+		return apiServer.DeleteAllOf(t.Context(), &v1alpha1.EtcdCluster{}, client.InNamespace(f.c.Namespace)) // as Kubernetes does
+	})
 }
 
 // TestOldVolumesFollowWhenDeleted: also where it was changed after the restore.

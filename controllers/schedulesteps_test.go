@@ -1,9 +1,7 @@
 package controllers
 
 import (
-	"context"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
@@ -25,41 +23,27 @@ func TestScheduleConfirms(t *testing.T) {
 	names := []string{s.run(true), s.run(true)}
 	past := &v1alpha1.EtcdBackupList{}
 	listInto(t, past, client.InNamespace(s.c.Namespace))
-	newest := past.Items[slices.IndexFunc(past.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == names[1] })]
-	remove(t, &newest)
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
-	s.Observer.Cached = behind{apiServer, past}
-	for range 3 {
-		if _, err := s.pass(); err != nil {
-			t.Fatal(err)
+	behind := lagging{apiServer, func(o any) {
+		if list, ok := o.(*v1alpha1.EtcdBackupList); ok {
+			past.DeepCopyInto(list)
 		}
+	}}
+	remove(t, s.backupNow(names[1]))
+	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	s.Observer.Cached = behind
+	for range 3 {
+		reconcileOnce(t, s.controller, s.s)
 	}
 	s.want(names[0])
 	// Neither is one made that the cache does not show yet.
 	s.Observer.Cached = apiServer
 	name := schedule.Name("often", s.turn())
-	s.Observer.Cached = behind{apiServer, past}
+	s.Observer.Cached = behind
 	for range 3 {
-		if _, err := s.pass(); err != nil {
-			t.Fatal(err)
-		}
+		reconcileOnce(t, s.controller, s.s)
 	}
 	s.want(names[0], name)
 	s.quiet()
-}
-
-// behind is a cache that shows the backups of the past.
-type behind struct {
-	client.Client
-	past *v1alpha1.EtcdBackupList
-}
-
-func (b behind) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	if into, ok := list.(*v1alpha1.EtcdBackupList); ok {
-		b.past.DeepCopyInto(into)
-		return nil
-	}
-	return b.Client.List(ctx, list, opts...)
 }
 
 // Each write in turn is not sent, or sent with its reply lost: in the end there is
@@ -146,4 +130,31 @@ func TestScheduleActs(t *testing.T) {
 		}
 	}
 	s.want()
+}
+
+// What a pass made and could not tell, because it was interrupted, the next one tells.
+func TestScheduleTellsWhatWasMade(t *testing.T) {
+	t.Parallel()
+	for name, harm := range map[string]int{"its creation has no reply": 1, "its status is not written": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
+			s.harm(harm, harm == 1)
+			s.insist()
+			s.before, s.after = nil, nil
+			slot := s.read().CreationTimestamp.UTC().Truncate(60e9)
+			first := schedule.Name("often", slot)
+			s.want(first)
+			if st := s.look().Status; st.LastBackup != first || st.LastScheduleTime == nil || !st.LastScheduleTime.Time.Equal(slot) {
+				t.Errorf("the status is %+v, want %s as the last backup", st, first)
+			}
+			s.quiet()
+			// Whoever deletes it does not make the schedule forget that it was made.
+			remove(t, s.backupNow(first))
+			if st := s.look().Status; st.LastBackup != first {
+				t.Errorf("it forgets the last backup: %+v", st)
+			}
+			s.want()
+		})
+	}
 }

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,7 +11,10 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -19,8 +23,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
-
-	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/act"
@@ -51,23 +53,15 @@ func runOnServer(m *testing.M) int {
 		fmt.Fprintf(os.Stderr, "%v: run `make cluster-binaries`\n", err)
 		return 1
 	}
-	env := &envtest.Environment{
-		BinaryAssetsDirectory: binaries,
-		CRDDirectoryPaths:     []string{filepath.Join("..", "config", "crd", "bases")},
-		ErrorIfCRDPathMissing: true,
-	}
-	config, err := env.Start()
+	server = &envtest.Environment{BinaryAssetsDirectory: binaries, CRDDirectoryPaths: kinds().Paths, ErrorIfCRDPathMissing: true}
+	config, err := server.Start()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "starting a kube-apiserver:", err)
 		return 1
 	}
-	defer func() { _ = env.Stop() }()
-	server = env
+	defer func() { _ = server.Stop() }()
 	scheme := runtime.NewScheme()
-	if err := clientgoscheme.AddToScheme(scheme); err != nil {
-		panic(err)
-	}
-	if err := v1alpha1.AddToScheme(scheme); err != nil {
+	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		panic(err)
 	}
 	if apiServer, err = client.NewWithWatch(config, client.Options{Scheme: scheme}); err != nil {
@@ -164,9 +158,7 @@ func (o *operator) settle(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdC
 
 func (o *operator) reconcile(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
-	if _, err := o.Reconcile(t.Context(), requestFor(c)); err != nil {
-		t.Fatalf("reconcile: %v", err)
-	}
+	reconcileOnce(t, o, c)
 }
 
 func fresh(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
@@ -189,4 +181,32 @@ func newCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.Etcd
 	}
 	create(t, c)
 	return c
+}
+
+// wantWrites fails the test unless the operator writes that often while something is done.
+func (o *operator) wantWrites(t *testing.T, want int64, what string, do func()) {
+	t.Helper()
+	before := o.writes.Load()
+	do()
+	if n := o.writes.Load() - before; n != want {
+		t.Errorf("%s cost %d writes, want %d", what, n, want)
+	}
+}
+
+// failCreation has the API server answer so to each creation of that kind.
+func failCreation[T client.Object](o *operator, answer error) {
+	o.before = func(verb string, object runtime.Object) error {
+		if _, ok := object.(T); ok && verb == "create" {
+			return answer
+		}
+		return nil
+	}
+}
+
+// errNoLimits is how a policy refuses a Job.
+var errNoLimits = apierrors.NewForbidden(batchv1.Resource("jobs"), "any", errors.New("limits are required"))
+
+// kinds are the CRDs of Quorate.
+func kinds() envtest.CRDInstallOptions {
+	return envtest.CRDInstallOptions{Paths: []string{filepath.Join("..", "config", "crd", "bases")}, ErrorIfPathMissing: true}
 }

@@ -46,11 +46,10 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 		case !resource.OwnDrill(s.Schedule, c):
 			return fmt.Errorf("EtcdCluster %q belongs to no drill of EtcdBackupSchedule %q", c.Name, s.Schedule.Name)
 		}
-		if err := a.adopt(ctx, c); err != nil {
+		if err := a.ownDrillClaims(ctx, c); err != nil {
 			return err
 		}
-		err := a.Client.Delete(ctx, c, client.Preconditions{UID: &c.UID, ResourceVersion: &c.ResourceVersion})
-		if client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, c, asRead(c)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete EtcdCluster %q: %w", c.Name, err)
 		}
 		return nil
@@ -67,13 +66,13 @@ func (a *Actor) TieDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, c 
 	if c == nil || c.DeletionTimestamp != nil || !resource.OwnDrill(s, c) {
 		return nil
 	}
-	return a.adopt(ctx, c)
+	return a.ownDrillClaims(ctx, c)
 }
 
-// adopt makes the claims of a throw-away cluster go with it. Those of a cluster that was
+// ownDrillClaims makes the claims of a throw-away cluster go with it. Those of a cluster that was
 // never formed are not marked: they would stay. A claim that is older than the cluster
 // was not made for it.
-func (a *Actor) adopt(ctx context.Context, c *v1alpha1.EtcdCluster) error {
+func (a *Actor) ownDrillClaims(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 	claims, err := a.claims(ctx, c)
 	if err != nil {
 		return err
@@ -83,10 +82,8 @@ func (a *Actor) adopt(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 		if len(claim.OwnerReferences) > 0 || claim.DeletionTimestamp != nil || claim.CreationTimestamp.Before(&c.CreationTimestamp) {
 			continue
 		}
-		base := claim.DeepCopy()
-		claim.OwnerReferences = resource.RetainedOwners(c)
-		if err := a.patch(ctx, base, claim); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("have claim %s go with %s: %w", claim.Name, c.Name, err)
+		if err := a.own(ctx, c, claim); client.IgnoreNotFound(err) != nil {
+			return err
 		}
 	}
 	return nil

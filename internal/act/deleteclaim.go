@@ -15,7 +15,7 @@ import (
 // deleteStaleClaim deletes the claim of a member that the cluster, asked once more, does
 // not count, and then its pod: the claim is gone once nobody uses it.
 func (a *Actor) deleteStaleClaim(ctx context.Context, s *Situation, action plan.DeleteStaleClaim) error {
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -33,14 +33,14 @@ func (a *Actor) deleteStaleClaim(ctx context.Context, s *Situation, action plan.
 	if err := a.uncounted(ctx, s, action.Name, claim, members); err != nil {
 		return err
 	}
-	return a.vacate(ctx, claim, pod)
+	return a.deleteClaimAndPod(ctx, claim, pod)
 }
 
-// vacate deletes the claim as it was read, and then its pod in its own time: the claim
+// deleteClaimAndPod deletes the claim as it was read, and then its pod in its own time: the claim
 // is gone once nobody uses it. Either may be nil.
-func (a *Actor) vacate(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) error {
+func (a *Actor) deleteClaimAndPod(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) error {
 	if claim != nil && claim.DeletionTimestamp == nil {
-		if err := a.exactly(ctx, claim); err != nil {
+		if err := a.deleteAsRead(ctx, claim); err != nil {
 			return err
 		}
 	}
@@ -87,4 +87,30 @@ func (a *Actor) uncounted(ctx context.Context, s *Situation, name etcd.MemberNam
 		return fmt.Errorf("the volume of %s belongs to cluster %s", name, authorized.ClusterID)
 	}
 	return nil
+}
+
+// deleteEmptyClaim deletes a claim and its pod without a member list. Claim and agent must both say again
+// that no member was ever there. A claim is annotated before its volume joins, so a late deletion fails.
+func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Situation, action plan.DeleteEmptyClaim) error {
+	claim, err := a.liveClaim(ctx, s, action.Name)
+	if err != nil || claim == nil {
+		return err
+	}
+	for _, mark := range []string{v1alpha1.AnnotationFormed, v1alpha1.AnnotationMember, v1alpha1.AnnotationJoining, v1alpha1.AnnotationForeign} {
+		if claim.Annotations[mark] != "" {
+			return fmt.Errorf("claim %s has the annotation %s", claim.Name, mark)
+		}
+	}
+	pod, err := a.livePod(ctx, s, action.Name)
+	if err != nil {
+		return err
+	}
+	report, err := a.reportAgain(ctx, s, action.Name)
+	if err != nil {
+		return err
+	}
+	if !waitsOnEmptyVolume(report, action.Name, action.VolumeID) {
+		return fmt.Errorf("%s does not wait on the empty volume that was seen", action.Name)
+	}
+	return a.deleteClaimAndPod(ctx, claim, pod)
 }

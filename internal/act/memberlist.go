@@ -8,19 +8,18 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// list asks the recorded cluster for its members once more: what was observed
+// memberList asks the recorded cluster for its members once more: what was observed
 // is older than the intent.
-func (a *Actor) list(ctx context.Context, s *Situation) (etcd.Members, error) {
+func (a *Actor) memberList(ctx context.Context, s *Situation) (etcd.Members, error) {
 	if s.Etcd == nil {
 		return nil, errors.New("no member was there to answer")
 	}
 	list, err := s.Etcd.MemberList(ctx)
 	if err != nil {
-		return nil, changed(err)
+		return nil, retryable(err)
 	}
 	if recorded := s.Cluster.Status.ClusterID; list.ClusterID.String() != recorded {
 		return nil, fmt.Errorf("the members that answer are of cluster %s, and the recorded one is %q", list.ClusterID, recorded)
@@ -28,17 +27,17 @@ func (a *Actor) list(ctx context.Context, s *Situation) (etcd.Members, error) {
 	return list.Members, nil
 }
 
-// changed marks what etcd refuses only for now.
-func changed(err error) error {
+// retryable marks what etcd refuses only for now.
+func retryable(err error) error {
 	if etcdclient.NotYet(err) {
 		return fmt.Errorf("%w: %w", ErrNotYet, err)
 	}
 	return err
 }
 
-// listed is list, with the entry that a member must have in it.
+// listed is memberList, with the entry that a member must have in it.
 func (a *Actor) listed(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.MemberID) (etcd.Member, etcd.Members, error) {
-	members, err := a.list(ctx, s)
+	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return etcd.Member{}, nil, err
 	}
@@ -61,18 +60,4 @@ func entryOf(s *Situation, members etcd.Members, name etcd.MemberName, id etcd.M
 
 func peerURL(s *Situation, name etcd.MemberName) string {
 	return resource.PeerURL(s.Cluster, etcd.PodName(name))
-}
-
-// emptyVolume asks the agent once more whether its volume is the empty one
-// that was seen.
-func (a *Actor) emptyVolume(ctx context.Context, s *Situation, name etcd.MemberName, volume string) error {
-	report, err := a.reportAgain(ctx, s, name)
-	if err != nil {
-		return err
-	}
-	v := report.Volume
-	if report.Member != name || report.State != memberapi.StateWaiting || v.ID != volume || v.Contents != memberapi.ContentsEmpty || v.Authorization != nil {
-		return fmt.Errorf("the volume of %s is not the empty one that was seen", name)
-	}
-	return nil
 }

@@ -2,7 +2,6 @@ package act
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -10,6 +9,39 @@ import (
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/plan"
 )
+
+// addLearner adds a member for an empty volume that waits. One learner at a
+// time, and never a second member at one peer URL.
+func (a *Actor) addLearner(ctx context.Context, s *Situation, action plan.AddLearner) error {
+	if want := peerURL(s, action.Name); action.PeerURL != want {
+		return fmt.Errorf("the peer URL of %s is %s, not %s", action.Name, want, action.PeerURL)
+	}
+	members, err := a.memberList(ctx, s)
+	if err != nil {
+		return err
+	}
+	if m, ok := members.ByPeerURL(action.PeerURL); ok {
+		return fmt.Errorf("the member list already shows %s at %s", m.ID, action.PeerURL)
+	}
+	if learners := members.Learners(); len(learners) > 0 {
+		return fmt.Errorf("the member list still shows the learner %s", learners[0].ID)
+	}
+	report, err := a.reportAgain(ctx, s, action.Name)
+	if err != nil {
+		return err
+	}
+	if !waitsOnEmptyVolume(report, action.Name, action.VolumeID) {
+		return fmt.Errorf("the volume of %s is not the empty one that was seen", action.Name)
+	}
+	_, err = s.Etcd.AddLearner(ctx, action.PeerURL)
+	return retryable(err)
+}
+
+// waitsOnEmptyVolume reports whether a member waits on that very volume, and nothing was ever authorized on it.
+func waitsOnEmptyVolume(report *memberapi.Report, name etcd.MemberName, volume string) bool {
+	v := report.Volume
+	return report.Member == name && report.State == memberapi.StateWaiting && v.ID == volume && v.Contents == memberapi.ContentsEmpty && v.Authorization == nil
+}
 
 // authorizeLearner authorizes an empty volume as a learner that was added and never started.
 // Which volume gets the ID is recorded before the agent hears of it: the same
@@ -36,24 +68,16 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.
 	if err := a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Joining = joining }); err != nil {
 		return err
 	}
-	if err := a.noteJoining(ctx, s, action); err != nil {
+	// The claim changes before its volume gets data. A deletion that an earlier operator has sent for
+	// the empty volume names the resourceVersion from before, and fails however late it arrives.
+	if err := a.annotateClaimOf(ctx, s, action.Name, v1alpha1.AnnotationJoining, action.ID.String()); err != nil {
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[action.Name]).Join(ctx, request)
-	if refusal := (*memberapi.Refusal)(nil); err == nil || errors.As(err, &refusal) {
+	if answered(err) {
 		return err
 	}
 	return fmt.Errorf("%w: %s: %w", ErrNotYet, action.Name, err) // it may have heard, and then goes on by itself
-}
-
-// noteJoining changes the claim before its volume gets data. A deletion that an earlier operator has sent for
-// the empty volume names the resourceVersion from before, and fails however late it arrives.
-func (a *Actor) noteJoining(ctx context.Context, s *Situation, action plan.AuthorizeLearner) error {
-	claim, err := a.liveClaim(ctx, s, action.Name)
-	if err != nil || claim == nil {
-		return err
-	}
-	return a.annotate(ctx, claim, func(annotations map[string]string) { annotations[v1alpha1.AnnotationJoining] = action.ID.String() })
 }
 
 // joinable asks the agent once more whether its volume may bear the member: the
@@ -91,4 +115,14 @@ func peers(members etcd.Members, joins plan.AuthorizeLearner) []memberapi.Peer {
 		}
 	}
 	return all
+}
+
+// promote makes a learner a voter. Whether it has caught up is for the leader
+// to say.
+func (a *Actor) promote(ctx context.Context, s *Situation, action plan.Promote) error {
+	m, _, err := a.listed(ctx, s, action.Name, action.ID)
+	if err != nil || !m.IsLearner {
+		return err // a voter already: there is nothing to do
+	}
+	return retryable(s.Etcd.Promote(ctx, action.ID))
 }

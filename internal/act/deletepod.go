@@ -27,24 +27,43 @@ func (a *Actor) recreatePods(ctx context.Context, s *Situation, action plan.Recr
 		} else if err != nil || pod.UID != seen.UID {
 			continue
 		}
-		if s.Cluster.Status.ClusterID != "" && running(pod) && !a.without(ctx, s, name) {
+		if s.Cluster.Status.ClusterID != "" && running(pod) && !a.etcdNotStarted(ctx, s, name) {
 			continue
 		}
-		preconditions := client.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
-		if err := a.Client.Delete(ctx, pod, preconditions); client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, pod, asRead(pod)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete pod %q: %w", pod.Name, err)
 		}
 	}
 	return nil
 }
 
-// without reports whether the agent that runs in a pod has not started etcd, by its own
+// etcdNotStarted reports whether the agent that runs in a pod has not started etcd, by its own
 // word: it refuses to, or its volume is empty.
-func (a *Actor) without(ctx context.Context, s *Situation, name etcd.MemberName) bool {
+func (a *Actor) etcdNotStarted(ctx context.Context, s *Situation, name etcd.MemberName) bool {
 	report, err := a.report(ctx, s, name)
 	return err == nil && (report.State == memberapi.StateRefused || report.State == memberapi.StateWaiting)
 }
 
 func running(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Running != nil })
+}
+
+// forceDeletePod deletes a pod by force, once a live read says that its node does not
+// exist: nobody is left to stop it.
+func (a *Actor) forceDeletePod(ctx context.Context, s *Situation, action plan.ForceDeletePod) error {
+	pod, err := a.livePod(ctx, s, action.Name)
+	if err != nil || pod == nil {
+		return err
+	}
+	if pod.Spec.NodeName == "" {
+		return fmt.Errorf("pod %q was never on a node", pod.Name)
+	}
+	exists, err := a.found(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &corev1.Node{})
+	if err != nil {
+		return err
+	}
+	if exists {
+		return fmt.Errorf("node %q exists", pod.Spec.NodeName)
+	}
+	return a.deleteAsRead(ctx, pod, client.GracePeriodSeconds(0))
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -42,22 +41,15 @@ func TestClearOnlyWhatIsNotCounted(t *testing.T) {
 	f.etcd.Fail("MemberList", fake.Before, context.DeadlineExceeded)
 	f.refuses(action, "not yet")
 
-	if err := f.etcd.Remove(t.Context(), 0xa2); err != nil {
-		t.Fatal(err)
-	}
-	mark := func(annotation, value string) {
-		claim := f.claim(2)
-		claim.Annotations[annotation] = value
-		update(t, claim)
-	}
-	mark(v1alpha1.AnnotationMember, "a1")
+	f.removeMember(0xa2)
+	f.annotateClaim(2, v1alpha1.AnnotationMember, "a1")
 	f.refuses(action, "holds a1, which the member list still shows")
-	mark(v1alpha1.AnnotationMember, "what?")
+	f.annotateClaim(2, v1alpha1.AnnotationMember, "what?")
 	f.refuses(action, "what?")
-	mark(v1alpha1.AnnotationMember, "a2")
-	mark(v1alpha1.AnnotationFormed, "c2")
+	f.annotateClaim(2, v1alpha1.AnnotationMember, "a2")
+	f.annotateClaim(2, v1alpha1.AnnotationFormed, "c2")
 	f.refuses(action, "belongs to cluster c2")
-	mark(v1alpha1.AnnotationFormed, clusterID.String())
+	f.annotateClaim(2, v1alpha1.AnnotationFormed, clusterID.String())
 	f.agents[2].set(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xa0 })
 	f.refuses(action, "holds a0, which the member list still shows")
 	f.untouched(2)
@@ -68,11 +60,7 @@ func TestClearOnlyWhatIsNotCounted(t *testing.T) {
 		t.Error("the claim or the pod stayed")
 	}
 	f.untouched(1)
-	before := f.writes.Load()
-	f.succeeds(action) // both are going
-	if n := f.writes.Load() - before; n != 1 {
-		t.Errorf("clearing again wrote %d times, want the intent only", n)
-	}
+	f.wantWrites(t, 1, "the intent to delete what is going already", func() { f.succeeds(action) })
 }
 
 // Another cluster's answer is no answer.
@@ -92,9 +80,7 @@ func TestClearAsksTheRecordedCluster(t *testing.T) {
 func TestOnlyWhatWasSeen(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	if err := f.etcd.Remove(t.Context(), 0xa2); err != nil {
-		t.Fatal(err)
-	}
+	f.removeMember(0xa2)
 	_, sight := f.look()
 	f.replace(f.pod(2))
 	for _, action := range []plan.Action{
@@ -135,9 +121,7 @@ func TestForceDeletePod(t *testing.T) {
 	f.untouched(0)
 	remove(t, node)
 	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
-	if err := apiServer.Get(t.Context(), keyIn(f.c, "demo-0"), &corev1.Pod{}); !apierrors.IsNotFound(err) {
-		t.Errorf("the pod is still there: %v", err)
-	}
+	wantGone[corev1.Pod](t, keyIn(f.c, "demo-0"))
 	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
 }
 
