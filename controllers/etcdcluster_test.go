@@ -150,7 +150,7 @@ func TestOneOperatorActs(t *testing.T) {
 	update(t, c)
 	c = second.settle(t, c)
 	if c.Status.Operator != "other/b" {
-		t.Fatalf("in charge is %q", c.Status.Operator)
+		t.Fatalf("the owner is %q", c.Status.Operator)
 	}
 	first.wantWrites(t, 0, "the first operator", func() { first.reconcile(t, c) })
 }
@@ -161,7 +161,7 @@ func TestIntentFences(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
 	o := newOperator("system/a")
-	o.reconcile(t, c) // takes charge
+	o.reconcile(t, c) // acquires ownership
 	stale := fresh(t, c)
 	sight, err := o.Observer.Observe(t.Context(), stale)
 	if err != nil {

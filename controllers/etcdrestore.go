@@ -49,54 +49,54 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		standing := plan.Standing{Reason: plan.ReasonClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
-		return ctrl.Result{}, r.publish(ctx, restore, nil, standing)
+		progress := plan.RestoreStatus{Reason: plan.ReasonClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
+		return ctrl.Result{}, r.publish(ctx, restore, nil, progress)
 	case cluster.Status.Operator != r.Observer.Self || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil
 	}
-	standing, again, err := r.standing(ctx, restore, cluster)
+	progress, again, err := r.progress(ctx, restore, cluster)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: again}, r.publish(ctx, restore, cluster, standing)
+	return ctrl.Result{RequeueAfter: again}, r.publish(ctx, restore, cluster, progress)
 }
 
-// standing observes the cluster as its own reconciler does, and when to look again.
-func (r *EtcdRestoreReconciler) standing(ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster) (plan.Standing, time.Duration, error) {
+// progress observes the cluster as its own reconciler does, and when to look again.
+func (r *EtcdRestoreReconciler) progress(ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster) (plan.RestoreStatus, time.Duration, error) {
 	sight, err := r.Observer.Observe(ctx, cluster)
 	if err != nil {
-		return plan.Standing{}, 0, fmt.Errorf("observe: %w", err)
+		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
 	sight.Observation.Refused = r.refused.of(client.ObjectKeyFromObject(cluster), r.Observer.Now())
 	if restore.Spec.DryRun {
 		if sight.Observation.Request, _, err = r.Observer.Request(ctx, cluster, restore); err != nil {
-			return plan.Standing{}, 0, err
+			return plan.RestoreStatus{}, 0, err
 		}
-		return plan.Preview(sight.Desired, sight.Observation), pollSteady, nil
+		return plan.DryRun(sight.Desired, sight.Observation), pollSteady, nil
 	}
 	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletedAt != nil {
-		return plan.Done(resource.OriginUnchecked(restore.Spec.Backup)), 0, nil
+		return plan.RestoreComplete(resource.OriginUnchecked(restore.Spec.Backup)), 0, nil
 	}
 	if repeats, same := sight.Repeats(cluster, restore); repeats {
-		return plan.Repeated(same), 0, nil
+		return plan.RestoreRepeated(same), 0, nil
 	}
 	if sight.Restore == nil || sight.Restore.UID != restore.UID {
 		return waitsFor(sight, cluster), pollBlocked, nil
 	}
-	standing := standingOf(sight)
-	if standing.Blocked {
-		return standing, pollBlocked, nil
+	progress := progressOf(sight)
+	if progress.Blocked {
+		return progress, pollBlocked, nil
 	}
-	return standing, pollProgress, nil
+	return progress, pollProgress, nil
 }
 
-func standingOf(sight *observe.Sight) plan.Standing {
-	return plan.StandingOf(sight.Desired, sight.Observation, plan.Next(sight.Desired, sight.Observation))
+func progressOf(sight *observe.Sight) plan.RestoreStatus {
+	return plan.RestoreStatusOf(sight.Desired, sight.Observation, plan.Next(sight.Desired, sight.Observation))
 }
 
 // waitsFor tells which EtcdRestore goes first, and the way out where that one cannot begin. It never gives
 // way by itself: it would begin later, and replace what was restored meanwhile.
-func waitsFor(sight *observe.Sight, cluster *v1alpha1.EtcdCluster) plan.Standing {
+func waitsFor(sight *observe.Sight, cluster *v1alpha1.EtcdCluster) plan.RestoreStatus {
 	first := "Another EtcdRestore"
 	switch {
 	case sight.Restore != nil:
@@ -104,20 +104,20 @@ func waitsFor(sight *observe.Sight, cluster *v1alpha1.EtcdCluster) plan.Standing
 	case cluster.Status.Restore != nil:
 		first = fmt.Sprintf("EtcdRestore %q", cluster.Status.Restore.Name)
 	}
-	standing := plan.Standing{Reason: plan.ReasonNextUp, Message: first + " of this cluster is carried out first."}
+	progress := plan.RestoreStatus{Reason: plan.ReasonWaitingForOtherRestore, Message: first + " of this cluster is carried out first."}
 	if sight.Restore == nil {
-		return standing
+		return progress
 	}
-	if before := standingOf(sight); before.Blocked {
-		standing.Blocked = true
-		standing.Message += fmt.Sprintf(" It is blocked: %s To carry out this one instead, delete that EtcdRestore.", before.Message)
+	if before := progressOf(sight); before.Blocked {
+		progress.Blocked = true
+		progress.Message += fmt.Sprintf(" It is blocked: %s To carry out this one instead, delete that EtcdRestore.", before.Message)
 	}
-	return standing
+	return progress
 }
 
 // publish applies the status where it differs.
-func (r *EtcdRestoreReconciler) publish(ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, standing plan.Standing) error {
-	want := status.Restore(restore, cluster, standing, r.now())
+func (r *EtcdRestoreReconciler) publish(ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, progress plan.RestoreStatus) error {
+	want := status.Restore(restore, cluster, progress, r.now())
 	if equality.Semantic.DeepEqual(restore.Status, want) {
 		return nil
 	}
@@ -125,13 +125,13 @@ func (r *EtcdRestoreReconciler) publish(ctx context.Context, restore *v1alpha1.E
 		return err
 	}
 	was := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionComplete)
-	if was == nil || was.Reason != string(standing.Reason) {
-		log.FromContext(ctx).Info(standing.Message, "condition", v1alpha1.ConditionComplete, "reason", standing.Reason)
+	if was == nil || was.Reason != string(progress.Reason) {
+		log.FromContext(ctx).Info(progress.Message, "condition", v1alpha1.ConditionComplete, "reason", progress.Reason)
 		var about runtime.Object
 		if cluster != nil {
 			about = cluster
 		}
-		r.event(restore, about, standing.Blocked, string(standing.Reason), "Restore", standing.Message)
+		r.event(restore, about, progress.Blocked, string(progress.Reason), "Restore", progress.Message)
 	}
 	return nil
 }

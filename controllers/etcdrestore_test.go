@@ -110,7 +110,7 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	told := made()
 	told.Manifest.Name = builders.BackupName(b)
 	told.Plain = &snapshot.Content{Size: f.c.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
-	endJob(t, keyIn(f.c, builders.ProofJobName("back")), true, told)
+	endJob(t, keyIn(f.c, builders.VerificationJobName("back")), true, told)
 	says("RestoreFailed", "does not fit on volumes")
 }
 

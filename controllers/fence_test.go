@@ -80,7 +80,7 @@ func TestOthersChangeNothing(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	c, sight := f.look()
 	c.Status.Operator = "other/b"
-	f.refusesOn(c, sight, plan.RemoveMember{Name: "demo-2", ID: 0xa2}, "another operator is in charge")
-	f.refusesOn(c, sight, plan.DeleteStaleClaim{Name: "demo-2"}, "another operator is in charge")
+	f.refusesOn(c, sight, plan.RemoveMember{Name: "demo-2", ID: 0xa2}, "another operator manages this cluster")
+	f.refusesOn(c, sight, plan.DeleteStaleClaim{Name: "demo-2"}, "another operator manages this cluster")
 	f.claim(2) // it is still there
 }

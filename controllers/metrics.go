@@ -19,18 +19,18 @@ import (
 
 // Metrics of each cluster. Every series bears namespace and name.
 var (
-	metricReady   = gauge("cluster", "ready", "1 while the cluster's present generation is served.")
-	metricStall   = gauge("cluster", "stalled", "1 while a person must act; the cluster's condition Stalled says how.")
-	metricMembers = gauge("cluster", "members", "Number of members by role and health.", "role", "healthy")
-	metricMargin  = gauge("cluster", "quorum_margin", "How many more healthy voters may fail; negative without a quorum, absent where nobody knows.")
-	metricDBSize  = gauge("cluster", "database_size_bytes", "Size of a member's database.", "member")
-	metricDBUsed  = gauge("cluster", "database_in_use_bytes", "How much of a member's database is in use; the rest is given back by defragmentation.", "member")
-	metricQuota   = gauge("cluster", "database_quota_bytes", "Quota of a member's database; at the quota etcd refuses writes.", "member")
-	metricExpiry  = gauge("cluster", "certificate_expiry_timestamp_seconds", "When the first of the cluster's certificates ends.")
-	metricProven  = gauge("cluster", "last_verified_backup_timestamp_seconds", "When the data of the newest verified backup was read: what was written since would be lost with all volumes. Absent while there is none.")
-	metricBackups = gauge("cluster", "backup_healthy", "1 while the last backup is verified and recent; 0 when it failed or is overdue; absent while nothing is known.")
-	metricActions = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "cluster", Name: "actions_total", Help: "Steps that the operator has taken, by action."}, []string{"namespace", "name", "action"})
-	gauges        = []*prometheus.GaugeVec{metricReady, metricStall, metricMembers, metricMargin, metricDBSize, metricDBUsed, metricQuota, metricExpiry, metricProven, metricBackups}
+	metricReady    = gauge("cluster", "ready", "1 while the cluster's present generation is served.")
+	metricStall    = gauge("cluster", "stalled", "1 while a person must act; the cluster's condition Stalled says how.")
+	metricMembers  = gauge("cluster", "members", "Number of members by role and health.", "role", "healthy")
+	metricMargin   = gauge("cluster", "quorum_margin", "How many more healthy voters may fail; negative without a quorum, absent where nobody knows.")
+	metricDBSize   = gauge("cluster", "database_size_bytes", "Size of a member's database.", "member")
+	metricDBUsed   = gauge("cluster", "database_in_use_bytes", "How much of a member's database is in use; the rest is given back by defragmentation.", "member")
+	metricQuota    = gauge("cluster", "database_quota_bytes", "Quota of a member's database; at the quota etcd refuses writes.", "member")
+	metricExpiry   = gauge("cluster", "certificate_expiry_timestamp_seconds", "When the first of the cluster's certificates ends.")
+	metricVerified = gauge("cluster", "last_verified_backup_timestamp_seconds", "When the data of the newest verified backup was read: what was written since would be lost with all volumes. Absent while there is none.")
+	metricBackups  = gauge("cluster", "backup_healthy", "1 while the last backup is verified and recent; 0 when it failed or is overdue; absent while nothing is known.")
+	metricActions  = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "cluster", Name: "actions_total", Help: "Steps that the operator has taken, by action."}, []string{"namespace", "name", "action"})
+	gauges         = []*prometheus.GaugeVec{metricReady, metricStall, metricMembers, metricMargin, metricDBSize, metricDBUsed, metricQuota, metricExpiry, metricVerified, metricBackups}
 )
 
 var metricForbidden = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "operator", Name: "forbidden_lists_total", Help: "How often the operator lacked the right to list a kind in a namespace that it is to watch."}, []string{"namespace"})
@@ -101,9 +101,9 @@ func setMetrics(c *v1alpha1.EtcdCluster, sight *observe.Sight, d plan.Decision, 
 
 func setBackupMetrics(c *v1alpha1.EtcdCluster, h series.Health) {
 	if h.Proven.IsZero() {
-		metricProven.DeleteLabelValues(c.Namespace, c.Name)
+		metricVerified.DeleteLabelValues(c.Namespace, c.Name)
 	} else {
-		metricProven.WithLabelValues(c.Namespace, c.Name).Set(float64(h.Proven.Unix()))
+		metricVerified.WithLabelValues(c.Namespace, c.Name).Set(float64(h.Proven.Unix()))
 	}
 	switch h.State {
 	case series.HealthUnknown:

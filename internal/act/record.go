@@ -14,7 +14,7 @@ import (
 const maxTarget = 317
 
 // errNotOwner: another operator recorded itself on the object meanwhile.
-var errNotOwner = errors.New("another operator is in charge")
+var errNotOwner = errors.New("another operator manages this cluster")
 
 // record writes an intent together with what it changes in the record itself. The write carries the
 // observed resourceVersion, so of two operators with the same view only one goes on.

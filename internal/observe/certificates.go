@@ -100,7 +100,7 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) plan.Certificates {
 		case r.Finding == pki.Current || p.Sources[r.Kind] != "":
 			continue // what is wrong with sources is told apart
 		case r.Kind == pki.OperatorTLS && gone(r):
-			out.Blind = true
+			out.OperatorLockedOut = true
 		case len(p.Sources) > 0 && !r.Kind.IsCA() && !r.Usable:
 			out.Incomplete = true
 			continue

@@ -45,7 +45,7 @@ func TestTLSOverPlaintext(t *testing.T) {
 	p := resource.PKIPlan(cluster(), []string{"cluster.local"})
 	ca, err := pki.MintCA(p, pki.ControlCA, now)
 	must(t, err)
-	if got := assess(pki.Assess(p, map[pki.Kind]pki.Content{pki.ControlCA: ca}, now), p, now); !got.Blind || len(got.LostAuthorities) != 2 {
+	if got := assess(pki.Assess(p, map[pki.Kind]pki.Content{pki.ControlCA: ca}, now), p, now); !got.OperatorLockedOut || len(got.LostAuthorities) != 2 {
 		t.Errorf("%+v", got)
 	}
 }

@@ -32,7 +32,7 @@ func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 			continue
 		}
 		if resource.Serving(pod) {
-			m.Clients = plan.ClientsWelcome
+			m.Clients = plan.ClientsServed
 			continue
 		}
 		if sent == nil {

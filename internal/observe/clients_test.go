@@ -41,7 +41,7 @@ func TestClients(t *testing.T) {
 		want    plan.Clients
 	}{
 		{"no pod", nil, nil, plan.ClientsGone},
-		{"in the Service", pod("demo-0", "set"), nil, plan.ClientsWelcome},
+		{"in the Service", pod("demo-0", "set"), nil, plan.ClientsServed},
 		{"just withdrawn", pod("demo-0", "set", withdrawn(499*time.Millisecond)), nil, plan.ClientsLeaving},
 		{"withdrawn", pod("demo-0", "set", withdrawn(501*time.Millisecond)), nil, plan.ClientsGone},
 		{"withdrawn by somebody else", pod("demo-0", "set", func(p *corev1.Pod) { delete(p.Labels, v1alpha1.LabelServing) }), nil, plan.ClientsGone},

@@ -41,7 +41,7 @@ func (o *Observer) Drill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, se
 	sight.Terms = askDrills(at, s, o.Now())
 	for _, b := range seen.protecting {
 		if b.Leaving.IsZero() {
-			at.Backups = append(at.Backups, schedule.Backup{Name: b.Name, Created: b.Created, Verified: b.Proven()})
+			at.Backups = append(at.Backups, schedule.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
 		}
 	}
 	names := []string{}

@@ -19,7 +19,7 @@ import (
 // one without a member to lose, cost no request; a node that is not ready, or
 // a time that passes, proves nothing.
 func (o *Observer) evidence(ctx context.Context, s *Sight) error {
-	if !s.Observation.Remembers() || s.hibernates() {
+	if !s.Observation.WasFormed() || s.hibernates() {
 		return nil
 	}
 	for i := range s.Observation.Members {

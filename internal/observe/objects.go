@@ -72,7 +72,7 @@ func (s *Sight) present(live *appsv1.StatefulSet) resource.Present {
 	p := resource.Present{
 		StatefulSet: live,
 		FormerPods:  slices.Collect(maps.Keys(s.formerPods)),
-		Formed:      s.Observation.Remembers(),
+		Formed:      s.Observation.WasFormed(),
 		Replicas:    s.pods(),
 		Voters:      s.voters(),
 		Removed:     s.removed(),
@@ -123,7 +123,7 @@ func (s *Sight) pods() int {
 	if s.hibernates() {
 		return 0
 	}
-	if !s.Observation.Remembers() {
+	if !s.Observation.WasFormed() {
 		if bootstrap := s.Observation.Record.Bootstrap; bootstrap != nil {
 			return len(bootstrap.Members)
 		}

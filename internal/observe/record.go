@@ -22,7 +22,7 @@ func record(c *v1alpha1.EtcdCluster) plan.Record {
 	}
 	r.Epoch = resource.Epoch(c)
 	if was := c.Status.Restore; was != nil {
-		r.Restore = &plan.Restoration{
+		r.Restore = &plan.RestoreRecord{
 			Name: was.Name, UID: was.UID, Survivor: was.Source == v1alpha1.RestoreFromSurvivor,
 			Epoch: int(was.Epoch), FormerEpoch: max(1, int(was.FormerEpoch)), FormerClusterID: clusterID(was.FormerClusterID),
 			LastRevision: was.LastRevision, Chosen: memberID(was.Survivor), Completed: was.CompletedAt != nil,

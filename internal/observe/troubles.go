@@ -93,9 +93,9 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 func otherClass(o *plan.Observation) string {
 	const name = "name an existing one in spec.storage.storageClassName"
 	switch restore := o.Record.Restore; {
-	case restore != nil && !restore.Completed && !o.Remembers():
+	case restore != nil && !restore.Completed && !o.WasFormed():
 		return "delete the EtcdRestore, " + name + ", and restore again"
-	case o.Remembers() || len(o.Former) > 0:
+	case o.WasFormed() || len(o.Former) > 0:
 		return name
 	default:
 		return "delete the EtcdCluster and its Pending PVCs, and " + name

@@ -64,7 +64,7 @@ func TestOtherClass(t *testing.T) {
 	}{
 		"new":                    {plan.Observation{}, "delete the EtcdCluster and its Pending PVCs"},
 		"formed":                 {plan.Observation{Record: plan.Record{ClusterID: 1}}, "name an existing one"},
-		"being restored":         {plan.Observation{Record: plan.Record{Restore: &plan.Restoration{}}}, "delete the EtcdRestore"},
+		"being restored":         {plan.Observation{Record: plan.Record{Restore: &plan.RestoreRecord{}}}, "delete the EtcdRestore"},
 		"an interrupted restore": {plan.Observation{Former: []plan.Volume{{Formed: 1}}}, "name an existing one"},
 	} {
 		if got := otherClass(&c.seen); !strings.HasPrefix(got, c.want) {

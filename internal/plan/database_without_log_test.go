@@ -49,7 +49,7 @@ func TestPreviewOfAWholeDatabase(t *testing.T) {
 		member("demo-1", 2, memberapi.Report{State: memberapi.StateRefused, Reason: memberapi.ReasonCorruptWAL, Confirmed: true, Database: &memberapi.DatabasePosition{Index: 12, Revision: 11}}),
 	}}
 	const want = "If the database of demo-1 (revision 11) goes further than that log, the recovery stops there and deletes nothing."
-	if got := Preview(Desired{Replicas: 3}, seen).Message; !strings.Contains(got, want) {
+	if got := DryRun(Desired{Replicas: 3}, seen).Message; !strings.Contains(got, want) {
 		t.Errorf("it says %s", got)
 	}
 }

@@ -67,7 +67,7 @@ func (w *Observation) LacksClientService() bool {
 
 // LostAuthority reports whether a certificate authority is lost that members and clients trust.
 func (w *Observation) LostAuthority() bool {
-	return len(w.Certificates.LostAuthorities) > 0 && w.Remembers()
+	return len(w.Certificates.LostAuthorities) > 0 && w.WasFormed()
 }
 
 // OnDeletedClaims names the members whose data ends with their pod; empty where there is none.

@@ -106,7 +106,7 @@ type Record struct {
 	// Epoch says which of its sets of volumes the cluster lives on; the first is 1.
 	Epoch int
 	// Restore is the restore that is carried out, or was the last one.
-	Restore *Restoration
+	Restore *RestoreRecord
 }
 
 // Joining ties an ID of the member list to the one volume that may bear it: a
@@ -196,8 +196,8 @@ type Certificates struct {
 	// LostAuthorities are the authorities without a usable key. While the
 	// cluster is not formed they are minted anew, afterwards never.
 	LostAuthorities []string
-	// Blind: the operator has no certificate for its members, and none can be issued.
-	Blind bool
+	// OperatorLockedOut: the operator has no certificate for its members, and none can be issued.
+	OperatorLockedOut bool
 	// Unsigned: members have no certificates to start with, and no authority that could sign them.
 	Unsigned bool
 	// Foreign are leaf Secrets that another authority signed than the present

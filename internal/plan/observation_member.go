@@ -74,8 +74,8 @@ const (
 type Clients string
 
 const (
-	// ClientsWelcome: the pod bears the label that the Service selects.
-	ClientsWelcome Clients = ""
+	// ClientsServed: the pod bears the label that the Service selects.
+	ClientsServed Clients = ""
 	// ClientsLeaving: the label is gone, and not all that send clients know yet.
 	ClientsLeaving Clients = "Leaving"
 	// ClientsConnected: no new client is sent to it any more; those that came

@@ -16,16 +16,16 @@ type Request struct {
 	Instead string
 	// Origin is the backup, and how far the Job is that brings it.
 	Origin Origin
-	// Proof is how far the Job is that reads it through beforehand.
-	Proof Proof
+	// Verification is how far the Job is that reads it through beforehand.
+	Verification Verification
 	// Shortage says which quota leaves no room for new volumes beside those that are kept, as
 	// a clause for people; empty where all do.
 	Shortage string
 }
 
-// Proof is how far a backup was read through before a cluster is stopped for it.
-type Proof struct {
-	State Sending
+// Verification is how far a backup was read through before a cluster is stopped for it.
+type Verification struct {
+	State JobState
 	// Old: it was read through a while ago, and may be gone since; or what was found is lost.
 	Old bool
 	// Job is the name of the Job. Trouble is why its pod does not start, Failure why it failed.
@@ -38,9 +38,9 @@ type Proof struct {
 	Size int64
 }
 
-// Restoration is what the record says of the EtcdRestore that is carried out, or
+// RestoreRecord is what the record says of the EtcdRestore that is carried out, or
 // was the last one.
-type Restoration struct {
+type RestoreRecord struct {
 	Name, UID string
 	Survivor  bool
 	// Epoch is that of the new volumes, FormerEpoch that of the old ones.
@@ -55,7 +55,7 @@ type Restoration struct {
 }
 
 // active reports whether a restore is under way.
-func (r *Restoration) active() bool { return r != nil && !r.Completed }
+func (r *RestoreRecord) active() bool { return r != nil && !r.Completed }
 
 // StoppedFor names the EtcdRestore for which no member serves; empty when there is none.
 func (w *Observation) StoppedFor() string {

@@ -44,7 +44,7 @@ func (w *world) unhealthyVoters() string {
 func (w *world) uselessReplace() string {
 	switch {
 	case w.Replace == 0 && w.NoMember == "":
-	case !w.Remembers():
+	case !w.WasFormed():
 		return " The annotation etcd.quorate.dev/replace has no effect: the cluster has not formed yet, so no member can be replaced."
 	case w.NoMember != "":
 		return fmt.Sprintf(" The annotation etcd.quorate.dev/replace has no effect: %q is no member ID. The IDs are in status.members.", w.NoMember)

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Standing is how far an EtcdRestore is, for its condition.
-type Standing struct {
+// RestoreStatus is how far an EtcdRestore is, for its condition.
+type RestoreStatus struct {
 	Complete bool
 	// Blocked: it goes no further until somebody does what the message says.
 	Blocked bool
@@ -24,9 +24,9 @@ const (
 	// ReasonQuorumAvailable: the cluster has a quorum, so it needs no recovery from a survivor.
 	// Next: Delete the EtcdRestore.
 	ReasonQuorumAvailable Reason = "QuorumAvailable"
-	// ReasonNextUp: another EtcdRestore of this cluster is carried out first.
+	// ReasonWaitingForOtherRestore: another EtcdRestore of this cluster is carried out first.
 	// Next: Wait, or delete the other one.
-	ReasonNextUp Reason = "WaitingForOtherRestore"
+	ReasonWaitingForOtherRestore Reason = "WaitingForOtherRestore"
 
 	// ReasonClusterNotFound: there is no EtcdCluster with this name.
 	// Next: Create it, or correct the name.
@@ -36,77 +36,77 @@ const (
 	ReasonRepeated Reason = "AlreadyRestored"
 )
 
-// Done is the standing of an EtcdRestore that is complete; unchecked: of a backup of unknown origin.
-func Done(unchecked bool) Standing {
-	s := Standing{Complete: true, Reason: ReasonRestored, Message: "The cluster serves the restored data."}
+// RestoreComplete is the status of an EtcdRestore that is complete; unchecked: of a backup of unknown origin.
+func RestoreComplete(unchecked bool) RestoreStatus {
+	s := RestoreStatus{Complete: true, Reason: ReasonRestored, Message: "The cluster serves the restored data."}
 	if unchecked {
 		s.Message += " The origin of the backup was not checked: whoever can write to the store may have made it."
 	}
 	return s
 }
 
-// Repeated is the standing of an EtcdRestore of a name under which one was carried
+// RestoreRepeated is the status of an EtcdRestore of a name under which one was carried
 // out before; same: it asks for the same, as a manifest does that is applied again.
-func Repeated(same bool) Standing {
+func RestoreRepeated(same bool) RestoreStatus {
 	if same {
-		return Standing{Complete: true, Reason: ReasonRepeated, Message: "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name."}
+		return RestoreStatus{Complete: true, Reason: ReasonRepeated, Message: "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name."}
 	}
-	return Standing{Blocked: true, Reason: ReasonRepeated, Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name."}
+	return RestoreStatus{Blocked: true, Reason: ReasonRepeated, Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name."}
 }
 
-// StandingOf says how far the EtcdRestore in the observation's Request is, given
+// RestoreStatusOf says how far the EtcdRestore in the observation's Request is, given
 // what was decided for its cluster.
-func StandingOf(desired Desired, observation Observation, decision Decision) Standing {
+func RestoreStatusOf(desired Desired, observation Observation, decision Decision) RestoreStatus {
 	w := &world{Desired: desired, Observation: observation}
 	r, rec := w.Request, w.Record.Restore
 	switch {
 	case w.restoreDone(r):
-		return Done(r.Origin.Unchecked)
+		return RestoreComplete(r.Origin.Unchecked)
 	case rec.active() && rec.UID == r.UID:
-		return Standing{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
+		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case w.Paused || ownership(w) != nil || nameConflicts(w) != nil:
-		return Standing{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
+		return RestoreStatus{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case r.Survivor:
 		return w.survivorStatus(decision)
 	}
 	if t := w.restoreBlocker(r); t != nil {
-		return Standing{Blocked: !t.Passing, Reason: t.Reason, Message: t.Message}
+		return RestoreStatus{Blocked: !t.Passing, Reason: t.Reason, Message: t.Message}
 	}
 	return w.verificationStatus(r)
 }
 
 // verificationStatus is how far the proof of the backup is. The cluster serves meanwhile.
-func (w *world) verificationStatus(r *Request) Standing {
+func (w *world) verificationStatus(r *Request) RestoreStatus {
 	refused := w.refusal(VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.Origin.Where))
-	switch p := r.Proof; {
+	switch p := r.Verification; {
 	case refused != nil:
-		return Standing{Blocked: true, Reason: refused.Reason, Message: refused.Message}
-	case p.State == SendingFailed:
-		return Standing{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. Or delete this EtcdRestore.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
+		return RestoreStatus{Blocked: true, Reason: refused.Reason, Message: refused.Message}
+	case p.State == JobFailed:
+		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. Or delete this EtcdRestore.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
 	case p.Trouble != "":
-		return Standing{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct the field job if that is the cause. To start another pod, delete Job %q.", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job)}
+		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct the field job if that is the cause. To start another pod, delete Job %q.", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job)}
 	case !w.formed():
-		return Standing{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
+		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
 	default:
-		return Standing{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.Origin.Where)}
+		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.Origin.Where)}
 	}
 }
 
-// Preview says what an EtcdRestore would do, and what would be lost.
-func Preview(desired Desired, observation Observation) Standing {
+// DryRun says what an EtcdRestore would do, and what would be lost.
+func DryRun(desired Desired, observation Observation) RestoreStatus {
 	w := &world{Desired: desired, Observation: observation}
 	r := w.Request
 	if r.Survivor {
 		return w.survivorDryRun(r)
 	}
 	if t := w.restoreBlocker(r); t != nil {
-		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + t.Message}
+		return RestoreStatus{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + t.Message}
 	}
 	lost := "Writes since the backup would be lost"
 	if seen := w.lastRevision(); seen > 0 {
 		lost += fmt.Sprintf(" (the members are at revision %d)", seen)
 	}
-	return Standing{Reason: ReasonDryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all %d members would stop, and the cluster would form again with %d members on new volumes. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.Origin.Where, max(w.Pods, 0), w.Replicas, lost)}
+	return RestoreStatus{Reason: ReasonDryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all %d members would stop, and the cluster would form again with %d members on new volumes. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.Origin.Where, max(w.Pods, 0), w.Replicas, lost)}
 }
 
 // lastRevision is the highest that any member has, by its agent.

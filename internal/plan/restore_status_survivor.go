@@ -7,21 +7,21 @@ import (
 )
 
 // survivorStatus is how far a restore from a survivor is that has not begun.
-func (w *world) survivorStatus(d Decision) Standing {
+func (w *world) survivorStatus(d Decision) RestoreStatus {
 	if w.hasQuorum() {
-		return Standing{Blocked: true, Reason: ReasonQuorumAvailable, Message: "The cluster has a quorum, so no recovery is needed, and nothing was changed. Delete the EtcdRestore: if it stays, it recovers the cluster unasked as soon as quorum is lost."}
+		return RestoreStatus{Blocked: true, Reason: ReasonQuorumAvailable, Message: "The cluster has a quorum, so no recovery is needed, and nothing was changed. Delete the EtcdRestore: if it stays, it recovers the cluster unasked as soon as quorum is lost."}
 	}
-	return Standing{Blocked: d.Outcome == OutcomeBlocked, Reason: d.Reason, Message: d.Message}
+	return RestoreStatus{Blocked: d.Outcome == OutcomeBlocked, Reason: d.Reason, Message: d.Message}
 }
 
 // survivorDryRun says who would survive, and what may be lost.
-func (w *world) survivorDryRun(r *Request) Standing {
+func (w *world) survivorDryRun(r *Request) RestoreStatus {
 	if !w.formed() || w.hasQuorum() {
-		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
+		return RestoreStatus{Blocked: true, Reason: ReasonDryRun, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
 	f := w.surveyMembers(r.Lost)
 	if d := cmp.Or(tlsMismatch(w), w.unrecoverable(f, r.Name)); d != nil {
-		return Standing{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + d.Message}
+		return RestoreStatus{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + d.Message}
 	}
 	voters := keep(f.holders, Member.votes)
 	has := collect(voters, func(m Member) string {
@@ -38,5 +38,5 @@ func (w *world) survivorDryRun(r *Request) Standing {
 	if m, found := mostCompleteDatabase(w.Members); found {
 		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.", m.Name, m.Agent.Database.Revision)
 	}
-	return Standing{Reason: ReasonDryRun, Message: message + f.warning() + " Writes that only other members have would be lost. Set spec.dryRun to false to do it."}
+	return RestoreStatus{Reason: ReasonDryRun, Message: message + f.warning() + " Writes that only other members have would be lost. Set spec.dryRun to false to do it."}
 }

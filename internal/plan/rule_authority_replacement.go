@@ -17,7 +17,7 @@ func authorityReplacement(w *world) *Decision {
 	if r == nil || r.Stage == RotationOver || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() || !w.fullyHibernated() {
 		return nil
 	}
-	if r.Stage != RotationNotBegun && !w.Certificates.Blind && !w.Certificates.Unsigned {
+	if r.Stage != RotationNotBegun && !w.Certificates.OperatorLockedOut && !w.Certificates.Unsigned {
 		return nil // clients were promised time: it goes on once members run again
 	}
 	return act(ReplaceAuthorities{r.Name}, ReasonRotatingAuthorities, fmt.Sprintf("Replacing the lost certificate authorities (%s) while no member runs. Clients must load their Secret again.", r.Name))

@@ -49,7 +49,7 @@ func (r *Rotation) inProgress() bool {
 // that was done: members would restart for each half.
 func finishRotationStep(w *world) *Decision {
 	r := w.Certificates.Rotation
-	if r == nil || !r.Lagging || !w.Remembers() || len(w.Certificates.Foreign) > 0 {
+	if r == nil || !r.Lagging || !w.WasFormed() || len(w.Certificates.Foreign) > 0 {
 		return nil
 	}
 	if slices.ContainsFunc(w.voters(), func(s listedMember) bool { return s.at == nil || s.at.Trust != TrustLoaded }) {
@@ -63,7 +63,7 @@ func finishRotationStep(w *world) *Decision {
 // the one before; the restarts for that are a rollout.
 func authorityRotation(w *world) *Decision {
 	r := w.Certificates.Rotation
-	if r == nil || !w.Remembers() || len(w.Certificates.Foreign) > 0 || r.Stage == RotationOver {
+	if r == nil || !w.WasFormed() || len(w.Certificates.Foreign) > 0 || r.Stage == RotationOver {
 		return nil // members are never told of what their Secret does not get
 	}
 	if learners := w.learners(); len(learners) > 0 {

@@ -17,9 +17,9 @@ type Origin struct {
 	Unchecked bool
 	// Missing says what is wanted and not there: the backup itself, or a Secret.
 	Missing *Trouble
-	// Sending is how far the Job of that name is; Trouble is why its pod does not start, Failure
+	// State is how far the Job of that name is; Trouble is why its pod does not start, Failure
 	// why it failed.
-	Sending               Sending
+	State                 JobState
 	Job, Trouble, Failure string
 	// SHA256, Version and Revision are of the snapshot that the Job has brought to
 	// every volume, once it has; Version is the etcd release that it is from and
@@ -28,14 +28,14 @@ type Origin struct {
 	Revision        int64
 }
 
-// Sending is how far a Job is that brings a snapshot to the members.
-type Sending string
+// JobState is how far a Job is that brings a snapshot to the members.
+type JobState string
 
 // The states of a Job; it is absent where nothing else is said.
 const (
-	SendingRuns   Sending = "Runs"
-	SendingDone   Sending = "Done"
-	SendingFailed Sending = "Failed"
+	JobRunning   JobState = "Runs"
+	JobSucceeded JobState = "Done"
+	JobFailed    JobState = "Failed"
 )
 
 // SendSnapshot starts the Job that brings the snapshot to these volumes.
@@ -83,19 +83,19 @@ func copySnapshot(w *world, candidates []Member) *Decision {
 	staged := withoutSnapshot(candidates, src.SHA256) == ""
 	copying := wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Where, copyProgress(candidates)))
 	switch {
-	case src.Sending == SendingDone && staged:
+	case src.State == JobSucceeded && staged:
 		return incompatibleBackup(w, src)
-	case src.Sending == SendingDone && slices.ContainsFunc(candidates, receivesSnapshot):
+	case src.State == JobSucceeded && slices.ContainsFunc(candidates, receivesSnapshot):
 		return copying
-	case src.Sending == SendingDone:
+	case src.State == JobSucceeded:
 		return act(DeleteSendJob{}, ReasonRestoring, fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", withoutSnapshot(candidates, src.SHA256)))
-	case src.Sending == SendingFailed:
+	case src.State == JobFailed:
 		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.rollbackAdvice())
-	case src.Sending == SendingRuns && src.Trouble != "":
+	case src.State == JobRunning && src.Trouble != "":
 		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. Correct the field job if that is the cause. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.rollbackAdvice())
-	case src.Sending == SendingRuns && src.Failure != "":
+	case src.State == JobRunning && src.Failure != "":
 		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
-	case src.Sending == SendingRuns:
+	case src.State == JobRunning:
 		return copying
 	case src.Missing != nil && src.Missing.Passing:
 		return wait(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())

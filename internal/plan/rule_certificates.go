@@ -9,7 +9,7 @@ import (
 // trusted reports whether clients may trust the cluster's authorities. During a restore in place they still do,
 // although nothing is formed on the new volumes.
 func (w *world) trusted() bool {
-	return w.Remembers() || w.Record.Restore.active() || len(w.supersededData()) > 0
+	return w.WasFormed() || w.Record.Restore.active() || len(w.supersededData()) > 0
 }
 
 // certificates issues what is missing or due. An authority is minted only
@@ -22,7 +22,7 @@ func certificates(w *world) *Decision {
 		case replaced, w.Etcd.Reached:
 		case w.Hibernated && w.Pods > 0:
 			return nil // what else is to be done comes first
-		case w.Certificates.Blind:
+		case w.Certificates.OperatorLockedOut:
 			return operatorCertificateLost(w)
 		case w.Certificates.Unsigned:
 			return missingCertificates(w)
@@ -80,7 +80,7 @@ func missingCertificates(w *world) *Decision {
 // lostAuthorities says that an authority is lost, which only a person can fix.
 func lostAuthorities(w *world) *Decision {
 	lost := w.Certificates.LostAuthorities
-	if !w.Remembers() {
+	if !w.WasFormed() {
 		return nil
 	}
 	if foreign := w.Certificates.Foreign; len(foreign) > 0 {
@@ -112,7 +112,7 @@ func (w *world) withoutCertificates() *Decision {
 	switch c := w.Certificates; {
 	case c.Incomplete:
 		return externalCertificates(w)
-	case c.Blind && len(c.LostAuthorities) > 0:
+	case c.OperatorLockedOut && len(c.LostAuthorities) > 0:
 		return operatorCertificateLost(w)
 	default:
 		return missingCertificates(w)

@@ -23,7 +23,7 @@ const sameStartSeconds = 30
 // The claim must be as old as the pod that waits. An older one may have a disk that is mounted late. A newer one
 // came in place of one that was deleted in vain: that ends the attempts.
 func displacement(w *world) *Decision {
-	if !w.Remembers() || w.Record.Restore.active() {
+	if !w.WasFormed() || w.Record.Restore.active() {
 		return nil
 	}
 	for _, kept := range keep(w.Members, Member.keptOffBySpread) {

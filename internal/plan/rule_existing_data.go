@@ -32,9 +32,9 @@ func (w *Observation) formedEvidence() []formedEvidence {
 	return found
 }
 
-// Remembers reports whether anything says that the cluster was formed:
+// WasFormed reports whether anything says that the cluster was formed:
 // the record, a claim or a volume. Any of them is enough.
-func (w *Observation) Remembers() bool { return w.Record.ClusterID != 0 || len(w.formedEvidence()) > 0 }
+func (w *Observation) WasFormed() bool { return w.Record.ClusterID != 0 || len(w.formedEvidence()) > 0 }
 
 // existingData takes the volumes' word: one that was ever formed means formed, even
 // when the EtcdCluster object is new.

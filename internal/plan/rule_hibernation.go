@@ -29,9 +29,9 @@ func hibernation(w *world) *Decision {
 	}
 	message := "All pods are stopped. Volumes and certificates are kept. Set spec.hibernated to false to wake the cluster."
 	switch rec := w.Record.Restore; {
-	case w.Remembers() && !w.Ephemeral && !slices.ContainsFunc(w.Members, hasClaim):
+	case w.WasFormed() && !w.Ephemeral && !slices.ContainsFunc(w.Members, hasClaim):
 		message = "All pods are stopped, and all PVCs were deleted: the cluster has no data. If you still have the volumes, bind them to the PVCs again. If not, set spec.hibernated to false and restore a backup (docs/restore.md)."
-	case w.Remembers():
+	case w.WasFormed():
 	case rec.active():
 		message = fmt.Sprintf("No pod runs, and EtcdRestore %q is not complete. The former data is kept. Set spec.hibernated to false to go on.", rec.Name)
 	default:
@@ -53,7 +53,7 @@ func (w *Observation) KeepsDeletedClaims() bool {
 
 // podsToWake is how many pods wake: one for each claim that may hold a member.
 func (w *world) podsToWake() int {
-	if !w.Remembers() {
+	if !w.WasFormed() {
 		return w.size()
 	}
 	for i := len(w.Members) - 1; i >= 0; i-- {

@@ -25,7 +25,7 @@ func learner(w *world) *Decision {
 		if why := w.mustBeReplaced(*s.at); why != "" {
 			return w.leave(s, ReasonReplacing, why)
 		}
-		if s.at.Clients != ClientsWelcome && s.at.Pod == PodRunning {
+		if s.at.Clients != ClientsServed && s.at.Pod == PodRunning {
 			return act(JoinService{[]etcd.MemberName{s.at.Name}}, w.joinReason(s.ordinal), fmt.Sprintf("Sending clients to %s again.", s))
 		}
 		return w.nextLearnerStep(s)

@@ -28,7 +28,7 @@ func (w *world) leave(s listedMember, reason Reason, why string) *Decision {
 func (w *world) drain(s listedMember, reason Reason, hasTo string) *Decision {
 	if w.inQuorum(s) {
 		switch s.at.Clients {
-		case ClientsWelcome:
+		case ClientsServed:
 			if !w.othersServe(s) {
 				return awaitListed(w.outOfQuorum(s.entry.ID), reason, fmt.Sprintf("%s %s, but no other voter serves clients yet.%s", s, hasTo, w.waitingFor(w.notReady(s))))
 			}
@@ -59,7 +59,7 @@ func (w *world) waitingFor(entries []listedMember) string {
 // othersServe reports whether clients are sent to another voter, so that their
 // Service does not become empty.
 func (w *world) othersServe(s listedMember) bool {
-	return slices.ContainsFunc(w.inQuorumWithout(s.entry.ID), func(o listedMember) bool { return o.at.Clients == ClientsWelcome && o.at.Ready })
+	return slices.ContainsFunc(w.inQuorumWithout(s.entry.ID), func(o listedMember) bool { return o.at.Clients == ClientsServed && o.at.Ready })
 }
 
 // transferLeadership moves leadership away from a member, preferably to one that need not

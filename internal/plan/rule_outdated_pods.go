@@ -22,7 +22,7 @@ func (w *world) runsNoVoter(m Member) bool {
 		return true
 	case m.Pod != PodRunning:
 		return false
-	case w.Remembers():
+	case w.WasFormed():
 		return (m.refuses() || m.crashes() || m.seemsEmptied()) && m.Claim != nil && !m.Claim.Deleting
 	case m.Agent == nil:
 		return w.Record.Bootstrap == nil || m.crashes()

@@ -12,7 +12,7 @@ const resources = "spec.podTemplate.resources"
 // podUpdate changes on pods, as they run, what needs no restart: one after the
 // other, as what it does to a pod shows only then.
 func podUpdate(w *world) *Decision {
-	if !w.Remembers() || slices.ContainsFunc(w.Members, func(m Member) bool { return m.Adjusting != "" }) {
+	if !w.WasFormed() || slices.ContainsFunc(w.Members, func(m Member) bool { return m.Adjusting != "" }) {
 		return nil
 	}
 	var notReady []listedMember // what was changed on them may be the cause: it goes no further

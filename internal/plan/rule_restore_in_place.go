@@ -35,7 +35,7 @@ func restoreInPlace(w *world) *Decision {
 
 // beginRestore begins with an EtcdRestore that may begin: its backup was read through
 // first, so that no cluster is stopped for one that is no good. Until then the
-// cluster is looked after as ever: see StandingOf for what the EtcdRestore waits for.
+// cluster is looked after as ever: see RestoreStatusOf for what the EtcdRestore waits for.
 func beginRestore(w *world) *Decision {
 	r := w.Request
 	if d := interruptedRestore(w); d != nil && !w.readsFirst() {
@@ -44,10 +44,10 @@ func beginRestore(w *world) *Decision {
 	if r == nil || r.Survivor || w.restoreDone(r) || w.restoreBlocker(r) != nil {
 		return nil
 	}
-	if r.Proof.State == "" || r.Proof.State == SendingDone && r.Proof.Old {
+	if r.Verification.State == "" || r.Verification.State == JobSucceeded && r.Verification.Old {
 		return act(VerifyBackup{r.Name}, ReasonVerifyingBackup, fmt.Sprintf("A Job verifies the backup %s before the cluster is stopped for it.", r.Origin.Where))
 	}
-	if r.Proof.State != SendingDone {
+	if r.Verification.State != JobSucceeded {
 		return nil
 	}
 	return act(BeginRestore{r.Name, r.UID, w.nextEpoch(r)}, ReasonRestoring, fmt.Sprintf("EtcdRestore %q: replacing the cluster's data by the backup %s.", r.Name, r.Origin.Where))
@@ -75,10 +75,10 @@ func (w *world) restoreBlocker(r *Request) *Trouble {
 	case r.Shortage != "" && w.formed():
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Proof.Version})); d != nil {
+	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
-	return w.tooSmall(r.Proof.Size)
+	return w.tooSmall(r.Verification.Size)
 }
 
 // specCannotStart says why members may not start with the spec. Those of a restore get it as it is, without a rollout.
@@ -147,7 +147,7 @@ func (w *world) nextEpoch(r *Request) int {
 func (w *Observation) otherEpochs() []Volume { return slices.Concat(w.Former, w.Unlabelled.Claims) }
 
 // claimsExistAlready lets no restore go on with claims that it has not made: their data would be served as the backup's.
-func claimsExistAlready(w *world, rec *Restoration) *Decision {
+func claimsExistAlready(w *world, rec *RestoreRecord) *Decision {
 	taken := keep(w.otherEpochs(), func(v Volume) bool { return v.Epoch == rec.Epoch && !v.Deleting })
 	if len(taken) == 0 {
 		return nil
@@ -157,7 +157,7 @@ func claimsExistAlready(w *world, rec *Restoration) *Decision {
 
 // stopForRestore ends all members, and then the epoch. All of them: two halves of one cluster
 // with different data would be worse than none.
-func stopForRestore(w *world, rec *Restoration) *Decision {
+func stopForRestore(w *world, rec *RestoreRecord) *Decision {
 	if w.restoreDeleted(rec) {
 		return act(RollBackRestore{w.Record.Epoch}, ReasonRollingBackRestore, fmt.Sprintf("EtcdRestore %q was deleted before it replaced anything. The cluster keeps its data.", rec.Name))
 	}
@@ -185,7 +185,7 @@ func stopForRestore(w *world, rec *Restoration) *Decision {
 }
 
 // awaitPodsGone waits for pods to end.
-func awaitPodsGone(w *world, rec *Restoration) *Decision {
+func awaitPodsGone(w *world, rec *RestoreRecord) *Decision {
 	running := w.withPods()
 	if len(running) == 0 {
 		return nil
@@ -197,12 +197,12 @@ func awaitPodsGone(w *world, rec *Restoration) *Decision {
 }
 
 // restoreDeleted reports whether the EtcdRestore that was begun with is gone.
-func (w *world) restoreDeleted(rec *Restoration) bool {
+func (w *world) restoreDeleted(rec *RestoreRecord) bool {
 	return w.Request == nil || w.Request.UID != rec.UID
 }
 
 // switchVolumes makes way for the bootstrap on the new volumes, or goes back.
-func switchVolumes(w *world, rec *Restoration) *Decision {
+func switchVolumes(w *world, rec *RestoreRecord) *Decision {
 	if !w.restoreDeleted(rec) {
 		if w.StaleEpoch {
 			return act(RecreateStatefulSet{}, ReasonRestoring, "Recreating the StatefulSet for new volumes.")
@@ -223,7 +223,7 @@ func switchVolumes(w *world, rec *Restoration) *Decision {
 
 // completeRestore ends a restore once every member serves. Until then the cluster is looked
 // after as any.
-func completeRestore(w *world, rec *Restoration) *Decision {
+func completeRestore(w *world, rec *RestoreRecord) *Decision {
 	if w.restoreDeleted(rec) {
 		return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q was deleted after the cluster had formed again. The restored data stays.", rec.Name))
 	}

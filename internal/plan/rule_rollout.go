@@ -12,7 +12,7 @@ import (
 // refused. It comes early: a corrected spec has to reach members that do not
 // run because of what it corrects.
 func templateUpdate(w *world) *Decision {
-	if !w.Remembers() || w.Pods == NoStatefulSet || w.Template.Changes == "" || w.specRefused() != nil {
+	if !w.WasFormed() || w.Pods == NoStatefulSet || w.Template.Changes == "" || w.specRefused() != nil {
 		return nil
 	}
 	switch w.Template.Validation {

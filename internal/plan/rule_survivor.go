@@ -83,7 +83,7 @@ func (w *world) requestRecovery() *Decision {
 }
 
 // continueRecovery carries a restore on from wherever it is.
-func (w *world) continueRecovery(rec *Restoration) *Decision {
+func (w *world) continueRecovery(rec *RestoreRecord) *Decision {
 	if w.hasQuorum() {
 		return w.completeRecovery(rec)
 	}
@@ -114,7 +114,7 @@ func (w *world) continueRecovery(rec *Restoration) *Decision {
 }
 
 // replacedByBackup cancels a recovery that would do harm, once a backup is to be restored. Who is halted starts again then.
-func (w *world) replacedByBackup(rec *Restoration, f survey) *Decision {
+func (w *world) replacedByBackup(rec *RestoreRecord, f survey) *Decision {
 	if rec.Chosen != 0 || w.Request.Instead == "" {
 		return nil
 	}
@@ -137,12 +137,12 @@ func (w *world) noCandidate(f survey) bool {
 
 // recoveryUnwanted reports whether a person wants something else by now: has deleted the EtcdRestore,
 // or applied one from a backup.
-func (w *world) recoveryUnwanted(rec *Restoration) bool {
+func (w *world) recoveryUnwanted(rec *RestoreRecord) bool {
 	return w.restoreDeleted(rec) || w.Request.Instead != ""
 }
 
 // cancelImpossible ends a restore from a survivor that can come to nothing any more.
-func (w *world) cancelImpossible(rec *Restoration) *Decision {
+func (w *world) cancelImpossible(rec *RestoreRecord) *Decision {
 	why := fmt.Sprintf("EtcdRestore %q was deleted", rec.Name)
 	if !w.restoreDeleted(rec) {
 		why = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", w.Request.Instead, rec.Name)
@@ -151,7 +151,7 @@ func (w *world) cancelImpossible(rec *Restoration) *Decision {
 }
 
 // cancel lets etcd start again where it is halted, and then forgets the restore.
-func (w *world) cancel(rec *Restoration, why, more string) *Decision {
+func (w *world) cancel(rec *RestoreRecord, why, more string) *Decision {
 	if halted := w.halted(""); len(halted) > 0 {
 		return w.resumeEtcd(halted, why)
 	}
@@ -159,13 +159,13 @@ func (w *world) cancel(rec *Restoration, why, more string) *Decision {
 }
 
 // survived reports whether a member says that it has become a cluster of its own.
-func (w *world) survived(rec *Restoration) bool {
+func (w *world) survived(rec *RestoreRecord) bool {
 	return len(w.reports(func(_ Member, r memberapi.Report) bool { return r.Volume.Survived == rec.UID })) > 0
 }
 
 // awaitRecovered is a cluster that has survived and gives no answer: not yet, or not any more,
 // since it has lost its quorum once more. A grant is good for one time.
-func (w *world) awaitRecovered(rec *Restoration, f survey) *Decision {
+func (w *world) awaitRecovered(rec *RestoreRecord, f survey) *Decision {
 	there := f.quorum()
 	if len(there) == 0 {
 		there = keep(f.holders, func(m Member) bool { return m.Agent.Volume.Survived == rec.UID && m.opensDatabase() })
@@ -183,7 +183,7 @@ func (w *world) awaitRecovered(rec *Restoration, f survey) *Decision {
 }
 
 // cancelUnneeded ends a restore from a survivor that was deleted, or is not needed.
-func (w *world) cancelUnneeded(rec *Restoration) *Decision {
+func (w *world) cancelUnneeded(rec *RestoreRecord) *Decision {
 	why := fmt.Sprintf("EtcdRestore %q was deleted before the recovery", rec.Name)
 	if !w.restoreDeleted(rec) {
 		why = fmt.Sprintf("EtcdRestore %q is not needed: the members that are back are a quorum", rec.Name)
@@ -193,7 +193,7 @@ func (w *world) cancelUnneeded(rec *Restoration) *Decision {
 
 // forceNewCluster stops those that are there, picks the one that has most, puts the lost ones
 // out of reach, and lets it survive.
-func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
+func (w *world) forceNewCluster(rec *RestoreRecord, f survey) *Decision {
 	if others := w.halted(rec.UID); len(others) > 0 {
 		return w.resumeEtcd(others, "They were stopped for an earlier EtcdRestore")
 	}
@@ -223,7 +223,7 @@ func (w *world) forceNewCluster(rec *Restoration, f survey) *Decision {
 
 // fenceLostMembers gives lost members up one after the other, and waits for their pods to
 // end: an old member that came back with another one would be a second cluster.
-func (w *world) fenceLostMembers(rec *Restoration, f survey, best Member) *Decision {
+func (w *world) fenceLostMembers(rec *RestoreRecord, f survey, best Member) *Decision {
 	leaving := keep(f.lost, lostMember.terminating)
 	for _, one := range f.lost {
 		if one.canComeBack() && !one.terminating() {
@@ -246,7 +246,7 @@ func (f lostMember) terminating() bool {
 
 // completeRecovery sees the cluster through that has a quorum again: by itself, or since one
 // has survived.
-func (w *world) completeRecovery(rec *Restoration) *Decision {
+func (w *world) completeRecovery(rec *RestoreRecord) *Decision {
 	if rec.Chosen == 0 {
 		return w.cancel(rec, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", rec.Name), "")
 	}

@@ -51,7 +51,7 @@ func (w *world) turn(s listedMember) int {
 		return 0
 	case w.Leader() == s.entry.ID:
 		return 3
-	case s.at.Clients == ClientsWelcome:
+	case s.at.Clients == ClientsServed:
 		return 2
 	default:
 		return 1
@@ -64,7 +64,7 @@ func (w *world) turn(s listedMember) int {
 func (w *world) rejoinService(next etcd.MemberID) *Decision {
 	var back []Member
 	for _, s := range w.voters() {
-		if s.at != nil && s.entry.ID != next && s.at.Clients != ClientsWelcome && s.at.Pod == PodRunning && s.at.answers() {
+		if s.at != nil && s.entry.ID != next && s.at.Clients != ClientsServed && s.at.Pod == PodRunning && s.at.answers() {
 			back = append(back, *s.at)
 		}
 	}

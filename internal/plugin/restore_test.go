@@ -140,7 +140,7 @@ func TestPreviewed(t *testing.T) {
 		"it could not":   {plan.Desired{Ephemeral: true}, plan.Observation{Record: formed, Request: &plan.Request{}}, false},
 		"no survivor":    {plan.Desired{}, plan.Observation{Request: &plan.Request{Survivor: true}}, false},
 	} {
-		said := plan.Preview(test.desired, test.seen).Message
+		said := plan.DryRun(test.desired, test.seen).Message
 		if text, possible := previewed(said); possible != test.possible || strings.Contains(text, "dryRun") {
 			t.Errorf("%s: %v, %s", name, possible, text)
 		}

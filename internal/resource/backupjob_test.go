@@ -88,7 +88,7 @@ func TestGoldenRestores(t *testing.T) {
 	golden(t, "restore-backup", []client.Object{resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromBackup(backup, v1alpha1.RestoreSource{}), volumes, images)})
 	inPlace := &v1alpha1.EtcdRestore{}
 	inPlace.Namespace, inPlace.Name, inPlace.UID, inPlace.Spec.ClusterName = in.Cluster.Namespace, "back", "77777777-0000-4000-8000-000000000001", in.Cluster.Name
-	golden(t, "restore-in-place", []client.Object{resource.ProofJob(inPlace, resource.RestoreFromBackup(backup, v1alpha1.RestoreSource{}), images), resource.SendJob(in.Cluster, inPlace, resource.RestoreFromBackup(backup, v1alpha1.RestoreSource{}), volumes, images)})
+	golden(t, "restore-in-place", []client.Object{resource.VerificationJob(inPlace, resource.RestoreFromBackup(backup, v1alpha1.RestoreSource{}), images), resource.SendJob(in.Cluster, inPlace, resource.RestoreFromBackup(backup, v1alpha1.RestoreSource{}), volumes, images)})
 	golden(t, "restore-file", []client.Object{resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, file), volumes, images)})
 }
 

@@ -40,12 +40,12 @@ func SendJobName(by Object) string {
 	return by.GetName() + "-restore"
 }
 
-// ProofJobName is the name of the Job that reads a backup through before anything is
+// VerificationJobName is the name of the Job that reads a backup through before anything is
 // replaced by it.
-func ProofJobName(restore string) string { return restore + "-proof" }
+func VerificationJobName(restore string) string { return restore + "-proof" }
 
-// SecondProofJobName is the name of the one that does so again, for a restore that had to wait after the first.
-func SecondProofJobName(restore string) string { return restore + "-proof2" }
+// SecondVerificationJobName is the name of the one that does so again, for a restore that had to wait after the first.
+func SecondVerificationJobName(restore string) string { return restore + "-proof2" }
 
 // Restores reports whether a cluster begins, or began, with a backup, or goes over to
 // one by now.
@@ -134,15 +134,15 @@ func restoreSelector(cluster string) map[string]string {
 	return map[string]string{labelComponent: valueRestore, v1alpha1.LabelCluster: cluster}
 }
 
-// ProofJob builds the Job that reads through what an EtcdRestore is to restore. It does not expire:
+// VerificationJob builds the Job that reads through what an EtcdRestore is to restore. It does not expire:
 // another one would take its place unasked, and may find a newer backup.
-func ProofJob(r *v1alpha1.EtcdRestore, from RestoreFrom, images BackupImages) *batchv1.Job {
+func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, images BackupImages) *batchv1.Job {
 	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.which()...)
 	pod := storePod(from.Store, from.Job)
 	read := storeContainer(from.Store, from.Job, ContainerRead, images.Backup, append(args, whereArgs(from.Store)...)...)
 	pod.Volumes = append(pod.Volumes, ageKeys(from.Encryption, &read)...)
 	pod.Containers = []corev1.Container{read}
-	job := restoreJob(r, ProofJobName(r.Name), with(Labels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
+	job := restoreJob(r, VerificationJobName(r.Name), with(Labels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
 	job.Spec.TTLSecondsAfterFinished = nil
 	return job
 }

@@ -25,7 +25,7 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 		{"from a store", "members", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store})},
 		{"from a store, with job", "own", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store, Job: own})},
 	} {
-		for _, job := range []*batchv1.Job{ProofJob(r, test.from, BackupImages{}), SendJob(c, r, test.from, nil, BackupImages{})} {
+		for _, job := range []*batchv1.Job{VerificationJob(r, test.from, BackupImages{}), SendJob(c, r, test.from, nil, BackupImages{})} {
 			if got := job.Spec.Template.Spec.ImagePullSecrets; !slices.Equal(got, secrets(test.want)) {
 				t.Errorf("%s: the Job pulls with %v, want %s", test.name, got, test.want)
 			}
@@ -46,7 +46,7 @@ func TestCorrectedJobIsTheSameRestore(t *testing.T) {
 // TestProofJobStays: a Job that Kubernetes deleted would be made again, and replace the cluster's data a day after
 // the EtcdRestore has said that it failed.
 func TestProofJobStays(t *testing.T) {
-	if ttl := ProofJob(&v1alpha1.EtcdRestore{}, RestoreFrom{}, BackupImages{}).Spec.TTLSecondsAfterFinished; ttl != nil {
+	if ttl := VerificationJob(&v1alpha1.EtcdRestore{}, RestoreFrom{}, BackupImages{}).Spec.TTLSecondsAfterFinished; ttl != nil {
 		t.Errorf("it is deleted after %d seconds", *ttl)
 	}
 }
@@ -54,7 +54,7 @@ func TestProofJobStays(t *testing.T) {
 // TestJobArgumentsAreNotExpanded: the patterns of the CRDs are not all that keeps a $ from the kubelet.
 func TestJobArgumentsAreNotExpanded(t *testing.T) {
 	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "s3://bucket"}, File: "$(X)"})
-	if args := ProofJob(&v1alpha1.EtcdRestore{}, from, BackupImages{}).Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--key=$$(X)") {
+	if args := VerificationJob(&v1alpha1.EtcdRestore{}, from, BackupImages{}).Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--key=$$(X)") {
 		t.Errorf("the arguments are %q", args)
 	}
 }

@@ -33,7 +33,7 @@ func Backup(b *v1alpha1.EtcdBackup, o backup.Observation, d backup.Decision, ope
 	} else {
 		set(v1alpha1.ConditionComplete, d.Outcome == backup.OutcomeComplete)
 		set(v1alpha1.ConditionFailed, d.Outcome == backup.OutcomeFailed)
-		s.Conditions = forWaiters(s.Conditions, waitFor(d), *meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionComplete))
+		s.Conditions = forWaiters(s.Conditions, waitFor(d), v1alpha1.ConditionComplete, now)
 	}
 	switch d.Outcome {
 	case backup.OutcomeComplete:

@@ -3,34 +3,27 @@ package status
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/plan"
 )
 
 // Restore returns the status of an EtcdRestore; cluster is nil when there is none.
-func Restore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.Standing, now metav1.Time) v1alpha1.EtcdRestoreStatus {
+func Restore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
 	out := *r.Status.DeepCopy()
 	out.ObservedGeneration = r.Generation
-	complete := metav1.Condition{
-		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, ObservedGeneration: r.Generation,
-		Reason: string(s.Reason), Message: bounds.Cut(s.Message, maxMessage), LastTransitionTime: now,
-	}
+	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: statusOf(s.Complete), Reason: string(s.Reason), Message: s.Message}
 	wait := v1alpha1.ConditionReconciling
 	switch {
-	case s.Complete:
-		complete.Status, wait = metav1.ConditionTrue, ""
-	case s.Reason == plan.ReasonDryRun:
-		wait = "" // it has said all that it was asked for
+	case s.Complete, s.Reason == plan.ReasonDryRun: // a dry run has said all that it was asked for
+		wait = ""
 	case s.Blocked:
 		wait = v1alpha1.ConditionStalled
 	}
-	meta.SetStatusCondition(&out.Conditions, complete)
-	out.Conditions = forWaiters(out.Conditions, wait, complete)
+	setCondition(&out.Conditions, complete, r.Generation, now)
+	out.Conditions = forWaiters(out.Conditions, wait, v1alpha1.ConditionComplete, now)
 	if cluster == nil || cluster.Status.Restore == nil || cluster.Status.Restore.UID != string(r.UID) {
 		return out
 	}

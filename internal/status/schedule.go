@@ -61,7 +61,7 @@ func Schedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionDrillSucceeded)
 	}
 	wait := map[series.Reason]string{series.ReasonBadSchedule: v1alpha1.ConditionStalled, series.ReasonClusterNotFound: v1alpha1.ConditionReconciling}
-	out.Conditions = forWaiters(out.Conditions, wait[v.Decision.Reason], *meta.FindStatusCondition(out.Conditions, v1alpha1.ConditionScheduled))
+	out.Conditions = forWaiters(out.Conditions, wait[v.Decision.Reason], v1alpha1.ConditionScheduled, now)
 	return out
 }
 

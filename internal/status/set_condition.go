@@ -28,15 +28,16 @@ func statusOf(is bool) metav1.ConditionStatus {
 
 // forWaiters returns conditions with the one by which Flux and Helm learn that an object has
 // not come to its end (Reconciling), or that a person is needed (Stalled); with neither it is
-// finished. It says what the condition says that it is made from.
-func forWaiters(all []metav1.Condition, kind string, c metav1.Condition) []metav1.Condition {
+// finished. It says what the condition of type from says, and has a transition time of its own.
+func forWaiters(all []metav1.Condition, kind, from string, now metav1.Time) []metav1.Condition {
 	all = slices.Clone(all)
+	c := *meta.FindStatusCondition(all, from)
 	for _, one := range []string{v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled} {
 		if one != kind {
 			meta.RemoveStatusCondition(&all, one)
 			continue
 		}
-		c.Type, c.Status = kind, metav1.ConditionTrue
+		c.Type, c.Status, c.LastTransitionTime = kind, metav1.ConditionTrue, now
 		meta.SetStatusCondition(&all, c)
 	}
 	return all

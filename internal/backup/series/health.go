@@ -106,7 +106,7 @@ func latest(a, b time.Time) time.Time {
 // is resting nothing is ever overdue: its data does not change.
 func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Health {
 	backups = staying(backups)
-	verified, anyProven := newest(backups, Backup.Proven)
+	verified, anyProven := newest(backups, Backup.IsVerified)
 	maker := makers(backups, sources)
 	last := lastEnded(backups, sources, maker)
 	h := Health{}
@@ -143,11 +143,15 @@ func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Hea
 // lastEnded is the newest backup that has ended, unless the last one of a schedule is bad. That stands until
 // this schedule, or a person, makes a good one: another schedule may write to another store.
 func lastEnded(backups []Backup, sources []Source, maker map[string]string) Backup {
-	ended := func(b Backup) bool { return b.State == retention.Failed || b.State == retention.Missing || b.Proven() }
+	ended := func(b Backup) bool {
+		return b.State == retention.Failed || b.State == retention.Missing || b.IsVerified()
+	}
 	last, _ := newest(backups, ended)
 	for _, s := range sources {
-		own, ok := newest(backups, func(b Backup) bool { return ended(b) && maker[b.Name] == s.Name || b.Proven() && maker[b.Name] == "" })
-		if ok && s.Idle == "" && !own.Proven() && last.Proven() {
+		own, ok := newest(backups, func(b Backup) bool {
+			return ended(b) && maker[b.Name] == s.Name || b.IsVerified() && maker[b.Name] == ""
+		})
+		if ok && s.Idle == "" && !own.IsVerified() && last.IsVerified() {
 			return own
 		}
 	}
@@ -164,12 +168,12 @@ func due(sources []Source, backups []Backup, maker map[string]string) (at time.T
 			continue
 		}
 		active = true
-		own, _ := newest(backups, func(b Backup) bool { return b.Proven() && cmp.Or(maker[b.Name], s.Name) == s.Name })
+		own, _ := newest(backups, func(b Backup) bool { return b.IsVerified() && cmp.Or(maker[b.Name], s.Name) == s.Name })
 		if until, why := s.overdue(own.Created); at.IsZero() || until.Before(at) {
 			at, late = until, why
 		}
 	}
-	if last, _ := newest(backups, Backup.Proven); !active {
+	if last, _ := newest(backups, Backup.IsVerified); !active {
 		since = latest(since, last.Created)
 		late = "No EtcdBackupSchedule makes new ones: apply or resume one."
 	}

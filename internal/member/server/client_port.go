@@ -21,7 +21,7 @@ type clientPort struct {
 	listener net.Listener
 	failed   chan error // why the port does not serve
 	reads    snapshotReads
-	greeting bounds.Strangers // connections whose TLS handshake is not done
+	greeting bounds.Unauthenticated // connections whose TLS handshake is not done
 
 	open  context.Context // done once the port closes
 	close context.CancelFunc
@@ -41,7 +41,7 @@ func openClientPort(address string) (*clientPort, error) {
 	if files, err := runtime.FDLimit(); err == nil && files > ownFiles {
 		l = transport.LimitListener(l, int(min(files-ownFiles, 1<<30)))
 	}
-	p := &clientPort{listener: l, failed: make(chan error, 1), greeting: bounds.Strangers{Max: maxGreeting}, leaving: map[*clientServers]bool{}}
+	p := &clientPort{listener: l, failed: make(chan error, 1), greeting: bounds.Unauthenticated{Max: maxGreeting}, leaving: map[*clientServers]bool{}}
 	p.open, p.close = context.WithCancel(context.Background())
 	return p, nil
 }

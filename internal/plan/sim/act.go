@@ -137,12 +137,12 @@ func (w *World) one(o order, n *node) {
 			n.size, n.growing = size, true
 		}
 	case leaveService:
-		if n.pod != absent && n.clients == welcome {
+		if n.pod != absent && n.clients == served {
 			n.clients = leaving
 		}
 	case joinService:
 		w.breach(n.copying, "clients are sent to a member that copies its database")
-		n.clients = welcome
+		n.clients = served
 	case recreate:
 		if n.pod == pending || n.says() && (n.refuses() || !n.holds()) {
 			n.pod = terminating

@@ -73,14 +73,14 @@ func judgeBootstrap(a plan.Action, o plan.Observation) Breach {
 	case plan.ConfirmFormed:
 		return judgeConfirm(a, &o)
 	case plan.FailBootstrap, plan.DiscardBootstrap:
-		return when(o.Remembers(), "a cluster that was formed is to be wiped")
+		return when(o.WasFormed(), "a cluster that was formed is to be wiped")
 	default:
 		return ""
 	}
 }
 
 func judgeGrant(members []plan.BootstrapMember, o *plan.Observation) Breach {
-	if o.Remembers() || o.Record.Bootstrap != nil {
+	if o.WasFormed() || o.Record.Bootstrap != nil {
 		return "a cluster is to form although something remembers one"
 	}
 	for _, granted := range members {

@@ -143,7 +143,7 @@ func (w *World) judgePromote(n *node) Breach {
 	case n.log == far || !n.started || !n.up():
 		return "a learner is to vote that has not caught up"
 	case !etcd.HasQuorum(w.healthyWithout(nobody)+1, w.size()+1):
-		return "a promotion leaves fewer sound voters than a quorum"
+		return "a promotion leaves fewer healthy voters than a quorum"
 	default:
 		return ""
 	}
@@ -160,7 +160,7 @@ func (w *World) judgeRemove(i int, id uint8) Breach {
 	case n.learner:
 		return ""
 	case !etcd.HasQuorum(w.healthyWithout(i), w.size()-1):
-		return "a removal leaves fewer sound voters than a quorum"
+		return "a removal leaves fewer healthy voters than a quorum"
 	case int(w.leader) == i && w.healthyWithout(i) > 0:
 		return "the leader is removed while another can take over"
 	case w.healthy(i) && !n.hidden && !n.odd:
@@ -177,7 +177,7 @@ func (w *World) judgeHealthyRemoval(i int) Breach {
 	case n.clients != gone && n.joined && w.size() > 1:
 		return "a member is removed to which clients are still sent, or connected"
 	case w.hasLearner():
-		return "a sound voter is removed while a learner joins"
+		return "a healthy voter is removed while a learner joins"
 	case !w.replaced(i) && w.voters(func(k int, _ *node) bool { return w.replaced(k) }) > 0:
 		return "a voter on a good volume goes before one on a volume that ends with its pod"
 	case w.lost(i):
@@ -220,7 +220,7 @@ func (w *World) judgeRestart(i int) Breach {
 	case n.claim == deleting:
 		return "a member restarts whose volume ends with its pod"
 	case w.size() > 1 && !etcd.HasQuorum(others, w.size()):
-		return "a restart leaves fewer sound voters than a quorum"
+		return "a restart leaves fewer healthy voters than a quorum"
 	case away > 0:
 		return "a member restarts while another one is away"
 	case int(w.leader) == i && others > 0:
@@ -283,7 +283,7 @@ func (w *World) lost(i int) bool {
 
 func (w *World) judgeLeaveService(a plan.LeaveService) Breach {
 	out := maskOf(a.Members)
-	stay := w.voters(func(i int, n *node) bool { return out&(1<<i) == 0 && w.healthy(i) && n.clients == welcome })
+	stay := w.voters(func(i int, n *node) bool { return out&(1<<i) == 0 && w.healthy(i) && n.clients == served })
 	return when(stay == 0 && w.size() > 1, "nobody is left to serve clients")
 }
 

@@ -56,7 +56,7 @@ func (w *World) wanted(s *steps, i int) {
 	switch n := &w.nodes[i]; {
 	case n.pod == absent:
 		w.nodeStep(s, getsPod, i, func(n *node) {
-			n.pod, n.podUID, n.clients, n.config = pending, fresh, welcome, w.set.config
+			n.pod, n.podUID, n.clients, n.config = pending, fresh, served, w.set.config
 			w.claim(n)
 		})
 	case n.pod == pending && n.claim == noClaim:

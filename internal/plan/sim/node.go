@@ -112,7 +112,7 @@ const (
 type clients uint8
 
 const (
-	welcome clients = iota
+	served clients = iota
 	leaving
 	connected // none comes, those that are there stay
 	gone

@@ -37,7 +37,7 @@ func (w *World) normalize() {
 // forgetDeleted forgets what belongs to something that is gone.
 func (n *node) forgetDeleted() {
 	if n.pod == absent {
-		n.podUID, n.clients, n.nodeGone, n.config, n.reaches = 0, welcome, false, 0, everybody
+		n.podUID, n.clients, n.nodeGone, n.config, n.reaches = 0, served, false, 0, everybody
 	}
 	if n.pod != running || n.nodeGone {
 		n.down, n.hidden = false, false

@@ -98,7 +98,7 @@ func (w *World) list(live bool) plan.EtcdView {
 
 var (
 	podStates    = [...]plan.PodState{plan.PodAbsent, plan.PodPending, plan.PodRunning, plan.PodTerminating}
-	clientStates = [...]plan.Clients{plan.ClientsWelcome, plan.ClientsLeaving, plan.ClientsConnected, plan.ClientsGone}
+	clientStates = [...]plan.Clients{plan.ClientsServed, plan.ClientsLeaving, plan.ClientsConnected, plan.ClientsGone}
 )
 
 func (w *World) member(i int, n *node) plan.Member {

@@ -202,7 +202,7 @@ func (w *World) request(o *plan.Observation) {
 		}
 	}
 	if r.begun || r.completed {
-		o.Record.Restore = &plan.Restoration{Name: "back", UID: restoreUID, Survivor: true, Epoch: 1, FormerEpoch: 1, Completed: r.completed}
+		o.Record.Restore = &plan.RestoreRecord{Name: "back", UID: restoreUID, Survivor: true, Epoch: 1, FormerEpoch: 1, Completed: r.completed}
 		if r.chosen != 0 {
 			o.Record.Restore.Chosen = memberID(int(r.chosen)-1, 1)
 		}

@@ -16,7 +16,7 @@ func (w *World) restores(o *plan.Observation) {
 	}
 	o.Record.Epoch, o.StaleEpoch = int(r.epoch), !w.set.absent && r.set != r.epoch
 	if r.by != 0 {
-		o.Record.Restore = &plan.Restoration{
+		o.Record.Restore = &plan.RestoreRecord{
 			Name: restoreName(r.by), UID: restoreName(r.by), Epoch: int(r.to), FormerEpoch: int(r.from),
 			FormerClusterID: clusterID(r.cluster), Completed: r.completed,
 		}
@@ -24,10 +24,10 @@ func (w *World) restores(o *plan.Observation) {
 	if r.asked != 0 {
 		o.Request = &plan.Request{Name: restoreName(r.asked), UID: restoreName(r.asked), Origin: plan.Origin{Where: backup}}
 		if r.verified {
-			o.Request.Proof.State = plan.SendingDone
+			o.Request.Verification.State = plan.JobSucceeded
 		}
 		if r.sent {
-			o.Request.Origin.Sending, o.Request.Origin.SHA256 = plan.SendingDone, snapshot
+			o.Request.Origin.State, o.Request.Origin.SHA256 = plan.JobSucceeded, snapshot
 		}
 		if w.beginsWithBackup() {
 			o.Origin = &o.Request.Origin

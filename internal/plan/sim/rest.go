@@ -234,8 +234,8 @@ func (w *World) imperfectMember(i int) string {
 	case i >= int(w.spec.replicas):
 		return expect(!n.exists(), "is left over")
 	case !w.healthy(i) || n.log != current || n.unapplied:
-		return "is no sound voter"
-	case n.clients != welcome:
+		return "is no healthy voter"
+	case n.clients != served:
 		return "gets no clients"
 	case n.claim != bound || w.misplaced(n):
 		return "is not on the volume that it shall be on"

@@ -37,7 +37,7 @@ func (n *node) rewind(known bool) {
 		*n = listed
 		n.pod, n.podUID, n.claim, n.claimUID, n.mark, n.marked, n.class, n.size, n.stranded = pending, fresh, bound, fresh, fresh, 1, 1, 1, true
 	default:
-		n.pod, n.podUID, n.clients, n.config, n.nodeGone, n.hidden, n.down = pending, fresh, welcome, 0, false, false, false
+		n.pod, n.podUID, n.clients, n.config, n.nodeGone, n.hidden, n.down = pending, fresh, served, 0, false, false, false
 		n.claim, n.mark, n.marked, n.size, n.growing = bound, n.saved, 1, 1, false
 	}
 }

@@ -85,7 +85,7 @@ var inStories = []mutant{
 		`&& !slices.Contains(cleared, id)`, `&& !slices.Contains(cleared, id) && !planted("forgets-the-outvoted")`,
 		"corruption_survivor", "CreateRestore"},
 	{"leaves-a-member-displaced", "rule_displacement.go",
-		`if !w.Remembers() ||`, `if planted("leaves-a-member-displaced") || !w.Remembers() ||`,
+		`if !w.WasFormed() ||`, `if planted("leaves-a-member-displaced") || !w.WasFormed() ||`,
 		"displacement", "Blocked quorumLoss/Waking"},
 	{"forms-beside-unread-volumes", "rule_bootstrap_begin.go",
 		`&& m.Claim.Inherited`, `&& m.Claim.Inherited && !planted("forms-beside-unread-volumes")`,

@@ -28,7 +28,7 @@ func (s *Story) originWords() words {
 	return words{
 		"trouble": &o.Trouble, "version": &o.Version, "missing": missing(o),
 		"exactly": &s.desired.Exactly, "receiving": &s.restore.receiving,
-		"sending": func(state string) { o.Sending = plan.Sending(state) },
+		"sending": func(state string) { o.State = plan.JobState(state) },
 		"failure": &o.Failure,
 		"lost":    oneOf(names[:], func(i uint8) { s.members[i].volume.staged = false }),
 	}
@@ -45,14 +45,14 @@ func missing(o *plan.Origin) func(string) {
 func (s *Story) restoreWords() words {
 	w, r := &s.w, &s.restore.request
 	return words{
-		"old": &r.Proof.Old, "version": &r.Proof.Version, "size": &r.Proof.Size, "revision": &r.Proof.Revision,
+		"old": &r.Verification.Old, "version": &r.Verification.Version, "size": &r.Verification.Size, "revision": &r.Verification.Revision,
 		"missing": missing(&r.Origin), "shortage": &r.Shortage, "instead": &r.Instead, "ephemeral": &s.desired.Ephemeral,
 
 		"name":     s.askForBackup,    // an EtcdRestore from a backup is applied
 		"survivor": &w.recovery.asked, // or one from a survivor
 		"sending": func(value string) { // the Job that copies the backup: Failed:"why"
 			state, failure, _ := strings.Cut(value, ":")
-			r.Origin.Sending, r.Origin.Job, r.Origin.Failure = plan.Sending(state), "back-send", failure
+			r.Origin.State, r.Origin.Job, r.Origin.Failure = plan.JobState(state), "back-send", failure
 		},
 		"stripped": parsed(w.strip), // the claims of this epoch and of later ones lose their annotations
 		"hidden":   &s.restore.hidden,
@@ -63,7 +63,7 @@ func (s *Story) restoreWords() words {
 		}),
 		"proof": func(value string) { // Done, or Failed:"why"
 			state, failure, _ := strings.Cut(value, ":")
-			r.Proof.State, r.Proof.Job, r.Proof.Failure = plan.Sending(state), "back-verify", failure
+			r.Verification.State, r.Verification.Job, r.Verification.Failure = plan.JobState(state), "back-verify", failure
 		},
 		"lost": parsed(func(ids []string) { // spec.lostMembers
 			for i := range w.nodes {
@@ -90,7 +90,7 @@ func (s *Story) doRestore(a plan.Action) {
 	case plan.FailBootstrap:
 		s.restore.granted = nil
 	case plan.VerifyBackup:
-		r.Proof.Old = false
+		r.Verification.Old = false
 	case plan.CreateRestore:
 		s.w.recovery.asked, r.Name = true, "demo-survivor-x"
 	case plan.CancelRestore:
@@ -99,12 +99,12 @@ func (s *Story) doRestore(a plan.Action) {
 			s.askForBackup(r.Instead)
 		}
 	case plan.SendSnapshot:
-		origin.Sending, origin.SHA256 = plan.SendingDone, snapshot
+		origin.State, origin.SHA256 = plan.JobSucceeded, snapshot
 		for _, m := range a.Members {
 			s.members[ordinal(m.Name)].volume.staged = true
 		}
 	case plan.DeleteSendJob:
-		origin.Sending, origin.SHA256 = "", ""
+		origin.State, origin.SHA256 = "", ""
 	}
 }
 
@@ -114,10 +114,10 @@ func (s *Story) overlayRestore(o *plan.Observation) {
 	}
 	told := s.restore.request
 	if r := o.Request; r != nil {
-		told.Proof.State = cmp.Or(told.Proof.State, r.Proof.State)
-		r.Name, r.Proof, r.Shortage, r.Instead = cmp.Or(told.Name, r.Name), told.Proof, told.Shortage, told.Instead
+		told.Verification.State = cmp.Or(told.Verification.State, r.Verification.State)
+		r.Name, r.Verification, r.Shortage, r.Instead = cmp.Or(told.Name, r.Name), told.Verification, told.Shortage, told.Instead
 		r.Origin = told.Origin
-		r.Origin.Revision = told.Proof.Revision
+		r.Origin.Revision = told.Verification.Revision
 	}
 	if r := o.Record.Restore; r != nil {
 		r.Name, r.LastRevision = cmp.Or(told.Name, r.Name), s.keys.revision

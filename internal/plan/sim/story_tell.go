@@ -127,7 +127,7 @@ func (s *Story) certificateWords() words {
 	c := &s.seen.Certificates
 	return words{
 		"wanted": &c.Wanted, "lost": &c.LostAuthorities, "foreign": &c.Foreign,
-		"unsigned": &c.Unsigned, "blind": &c.Blind, "incomplete": &c.Incomplete,
+		"unsigned": &c.Unsigned, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
 		"early": func(expiry string) { c.Early, c.Expiry = true, expiry },
 		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; empty: all is well
 			c.Sources = nil

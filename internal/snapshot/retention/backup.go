@@ -42,8 +42,8 @@ type Backup struct {
 	Size int64
 }
 
-// Proven says whether the backup can be relied on, and may take the place of another.
-func (b Backup) Proven() bool {
+// IsVerified says whether the backup can be relied on, and may take the place of another.
+func (b Backup) IsVerified() bool {
 	return b.State == Complete && (b.Verified == Hash || b.Verified == Restore)
 }
 

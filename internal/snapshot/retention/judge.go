@@ -21,7 +21,7 @@ func Judge(backups []Backup, policy Policy, now time.Time) []Verdict {
 	all := newestFirst(backups)
 	past := only(all, func(b Backup) bool { return !b.Created.After(now) })
 	complete := only(past, func(b Backup) bool { return b.State == Complete })
-	verified := only(past, Backup.Proven)
+	verified := only(past, Backup.IsVerified)
 	why := reasons{}
 	why.protect(verified)
 	// Verified ones are judged as if there were no others: those take no place.

@@ -27,7 +27,7 @@ func (s *Sight) choosesEpoch(c *v1alpha1.EtcdCluster) bool {
 	if record != nil && record.UID == asked.UID {
 		return resource.Epoch(c) < record.Epoch
 	}
-	return asked.Proof.State == plan.SendingDone
+	return asked.Verification.State == plan.JobSucceeded
 }
 
 // unlabelledEpochs finds by their names the claims that the cache does not show, if one of them is of a later epoch.

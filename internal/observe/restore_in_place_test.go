@@ -49,12 +49,12 @@ func TestBackupAfterSurvivor(t *testing.T) {
 
 // TestUnlabelledEpochs: claims without labels are looked for whenever pods may soon start on a later epoch.
 func TestUnlabelledEpochs(t *testing.T) {
-	verified := &plan.Request{UID: "back", Proof: plan.Proof{State: plan.SendingDone}}
+	verified := &plan.Request{UID: "back", Verification: plan.Verification{State: plan.JobSucceeded}}
 	for name, c := range map[string]struct {
 		formed     bool
 		set, stale bool
 		asked      *plan.Request
-		record     *plan.Restoration
+		record     *plan.RestoreRecord
 		want       int
 	}{
 		"before the first pod":            {want: 1},
@@ -63,9 +63,9 @@ func TestUnlabelledEpochs(t *testing.T) {
 		"a cluster that runs":             {formed: true},
 		"while a backup is verified":      {formed: true, asked: &plan.Request{UID: "back"}},
 		"before a restore begins":         {formed: true, asked: verified, want: 1},
-		"while members stop for it":       {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 2}, want: 1},
-		"once it has formed on new ones":  {formed: true, asked: verified, record: &plan.Restoration{UID: "back", Epoch: 1}},
-		"after an earlier restore's end":  {formed: true, asked: verified, record: &plan.Restoration{UID: "earlier", Epoch: 1}, want: 1},
+		"while members stop for it":       {formed: true, asked: verified, record: &plan.RestoreRecord{UID: "back", Epoch: 2}, want: 1},
+		"once it has formed on new ones":  {formed: true, asked: verified, record: &plan.RestoreRecord{UID: "back", Epoch: 1}},
+		"after an earlier restore's end":  {formed: true, asked: verified, record: &plan.RestoreRecord{UID: "earlier", Epoch: 1}, want: 1},
 	} {
 		o := observer(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
 		s, e := &Sight{}, cluster()

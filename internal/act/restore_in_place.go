@@ -41,7 +41,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 	if s.From != nil && s.Restore != nil && s.Restore.UID == asked.UID {
 		record.Backup, record.SHA256 = s.From.Name, s.From.SHA256
 	}
-	if old, err := a.givenUp(ctx, s, action.Epoch); err != nil {
+	if old, err := a.supersededClaim(ctx, s, action.Epoch); err != nil {
 		return err
 	} else if old != nil { // it goes on, and its record was lost
 		record.FormerEpoch = int32(resource.EpochOf(s.Cluster.Name, old.Name)) //nolint:gosec // the same
@@ -62,9 +62,9 @@ func recordedRevision(status v1alpha1.EtcdClusterStatus) int64 {
 	return last
 }
 
-// givenUp is a claim that was superseded by an epoch, in a restore that was not completed; nil when none was.
+// supersededClaim is a claim that was superseded by an epoch, in a restore that was not completed; nil when none was.
 // A rollback returns to no data from before a complete restore.
-func (a *Actor) givenUp(ctx context.Context, s *Situation, by int) (*corev1.PersistentVolumeClaim, error) {
+func (a *Actor) supersededClaim(ctx context.Context, s *Situation, by int) (*corev1.PersistentVolumeClaim, error) {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Situation, action plan.C
 	if err != nil {
 		return err
 	}
-	return a.deleteProofJobs(ctx, s.Restore)
+	return a.deleteVerificationJobs(ctx, s.Restore)
 }
 
 // leftBehind reports whether a claim is one that this restore has superseded, be it under another EtcdRestore
@@ -152,21 +152,21 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Situation, _ plan.VerifyBac
 	if s.From == nil || s.Restore == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
-	job := resource.ProofJob(s.Restore, *s.From, resource.BackupImages{Backup: a.BackupImage})
+	job := resource.VerificationJob(s.Restore, *s.From, resource.BackupImages{Backup: a.BackupImage})
 	if found, err := a.found(ctx, client.ObjectKeyFromObject(job), &batchv1.Job{}); err != nil {
 		return err
 	} else if found {
-		job.Name = resource.SecondProofJobName(s.Restore.Name)
+		job.Name = resource.SecondVerificationJobName(s.Restore.Name)
 	}
 	return a.createJob(ctx, job)
 }
 
-// deleteProofJobs deletes the Jobs that have verified the backup: their pods would keep a volume that they have read.
-func (a *Actor) deleteProofJobs(ctx context.Context, r *v1alpha1.EtcdRestore) error {
+// deleteVerificationJobs deletes the Jobs that have verified the backup: their pods would keep a volume that they have read.
+func (a *Actor) deleteVerificationJobs(ctx context.Context, r *v1alpha1.EtcdRestore) error {
 	if r == nil || r.Spec.Source != v1alpha1.RestoreFromBackup {
 		return nil
 	}
-	for _, name := range []string{resource.ProofJobName(r.Name), resource.SecondProofJobName(r.Name)} {
+	for _, name := range []string{resource.VerificationJobName(r.Name), resource.SecondVerificationJobName(r.Name)} {
 		job := &batchv1.Job{}
 		found, err := a.found(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, job)
 		if found && metav1.IsControlledBy(job, r) {

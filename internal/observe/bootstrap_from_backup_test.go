@@ -43,8 +43,8 @@ func TestOriginUnchecked(t *testing.T) {
 		}
 
 		request, _ := requested(t, cluster(recordFormed), restoreOf(c.from))
-		seen := plan.Observation{Request: request, Record: plan.Record{Restore: &plan.Restoration{UID: "u1", Completed: true}}}
-		said := plan.StandingOf(plan.Desired{}, seen, plan.Decision{})
+		seen := plan.Observation{Request: request, Record: plan.Record{Restore: &plan.RestoreRecord{UID: "u1", Completed: true}}}
+		said := plan.RestoreStatusOf(plan.Desired{}, seen, plan.Decision{})
 		if !said.Complete || strings.Contains(said.Message, "was not checked") != c.unchecked {
 			t.Errorf("restored from %s: %+v", c.name, said)
 		}
@@ -116,19 +116,19 @@ func requested(t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, o
 func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
 	first, verified := nightly("b1", "aaa")
-	proof := hasRead(r, resource.ProofJobName(r.Name), verified)
+	proof := hasRead(r, resource.VerificationJobName(r.Name), verified)
 	stopped := cluster(func(c *v1alpha1.EtcdCluster) {
 		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: verified.Name, SHA256: "aaa"}
 	})
 	for _, c := range []*v1alpha1.EtcdCluster{cluster(recordFormed), stopped} {
-		if got, from := requested(t, c, r, append(proof, first)...); got.Proof.State != plan.SendingDone || got.Origin.Missing != nil || from.Name != verified.Name {
+		if got, from := requested(t, c, r, append(proof, first)...); got.Verification.State != plan.JobSucceeded || got.Origin.Missing != nil || from.Name != verified.Name {
 			t.Errorf("the same EtcdBackup: %+v from %+v", got, from)
 		}
 	}
 	for _, sha256 := range []string{"bbb", "aaa"} { // the same data in another place is not verified either
 		again, _ := nightly("b2", sha256)
-		if got, _ := requested(t, cluster(recordFormed), r, append(proof, again)...); got.Proof.State != plan.SendingFailed || !strings.Contains(got.Proof.Failure, "applied again") {
-			t.Errorf("before the restore begins: %+v", got.Proof)
+		if got, _ := requested(t, cluster(recordFormed), r, append(proof, again)...); got.Verification.State != plan.JobFailed || !strings.Contains(got.Verification.Failure, "applied again") {
+			t.Errorf("before the restore begins: %+v", got.Verification)
 		}
 		if got, from := requested(t, stopped, r, again); from != nil || got.Origin.Missing == nil || !strings.Contains(got.Origin.Missing.Message, "was deleted after the restore had begun") {
 			t.Errorf("after it has begun: %+v from %+v", got.Origin, from)
@@ -153,9 +153,9 @@ func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
 	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
 	b, m := nightly("b1", "aaa")
 	m.EtcdVersion, m.Revision = "3.5.1", 1<<40
-	objects := append(hasRead(r, resource.ProofJobName(r.Name), m), hasRead(r, resource.SendJobName(r), m)...)
+	objects := append(hasRead(r, resource.VerificationJobName(r.Name), m), hasRead(r, resource.SendJobName(r), m)...)
 	got, _ := requested(t, cluster(recordFormed), r, append(objects, b)...)
-	if p, o := got.Proof, got.Origin; p.Version != "3.7.3" || p.Revision != 42 || o.Version != "3.7.3" || o.Revision != 42 {
+	if p, o := got.Verification, got.Origin; p.Version != "3.7.3" || p.Revision != 42 || o.Version != "3.7.3" || o.Revision != 42 {
 		t.Errorf("it believes %+v and %+v", p, o)
 	}
 }

@@ -110,11 +110,11 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 		return nil, nil, err
 	}
 	out.Origin = *src
-	if err := o.proof(ctx, c, r, out, from); err != nil {
+	if err := o.verification(ctx, c, r, out, from); err != nil {
 		return nil, nil, err
 	}
 	if record := c.Status.Restore; record == nil || record.UID != out.UID {
-		if out.Shortage, err = o.shortage(ctx, c, out.Proof.State == plan.SendingDone); err != nil {
+		if out.Shortage, err = o.shortage(ctx, c, out.Verification.State == plan.JobSucceeded); err != nil {
 			return nil, nil, err
 		}
 	}

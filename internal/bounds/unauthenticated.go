@@ -12,26 +12,26 @@ import (
 // maxCallers is how many connections a port for probes, metrics or the operator keeps. A few are needed.
 const maxCallers = 64
 
-// Strangers bounds the connections that anybody can open, without credentials. A new one is never refused:
+// Unauthenticated bounds the connections that anybody can open, without credentials. A new one is never refused:
 // otherwise one pod could take all places, and the kubelet's probe would fail. The address that has the
 // most loses its oldest instead.
-type Strangers struct {
+type Unauthenticated struct {
 	// Max is how many connections are kept.
 	Max int
 
 	mu        sync.Mutex
-	all       []stranger // the oldest first
+	all       []pending // the oldest first
 	byAddress map[string]int
 }
 
-type stranger struct {
+type pending struct {
 	conn    net.Conn
 	address string
 	cancel  context.CancelFunc
 }
 
 // Enter counts a connection. The context ends when it leaves, or is closed to make room.
-func (s *Strangers) Enter(ctx context.Context, conn net.Conn) context.Context {
+func (s *Unauthenticated) Enter(ctx context.Context, conn net.Conn) context.Context {
 	ctx, cancel := context.WithCancel(ctx)
 	address, _, _ := net.SplitHostPort(conn.RemoteAddr().String())
 	s.mu.Lock()
@@ -39,10 +39,10 @@ func (s *Strangers) Enter(ctx context.Context, conn net.Conn) context.Context {
 	if s.byAddress == nil {
 		s.byAddress = map[string]int{}
 	}
-	s.all = append(s.all, stranger{conn, address, cancel})
+	s.all = append(s.all, pending{conn, address, cancel})
 	s.byAddress[address]++
 	if len(s.all) > s.Max {
-		oldest := slices.MaxFunc(s.all, func(a, b stranger) int { return s.byAddress[a.address] - s.byAddress[b.address] }).conn
+		oldest := slices.MaxFunc(s.all, func(a, b pending) int { return s.byAddress[a.address] - s.byAddress[b.address] }).conn
 		s.remove(oldest)
 		if secure, ok := oldest.(*tls.Conn); ok {
 			oldest = secure.NetConn() // TLS would wait until its last message is read
@@ -53,14 +53,14 @@ func (s *Strangers) Enter(ctx context.Context, conn net.Conn) context.Context {
 }
 
 // Leave stops counting a connection, and does not close it.
-func (s *Strangers) Leave(conn net.Conn) {
+func (s *Unauthenticated) Leave(conn net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.remove(conn)
 }
 
-func (s *Strangers) remove(conn net.Conn) {
-	i := slices.IndexFunc(s.all, func(o stranger) bool { return o.conn == conn })
+func (s *Unauthenticated) remove(conn net.Conn) {
+	i := slices.IndexFunc(s.all, func(o pending) bool { return o.conn == conn })
 	if i < 0 {
 		return
 	}
@@ -77,7 +77,7 @@ func Server(server *http.Server) *http.Server { return ServerFor(maxCallers, ser
 
 // ServerFor is Server for another number of connections.
 func ServerFor(connections int, server *http.Server) *http.Server {
-	callers := &Strangers{Max: connections}
+	callers := &Unauthenticated{Max: connections}
 	server.MaxHeaderBytes = MaxHeader
 	server.ConnContext = callers.Enter
 	server.ConnState = func(conn net.Conn, state http.ConnState) {

@@ -10,14 +10,14 @@ import (
 	"github.com/quorate/quorate/internal/snapshot"
 )
 
-// proof observes the Job that verifies the backup of a restore in place, and narrows from to that backup.
+// verification observes the Job that verifies the backup of a restore in place, and narrows from to that backup.
 // What the Job has found is in its pod alone. Without the pod, which a drain deletes, nothing is verified.
-func (o *Observer) proof(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *plan.Request, from *resource.RestoreFrom) error {
-	p := &out.Proof
-	live, job, err := o.job(ctx, r, resource.SecondProofJobName(r.Name))
+func (o *Observer) verification(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *plan.Request, from *resource.RestoreFrom) error {
+	p := &out.Verification
+	live, job, err := o.job(ctx, r, resource.SecondVerificationJobName(r.Name))
 	second := live != nil
 	if err == nil && !second {
-		live, job, err = o.job(ctx, r, resource.ProofJobName(r.Name))
+		live, job, err = o.job(ctx, r, resource.VerificationJobName(r.Name))
 		p.Old = live != nil && live.Status.CompletionTime != nil && o.Now().Sub(live.Status.CompletionTime.Time) > proofAge
 	}
 	if err != nil {
@@ -33,10 +33,10 @@ func (o *Observer) proof(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alph
 	}
 	switch {
 	case isOther(from, manifest): // it is not verified unasked: it may hold what the restore is to undo
-		p.State, p.Failure = plan.SendingFailed, "its EtcdBackup was deleted and applied again after the old one was verified. Make sure that the new one has the data that you want"
-	case p.State != plan.SendingDone || job.Result != nil:
+		p.State, p.Failure = plan.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. Make sure that the new one has the data that you want"
+	case p.State != plan.JobSucceeded || job.Result != nil:
 	case second:
-		p.State, p.Failure = plan.SendingFailed, "the pod that verified it was deleted, and its result with it"
+		p.State, p.Failure = plan.JobFailed, "the pod that verified it was deleted, and its result with it"
 	default:
 		p.Old = true
 		noLaterThan(from, live.CreationTimestamp.Time)

@@ -77,7 +77,7 @@ func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a aske
 	if err != nil {
 		return nil, nil, err
 	}
-	src.Sending, src.Trouble = sending[job.State], job.Trouble
+	src.State, src.Trouble = sending[job.State], job.Trouble
 	plain, manifest, failure := readThrough(job)
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
@@ -111,8 +111,8 @@ func readThrough(job backup.Job) (plain snapshot.Content, manifest *snapshot.Man
 	return plain, nil, failure
 }
 
-var sending = map[backup.JobState]plan.Sending{
-	backup.JobRunning: plan.SendingRuns, backup.JobSucceeded: plan.SendingDone, backup.JobFailed: plan.SendingFailed,
+var sending = map[backup.JobState]plan.JobState{
+	backup.JobRunning: plan.JobRunning, backup.JobSucceeded: plan.JobSucceeded, backup.JobFailed: plan.JobFailed,
 }
 
 // from resolves where a backup is; nil where it names what is not there.

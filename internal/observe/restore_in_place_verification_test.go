@@ -21,14 +21,14 @@ func TestProofWithoutItsPod(t *testing.T) {
 		job := &batchv1.Job{ObjectMeta: ofSave(name, r, "EtcdRestore")}
 		job.CreationTimestamp = metav1.NewTime(began)
 		job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
-		must(t, observer(nil, job).proof(t.Context(), cluster(), r, &out, &from))
+		must(t, observer(nil, job).verification(t.Context(), cluster(), r, &out, &from))
 		return out, from
 	}
-	if out, from := after(resource.ProofJobName(r.Name)); !out.Proof.Old || from.At != began.UTC().Format(time.RFC3339) {
-		t.Errorf("after the first Job: %+v, of a backup until %q", out.Proof, from.At)
+	if out, from := after(resource.VerificationJobName(r.Name)); !out.Verification.Old || from.At != began.UTC().Format(time.RFC3339) {
+		t.Errorf("after the first Job: %+v, of a backup until %q", out.Verification, from.At)
 	}
-	if out, _ := after(resource.SecondProofJobName(r.Name)); out.Proof.State != plan.SendingFailed {
-		t.Errorf("after the second Job: %+v", out.Proof)
+	if out, _ := after(resource.SecondVerificationJobName(r.Name)); out.Verification.State != plan.JobFailed {
+		t.Errorf("after the second Job: %+v", out.Verification)
 	}
 }
 

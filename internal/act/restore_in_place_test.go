@@ -70,9 +70,9 @@ func TestLeftBehind(t *testing.T) {
 func TestDeleteProofJobs(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "uid"}}
 	r.Spec.Source = v1alpha1.RestoreFromBackup
-	other := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SecondProofJobName(r.Name)}}
-	server := fake.NewClientBuilder().WithObjects(resource.ProofJob(r, resource.RestoreFrom{}, resource.BackupImages{}), other).Build()
-	if err := (&Actor{Client: server, Live: server}).deleteProofJobs(t.Context(), r); err != nil {
+	other := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SecondVerificationJobName(r.Name)}}
+	server := fake.NewClientBuilder().WithObjects(resource.VerificationJob(r, resource.RestoreFrom{}, resource.BackupImages{}), other).Build()
+	if err := (&Actor{Client: server, Live: server}).deleteVerificationJobs(t.Context(), r); err != nil {
 		t.Fatal(err)
 	}
 	left := &batchv1.JobList{}

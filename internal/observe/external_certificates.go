@@ -23,7 +23,7 @@ func (o *Observer) sources(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 	s.PKI.Bound = bound(s)
 	for _, kind := range s.PKI.Sources.Kinds() {
 		name := types.NamespacedName{Namespace: c.Namespace, Name: s.PKI.Sources[kind]}
-		if s.Observation.Remembers() && len(s.Pods) == 0 {
+		if s.Observation.WasFormed() && len(s.Pods) == 0 {
 			o.Secrets.Forget(name) // the next pods load what is there now, and keep to its authority
 		}
 		secret, err := o.Secrets.Get(ctx, name)
@@ -39,7 +39,7 @@ func (o *Observer) sources(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 
 // bound reports whether any process may have loaded the authorities in use. A
 // pod that has not started may at any moment.
-func bound(s *Sight) bool { return s.Observation.Remembers() && len(s.Pods) > 0 }
+func bound(s *Sight) bool { return s.Observation.WasFormed() && len(s.Pods) > 0 }
 
 // sourceTroubles says what is wrong with the sources, and forgets these.
 func (o *Observer) sourceTroubles(c *v1alpha1.EtcdCluster, s *Sight, a pki.Assessment) {
