@@ -103,7 +103,7 @@ func TestOldAnnotationReplacesNoLostAuthority(t *testing.T) {
 	for _, secret := range authorities {
 		remove(t, secret)
 	}
-	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCertificateAuthorityLost, "a new word")
+	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCertificateAuthorityLost, "a value not used before")
 	annotate("two")
 	if got := f.stage("two"); got != pki.Announced {
 		t.Errorf("with a new word the stage is %s", got)

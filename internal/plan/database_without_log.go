@@ -122,7 +122,7 @@ func (w *world) silentWithWrites(f survey) *Decision {
 
 // noSurvivor says how a cluster comes back of which no member can survive.
 func (w *world) noSurvivor(why string) *Decision {
-	way := "Restore a backup: apply an EtcdRestore with source backup (docs/restore.md)."
+	way := "Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md)."
 	if m, found := mostCompleteDatabase(w.Members); found {
 		way = m.restorable()
 	}

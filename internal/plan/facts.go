@@ -232,3 +232,7 @@ func (w *world) notReady(but listedMember) []listedMember {
 		return s.entry.ID == but.entry.ID || w.inQuorum(s) && s.at.Ready && w.caughtUp(s)
 	})
 }
+
+// maxGap is how many entries a member may be behind and still count as caught
+// up: at any rate of writes it has them within milliseconds.
+const maxGap = 1000

@@ -123,7 +123,11 @@ func incompatibleBackup(w *world, src *Origin) *Decision {
 	if err != nil || !ok || from.Minor == to.Minor || from.Minor+1 == to.Minor {
 		return nil
 	}
-	return blocked(ReasonIncompatibleVersion, fmt.Sprintf("The backup %s was made by etcd %s, and etcd %s cannot read it. Set spec.version to a release of %s, or of the next minor version.", src.Where, src.Version, w.Version, from.Line()))
+	lines := from.Line()
+	if next := (etcd.Version{Major: from.Major, Minor: from.Minor + 1}).Line(); slices.Contains(etcd.SupportedLines(), next) {
+		lines += " or " + next
+	}
+	return blocked(ReasonIncompatibleVersion, fmt.Sprintf("The backup %s was made by etcd %s, and etcd %s cannot read it. Set spec.version to a release of %s.", src.Where, src.Version, w.Version, lines))
 }
 
 // hasSnapshot reports whether a snapshot lies on a volume, be it that it is restored.

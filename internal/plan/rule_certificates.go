@@ -49,7 +49,7 @@ func renewalProgress(w *world) *Decision {
 }
 
 // renewalAdvice is the way out where certificates are lost together with the authority that could sign others.
-const renewalAdvice = "Restore the Secrets from a backup of the namespace. If there is none: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a new word>, set spec.hibernated to true, wait until no pod is left, and set it back to false. The members keep their data and get new certificate authorities. Clients must load their Secret again."
+const renewalAdvice = "Restore the Secrets from a backup of the namespace. If there is none: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, set spec.hibernated to true, wait until no pod is left, and set it back to false. The members keep their data and get new certificate authorities. Clients must load their Secret again."
 
 // operatorCertificateLost says that the operator cannot look after a cluster any more.
 func operatorCertificateLost(w *world) *Decision {
@@ -84,12 +84,12 @@ func lostAuthorities(w *world) *Decision {
 		return nil
 	}
 	if foreign := w.Certificates.Foreign; len(foreign) > 0 {
-		return blocked(ReasonAuthorityLost, fmt.Sprintf("Somebody has replaced the certificate authority that signed the certificates in Secret %s. Running members trust the old one, so Quorate issues no certificates. Restore the authority's Secret from a backup of the namespace. If there is none, delete the Secret of the new authority, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a new word>.", Quoted(foreign)))
+		return blocked(ReasonAuthorityLost, fmt.Sprintf("Somebody has replaced the certificate authority that signed the certificates in Secret %s. Running members trust the old one, so Quorate issues no certificates. Restore the authority's Secret from a backup of the namespace. If there is none, delete the Secret of the new authority, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.", Quoted(foreign)))
 	}
 	if len(lost) == 0 || w.Certificates.Rotation.inProgress() {
 		return nil
 	}
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace the authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a new word>. Until then, certificates that it signed are not renewed.", Quoted(lost)))
+	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace the authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. Until then, certificates that it signed are not renewed.", Quoted(lost)))
 }
 
 // certificatePropagation waits for nodes to bring members what their Secret holds by now: only

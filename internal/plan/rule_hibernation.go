@@ -30,7 +30,7 @@ func hibernation(w *world) *Decision {
 	message := "All pods are stopped. Volumes and certificates are kept. Set spec.hibernated to false to wake the cluster."
 	switch rec := w.Record.Restore; {
 	case w.WasFormed() && !w.Ephemeral && !slices.ContainsFunc(w.Members, hasClaim):
-		message = "All pods are stopped, and all PVCs were deleted: the cluster has no data. If you still have the volumes, bind them to the PVCs again. If not, set spec.hibernated to false and restore a backup (docs/restore.md)."
+		message = "All pods are stopped, and all PVCs were deleted: the cluster has no data. If you still have the volumes, bind them again (docs/volumes.md#bind-a-volume-again). If not, set spec.hibernated to false and restore a backup (docs/restore.md)."
 	case w.WasFormed():
 	case rec.active():
 		message = fmt.Sprintf("No pod runs, and EtcdRestore %q is not complete. The former data is kept. Set spec.hibernated to false to go on.", rec.Name)

@@ -8,10 +8,6 @@ import (
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
-// maxGap is how many entries a member may be behind and still count as caught
-// up: at any rate of writes it has them within milliseconds.
-const maxGap = 1000
-
 // learner sees the one learner through: joined, caught up, promoted. One that
 // is not wanted any more leaves at once.
 func learner(w *world) *Decision {

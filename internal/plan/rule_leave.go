@@ -109,7 +109,7 @@ func (w *world) cannotRemove(s listedMember, reason Reason, why string) *Decisio
 	remaining := len(w.voters()) - 1
 	healthy := w.healthyWithout(s.entry.ID)
 	if remaining == 0 {
-		return blocked(ReasonMemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with source backup (docs/restore.md).", s, why))
+		return blocked(ReasonMemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md).", s, why))
 	}
 	if d := w.tooManyAlarms(); d != nil {
 		return d

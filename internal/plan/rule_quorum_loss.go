@@ -99,7 +99,7 @@ func (w *world) lostForGood(present []Member) *Decision {
 	if len(gone) == 0 || len(awaited) > 0 || len(f.quorum()) > 0 {
 		return nil // the last: those that have data elect a leader by themselves
 	}
-	advice, without := "apply an EtcdRestore with source survivor (docs/lost-quorum.md)", "have no data"
+	advice, without := "apply an EtcdRestore with spec.source: survivor (docs/lost-quorum.md). Writes that only these members had are then lost", "have no data"
 	whole, found := mostCompleteDatabase(gone)
 	switch {
 	case found && len(gone) == len(present):
@@ -110,9 +110,9 @@ func (w *world) lostForGood(present []Member) *Decision {
 	case len(gone) == len(present) && w.Ephemeral:
 		advice = "delete the EtcdCluster and apply it again, with a backup in spec.bootstrap.restore if there is one"
 	case len(gone) == len(present):
-		advice = "restore a backup: apply an EtcdRestore with source backup (docs/restore.md)"
+		advice = "restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md)"
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s (%s). If you still have the volumes with their data, bind them to the PVCs again. If not, %s. Until then, Quorate changes nothing.%s", len(gone), len(present), without, whys(gone), advice, f.warning()))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s (%s). If you still have the volumes with their data, bind them again (docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s", len(gone), len(present), without, whys(gone), advice, f.warning()))
 }
 
 // votersElsewhere says that all pods are up, and that a quorum needs voters that are none of them. Somebody has added
@@ -123,7 +123,7 @@ func (w *world) votersElsewhere(present []Member) *Decision {
 	if len(elsewhere) == 0 || len(f.quorum()) > 0 || slices.ContainsFunc(present, func(m Member) bool { return !leaderless(m) || m.diskHangs() }) {
 		return nil
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. If they will never run again, apply an EtcdRestore with source survivor that names them in spec.lostMembers (docs/lost-quorum.md). Until then, Quorate changes nothing.", strings.Join(collect(elsewhere, describeUnknown), "; ")))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. If they will never run again, apply an EtcdRestore with spec.source: survivor that names them in spec.lostMembers (docs/lost-quorum.md). Until then, Quorate changes nothing.", strings.Join(collect(elsewhere, describeUnknown), "; ")))
 }
 
 // emptied reports whether a member holds no data that could ever take part again. Of one that does not

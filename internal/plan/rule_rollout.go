@@ -153,6 +153,34 @@ func (w *world) nextStale() (listedMember, bool) {
 	return w.firstInTurn(func(s listedMember) bool { return s.at == nil || s.at.Stale == "" || w.whyRemove(s) != "" })
 }
 
+// firstInTurn is the voter whose turn comes first, but for those that are spared.
+func (w *world) firstInTurn(spared func(listedMember) bool) (next listedMember, found bool) {
+	if len(w.voters()) == 2 && w.keysDiffer() {
+		return next, false // neither may leave, and without either there is no quorum
+	}
+	least := 0
+	for _, s := range slices.DeleteFunc(w.voters(), spared) {
+		if turn := w.turn(s); !found || turn <= least { // of equals the highest ordinal
+			next, least, found = s, turn, true
+		}
+	}
+	return next, found
+}
+
+// turn orders restarts and defragmentations.
+func (w *world) turn(s listedMember) int {
+	switch {
+	case !w.inQuorum(s):
+		return 0
+	case w.Leader() == s.entry.ID:
+		return 3
+	case s.at.Clients == ClientsServed:
+		return 2
+	default:
+		return 1
+	}
+}
+
 // restart takes the next step towards the restart of a voter. Nothing of it
 // begins before all others serve and have caught up.
 func (w *world) restart(s listedMember) *Decision {

@@ -79,7 +79,7 @@ func (w *world) requestRecovery() *Decision {
 		}
 		return d
 	}
-	return act(CreateRestore{}, ReasonRecovering, "Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with source survivor.")
+	return act(CreateRestore{}, ReasonRecovering, "Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with spec.source: survivor.")
 }
 
 // continueRecovery carries a restore on from wherever it is.
@@ -231,7 +231,7 @@ func (w *world) fenceLostMembers(rec *RestoreRecord, f survey, best Member) *Dec
 		}
 	}
 	if len(leaving) > 0 {
-		return awaitStop(collect(leaving, lostMember.member), ReasonRecovering, fmt.Sprintf("The recovery from %s begins once the pods of %s have stopped.", best.Name, lostNames(leaving)))
+		return awaitStop(collect(leaving, lostMember.member), ReasonRecovering, fmt.Sprintf("The recovery from %s begins once the pods of %s have stopped. Do not delete them by force: they may still run.", best.Name, lostNames(leaving)))
 	}
 	if len(f.new) > 0 {
 		return wait(ReasonRecovering, fmt.Sprintf("The recovery from %s begins once the new pods of %s report that their volumes are empty.", best.Name, lostNames(f.new)))

@@ -51,7 +51,7 @@ func (f survey) warning() string {
 
 // onlyOutvoted answers the policy where all that could survive were named.
 func (f survey) onlyOutvoted() *Decision {
-	return blocked(ReasonQuorumLost, "Recovery is blocked, because no voter with trusted data is left."+f.warning()+" Restore a backup: apply an EtcdRestore with source backup (docs/restore.md). To recover with this data all the same, set spec.quorumLoss to Manual and apply an EtcdRestore with source survivor.")
+	return blocked(ReasonQuorumLost, "Recovery is blocked, because no voter with trusted data is left."+f.warning()+" Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md). To recover with this data all the same, set spec.quorumLoss to Manual and apply an EtcdRestore with spec.source: survivor.")
 }
 
 // outvotedAhead refuses a survivor that was named, while there is one that was not. That one has a shorter log,

@@ -5,5 +5,5 @@
 // ever, so nothing here is needed for anything. It imports nothing that the operator runs.
 //
 // Each verb has its file. What all of them share: kube.go (the API server), cluster.go and conditions.go (the EtcdCluster),
-// etcd.go and tunnel.go (its members), follow.go (what the operator says while one waits), create.go, ask.go, exit.go.
+// etcd.go and tunnel.go (its members), waiting.go (what the operator says while one waits), create.go, ask.go, exit.go.
 package plugin

@@ -16,8 +16,8 @@ func TestStalledSinceTheFailure(t *testing.T) {
 	began := metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
 	failed := metav1.NewTime(began.Add(time.Hour))
 	b := &v1alpha1.EtcdBackup{}
-	b.Status = Backup(b, backup.Observation{}, backup.Decision{}, "", began, began)
-	b.Status = Backup(b, backup.Observation{}, backup.Decision{Outcome: backup.OutcomeFailed}, "", began, failed)
+	b.Status = Backup(b, backup.Observation{}, backup.Decision{Reason: "Running"}, "", began, began)
+	b.Status = Backup(b, backup.Observation{}, backup.Decision{Reason: "JobFailed", Outcome: backup.OutcomeFailed}, "", began, failed)
 	if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionStalled); c == nil || !c.LastTransitionTime.Equal(&failed) {
 		t.Errorf("Stalled is %+v, and the backup failed at %s", c, failed)
 	}

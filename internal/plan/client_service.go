@@ -2,13 +2,12 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// Removals, restarts and defragmentations each take a voter away from its clients. They share one order, so that
-// no more than one is away.
+// Removals, restarts and defragmentations each take a voter away from its clients. No more than one
+// is out of the client Service at a time.
 
 // nextAway is the voter that is about to be taken away from clients for a while,
 // or for ever: to leave, to be defragmented because nobody can write, to restart,
@@ -28,34 +27,6 @@ func (w *world) nextAway() etcd.MemberID {
 		return 0 // none is, and clients may come back
 	}
 	return fragmented.entry.ID
-}
-
-// firstInTurn is the voter whose turn comes first, but for those that are spared.
-func (w *world) firstInTurn(spared func(listedMember) bool) (next listedMember, found bool) {
-	if len(w.voters()) == 2 && w.keysDiffer() {
-		return next, false // neither may leave, and without either there is no quorum
-	}
-	least := 0
-	for _, s := range slices.DeleteFunc(w.voters(), spared) {
-		if turn := w.turn(s); !found || turn <= least { // of equals the highest ordinal
-			next, least, found = s, turn, true
-		}
-	}
-	return next, found
-}
-
-// turn orders restarts and defragmentations.
-func (w *world) turn(s listedMember) int {
-	switch {
-	case !w.inQuorum(s):
-		return 0
-	case w.Leader() == s.entry.ID:
-		return 3
-	case s.at.Clients == ClientsServed:
-		return 2
-	default:
-		return 1
-	}
 }
 
 // rejoinService puts voters back into the client Service that are not the next to
