@@ -133,10 +133,10 @@ func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, err
 	if message := unschedulable(pod); message != "" {
 		return "no node takes it: " + message, nil
 	}
-	if pod.DeletionTimestamp != nil {
-		return fmt.Sprintf("pod %q is to end, and its node %q does not say that it has", pod.Name, pod.Spec.NodeName), nil
+	if graceEnds := pod.DeletionTimestamp; graceEnds != nil && !o.Now().Before(graceEnds.Time) {
+		return fmt.Sprintf("pod %q is being deleted, and its node %q does not confirm that it has stopped", pod.Name, pod.Spec.NodeName), nil
 	}
-	if pod.Status.Phase == corev1.PodRunning || pod.Spec.NodeName == "" || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
+	if pod.Status.Phase == corev1.PodRunning || pod.DeletionTimestamp != nil || pod.Spec.NodeName == "" || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
 		return "", nil
 	}
 	return o.warning(ctx, pod, "Pod", setUpFailed)

@@ -56,6 +56,16 @@ func TestPodOnADeadNode(t *testing.T) {
 	}
 }
 
+// Somebody deletes a Job, as a message advises. Its pod has its grace period before the node is blamed.
+func TestPodWithinItsGracePeriod(t *testing.T) {
+	job := saveJob()
+	pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
+	pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now.Add(29*time.Second))), []string{"batch.kubernetes.io/job-tracking"}
+	if j := seenOf(t, job, pod); j.State != backup.JobRunning || j.Trouble != "" {
+		t.Errorf("%+v", j)
+	}
+}
+
 // A Job has succeeded when the last container of its pod has, and no sooner.
 func TestContainersEndBeforeTheirPod(t *testing.T) {
 	job := saveJob()

@@ -129,6 +129,6 @@ func unreadFormer(w *world) *Decision {
 	}
 	last := slices.MaxFunc(old, func(a, b Volume) int { return a.Epoch - b.Epoch }).Epoch
 	old = keep(old, func(v Volume) bool { return v.Epoch == last }) // the annotations of earlier ones keep them out of use
-	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. To use these older PVCs, set spec.storage.whenDeleted to Retain, and remove the annotation etcd.quorate.dev/superseded-by-epoch if they have it. Then delete this EtcdCluster and the newer PVCs, and apply it again. If their data is not needed, delete the older PVCs.",
+	return blocked(ReasonVolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. To use the older PVCs: (1) set spec.storage.whenDeleted to Retain; (2) remove the annotation etcd.quorate.dev/superseded-by-epoch from them, if they have it; (3) delete this EtcdCluster and the newer PVCs; (4) apply the EtcdCluster again. If their data is not needed, delete the older PVCs.",
 		Quoted(claims(old)), Quoted(claimNames(keep(w.Members, hasClaim)))))
 }

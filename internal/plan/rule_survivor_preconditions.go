@@ -95,9 +95,9 @@ func declarationAdvice(f survey, restore string) string {
 	for _, s := range f.foreign {
 		lost = append(lost, s.ID)
 	}
-	how := fmt.Sprintf("name it in spec.lostMembers of EtcdRestore %q", restore)
+	how := fmt.Sprintf("edit EtcdRestore %q and set", restore)
 	if restore == "" {
-		how = "apply an EtcdRestore with spec.source: survivor that names it in spec.lostMembers"
+		how = "apply an EtcdRestore with spec.source: survivor and"
 	}
-	return fmt.Sprintf("Recovery is blocked, because these members may still have data: %s. Bring them back if you can. Only if a member will never run again, %s: lostMembers: [%s]. Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.", describeSilent(f.unknown, f.foreign), how, ids(lost))
+	return fmt.Sprintf("Recovery is blocked, because these members may still have data: %s. Bring them back if you can. Only if a member will never run again, %s spec.lostMembers: [%s]. Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.", describeSilent(f.unknown, f.foreign), how, ids(lost))
 }

@@ -25,7 +25,7 @@ func (m Member) Why() string {
 		return fmt.Sprintf("%s: its pod does not answer the operator: %s", m.Name, m.AgentError)
 	case m.saysGone() && !m.dataGone():
 		said := strings.TrimSuffix(strings.TrimSuffix(m.Agent.Message, " Replace this member."), ".")
-		return fmt.Sprintf("%s: %s. An older release of Quorate reports this and may be wrong. Delete the pod to check again", m.Name, said)
+		return fmt.Sprintf("%s: %s. Its pod runs an older release of Quorate, which may be wrong about this. Delete the pod to check again", m.Name, said)
 	case m.seemsEmptied():
 		return fmt.Sprintf("%s: its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute", m.Name)
 	case m.diskHangs():

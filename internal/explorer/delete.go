@@ -1,0 +1,20 @@
+package explorer
+
+import "github.com/quorate/quorate/internal/keyspace"
+
+// remove deletes one key, as it was read.
+func (c *call) remove() error {
+	p := c.params()
+	key, modified := p.key(), p.number("modified")
+	if p.err != nil {
+		return p.err
+	}
+	if modified == 0 {
+		return Refuse(Invalid, "A key is deleted as it was read: name the revision.")
+	}
+	if c.isProtected(key) {
+		return Refuse(Refused, "Kubernetes keeps this key. A deletion here would bypass finalizers and owners. Use kubectl delete.")
+	}
+	c.audit("delete", key)
+	return c.done(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))
+}
