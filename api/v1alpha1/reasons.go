@@ -23,7 +23,7 @@ const (
 	// ReasonCertificatesValid: all certificates are valid. The message says when the first one expires.
 	ReasonCertificatesValid = "CertificatesValid"
 	// ReasonDrillFailed: there is a recent verified backup, but the last drill failed to restore it.
-	// Next: Fix the cause that the message gives, or make another backup: docs/backup.md#drills.
+	// Next: Fix the cause that the message gives, or wait for the schedule's next backup: docs/backup.md#drills.
 	ReasonDrillFailed = "DrillFailed"
 	// ReasonForbidden: the API server does not allow what the operator asks for.
 	// Next: See the condition Ready.

@@ -13,7 +13,7 @@ func await(absent []Member, reason Reason, message string) *Decision {
 		return blocked(trouble, message)
 	case trouble != "":
 		return wait(trouble, message)
-	case slices.ContainsFunc(absent, Member.refuses):
+	case slices.ContainsFunc(absent, func(m Member) bool { return m.refuses() && m.Pod != PodTerminating }): // its next pod may start
 		return blocked(ReasonMemberCannotStart, message)
 	default:
 		return wait(reason, message)

@@ -75,7 +75,7 @@ func (w *world) restoreBlocker(r *Request) *Trouble {
 	case r.Shortage != "" && w.formed():
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
+	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), w.podsCannotStop(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
 	return w.tooSmall(r.Verification.Size)
@@ -110,6 +110,15 @@ func (w *world) oldDataAtRisk() *Decision {
 		return wait(ReasonReplacing, message+" Waiting until the members have moved to new volumes. "+giveUp)
 	}
 	return blocked(ReasonQuorumLost, message+" To save it first, make an EtcdBackup with spec.withoutQuorum. "+giveUp)
+}
+
+// podsCannotStop keeps a cluster serving whose restore would stop the healthy members and then wait for a node.
+func (w *world) podsCannotStop() *Decision {
+	lost := keep(w.withPods(), func(m Member) bool { return m.Trouble != nil && m.Trouble.Reason == ReasonNodeLost })
+	if len(lost) == 0 || !w.hasQuorum() {
+		return nil
+	}
+	return blocked(ReasonNodeLost, fmt.Sprintf("The restore begins once all pods can be stopped. Until then the cluster keeps serving. %s.", whys(lost)))
 }
 
 // logRoom is what a member's log takes beside its database: two files of etcd, and as

@@ -24,6 +24,7 @@ import (
 //	partly members=(demo-0)     do the decision for these members only, as an
 //	                            operator does that dies in the middle
 //	show                        print the record and the volumes
+//	progress                    print what the EtcdRestore's own condition says
 //
 // The lines below a command change the world before it: see sim.Story.Tell.
 func TestStories(t *testing.T) {
@@ -56,6 +57,8 @@ func TestStories(t *testing.T) {
 				return tell(decision) + "(only " + strings.Join(partial(t, d), ", ") + "; then the operator dies)\n"
 			case "show":
 				return s.Show()
+			case "progress":
+				return s.progress()
 			default:
 				d.Fatalf(t, "unknown command %q", d.Cmd)
 				return ""
@@ -99,6 +102,11 @@ func partial(t *testing.T, d *datadriven.TestData) []string {
 }
 
 func (s *story) decide() plan.Decision { return decidePurely(s.t, s.Desired(), s.Observe()) }
+
+func (s *story) progress() string {
+	status := plan.RestoreStatusOf(s.Desired(), s.Observe(), s.decide())
+	return fmt.Sprintf("blocked=%t %s\n    %s\n", status.Blocked, status.Reason, status.Message)
+}
 
 // run decides and does until nothing is left to do, or until the named action
 // would be next.

@@ -34,7 +34,7 @@ const (
 	// Next: None. If it repeats: docs/backup.md#drills.
 	ReasonDrillNotComparable Reason = "DrillNotComparable"
 	// ReasonDrillFailed: the last drill restored no cluster.
-	// Next: Fix the cause that the message gives, or make another backup.
+	// Next: Fix the cause that the message gives, or wait for the schedule's next backup.
 	ReasonDrillFailed Reason = "DrillFailed"
 	// ReasonDrillTimedOut: the last drill took longer than spec.drill.timeout.
 	// Next: Fix what the message names, or raise the timeout.

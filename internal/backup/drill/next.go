@@ -71,7 +71,7 @@ func (o Observation) judge(c *Current, now time.Time) Decision {
 	switch {
 	case c.Failed != "":
 		end.Result = Failed
-		end.Message = fmt.Sprintf("EtcdBackup %q cannot be restored: %s Fix that, or make another backup. The next drill tries the newest one.", c.Backup, c.Failed)
+		end.Message = fmt.Sprintf("EtcdBackup %q cannot be restored: %s Fix that, or wait for the schedule's next backup: drills try only the newest backup of their own schedule.", c.Backup, c.Failed)
 	case c.Shown != nil:
 		end.Result, end.Message = c.Shown.judge(c.Backup, end.Took)
 	case rest <= 0:

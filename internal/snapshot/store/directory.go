@@ -26,6 +26,7 @@ const (
 const (
 	partialPrefix = "."
 	partialSuffix = ".partial"
+	partialRandom = 8 // letters before the suffix
 )
 
 // errInUse: the file is the database of a member that runs. What is read of it then is of
@@ -69,7 +70,7 @@ func (d *directory) put(ctx context.Context, key string, absent bool, from io.Re
 	if err := d.root.MkdirAll(path.Dir(key), directoryMode); err != nil {
 		return err
 	}
-	partial := path.Join(path.Dir(key), partialPrefix+path.Base(key)+"."+rand.Text()[:8]+partialSuffix)
+	partial := partialOf(key) + rand.Text()[:partialRandom] + partialSuffix
 	if err := d.fill(ctx, partial, from); err != nil {
 		_ = d.root.Remove(partial)
 		return err
@@ -213,7 +214,18 @@ func (d *directory) walk(ctx context.Context, prefix string, visit func(key stri
 	})
 }
 
-func (d *directory) remove(_ context.Context, key string) error {
+// remove also deletes what writers of that key have left who were killed.
+func (d *directory) remove(ctx context.Context, key string) error {
+	prefix := partialOf(key)
+	err := d.walk(ctx, prefix, func(partial string, _ fs.FileInfo) error {
+		if !isPartial(partial) || len(partial) != len(prefix)+partialRandom+len(partialSuffix) {
+			return nil // of a longer key
+		}
+		return d.root.Remove(partial)
+	})
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
 	if err := d.root.Remove(key); err != nil {
 		return err
 	}
@@ -236,6 +248,11 @@ func (d *directory) sweep(ctx context.Context, prefix string, before time.Time) 
 }
 
 func (d *directory) close() error { return d.root.Close() }
+
+// partialOf is how the names begin under which a key is written.
+func partialOf(key string) string {
+	return path.Join(path.Dir(key), partialPrefix+path.Base(key)) + "."
+}
 
 func isPartial(key string) bool {
 	name := path.Base(key)

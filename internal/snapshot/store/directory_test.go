@@ -39,6 +39,21 @@ func TestDirectoryMissing(t *testing.T) {
 	}
 }
 
+// A node lost power during a backup. What was written by then has the database's contents too.
+func TestDirectoryDeletesPartialsWithTheirKey(t *testing.T) {
+	dir := t.TempDir()
+	s := place{options: Options{URL: "file://" + dir}}.opened(t, func(o *Options) { o.Prefix = "" })
+	put(t, s, "sub/other.db", []byte("1"))
+	own, others := filepath.Join(dir, "sub", ".killed.db.ABCDEFGH.partial"), filepath.Join(dir, "sub", ".killed.db.zst.ABCDEFGH.partial")
+	for _, name := range []string{own, others} {
+		must(t, os.WriteFile(name, []byte("half"), 0o600))
+	}
+	must(t, s.Delete(t.Context(), "sub/killed.db"))
+	if left, _ := filepath.Glob(filepath.Join(dir, "sub", ".*")); len(left) != 1 || left[0] != others {
+		t.Errorf("left are %v", left)
+	}
+}
+
 func TestDirectorySweepsPartials(t *testing.T) {
 	dir := t.TempDir()
 	p := place{options: Options{URL: "file://" + dir}}
