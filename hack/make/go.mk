@@ -14,11 +14,6 @@ export GOWORK :=
 # go test would vet each package and analyse all that it imports, which `make lint` does too.
 export GOFLAGS := -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w -toolexec=$(CURDIR)/hack/make/toolexec.sh
 
-# `make test UNCACHED=1` runs also the tests whose results Go remembers. Only `go test` looks at this flag.
-ifdef UNCACHED
-GOFLAGS += -count=1
-endif
-
 # Before a command that would spend much of its time on collecting garbage.
 fewer_collections := GOGC=400 GOMEMLIMIT=3GiB
 

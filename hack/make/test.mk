@@ -1,7 +1,7 @@
 # Every test. test.stages has the order, and what each stage is for.
 
-# Runs `go test`, and what failed once more: hack/gotest.
-GOTEST := $(CURDIR)/bin/gotest
+# Runs `go test`, and what failed once more: hack/gotest. With UNCACHED=1 no stage and no test counts as passed from before.
+GOTEST := $(CURDIR)/bin/gotest $(if $(UNCACHED),-count=1)
 
 ONLY ?=
 WAIT ?=
