@@ -42,7 +42,7 @@ func addMember(w *world) *Decision {
 // wrongVolumeAdvice tells the way out where a claim has another's volume, or one that its pod cannot reach.
 func wrongVolumeAdvice(missing []Member) string {
 	if m, found := first(missing, Member.onForeignClaim); found {
-		return fmt.Sprintf(" If no other pod or cluster needs that data, delete PVC %q: Quorate then starts %s on a new volume.", m.Claim.Name, m.Name)
+		return fmt.Sprintf(" First check that no other pod or cluster needs that data. Delete PVC %q to give %s a new volume.", m.Claim.Name, m.Name)
 	}
 	if m, found := first(missing, func(m Member) bool { return m.unread() && m.Pod == PodPending }); found {
 		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", m.Claim.Name)

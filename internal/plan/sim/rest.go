@@ -132,7 +132,7 @@ func (w *World) unhealed(d plan.Decision) string {
 	case !w.recoverable():
 		return w.unsaid(d)
 	case !w.hasQuorum() && w.some(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }): // only another pod would start etcd
-		return expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete"), "data would end with its pod, and nobody is warned")
+		return expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete the pods of"), "data would end with its pod, and nobody is warned")
 	case w.divided():
 		return expect(d.Reason == plan.ReasonKeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
 	case w.spec.config == badConfig:
