@@ -20,14 +20,14 @@ func Step(from, to Version) error {
 	case from.Minor == to.Minor:
 		return nil
 	case to.Minor > from.Minor+1:
-		return fmt.Errorf("etcd is upgraded one minor release at a time: set spec.version to a release of %d.%d first, and go on once every member runs it", from.Major, from.Minor+1)
+		return fmt.Errorf("etcd is upgraded one minor release at a time: set spec.version to a release of %d.%d first, and continue when every member runs it", from.Major, from.Minor+1)
 	case to.Minor < from.Minor-1:
-		return fmt.Errorf("etcd is downgraded one minor release at a time: set spec.version to a release of %d.%d first, and go on once every member runs it", from.Major, from.Minor-1)
+		return fmt.Errorf("etcd is downgraded one minor release at a time: set spec.version to a release of %d.%d first, and continue when every member runs it", from.Major, from.Minor-1)
 	case to.Minor < from.Minor && to.Compare(oldestDowngrade) < 0:
 		return fmt.Errorf("etcd %s cannot go back to %s", from, to)
 	}
 	if floor, ok := floors[from.Line()]; ok && to.Minor > from.Minor && from.Compare(floor) < 0 {
-		return fmt.Errorf("the step from %s to %s is safe from %s on only: set spec.version to %s or a later release of %s first, and go on once every member runs it",
+		return fmt.Errorf("the upgrade from %s to %s is safe only from %s or later. Set spec.version to %s or a later release of %s first, and continue when every member runs it",
 			from.Line(), to.Line(), floor, floor, from.Line())
 	}
 	return nil

@@ -98,7 +98,7 @@ func (w *world) wouldLoseWrites(f survey, best Member) *Decision {
 	if unmarked := keep(more, func(m Member) bool { return !m.hasUniqueWrites() }); len(unmarked) > 0 {
 		return act(MarkUniqueWrites{memberNames(unmarked)}, ReasonRecovering, fmt.Sprintf("Noting on the PVCs of %s that they hold acknowledged writes which %s lacks.", join(memberNames(unmarked)), best.Name))
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s has the most complete log, and the database of %s goes further. %s To give these writes up instead, delete the PVCs and the pods of %s.", best.Name, m.Name, m.restorable(), join(memberNames(more))))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s has the most complete log, and the database of %s goes further. %s Only if you accept the loss of these writes, delete the PVCs and the pods of %s.", best.Name, m.Name, m.restorable(), join(memberNames(more))))
 }
 
 // wouldLoseLearnerWrites refuses a survivor that lacks what a learner holds.
@@ -107,7 +107,7 @@ func (f survey) wouldLoseLearnerWrites(best Member) *Decision {
 	if !found {
 		return nil
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s is the voter with the most complete log, and the learner %s has more. %s To give these writes up instead, delete the PVC and the pod of %s.", best.Name, m.Name, m.databaseAdvice(), m.Name))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s is the voter with the most complete log, and the learner %s has more. %s Only if you accept the loss of these writes, delete the PVC and the pod of %s.", best.Name, m.Name, m.databaseAdvice(), m.Name))
 }
 
 // silentWithWrites refuses a survivor while a member is silent that had more than any other.
@@ -117,7 +117,7 @@ func (w *world) silentWithWrites(f survey) *Decision {
 		return nil
 	}
 	names := join(memberNames(silent))
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: when %s last answered, its database went further than any log. Now it does not answer: see why with kubectl describe pod. To give these writes up instead, delete the PVCs and the pods of %s.", names, names))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: the database of %s has writes that the log of no member has. Now it does not answer. Find the cause with kubectl describe pod, and fix it. Only if you accept the loss of these writes, delete the PVC and the pod of %s.", names, names))
 }
 
 // noSurvivor says how a cluster comes back of which no member can survive.

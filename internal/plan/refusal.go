@@ -38,7 +38,7 @@ func (w *world) refusal(action Action, what string) *Decision {
 	case strings.Contains(why, "exceeded quota"):
 		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Everything else continues, and this is tried again every minute.", what, why, alternative(action)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow it%s. Everything else continues, and this is tried again every minute.", what, why, alternative(action)))
+		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow this request of the operator%s. Everything else continues, and this is tried again every minute.", what, why, alternative(action)))
 	}
 }
 

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// Rotation is the replacement of a cluster's authorities by new ones.
+// Rotation is the replacement of a cluster's authorities by new ones. When one is due, by age or by
+// annotation, is judged in observe/authority_rotation.go.
 type Rotation struct {
 	// Name tells it from earlier ones.
 	Name string

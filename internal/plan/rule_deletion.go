@@ -1,7 +1,7 @@
 package plan
 
 // deletion leaves a cluster that is being deleted alone: the garbage collector
-// takes what it owns, and the volumes stay unless they are owned too.
+// takes what it owns, and the volumes stay unless they are owned too. Quorate sets no finalizer on an EtcdCluster.
 func deletion(w *world) *Decision {
 	if !w.Deleting {
 		return nil

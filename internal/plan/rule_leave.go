@@ -117,8 +117,8 @@ func (w *world) cannotRemove(s listedMember, reason Reason, why string) *Decisio
 	others := slices.DeleteFunc(w.voters(), func(o listedMember) bool {
 		return o.entry.ID == s.entry.ID || slices.ContainsFunc(healthy, func(good listedMember) bool { return good.entry.ID == o.entry.ID })
 	})
-	message := fmt.Sprintf("%s must be removed (%s). That is not safe yet: of the other %d voters only %d are healthy, and %d are needed. Waiting for %s.%s",
-		s, why, remaining, len(healthy), etcd.Quorum(remaining), w.whyNotReady(others), w.replaceAdvice(others))
+	message := fmt.Sprintf("%s must be removed (%s). Quorate does that once it is safe. Other voters that are healthy: %d of %d, and %d are needed. Waiting for %s.%s",
+		s, why, len(healthy), remaining, etcd.Quorum(remaining), w.whyNotReady(others), w.replaceAdvice(others))
 	if w.loss(s) != "" && len(w.outOfQuorum(s.entry.ID)) > 0 {
 		return blocked(ReasonMemberLost, message)
 	}

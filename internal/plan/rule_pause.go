@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// pause stops every action; the status stays true.
+// pause stops every action of the rules that follow it in rules.go; the status stays true. Two come before
+// it: ownership records the operator, and retention keeps volumes from being deleted with the EtcdCluster.
 func pause(w *world) *Decision {
 	if !w.Paused {
 		return nil

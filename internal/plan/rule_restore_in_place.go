@@ -75,7 +75,7 @@ func (w *world) restoreBlocker(r *Request) *Trouble {
 	case r.Shortage != "" && w.formed():
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), w.podsCannotStop(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
+	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), w.podsCannotStop(), w.podsCannotStart(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
 	return w.tooSmall(r.Verification.Size)
@@ -119,6 +119,16 @@ func (w *world) podsCannotStop() *Decision {
 		return nil
 	}
 	return blocked(ReasonNodeLost, fmt.Sprintf("The restore begins once all pods can be stopped. Until then the cluster keeps serving. %s.", whys(lost)))
+}
+
+// podsCannotStart keeps a cluster serving whose restore would stop the healthy members and then lack a node:
+// no cluster is formed until all its pods run.
+func (w *world) podsCannotStart() *Decision {
+	unscheduled := keep(w.Members, func(m Member) bool { return m.Trouble != nil && m.Trouble.Reason == ReasonUnschedulable })
+	if len(unscheduled) == 0 || !w.hasQuorum() {
+		return nil
+	}
+	return blocked(ReasonUnschedulable, fmt.Sprintf("The restore begins once every member has a node. Until then the cluster keeps serving. %s. The conditions of the EtcdCluster say what else may help.", whys(unscheduled)))
 }
 
 // logRoom is what a member's log takes beside its database: two files of etcd, and as

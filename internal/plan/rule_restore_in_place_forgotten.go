@@ -101,7 +101,7 @@ func interruptedRestore(w *world) *Decision {
 	if old[0].Kept { // only a complete restore says until when
 		return blocked(ReasonSuperseded, fmt.Sprintf("The volumes with this cluster's latest data are gone. Those from before its last restore are still there, with the older data of cluster %s. To restore a backup, apply an EtcdRestore with a new name. To return to the older data, %s", old[0].Formed, back))
 	}
-	return blocked(ReasonSuperseded, fmt.Sprintf("The restore of cluster %s was interrupted, because its EtcdRestore was deleted. The old volumes are still there. To finish the restore, apply the EtcdRestore again. To return to the old data, %s", old[0].Formed, back))
+	return blocked(ReasonSuperseded, fmt.Sprintf("The restore of the cluster with ID %s was interrupted, because its EtcdRestore was deleted. The old volumes are still there. To finish the restore, apply the EtcdRestore again. To return to the old data, %s", old[0].Formed, back))
 }
 
 // awaitRestore keeps the new volumes for a restore that has lost its record, until its EtcdRestore may go on.
@@ -111,14 +111,14 @@ func awaitRestore(w *world) *Decision {
 	if r == nil || r.Survivor || w.Record.Restore.active() || len(old) == 0 || w.latestUnread() {
 		return nil
 	}
-	message := fmt.Sprintf("The restore of cluster %s was interrupted. The old volumes are still there.", old[0].Formed)
+	message := fmt.Sprintf("The restore of the cluster with ID %s was interrupted. The old volumes are still there.", old[0].Formed)
 	if old[0].Kept {
 		message = "No volume is known to have this cluster's latest data."
 	}
 	if w.restoreBlocker(r) == nil && !w.verificationStatus(r).Blocked {
 		return wait(ReasonVerifyingBackup, fmt.Sprintf("%s EtcdRestore %q goes on once its backup is verified.", message, r.Name))
 	}
-	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot go on: its condition Complete says why. Fix that, or delete the EtcdRestore: this message then says how to return to the old data.", message, r.Name))
+	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot continue: kubectl describe etcdrestore says why. Fix that, or delete the EtcdRestore. That deletes no old data, and this message then says how to return to it.", message, r.Name))
 }
 
 // unreadFormer forms no cluster beside volumes from before a restore, whatever their annotations say: they may have the latest data.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/quorate/quorate/internal/etcd"
 )
 
 // templateUpdate makes the pods' template what the spec asks for, unless that is
@@ -31,14 +29,8 @@ func templateUpdate(w *world) *Decision {
 
 // specRefused says why the spec is not brought to the members; nil when it may be.
 func (w *world) specRefused() *Decision {
-	to, ok := w.supportedVersion()
-	if !ok {
-		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version)+" "+membersKeepRunning)
-	}
-	for _, from := range w.versions() {
-		if err := etcd.Step(from, to); err != nil && !w.releaseCannotRead() {
-			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunning))
-		}
+	if d := w.versionRefused(); d != nil {
+		return d
 	}
 	for _, s := range w.voters() {
 		if quota := w.Template.Quota; quota > 0 && s.runs() && quota < s.at.Agent.Etcd.Quota && nearQuota(s.at.Agent.Etcd.DBSize, quota) {
@@ -49,23 +41,6 @@ func (w *world) specRefused() *Decision {
 }
 
 const membersKeepRunning = "The members keep running as they are."
-
-// versions are the releases that members run, or would be started with.
-func (w *world) versions() []etcd.Version {
-	texts := []string{w.Template.Version}
-	for _, m := range w.Members {
-		if m.Agent != nil {
-			texts = append(texts, m.Agent.Binary)
-		}
-	}
-	var found []etcd.Version
-	for _, text := range texts {
-		if v, err := etcd.ParseVersion(text); err == nil && !slices.Contains(found, v) {
-			found = append(found, v)
-		}
-	}
-	return found
-}
 
 // unvalidated says what is wrong with a change, or that it is not known yet:
 // nobody restarts for it.

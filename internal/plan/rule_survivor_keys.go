@@ -61,7 +61,7 @@ func (f survey) outvotedAhead(best Member, chosen etcd.MemberID) *Decision {
 	if !f.differs(best) || len(others) == 0 || authorizedMember(best) == chosen {
 		return nil
 	}
-	message := fmt.Sprintf("Recovery is blocked: %s has the most complete log, and %s may lack acknowledged writes.%s To give these writes up, delete the PVC and the pod of %s.", best.Name, join(memberNames(others)), f.warning(), best.Name)
+	message := fmt.Sprintf("Recovery is blocked: %s has the most complete log, and %s may lack acknowledged writes.%s Only if you accept the loss of these writes, delete the PVC and the pod of %s.", best.Name, join(memberNames(others)), f.warning(), best.Name)
 	if best.Claim != nil && best.Agent.Database != nil {
 		message += " Or keep its data. " + best.databaseAdvice()
 	}

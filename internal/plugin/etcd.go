@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,27 +29,28 @@ func (k *kube) target(ctx context.Context, c *v1alpha1.EtcdCluster) (keyspace.Ta
 	if err != nil {
 		return keyspace.Target{}, err
 	}
-	t := keyspace.Target{Endpoints: endpoints, TLS: config, Dial: k.dialMember(c.Namespace)}
-	return t, reachable(ctx, t)
+	return reachableFirst(ctx, keyspace.Target{Endpoints: endpoints, TLS: config, Dial: k.dialMember(c.Namespace)})
 }
 
-// reachable connects once: what gRPC says of a connection that fails is only that time is up.
-func reachable(ctx context.Context, t keyspace.Target) error {
+// reachableFirst puts an endpoint first that takes a connection: a pod looks well for a while after its node has
+// failed. If none does, it says why, for gRPC says only that time is up.
+func reachableFirst(ctx context.Context, t keyspace.Target) (keyspace.Target, error) {
 	var failed error
-	for _, endpoint := range t.Endpoints {
+	for i, endpoint := range t.Endpoints {
 		at, err := url.Parse(endpoint)
 		if err != nil {
-			return err
+			return t, err
 		}
 		once, cancel := context.WithTimeout(ctx, 5*time.Second)
 		conn, err := t.Dial(once, at.Host)
 		cancel()
 		if err == nil {
-			return conn.Close()
+			t.Endpoints = slices.Concat(t.Endpoints[i:], t.Endpoints[:i])
+			return t, conn.Close()
 		}
 		failed = err
 	}
-	return failed
+	return t, failed
 }
 
 // endpoints are the members whose pods run, those that serve first.
@@ -61,7 +63,7 @@ func (k *kube) endpoints(ctx context.Context, c *v1alpha1.EtcdCluster) ([]string
 	for _, p := range pods {
 		switch url := memberURL(c, p.Name); {
 		case p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil:
-		case p.Labels[v1alpha1.LabelServing] == "true":
+		case p.Labels[v1alpha1.LabelServing] == "true" && isPodReady(&p):
 			serving = append(serving, url)
 		default:
 			others = append(others, url)

@@ -191,7 +191,7 @@ func otherRelease(d volume.Disk) *Boot {
 			db.WrittenBy(), d.Binary)
 	case db.TooOld(d.Binary):
 		refused = Refusal(memberapi.ReasonOlderData,
-			"The data was written by etcd %s, which etcd %s does not read. Set spec.version to a release of %s first, and go on once every member runs it.",
+			"The data was written by etcd %s, which etcd %s does not read. Set spec.version to a release of %s first, and continue when every member runs it.",
 			db.Cluster.Line(), d.Binary, volume.LineBefore(d.Binary))
 	case d.Binary.Compare(withoutV2) >= 0 && wal.LastV2 > wal.Snapshot:
 		refused = Refusal(memberapi.ReasonOlderData,

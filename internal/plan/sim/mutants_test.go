@@ -33,7 +33,7 @@ var mutants = []mutant{
 	{"never-looks-again", "rule_suspected_data_loss.go",
 		`len(suspects) == 0`, `len(suspects) == 0 || planted("never-looks-again")`,
 		"-members 3 -faults 1", "must not end like this"},
-	{"leaves-it-scaled", "rule_scaled_by_hand.go",
+	{"leaves-it-scaled", "rule_pod_count.go",
 		`if want == w.Pods {`, `if want == w.Pods || planted("leaves-it-scaled") {`,
 		"-members 3 -faults 1", "must not end like this"},
 	{"no-quorum-check", "rule_leave.go",
@@ -154,7 +154,7 @@ var mutants = []mutant{
 	{"believes-one", "facts.go",
 		`if 2*votes[id] > running {`, `if 2*votes[id] > running || planted("believes-one") {`,
 		"-members 3 -faults 1 -lies", "without evidence"},
-	{"believes-annotations", "rule_scaled_by_hand.go",
+	{"believes-annotations", "rule_pod_count.go",
 		`m.Claim.Formed != w.Record.ClusterID {`, `m.Claim.Formed != w.Record.ClusterID { if planted("believes-annotations") { return false }`,
 		"-members 3 -faults 2 -copies", "must not end like this"},
 	// A claim that comes back from the API server's backup names a former member. The depth keeps it cheap.

@@ -74,11 +74,7 @@ func Fetch(ctx context.Context, st Store, which Which, ids stream.Identities, to
 // Read reads a backup through and keeps nothing: it succeeds only when every byte was
 // verified.
 func Read(ctx context.Context, st Store, which Which, ids stream.Identities) (Fetched, error) {
-	fetched, err := consume(ctx, st, which, ids, "read", drain)
-	if err == nil && which.SHA256 != "" && fetched.Plain.SHA256 != which.SHA256 { // a file has no manifest that says so beforehand
-		return Fetched{}, snapshot.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. Restore from a copy that nothing overwrites", st.Where(fetched.Key), fetched.Plain.SHA256, which.SHA256)
-	}
-	return fetched, err
+	return consume(ctx, st, which, ids, "read", drain)
 }
 
 // consume has use read the plain snapshot of a backup to its end. verb is for messages.
@@ -88,12 +84,24 @@ func consume(ctx context.Context, st Store, which Which, ids stream.Identities, 
 		return Fetched{}, err
 	}
 	defer func() { _ = from.Close() }()
-	if err := use(from); err != nil {
+	unchanged := atEnd(func() error { // a file has no manifest that says so beforehand
+		if sum := from.Sums().Plain.SHA256; which.SHA256 != "" && sum != which.SHA256 {
+			return snapshot.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. Restore from a copy that nothing overwrites", st.Where(fetched.Key), sum, which.SHA256)
+		}
+		return io.EOF
+	})
+	if err := use(io.MultiReader(from, unchanged)); err != nil {
 		return Fetched{}, fmt.Errorf("%s %s: %w", verb, fetched.Key, err)
 	}
 	fetched.Plain = from.Sums().Plain
 	return fetched, nil
 }
+
+// atEnd has no bytes, and says how a stream ends.
+type atEnd func() error
+
+// Read implements io.Reader.
+func (f atEnd) Read([]byte) (int, error) { return 0, f() }
 
 // Plain is a plain snapshot on its way from the store. Only io.EOF proves it.
 type Plain struct {

@@ -229,6 +229,8 @@ func TestFetchPlainFile(t *testing.T) {
 		_, _, err := fetchTo(t, st, Which{Key: key}, stream.Identities{})
 		wantReason(t, err, snapshot.Damaged)
 	}
+	_, _, err = fetchTo(t, st, Which{Key: "old backups/monday.db", Trust: Trust{SHA256: "another"}}, stream.Identities{})
+	wantReason(t, err, snapshot.NotTrusted)
 	_, _, err = fetchTo(t, st, Which{Key: "not there"}, stream.Identities{})
 	wantReason(t, err, snapshot.NotFound)
 }

@@ -1,0 +1,27 @@
+package plugin
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/internal/keyspace"
+)
+
+// TestMemberOnFailedNodeComesLast: etcdctl asks the first endpoint alone.
+func TestMemberOnFailedNodeComesLast(t *testing.T) {
+	dial := func(_ context.Context, address string) (net.Conn, error) {
+		if address == "demo-0:2379" {
+			return nil, errors.New("no route to host")
+		}
+		conn, _ := net.Pipe()
+		return conn, nil
+	}
+	target, err := reachableFirst(t.Context(), keyspace.Target{Endpoints: []string{"https://demo-0:2379", "https://demo-1:2379"}, Dial: dial})
+	must(t, err)
+	if want := []string{"https://demo-1:2379", "https://demo-0:2379"}; !slices.Equal(target.Endpoints, want) {
+		t.Errorf("the endpoints are %v, want %v", target.Endpoints, want)
+	}
+}
