@@ -20,9 +20,9 @@ func Step(from, to Version) error {
 	case from.Minor == to.Minor:
 		return nil
 	case to.Minor > from.Minor+1:
-		return fmt.Errorf("etcd is upgraded one minor release at a time: set spec.version to a release of %d.%d first, and continue when every member runs it", from.Major, from.Minor+1)
+		return fmt.Errorf("etcd is upgraded one minor release at a time. Set spec.version to a release of %d.%d first, and continue when every member runs it", from.Major, from.Minor+1)
 	case to.Minor < from.Minor-1:
-		return fmt.Errorf("etcd is downgraded one minor release at a time: set spec.version to a release of %d.%d first, and continue when every member runs it", from.Major, from.Minor-1)
+		return fmt.Errorf("etcd is downgraded one minor release at a time. Set spec.version to a release of %d.%d first, and continue when every member runs it", from.Major, from.Minor-1)
 	case to.Minor < from.Minor && to.Compare(oldestDowngrade) < 0:
 		return fmt.Errorf("etcd %s cannot go back to %s", from, to)
 	}

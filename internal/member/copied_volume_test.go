@@ -38,7 +38,7 @@ func TestCopyOfAVolumeNeverStarts(t *testing.T) {
 		for range 2 { // it does not become its own by being mounted
 			c.start()
 			r := c.report()
-			if r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonCopiedVolume || !strings.Contains(r.Message, "is a copy of that of another pod, 127.") || r.Confirmed {
+			if r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonCopiedVolume || !strings.Contains(r.Message, "is a copy of the volume of another pod, 127.") || r.Confirmed {
 				t.Errorf("%s: %+v", what, r)
 			}
 			must(t, c.stop())

@@ -23,7 +23,7 @@ const (
 // scrapesPerSecond is more than several collectors ask for together.
 const scrapesPerSecond = 10
 
-// probes serves the kubelet and Prometheus.
+// probes serves the kubelet and Prometheus. Whether a member is ready is judged in control/readiness.go.
 func (m *Member) probes() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {

@@ -10,7 +10,7 @@ import (
 
 // What is true of a cluster is judged here, each question in one function. Rules, status and
 // restores ask it, and none of them judges by itself. What is true of one member is in facts_member.go, the
-// evidence for a loss in loss.go, that for wrong keys in different_keys.go.
+// evidence for a loss in lost_member_evidence.go, that for wrong keys in different_keys.go.
 
 // formed reports whether the cluster was recorded as formed.
 func (w *world) formed() bool { return w.Record.ClusterID != 0 }
@@ -164,25 +164,6 @@ func (w *world) livesElsewhere(s listedMember) *Member {
 		}
 	}
 	return nil
-}
-
-// loss is the evidence that a listed member's data is gone for good, as a
-// clause for people; empty when there is none. Unknown is not dead: silence,
-// however long, is no evidence.
-func (w *world) loss(s listedMember) string {
-	switch m := s.at; {
-	case m == nil, w.livesElsewhere(s) != nil:
-		return ""
-	case w.namedCorrupt(s.entry.ID):
-		return "a CORRUPT alarm names it"
-	case m.Agent != nil:
-		return w.lossByAgent(s, m)
-	case w.Replace == s.entry.ID:
-		return "it does not answer, and the annotation etcd.quorate.dev/replace declares it lost"
-	default:
-		_, why := w.verdictOf(*m)
-		return why
-	}
 }
 
 // Corrupt are the members that CORRUPT alarms name.

@@ -67,7 +67,7 @@ func TestUpgradeSkipRefused(t *testing.T) {
 	keys := c.write("before", 10)
 	before := c.identities()
 	c.change(version(etcdVersion))
-	c.waitStalled("IncompatibleVersion", "members run "+line35, "set spec.version to a release of 3.6 first")
+	c.waitStalled("IncompatibleVersion", "members run "+line35, "Set spec.version to a release of 3.6 first")
 	c.change(version(line35))
 	c.waitReady()
 	c.same(before)

@@ -83,7 +83,7 @@ func judge(d volume.Disk) Boot {
 			"The volume's identity cannot be read: %s. Repair the volume.", d.Damaged)
 	case d.IsCopy():
 		return Refusal(memberapi.ReasonCopiedVolume,
-			"This volume is a copy of that of another pod, %s. etcd would join the cluster of that pod, so it does not start. "+
+			"This volume is a copy of the volume of another pod, %s. etcd would join the cluster of that pod, so it does not start. "+
 				"To use the data, make a new cluster of it (docs/restore.md, \"From a copied volume\").", d.Owner())
 	case d.Removed:
 		return Removed

@@ -28,7 +28,7 @@ var inStories = []mutant{
 	{"renews-under-members", "rule_authority_replacement.go",
 		`|| !w.fullyHibernated() {`, `|| !w.fullyHibernated() && !planted("renews-under-members") {`,
 		"certificates", "ReplaceAuthorities"},
-	{"volumes-go-with-the-cluster", "rule_retention.go",
+	{"volumes-go-with-the-cluster", "rule_when_deleted.go",
 		`len(w.Unretained.Claims)+len(w.Unretained.Secrets) == 0 {`, `len(w.Unretained.Claims)+len(w.Unretained.Secrets) == 0 || planted("volumes-go-with-the-cluster") {`,
 		"pause", "Retain"},
 	{"restarts-who-cannot-start", "rule_certificates.go",

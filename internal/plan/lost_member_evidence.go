@@ -8,6 +8,25 @@ import (
 	"github.com/quorate/quorate/internal/memberapi"
 )
 
+// loss is the evidence that a listed member's data is gone for good, as a
+// clause for people; empty when there is none. Unknown is not dead: silence,
+// however long, is no evidence.
+func (w *world) loss(s listedMember) string {
+	switch m := s.at; {
+	case m == nil, w.livesElsewhere(s) != nil:
+		return ""
+	case w.namedCorrupt(s.entry.ID):
+		return "a CORRUPT alarm names it"
+	case m.Agent != nil:
+		return w.lossByAgent(s, m)
+	case w.Replace == s.entry.ID:
+		return "it does not answer, and the annotation etcd.quorate.dev/replace declares it lost"
+	default:
+		_, why := w.verdictOf(*m)
+		return why
+	}
+}
+
 func (w *world) namedCorrupt(id etcd.MemberID) bool {
 	return slices.Contains(w.Corrupt(), id)
 }
