@@ -75,7 +75,7 @@ func (w *world) restoreBlocker(r *Request) *Trouble {
 	case r.Shortage != "" && w.formed():
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
 	}
-	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), w.podsCannotStop(), w.podsCannotStart(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
+	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), w.podsInDoubt(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
 	return w.tooSmall(r.Verification.Size)
@@ -112,23 +112,15 @@ func (w *world) oldDataAtRisk() *Decision {
 	return blocked(ReasonQuorumLost, message+" To save it first, make an EtcdBackup with spec.withoutQuorum. "+giveUp)
 }
 
-// podsCannotStop keeps a cluster serving whose restore would stop the healthy members and then wait for a node.
-func (w *world) podsCannotStop() *Decision {
-	lost := keep(w.withPods(), func(m Member) bool { return m.Trouble != nil && m.Trouble.Reason == ReasonNodeLost })
-	if len(lost) == 0 || !w.hasQuorum() {
+// podsInDoubt keeps a cluster serving whose restore would stop the healthy members and then wait: every old pod
+// has to end, and every new one has to run. An answer shows that, and the absence of a trouble does not:
+// Kubernetes tells of a failed node late. A pod that crashes has a node that works.
+func (w *world) podsInDoubt() *Decision {
+	doubted := keep(w.present(), func(m Member) bool { return m.Pod != PodRunning || m.Agent == nil && !m.crashes() })
+	if len(doubted) == 0 || !w.hasQuorum() {
 		return nil
 	}
-	return blocked(ReasonNodeLost, fmt.Sprintf("The restore begins once all pods can be stopped. Until then the cluster keeps serving. %s.", whys(lost)))
-}
-
-// podsCannotStart keeps a cluster serving whose restore would stop the healthy members and then lack a node:
-// no cluster is formed until all its pods run.
-func (w *world) podsCannotStart() *Decision {
-	unscheduled := keep(w.Members, func(m Member) bool { return m.Trouble != nil && m.Trouble.Reason == ReasonUnschedulable })
-	if len(unscheduled) == 0 || !w.hasQuorum() {
-		return nil
-	}
-	return blocked(ReasonUnschedulable, fmt.Sprintf("The restore begins once every member has a node. Until then the cluster keeps serving. %s. The conditions of the EtcdCluster say what else may help.", whys(unscheduled)))
+	return await(doubted, ReasonMemberNotReady, fmt.Sprintf("The restore needs the pods of all members, and begins once they run and answer. Until then the cluster keeps serving. Waiting for %s. The conditions of the EtcdCluster say what else may help.", whys(doubted)))
 }
 
 // logRoom is what a member's log takes beside its database: two files of etcd, and as
@@ -212,7 +204,7 @@ func awaitPodsGone(w *world, rec *RestoreRecord) *Decision {
 	if d := absentNodes(w); d != nil {
 		return d
 	}
-	return awaitStop(running, ReasonStopping, fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop.", rec.Name, join(memberNames(running))))
+	return awaitStop(running, ReasonStopping, fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop. No member serves meanwhile. To roll back, delete the EtcdRestore.", rec.Name, join(memberNames(running))))
 }
 
 // restoreDeleted reports whether the EtcdRestore that was begun with is gone.
