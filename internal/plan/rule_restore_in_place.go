@@ -182,6 +182,9 @@ func stopForRestore(w *world, rec *RestoreRecord) *Decision {
 		return d
 	}
 	if w.Pods > 0 {
+		if w.podsInDoubt() != nil {
+			return nil // a node has failed since the restore began: the rules below look after the cluster
+		}
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonStopping, fmt.Sprintf("EtcdRestore %q: stopping all members to replace their data. To roll back, delete the EtcdRestore.", rec.Name))
 	}
 	if d := awaitPodsGone(w, rec); d != nil {
