@@ -136,7 +136,9 @@ func TestChangesOfARealCluster(t *testing.T) {
 	if err := both.WriteNoOp(ctx); err != nil || b.Server.CommittedIndex() <= before {
 		t.Errorf("no entry was committed: %v", err)
 	}
-	if n := insist(t, func() error { return both.Remove(ctx, idA) }); n == 0 && soon() {
+	// Only b is asked: a plain etcd panics if it is asked for its status once it is removed.
+	remove := func() error { return ignoring(get(b.Client).Remove(ctx, idA), rpctypes.ErrMemberNotFound) } // an answer may be lost
+	if n := insist(t, remove); n == 0 && soon() {
 		t.Error("a member that has been connected for a moment only was removed at once: the strict check is off")
 	}
 	list, err := get(b.Client).MemberList(ctx)

@@ -14,8 +14,9 @@ import (
 // 30000 upwards Kubernetes does.
 const first, last = 20000, 29999
 
-// given are the ports of this process: a server that has ended may come back on its own.
-var given sync.Map
+// claims has a UDP socket for each port that this process has given out, until it ends. So no test of any
+// process gets a port on which a server is yet to start, or to start again.
+var claims sync.Map
 
 // Port returns a port of 127.0.0.1 on which nobody listens.
 func Port(t testing.TB) string {
@@ -23,10 +24,14 @@ func Port(t testing.TB) string {
 	var taken error
 	for range 100 {
 		port := strconv.Itoa(first + rand.IntN(last-first+1))
-		if _, known := given.LoadOrStore(port, true); known {
+		address := net.JoinHostPort("127.0.0.1", port)
+		claim, err := net.ListenPacket("udp", address)
+		if err != nil {
+			taken = err
 			continue
 		}
-		l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", port))
+		claims.Store(port, claim)
+		l, err := net.Listen("tcp", address)
 		if err != nil {
 			taken = err
 			continue
