@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -158,6 +159,27 @@ func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	must(t, followers[0].stop())
 	followers[0].start()
 	checkRemoved(t, followers[0])
+}
+
+// etcd panics if it is asked for its status after it has applied its own removal, or has closed its database.
+func TestRemovedMemberIsAskedForItsStatus(t *testing.T) {
+	t.Parallel()
+	pods := formedCluster(t, 3, plain)
+	_, followers := leaderOf(t, pods)
+	gone := followers[0]
+	maintenance := etcdserverpb.NewMaintenanceClient(gone.etcd().ActiveConnection())
+	_, err := maintenance.Status(t.Context(), &etcdserverpb.StatusRequest{})
+	must(t, err)
+	asking, stop := context.WithCancel(t.Context())
+	defer stop()
+	go func() {
+		for asking.Err() == nil {
+			_, _ = maintenance.Status(asking, &etcdserverpb.StatusRequest{})
+			<-time.After(time.Millisecond)
+		}
+	}()
+	removeMember(t, gone.report().Etcd.MemberID, followers[1])
+	checkRemoved(t, gone)
 }
 
 // One that was down when it was removed learns it from its peers.

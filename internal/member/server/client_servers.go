@@ -72,7 +72,10 @@ func (s *Server) newClientServers() (*clientServers, error) {
 // grpcServer is a gRPC server like the one that etcd makes in embed.
 func (s *Server) grpcServer(streams context.Context) *grpc.Server {
 	c := s.Config()
-	options := []grpc.ServerOption{grpc.Creds(greeted{}), grpc.ConnectionTimeout(prefacePatience), endStreams(streams), s.answersHashes(), s.Clients.reads.counts()}
+	options := []grpc.ServerOption{
+		grpc.Creds(greeted{}), grpc.ConnectionTimeout(prefacePatience),
+		endStreams(streams), s.refusesLateRequests(), s.answersHashes(), s.Clients.reads.counts(),
+	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))
 	}

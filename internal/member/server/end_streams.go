@@ -4,9 +4,7 @@ import (
 	"context"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/peer"
-	"google.golang.org/grpc/status"
 )
 
 // endStreams ends every stream of a client once ending is done. A watch never
@@ -27,7 +25,7 @@ func endStreams(ending context.Context) grpc.ServerOption {
 		}
 		err := next(srv, stream)
 		if err != nil && ending.Err() != nil { // one that had come to its end did so well
-			return status.Error(codes.Unavailable, "etcdserver: member is stopping")
+			return errStopping
 		}
 		return err
 	})

@@ -10,7 +10,6 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
@@ -58,7 +57,7 @@ func (s *Server) answersHashes() grpc.ServerOption {
 		case ctx.Err() != nil:
 			return nil, status.FromContextError(ctx.Err()).Err()
 		case errors.Is(err, errClosing):
-			return nil, status.Error(codes.Unavailable, "etcdserver: member is stopping")
+			return nil, errStopping
 		case err != nil:
 			return next(ctx, request) // etcd says what is wrong, or computes it
 		}
