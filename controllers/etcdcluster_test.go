@@ -221,7 +221,7 @@ func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 	get(t, client.ObjectKeyFromObject(c), &appsv1.StatefulSet{})
 }
 
-// An authority is minted while nothing was formed, and never again once a
+// An authority is created while nothing was formed, and never again once a
 // claim remembers that something was.
 func TestAuthorityIsNeverMintedTwice(t *testing.T) {
 	t.Parallel()

@@ -123,7 +123,7 @@ func TestRestoreActsLookAgain(t *testing.T) {
 		"no restore supersedes":               plan.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"},
 		"no restore raises the epoch":         plan.SwitchEpoch{From: 1, To: 2},
 		"at epoch 1 is recorded":              plan.RecordEpoch{Epoch: 2},
-		"no restore to take back":             plan.RollBackRestore{To: 1},
+		"no restore to roll back":             plan.RollBackRestore{To: 1},
 		`EtcdRestore "back" is not under way`: plan.CompleteRestore{Name: "back"},
 		"is the cluster's own":                plan.DeleteOldVolumes{Claims: []string{"data-demo-0"}},
 		"still shows":                         plan.ScaleStatefulSet{From: 3, To: 0},

@@ -49,7 +49,7 @@ func (f *fair) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 	}
 	result, err := f.pass(ctx, req)
 	if errors.Is(err, bounds.ErrTooMuchRead) && f.withheld != nil {
-		return f.withhold(ctx, req, "all pods, PVCs and other objects that name this cluster")
+		return f.withhold(ctx, req, "all pods, PVCs and other objects with this cluster's label etcd.quorate.dev/cluster")
 	}
 	return result, err
 }

@@ -144,7 +144,7 @@ func TestIssuer(t *testing.T) {
 // newIssuer makes an Issuer that signs with an authority of its name.
 func newIssuer(t *testing.T, c *v1alpha1.EtcdCluster, name string) {
 	t.Helper()
-	authority, err := pki.MintCA(pki.Plan{Cluster: strings.TrimSuffix(name, "-ca")}, pki.PeerCA, time.Now())
+	authority, err := pki.NewCA(pki.Plan{Cluster: strings.TrimSuffix(name, "-ca")}, pki.PeerCA, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func ownAuthority(t *testing.T, c *v1alpha1.EtcdCluster) map[string]map[string][
 	for _, kind := range p.Kinds() {
 		content, err := pki.Issue(p, kind, made, time.Now())
 		if kind.IsCA() {
-			content, err = pki.MintCA(p, kind, time.Now())
+			content, err = pki.NewCA(p, kind, time.Now())
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -25,7 +25,7 @@ func (r *EtcdClusterReconciler) withheld(ctx context.Context, name types.Namespa
 	}
 	said := metav1.Condition{
 		Reason: v1alpha1.ReasonNamespaceTooLarge, ObservedGeneration: cluster.Generation,
-		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its objects take too much of the operator's memory, and there is no room for %s. Delete what is not needed, or make it smaller. Once there is room, add an annotation to what was named here: Quorate then reads it again.", name.Namespace, missing),
+		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its objects take too much of the operator's memory, and there is no room for %s. Delete what is not needed, or make it smaller. If this message then still names an object, add any annotation to that object, so that Quorate reads it again. Repeat that for each object that it names next.", name.Namespace, missing),
 	}
 	var want v1alpha1.EtcdClusterStatus
 	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionStalled} {

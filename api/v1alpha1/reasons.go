@@ -37,7 +37,8 @@ const (
 	ReasonMutualTLS = "MutualTLS"
 	// ReasonNamespaceTooLarge: the objects of the namespace take more than its share of the operator's memory, and Quorate does
 	// nothing in it.
-	// Next: Delete the object that the message names, if nobody needs it, or make it smaller: docs/security.md.
+	// Next: Delete what nobody needs, or make it smaller: docs/security.md. While the message still names an object, add any
+	// annotation to that object, so that Quorate reads it again.
 	ReasonNamespaceTooLarge = "NamespaceTooLarge"
 	// ReasonNoBackup: this cluster has no verified backup.
 	// Next: Apply an EtcdBackupSchedule, or wait for the run that the message names.

@@ -152,7 +152,7 @@ func (o *options) bindSave(flags *flag.FlagSet) {
 		o.save.Verification = snapshot.Verification(s)
 		return oneOf(s, string(snapshot.VerificationHash), string(snapshot.VerificationNone))
 	})
-	flags.StringVar(&o.age, "age", "", "directory with recipients, public keys of age that the backup is encrypted for, and identities, private keys, with which what is read back is opened too")
+	flags.StringVar(&o.age, "age", "", "directory with recipients, age public keys that the backup is encrypted for, and identities, private keys, with which what is read back is opened too")
 	flags.StringVar(&o.save.Keep, "keep", "", "file that gets the plain snapshot as it is read back; the manifest is left to commit")
 	flags.StringVar(&o.draft, "keep-manifest", "", "file that gets the manifest to be, which commit reads; with --keep")
 	flags.Func("max-bytes-per-second", "how fast the member is read at most, and what was stored after it; no bound without", func(s string) error {
@@ -179,7 +179,7 @@ func (o *options) bindFetch(flags *flag.FlagSet, name *string) {
 		o.which.At, err = time.Parse(time.RFC3339, s)
 		return err
 	})
-	flags.StringVar(&o.age, "age", "", "directory with identities, private keys of age")
+	flags.StringVar(&o.age, "age", "", "directory with identities, age private keys")
 	flags.StringVar(&o.which.SHA256, "sha256", "", "SHA-256 that the database must have")
 	flags.BoolVar(&o.which.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
 	flags.Func("signed-by", "Ed25519 public key in PEM whose owner must have signed the backup", func(s string) (err error) {

@@ -25,11 +25,11 @@ func (o *options) signer() (ed25519.PrivateKey, error) {
 	}
 	text, err := os.ReadFile(filepath.Join(o.signing, "private-key"))
 	if err != nil {
-		return nil, snapshot.BadKey.Errorf("read the signing key: %w: fix the Secret", err)
+		return nil, snapshot.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
 	}
 	key, err := snapshot.ParsePrivateKey(text)
 	if err != nil {
-		return nil, snapshot.BadKey.Errorf("%w", err)
+		return nil, snapshot.BadKey.Errorf("%w. Put it under private-key in the Secret that signing.secretName names", err)
 	}
 	return key, nil
 }
@@ -43,10 +43,10 @@ func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities
 	text, err := os.ReadFile(filepath.Join(o.age, "recipients"))
 	switch {
 	case encrypt && err != nil:
-		return r, ids, snapshot.BadKey.Errorf("read the recipients: %w: fix the Secret", err)
+		return r, ids, badAgeKey("recipients", err)
 	case encrypt:
 		if r, err = stream.ParseRecipients(text); err != nil {
-			return r, ids, err
+			return r, ids, badAgeKey("recipients", err)
 		}
 	}
 	text, err = os.ReadFile(filepath.Join(o.age, "identities"))
@@ -54,10 +54,17 @@ func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities
 		return r, ids, nil
 	}
 	if err != nil {
-		return r, ids, snapshot.BadKey.Errorf("read the identities: %w: fix the Secret", err)
+		return r, ids, badAgeKey("identities", err)
 	}
-	ids, err = stream.ParseIdentities(text)
-	return r, ids, err
+	if ids, err = stream.ParseIdentities(text); err != nil {
+		return r, ids, badAgeKey("identities", err)
+	}
+	return r, ids, nil
+}
+
+// badAgeKey says where a person finds the key: the Job does not know the Secret's name.
+func badAgeKey(key string, err error) error {
+	return snapshot.BadKey.Errorf("%w. Fix the key %s in the Secret that encryption.secretName names", err, key)
 }
 
 // target says how etcd is spoken to.

@@ -40,7 +40,7 @@ func (s secrets) Get(_ context.Context, key client.ObjectKey, into client.Object
 // Whom people trust is who signed the members' certificates, wherever that is told.
 func TestTLS(t *testing.T) {
 	authority := func(cluster string) pki.Content {
-		made, err := pki.MintCA(pki.Plan{Cluster: cluster}, pki.ClientCA, time.Now())
+		made, err := pki.NewCA(pki.Plan{Cluster: cluster}, pki.ClientCA, time.Now())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -62,7 +62,7 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Situation, action pla
 	lost := map[pki.Kind]bool{}
 	for _, kind := range s.PKI.CAs() {
 		lost[kind] = !pki.Assess(s.PKI, contents, a.Now()).Of(kind).Usable
-		if contents[kind], err = pki.MintCA(s.PKI, kind, a.Now()); err != nil {
+		if contents[kind], err = pki.NewCA(s.PKI, kind, a.Now()); err != nil {
 			return err
 		}
 		contents[kind][pki.KeyRotation] = []byte(action.Name)

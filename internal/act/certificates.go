@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// issueCertificates mints or renews Secrets from what they hold at this moment.
+// issueCertificates creates or renews Secrets from what they hold at this moment.
 func (a *Actor) issueCertificates(ctx context.Context, s *Situation, action plan.IssueCertificates) error {
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {
@@ -70,7 +70,7 @@ func (a *Actor) readSecret(ctx context.Context, s *Situation, name string) (*cor
 	return secret, nil
 }
 
-// content makes one Secret's content. An authority is minted only while
+// content makes one Secret's content. An authority is created only while
 // nothing, the claims included, remembers a formed cluster.
 func (a *Actor) content(ctx context.Context, s *Situation, kind pki.Kind, contents map[pki.Kind]pki.Content) (pki.Content, error) {
 	if !kind.IsCA() {
@@ -84,11 +84,11 @@ func (a *Actor) content(ctx context.Context, s *Situation, kind pki.Kind, conten
 		return contents[kind], nil // fixed meanwhile
 	}
 	if err := a.neverFormed(ctx, s.Cluster); err != nil {
-		return nil, fmt.Errorf("mint %s: %w", kind.SecretName(s.Cluster.Name), err)
+		return nil, fmt.Errorf("create the authority %s: %w", kind.SecretName(s.Cluster.Name), err)
 	}
-	content, err := pki.MintCA(s.PKI, kind, a.Now())
+	content, err := pki.NewCA(s.PKI, kind, a.Now())
 	if err != nil {
-		return nil, fmt.Errorf("mint %s: %w", kind.SecretName(s.Cluster.Name), err)
+		return nil, fmt.Errorf("create the authority %s: %w", kind.SecretName(s.Cluster.Name), err)
 	}
 	return content, nil
 }

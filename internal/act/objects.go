@@ -35,7 +35,7 @@ func (a *Actor) adoptOrphans(ctx context.Context, s *Situation, action plan.Adop
 		base := live.DeepCopyObject().(client.Object)
 		live.SetOwnerReferences(append(live.GetOwnerReferences(), resource.Owners(s.Cluster)...))
 		if err := a.patch(ctx, base, live); err != nil {
-			return fmt.Errorf("take %s back: %w", name, err)
+			return fmt.Errorf("adopt %s: %w", name, err)
 		}
 		if secret, ok := live.(*corev1.Secret); ok {
 			a.Forget(client.ObjectKeyFromObject(secret))

@@ -18,7 +18,7 @@ import (
 func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.RollBackRestore) error {
 	r := restoreUnderWay(s.Cluster)
 	if r == nil || int(r.FormerEpoch) != action.To {
-		return fmt.Errorf("there is no restore to take back")
+		return fmt.Errorf("there is no restore to roll back")
 	}
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
@@ -84,7 +84,7 @@ func forgetRestore(status *v1alpha1.EtcdClusterStatus) {
 // serve only once the claims of a quorum are marked.
 func (a *Actor) neverServed(ctx context.Context, s *Situation, claims []corev1.PersistentVolumeClaim) error {
 	if s.Cluster.Status.ClusterID != "" {
-		return fmt.Errorf("there is no restore to take back: the cluster has formed anew")
+		return fmt.Errorf("there is no restore to roll back: the cluster has formed anew")
 	}
 	for i := range claims {
 		if resource.EpochOf(s.Cluster.Name, claims[i].Name) == resource.Epoch(s.Cluster) && claims[i].Annotations[v1alpha1.AnnotationFormed] != "" {

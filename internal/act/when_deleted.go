@@ -55,7 +55,7 @@ func (a *Actor) disown(ctx context.Context, s *Situation, live client.Object, na
 	base := live.DeepCopyObject().(client.Object)
 	live.SetOwnerReferences(slices.DeleteFunc(live.GetOwnerReferences(), ours))
 	if err := a.patch(ctx, base, live); err != nil {
-		return fmt.Errorf("take the owner off %s: %w", name, err)
+		return fmt.Errorf("remove the ownerReference of %s: %w", name, err)
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func (a *Actor) own(ctx context.Context, c *v1alpha1.EtcdCluster, claim *corev1.
 	base := claim.DeepCopy()
 	claim.OwnerReferences = resource.RetainedOwners(c)
 	if err := a.patch(ctx, base, claim); err != nil {
-		return fmt.Errorf("have claim %s go with %s: %w", claim.Name, c.Name, err)
+		return fmt.Errorf("make %s the owner of PVC %s: %w", c.Name, claim.Name, err)
 	}
 	return nil
 }

@@ -174,10 +174,14 @@ func waiting(reason Reason, format string, args ...any) Decision {
 	return Decision{Reason: reason, Message: fmt.Sprintf(format, args...), Warn: true}
 }
 
+// sentence keeps the case of a URL or a file name at the start.
 func sentence(s string) string {
 	s = strings.TrimSuffix(strings.TrimSpace(s), ".")
 	if s == "" {
 		return s
+	}
+	if first, _, _ := strings.Cut(s, " "); strings.ContainsAny(first, "./") {
+		return s + "."
 	}
 	return strings.ToUpper(s[:1]) + s[1:] + "."
 }

@@ -191,7 +191,7 @@ func TestEmptiedDuringBootstrap(t *testing.T) {
 	if r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonDataLost || !r.Confirmed {
 		t.Fatalf("got %+v", r)
 	}
-	refusedWith(t, p.authorize("one", pods...), "Discard this bootstrap")
+	refusedWith(t, p.authorize("one", pods...), "cannot continue this bootstrap")
 	must(t, p.discard("one"))
 	bootstrap(t, pods, "two")
 }

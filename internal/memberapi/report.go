@@ -77,7 +77,7 @@ const (
 
 // Volume is what an agent knows of the disk below it.
 type Volume struct {
-	// ID is a UUID that the agent minted when it first saw this volume. An
+	// ID is a UUID that the agent created when it first saw this volume. An
 	// emptied or replaced volume has another one.
 	ID       string   `json:"id"`
 	Contents Contents `json:"contents"`

@@ -16,7 +16,7 @@ func TestRotationName(t *testing.T) {
 	due := pki.Assessment{Reports: []pki.Report{{Kind: pki.PeerCA, Finding: pki.RenewDue, NotAfter: now}}}
 	leafDue := pki.Assessment{Reports: []pki.Report{{Kind: pki.MemberTLS, Finding: pki.RenewDue, NotAfter: now}}}
 	ca := func(rotation string, next bool) map[pki.Kind]pki.Content {
-		authority, err := pki.MintCA(p, pki.PeerCA, now)
+		authority, err := pki.NewCA(p, pki.PeerCA, now)
 		must(t, err)
 		authority[pki.KeyRotation] = []byte(rotation)
 		if next {
@@ -89,7 +89,7 @@ func TestUntil(t *testing.T) {
 	p := pki.Plan{Cluster: "demo", Grace: 24 * time.Hour}
 	secrets := map[pki.Kind]pki.Content{}
 	for _, kind := range p.CAs() {
-		authority, err := pki.MintCA(p, kind, now)
+		authority, err := pki.NewCA(p, kind, now)
 		if err == nil {
 			secrets[kind] = authority
 			secrets[kind], err = pki.Turn(p, kind, pki.NotBegun, "r1", secrets, now)

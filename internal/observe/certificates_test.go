@@ -43,7 +43,7 @@ func TestOnlyAgeMakesCertificatesDue(t *testing.T) {
 // is then without a certificate, and no pod starts: that is where the planner tells the cause.
 func TestTLSOverPlaintext(t *testing.T) {
 	p := resource.PKIPlan(cluster(), []string{"cluster.local"})
-	ca, err := pki.MintCA(p, pki.ControlCA, now)
+	ca, err := pki.NewCA(p, pki.ControlCA, now)
 	must(t, err)
 	if got := assess(pki.Assess(p, map[pki.Kind]pki.Content{pki.ControlCA: ca}, now), p, now); !got.OperatorLockedOut || len(got.LostAuthorities) != 2 {
 		t.Errorf("%+v", got)

@@ -61,7 +61,7 @@ func (o *Observer) sourceTroubles(c *v1alpha1.EtcdCluster, s *Sight, a pki.Asses
 		if r.Finding == pki.AuthorityChanged {
 			trouble.Reason = plan.ReasonAuthorityChanged
 			trouble.Message = fmt.Sprintf("Secret %q (%s): %s. The members keep their present certificates, because etcd loads its trusted authorities only when it starts. "+
-				"Put back a certificate of the old authority, with that authority in ca.crt. Or set spec.hibernated to true and then back to false: all members start with the new one",
+				"Put back a certificate of the old authority, with that authority in ca.crt. Or set spec.hibernated to true, wait until no pod is left, and set it back to false: all members start with the new one",
 				name, field(c, kind), r.Message)
 		}
 		certs.Sources = append(certs.Sources, trouble)

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/backup"
+	"github.com/quorate/quorate/internal/resource"
 	"github.com/quorate/quorate/internal/snapshot"
 )
 
@@ -24,7 +25,7 @@ func (o *Observer) job(ctx context.Context, b client.Object, name string) (*batc
 		return nil, backup.Job{}, err
 	}
 	if !metav1.IsControlledBy(job, b) {
-		return nil, backup.Job{State: backup.JobRunning, Trouble: fmt.Sprintf("there is a Job %q of somebody else; delete it", name)}, nil
+		return nil, backup.Job{State: backup.JobRunning, Trouble: fmt.Sprintf("a Job %q exists that Quorate has not created; delete it if nobody needs it", name)}, nil
 	}
 	out := backup.Job{State: backup.JobRunning, Ending: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
 	for _, c := range job.Status.Conditions {
@@ -40,6 +41,9 @@ func (o *Observer) job(ctx context.Context, b client.Object, name string) (*batc
 	}
 	if err := o.jobPods(ctx, job, &out); err != nil {
 		return nil, backup.Job{}, err
+	}
+	if out.Result != nil {
+		out.Result.Message = resource.WithStoreURL(job, out.Result.Message)
 	}
 	return job, out, nil
 }
@@ -157,7 +161,7 @@ func result(pod *corev1.Pod) *snapshot.Result {
 		r, err := snapshot.DecodeResult([]byte(end.Message))
 		switch {
 		case end.ExitCode != 0 && err != nil:
-			return &snapshot.Result{Message: fmt.Sprintf("container %s ended with code %d (%s) and told nothing", status.Name, end.ExitCode, end.Reason)}
+			return &snapshot.Result{Message: fmt.Sprintf("container %s ended with code %d (%s) and left no message; if it ran out of memory, raise job.resources", status.Name, end.ExitCode, end.Reason)}
 		case end.ExitCode != 0:
 			return &r
 		case err == nil && (r.Manifest != nil || r.Plain != nil || r.Command == lookedThrough):

@@ -80,6 +80,20 @@ func TestContainersEndBeforeTheirPod(t *testing.T) {
 	}
 }
 
+// A Job knows a volume store only by where it is mounted. The user knows it by its PVC.
+func TestMessageNamesTheClaim(t *testing.T) {
+	job := saveJob()
+	claim := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "backups"}
+	job.Spec.Template.Spec.Volumes = []corev1.Volume{{Name: "store", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: claim}}}
+	told := snapshot.Result{Command: "save", Reason: snapshot.StoreFull, Message: "write file:///store/etcd/a.db: no room"}
+	end := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(told.Encode())}
+	pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodFailed}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: end}}}
+	if got, want := seenOf(t, job, pod).Result.Message, "write volume://backups/etcd/a.db: no room"; got != want {
+		t.Errorf("it says %q, want %q", got, want)
+	}
+}
+
 // saveJob is the Job "save" of the cluster.
 func saveJob() *batchv1.Job {
 	job := &batchv1.Job{ObjectMeta: ofSave("save", cluster(), "EtcdCluster")}

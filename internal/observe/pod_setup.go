@@ -39,7 +39,7 @@ func (o *Observer) failedSetUp(ctx context.Context, pod *corev1.Pod) (*plan.Trou
 		o.Secrets.forgetAll(pod.Namespace) // what a node does not find may have been deleted since it was read
 	}
 	return &plan.Trouble{
-		Reason: plan.ReasonMountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, "."),
+		Reason: plan.ReasonMountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, ".") + ". If this lasts, fix what it names",
 		Passing: o.Now().Sub(since) < mountPatience,
 	}, nil
 }

@@ -32,13 +32,13 @@ func (o *Observer) storeLook(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 	case backup.JobRunning:
 		return nil
 	case backup.JobFailed:
-		look.Failure = fmt.Sprintf("Job %q has failed (%s).", job.Name, cmp.Or(seen.Cause, "its log may say why"))
+		look.Failure = fmt.Sprintf("Job %q has failed (%s). See its Events, and the logs of its pods.", job.Name, cmp.Or(seen.Cause, "no cause is known"))
 	}
 	look.Ended = true
 	r := seen.Result
 	switch {
 	case r == nil && look.Failure == "":
-		look.Failure = fmt.Sprintf("Job %q told nothing.", job.Name)
+		look.Failure = fmt.Sprintf("Job %q left no result. See the logs of its pods.", job.Name)
 	case r != nil && (r.Reason != "" || look.Failure != ""):
 		look.Failure = fmt.Sprintf("%s: %s.", cmp.Or(string(r.Reason), seen.Cause), r.Message)
 	}

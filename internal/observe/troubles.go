@@ -81,7 +81,7 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	reason := plan.ReasonPodRejected
 	step := "Fix what this names."
 	if strings.Contains(message, "exceeded quota") {
-		reason, step = plan.ReasonQuotaExceeded, "Raise the namespace's ResourceQuota or ask for less in spec.podTemplate.resources and spec.storage.size."
+		reason, step = plan.ReasonQuotaExceeded, "Raise the namespace's ResourceQuota or ask for less in spec.podTemplate.resources."
 	}
 	return &plan.Trouble{
 		Reason: reason, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step),
@@ -192,7 +192,7 @@ func unscheduled(pod *corev1.Pod) *plan.Trouble {
 	advice := "Add a node or free resources on one. To let members share nodes, set spec.podTemplate.topologySpreadConstraints (docs/install.md)"
 	trouble := &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: "its pod cannot be scheduled: " + message}
 	if trouble.PinnedByVolume() && strings.Contains(message, "were unschedulable") {
-		advice = "If its volume is on a cordoned node, uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
+		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
 	}
 	trouble.Message += " " + advice
 	return trouble
@@ -221,7 +221,7 @@ func stuckContainer(pod *corev1.Pod) *plan.Trouble {
 		case "CrashLoopBackOff":
 			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: fmt.Sprintf("its container is crash-looping%s", exit(status, pod.Name))}
 		case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: "its container cannot be created: " + waiting.Message}
+			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: "its container cannot be created: " + strings.TrimSuffix(waiting.Message, ".") + ". Fix what this names"}
 		}
 	}
 	return nil

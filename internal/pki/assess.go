@@ -93,7 +93,7 @@ func (a Assessment) With(finding Finding) []Report {
 
 // Assess compares what the Secrets hold (nil or absent: there is no such
 // Secret) with the plan. It decides nothing: whether a missing CA may be
-// minted, and whether a foreign issuer may be followed, depends on whether
+// created, and whether a foreign issuer may be followed, depends on whether
 // the cluster was formed.
 func Assess(p Plan, secrets map[Kind]Content, now time.Time) Assessment {
 	p.shown = p.show(secrets, now)

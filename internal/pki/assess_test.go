@@ -65,7 +65,7 @@ func TestFindings(t *testing.T) {
 		{
 			name: "a CA's key fits another certificate",
 			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
-				s[pki.PeerCA]["tls.key"] = mint(t, *p, pki.PeerCA, bootstrap)["tls.key"]
+				s[pki.PeerCA]["tls.key"] = createCA(t, *p, pki.PeerCA, bootstrap)["tls.key"]
 			},
 			want: []want{{pki.PeerCA, pki.Malformed, false, "private key does not match"}},
 		},
@@ -79,7 +79,7 @@ func TestFindings(t *testing.T) {
 		{
 			name: "a CA's bundle lacks the CA",
 			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
-				s[pki.PeerCA]["ca.crt"] = mint(t, *p, pki.PeerCA, bootstrap)["ca.crt"]
+				s[pki.PeerCA]["ca.crt"] = createCA(t, *p, pki.PeerCA, bootstrap)["ca.crt"]
 			},
 			want: []want{{pki.PeerCA, pki.Malformed, false, "does not contain the CA"}},
 		},
@@ -110,7 +110,7 @@ func TestFindings(t *testing.T) {
 		{
 			name: "the CA was replaced",
 			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
-				s[pki.ClientCA] = mint(t, *p, pki.ClientCA, bootstrap)
+				s[pki.ClientCA] = createCA(t, *p, pki.ClientCA, bootstrap)
 			},
 			want: []want{
 				{pki.ClientCA, pki.Current, true, ""},
@@ -121,7 +121,7 @@ func TestFindings(t *testing.T) {
 		{
 			name: "the CA was replaced by one without a key",
 			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
-				s[pki.ClientCA] = mint(t, *p, pki.ClientCA, bootstrap)
+				s[pki.ClientCA] = createCA(t, *p, pki.ClientCA, bootstrap)
 				delete(s[pki.ClientCA], "tls.key")
 			},
 			want: []want{{pki.ClientTLS, pki.ForeignIssuer, false, "tls.crt"}},
@@ -150,7 +150,7 @@ func TestFindings(t *testing.T) {
 		{
 			name: "the bundle grew",
 			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
-				next := mint(t, *p, pki.ClientCA, bootstrap)
+				next := createCA(t, *p, pki.ClientCA, bootstrap)
 				s[pki.ClientCA]["ca.crt"] = bytes.Join([][]byte{s[pki.ClientCA]["ca.crt"], next["ca.crt"]}, nil)
 			},
 			want: []want{
@@ -267,7 +267,7 @@ func TestCAFingerprint(t *testing.T) {
 	if got := pki.Assess(p, secrets, bootstrap).Of(pki.PeerCA).Fingerprint; len(got) != 64 || got != before {
 		t.Errorf("fingerprint %q changed with the key's loss, was %q", got, before)
 	}
-	secrets[pki.PeerCA] = mint(t, p, pki.PeerCA, bootstrap)
+	secrets[pki.PeerCA] = createCA(t, p, pki.PeerCA, bootstrap)
 	if got := pki.Assess(p, secrets, bootstrap).Of(pki.PeerCA).Fingerprint; got == before {
 		t.Error("another CA has the same fingerprint")
 	}

@@ -11,11 +11,11 @@ import (
 	"time"
 )
 
-// MintCA makes a new CA. The caller answers for the cluster not being formed:
+// NewCA makes a new CA. The caller answers for the cluster not being formed:
 // members that run trust the old CA, and only it, until they restart.
-func MintCA(p Plan, kind Kind, now time.Time) (Content, error) {
+func NewCA(p Plan, kind Kind, now time.Time) (Content, error) {
 	if !kind.IsCA() {
-		return nil, fmt.Errorf("mint CA: %s is not a CA", kind)
+		return nil, fmt.Errorf("create a CA: %s is not a CA", kind)
 	}
 	certPEM, keyPEM, err := sign(&x509.Certificate{
 		Subject:               pkix.Name{CommonName: kind.SecretName(p.Cluster)},
@@ -27,7 +27,7 @@ func MintCA(p Plan, kind Kind, now time.Time) (Content, error) {
 		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
 	}, nil)
 	if err != nil {
-		return nil, fmt.Errorf("mint %s: %w", kind.SecretName(p.Cluster), err)
+		return nil, fmt.Errorf("create %s: %w", kind.SecretName(p.Cluster), err)
 	}
 	return Content{KeyCert: certPEM, KeyKey: keyPEM, KeyBundle: slices.Clone(certPEM)}, nil
 }

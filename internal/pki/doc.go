@@ -8,8 +8,8 @@
 //
 // Three rules shape it:
 //
-//   - It never mints a CA by itself. MintCA is its own function, because a
-//     formed cluster never gets a newly minted CA: whoever knows whether the
+//   - It never creates a CA by itself. NewCA is its own function, because a
+//     formed cluster never gets a newly created CA: whoever knows whether the
 //     cluster was formed calls it.
 //   - A leaf whose CA cannot sign is left as it is. Issue renews what it can
 //     and keeps the rest byte for byte.

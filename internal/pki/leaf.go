@@ -1,167 +1,109 @@
 package pki
 
 import (
-	"bytes"
 	"crypto/x509"
-	"fmt"
 	"net"
 	"slices"
-	"time"
+	"strings"
 )
 
-// assessLeaf judges one certificate. The checks run from the worst finding to
-// the least, so the first that fails is the finding.
-func (p Plan) assessLeaf(l leaf, content, caContent Content, ca *authority, now time.Time) Report {
-	if content == nil {
-		return Report{Finding: Missing, Message: "the Secret does not exist"}
-	}
-	if err := content.require(l.certKey, l.keyKey, l.bundle); err != nil {
-		return Report{Finding: Malformed, Message: err.Error()}
-	}
-	pair, err := content.pair(l.certKey, l.keyKey)
-	if err != nil {
-		return Report{Finding: Malformed, Message: err.Error()}
-	}
-	trusted, err := content.certificates(l.bundle)
-	if err != nil {
-		return Report{Finding: Malformed, Message: err.Error()}
-	}
-	r := Report{Finding: Current, NotAfter: pair.cert.NotAfter, RenewAt: p.leafRenewAt(pair.cert, ca)}
-	present := presentBundle(ca, caContent, content[l.bundle], l.also)
-	switch {
-	case l.certKey == "server.crt" && p.shown.leaving:
-		r.Finding, r.Message = Superseded, l.certKey+": is an issuer's, and is to be Quorate's own"
-	case !signedByPresent(pair.cert, caContent, trusted) && !superseded(pair.cert, caContent):
-		r.Finding, r.Message = ForeignIssuer, l.certKey+": was not signed by the CA in "+l.ca.SecretName(p.Cluster)
-	case l.mismatch(pair.cert) != "":
-		r.Finding, r.Message = WrongNames, l.certKey+": "+l.mismatch(pair.cert)
-	case ca != nil && !signedByPresent(pair.cert, caContent, trusted):
-		r.Finding, r.Message = Superseded, l.certKey+": was signed by the CA that the one in "+l.ca.SecretName(p.Cluster)+" replaces"
-	case !bytes.Equal(content[l.bundle], present):
-		r.Finding, r.Message = StaleBundle, l.bundle+": is not the present bundle of "+l.ca.SecretName(p.Cluster)
-	case now.Before(pair.cert.NotBefore): // the clock was ahead when it was issued
-		r.Finding, r.Message = RenewDue, earlyMessage(l.certKey, pair.cert.NotBefore)
-	case r.Expired(now):
-		r.Finding, r.Message = RenewDue, expiredMessage(l.certKey, r.NotAfter)
-	case !r.RenewAt.IsZero() && !now.Before(r.RenewAt):
-		r.Finding, r.Message = RenewDue, dueMessage(l.certKey, r.NotAfter)
-	}
-	return r
+// leaf is one certificate of a Secret: what it says, and the keys under which
+// it, its private key and the CAs to trust beside it lie.
+type leaf struct {
+	ca                      Kind
+	commonName              string
+	dns                     []string
+	ips                     []net.IP
+	usages                  []x509.ExtKeyUsage
+	certKey, keyKey, bundle string
+	// source and trust are the Secrets that certificate and bundle are copied
+	// from, when they come from elsewhere.
+	source, trust Kind
+	// also are authorities that are trusted beside the CA's bundle.
+	also []byte
 }
 
-// signedByPresent checks a leaf against the CA that signs now. When that cannot be
-// read, its certificate lost with its key, the bundle beside the leaf stands
-// in: a lost CA makes no leaf worse.
-func signedByPresent(cert *x509.Certificate, caContent Content, trusted []*x509.Certificate) bool {
-	if signer, err := caContent.certificates(KeyCert); err == nil {
-		return signedBy(cert, signer[:1])
+// leaves returns the certificates that a Secret should hold.
+func (p Plan) leaves(kind Kind) []leaf {
+	var all []leaf
+	switch kind {
+	case MemberTLS:
+		all = []leaf{p.peerLeaf(), p.serverLeaf(), p.memberControlLeaf()}
+	case OperatorTLS:
+		all = []leaf{
+			clientLeaf(ClientCA, rootCommonName, "client-ca.crt", "client.crt", "client.key"),
+			clientLeaf(ControlCA, operatorCommonName, "control-ca.crt", "control.crt", "control.key"),
+		}
+		if p.Restores {
+			all = append(all, clientLeaf(ControlCA, restoreCommonName, "control-ca.crt", "restore.crt", "restore.key"))
+		}
+	case ClientTLS:
+		all = []leaf{clientLeaf(ClientCA, p.Cluster+"-client", KeyBundle, KeyCert, KeyKey)}
 	}
-	return signedBy(cert, trusted)
+	for i := range all {
+		all[i] = p.origin(all[i])
+	}
+	return slices.DeleteFunc(all, func(l leaf) bool { return p.Disabled && l.ca != ControlCA })
 }
 
-func signedBy(cert *x509.Certificate, issuers []*x509.Certificate) bool {
-	return slices.ContainsFunc(issuers, func(issuer *x509.Certificate) bool { return cert.CheckSignatureFrom(issuer) == nil })
+func (p Plan) peerLeaf() leaf {
+	return leaf{
+		ca: PeerCA, commonName: p.Cluster + "-peer", dns: p.memberNames(),
+		usages:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		certKey: "peer.crt", keyKey: "peer.key", bundle: "peer-ca.crt",
+	}
 }
 
-// superseded reports whether a leaf was signed by a CA that is still trusted, and
-// does not sign any more.
-func superseded(cert *x509.Certificate, caContent Content) bool {
-	trusted, err := caContent.certificates(KeyBundle)
-	return err == nil && signedBy(cert, trusted)
-}
-
-// presentBundle is what is to be trusted beside a leaf: the bundle of its CA, and
-// others. Of a CA that cannot sign it counts where it has all that is trusted
-// already: it is being replaced. Otherwise what there is stays.
-func presentBundle(ca *authority, caContent Content, have, also []byte) []byte {
-	if ca != nil {
-		return join(ca.bundle, also)
+// serverLeaf has no client usage: a member's certificate is nobody's login.
+func (p Plan) serverLeaf() leaf {
+	short := []string{p.ClientService, p.ClientService + "." + p.Namespace, "localhost"}
+	l := leaf{
+		ca: ClientCA, commonName: p.Cluster + "-server",
+		dns:     slices.Concat(p.memberNames(), p.serviceNames(p.ClientService), short),
+		ips:     []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
+		usages:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+		certKey: "server.crt", keyKey: "server.key", bundle: "client-ca.crt",
 	}
-	bundle, err := parseBundle(join(caContent[KeyBundle], also))
-	trusted, haveErr := parseBundle(have)
-	if err != nil || haveErr != nil || len(caContent[KeyBundle]) == 0 {
-		return join(have, also)
-	}
-	for _, c := range trusted {
-		if !slices.ContainsFunc(bundle, c.Equal) {
-			return join(have, also)
+	for _, name := range p.ServerNames {
+		ip := net.ParseIP(name)
+		switch {
+		case ip == nil && !slices.Contains(l.dns, name):
+			l.dns = append(l.dns, name)
+		case ip != nil && !slices.ContainsFunc(l.ips, ip.Equal):
+			l.ips = append(l.ips, ip)
 		}
 	}
-	return join(caContent[KeyBundle], also)
+	return l
 }
 
-// mismatch says how a certificate differs from the plan; empty when it does not.
-func (l leaf) mismatch(cert *x509.Certificate) string {
-	have := slices.Concat(cert.DNSNames, addresses(cert.IPAddresses))
-	want := slices.Concat(l.dns, addresses(l.ips))
-	slices.Sort(have)
-	slices.Sort(want)
-	switch {
-	case cert.Subject.CommonName != l.commonName:
-		return fmt.Sprintf("is for %q, not for %q", cert.Subject.CommonName, l.commonName)
-	case !slices.Equal(have, want):
-		return fmt.Sprintf("is valid for %q, not for %q", have, want)
-	case !slices.Equal(cert.ExtKeyUsage, l.usages):
-		return "has other extended key usages than planned"
+func (p Plan) memberControlLeaf() leaf {
+	return leaf{
+		ca: ControlCA, commonName: p.Cluster + "-control", dns: p.memberNames(),
+		usages:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+		certKey: "control.crt", keyKey: "control.key", bundle: "control-ca.crt",
 	}
-	return ""
 }
 
-func addresses(ips []net.IP) []string {
-	var text []string
-	for _, ip := range ips {
-		text = append(text, ip.String())
+func clientLeaf(ca Kind, commonName, bundle, certKey, keyKey string) leaf {
+	return leaf{
+		ca: ca, commonName: commonName, usages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+		certKey: certKey, keyKey: keyKey, bundle: bundle,
 	}
-	return text
 }
 
-// leafRenewAt returns when to renew; zero for never. A leaf that already ends
-// with its CA is never due: renewing it would gain nothing and repeat for ever.
-func (p Plan) leafRenewAt(cert *x509.Certificate, ca *authority) time.Time {
-	if ca != nil && !cert.NotAfter.Before(ca.cert.NotAfter) {
-		return time.Time{}
-	}
-	return renewAt(cert, p.validity(), p.RenewBefore)
-}
+// memberNames covers every member, present and coming, by one wildcard, so
+// that growing the cluster issues nothing.
+func (p Plan) memberNames() []string { return p.serviceNames("*." + p.PeersService) }
 
-// renewAt returns when a certificate is due: before its end by renewBefore, or
-// at two thirds of its life. A life longer than the one that is planned now
-// counts as that one, so a shortened validity takes effect on what exists.
-func renewAt(cert *x509.Certificate, validity, renewBefore time.Duration) time.Time {
-	life := min(cert.NotAfter.Sub(cert.NotBefore), validity+Backdate)
-	if renewBefore <= 0 || renewBefore >= life {
-		renewBefore = life / 3
-	}
-	return cert.NotBefore.Add(life - renewBefore)
-}
-
-// earliest returns the first of the times that are not zero.
-func earliest(times ...time.Time) time.Time {
-	var first time.Time
-	for _, t := range times {
-		if first.IsZero() || (!t.IsZero() && t.Before(first)) {
-			first = t
+// serviceNames returns host under the namespace, without and with each domain.
+func (p Plan) serviceNames(host string) []string {
+	base := host + "." + p.Namespace + ".svc"
+	names := []string{base}
+	for _, domain := range p.Domains {
+		domain = strings.ToLower(strings.Trim(domain, "."))
+		if name := base + "." + domain; domain != "" && !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 	}
-	return first
-}
-
-// after returns t if it lies after now, else zero.
-func after(now, t time.Time) time.Time {
-	if t.After(now) {
-		return t
-	}
-	return time.Time{}
-}
-
-func expiredMessage(key string, at time.Time) string {
-	return key + ": expired at " + at.UTC().Format(time.RFC3339)
-}
-
-func earlyMessage(key string, at time.Time) string {
-	return key + ": is not valid before " + at.UTC().Format(time.RFC3339)
-}
-
-func dueMessage(key string, at time.Time) string {
-	return key + ": is due for renewal, valid until " + at.UTC().Format(time.RFC3339)
+	return names
 }

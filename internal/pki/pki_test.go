@@ -22,17 +22,17 @@ func plan() pki.Plan {
 	}
 }
 
-// newCAs mints the CAs of the plan.
+// newCAs creates the CAs of the plan.
 func newCAs(t *testing.T, p pki.Plan, now time.Time) secretsMap {
 	t.Helper()
 	secrets := secretsMap{}
 	for _, kind := range p.CAs() {
-		secrets[kind] = mint(t, p, kind, now)
+		secrets[kind] = createCA(t, p, kind, now)
 	}
 	return secrets
 }
 
-// newPKI mints and issues all Secrets of the plan.
+// newPKI creates and issues all Secrets of the plan.
 func newPKI(t *testing.T, p pki.Plan, now time.Time) secretsMap {
 	t.Helper()
 	secrets := newCAs(t, p, now)
@@ -44,9 +44,9 @@ func newPKI(t *testing.T, p pki.Plan, now time.Time) secretsMap {
 	return secrets
 }
 
-func mint(t *testing.T, p pki.Plan, kind pki.Kind, now time.Time) pki.Content {
+func createCA(t *testing.T, p pki.Plan, kind pki.Kind, now time.Time) pki.Content {
 	t.Helper()
-	return must(pki.MintCA(p, kind, now))(t)
+	return must(pki.NewCA(p, kind, now))(t)
 }
 
 func issue(t *testing.T, p pki.Plan, kind pki.Kind, secrets map[pki.Kind]pki.Content, now time.Time) pki.Content {
@@ -178,8 +178,8 @@ func TestSecretNames(t *testing.T) {
 }
 
 func TestMintOnlyCAsIssueOnlyLeaves(t *testing.T) {
-	if _, err := pki.MintCA(plan(), pki.MemberTLS, bootstrap); err == nil {
-		t.Error("minted a CA into the members' Secret")
+	if _, err := pki.NewCA(plan(), pki.MemberTLS, bootstrap); err == nil {
+		t.Error("created a CA into the members' Secret")
 	}
 	if _, err := pki.Issue(plan(), pki.PeerCA, newPKI(t, plan(), bootstrap), bootstrap); err == nil {
 		t.Error("issued a CA")

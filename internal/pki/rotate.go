@@ -183,9 +183,9 @@ func Turn(p Plan, kind Kind, from Stage, rotation string, secrets map[Kind]Conte
 	return turned, nil
 }
 
-// announce mints the next CA, to be trusted beside all that is trusted now.
+// announce creates the next CA, to be trusted beside all that is trusted now.
 func (p Plan) announce(kind Kind, rotation string, secrets map[Kind]Content, now time.Time) (Content, error) {
-	next, err := MintCA(p, kind, now)
+	next, err := NewCA(p, kind, now)
 	if err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ type Action interface {
 // AcquireOwnership records this operator as the one that acts on the cluster.
 type AcquireOwnership struct{}
 
-// IssueCertificates mints or renews the named Secrets.
+// IssueCertificates creates or renews the named Secrets.
 type IssueCertificates struct {
 	Secrets []string
 	// Early: what they hold is good for a while yet.

@@ -194,7 +194,7 @@ type Certificates struct {
 	// spec.storage.whenDeleted was changed.
 	Misowned []string
 	// LostAuthorities are the authorities without a usable key. While the
-	// cluster is not formed they are minted anew, afterwards never.
+	// cluster is not formed they are created anew, afterwards never.
 	LostAuthorities []string
 	// OperatorLockedOut: the operator has no certificate for its members, and none can be issued.
 	OperatorLockedOut bool

@@ -23,7 +23,7 @@ const (
 	ReasonVersionUnsupported Reason = "VersionUnsupported"
 	// ReasonNameTaken: an object with a name that the cluster needs belongs to somebody else. Quorate never changes
 	// it.
-	// Next: Give the EtcdCluster another name, or delete that object if nobody needs it.
+	// Next: Delete that object if nobody needs it. If the cluster has no data yet, you can give the EtcdCluster another name instead.
 	ReasonNameTaken Reason = "NameTaken"
 	// ReasonLeaving: objects or PVCs of a deleted cluster with this name still exist.
 	// Next: Wait. If a pod still uses a PVC, the message names the pod: delete it.

@@ -92,7 +92,7 @@ func copySnapshot(w *world, candidates []Member) *Decision {
 	case src.State == JobFailed:
 		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.rollbackAdvice())
 	case src.State == JobRunning && src.Trouble != "":
-		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. Correct the field job if that is the cause. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.rollbackAdvice())
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. If the pod's settings are the cause, correct spec.bootstrap.restore.job, or spec.backup.job of the EtcdRestore. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.rollbackAdvice())
 	case src.State == JobRunning && src.Failure != "":
 		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
 	case src.State == JobRunning:

@@ -12,7 +12,7 @@ func (w *world) trusted() bool {
 	return w.WasFormed() || w.Record.Restore.active() || len(w.supersededData()) > 0
 }
 
-// certificates issues what is missing or due. An authority is minted only
+// certificates issues what is missing or due. An authority is created only
 // while no volume of the cluster was ever formed: a second authority would
 // lock every client and peer out.
 func certificates(w *world) *Decision {

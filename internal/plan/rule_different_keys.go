@@ -36,7 +36,7 @@ func differentKeys(w *world) *Decision {
 	case !slices.ContainsFunc(minority, func(s listedMember) bool { return !w.wrongKeys(s.entry.ID) }): // lostMembers replaces them
 		return wait(ReasonKeysDiffer, differs(minority, c)+" Clients may read wrong values from it until it is replaced.")
 	case namedTwice(all, voters):
-		return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of %s differs from that of the other members: two comparisons found it. Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: etcdctl get '' --prefix --consistency=s. If this member is wrong, annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.", listedNames(minority), minority[0].entry.ID))
+		return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of %s differs from that of the other members: two comparisons found it. Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. If this member is wrong, annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.", listedNames(minority), minority[0].entry.ID))
 	default:
 		return wait(ReasonKeysDiffer, differs(minority, c)+" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. Until then, the cluster is not scaled in.")
 	}
@@ -62,5 +62,5 @@ func (w *world) undecidedKeys() *Decision {
 	if minority, named := c.minority(len(w.voters())); named || len(minority) == 0 {
 		return nil
 	}
-	return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing. Compare what each member serves (etcdctl get --consistency=s). Then restore a backup from before, or declare the wrong members lost: annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>.", c.Revision, len(c.members)))
+	return blocked(ReasonKeysDiffer, fmt.Sprintf("The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing. Compare what each member serves: etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. Then restore a backup from before, or declare the wrong members lost, one at a time: annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. The IDs are in status.members.", c.Revision, len(c.members)))
 }

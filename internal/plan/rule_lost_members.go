@@ -33,7 +33,7 @@ func lostMembers(w *world) *Decision {
 func corruptAlarms(w *world) *Decision {
 	for _, id := range w.Corrupt() {
 		if id == 0 {
-			return blocked(ReasonMemberLost, "etcd raised a CORRUPT alarm and does not say for which member. Compare `etcdctl endpoint hashkv` of all members. Declare the one that differs lost: annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. Then run `etcdctl alarm disarm`.")
+			return blocked(ReasonMemberLost, "etcd raised a CORRUPT alarm and does not say for which member. Compare `etcdctl endpoint hashkv` of all members. Declare the one that differs lost: annotate the EtcdCluster with etcd.quorate.dev/replace=<its ID, from status.members>. Then run `etcdctl alarm disarm`.")
 		}
 		if _, listed := w.Etcd.Members.ByID(id); !listed {
 			return act(DisarmCorrupt{id}, ReasonReplacing, fmt.Sprintf("The member with ID %s is removed. Disarming its CORRUPT alarm.", id))
@@ -50,5 +50,5 @@ func (w *world) tooManyAlarms() *Decision {
 	if len(named) < 2 || etcd.HasQuorum(len(voters)-len(named), len(voters)-1) {
 		return nil
 	}
-	return blocked(ReasonMemberLost, fmt.Sprintf("CORRUPT alarms name %d of %d voters (%s), so etcd serves no client. Too few others are left to replace them. Set spec.paused to true, so that no member is replaced meanwhile. Run `etcdctl alarm disarm`, then compare the members: `etcdctl endpoint hashkv --cluster --rev=<a recent revision>`. If they differ, annotate the EtcdCluster with etcd.quorate.dev/replace=<ID of the wrong member>, or apply an EtcdRestore (docs/restore.md). Then set spec.paused to false.", len(named), len(voters), strings.Join(collect(named, listedMember.String), ", ")))
+	return blocked(ReasonMemberLost, fmt.Sprintf("CORRUPT alarms name %d of %d voters (%s), so etcd serves no client. Too few others are left to replace them. Copy these steps, because the first one replaces this message. Set spec.paused to true, so that no member is replaced meanwhile. Run `etcdctl alarm disarm`, then compare the members: `etcdctl endpoint hashkv --cluster --rev=<revision>`, with the lowest revision that `etcdctl endpoint status --cluster -w json` shows. If they differ, annotate the EtcdCluster with etcd.quorate.dev/replace=<ID of the wrong member, from status.members>, or apply an EtcdRestore (docs/restore.md). Then set spec.paused to false.", len(named), len(voters), strings.Join(collect(named, listedMember.String), ", ")))
 }

@@ -17,7 +17,7 @@ func quorumLoss(w *world) *Decision {
 		return nil
 	}
 	if w.Etcd.Reached {
-		return blocked(ReasonVolumeMismatch, fmt.Sprintf("The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. Replace the PVCs of the other cluster by those of this one.", w.Etcd.ClusterID, w.Record.ClusterID))
+		return blocked(ReasonVolumeMismatch, fmt.Sprintf("The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. Keep the other cluster's data: set the reclaim policy of its PersistentVolumes to Retain. Then bind the volumes of this cluster again (docs/volumes.md#bind-a-volume-again).", w.Etcd.ClusterID, w.Record.ClusterID))
 	}
 	if d := refusesOperator(w); d != nil {
 		return d

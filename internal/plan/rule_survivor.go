@@ -201,7 +201,7 @@ func (w *world) forceNewCluster(rec *RestoreRecord, f survey) *Decision {
 		return act(HaltEtcd{memberNames(running), rec.UID}, ReasonRecovering, fmt.Sprintf("EtcdRestore %q: stopping etcd on %s to compare the logs.", rec.Name, join(memberNames(running))))
 	}
 	if blank := keep(f.holders, func(m Member) bool { return m.Agent.Log == nil || len(m.Agent.Listed) == 0 }); len(blank) > 0 {
-		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: the etcd log or the member list of %s cannot be read. See why with kubectl logs.", join(memberNames(blank))))
+		return blocked(ReasonQuorumLost, fmt.Sprintf("Recovery is blocked: the etcd log or the member list of %s cannot be read. See why with kubectl logs. To cancel the recovery, delete EtcdRestore %q.", join(memberNames(blank)), rec.Name))
 	}
 	best, ok := f.mostComplete()
 	if !ok {

@@ -50,7 +50,7 @@ func written(t *testing.T, cluster string) (folder string) {
 	for _, kind := range plan.Kinds() {
 		var err error
 		if kind.IsCA() {
-			secrets[kind], err = pki.MintCA(plan, kind, time.Now())
+			secrets[kind], err = pki.NewCA(plan, kind, time.Now())
 		} else {
 			secrets[kind], err = pki.Issue(plan, kind, secrets, time.Now())
 		}

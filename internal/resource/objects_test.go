@@ -157,7 +157,7 @@ func TestCertificatesFitTheNames(t *testing.T) {
 		var content pki.Content
 		var err error
 		if kind.IsCA() {
-			content, err = pki.MintCA(plan, kind, now)
+			content, err = pki.NewCA(plan, kind, now)
 		} else {
 			content, err = pki.Issue(plan, kind, secrets, now)
 		}

@@ -120,6 +120,16 @@ func whereArgs(store v1alpha1.BackupStore) []string {
 	return args
 }
 
+// WithStoreURL names a volume store in a Job's message as the user wrote it. The Job knows only where it is mounted.
+func WithStoreURL(job *batchv1.Job, message string) string {
+	for _, v := range job.Spec.Template.Spec.Volumes {
+		if v.Name == volumeStore && v.PersistentVolumeClaim != nil {
+			return strings.ReplaceAll(message, "file://"+mountStore, "volume://"+v.PersistentVolumeClaim.ClaimName)
+		}
+	}
+	return message
+}
+
 // StoreClaim is the claim of a store that is a volume; empty for the others.
 func StoreClaim(store v1alpha1.BackupStore) string {
 	claim, _, _ := volumeStoreOf(store)

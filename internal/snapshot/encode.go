@@ -115,7 +115,7 @@ func (e *Encryption) check() error {
 	for i, recipient := range e.Recipients {
 		// The wrong half of a key must not even be named.
 		if !strings.HasPrefix(recipient, agePublic) || strings.Contains(strings.ToUpper(recipient), agePrivate) {
-			return fmt.Errorf("encryption.recipients[%d] is no public key of age: want one that begins with %q", i, agePublic)
+			return fmt.Errorf("encryption.recipients[%d] is not an age public key, which begins with %q", i, agePublic)
 		}
 	}
 	return nil

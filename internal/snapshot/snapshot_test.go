@@ -86,7 +86,7 @@ func TestManifestRefused(t *testing.T) {
 		"verification":       {replace("Hash\"", "Hope\""), "verification"},
 		"name leaves prefix": {replace("prod/demo", "../demo"), "name of the backup"},
 		"encryption":         {replace(`"type": "age"`, `"type": "rot13"`), "encryption.type"},
-		"identity":           {replace("age1qqqq", "AGE-SECRET-KEY-1QQQ"), "no public key"},
+		"identity":           {replace("age1qqqq", "AGE-SECRET-KEY-1QQQ"), "not an age public key"},
 		"size":               {replace("1000", "0"), "stored: size"},
 		"hash":               {replace("0a0a", "0A0A"), "plain: sha256"},
 		"short hash":         {replace("0a0a", "0a"), "plain: sha256"},

@@ -38,7 +38,7 @@ func bareSecrets(name string) ([]*corev1.Secret, error) {
 	for _, kind := range plan.Kinds() {
 		var err error
 		if kind.IsCA() {
-			contents[kind], err = pki.MintCA(plan, kind, now)
+			contents[kind], err = pki.NewCA(plan, kind, now)
 		} else {
 			contents[kind], err = pki.Issue(plan, kind, contents, now)
 		}

@@ -28,7 +28,7 @@ func certManagers(kind, name string, spec map[string]any) *unstructured.Unstruct
 // authority is a Secret with an authority of the test, for an issuer.
 func authority(t *testing.T, name string) *corev1.Secret {
 	t.Helper()
-	content, err := pki.MintCA(pki.Plan{Cluster: name}, pki.ClientCA, time.Now())
+	content, err := pki.NewCA(pki.Plan{Cluster: name}, pki.ClientCA, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

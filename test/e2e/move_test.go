@@ -118,7 +118,7 @@ func (s *space) oldCertificates() {
 	for _, kind := range p.Kinds() {
 		var err error
 		if kind.IsCA() {
-			made[kind], err = pki.MintCA(p, kind, time.Now())
+			made[kind], err = pki.NewCA(p, kind, time.Now())
 		} else {
 			made[kind], err = pki.Issue(p, kind, made, time.Now())
 		}

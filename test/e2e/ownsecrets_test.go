@@ -32,7 +32,7 @@ func (s *space) theirs(c *cluster) *theirs {
 	a := &theirs{c, resource.PKIPlan(o, nil), map[pki.Kind]pki.Content{}}
 	lately := time.Now().Add(-24 * time.Hour)
 	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
-		content, err := pki.MintCA(a.plan, kind, lately)
+		content, err := pki.NewCA(a.plan, kind, lately)
 		if err != nil {
 			s.t.Fatal(err)
 		}

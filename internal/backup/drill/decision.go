@@ -40,7 +40,7 @@ const (
 	// Next: Fix what the message names, or raise the timeout.
 	ReasonDrillTimedOut Reason = "DrillTimedOut"
 	// ReasonDrillNameTaken: an EtcdCluster with the name of the drill exists and does not belong to the schedule.
-	// Next: Delete it, or give it another name.
+	// Next: Delete it only if nobody needs it. Or wait for the next drill, which has another name.
 	ReasonDrillNameTaken Reason = "DrillNameTaken"
 	// ReasonDrillRefused: Kubernetes refuses the EtcdCluster of the drill, for example because of a ResourceQuota.
 	// Next: Fix what the message names, or remove spec.drill.

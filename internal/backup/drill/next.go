@@ -50,7 +50,7 @@ func (o Observation) due(now time.Time) Decision {
 	case s.Outcome != schedule.Run:
 	case slices.Contains(o.Others, s.Name):
 		d.Reason, d.Warn = ReasonDrillNameTaken, true
-		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. Delete it, or give it another name.", s.Name)
+		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. Delete it only if nobody needs it. Or wait for the next drill, which has another name.", s.Name)
 	case o.Refused != "":
 		d.Reason, d.Warn, d.After = ReasonDrillRefused, true, time.Minute
 		d.Message = fmt.Sprintf("A drill is due, but Kubernetes refuses its EtcdCluster: %s. Fix that, or remove spec.drill. Quorate tries again.", o.Refused)

@@ -44,7 +44,7 @@ func New(id etcd.ClusterID, members ...etcd.Member) *Cluster {
 	}
 	for _, m := range members {
 		if m.ID == 0 {
-			m.ID = c.mint()
+			m.ID = c.newID()
 		}
 		c.members = append(c.members, m)
 	}
@@ -52,8 +52,8 @@ func New(id etcd.ClusterID, members ...etcd.Member) *Cluster {
 	return c
 }
 
-// mint returns an ID that no member ever had.
-func (c *Cluster) mint() etcd.MemberID {
+// newID returns an ID that no member ever had.
+func (c *Cluster) newID() etcd.MemberID {
 	c.next++
 	return c.next
 }
@@ -79,7 +79,7 @@ func (c *Cluster) AddLearner(_ context.Context, peerURL string) (id etcd.MemberI
 		case len(voters) > 1 && c.connected() < etcd.Quorum(len(voters)+1):
 			return rpctypes.ErrUnhealthy
 		}
-		id = c.mint()
+		id = c.newID()
 		c.members = append(c.members, etcd.Member{ID: id, PeerURLs: []string{peerURL}, IsLearner: true})
 		c.behind[id], c.down[id] = true, true
 		return nil

@@ -68,7 +68,7 @@ func Decide(d volume.Disk) Boot {
 	case d.Authorized.Formed:
 		decided.Message += " A new member replaces this one once the others are a quorum."
 	default:
-		decided.Message += " Discard this bootstrap and begin another."
+		decided.Message += " The member cannot continue this bootstrap."
 	}
 	return decided
 }

@@ -80,7 +80,7 @@ func TestDecide(t *testing.T) {
 			disk: empty(func(d *volume.Disk) { d.Authorized = founder(false); d.Database.Condition = volume.Corrupt }), want: Wait},
 		"bootstrapped, then emptied": {
 			disk: empty(func(d *volume.Disk) { d.Authorized = founder(false); d.HadData = true }),
-			want: Refuse, reason: memberapi.ReasonDataLost, says: "Discard this bootstrap"},
+			want: Refuse, reason: memberapi.ReasonDataLost, says: "cannot continue this bootstrap"},
 		"formed, then emptied": {
 			disk: empty(func(d *volume.Disk) { d.Authorized = founder(true) }),
 			want: Refuse, reason: memberapi.ReasonDataLost, says: "A new member replaces this one"},

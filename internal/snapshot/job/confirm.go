@@ -83,7 +83,7 @@ func confirm(ctx context.Context, asked *hashes, voters []etcdclient.MemberStatu
 	}
 	for _, w := range heard[1:] {
 		if heard[0].against(w) && !survivor {
-			return witness{}, nil, snapshot.KeysDiffer.Errorf("the keys of members %s and %s differ at revision %d, and no two members agree: nobody knows which are right. The condition KeysDiffer of the EtcdCluster says what to do; spec.withoutQuorum: true saves what one of them has",
+			return witness{}, nil, snapshot.KeysDiffer.Errorf("the keys of members %s and %s differ at revision %d, and no two members agree: nobody knows which are right. The condition Ready of the EtcdCluster says what to do; spec.withoutQuorum: true saves what one of them has",
 				first.Name, w.member.Name, asked.revision)
 		}
 	}

@@ -47,7 +47,7 @@ func (t Trust) refuse(st Store, m snapshot.Manifest) error {
 	case t.Encrypted && m.Encryption == nil:
 		return snapshot.NotTrusted.Errorf("%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. Restore another backup, or ask for one without encryption if you know that it is yours", st.Where(m.Name))
 	case t.SignedBy != nil && !m.SignedBy(t.SignedBy):
-		return snapshot.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or correct publicKey if you know that it is yours", st.Where(m.Name))
+		return snapshot.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or apply the object anew with the right publicKey if you know that it is yours", st.Where(m.Name))
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ type disk struct{ f *os.File }
 func (d disk) Write(p []byte) (int, error) {
 	n, err := d.f.Write(p)
 	if err != nil {
-		return n, snapshot.DiskFailed.Errorf("keep the snapshot: give the Job a larger volume: %w", err)
+		return n, snapshot.DiskFailed.Errorf("keep the snapshot: %w. Free disk space on the node, or choose another node with job.nodeSelector", err)
 	}
 	return n, nil
 }

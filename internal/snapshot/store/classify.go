@@ -46,7 +46,11 @@ func (s *Store) told(what, key string, err error) error {
 		// What is missing is not the object that was to be written, or a list.
 		reason = WrongBucket
 	}
-	e := &Error{Reason: reason, Message: fmt.Sprintf("%s %s: %s", what, s.Where(key), fixes[reason])}
+	fix := fixes[reason]
+	if reason == AccessDenied && s.at.scheme == schemeFile { // a volume has no credentials
+		fix = "the Job may not do this on the volume: let user 65532 read and write there"
+	}
+	e := &Error{Reason: reason, Message: fmt.Sprintf("%s %s: %s", what, s.Where(key), fix)}
 	if detail != "" {
 		e.Message += " (" + s.redact.Replace(detail) + ")"
 	}

@@ -3,6 +3,7 @@ package store
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -21,6 +22,14 @@ func TestDirectoryWithoutLinks(t *testing.T) {
 	p.refuses(t, s.PutBytes(t.Context(), "a", true, []byte("2")), Exists)
 	if got := get(t, s, "a"); string(got) != "1" {
 		t.Errorf("%q", got)
+	}
+}
+
+// A volume has no credentials that could be given more rights.
+func TestDirectoryDenied(t *testing.T) {
+	s := place{options: Options{URL: "file://" + t.TempDir()}}.opened(t)
+	if err := s.told("write", "a", syscall.EACCES); ReasonOf(err) != AccessDenied || !strings.Contains(err.Error(), "user 65532") {
+		t.Errorf("it says %v", err)
 	}
 }
 

@@ -37,7 +37,7 @@ func NewReader(src io.Reader, m snapshot.Manifest, ids Identities) (*Reader, err
 	r.source.unhashed = m.Encryption == nil && m.Compression == snapshot.CompressionNone
 	if m.Encryption != nil {
 		if ids.Empty() {
-			return nil, snapshot.WrongKey.Errorf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s", strings.Join(m.Encryption.Recipients, ", "))
+			return nil, snapshot.WrongKey.Errorf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s. Put it under identities in a Secret, and apply the object anew with encryption.secretName", strings.Join(m.Encryption.Recipients, ", "))
 		}
 		opened, err := age.Decrypt(r.source, ids.keys...)
 		if err != nil {
@@ -135,7 +135,7 @@ func (r *Reader) unopened(err error) error {
 	if got := r.source.sum.content(); got != r.want.Stored {
 		return differs("stored", got, r.want.Stored)
 	}
-	return snapshot.WrongKey.Errorf("none of the identities opens the snapshot: give that of one of its recipients, %s", strings.Join(r.want.Encryption.Recipients, ", "))
+	return snapshot.WrongKey.Errorf("none of the identities opens the snapshot: give that of one of its recipients, %s. Put it under identities in the Secret that encryption.secretName names", strings.Join(r.want.Encryption.Recipients, ", "))
 }
 
 // source hashes what is read, no more than limit bytes, and keeps the error

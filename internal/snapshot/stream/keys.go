@@ -26,14 +26,14 @@ func ParseRecipients(text []byte) (Recipients, error) {
 	err := eachLine(text, func(n int, line string) error {
 		keys, err := age.ParseRecipients(strings.NewReader(line))
 		if err != nil {
-			return snapshot.BadKey.Errorf("line %d of the recipients is no public key of age: want one that begins with age1", n)
+			return snapshot.BadKey.Errorf("line %d of the recipients is not an age public key, which begins with age1", n)
 		}
 		r.keys = append(r.keys, keys...)
 		r.names = append(r.names, line)
 		return nil
 	})
 	if err == nil && len(r.keys) == 0 {
-		err = snapshot.BadKey.Errorf("the recipients are empty: want a public key of age on each line")
+		err = snapshot.BadKey.Errorf("the recipients are empty: each line must be an age public key")
 	}
 	return r, err
 }
@@ -47,13 +47,13 @@ func ParseIdentities(text []byte) (Identities, error) {
 	err := eachLine(text, func(n int, line string) error {
 		keys, err := age.ParseIdentities(strings.NewReader(line))
 		if err != nil {
-			return snapshot.BadKey.Errorf("line %d of the identities is no private key of age: want one that begins with AGE-SECRET-KEY-", n)
+			return snapshot.BadKey.Errorf("line %d of the identities is not an age private key, which begins with AGE-SECRET-KEY-", n)
 		}
 		ids.keys = append(ids.keys, keys...)
 		return nil
 	})
 	if err == nil && len(ids.keys) == 0 {
-		err = snapshot.BadKey.Errorf("the identities are empty: want a private key of age on each line")
+		err = snapshot.BadKey.Errorf("the identities are empty: each line must be an age private key")
 	}
 	return ids, err
 }
@@ -75,7 +75,7 @@ func eachLine(text []byte, do func(n int, line string) error) error {
 		}
 	}
 	if lines.Err() != nil {
-		return snapshot.BadKey.Errorf("line %d of the keys is too long for a key of age", n+1)
+		return snapshot.BadKey.Errorf("line %d of the keys is too long for an age key", n+1)
 	}
 	return nil
 }

@@ -126,7 +126,7 @@ func (c *cluster) startEtcd() {
 		issue := pki.Issue
 		if kind.IsCA() {
 			issue = func(p pki.Plan, k pki.Kind, _ map[pki.Kind]pki.Content, now time.Time) (pki.Content, error) {
-				return pki.MintCA(p, k, now)
+				return pki.NewCA(p, k, now)
 			}
 		}
 		content, err := issue(plan, kind, secrets, time.Now())

@@ -22,15 +22,15 @@ const caughtUp = 1000
 func choose(ctx context.Context, source Source, clusterID string, survivor bool) ([]etcdclient.MemberStatus, error) {
 	statuses, err := source.Statuses(ctx)
 	if err != nil {
-		return nil, snapshot.NoMember.Errorf("choose a member to read: %w", err)
+		return nil, snapshot.NoMember.Errorf("no member can be read: %w. See the condition Ready of the EtcdCluster. If it is True, check the network from the Job's pod to the members", err)
 	}
 	list, quorum := source.Members(ctx)
 	if quorum != nil && !survivor {
-		return nil, snapshot.NoQuorum.Errorf("the cluster has no quorum: %d of its members answer; recover it, or ask for what a survivor has: %w", len(statuses), quorum)
+		return nil, snapshot.NoQuorum.Errorf("the cluster has no quorum: %d of its members answer: %w. Recover it, or set spec.withoutQuorum to true in a new EtcdBackup", len(statuses), quorum)
 	}
 	voters := readable(statuses, list, quorum == nil)
 	if len(voters) == 0 {
-		return nil, snapshot.NoMember.Errorf("choose a member to read: none of the %d that answer is a voter with a database that can be relied on", len(statuses))
+		return nil, snapshot.NoMember.Errorf("no member can be read: each of the %d that answer is a learner, has no leader, has a CORRUPT alarm, or is not in the member list. See the conditions of the EtcdCluster", len(statuses))
 	}
 	for _, v := range voters {
 		if clusterID != "" && v.ClusterID.String() != clusterID {
