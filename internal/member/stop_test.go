@@ -161,23 +161,37 @@ func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	checkRemoved(t, followers[0])
 }
 
-// etcd panics if it is asked for its status after it has applied its own removal, or has closed its database.
-func TestRemovedMemberIsAskedForItsStatus(t *testing.T) {
+// etcd panics if it is asked for its status after it has applied its own removal, or for a snapshot after it has closed its database.
+func TestRemovedMemberIsStillAsked(t *testing.T) {
 	t.Parallel()
 	pods := formedCluster(t, 3, plain)
 	_, followers := leaderOf(t, pods)
 	gone := followers[0]
 	maintenance := etcdserverpb.NewMaintenanceClient(gone.etcd().ActiveConnection())
-	_, err := maintenance.Status(t.Context(), &etcdserverpb.StatusRequest{})
-	must(t, err)
 	asking, stop := context.WithCancel(t.Context())
 	defer stop()
-	go func() {
-		for asking.Err() == nil {
-			_, _ = maintenance.Status(asking, &etcdserverpb.StatusRequest{})
-			<-time.After(time.Millisecond)
+	status := func() error {
+		_, err := maintenance.Status(asking, &etcdserverpb.StatusRequest{})
+		return err
+	}
+	snapshot := func() error {
+		reading, stop := context.WithCancel(asking)
+		defer stop()
+		stream, err := maintenance.Snapshot(reading, &etcdserverpb.SnapshotRequest{})
+		if err == nil {
+			_, err = stream.Recv()
 		}
-	}()
+		return err
+	}
+	for _, ask := range []func() error{status, snapshot} {
+		must(t, ask())
+		go func() {
+			for asking.Err() == nil {
+				_ = ask()
+				<-time.After(time.Millisecond)
+			}
+		}()
+	}
 	removeMember(t, gone.report().Etcd.MemberID, followers[1])
 	checkRemoved(t, gone)
 }

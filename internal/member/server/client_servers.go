@@ -74,7 +74,7 @@ func (s *Server) grpcServer(streams context.Context) *grpc.Server {
 	c := s.Config()
 	options := []grpc.ServerOption{
 		grpc.Creds(greeted{}), grpc.ConnectionTimeout(prefacePatience),
-		endStreams(streams), s.refusesLateRequests(), s.answersHashes(), s.Clients.reads.counts(),
+		endStreams(streams), s.refusesLateRequests(), s.refusesLateStreams(), s.answersHashes(), s.Clients.reads.counts(),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))
