@@ -43,7 +43,7 @@ func (w *world) drain(s listedMember, reason Reason, hasTo string) *Decision {
 		return nil
 	}
 	if !s.runs() {
-		return wait(reason, fmt.Sprintf("%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads. Fix the network between the operator and its pod, or move leadership yourself: etcdctl move-leader <ID of another voter> --endpoints=<client URL of the leader>. etcdctl member list shows both.", s, hasTo))
+		return wait(reason, fmt.Sprintf("%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads. Fix the network between the operator and its pod, or move leadership yourself: etcdctl move-leader <ID of another voter> --endpoints=<client URL of the leader>. etcdctl member list shows IDs and URLs.", s, hasTo))
 	}
 	return w.transferLeadership(s, reason, hasTo)
 }

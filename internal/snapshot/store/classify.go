@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -47,8 +48,8 @@ func (s *Store) told(what, key string, err error) error {
 		reason = WrongBucket
 	}
 	fix := fixes[reason]
-	if reason == AccessDenied && s.at.scheme == schemeFile { // a volume has no credentials
-		fix = "the Job may not do this on the volume: let user 65532 read and write there"
+	if s.at.scheme == schemeFile {
+		fix = cmp.Or(volumeFixes[reason], fix)
 	}
 	e := &Error{Reason: reason, Message: fmt.Sprintf("%s %s: %s", what, s.Where(key), fix)}
 	if detail != "" {
@@ -97,6 +98,9 @@ func classify(err error) (Reason, string) {
 		return Exists, ""
 	case gcerrors.PermissionDenied:
 		return AccessDenied, ""
+	}
+	if number, ok := errors.AsType[syscall.Errno](err); ok {
+		return Unknown, number.Error()
 	}
 	return Unknown, fmt.Sprintf("%T", innermost(err))
 }

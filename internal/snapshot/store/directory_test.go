@@ -33,6 +33,15 @@ func TestDirectoryDenied(t *testing.T) {
 	}
 }
 
+// A volume has no log to look at, so the message gives the system's own words.
+func TestDirectoryNameTooLong(t *testing.T) {
+	s := place{options: Options{URL: "file://" + t.TempDir()}}.opened(t)
+	err := s.PutBytes(t.Context(), strings.Repeat("x", 260)+"/a", true, []byte("1"))
+	if err == nil || !strings.HasSuffix(err.Error(), "check the volume, and the path in the store's URL (file name too long)") {
+		t.Errorf("it says %v", err)
+	}
+}
+
 // A volume that is not mounted is not made.
 func TestDirectoryMissing(t *testing.T) {
 	p := place{}

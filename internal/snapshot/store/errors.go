@@ -74,3 +74,9 @@ var fixes = map[Reason]string{
 	Interrupted:          "the connection was lost or made no progress: try again, and look at the store's load and the network between",
 	Unknown:              "look at the store's own log",
 }
+
+// volumeFixes replace those that name credentials or a log: a volume has neither.
+var volumeFixes = map[Reason]string{
+	AccessDenied: "the Job may not do this on the volume: let user 65532 read and write there",
+	Unknown:      "check the volume, and the path in the store's URL",
+}
