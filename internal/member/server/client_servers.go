@@ -74,7 +74,8 @@ func (s *Server) grpcServer(streams context.Context) *grpc.Server {
 	c := s.Config()
 	options := []grpc.ServerOption{
 		grpc.Creds(greeted{}), grpc.ConnectionTimeout(prefacePatience),
-		endStreams(streams), s.refusesLateRequests(), s.refusesLateStreams(), s.answersHashes(), s.Clients.reads.counts(),
+		grpc.ChainUnaryInterceptor(s.refuseLateRequest),
+		endStreams(streams), grpc.ChainStreamInterceptor(s.refuseLateStream), s.Clients.reads.counts(),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))

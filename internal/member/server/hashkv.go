@@ -41,28 +41,25 @@ var (
 	errMoving  = errors.New("the history is being compacted")
 )
 
-// answersHashes has our own hash given in place of etcd's.
-func (s *Server) answersHashes() grpc.ServerOption {
-	return grpc.ChainUnaryInterceptor(func(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-		r, ok := request.(*etcdserverpb.HashKVRequest)
-		if !ok || !s.mayHash(ctx) {
-			return next(ctx, request)
-		}
-		revision := r.Revision
-		if revision == 0 {
-			revision = s.Server.KV().Rev()
-		}
-		h, err := s.HashKV(ctx, revision)
-		switch {
-		case ctx.Err() != nil:
-			return nil, status.FromContextError(ctx.Err()).Err()
-		case errors.Is(err, errClosing):
-			return nil, errStopping
-		case err != nil:
-			return next(ctx, request) // etcd says what is wrong, or computes it
-		}
-		return s.hashAnswer(h), nil
-	})
+// answerHash gives our own hash in place of etcd's.
+func (s *Server) answerHash(ctx context.Context, request *etcdserverpb.HashKVRequest, etcd grpc.UnaryHandler) (any, error) {
+	if !s.mayHash(ctx) {
+		return etcd(ctx, request)
+	}
+	revision := request.Revision
+	if revision == 0 {
+		revision = s.Server.KV().Rev()
+	}
+	h, err := s.HashKV(ctx, revision)
+	switch {
+	case ctx.Err() != nil:
+		return nil, status.FromContextError(ctx.Err()).Err()
+	case errors.Is(err, errClosing):
+		return nil, errStopping
+	case err != nil:
+		return etcd(ctx, request) // it says what is wrong, or computes it
+	}
+	return s.hashAnswer(h), nil
 }
 
 func (s *Server) hashAnswer(h memberapi.KeysHash) *etcdserverpb.HashKVResponse {

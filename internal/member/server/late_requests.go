@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -11,34 +12,35 @@ import (
 // errStopping sends a client to another member.
 var errStopping = status.Error(codes.Unavailable, "etcdserver: member is stopping")
 
-func (s *Server) refusesLateRequests() grpc.ServerOption {
-	return grpc.ChainUnaryInterceptor(func(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (answer any, err error) {
-		err = s.unlessLate(func() error {
-			answer, err = next(ctx, request)
-			return err
-		})
-		return answer, err
-	})
+// refuseLateRequest keeps a client from an etcd that is removed or ends by itself. It would panic: first because
+// its member list lacks it, then because its database is closed.
+//
+// It is our only unary interceptor. With a second one, each get outgrows its goroutine's stack
+// once more and takes a tenth longer: make bench BENCH_ONLY=gateway.
+func (s *Server) refuseLateRequest(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (_ any, err error) {
+	if s.removedOrStopping() {
+		return nil, errStopping
+	}
+	defer s.recoverIfLate(&err)
+	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
+		return s.answerHash(ctx, r, next)
+	}
+	return next(ctx, request)
 }
 
-func (s *Server) refusesLateStreams() grpc.ServerOption {
-	return grpc.ChainStreamInterceptor(func(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) error {
-		return s.unlessLate(func() error { return next(srv, stream) })
-	})
-}
-
-// unlessLate keeps a client from an etcd that is removed or ends by itself. It would panic: first because
-// its member list lacks it, then because its database is closed. Any other panic still ends the process.
-func (s *Server) unlessLate(serve func() error) (err error) {
+func (s *Server) refuseLateStream(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
 	if s.removedOrStopping() {
 		return errStopping
 	}
-	defer func() {
-		if s.removedOrStopping() && recover() != nil {
-			err = errStopping
-		}
-	}()
-	return serve()
+	defer s.recoverIfLate(&err)
+	return next(srv, stream)
+}
+
+// recoverIfLate must be deferred. Any other panic still ends the process.
+func (s *Server) recoverIfLate(err *error) {
+	if s.removedOrStopping() && recover() != nil {
+		*err = errStopping
+	}
 }
 
 func (s *Server) removedOrStopping() bool {
