@@ -74,7 +74,7 @@ func (s *Server) grpcServer(streams context.Context) *grpc.Server {
 	c := s.Config()
 	options := []grpc.ServerOption{
 		grpc.Creds(greeted{}), grpc.ConnectionTimeout(prefacePatience),
-		grpc.ChainUnaryInterceptor(s.refuseLateRequest),
+		grpc.ChainUnaryInterceptor(s.interceptRequest),
 		endStreams(streams), grpc.ChainStreamInterceptor(s.refuseLateStream), s.Clients.reads.counts(),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {

@@ -12,12 +12,9 @@ import (
 // errStopping sends a client to another member.
 var errStopping = status.Error(codes.Unavailable, "etcdserver: member is stopping")
 
-// refuseLateRequest keeps a client from an etcd that is removed or ends by itself. It would panic: first because
-// its member list lacks it, then because its database is closed.
-//
-// It is our only unary interceptor. With a second one, each get outgrows its goroutine's stack
-// once more and takes a tenth longer: make bench BENCH_ONLY=gateway.
-func (s *Server) refuseLateRequest(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (_ any, err error) {
+// interceptRequest refuses a request that comes too late, and answers HashKV. One interceptor does both,
+// because a second one made each get a tenth slower: make bench BENCH_ONLY=gateway.
+func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (_ any, err error) {
 	if s.removedOrStopping() {
 		return nil, errStopping
 	}
@@ -43,6 +40,8 @@ func (s *Server) recoverIfLate(err *error) {
 	}
 }
 
+// removedOrStopping reports whether a request comes too late. etcd would panic: first because its member list
+// lacks it, then because its database is closed.
 func (s *Server) removedOrStopping() bool {
 	select {
 	case <-s.Server.StoppingNotify():
