@@ -18,7 +18,7 @@ const (
 	// maxRead values of one target are on their way at once, and maxDecoded of all targets are
 	// being made readable: that takes many times their size.
 	maxRead    = 4
-	maxDecoded = 2
+	maxDecoded = 1
 	// maxSearches run on one target at once, of different people.
 	maxSearches = 2
 	// maxWatches are open on one target at once.

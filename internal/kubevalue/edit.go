@@ -23,6 +23,9 @@ func Edit(stored []byte, edited string) ([]byte, error) {
 	case strings.Contains(edited, maskMark):
 		return nil, errors.New("a value is masked: reveal the Secret before it is edited")
 	}
+	if err := checkYAML(edited); err != nil {
+		return nil, err
+	}
 	if err := sameObject(v.YAML, edited); err != nil {
 		return nil, err
 	}

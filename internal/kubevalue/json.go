@@ -45,6 +45,9 @@ func staysAsItIs(stored []byte) error {
 	if err := shown.show(stored, Revealed); err != nil {
 		return err
 	}
+	if err := checkYAML(shown.YAML); err != nil {
+		return err
+	}
 	again, err := editJSON(stored, shown.YAML)
 	if err != nil {
 		return err

@@ -77,6 +77,9 @@ func comesBack(stored, plain []byte, managed []metav1.ManagedFieldsEntry) error 
 	if err != nil {
 		return err
 	}
+	if err := checkYAML(string(text)); err != nil {
+		return err
+	}
 	after, err := fromYAML(text, managed)
 	if err != nil {
 		return fmt.Errorf("its YAML cannot be read again: %w", err)

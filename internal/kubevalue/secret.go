@@ -1,6 +1,7 @@
 package kubevalue
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -10,10 +11,14 @@ import (
 )
 
 // HasSecrets reports whether a stored value tells what a Secret keeps: it is one, it has one in a list, or it
-// quotes one in a text. Whatever shows values asks this, and nothing else.
+// quotes one in a text. Whatever shows values asks this, and nothing else. What cannot be looked into counts as a Secret.
 func HasSecrets(stored []byte) bool {
+	format := formatOf(stored)
+	if hasTooManyElements(stored, format) {
+		return format != JSON || mentionsSecret(stored)
+	}
 	var object any
-	switch formatOf(stored) {
+	switch format {
 	case Encrypted:
 		return false
 	case Protobuf:
@@ -25,6 +30,9 @@ func HasSecrets(stored []byte) bool {
 		var plain []byte
 		if err == nil {
 			plain, err = json.Marshal(known)
+		}
+		if hasTooManyElements(plain, JSON) {
+			return mentionsSecret(plain)
 		}
 		if err != nil || json.Unmarshal(plain, &object) != nil {
 			return isSecret(envelope.APIVersion, envelope.Kind) || quotesSecret(envelope.Raw)
@@ -43,6 +51,31 @@ func HasSecrets(stored []byte) bool {
 	whole, _ := object.(map[string]any)
 	_, has := maskAll(object, false)
 	return has || isSecret(whole["apiVersion"], whole["kind"])
+}
+
+// mentionsSecret looks at each text of valid JSON by itself. So it also finds what only refers to a Secret.
+func mentionsSecret(plain []byte) bool {
+	for {
+		if _, plain, _ = bytes.Cut(plain, []byte{'"'}); len(plain) == 0 {
+			return false
+		}
+		end := 0
+		for ; plain[end] != '"'; end++ {
+			if plain[end] == '\\' {
+				end++
+			}
+		}
+		text := plain[:end]
+		if bytes.ContainsRune(text, '\\') {
+			var unescaped string
+			_ = json.Unmarshal(fmt.Appendf(nil, `"%s"`, text), &unescaped)
+			text = []byte(unescaped)
+		}
+		if string(text) == "Secret" || string(text) == "SecretList" || quotesSecret(text) {
+			return true
+		}
+		plain = plain[end+1:]
+	}
 }
 
 func isSecret(apiVersion, kind any) bool { return apiVersion == "v1" && kind == "Secret" }

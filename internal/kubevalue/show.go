@@ -17,6 +17,9 @@ var errNoObject = errors.New("it is no Kubernetes object")
 
 // show takes kind and YAML from an object in JSON.
 func (v *Value) show(plain []byte, sight Sight) error {
+	if hasTooManyElements(plain, JSON) {
+		return errTooManyElements
+	}
 	object := map[string]any{}
 	if err := json.Unmarshal(plain, &object); err != nil {
 		return errNoObject
@@ -27,7 +30,7 @@ func (v *Value) show(plain []byte, sight Sight) error {
 		return errNoObject
 	}
 	v.APIVersion, v.Kind = apiVersion, kind
-	if nested(object, deepest) {
+	if nested(object, deepest) || indentation(object, 0) > maxIndentation {
 		return errors.New("it is nested too deeply to be shown")
 	}
 	unstructured.RemoveNestedField(object, "metadata", "managedFields")

@@ -1,10 +1,9 @@
 package kubevalue
 
 import (
-	"encoding/json"
-
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
+	"k8s.io/apimachinery/pkg/util/json"
 )
 
 // TypeOf tells the format, and apiVersion and kind of an object, without what else Read tells: that takes many
@@ -18,14 +17,12 @@ func TypeOf(stored []byte) Value {
 			v.APIVersion, v.Kind = envelope.APIVersion, envelope.Kind
 		}
 	case JSON:
-		var object map[string]json.RawMessage
-		if json.Unmarshal(stored, &object) == nil {
-			_ = json.Unmarshal(object["apiVersion"], &v.APIVersion)
-			_ = json.Unmarshal(object["kind"], &v.Kind)
-		}
+		var object runtime.TypeMeta
+		_ = json.Unmarshal(stored, &object) // what is no text stays empty
+		v.APIVersion, v.Kind = object.APIVersion, object.Kind
 	case CBOR:
 		var object map[string]any
-		if direct.Unmarshal(stored, &object) == nil {
+		if !hasTooManyElements(stored, CBOR) && direct.Unmarshal(stored, &object) == nil {
 			v.APIVersion, _ = object["apiVersion"].(string)
 			v.Kind, _ = object["kind"].(string)
 		}

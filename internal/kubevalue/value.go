@@ -70,7 +70,16 @@ func Read(stored []byte, sight Sight) Value {
 }
 
 func read(stored []byte, sight Sight) Value {
-	switch format := formatOf(stored); format {
+	format := formatOf(stored)
+	if hasTooManyElements(stored, format) {
+		v := TypeOf(stored)
+		if v.APIVersion == "" || v.Kind == "" {
+			v = Value{Format: format}
+		}
+		v.ReadOnly = sentence(errTooManyElements)
+		return v
+	}
+	switch format {
 	case Encrypted:
 		return Value{Format: Encrypted, Provider: provider(stored), ReadOnly: "It is encrypted at rest: only the API server has the key."}
 	case Protobuf:

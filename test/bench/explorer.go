@@ -208,7 +208,7 @@ func (p *explorerPage) searchBesideWriter(ctx context.Context, etcd *clientv3.Cl
 // readLarge has the largest objects that are shown read by many at once: they take most of the memory.
 func (p *explorerPage) readLarge(ctx context.Context, etcd *clientv3.Client) error {
 	const key = "/registry/example.com/large/one"
-	object := `{"apiVersion":"example.com/v1","kind":"Large","metadata":{"name":"one"},"spec":{"texts":["` + strings.Repeat(`some text","`, 90_000) + `"]}}`
+	object := `{"apiVersion":"example.com/v1","kind":"Large","metadata":{"name":"one"},"spec":{"texts":["` + strings.Repeat(strings.Repeat("x", 40)+`","`, 24_000) + `"]}}`
 	if _, err := etcd.Put(ctx, key, object); err != nil {
 		return err
 	}
@@ -216,7 +216,10 @@ func (p *explorerPage) readLarge(ctx context.Context, etcd *clientv3.Client) err
 	read := make(chan error, readers)
 	for range readers {
 		go func() {
-			_, _, err := p.first("value", map[string]string{"key": key})
+			_, line, err := p.first("value", map[string]string{"key": key})
+			if err == nil && !strings.Contains(line, "kind: Large") {
+				err = fmt.Errorf("the large object is not shown as YAML: %.300s", line)
+			}
 			read <- err
 		}()
 	}
