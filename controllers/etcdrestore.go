@@ -49,7 +49,7 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		progress := plan.RestoreStatus{Reason: plan.ReasonClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
+		progress := plan.RestoreStatus{Reason: plan.ReasonClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
 		return ctrl.Result{}, r.publish(ctx, restore, nil, progress)
 	case cluster.Status.Operator != r.Observer.Self || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil

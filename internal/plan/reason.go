@@ -149,7 +149,7 @@ const (
 	// Next: Set spec.version as the message says: docs/upgrade.md.
 	ReasonIncompatibleVersion Reason = "IncompatibleVersion"
 	// ReasonUpdatingPods: Labels, annotations or resources of running pods are being updated without a restart.
-	// Next: Wait. If a node has too few resources, free some or ask for less.
+	// Next: Wait. If a node has too few resources, free some or ask for less. If a memory limit is below what the member uses, raise it.
 	ReasonUpdatingPods Reason = "UpdatingPods"
 	// ReasonAwaitingApproval: a member must restart, and spec.update.mode is Supervised.
 	// Next: Set the annotation that the message gives.

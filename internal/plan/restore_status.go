@@ -29,7 +29,7 @@ const (
 	ReasonWaitingForOtherRestore Reason = "WaitingForOtherRestore"
 
 	// ReasonClusterNotFound: there is no EtcdCluster with this name.
-	// Next: Create it, or correct the name.
+	// Next: Create it, or delete the EtcdRestore and apply one with the right name.
 	ReasonClusterNotFound Reason = "ClusterNotFound"
 	// ReasonRepeated: an EtcdRestore with this name was carried out before. This one changes nothing.
 	// Next: To restore again, use another name.

@@ -147,7 +147,10 @@ func resizing(pod *corev1.Pod) (message string, never bool) {
 		case corev1.PodResizePending:
 			return fmt.Sprintf("its node does not give it spec.podTemplate.resources (%s): %s", c.Reason, c.Message), c.Reason == corev1.PodReasonInfeasible
 		case corev1.PodResizeInProgress:
-			return strings.TrimSpace("its resources are changing in place " + c.Message), false
+			if c.Reason == corev1.PodReasonError {
+				return fmt.Sprintf("its node cannot change its resources: %s. Correct spec.podTemplate.resources, or revert the change", c.Message), false
+			}
+			return "its resources are changing in place", false
 		}
 	}
 	return "", false

@@ -110,6 +110,19 @@ func TestResizePending(t *testing.T) {
 	}
 }
 
+// A memory limit below what the member uses never takes effect. The advice must end the wait.
+func TestResizeFails(t *testing.T) {
+	c, p := formed(t)
+	p.Pods[0].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodResizeInProgress, Status: corev1.ConditionTrue, Reason: corev1.PodReasonError, Message: "below current usage"}}
+	if d := renderer.Render(c, p).Pods[0]; !strings.Contains(d.Adjusting, "below current usage. Correct spec.podTemplate.resources") {
+		t.Errorf("failed: %+v", d)
+	}
+	c.Spec.PodTemplate.Resources.Requests = amounts("cpu", "1", "memory", "1Gi")
+	if d := renderer.Render(c, p).Pods[0]; d.Adjusting != "" || d.Adjust == "" {
+		t.Errorf("corrected: %+v", d)
+	}
+}
+
 // Until the node has seen a change nothing is known of it.
 func TestResizeUnseen(t *testing.T) {
 	c, p := formed(t)
