@@ -110,7 +110,7 @@ func waitsFor(sight *observe.Sight, cluster *v1alpha1.EtcdCluster) plan.RestoreS
 	}
 	if before := progressOf(sight); before.Blocked {
 		progress.Blocked = true
-		progress.Message += fmt.Sprintf(" It is blocked: %s To carry out this one instead, delete that EtcdRestore.", before.Message)
+		progress.Message += fmt.Sprintf(" It is blocked. To go ahead of it, delete that EtcdRestore. Its own message is: %s", before.Message)
 	}
 	return progress
 }

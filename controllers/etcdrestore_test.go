@@ -48,7 +48,7 @@ func TestRestoreStatus(t *testing.T) {
 	later.ObjectMeta = metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "later"}
 	later.Spec.Backup.BackupName = "second"
 	create(t, later)
-	f.restoreSays(later, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked: There is no EtcdBackup "first"`)
+	f.restoreSays(later, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked. To go ahead of it, delete that EtcdRestore. Its own message is: There is no EtcdBackup "first"`)
 	remove(t, later)
 
 	c := fresh(t, f.c)

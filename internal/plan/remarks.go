@@ -44,6 +44,7 @@ func (w *world) unhealthyVoters() string {
 func (w *world) uselessReplace() string {
 	switch {
 	case w.Replace == 0 && w.NoMember == "":
+	case w.Record.Restore.active() && !w.WasFormed(): // it is left from the former cluster
 	case !w.WasFormed():
 		return " The annotation etcd.quorate.dev/replace has no effect: the cluster has not formed yet, so no member can be replaced."
 	case w.NoMember != "":

@@ -68,7 +68,7 @@ func (w *world) bump() int64 {
 // rollbackAdvice is how a restore in place is taken back; empty for a new cluster.
 func (w *world) rollbackAdvice() string {
 	if rec := w.Record.Restore; rec.active() {
-		return fmt.Sprintf(" To return to the data that the cluster had, delete EtcdRestore %q.", rec.Name)
+		return fmt.Sprintf(" The cluster serves no clients now. To return to the data that it had, delete EtcdRestore %q.", rec.Name)
 	}
 	return ""
 }

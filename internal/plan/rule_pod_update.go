@@ -33,13 +33,14 @@ func podUpdateProgress(w *world) *Decision {
 	if d := w.refusal(UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(w.Members, func(m Member) bool { return m.Adjust != "" }) {
 		return d
 	}
+	notReady := w.notReady(listedMember{})
 	for _, m := range w.Members {
-		if m.Adjusting != "" {
-			return wait(ReasonUpdatingPods, fmt.Sprintf("%s: %s.", m.Name, m.Adjusting))
+		if m.Adjusting != "" { // it may last, and must hide no member that is down
+			return awaitListed(notReady, ReasonUpdatingPods, fmt.Sprintf("%s%s: %s.", w.unhealthyVoters(), m.Name, m.Adjusting))
 		}
 	}
 	for _, m := range w.Members {
-		if notReady := w.notReady(listedMember{}); strings.Contains(m.Adjust, resources) && len(notReady) > 0 {
+		if strings.Contains(m.Adjust, resources) && len(notReady) > 0 {
 			return awaitListed(notReady, ReasonUpdatingPods, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.%s", m.Adjust, m.Name, w.whyNotReady(notReady), w.replaceAdvice(notReady)))
 		}
 	}

@@ -170,7 +170,7 @@ func decideOnGoodData(d volume.Disk) Boot {
 			d.WAL.Last, d.Crashes)
 	case d.Crashes >= volume.MaxCrashes:
 		return Refusal(memberapi.ReasonCrashed,
-			"etcd crashed %d times in a row while starting; last: %s. It is started again every %s, and when the pod is deleted.",
+			"etcd crashed %d times in a row while starting; last: %s. It is started again every %s. Once the cause is fixed, delete the pod to start it at once.",
 			d.Crashes, crashCause(d.LastError), RetryCrashed)
 	case d.Survivor != nil:
 		return Survivor
