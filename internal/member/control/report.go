@@ -30,10 +30,11 @@ func (h *Handler) Report() memberapi.Report {
 		r.Log, r.Database, r.Listed = v.LogEnd, v.Database, v.Members
 		return r
 	}
+	runs, last := h.defragmentations.Look() // first: the sizes must not be older than its end
 	r.Etcd = v.Server.Status(v.Unready() == "")
 	if r.Etcd.Leader == 0 {
 		r.Listed = v.Server.Members()
 	}
-	r.Etcd.Defragmenting, r.Etcd.Defragmented = h.defragmentations.Look()
+	r.Etcd.Defragmenting, r.Etcd.Defragmented = runs, last
 	return r
 }

@@ -64,6 +64,25 @@ func (d *inDatabase) read(read func() databaseFacts, answered chan struct{}) {
 	close(answered)
 }
 
+// refresh returns once no later answer can be older than this call, or once etcd has ended.
+func (d *inDatabase) refresh(ask func() databaseFacts, ended <-chan struct{}) {
+	d.awaitAnswer(ended) // it may have been read before
+	ask()
+	d.awaitAnswer(ended)
+}
+
+func (d *inDatabase) awaitAnswer(ended <-chan struct{}) {
+	d.mu.Lock()
+	answered := d.asking
+	d.mu.Unlock()
+	if answered != nil {
+		select {
+		case <-answered:
+		case <-ended:
+		}
+	}
+}
+
 // refuse lets nobody ask any more. It returns what ends when whoever has asked is answered.
 func (d *inDatabase) refuse() (answered <-chan struct{}) {
 	d.mu.Lock()

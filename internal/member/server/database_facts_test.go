@@ -3,6 +3,7 @@ package server
 import (
 	"reflect"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
@@ -81,4 +82,24 @@ func alone(t *testing.T) *Server {
 	t.Cleanup(s.End)
 	<-s.Server.ReadyNotify()
 	return s
+}
+
+// A report once told the end of a defragmentation with the size from before it.
+func TestRefreshOutlastsSlowReads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var d inDatabase
+		ask := func(size int64) databaseFacts {
+			return d.ask(func() databaseFacts {
+				<-time.After(10 * databasePatience)
+				return databaseFacts{size: size}
+			})
+		}
+		ask(100)
+		ask(100) // still under way when the database shrinks
+		d.refresh(func() databaseFacts { return ask(1) }, nil)
+		if got := ask(1).size; got != 1 {
+			t.Errorf("the size is %d", got)
+		}
+		d.awaitAnswer(nil)
+	})
 }

@@ -66,6 +66,7 @@ func (d *Defragmentations) Start(s *Server, after int, log *zap.Logger) {
 		took := time.Since(began)
 		db = s.Server.Backend()
 		log.Info("defragmented", zap.Duration("took", took), zap.Int64("bytes", db.Size()), zap.Int64("before", before), zap.Error(err))
+		s.database.refresh(s.facts, s.Ended) // with the former size, the member would seem to need another one
 		d.end(memberapi.Defragmentation{Seconds: took.Seconds(), Bytes: db.Size(), Compacted: compacted}, err)
 	}()
 }
