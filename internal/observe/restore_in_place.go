@@ -105,7 +105,7 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 	if r.Spec.Backup == nil {
 		return out, nil, nil
 	}
-	src, from, err := o.originOf(ctx, c, asked{c, r, *r.Spec.Backup, "spec.backup", "The restore begins", "Make the EtcdRestore"})
+	src, from, err := o.originOf(ctx, c, asked{c, r, *r.Spec.Backup, "spec.backup", "The restore begins", "Delete the EtcdRestore and apply it"})
 	if err != nil {
 		return nil, nil, err
 	}

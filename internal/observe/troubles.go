@@ -189,7 +189,7 @@ func unscheduled(pod *corev1.Pod) *plan.Trouble {
 	if message == "" {
 		return nil
 	}
-	advice := "Add a node or free resources on one. To let members share nodes, set spec.podTemplate.topologySpreadConstraints (docs/install.md)"
+	advice := "Add a node, free resources on one, or lower the requests in spec.podTemplate.resources. To let members share nodes, set spec.podTemplate.topologySpreadConstraints (docs/install.md)"
 	trouble := &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: "its pod cannot be scheduled: " + message}
 	if trouble.PinnedByVolume() && strings.Contains(message, "were unschedulable") {
 		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"

@@ -211,7 +211,7 @@ const (
 	ReasonDefragmenting Reason = "Defragmenting"
 
 	// ReasonUnschedulable: no node can run the pod of a member. After five minutes, Stalled is True.
-	// Next: Add a node or free resources on one. To let members share nodes, set spec.podTemplate.topologySpreadConstraints.
+	// Next: Add a node, free resources on one, or lower the requests in spec.podTemplate.resources. To let members share nodes, set spec.podTemplate.topologySpreadConstraints.
 	ReasonUnschedulable Reason = "Unschedulable"
 	// ReasonQuotaExceeded: a ResourceQuota forbids a pod, a PVC or another object.
 	// Next: Raise the quota, or ask for less.

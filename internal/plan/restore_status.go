@@ -82,7 +82,7 @@ func (w *world) verificationStatus(r *Request) RestoreStatus {
 	case refused != nil:
 		return RestoreStatus{Blocked: true, Reason: refused.Reason, Message: refused.Message}
 	case p.State == JobFailed:
-		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. Or delete this EtcdRestore.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
+		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. To name another backup or store, delete this EtcdRestore and apply a corrected one.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
 	case p.Trouble != "":
 		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct spec.backup.job if that is the cause. To start another pod, delete Job %q.", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job)}
 	case !w.formed():

@@ -28,7 +28,15 @@ func podUpdate(w *world) *Decision {
 	return nil
 }
 
-// podUpdateProgress waits for nodes.
+// podUpdateNotReady names the update where a member is not ready.
+func podUpdateNotReady(w *world) *Decision {
+	if len(w.notReady(listedMember{})) == 0 {
+		return nil
+	}
+	return podUpdateProgress(w)
+}
+
+// podUpdateProgress waits for nodes. That may never end, so maintenance comes first.
 func podUpdateProgress(w *world) *Decision {
 	if d := w.refusal(UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(w.Members, func(m Member) bool { return m.Adjust != "" }) {
 		return d

@@ -54,7 +54,7 @@ var rules = []rule{
 	{"fullDatabase", fullDatabase},                       // a full database is brought back to writing
 	{"finishUpgrade", finishUpgrade},                     // end what was begun for another release line
 	{"rollout", rollout},                                 // restart what does not run what the spec asks for
-	{"podUpdateProgress", podUpdateProgress},             // what nodes have not done of it
+	{"podUpdateNotReady", podUpdateNotReady},             // a change to running pods may be why a member is down
 	{"cordon", cordon},                                   // leadership leaves a node that may be drained
 	{"noSpace", noSpace},                                 // or a person is told why not
 	{"membersNotReady", membersNotReady},                 // absent members are waited for
@@ -67,6 +67,7 @@ var rules = []rule{
 	{"lostAuthorities", lostAuthorities},                 // a formed cluster never gets a new CA
 	{"externalCertificates", externalCertificates},       // what is wrong with certificates from elsewhere
 	{"renewalProgress", renewalProgress},                 // certificates that cannot be renewed
+	{"podUpdateProgress", podUpdateProgress},             // changes to running pods that have not ended
 	{"objectsProgress", objectsProgress},                 // objects that are refused
 	{"volumeExpansionProgress", volumeExpansionProgress}, // volumes that have not grown
 	{"claimTemplateProgress", claimTemplateProgress},     // new volumes that would not follow the spec
