@@ -54,7 +54,7 @@ spec:
             cpu: 10m
             memory: 64Mi
           limits:
-            memory: 256Mi
+            memory: 512Mi
         securityContext:
           allowPrivilegeEscalation: false
           privileged: false

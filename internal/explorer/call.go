@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -74,39 +75,52 @@ func (s *Server) targets(w http.ResponseWriter, r *http.Request) {
 func (s *Server) at(right Right, answer func(*call) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		c := &call{Server: s, w: w, r: r}
-		if err := c.answer(right, answer); err != nil {
-			c.fail(err)
+		release, err := c.connect(right)
+		if err != nil {
+			fail(w, err)
+			return
 		}
+		isGood := false
+		defer func() { release(isGood) }()
+		isGood = c.answer(answer)
 	}
 }
 
-func (c *call) answer(right Right, answer func(*call) error) (err error) {
+func (c *call) connect(right Right) (release func(isGood bool), err error) {
 	if c.visitor, err = c.Authenticate(c.r); err != nil {
-		return err
+		return nil, err
 	}
 	if c.place, err = c.visitor.Place(c.r.Context(), c.r.PathValue("target"), right); err != nil {
 		c.Log.Info("explorer", "user", c.visitor.Name(), "target", fmt.Sprintf("%.300q", c.r.PathValue("target")), "verb", c.r.Method, "path", fmt.Sprintf("%.300q", c.r.URL.Path), "refused", err)
-		return err
+		return nil, err
 	}
-	to, release, err := c.connections.use(c.r.Context(), c.place)
-	if err != nil {
-		return err
-	}
-	c.connection = to
+	c.connection, release, err = c.connections.use(c.r.Context(), c.place)
+	return release, err
+}
+
+// answer reports whether the connection is still of use.
+func (c *call) answer(answer func(*call) error) (isGood bool) {
 	ctx, cancel := context.WithCancelCause(c.r.Context())
 	defer cancel(nil)
 	c.r = c.r.WithContext(ctx)
+	if c.Shared {
+		defer c.meter(cancel)()
+	}
 	go c.review(ctx, cancel)
-	err = answer(c)
-	if ended := c.endedBy(); err != nil && ended != nil {
-		err = ended
+	err := answer(c)
+	if err == nil {
+		return true
+	}
+	if conflict, ok := errors.AsType[*keyspace.Conflict](err); ok {
+		err = c.conflict(conflict)
+	}
+	if !errors.Is(err, keyspace.ErrUnclear) {
+		err = cmp.Or(c.endedBy(), err)
 	}
 	// Whoever closes a page says nothing of etcd.
-	release(err == nil || ctx.Err() != nil || errorOf(err).Code != Unavailable)
-	if conflict, ok := errors.AsType[*keyspace.Conflict](err); ok {
-		return c.conflict(conflict)
-	}
-	return err
+	isGood = ctx.Err() != nil || errorOf(err).Code != Unavailable
+	c.fail(err)
+	return isGood
 }
 
 // reviewInterval is how often a request that lasts is reviewed.
@@ -136,7 +150,7 @@ func (c *call) review(ctx context.Context, end context.CancelCauseFunc) {
 
 // endedBy says why a request was ended from here; nil if it was not.
 func (c *call) endedBy() error {
-	if refused, ok := errors.AsType[*Error](context.Cause(c.r.Context())); ok {
+	if refused, ok := errors.AsType[*Error](cmp.Or(context.Cause(c.lifetime), context.Cause(c.r.Context()))); ok {
 		return refused
 	}
 	return nil

@@ -2,30 +2,42 @@ package explorer
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/semaphore"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
 // connections are those to targets: made at the first request, kept while they are of use.
 type connections struct {
-	mu  sync.Mutex
-	all map[string]*connection
+	log      *slog.Logger
+	metered  bool // see memory.go
+	shedding singleflight.Group
+
+	mu   sync.Mutex
+	all  map[string]*connection // for new requests
+	open map[*connection]bool   // also dropped ones that are still used
 }
 
 // connection is used by some requests. Once it is dropped, the last one closes it.
 type connection struct {
 	*keyspace.Client
-	way     string              // Place.Way
+	id, way string              // of its Place
 	reading *semaphore.Weighted // has room for maxRead values
 	ready   chan struct{}
 	err     error
 	users   int
 	dropped bool
 	last    time.Time
+	traffic traffic
+	// lifetime ends when it is closed, or before that to free memory.
+	lifetime context.Context
+	end      context.CancelCauseFunc
+	closed   chan struct{}
 }
 
 const (
@@ -40,22 +52,16 @@ func (c *connections) use(ctx context.Context, place Place) (to *connection, rel
 	c.mu.Lock()
 	c.sweep()
 	if to = c.all[place.ID]; to != nil && to.way != place.Way {
-		c.drop(place.ID, to)
+		c.drop(to)
 		to = nil
 	}
 	if to == nil {
-		to = &connection{way: place.Way, ready: make(chan struct{}), reading: semaphore.NewWeighted(maxRead)}
-		if c.all == nil {
-			c.all = map[string]*connection{}
-		}
-		c.all[place.ID] = to
-		// Others wait for it too, whoever asked first.
-		go to.open(context.WithoutCancel(ctx), place)
+		to = c.connect(context.WithoutCancel(ctx), place) // others wait for it too
 	}
 	to.users++
 	c.mu.Unlock()
 
-	release = func(isGood bool) { c.release(place.ID, to, isGood) }
+	release = func(isGood bool) { c.release(to, isGood) }
 	select {
 	case <-to.ready:
 	case <-ctx.Done():
@@ -69,49 +75,55 @@ func (c *connections) use(ctx context.Context, place Place) (to *connection, rel
 	return to, release, nil
 }
 
-func (t *connection) open(ctx context.Context, place Place) {
-	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
-	defer cancel()
-	t.Client, t.err = place.Connect(ctx)
-	close(t.ready)
+func (c *connections) connect(ctx context.Context, place Place) *connection {
+	to := &connection{id: place.ID, way: place.Way, reading: semaphore.NewWeighted(maxRead), ready: make(chan struct{}), closed: make(chan struct{})}
+	to.lifetime, to.end = context.WithCancelCause(ctx)
+	c.all[to.id], c.open[to] = to, true
+	if c.metered {
+		ctx = keyspace.WithMeter(ctx, func(n int) error { return c.count(to, n) })
+	}
+	go func() {
+		ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+		defer cancel()
+		to.Client, to.err = place.Connect(ctx)
+		close(to.ready)
+	}()
+	return to
 }
 
-func (c *connections) release(id string, to *connection, isGood bool) {
+func (c *connections) release(to *connection, isGood bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	to.users--
 	to.last = time.Now()
-	if !isGood {
-		c.drop(id, to)
-	} else if to.dropped {
-		to.closeUnused()
+	if !isGood || to.dropped {
+		c.drop(to)
 	}
 }
 
 // drop has the next request connect anew.
-func (c *connections) drop(id string, to *connection) {
-	if c.all[id] == to {
-		delete(c.all, id)
+func (c *connections) drop(to *connection) {
+	if c.all[to.id] == to {
+		delete(c.all, to.id)
 	}
 	to.dropped = true
-	to.closeUnused()
-}
-
-func (t *connection) closeUnused() {
-	if t.users > 0 {
+	if to.users > 0 {
 		return
 	}
+	delete(c.open, to)
+	to.end(nil)
 	go func() {
-		if <-t.ready; t.Client != nil {
-			t.Client.Close()
+		if <-to.ready; to.Client != nil {
+			to.Close()
 		}
+		close(to.closed)
 	}()
 }
 
 func (c *connections) sweep() {
-	for id, to := range c.all {
+	for _, to := range c.all {
 		if to.users == 0 && time.Since(to.last) > unusedFor {
-			c.drop(id, to)
+			c.drop(to)
 		}
 	}
 }
@@ -119,7 +131,7 @@ func (c *connections) sweep() {
 func (c *connections) close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for id, to := range c.all {
-		c.drop(id, to)
+	for _, to := range c.all {
+		c.drop(to)
 	}
 }

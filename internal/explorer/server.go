@@ -29,7 +29,7 @@ type Server struct {
 	// IsHost reports whether this server is known by that name: under another one, a page from elsewhere
 	// could speak to it.
 	IsHost func(name string) bool
-	// Shared says that any pod can connect. Connections and headers are then bounded, and very long keys cannot be opened.
+	// Shared says that any pod can connect. Connections, headers and memory are then bounded, and very long keys cannot be opened.
 	Shared bool
 	// AllowRegistryWrites lets keys be changed that a Kubernetes API server keeps.
 	AllowRegistryWrites bool
@@ -77,6 +77,7 @@ func (s *Server) Handler() http.Handler {
 	s.begin.Do(func() {
 		s.Log = cmp.Or(s.Log, slog.New(slog.DiscardHandler))
 		s.limits.init()
+		s.connections = connections{log: s.Log, metered: s.Shared, all: map[string]*connection{}, open: map[*connection]bool{}}
 	})
 	all := http.NewServeMux()
 	all.Handle("/api/v1/", s.api())

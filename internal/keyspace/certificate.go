@@ -49,15 +49,9 @@ func handshake(ctx context.Context, target Target, endpoint string) (isReached b
 	if err != nil {
 		return false, nil
 	}
-	dial := target.Dial
-	if dial == nil {
-		dial = func(ctx context.Context, address string) (net.Conn, error) {
-			return (&net.Dialer{}).DialContext(ctx, "tcp", address)
-		}
-	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	conn, err := dial(ctx, at.Host)
+	conn, err := target.dial(ctx, at.Host)
 	if err != nil {
 		return false, nil
 	}

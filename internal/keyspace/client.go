@@ -31,6 +31,8 @@ type Target struct {
 	Username, Password string
 	// Dial connects to an endpoint's address; nil does so directly.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+
+	meter Meter
 }
 
 // Client speaks to one cluster. It stays with one member, not the leader if there is a choice, and
@@ -71,6 +73,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 	if err := expired(target.TLS, time.Now()); err != nil {
 		return nil, err
 	}
+	target.meter, _ = ctx.Value(meterKey{}).(Meter)
 	whole, err := open(target, clientv3.Config{Endpoints: target.Endpoints})
 	if err != nil {
 		return nil, cmp.Or(refusal(ctx, target), err)
@@ -115,14 +118,19 @@ var reconnectBackoff = backoff.Config{BaseDelay: 500 * time.Millisecond, Multipl
 
 func open(target Target, config clientv3.Config) (*clientv3.Client, error) {
 	options := append([]grpc.DialOption{grpc.WithInitialWindowSize(window), grpc.WithInitialConnWindowSize(1 << 20)}, config.DialOptions...)
-	if target.Dial != nil {
-		options = append(options, grpc.WithContextDialer(target.Dial))
+	if target.Dial != nil || target.meter != nil {
+		options = append(options, grpc.WithContextDialer(target.dial))
 	}
 	config.TLS, config.Username, config.Password = target.TLS, target.Username, target.Password
 	options = append(options, grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnectBackoff, MinConnectTimeout: requestTimeout}))
 	// The first is for a login alone, for which a member hashes the password and asks the others.
 	config.DialTimeout, config.DialKeepAliveTime, config.DialKeepAliveTimeout = 3*requestTimeout, 10*time.Second, requestTimeout
-	config.MaxCallRecvMsgSize, config.DialOptions, config.Logger = maxAnswer, options, zap.NewNop()
+	config.MaxCallRecvMsgSize, config.Logger = maxAnswer, zap.NewNop()
+	if target.meter != nil {
+		config.MaxCallRecvMsgSize, options = maxMeteredAnswer, append(options, target.meter.dialOptions()...)
+	}
+	options = append(options, grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(config.MaxCallRecvMsgSize))) // for watches
+	config.DialOptions = options
 	client, err := clientv3.New(config)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", strings.Join(config.Endpoints, ", "), err)
@@ -168,7 +176,7 @@ func (c *Client) Members(ctx context.Context) []Member {
 				all[i].Err = err
 				return
 			}
-			all[i] = Member{m.endpoint, s.Version, s.Leader == s.Header.MemberId, s.IsLearner, s.DbSize, s.DbSizeInUse, nil}
+			all[i] = Member{m.endpoint, s.Version, s.Leader == s.Header.GetMemberId(), s.IsLearner, s.DbSize, s.DbSizeInUse, nil}
 		})
 	}
 	asked.Wait()

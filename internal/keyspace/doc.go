@@ -7,5 +7,5 @@
 //
 // Keys and values are any bytes, in strings.
 //
-// It imports clientv3.
+// It imports clientv3 and bounds.
 package keyspace

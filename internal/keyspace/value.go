@@ -22,7 +22,7 @@ type KeyValue struct {
 var ErrNoKey = errors.New("there is no such key")
 
 func valueOf(kv *mvccpb.KeyValue) KeyValue {
-	return KeyValue{string(kv.Key), string(kv.Value), kv.CreateRevision, kv.ModRevision, kv.Version, kv.Lease}
+	return KeyValue{string(kv.GetKey()), string(kv.GetValue()), kv.GetCreateRevision(), kv.GetModRevision(), kv.GetVersion(), kv.GetLease()}
 }
 
 // Get reads a key at a revision; 0 is the present one.

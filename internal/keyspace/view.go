@@ -42,7 +42,7 @@ func (v *view) get(ctx context.Context, key string, options ...clientv3.OpOption
 		return err
 	})
 	if err == nil && v.revision == 0 {
-		v.revision = answer.Header.Revision
+		v.revision = answer.Header.GetRevision()
 	}
 	return answer, err
 }
