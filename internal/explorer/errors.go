@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/keyspace"
 )
@@ -52,6 +54,8 @@ func errorOf(err error) *Error {
 		return &Error{Code: Compacted, Message: "This revision was compacted: etcd has only later ones. Read the present one."}
 	case errors.Is(err, keyspace.ErrTooLarge):
 		return &Error{Code: Refused, Message: "This is too large. etcd takes 1.5 MiB at most, unless its members run with a larger --max-request-bytes."}
+	case status.Code(err) == codes.ResourceExhausted && strings.Contains(err.Error(), "received message larger"):
+		return &Error{Code: Refused, Message: "The answer of etcd is too large for this explorer. Open a folder by its name, or use kubectl quorate etcdctl."}
 	case errors.Is(err, keyspace.ErrUnclear):
 		return &Error{Code: Unavailable, Message: "etcd did not answer in time, and the change may have been made. Read the key again."}
 	case errors.Is(err, context.DeadlineExceeded):

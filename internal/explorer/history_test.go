@@ -40,3 +40,17 @@ func TestHistory(t *testing.T) {
 		t.Errorf("of many values %d are shown; more: %t", len(h.Values), h.More)
 	}
 }
+
+// What is told about a value is short, whatever the value says of itself. A history has fifty of them.
+func TestHistoryOfLongTypeNames(t *testing.T) {
+	t.Parallel()
+	b, etcd := browse(t)
+	for _, length := range []int{maxShown / 4, maxShown / 2} { // shown, and too large for that
+		putKey(t, etcd, "a", fmt.Sprintf(`{"apiVersion":%[1]q,"kind":%[1]q}`, strings.Repeat("<", length)))
+	}
+	for _, v := range get[History](b, "history", "key", "a").Values {
+		if n := len(v.APIVersion + v.Kind + v.Note + v.Refusal); n > 16<<10 {
+			t.Errorf("a value of %d bytes is described in %d", v.Size, n)
+		}
+	}
+}

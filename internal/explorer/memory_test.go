@@ -123,3 +123,14 @@ func TestTenantCannotFillTheMemory(t *testing.T) {
 }
 
 func ofTenant(path string) string { return strings.Replace(path, "/etcd/", "/tenant/", 1) }
+
+func TestAnswerThatIsTooLarge(t *testing.T) {
+	_, etcd, members := cluster(t, "a")
+	for i := range 10 {
+		putKey(t, etcd, fmt.Sprint(i, strings.Repeat("k", 1300<<10)), "")
+	}
+	b, _ := startShared(t, members[0].Client)
+	if _, text := b.ask("GET", at("search", "text", "none"), nil); !strings.Contains(text, "use kubectl quorate") {
+		t.Errorf("got %.500s", text)
+	}
+}

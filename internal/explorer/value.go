@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/keyspace"
 	"github.com/quorate/quorate/internal/kubevalue"
 )
@@ -134,7 +135,7 @@ func (c *call) history() error {
 		if value.Writes == 1 {
 			break
 		}
-		if size += len(value.Text) + len(value.Bytes); len(history.Values) == maxHistory || size > maxHistorySize {
+		if size += len(value.Key) + len(value.Text) + len(value.Bytes); len(history.Values) == maxHistory || size > maxHistorySize {
 			history.More = true
 			break
 		}
@@ -169,6 +170,7 @@ func show(kv keyspace.KeyValue, sight kubevalue.Sight) Value {
 		return v
 	}
 	seen := kubevalue.Read(stored, sight)
+	seen.ReadOnly = bounds.Text(seen.ReadOnly) // a decoder's error may quote the value
 	isObject, isLossy := seen.Kind != "", seen.Format == kubevalue.JSON && !utf8.Valid(stored)
 	if isLossy && !isObject {
 		seen.Format = kubevalue.Binary
@@ -198,7 +200,7 @@ func show(kv keyspace.KeyValue, sight kubevalue.Sight) Value {
 }
 
 func (v *Value) setType(of kubevalue.Value, hasSecrets bool, sight kubevalue.Sight) {
-	v.Format, v.APIVersion, v.Kind = strings.ToLower(string(of.Format)), of.APIVersion, of.Kind
+	v.Format, v.APIVersion, v.Kind = strings.ToLower(string(of.Format)), bounds.Text(of.APIVersion), bounds.Text(of.Kind)
 	v.Masked, v.Revealed = hasSecrets && sight == kubevalue.Masked, hasSecrets && sight == kubevalue.Revealed
 }
 
