@@ -113,10 +113,11 @@ func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.Reso
 	return nil
 }
 
-// refusesResize reports whether the API server will never give a pod what was
-// asked for: not a right that we lack.
+// refusesResize reports whether only a new pod can get what was asked for. That is no help against
+// a right that we lack, or a quota: the new pod would be refused too.
 func refusesResize(err error) bool {
-	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) && !strings.Contains(err.Error(), "cannot patch resource")
+	return apierrors.IsInvalid(err) ||
+		apierrors.IsForbidden(err) && !strings.Contains(err.Error(), "cannot patch resource") && !strings.Contains(err.Error(), "exceeded quota")
 }
 
 func holds(have, want corev1.ResourceList) bool {

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// nodesAge is how old a list of nodes may be: it says only whether there are enough.
+	// nodesAge is how old a list of nodes may be: it says only whether there are enough, and how large.
 	nodesAge = 5 * time.Minute
 	// nodesPage is how many are read at once.
 	nodesPage = 100
@@ -38,26 +38,37 @@ func (o *Observer) nodes(ctx context.Context, c *v1alpha1.EtcdCluster) int {
 	if o.Nodes == nil || c.Spec.Replicas < 2 {
 		return 0
 	}
-	return o.Nodes.count(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.Fits(c, node) })
+	count, _ := o.Nodes.count(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.Fits(c, node) })
+	return count
+}
+
+// exceedsNodes reports whether every node is known to be too small for a member. It ignores selectors and
+// taints, which admission may change: a wrong yes would stop all restarts.
+func (o *Observer) exceedsNodes(ctx context.Context, c *v1alpha1.EtcdCluster) bool {
+	if o.Nodes == nil {
+		return false
+	}
+	count, known := o.Nodes.count(ctx, o.Live, o.Now(), 1, func(node *corev1.Node) bool { return resource.LargeEnough(c, node) })
+	return known && count == 0
 }
 
 // count reads on until enough nodes fit. Fewer are an answer only where all nodes were read. No lock is held
 // while fits runs: a tenant's affinity decides how long that takes.
-func (n *Nodes) count(ctx context.Context, live client.Reader, now time.Time, enough int, fits func(*corev1.Node) bool) int {
+func (n *Nodes) count(ctx context.Context, live client.Reader, now time.Time, enough int, fits func(*corev1.Node) bool) (_ int, known bool) {
 	for count, seen := 0, 0; ; {
 		nodes, all := n.after(ctx, live, now, seen)
 		switch {
 		case len(nodes) == 0 && all:
-			return count
+			return count, seen > 0
 		case len(nodes) == 0:
-			return 0
+			return 0, false
 		}
 		for i := range nodes {
 			if fits(&nodes[i]) {
 				count++
 			}
 			if count == enough {
-				return count
+				return count, true
 			}
 		}
 		seen += len(nodes)
@@ -87,6 +98,7 @@ func (n *Nodes) read(ctx context.Context, live client.Reader) {
 	for _, node := range page.Items { // of each only what is asked for
 		n.list = append(n.list, corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: node.Name, Labels: node.Labels}, Spec: corev1.NodeSpec{Taints: node.Spec.Taints},
+			Status: corev1.NodeStatus{Allocatable: node.Status.Allocatable},
 		})
 	}
 	n.next, n.all = page.Continue, page.Continue == ""

@@ -9,12 +9,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	quantity "k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// manyNodes lists nodes in pages, as the API server does. The last ones have a label.
+// manyNodes lists nodes in pages, as the API server does. The last ones have a label, and more memory.
 type manyNodes struct {
 	client.Reader
 	nodes, labelled int
@@ -34,7 +35,9 @@ func (m *manyNodes) List(_ context.Context, list client.ObjectList, opts ...clie
 	for i := first; i < end; i++ {
 		node := corev1.Node{}
 		node.Name = fmt.Sprint("node-", i)
+		node.Status.Allocatable = ofMemory("4Gi")
 		if i >= m.nodes-m.labelled {
+			node.Status.Allocatable = ofMemory("8Gi")
 			node.Labels = map[string]string{"pool": "etcd"}
 		}
 		page.Items = append(page.Items, node)
@@ -74,6 +77,34 @@ func TestNodesAreCounted(t *testing.T) {
 			if got := o.nodes(t.Context(), cluster); got != c.want || c.live.pages != c.pages {
 				t.Errorf("%s: %d nodes after %d pages, want %d after %d", name, got, c.live.pages, c.want, c.pages)
 			}
+		}
+	}
+}
+
+func ofMemory(amount string) corev1.ResourceList {
+	return corev1.ResourceList{corev1.ResourceMemory: quantity.MustParse(amount)}
+}
+
+func TestRequestsExceedNodes(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		live             manyNodes
+		requests, limits corev1.ResourceList
+		want             bool
+	}{
+		"all are too small":          {manyNodes{nodes: 250}, ofMemory("8Gi"), nil, true},
+		"the last is large enough":   {manyNodes{nodes: 250, labelled: 1}, ofMemory("8Gi"), nil, false},
+		"a limit alone is a request": {manyNodes{nodes: 3}, nil, ofMemory("8Gi"), true},
+		"only the limit is larger":   {manyNodes{nodes: 3}, ofMemory("1Gi"), ofMemory("8Gi"), false},
+		"some are not known":         {manyNodes{nodes: 250, failsAt: 3}, ofMemory("8Gi"), nil, false},
+		"none is listed":             {manyNodes{}, ofMemory("8Gi"), nil, false},
+	} {
+		o := &Observer{Live: &c.live, Nodes: &Nodes{}, Now: func() time.Time { return now }}
+		cluster := cluster(func(e *v1alpha1.EtcdCluster) {
+			e.Spec.PodTemplate.Resources = corev1.ResourceRequirements{Requests: c.requests, Limits: c.limits}
+		})
+		if got := o.exceedsNodes(t.Context(), cluster); got != c.want {
+			t.Errorf("%s: %t", name, got)
 		}
 	}
 }

@@ -81,7 +81,10 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	reason := plan.ReasonPodRejected
 	step := "Fix what this names."
 	if strings.Contains(message, "exceeded quota") {
-		reason, step = plan.ReasonQuotaExceeded, "Raise the namespace's ResourceQuota or ask for less in spec.podTemplate.resources."
+		reason, step = plan.ReasonQuotaExceeded, "Raise the namespace's ResourceQuota."
+		if strings.Contains(message, "cpu=") || strings.Contains(message, "memory=") {
+			step += " Or ask for less in spec.podTemplate.resources."
+		}
 	}
 	return &plan.Trouble{
 		Reason: reason, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step),
@@ -189,13 +192,30 @@ func unscheduled(pod *corev1.Pod) *plan.Trouble {
 	if message == "" {
 		return nil
 	}
-	advice := "Add a node, free resources on one, or lower the requests in spec.podTemplate.resources. To let members share nodes, set spec.podTemplate.topologySpreadConstraints (docs/install.md)"
+	advice := schedulingAdvice(message)
 	trouble := &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: "its pod cannot be scheduled: " + message}
 	if trouble.PinnedByVolume() && strings.Contains(message, "were unschedulable") {
 		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
 	}
 	trouble.Message += " " + advice
 	return trouble
+}
+
+// schedulingAdvice names only the fields that the scheduler's message is about.
+func schedulingAdvice(scheduler string) string {
+	advice := "Add a node that fits"
+	for _, a := range []struct{ cause, step string }{
+		{"Insufficient", "free resources on one, or lower the requests in spec.podTemplate.resources"},
+		{"affinity/selector", "correct spec.podTemplate.nodeSelector or spec.podTemplate.affinity"},
+		{"affinity rules", "relax spec.podTemplate.affinity"},
+		{"untolerated taint", "set spec.podTemplate.tolerations, if members are meant to run on a tainted node"},
+		{"topology spread", "let members share nodes: set spec.podTemplate.topologySpreadConstraints (docs/install.md)"},
+	} {
+		if strings.Contains(scheduler, a.cause) {
+			advice += ". Or " + a.step
+		}
+	}
+	return advice
 }
 
 // unschedulable is the scheduler's word on a pod that no node takes.

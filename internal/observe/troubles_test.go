@@ -165,3 +165,20 @@ func TestFormerPodKeepsTheName(t *testing.T) {
 		}
 	}
 }
+
+func TestSchedulingAdvice(t *testing.T) {
+	t.Parallel()
+	fields := map[string]string{
+		"3 Insufficient memory":                                  "podTemplate.resources",
+		"3 node(s) didn't match Pod's node affinity/selector":    "podTemplate.nodeSelector",
+		"3 node(s) had untolerated taint(s)":                     "podTemplate.tolerations",
+		"3 node(s) didn't match pod topology spread constraints": "podTemplate.topologySpreadConstraints",
+	}
+	for scheduler, want := range fields {
+		for _, field := range fields {
+			if advice := schedulingAdvice(scheduler); strings.Contains(advice, field) != (field == want) {
+				t.Errorf("after %q the advice is %q, want only %s", scheduler, advice, want)
+			}
+		}
+	}
+}

@@ -68,6 +68,8 @@ type Template struct {
 	Changes string
 	// Quota is the largest size of etcd's database that the spec asks for, in bytes; 0 if not known.
 	Quota int64
+	// ExceedsNodes: it requests more CPU or memory than any node has.
+	ExceedsNodes bool
 	// Validation is what the image to come makes of it; Verdict is why it does
 	// not accept it, Trouble why it cannot be asked.
 	Validation Validation

@@ -210,8 +210,8 @@ const (
 	// Next: None. If Stalled is True, one member failed or took too long: docs/maintenance.md.
 	ReasonDefragmenting Reason = "Defragmenting"
 
-	// ReasonUnschedulable: no node can run the pod of a member. After five minutes, Stalled is True.
-	// Next: Add a node, free resources on one, or lower the requests in spec.podTemplate.resources. To let members share nodes, set spec.podTemplate.topologySpreadConstraints.
+	// ReasonUnschedulable: no node can run the pod of a member. Stalled is True after five minutes, or at once if a restart waits for it.
+	// Next: Add a node that fits, or correct the field that the message names.
 	ReasonUnschedulable Reason = "Unschedulable"
 	// ReasonQuotaExceeded: a ResourceQuota forbids a pod, a PVC or another object.
 	// Next: Raise the quota, or ask for less.

@@ -75,6 +75,8 @@ func RestoreStatusOf(desired Desired, observation Observation, decision Decision
 	return w.verificationStatus(r)
 }
 
+const correctRestore = "To name another backup or store, delete the EtcdRestore and apply a corrected one."
+
 // verificationStatus is how far the proof of the backup is. The cluster serves meanwhile.
 func (w *world) verificationStatus(r *Request) RestoreStatus {
 	refused := w.refusal(VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.Origin.Where))
@@ -82,9 +84,9 @@ func (w *world) verificationStatus(r *Request) RestoreStatus {
 	case refused != nil:
 		return RestoreStatus{Blocked: true, Reason: refused.Reason, Message: refused.Message}
 	case p.State == JobFailed:
-		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. To name another backup or store, delete this EtcdRestore and apply a corrected one.", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job)}
+		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job, correctRestore)}
 	case p.Trouble != "":
-		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct spec.backup.job if that is the cause. To start another pod, delete Job %q.", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job)}
+		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct spec.backup.job if that is the cause. To start another pod, delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
 	case !w.formed():
 		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
 	default:

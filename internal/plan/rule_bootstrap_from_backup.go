@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -73,6 +74,18 @@ func (w *world) rollbackAdvice() string {
 	return ""
 }
 
+// otherBackupAdvice is the way out of a mistyped store: the API server lets nobody change it.
+func (w *world) otherBackupAdvice() string {
+	return cmp.Or(w.rollbackAdvice(), " To name another backup or store, delete the EtcdCluster and apply a corrected one.")
+}
+
+func (w *world) jobField() string {
+	if w.Record.Restore.active() {
+		return "spec.backup.job of the EtcdRestore"
+	}
+	return "spec.bootstrap.restore.job"
+}
+
 // copySnapshot sees to it that the same snapshot lies on every volume before anything is
 // granted; nil once it does. Nothing starts from anything else.
 func copySnapshot(w *world, candidates []Member) *Decision {
@@ -90,9 +103,9 @@ func copySnapshot(w *world, candidates []Member) *Decision {
 	case src.State == JobSucceeded:
 		return act(DeleteSendJob{}, ReasonRestoring, fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", withoutSnapshot(candidates, src.SHA256)))
 	case src.State == JobFailed:
-		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.rollbackAdvice())
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.otherBackupAdvice())
 	case src.State == JobRunning && src.Trouble != "":
-		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. If the pod's settings are the cause, correct spec.bootstrap.restore.job, or spec.backup.job of the EtcdRestore. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), src.Job)+w.rollbackAdvice())
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. If the pod's settings are the cause, correct %s. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), w.jobField(), src.Job)+w.otherBackupAdvice())
 	case src.State == JobRunning && src.Failure != "":
 		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
 	case src.State == JobRunning:

@@ -24,6 +24,7 @@ const (
 	reasonNextUp        = "WaitingForOtherRestore"
 	reasonPaused        = "Paused"
 	reasonQuorumLost    = "QuorumLost"
+	reasonUnschedulable = "Unschedulable"
 	reasonRepeated      = "AlreadyRestored"
 
 	// What the preview of a restore begins with where nothing would happen, and ends with where something would.

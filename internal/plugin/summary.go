@@ -101,7 +101,7 @@ func next(c *v1alpha1.EtcdCluster, s Summary) string {
 		return fmt.Sprintf("Bring %s back. Only if its data will never return: kubectl quorate replace %s %s", s.Members[away].Name, c.Name, s.Members[away].Name)
 	case s.Reason == reasonQuorumLost:
 		return "Bring back the nodes, volumes or pods that are named. Delete no pod and no PVC. docs/lost-quorum.md has the way if they cannot come back."
-	case s.Stalled:
+	case s.Stalled, s.Reason == reasonUnschedulable:
 		return "Do what the message says. docs/conditions.md explains " + s.Reason + "."
 	case s.Ready:
 		return "None."

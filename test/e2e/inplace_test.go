@@ -11,7 +11,7 @@ import (
 )
 
 // TestResizeInPlace: resources and labels change on the pods as they run. What
-// no node can give stops at one member, and the spec's way back is the way on.
+// no node can give restarts nobody, and the spec's way back is the way on.
 func TestResizeInPlace(t *testing.T) {
 	t.Parallel()
 	c := newSpace(t).readyEtcd("demo", 3)
@@ -30,6 +30,9 @@ func TestResizeInPlace(t *testing.T) {
 	c.same(before)
 
 	c.change(requests("5000", "192Mi"), podLabel("team", ""))
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "Unschedulable", "than any node has")
+	c.same(before)
+	c.remove(c.pod("demo-2")) // as for an autoscaler
 	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "Unschedulable", "correct or revert it")
 	if n := c.restarted(before); n != 1 {
 		t.Errorf("%d members have restarted for what no node can give", n)
@@ -46,6 +49,21 @@ func TestResizeInPlace(t *testing.T) {
 		}
 	}
 	c.sameEverywhere()
+}
+
+// TestResizeBeyondQuota: a new pod would be refused too, so the member keeps the one that it has.
+func TestResizeBeyondQuota(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.limitMembers(1)
+	c := s.readyEtcd("demo", 1, modest)
+	before := c.identities()
+	c.change(requests("50m", "1Gi"))
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "revert the spec")
+	c.write("meanwhile", 10).verify()
+	c.change(modest)
+	c.waitReady()
+	c.same(before)
 }
 
 func requests(cpu, memory string) edit {
