@@ -32,7 +32,7 @@ func TestNames(t *testing.T) {
 		reasonApproval: string(plan.ReasonAwaitingApproval), reasonHibernated: string(plan.ReasonHibernated),
 		reasonPaused: string(plan.ReasonPaused), reasonQuorumLost: string(plan.ReasonQuorumLost), reasonDryRun: string(plan.ReasonDryRun),
 		reasonUnschedulable: string(plan.ReasonUnschedulable),
-		reasonNextUp: string(plan.ReasonWaitingForOtherRestore), reasonRepeated: string(plan.ReasonRepeated), reasonMembersVolume: string(backup.ReasonMembersVolume),
+		reasonNextUp:        string(plan.ReasonWaitingForOtherRestore), reasonRepeated: string(plan.ReasonRepeated), reasonMembersVolume: string(backup.ReasonMembersVolume),
 		v1alpha1.ReasonSecretInvalid: string(backup.ReasonSecretInvalid),
 		peersService("demo"):         resource.PeersService("demo"), clientService("demo"): resource.ClientService("demo"),
 	} {
