@@ -5,17 +5,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// BackupDrill says how the newest verified backup of a schedule is tried: it is
-// restored into a cluster of its own in the same namespace, whose keys are compared
-// with what the backed up cluster said of them. Then that cluster is deleted. One
-// drill is made at a time. The cluster's own version, pod template and settings are
-// used, but no compaction, and no labels of its pods, which Services may select.
+// BackupDrill configures regular restore tests. A drill restores the schedule's newest
+// verified backup into a temporary cluster in the same namespace. It compares the hash of
+// the keys with the hash that the source cluster reported, then deletes the temporary
+// cluster. Only one drill runs at a time. It uses the source cluster's version, pod
+// template and settings, but not its compaction or its pod labels, which Services may
+// select.
 //
-// +kubebuilder:validation:XValidation:rule=`!has(self.interval) || !has(self.schedule)`,message="spec.drill.interval and spec.drill.schedule exclude each other: say one of them"
+// +kubebuilder:validation:XValidation:rule=`!has(self.interval) || !has(self.schedule)`,message="spec.drill.interval and spec.drill.schedule are mutually exclusive; specify only one"
 type BackupDrill struct {
-	// How long it is from one drill to the next, such as 24h, in whole minutes;
-	// between 1m and 8760h. The first is made as soon as there is a verified backup.
-	// Default: 168h, unless `schedule` says when.
+	// Time between drills, in whole minutes, such as 24h; between 1m and 8760h. The first
+	// drill runs as soon as there is a verified backup. Default: 168h, unless `schedule` is
+	// set.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -23,26 +24,25 @@ type BackupDrill struct {
 	// +optional
 	Interval *metav1.Duration `json:"interval,omitempty"`
 
-	// When drills are made: cron's five fields, as in `spec.schedule` and read in
-	// the same time zone, such as `0 4 * * 0`. Default: as `interval` says.
+	// When drills run, in five-field cron format, such as `0 4 * * 0`. Uses the same syntax
+	// and time zone as `spec.schedule`. Default: `interval` applies.
 	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$')`,message="spec.drill.schedule takes five fields, minute, hour, day of the month, month and day of the week, such as `0 4 * * 0`, or one of @hourly, @daily, @weekly, @monthly and @yearly; correct it"
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$')`,message="spec.drill.schedule must have five cron fields (minute, hour, day of month, month, day of week), such as `0 4 * * 0`, or be one of @hourly, @daily, @weekly, @monthly and @yearly; correct it"
 	// +optional
 	Schedule string `json:"schedule,omitempty"`
 
-	// Number of members of the throw-away cluster: 1, 3, 5, 7 or 9. Default: 1.
+	// Number of members of the temporary cluster: 1, 3, 5, 7 or 9. Default: 1.
 	// +kubebuilder:validation:XValidation:rule=`self in [1, 3, 5, 7, 9]`,message="spec.drill.replicas must be 1, 3, 5, 7 or 9"
 	// +kubebuilder:default=1
 	// +optional
 	Replicas int32 `json:"replicas,omitempty"`
 
-	// Where the members of the throw-away cluster keep their data. Default: as those
-	// of the cluster that is backed up.
+	// Storage of the temporary cluster's members. Default: the same as in the source cluster.
 	// +optional
 	Storage DrillStorage `json:"storage,omitzero"`
 
-	// How long a drill may take until its cluster serves and was compared, such as
-	// 30m; between 1m and 240h. One that takes longer has failed. Default: 1h.
+	// Time limit for the temporary cluster to start serving and be compared, such as 30m;
+	// between 1m and 240h. A drill that takes longer fails. Default: 1h.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -51,20 +51,19 @@ type BackupDrill struct {
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
 }
 
-// DrillStorage says where the members of a throw-away cluster keep their data.
+// DrillStorage configures the volumes of a drill's temporary cluster.
 type DrillStorage struct {
-	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. It must have room for
-	// the database and a log. Default: that of the cluster that is backed up.
+	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. It must fit the
+	// database and the write-ahead log. Default: the same as in the source cluster.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.drill.storage.size must be a whole number of bytes with a suffix, such as 8Gi"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Gi')) >= 0 && quantity(string(self)).compareTo(quantity('64Ti')) <= 0)`,message="spec.drill.storage.size must be at least 1Gi, because etcd needs room for its write-ahead log and snapshots beside the database, and at most 64Ti"
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Gi')) >= 0 && quantity(string(self)).compareTo(quantity('64Ti')) <= 0)`,message="spec.drill.storage.size must be at least 1Gi, because etcd needs room for its write-ahead log and snapshots in addition to the database, and at most 64Ti"
 	// +optional
 	Size *resource.Quantity `json:"size,omitempty"`
 
-	// Name of the StorageClass of the volumes. Default: that of the cluster that is
-	// backed up.
+	// Name of the StorageClass of the volumes. Default: the same as in the source cluster.
 	// +kubebuilder:validation:Pattern=`^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$`
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
@@ -72,9 +71,9 @@ type DrillStorage struct {
 	StorageClassName *string `json:"storageClassName,omitempty"`
 }
 
-// BackupDrillRun is a drill that has begun.
+// BackupDrillRun is a drill that has started.
 type BackupDrillRun struct {
-	// Name of the throw-away EtcdCluster.
+	// Name of the temporary EtcdCluster.
 	// +kubebuilder:validation:MaxLength=63
 	// +required
 	Name string `json:"name"`
@@ -84,12 +83,12 @@ type BackupDrillRun struct {
 	// +required
 	Backup string `json:"backup"`
 
-	// When it began.
+	// When the drill started.
 	// +required
 	StartedAt metav1.Time `json:"startedAt"`
 }
 
-// DrillResult is what a drill showed.
+// DrillResult is the result of a drill.
 // +kubebuilder:validation:Enum=Equal;Different;NotComparable;Failed;TimedOut
 type DrillResult string
 
@@ -107,24 +106,23 @@ const (
 	DrillTimedOut DrillResult = "TimedOut"
 )
 
-// BackupDrillEnd is a drill that has ended.
+// BackupDrillEnd is a drill that has finished.
 type BackupDrillEnd struct {
 	BackupDrillRun `json:",inline"`
 
-	// When it ended.
+	// When the drill finished.
 	// +required
 	CompletedAt metav1.Time `json:"completedAt"`
 
-	// How long it took from the beginning until the throw-away cluster served, such
-	// as 1m30s. Empty where it never did.
+	// Time from the start of the drill until the temporary cluster was serving, such as 1m30s.
+	// Empty if it never served.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Duration string `json:"duration,omitempty"`
 
-	// What it showed: Equal, where the restored cluster gave the very hash of all
-	// keys and their history that the backed up cluster gave; Different where it
-	// gave another; NotComparable where there is nothing to compare with; Failed
-	// and TimedOut where no cluster served.
+	// Result of the drill. Equal: the restored cluster has the same hash of all keys and their
+	// history as the source cluster had. Different: the hashes differ. NotComparable: there is
+	// nothing to compare with. Failed or TimedOut: the temporary cluster never served.
 	// +required
 	Result DrillResult `json:"result"`
 

@@ -5,16 +5,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// EtcdBackup is one backup of one cluster. It is complete once it is verified: read
-// back from the store, or restored. Deleting the cluster keeps it, and deleting it
-// keeps its data in the store. To delete it with its data, annotate it with
-// etcd.quorate.dev/delete-data=true.
+// EtcdBackup is one backup of one cluster. It is complete once it is verified: read back
+// from the store, or restored. Deleting the cluster does not delete the EtcdBackup.
+// Deleting the EtcdBackup does not delete its data in the store. To delete both the object
+// and its data, annotate it with etcd.quorate.dev/delete-data=true.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=etcdbackups,singular=etcdbackup,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster that is backed up."
-// +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, or how far it is, or why it failed."
+// +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, the current step, or why it failed."
 // +kubebuilder:printcolumn:name=Revision,type=integer,JSONPath=`.status.revision`,description="Every write up to this revision is in the backup."
 // +kubebuilder:printcolumn:name=Size,type=string,JSONPath=`.status.size`,description="Size of the database."
 // +kubebuilder:printcolumn:name=Verified,type=string,JSONPath=`.status.verified`,description="How the backup was verified."
@@ -29,11 +29,11 @@ type EtcdBackup struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What to back up, and where to.
+	// What to back up, and where to store it.
 	// +required
 	Spec EtcdBackupSpec `json:"spec"`
 
-	// How far the backup is.
+	// Progress and result of the backup.
 	// +kubebuilder:default={}
 	// +optional
 	Status EtcdBackupStatus `json:"status,omitzero"`
@@ -53,12 +53,13 @@ type EtcdBackupList struct {
 	Items []EtcdBackup `json:"items"`
 }
 
-// EtcdBackupSpec says what to back up, and where to. What is written cannot change later.
+// EtcdBackupSpec specifies what to back up, and where to store it. Fields that determine
+// the stored data are immutable.
 //
-// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.store == oldSelf.store`,message="spec.clusterName and spec.store are immutable, because the backup lies where it was written; make another EtcdBackup"
-// +kubebuilder:validation:XValidation:rule=`has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)`,fieldPath=".encryption",message="spec.encryption is immutable, because the backup was written with it; make another EtcdBackup"
-// +kubebuilder:validation:XValidation:rule=`(has(self.compression) ? self.compression : 'Zstd') == (has(oldSelf.compression) ? oldSelf.compression : 'Zstd') && (has(self.verification) ? self.verification : 'Hash') == (has(oldSelf.verification) ? oldSelf.verification : 'Hash')`,message="spec.compression and spec.verification are immutable, because the backup was written with them; make another EtcdBackup"
-// +kubebuilder:validation:XValidation:rule=`has(self.signing) == has(oldSelf.signing) && (!has(self.signing) || self.signing == oldSelf.signing)`,fieldPath=".signing",message="spec.signing is immutable, because the backup was signed with it, or not at all; make another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.store == oldSelf.store`,message="spec.clusterName and spec.store are immutable, because a backup cannot be moved; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)`,fieldPath=".encryption",message="spec.encryption is immutable, because the backup was written with it; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`(has(self.compression) ? self.compression : 'Zstd') == (has(oldSelf.compression) ? oldSelf.compression : 'Zstd') && (has(self.verification) ? self.verification : 'Hash') == (has(oldSelf.verification) ? oldSelf.verification : 'Hash')`,message="spec.compression and spec.verification are immutable, because the backup was written with them; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`has(self.signing) == has(oldSelf.signing) && (!has(self.signing) || self.signing == oldSelf.signing)`,fieldPath=".signing",message="spec.signing is immutable, because a backup's signature cannot be added, changed or removed; create another EtcdBackup"
 type EtcdBackupSpec struct {
 	// Name of the EtcdCluster to back up, in the same namespace. No default.
 	// +kubebuilder:validation:MinLength=1
@@ -66,26 +67,26 @@ type EtcdBackupSpec struct {
 	// +required
 	ClusterName string `json:"clusterName"`
 
-	// Whether to back up without a quorum, from the member with the most data. Writes
-	// that only other members have are then missing. May be set later, on a backup
-	// that waits. Default: false; the backup waits for a quorum.
+	// Whether to back up without a quorum, from the member with the most data. The backup then
+	// lacks writes that only other members have. You can set this later, on a backup that is
+	// waiting. Default: false; the backup waits for a quorum.
 	// +optional
 	WithoutQuorum bool `json:"withoutQuorum,omitempty"`
 
 	BackupTemplate `json:",inline"`
 
-	// What retention does with the data when it deletes this backup: Delete deletes the
-	// data first, Retain leaves it in the store. It has no effect where anybody else
-	// deletes the object: the data then stays. Default: Retain.
+	// What happens to the data when retention deletes this backup. Delete: the data is deleted
+	// first. Retain: the data stays in the store. If you or another tool delete the object,
+	// the data stays. Default: Retain.
 	// +kubebuilder:default=Retain
 	// +optional
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
 
-// BackupTemplate is what a backup has beside its cluster and its deletionPolicy,
-// by itself or made by a schedule.
+// BackupTemplate holds the settings that an EtcdBackup and a schedule's template have in
+// common, apart from deletionPolicy.
 type BackupTemplate struct {
-	// Where the backup lies. No default.
+	// Where the backup is stored. No default.
 	// +required
 	Store BackupStore `json:"store"`
 
@@ -94,25 +95,25 @@ type BackupTemplate struct {
 	// +optional
 	Compression BackupCompression `json:"compression,omitempty"`
 
-	// How the backup is encrypted. Default: not at all.
+	// How the backup is encrypted. Default: not encrypted.
 	// +optional
 	Encryption *BackupEncryption `json:"encryption,omitempty"`
 
-	// How the backup is signed, so that a restore refuses one that somebody else has put into
-	// the store. Default: not at all.
+	// How the backup is signed. A signature lets a restore reject backups that someone else
+	// added to the store. Default: not signed.
 	// +optional
 	Signing *BackupSigning `json:"signing,omitempty"`
 
-	// How the backup is verified. Hash: it is read back from the store and compared.
-	// Restore: it is restored from the store, etcd is started on it, and the hash
-	// of its keys is compared with the cluster's; that takes as much space on the
-	// node as the database, twice. Default: Hash.
+	// How the backup is verified. Hash: Quorate reads it back from the store and compares it.
+	// Restore: Quorate restores it from the store, starts etcd on it, and compares the hash of
+	// its keys with the cluster's. Restore needs space on the node for twice the size of the
+	// database. Default: Hash.
 	// +kubebuilder:default=Hash
 	// +optional
 	Verification BackupVerification `json:"verification,omitempty"`
 
-	// How long the backup may take, with all its attempts, such as 2h; between 1m
-	// and 240h. Default: 6h.
+	// Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
+	// Default: 6h.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -120,15 +121,14 @@ type BackupTemplate struct {
 	// +optional
 	Deadline *metav1.Duration `json:"deadline,omitempty"`
 
-	// How many bytes per second of the database are read at most, such as 64Mi, or
-	// in bytes; between 1Mi and 1Ti. What was stored is read back as fast. The less,
-	// the less the writes of clients are held up, and the longer it takes. Default:
-	// 32Mi.
+	// Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
+	// 1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
+	// client writes less, but the backup takes longer. Default: 32Mi.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="maxBytesPerSecond must be a whole number of bytes, with or without a suffix, such as 64Mi"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Ti')) <= 0)`,message="maxBytesPerSecond must be between 1Mi and 1Ti: while a database is read etcd cannot use its free pages again, so it must not take for ever"
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Ti')) <= 0)`,message="maxBytesPerSecond must be between 1Mi and 1Ti, because etcd cannot reuse free pages while the database is read, so reading must not take too long"
 	// +optional
 	MaxBytesPerSecond *resource.Quantity `json:"maxBytesPerSecond,omitempty"`
 
@@ -159,7 +159,8 @@ const (
 	VerificationRestore BackupVerification = "Restore"
 )
 
-// DeletionPolicy is what retention does with the data of a backup that it deletes.
+// DeletionPolicy specifies what happens to a backup's data when retention deletes the
+// backup.
 // +kubebuilder:validation:Enum=Retain;Delete
 type DeletionPolicy string
 
@@ -170,50 +171,49 @@ const (
 	DeletionDelete DeletionPolicy = "Delete"
 )
 
-// EtcdBackupStatus is the status of a backup. Once it is complete, or has failed,
-// nothing in it changes.
+// EtcdBackupStatus is the status of a backup. It does not change after the backup has
+// completed or failed.
 type EtcdBackupStatus struct {
-	// The generation that was last looked at.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	// +kubebuilder:default=-1
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Whether the backup is complete, and verified.
+	// Whether the backup is complete and verified.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// When it was begun.
+	// When the backup started.
 	// +optional
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 
-	// UID of the Job that was the first to make it: by that a later one knows what lies in the store
-	// already.
+	// UID of the first Job of this backup. A later Job uses it to recognize data that is
+	// already in the store.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	JobUID string `json:"jobUID,omitempty"`
 
-	// When it was complete.
+	// When the backup completed.
 	// +optional
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
 
-	// How long it took to read the database, write it into the store and prove it,
-	// such as 1m30s.
+	// Time taken to read the database, write it to the store and verify it, such as 1m30s.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Duration string `json:"duration,omitempty"`
 
-	// How long of that the database took on its way from the member until the store
-	// had all of it, such as 1m.
+	// The part of `duration` spent copying the database from the member to the store, such as
+	// 1m.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	SavedIn string `json:"savedIn,omitempty"`
 
-	// How long of that it took to read all of it back from the store and compare.
-	// What is left of the duration are the hash of the cluster's keys before, and
-	// with verification Restore the restore after.
+	// The part of `duration` spent reading the backup back from the store and comparing it.
+	// The remaining time goes to hashing the cluster's keys and, with verification Restore, to
+	// the restore.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	ReadBackIn string `json:"readBackIn,omitempty"`
@@ -226,13 +226,13 @@ type EtcdBackupStatus struct {
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
 
-	// Size of the database, for people: such as 1.5GiB. The manifest in the store
-	// has it in bytes.
+	// Human-readable size of the database, such as 1.5GiB. The manifest in the store has the
+	// size in bytes.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Size string `json:"size,omitempty"`
 
-	// Size of the data in the store, for people.
+	// Human-readable size of the data in the store.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	StoredSize string `json:"storedSize,omitempty"`
@@ -241,13 +241,13 @@ type EtcdBackupStatus struct {
 	// +optional
 	SHA256 string `json:"sha256,omitempty"`
 
-	// etcd's hash of all keys, before they were read. A restored cluster has the same
-	// hash, until it compacts its history.
+	// etcd's hash of all keys, computed before the database was read. A restored cluster has
+	// the same hash until it compacts its history.
 	// +optional
 	HashKV *BackupHashKV `json:"hashKV,omitempty"`
 
-	// Another member, which had the same data as the one that was read. Empty where there is
-	// none, as in a cluster of one.
+	// A second member that had the same data as the member that was backed up. Empty if there
+	// is none, as in a single-member cluster.
 	// +optional
 	ConfirmedBy string `json:"confirmedBy,omitempty"`
 
@@ -259,7 +259,7 @@ type EtcdBackupStatus struct {
 	// +optional
 	ClusterID string `json:"clusterID,omitempty"`
 
-	// Version of etcd that the data is from.
+	// Version of etcd that wrote the data.
 	// +optional
 	EtcdVersion string `json:"etcdVersion,omitempty"`
 
@@ -274,8 +274,8 @@ type BackupHashKV struct {
 	// +required
 	Revision int64 `json:"revision"`
 
-	// The revision up to which the history was compacted. Only hashes with the
-	// same one can be compared.
+	// The revision up to which the history was compacted. Hashes are comparable only if this
+	// revision is the same.
 	// +required
 	CompactRevision int64 `json:"compactRevision"`
 

@@ -2,32 +2,33 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// EtcdBackupSchedule makes EtcdBackups of one cluster at its times, and deletes
-// those that its retention does not keep. The backups outlive it.
+// EtcdBackupSchedule creates EtcdBackups of one cluster on a schedule, and deletes those
+// that its retention rules do not keep. Deleting the schedule does not delete its backups.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=etcdbackupschedules,singular=etcdbackupschedule,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster that is backed up."
-// +kubebuilder:printcolumn:name=Schedule,type=string,JSONPath=`.spec.schedule`,description="When, as cron's five fields."
-// +kubebuilder:printcolumn:name=Suspend,type=boolean,JSONPath=`.spec.suspend`,description="Whether it rests."
-// +kubebuilder:printcolumn:name=Last Success,type=date,JSONPath=`.status.lastSuccessfulTime`,description="Time since a backup of this schedule was complete, and verified."
-// +kubebuilder:printcolumn:name=Next,type=string,JSONPath=`.status.nextScheduleTime`,description="When the next backup begins, in UTC."
-// +kubebuilder:printcolumn:name=Reason,type=string,JSONPath=`.status.conditions[?(@.type=="Scheduled")].reason`,description="Scheduled, or why no backup is made."
-// +kubebuilder:printcolumn:name=Drill,type=string,JSONPath=`.status.lastDrill.result`,description="What the last drill showed: Equal, or what is wrong."
+// +kubebuilder:printcolumn:name=Schedule,type=string,JSONPath=`.spec.schedule`,description="The schedule, in cron format."
+// +kubebuilder:printcolumn:name=Suspend,type=boolean,JSONPath=`.spec.suspend`,description="Whether the schedule is suspended."
+// +kubebuilder:printcolumn:name=Last Success,type=date,JSONPath=`.status.lastSuccessfulTime`,description="Time since a backup of this schedule last completed and was verified."
+// +kubebuilder:printcolumn:name=Next,type=string,JSONPath=`.status.nextScheduleTime`,description="When the next backup starts, in UTC."
+// +kubebuilder:printcolumn:name=Reason,type=string,JSONPath=`.status.conditions[?(@.type=="Scheduled")].reason`,description="Scheduled, or why no backup is created."
+// +kubebuilder:printcolumn:name=Drill,type=string,JSONPath=`.status.lastDrill.result`,description="Result of the last drill: Equal, or what is wrong."
 // +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 52",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must be at most 52 characters, because backups are named after it; choose a shorter name"
 // +kubebuilder:validation:XValidation:rule="!self.metadata.name.contains('.')",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must not contain dots, because backups are named after it; use dashes"
 type EtcdBackupSchedule struct {
 	metav1.TypeMeta `json:",inline"`
 
-	// Standard object metadata. The name has at most 52 characters and contains no
-	// dots. Each backup is named after it and its moment in UTC, such as
-	// nightly-202611280230; a name of more than 39 characters is cut for that.
+	// Standard object metadata. The name has at most 52 characters and contains no dots. Each
+	// backup is named after the schedule and the scheduled time in UTC, such as
+	// nightly-202611280230. In backup names, a schedule name longer than 39 characters is
+	// shortened.
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What to back up, when, where to, and for how long.
+	// What to back up, when, where to store it, and how long to keep it.
 	// +required
 	Spec EtcdBackupScheduleSpec `json:"spec"`
 
@@ -51,11 +52,11 @@ type EtcdBackupScheduleList struct {
 	Items []EtcdBackupSchedule `json:"items"`
 }
 
-// EtcdBackupScheduleSpec says what to back up, when, where to, and for how long.
-// One backup is made at a time: what comes due meanwhile is made once, when the
-// other has ended. So are moments that were missed.
+// EtcdBackupScheduleSpec specifies what to back up, when, where to store it, and how long
+// to keep it. Only one backup runs at a time. Runs that become due meanwhile are combined
+// into one backup, which starts afterwards. Missed runs are also combined into one.
 //
-// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName`,message="spec.clusterName is immutable, because retention counts the backups of one cluster; make another EtcdBackupSchedule"
+// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName`,message="spec.clusterName is immutable, because retention counts the backups of one cluster; create another EtcdBackupSchedule"
 type EtcdBackupScheduleSpec struct {
 	// Name of the EtcdCluster to back up, in the same namespace. No default.
 	// +kubebuilder:validation:MinLength=1
@@ -63,38 +64,34 @@ type EtcdBackupScheduleSpec struct {
 	// +required
 	ClusterName string `json:"clusterName"`
 
-	// When backups are made: the five fields of cron, minute, hour, day of the
-	// month, month and day of the week, such as `30 2 * * *`, or one of @hourly,
-	// @daily, @weekly, @monthly and @yearly. A change holds from then on: it makes
-	// up for nothing. No default.
+	// When backups run, in five-field cron format (minute, hour, day of month, month, day of
+	// week), such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly. A
+	// change applies only to future runs. No default.
 	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$')`,message="spec.schedule takes five fields, minute, hour, day of the month, month and day of the week, such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly; correct it"
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$')`,message="spec.schedule must have five cron fields (minute, hour, day of month, month, day of week), such as `30 2 * * *`, or be one of @hourly, @daily, @weekly, @monthly and @yearly; correct it"
 	// +required
 	Schedule string `json:"schedule"`
 
-	// IANA name of the time zone that the schedule is read in and in which the
-	// days of retention begin, such as Europe/Berlin. A moment that comes twice
-	// when clocks are put back is run once; one that is leapt over is run at the
-	// end of the leap. Default: UTC.
+	// IANA name of the time zone for the schedule and for the day boundaries of retention,
+	// such as Europe/Berlin. A time that occurs twice when clocks go back runs once. A time
+	// that is skipped when clocks go forward runs right after the change. Default: UTC.
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^[A-Za-z0-9+_/-]*$') && self != 'Local'`,message="spec.timeZone must be an IANA name such as Europe/Berlin; correct it, or leave it out for UTC"
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^[A-Za-z0-9+_/-]*$') && self != 'Local'`,message="spec.timeZone must be an IANA name such as Europe/Berlin; correct it, or omit it for UTC"
 	// +optional
 	TimeZone string `json:"timeZone,omitempty"`
 
-	// Whether the schedule is suspended: no backup is made or deleted. Set back to
-	// false, it continues with the next run, and missed runs are not made up for.
-	// Default: false.
+	// Whether the schedule is suspended: no backup is created or deleted. When you set it back
+	// to false, it continues with the next run and skips the missed runs. Default: false.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
 
-	// Whether the first backup is made at once, as soon as the cluster is formed.
-	// Default: false.
+	// Whether to create the first backup as soon as the cluster is formed. Default: false.
 	// +optional
 	Immediate bool `json:"immediate,omitempty"`
 
-	// Over how long schedules with the same moments are spread, such as 10m;
-	// between 1s and 24h. Each begins by the same part of it after each of its
-	// moments, always. Default: not spread.
+	// Maximum delay of each run, such as 10m; between 1s and 24h. It spreads out schedules
+	// that have the same times. Each schedule always uses the same delay within this limit.
+	// Default: no delay.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -102,8 +99,8 @@ type EtcdBackupScheduleSpec struct {
 	// +optional
 	Jitter *metav1.Duration `json:"jitter,omitempty"`
 
-	// How late a backup may still begin, such as 2h; between 1m and 8760h. What is
-	// later is left out. Default: however late, once.
+	// How late a backup may start, such as 2h; between 1m and 8760h. A run that is later than
+	// this is skipped. Default: no deadline; missed runs result in one backup.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -125,44 +122,44 @@ type EtcdBackupScheduleSpec struct {
 	Drill *BackupDrill `json:"drill,omitempty"`
 }
 
-// ScheduledBackupTemplate is what each backup of a schedule is like.
+// ScheduledBackupTemplate holds the settings of each backup that a schedule creates.
 type ScheduledBackupTemplate struct {
 	BackupTemplate `json:",inline"`
 
-	// What retention does with the data of a backup that it deletes: Delete deletes the
-	// data first, and then the object. Retain deletes the object alone: then nothing but
-	// rules of the store itself bounds what lies there. Whoever else deletes the object
-	// deletes no data. Default: Delete.
+	// What happens to the data when retention deletes a backup. Delete: the data is deleted,
+	// then the object. Retain: only the object is deleted, so only the store's own lifecycle
+	// rules limit the stored data. If you or another tool delete the object, the data stays.
+	// Default: Delete.
 	// +kubebuilder:default=Delete
 	// +optional
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
 
-// EtcdBackupScheduleStatus is the status of a schedule. It changes at each of its
-// times, and when a backup begins or ends.
+// EtcdBackupScheduleStatus is the status of a schedule. It changes at each scheduled time,
+// and when a backup starts or finishes.
 type EtcdBackupScheduleStatus struct {
-	// The generation that was last looked at.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	// +kubebuilder:default=-1
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Whether backups are made, and whether they are healthy.
+	// Whether backups are being created, and whether they are healthy.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// The moment of the schedule that a backup was last made for.
+	// The scheduled time of the most recent backup.
 	// +optional
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
 
-	// When a backup of this schedule was last complete, and verified.
+	// When a backup of this schedule last completed and was verified.
 	// +optional
 	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`
 
-	// Name of the EtcdBackup that was made last.
+	// Name of the most recently created EtcdBackup.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	LastBackup string `json:"lastBackup,omitempty"`
@@ -172,33 +169,33 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
 
-	// Names of the backups that have begun and not ended.
+	// Names of the backups in progress.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=atomic
 	// +optional
 	Active []string `json:"active,omitempty"`
 
-	// When the next backup begins, jitter included. Empty while none will.
+	// When the next backup starts, including jitter. Empty if none is scheduled.
 	// +optional
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
 
-	// The schedule that applies now, by which a change is noticed.
+	// The schedule currently in effect. The operator uses it to detect changes.
 	// +optional
 	Terms *ScheduleTerms `json:"terms,omitempty"`
 
-	// The drill that has begun and not ended.
+	// The drill in progress.
 	// +optional
 	Drill *BackupDrillRun `json:"drill,omitempty"`
 
-	// The drill that ended last, and what it showed.
+	// The most recently finished drill, and its result.
 	// +optional
 	LastDrill *BackupDrillEnd `json:"lastDrill,omitempty"`
 
-	// When the next drill begins, jitter included. Empty while none will.
+	// When the next drill starts, including jitter. Empty if none is scheduled.
 	// +optional
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`
 
-	// The schedule of drills that applies now.
+	// The drill schedule currently in effect.
 	// +optional
 	DrillTerms *ScheduleTerms `json:"drillTerms,omitempty"`
 
@@ -208,7 +205,7 @@ type EtcdBackupScheduleStatus struct {
 	Operator string `json:"operator,omitempty"`
 }
 
-// ScheduleTerms are what a schedule ran by when it was last looked at.
+// ScheduleTerms are the settings of a schedule as the operator last observed them.
 type ScheduleTerms struct {
 	// The schedule and its time zone.
 	// +kubebuilder:validation:MaxLength=256
@@ -219,8 +216,8 @@ type ScheduleTerms struct {
 	// +optional
 	Suspended bool `json:"suspended,omitempty"`
 
-	// Since when they hold. Nothing is made up for from before. Empty: since the
-	// schedule was created.
+	// When these settings took effect. Runs missed before this time are skipped. Empty means
+	// when the schedule was created.
 	// +optional
 	Since *metav1.Time `json:"since,omitempty"`
 }

@@ -6,18 +6,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// EtcdRestore replaces the data of an existing EtcdCluster, once: by a backup or,
-// where quorum is lost for good, by the data of one surviving member. The cluster
-// keeps its name, its Services and its certificates. Until the cluster has formed
-// again, deleting the EtcdRestore rolls it back.
+// EtcdRestore replaces the data of an existing EtcdCluster, once. The data comes from a
+// backup or, if quorum is permanently lost, from one surviving member. The cluster keeps
+// its name, its Services and its certificates. Until the cluster has formed again,
+// deleting the EtcdRestore rolls the restore back.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=etcdrestores,singular=etcdrestore,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster whose data is replaced."
 // +kubebuilder:printcolumn:name=Source,type=string,JSONPath=`.spec.source`,description="Where the data comes from."
-// +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, or how far it is, or what it waits for."
-// +kubebuilder:printcolumn:name=Old-Volumes-Until,type=string,JSONPath=`.status.keptUntil`,description="Until when the volumes with the former data are kept."
+// +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, the current step, or what it is waiting for."
+// +kubebuilder:printcolumn:name=Old-Volumes-Until,type=string,JSONPath=`.status.keptUntil`,description="Time until which the volumes with the old data are kept."
 // +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 52",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must be at most 52 characters, because Jobs are named after it; choose a shorter name"
 // +kubebuilder:validation:XValidation:rule="!self.metadata.name.contains('.')",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must not contain dots, because pods are named after it; use dashes"
@@ -29,11 +29,11 @@ type EtcdRestore struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Which data to replace, and by what.
+	// Which cluster to restore, and from what.
 	// +required
 	Spec EtcdRestoreSpec `json:"spec"`
 
-	// How far the restore is.
+	// Progress and result of the restore.
 	// +kubebuilder:default={}
 	// +optional
 	Status EtcdRestoreStatus `json:"status,omitzero"`
@@ -68,14 +68,15 @@ const (
 // set.
 const DefaultKeepOldFor = 168 * time.Hour
 
-// EtcdRestoreSpec says which data to replace, and by what. `clusterName`, `source`
-// and `backup` are immutable; `dryRun` can be taken back, and not set later.
+// EtcdRestoreSpec specifies which cluster to restore, and from what. `clusterName`,
+// `source` and `backup` (except `backup.job`) are immutable. After creation, `dryRun` can
+// be turned off, but not on.
 //
-// +kubebuilder:validation:XValidation:rule=`self.source == 'backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup goes with source backup, and only with it: say which backup is meant"
-// +kubebuilder:validation:XValidation:rule=`self.source == 'survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers belongs to source survivor; remove it"
-// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.source == oldSelf.source`,message="spec.clusterName and spec.source are immutable; make another EtcdRestore"
-// +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.store) ? has(oldSelf.backup.store) && self.backup.store == oldSelf.backup.store : !has(oldSelf.backup.store)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.clusterUID) ? has(oldSelf.backup.clusterUID) && self.backup.clusterUID == oldSelf.backup.clusterUID : !has(oldSelf.backup.clusterUID)) && (has(self.backup.encryption) ? has(oldSelf.backup.encryption) && self.backup.encryption == oldSelf.backup.encryption : !has(oldSelf.backup.encryption)) && (has(self.backup.publicKey) ? has(oldSelf.backup.publicKey) && self.backup.publicKey == oldSelf.backup.publicKey : !has(oldSelf.backup.publicKey)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have begun with it; make another EtcdRestore"
-// +kubebuilder:validation:XValidation:rule=`!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) && oldSelf.dryRun)`,fieldPath=".dryRun",message="spec.dryRun cannot be set later, because the restore may have begun; delete the EtcdRestore to take it back"
+// +kubebuilder:validation:XValidation:rule=`self.source == 'backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup is required with source backup and not allowed otherwise; specify it, or remove it for source survivor"
+// +kubebuilder:validation:XValidation:rule=`self.source == 'survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers is only allowed with source survivor; remove it"
+// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.source == oldSelf.source`,message="spec.clusterName and spec.source are immutable; create another EtcdRestore"
+// +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.store) ? has(oldSelf.backup.store) && self.backup.store == oldSelf.backup.store : !has(oldSelf.backup.store)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.clusterUID) ? has(oldSelf.backup.clusterUID) && self.backup.clusterUID == oldSelf.backup.clusterUID : !has(oldSelf.backup.clusterUID)) && (has(self.backup.encryption) ? has(oldSelf.backup.encryption) && self.backup.encryption == oldSelf.backup.encryption : !has(oldSelf.backup.encryption)) && (has(self.backup.publicKey) ? has(oldSelf.backup.publicKey) && self.backup.publicKey == oldSelf.backup.publicKey : !has(oldSelf.backup.publicKey)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
+// +kubebuilder:validation:XValidation:rule=`!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) && oldSelf.dryRun)`,fieldPath=".dryRun",message="spec.dryRun cannot be set later, because the restore may have already started; to cancel it, delete the EtcdRestore"
 type EtcdRestoreSpec struct {
 	// Name of the EtcdCluster whose data is replaced, in the same namespace. No
 	// default.
@@ -84,20 +85,19 @@ type EtcdRestoreSpec struct {
 	// +required
 	ClusterName string `json:"clusterName"`
 
-	// Where the data comes from. backup: the one that `backup` names; all pods are
-	// stopped, and the cluster is formed again on new volumes. survivor: of the
-	// members that are left, the one with the most complete log; only without a
-	// quorum. No default.
+	// Where the data comes from. backup: the backup specified in `backup`; all pods are
+	// stopped, and the cluster is formed again on new volumes. survivor: the remaining member
+	// with the most complete log; only possible when quorum is lost. No default.
 	// +required
 	Source RestoreFrom `json:"source"`
 
-	// Which backup, for source backup. No default.
+	// The backup to restore, for source backup. No default.
 	// +optional
 	Backup *RestoreSource `json:"backup,omitempty"`
 
-	// IDs of members that are lost for good, for source survivor, as etcd prints
-	// them. Only needed for members that Quorate cannot know to be lost. They must
-	// never run again. Default: none.
+	// IDs of permanently lost members, as etcd prints them, for source survivor. Only needed
+	// for members that Quorate cannot prove to be lost. They must never run again.
+	// Default: none.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=16
 	// +kubebuilder:validation:items:Pattern=`^[0-9a-f]{1,16}$`
@@ -105,10 +105,9 @@ type EtcdRestoreSpec struct {
 	// +optional
 	LostMembers []string `json:"lostMembers,omitempty"`
 
-	// How long the volumes with the former data are kept once the cluster is Ready
-	// again, such as 72h; at most 8760h. No effect with source survivor: that member
-	// keeps its volume, and the PVCs of lost members are deleted.
-	// Default: 168h.
+	// How long the volumes with the old data are kept after the cluster is Ready again, such
+	// as 72h; at most 8760h. No effect with source survivor: that member keeps its volume, and
+	// the PVCs of lost members are deleted. Default: 168h.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -123,20 +122,20 @@ type EtcdRestoreSpec struct {
 
 // EtcdRestoreStatus is the status of a restore.
 type EtcdRestoreStatus struct {
-	// The generation of the object that this status is about.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	// +kubebuilder:default=-1
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Complete, with how far it is.
+	// Whether the restore is complete, and its progress.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// When the cluster was stopped for it.
+	// When the cluster was stopped for the restore.
 	// +optional
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 
@@ -149,29 +148,29 @@ type EtcdRestoreStatus struct {
 	// +optional
 	FormerClusterID string `json:"formerClusterID,omitempty"`
 
-	// The cluster's ID after the restore. A survivor keeps it.
+	// The cluster's ID after the restore. With source survivor, the ID does not change.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	ClusterID string `json:"clusterID,omitempty"`
 
-	// The highest known revision before the restore. 0: not known.
+	// The highest known revision before the restore. 0 means unknown.
 	// +optional
 	LastRevision int64 `json:"lastRevision,omitempty"`
 
-	// Until when the volumes with the former data are kept. To change that, change the
-	// annotation etcd.quorate.dev/kept-until of their PVCs.
+	// Time until which the volumes with the old data are kept. To change it, edit the
+	// annotation etcd.quorate.dev/kept-until on their PVCs.
 	// +optional
 	KeptUntil *metav1.Time `json:"keptUntil,omitempty"`
 }
 
-// RestoreRecord is what an EtcdCluster's status remembers of an EtcdRestore.
+// RestoreRecord is the record of an EtcdRestore in the status of an EtcdCluster.
 type RestoreRecord struct {
-	// The EtcdRestore.
+	// Name of the EtcdRestore.
 	// +kubebuilder:validation:MaxLength=63
 	// +required
 	Name string `json:"name"`
 
-	// Its UID: another one of its name is another restore.
+	// UID of the EtcdRestore. A new object with the same name is a different restore.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	UID string `json:"uid"`
@@ -180,19 +179,19 @@ type RestoreRecord struct {
 	// +required
 	Source RestoreFrom `json:"source"`
 
-	// The backup that was read through, by its name in the store, and the SHA-256 of its
-	// database: no newer one comes in its place.
+	// Name in the store of the backup that was verified for this restore. The restore uses
+	// this backup even if a newer one appears.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Backup string `json:"backup,omitempty"`
 
-	// SHA-256 of its database, in hexadecimal digits.
+	// SHA-256 of the backup's database, in hexadecimal digits.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	SHA256 string `json:"sha256,omitempty"`
 
-	// The member that was told to survive the others, for source survivor. From then
-	// on it is not taken back.
+	// ID of the member that the cluster is recovered from, for source survivor. Once it is
+	// set, the restore cannot be rolled back.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	Survivor string `json:"survivor,omitempty"`
@@ -201,25 +200,25 @@ type RestoreRecord struct {
 	// +optional
 	Epoch int32 `json:"epoch,omitempty"`
 
-	// The epoch and the cluster's ID before, to which all goes back if the
-	// EtcdRestore is deleted before the cluster has formed anew.
+	// The epoch before the restore. The cluster rolls back to this epoch and to
+	// `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.
 	// +optional
 	FormerEpoch int32 `json:"formerEpoch,omitempty"`
 
-	// The cluster's ID before.
+	// The cluster's ID before the restore.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	FormerClusterID string `json:"formerClusterID,omitempty"`
 
-	// The highest revision that the former cluster was seen to have.
+	// The highest revision observed before the restore.
 	// +optional
 	LastRevision int64 `json:"lastRevision,omitempty"`
 
-	// The highest revision that the cluster was seen to have once it was Ready.
+	// The highest revision observed once the cluster was Ready again.
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
 
-	// When it was begun.
+	// When the restore started.
 	// +optional
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 

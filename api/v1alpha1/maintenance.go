@@ -5,39 +5,41 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Maintenance says what is done about etcd's database while it serves.
+// Maintenance configures online maintenance of etcd's database.
 type Maintenance struct {
-	// When the space that deleted and compacted keys have left in the database is
-	// given back. A member answers nobody meanwhile: it leaves the client Service
-	// first, one member at a time, the leader last. Default: by threshold, at any
-	// time.
+	// When to reclaim the space that deleted and compacted keys leave in the database. A
+	// member serves no requests during defragmentation, so it leaves the client Service first.
+	// Members are defragmented one at a time, the leader last. Default: whenever the
+	// thresholds are reached.
 	// +optional
 	Defragmentation Defragmentation `json:"defragmentation,omitzero"`
 
-	// Whether the history of all keys is dropped when a database has reached its
-	// quota and etcd refuses to write. Default: false; then only what was
-	// compacted already is given back. Who watches from an older revision, or
-	// reads one, is told that it is gone. A kube-apiserver bears that.
+	// Whether to compact the history of all keys when a database reaches its quota and etcd
+	// rejects writes. Clients that then watch or read an older revision get an error that it
+	// is compacted. A kube-apiserver tolerates this. Default: false; only space that is
+	// already compacted is reclaimed.
 	// +optional
 	CompactOnNoSpace bool `json:"compactOnNoSpace,omitempty"`
 }
 
-// Defragmentation says when a member's database is copied without its free
-// pages. With a database that has reached its quota none of this is waited for.
+// Defragmentation configures when a member's database is rewritten without its free pages.
+// A database that has reached its quota is defragmented without waiting for the thresholds
+// or the schedule.
 type Defragmentation struct {
-	// Whether it is never done, but when etcd refuses to write. Default: false.
+	// Whether to turn off defragmentation, except when etcd rejects writes because the
+	// database is full. Default: false.
 	// +optional
 	Disabled bool `json:"disabled,omitempty"`
 
-	// How much of the database must be free, in percent; between 10 and 90.
-	// Default: 45.
+	// Minimum share of the database that must be free for defragmentation to start, in
+	// percent; between 10 and 90. Default: 45.
 	// +kubebuilder:validation:Minimum=10
 	// +kubebuilder:validation:Maximum=90
 	// +optional
 	FreePercent *int32 `json:"freePercent,omitempty"`
 
-	// How much must be free at least, such as 100Mi, or in bytes; between 1Mi and
-	// 8Gi. Default: 100Mi.
+	// Minimum free space in the database for defragmentation to start, such as 100Mi, or in
+	// bytes; between 1Mi and 8Gi. Default: 100Mi.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
@@ -46,18 +48,17 @@ type Defragmentation struct {
 	// +optional
 	MinFree *resource.Quantity `json:"minFree,omitempty"`
 
-	// When a defragmentation may begin: within an hour of these moments, in UTC,
-	// as the five fields of cron in numbers, such as `30 2 * * *`. Default: at any
-	// time.
+	// When defragmentation may start: within one hour after each scheduled time, in UTC.
+	// Five-field cron format with numbers only, such as `30 2 * * *`. Default: at any time.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:Pattern=`^([0-9*,/-]+)( [0-9*,/-]+){4}$`
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)* (\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,(\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)* (\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,(\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)* (\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?(,(\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?)* (\\*|[0-6](-[0-6])?)(/[1-9])?(,(\\*|[0-6](-[0-6])?)(/[1-9])?)*$')`,message="spec.maintenance.defragmentation.schedule takes five fields in numbers, minute hour day month weekday, such as `30 2 * * *`; correct it"
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)* (\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,(\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)* (\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,(\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)* (\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?(,(\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?)* (\\*|[0-6](-[0-6])?)(/[1-9])?(,(\\*|[0-6](-[0-6])?)(/[1-9])?)*$')`,message="spec.maintenance.defragmentation.schedule must have five numeric cron fields (minute, hour, day of month, month, day of week), such as `30 2 * * *`; correct it"
 	// +optional
 	Schedule string `json:"schedule,omitempty"`
 
-	// How long a member may take, in seconds or minutes such as 30s; between 1s
-	// and 30m. When one has taken longer no other is defragmented before this is
-	// raised. Default: 30s.
+	// How long defragmenting one member may take, in seconds or minutes such as 30s; between
+	// 1s and 30m. If a member takes longer, no other member is defragmented until you raise
+	// this value. Default: 30s.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,4}m)?([0-9]{1,4}s)?$`
 	// +kubebuilder:validation:MaxLength=10

@@ -1,6 +1,7 @@
 package v1alpha1
 
-// NetworkPolicyMode says whom the cluster's NetworkPolicy lets connect to the client port and the metrics port.
+// NetworkPolicyMode specifies who can connect to the client and metrics ports under the
+// cluster's NetworkPolicy.
 // +kubebuilder:validation:Enum=Open;Restricted
 type NetworkPolicyMode string
 

@@ -2,8 +2,8 @@ package v1alpha1
 
 import corev1 "k8s.io/api/core/v1"
 
-// PodTemplate says what to add to each member's pod. A change restarts the
-// members one after the other.
+// PodTemplate specifies what to add to each member's pod. Changing it restarts the members
+// one at a time.
 type PodTemplate struct {
 	// Labels and annotations to add to each pod. Default: none.
 	// +optional
@@ -14,22 +14,22 @@ type PodTemplate struct {
 	// +optional
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
 
-	// Taints of nodes that members put up with. Default: none.
+	// Tolerations of the member pods. Default: none.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic
 	// +optional
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
 
-	// Rules that draw members to nodes and pods, or keep them apart. Default:
-	// none; members are spread by `topologySpreadConstraints`.
+	// Node affinity, pod affinity and pod anti-affinity of the members. Default: none; members
+	// are spread by `topologySpreadConstraints`.
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 
-	// How to spread the members over nodes and zones. Default: such that the loss of
-	// one node never costs quorum, and evenly over zones as far as possible; members
-	// wait for a node if they have to. Where Kubernetes never had nodes enough, they
-	// share those that there are. What is given here replaces all of that. A constraint
-	// without `labelSelector` counts the members of this cluster.
+	// How to spread the members over nodes and zones. Default: losing one node never loses
+	// quorum, even if members must wait for a node, and zones are used as evenly as possible.
+	// If the Kubernetes cluster has never had enough nodes, members share the available ones.
+	// Constraints that you specify replace all of these defaults. A constraint without
+	// `labelSelector` counts the members of this cluster.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=topologyKey
@@ -56,16 +56,15 @@ type PodTemplate struct {
 	// +optional
 	SchedulerName string `json:"schedulerName,omitempty"`
 
-	// Name of the ServiceAccount of the pods. Default: that of the namespace.
-	// Members never talk to Kubernetes: no token is mounted, whatever is named
-	// here.
+	// Name of the ServiceAccount of the pods. Default: the namespace's default ServiceAccount.
+	// Members never call the Kubernetes API, so no token is mounted.
 	// +kubebuilder:validation:Pattern=`^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$`
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
 
-	// Secrets of the same namespace with credentials for pulling the member's
-	// image. Default: none.
+	// Secrets in the same namespace with credentials for pulling the member's image.
+	// Default: none.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=name
@@ -78,18 +77,18 @@ type PodTemplate struct {
 	// +optional
 	ImagePullPolicy corev1.PullPolicy `json:"imagePullPolicy,omitempty"`
 
-	// Environment variables to add to the member's container. Default: none.
-	// POD_NAME, POD_NAMESPACE and names that start with ETCD_ are Quorate's own.
-	// +kubebuilder:validation:XValidation:rule=`self.all(e, !(e.name in ['POD_NAME', 'POD_NAMESPACE']) && !e.name.startsWith('ETCD_') && !e.name.startsWith('QUORATE_'))`,message="spec.podTemplate.env must not set POD_NAME, POD_NAMESPACE, or names that start with ETCD_ or QUORATE_, which are Quorate's own; use spec.etcd for settings of etcd"
+	// Environment variables to add to the member's container. Default: none. POD_NAME,
+	// POD_NAMESPACE and names that start with ETCD_ or QUORATE_ are reserved.
+	// +kubebuilder:validation:XValidation:rule=`self.all(e, !(e.name in ['POD_NAME', 'POD_NAMESPACE']) && !e.name.startsWith('ETCD_') && !e.name.startsWith('QUORATE_'))`,message="spec.podTemplate.env must not set POD_NAME, POD_NAMESPACE, or names that start with ETCD_ or QUORATE_, which are reserved; use spec.etcd to configure etcd"
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=map
 	// +listMapKey=name
 	// +optional
 	Env []corev1.EnvVar `json:"env,omitempty"`
 
-	// Users, groups and kernel options of the pods. Default: non-root, user and
-	// group 65532, the volume owned by that group, the runtime's seccomp profile.
-	// What the restricted Pod Security level forbids is refused.
+	// Security context of the pods. Default: non-root, user and group 65532, the volume owned
+	// by that group, and the runtime's default seccomp profile. Settings that the restricted
+	// Pod Security level forbids are rejected.
 	// +kubebuilder:validation:XValidation:rule=`!has(self.runAsNonRoot) || self.runAsNonRoot`,fieldPath=".runAsNonRoot",message="spec.podTemplate.securityContext.runAsNonRoot must not be false, which the restricted Pod Security level forbids; remove it"
 	// +kubebuilder:validation:XValidation:rule=`!has(self.runAsUser) || self.runAsUser > 0`,fieldPath=".runAsUser",message="spec.podTemplate.securityContext.runAsUser must not be 0, which the restricted Pod Security level forbids; use another user or remove it"
 	// +kubebuilder:validation:XValidation:rule=`!has(self.seccompProfile) || self.seccompProfile.type != 'Unconfined'`,fieldPath=".seccompProfile",message="spec.podTemplate.securityContext.seccompProfile.type must not be Unconfined, which the restricted Pod Security level forbids; use RuntimeDefault or remove it"
@@ -100,8 +99,8 @@ type PodTemplate struct {
 	// +optional
 	SecurityContext *corev1.PodSecurityContext `json:"securityContext,omitempty"`
 
-	// Time in seconds that a stopping member has to hand its leadership over and
-	// close its files; between 10 and 600. Default: 30.
+	// Time in seconds that a stopping member has to transfer leadership and close its files;
+	// between 10 and 600. Default: 30.
 	// +kubebuilder:validation:Minimum=10
 	// +kubebuilder:validation:Maximum=600
 	// +optional
@@ -117,17 +116,16 @@ type PodTemplate struct {
 
 // PodMetadata holds labels and annotations for each pod.
 type PodMetadata struct {
-	// Labels to add. Default: none. Keys below etcd.quorate.dev and
-	// app.kubernetes.io are Quorate's own.
-	// +kubebuilder:validation:XValidation:rule=`self.all(k, !k.startsWith('etcd.quorate.dev/') && !k.startsWith('app.kubernetes.io/'))`,message="spec.podTemplate.metadata.labels must not set keys below etcd.quorate.dev/ or app.kubernetes.io/, which are Quorate's own; choose another key"
+	// Labels to add. Default: none. The prefixes etcd.quorate.dev/ and app.kubernetes.io/ are
+	// reserved.
+	// +kubebuilder:validation:XValidation:rule=`self.all(k, !k.startsWith('etcd.quorate.dev/') && !k.startsWith('app.kubernetes.io/'))`,message="spec.podTemplate.metadata.labels must not use the prefix etcd.quorate.dev/ or app.kubernetes.io/, which Quorate reserves; choose another key"
 	// +kubebuilder:validation:XValidation:rule=`self.all(k, !k.startsWith('apps.kubernetes.io/') && !k.startsWith('statefulset.kubernetes.io/') && k != 'controller-revision-hash')`,message="spec.podTemplate.metadata.labels must not set keys that StatefulSets own; choose another key"
 	// +kubebuilder:validation:MaxProperties=64
 	// +optional
 	Labels map[string]string `json:"labels,omitempty"`
 
-	// Annotations to add. Default: none. Keys below etcd.quorate.dev are
-	// Quorate's own.
-	// +kubebuilder:validation:XValidation:rule=`self.all(k, !k.startsWith('etcd.quorate.dev/'))`,message="spec.podTemplate.metadata.annotations must not set keys below etcd.quorate.dev/, which are Quorate's own; choose another key"
+	// Annotations to add. Default: none. The prefix etcd.quorate.dev/ is reserved.
+	// +kubebuilder:validation:XValidation:rule=`self.all(k, !k.startsWith('etcd.quorate.dev/'))`,message="spec.podTemplate.metadata.annotations must not use the prefix etcd.quorate.dev/, which Quorate reserves; choose another key"
 	// +kubebuilder:validation:MaxProperties=64
 	// +optional
 	Annotations map[string]string `json:"annotations,omitempty"`

@@ -2,16 +2,16 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// EtcdClusterStatus says what Quorate sees and does.
+// EtcdClusterStatus is the observed state of a cluster, and what Quorate is doing.
 type EtcdClusterStatus struct {
-	// The generation of the object that this status is about.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	// +kubebuilder:default=-1
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is
-	// formed, and never changed but by a restore.
+	// The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is formed. Only
+	// a restore changes it.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	ClusterID string `json:"clusterID,omitempty"`
@@ -21,7 +21,7 @@ type EtcdClusterStatus struct {
 	// +optional
 	Version string `json:"version,omitempty"`
 
-	// The name of the pod that leads. Empty while there is no leader.
+	// Name of the leader's pod. Empty while there is no leader.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Leader string `json:"leader,omitempty"`
@@ -56,8 +56,8 @@ type EtcdClusterStatus struct {
 	// +optional
 	Members []MemberStatus `json:"members,omitempty"`
 
-	// The cluster's condition: Ready, QuorumAvailable, Progressing, Stalled,
-	// BackupHealthy, CertificatesValid and Secured.
+	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
+	// CertificatesValid and Secured.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=type
@@ -72,14 +72,14 @@ type EtcdClusterStatus struct {
 	// +optional
 	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
 
-	// The value of the annotation etcd.quorate.dev/rotate-ca, once the certificate
-	// authorities were replaced for it. If they are lost later, only another value replaces them.
+	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
+	// rotated. If the CAs are lost later, set a different value to replace them.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	CompletedCARotation string `json:"completedCARotation,omitempty"`
 
-	// The operator that manages this cluster, as namespace/name. Other operators
-	// leave it alone.
+	// The operator that manages this cluster, as namespace/name. Other operators do not change
+	// the cluster.
 	// +kubebuilder:validation:MaxLength=317
 	// +optional
 	Operator string `json:"operator,omitempty"`
@@ -88,39 +88,40 @@ type EtcdClusterStatus struct {
 	// +optional
 	Bootstrap *BootstrapRecord `json:"bootstrap,omitempty"`
 
-	// The learner that was added last: its ID, and the volume that it is for.
+	// The most recently added learner: its ID and its volume.
 	// +optional
 	Joining *Joining `json:"joining,omitempty"`
 
-	// Which set of volumes the cluster uses. Each restore in place makes a new set.
-	// PVCs are named data-POD in the first set (0 or 1), and data-N-POD in later ones.
+	// Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
+	// named data-POD in the first set (0 or 1), and data-N-POD in later ones.
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	Epoch int32 `json:"epoch,omitempty"`
 
-	// The EtcdRestore that is in progress, or was the last one.
+	// The current or most recent EtcdRestore.
 	// +optional
 	Restore *RestoreRecord `json:"restore,omitempty"`
 
-	// A revision that the cluster has reached, kept from a restore that was rolled back.
-	// A later restore begins above it, also when no member can be asked.
+	// A revision that the cluster has reached, kept from a restore that was rolled back. A
+	// later restore starts above it, even if no member is reachable.
 	// +optional
 	RevisionFloor int64 `json:"revisionFloor,omitempty"`
 
-	// Whether the volumes may have the EtcdCluster as their owner, and so go with it. It stays true
-	// after `spec.storage.whenDeleted` became Retain, until the operator has acted on that.
+	// Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
+	// it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
+	// has applied that change.
 	// +optional
 	VolumesOwned bool `json:"volumesOwned,omitempty"`
 
-	// The EtcdRestores that are complete, each as its name and a hash of its spec.
-	// Applied again, they change nothing: to restore again, use another name.
+	// The completed EtcdRestores, each as its name and a hash of its spec. Applying one again
+	// has no effect. To restore again, use a different name.
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:items:MaxLength=128
 	// +listType=atomic
 	// +optional
 	Restored []string `json:"restored,omitempty"`
 
-	// The last action of the operator, written before it was done.
+	// The operator's most recent action, recorded before it was performed.
 	// +optional
 	Intent *Intent `json:"intent,omitempty"`
 }
@@ -140,9 +141,9 @@ const (
 	RoleJoining MemberRole = "Joining"
 )
 
-// MemberStatus is what is known of one member.
+// MemberStatus is the observed state of one member.
 type MemberStatus struct {
-	// Name of the member, which is that of its pod.
+	// Name of the member and of its pod.
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	Name string `json:"name"`
@@ -171,9 +172,9 @@ type MemberStatus struct {
 	Message string `json:"message,omitempty"`
 }
 
-// BootstrapRecord is the one-time right of empty volumes to form a cluster.
+// BootstrapRecord authorizes a set of empty volumes to form a cluster, once.
 type BootstrapRecord struct {
-	// The cluster token, fresh for each attempt.
+	// The cluster token. Each attempt uses a new one.
 	// +kubebuilder:validation:MaxLength=128
 	// +required
 	Token string `json:"token"`
@@ -185,12 +186,12 @@ type BootstrapRecord struct {
 	// +optional
 	Members []BootstrapMember `json:"members,omitempty"`
 
-	// The snapshot that the cluster was restored from. None: it started empty.
+	// The snapshot that the cluster was restored from. Not set if the cluster started empty.
 	// +optional
 	Restore *BootstrapRestore `json:"restore,omitempty"`
 
-	// Whether this attempt failed before there was a quorum. Its volumes are then
-	// wiped for the next one.
+	// Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
+	// the next attempt.
 	// +optional
 	Discarding bool `json:"discarding,omitempty"`
 }
@@ -202,7 +203,7 @@ type BootstrapRestore struct {
 	// +required
 	SHA256 string `json:"sha256"`
 
-	// By how much the first revision is higher than the last one of the snapshot.
+	// Amount added to the snapshot's last revision to get the cluster's first revision.
 	// +optional
 	BumpRevisions int64 `json:"bumpRevisions,omitempty"`
 }
@@ -238,10 +239,10 @@ type Joining struct {
 	VolumeID string `json:"volumeID"`
 }
 
-// Intent is an action that the operator is about to take. It is written with the
-// object's resourceVersion, so that of two operators only one acts.
+// Intent is an action that the operator is about to take. It is written with the object's
+// resourceVersion, so only one operator acts even if two are running.
 type Intent struct {
-	// Number of this action; each one has the next number.
+	// Sequence number of the action.
 	// +required
 	Number int64 `json:"number"`
 

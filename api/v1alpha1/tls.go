@@ -2,50 +2,49 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// TLS says how clients and members prove who they are.
+// TLS configures how clients and members authenticate.
 //
-// +kubebuilder:validation:XValidation:rule=`!has(self.issuerRef) || !has(self.secretRefs)`,message="spec.tls.issuerRef and spec.tls.secretRefs exclude each other: certificates have one source; remove one of them"
+// +kubebuilder:validation:XValidation:rule=`!has(self.issuerRef) || !has(self.secretRefs)`,message="spec.tls.issuerRef and spec.tls.secretRefs are mutually exclusive; remove one of them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.disabled) || !self.disabled || (!has(self.issuerRef) && !has(self.secretRefs))`,message="spec.tls.issuerRef and spec.tls.secretRefs have no effect while spec.tls.disabled is true; remove them"
-// +kubebuilder:validation:XValidation:rule=`!has(self.secretRefs) || (!has(self.validity) && !has(self.renewBefore))`,message="spec.tls.validity and spec.tls.renewBefore have no effect with spec.tls.secretRefs, whose certificates you renew; remove them"
+// +kubebuilder:validation:XValidation:rule=`!has(self.secretRefs) || (!has(self.validity) && !has(self.renewBefore))`,message="spec.tls.validity and spec.tls.renewBefore have no effect with spec.tls.secretRefs, because you renew those certificates yourself; remove them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.disabled) || !self.disabled || (!has(self.validity) && !has(self.renewBefore))`,message="spec.tls.validity and spec.tls.renewBefore have no effect while spec.tls.disabled is true; remove them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.renewBefore) || ![self.renewBefore, has(self.validity) ? self.validity : '2160h'].all(d, size(d) > 0 && d.matches('^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$')) || duration(self.renewBefore) < duration(has(self.validity) ? self.validity : '2160h')`,fieldPath=".renewBefore",message="spec.tls.renewBefore must be less than spec.tls.validity (2160h when that is not set); lower it"
-// +kubebuilder:validation:XValidation:rule=`!has(self.serverNames) || (!has(self.secretRefs) && (!has(self.disabled) || !self.disabled))`,message="spec.tls.serverNames has no effect with spec.tls.secretRefs, whose certificates you make, nor while spec.tls.disabled is true; remove it"
+// +kubebuilder:validation:XValidation:rule=`!has(self.serverNames) || (!has(self.secretRefs) && (!has(self.disabled) || !self.disabled))`,message="spec.tls.serverNames has no effect with spec.tls.secretRefs, where you issue the certificates, or while spec.tls.disabled is true; remove it"
 type TLS struct {
-	// Serve clients and peers in plain text, without any authentication: whoever
-	// reaches the ports can read, change and delete everything. Default: false.
-	// This release cannot change it later.
+	// Serve clients and peers in plain text, without authentication. Anyone who can reach the
+	// ports can read, change and delete all data. Default: false. In this release, you cannot
+	// change it later.
 	// +optional
 	Disabled bool `json:"disabled,omitempty"`
 
-	// A cert-manager issuer that signs the certificate which members show to
-	// clients, instead of Quorate's own authority. Clients and peers are let in by
-	// authorities of this cluster alone. Default: none. When it changes, clients
-	// have `authorityGrace` to take up the new authority.
+	// A cert-manager issuer that signs the members' server certificate, instead of Quorate's
+	// own CA. Clients and peers still need certificates from this cluster's own CAs.
+	// Default: none. When it changes, clients have `authorityGrace` to load the new CA.
 	// +optional
 	IssuerRef *IssuerReference `json:"issuerRef,omitempty"`
 
-	// Certificates of your own for clients and peers, in Secrets of the same
-	// namespace, instead of Quorate's. Default: none. Cannot be set, changed or
-	// removed once the cluster exists; what the Secrets hold may be renewed at any
-	// time, under the same authority.
+	// Your own certificates for clients and peers, in Secrets in the same namespace, instead
+	// of Quorate's. Default: none. Cannot be added, changed or removed after the cluster is
+	// created. You can renew the certificates in the Secrets at any time, with the same CA.
 	// +optional
 	SecretRefs *SecretReferences `json:"secretRefs,omitempty"`
 
-	// More names and addresses by which clients reach the members, such as that of a load
-	// balancer: etcd.example.com, *.etcd.example.com or 203.0.113.7. They are added to the
-	// certificate that members show to clients; nothing restarts. At most 16. Default: none.
+	// Additional DNS names and IP addresses that clients use to reach the members, such as
+	// those of a load balancer: etcd.example.com, *.etcd.example.com or 203.0.113.7. They are
+	// added to the server certificate without a restart. At most 16. Default: none.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule=`self.all(n, isIP(n) || n.matches('^([*][.])?([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?[.])+[a-z]([-a-z0-9]{0,61}[a-z0-9])?$'))`,message="spec.tls.serverNames must be DNS names with a dot, in lower case, such as etcd.example.com, or IP addresses"
-	// +kubebuilder:validation:XValidation:rule=`!self.exists(n, n.endsWith('.svc') || n.contains('.svc.') || n.endsWith('.local'))`,message="spec.tls.serverNames must not name Services: those of this cluster are covered already, and others are not its own; remove names with .svc or .local"
+	// +kubebuilder:validation:XValidation:rule=`!self.exists(n, n.endsWith('.svc') || n.contains('.svc.') || n.endsWith('.local'))`,message="spec.tls.serverNames must not name Services: this cluster's Services are already included, and other Services are not allowed; remove names with .svc or .local"
 	// +listType=set
 	// +optional
 	ServerNames []string `json:"serverNames,omitempty"`
 
-	// How long a certificate for a member or a client is valid, also when it is
-	// asked for from `issuerRef`, in hours, minutes and seconds such as 8760h; between 1h and 87600h. Default: 2160h (90 days).
+	// How long member and client certificates are valid, including those requested from
+	// `issuerRef`, in hours, minutes and seconds such as 8760h; between 1h and 87600h.
+	// Default: 2160h (90 days).
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -53,9 +52,8 @@ type TLS struct {
 	// +optional
 	Validity *metav1.Duration `json:"validity,omitempty"`
 
-	// How long before its end a certificate is renewed, such as 720h; at least
-	// 10m and less than `validity`. Default: a third of `validity`. Renewing
-	// restarts nothing.
+	// How long before expiry a certificate is renewed, such as 720h; at least 10m and less
+	// than `validity`. Default: a third of `validity`. Renewal restarts nothing.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -63,9 +61,9 @@ type TLS struct {
 	// +optional
 	RenewBefore *metav1.Duration `json:"renewBefore,omitempty"`
 
-	// How long clients have to take up new authorities, when Quorate's own are
-	// replaced or `issuerRef` changes, such as 72h, and then again to give up the
-	// old; between 1s and 8760h. Default: 24h.
+	// How long clients have to load new CAs when Quorate's CAs are rotated or `issuerRef`
+	// changes, such as 72h; between 1s and 8760h. The same period then passes again before the
+	// old CAs are removed. Default: 24h.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$`
 	// +kubebuilder:validation:MaxLength=16
@@ -95,26 +93,26 @@ type IssuerReference struct {
 	Group string `json:"group,omitempty"`
 }
 
-// SecretReferences names Secrets of the same namespace, each with the keys
-// ca.crt, tls.crt and tls.key. Each ca.crt holds the authorities that signed
-// tls.crt; that of `client` also those of every other client that is let in.
+// SecretReferences names Secrets in the same namespace, each with the keys ca.crt, tls.crt
+// and tls.key. Each ca.crt holds the CAs that signed tls.crt. The ca.crt of `client` also
+// holds the CAs of all other allowed clients.
 type SecretReferences struct {
-	// Secret with the certificate that members show to each other, for
-	// *.NAME-peers.NAMESPACE.svc, good for servers and for clients.
+	// Secret with the peer certificate, which members present to each other. It must be valid
+	// for *.NAME-peers.NAMESPACE.svc, and for both server and client authentication.
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	Peer string `json:"peer"`
 
-	// Secret with the certificate that members show to clients, for
-	// *.NAME-peers.NAMESPACE.svc and NAME-client.NAMESPACE.svc.
+	// Secret with the server certificate, which members present to clients. It must be valid
+	// for *.NAME-peers.NAMESPACE.svc and NAME-client.NAMESPACE.svc.
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	Server string `json:"server"`
 
-	// Secret with the client certificate that Quorate uses. With etcd's own
-	// authentication on, its common name must be root.
+	// Secret with the client certificate that Quorate uses. If etcd authentication is enabled,
+	// its common name must be root.
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	// +kubebuilder:validation:MaxLength=253
 	// +required

@@ -21,7 +21,7 @@ spec:
       jsonPath: .spec.clusterName
       name: Cluster
       type: string
-    - description: Complete, or how far it is, or why it failed.
+    - description: Complete, the current step, or why it failed.
       jsonPath: .status.conditions[?(@.type=="Complete")].reason
       name: Status
       type: string
@@ -45,10 +45,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EtcdBackup is one backup of one cluster. It is complete once it is verified: read
-          back from the store, or restored. Deleting the cluster keeps it, and deleting it
-          keeps its data in the store. To delete it with its data, annotate it with
-          etcd.quorate.dev/delete-data=true.
+          EtcdBackup is one backup of one cluster. It is complete once it is verified: read back
+          from the store, or restored. Deleting the cluster does not delete the EtcdBackup.
+          Deleting the EtcdBackup does not delete its data in the store. To delete both the object
+          and its data, annotate it with etcd.quorate.dev/delete-data=true.
         properties:
           apiVersion:
             description: |-
@@ -68,7 +68,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What to back up, and where to.
+            description: What to back up, and where to store it.
             properties:
               clusterName:
                 description: Name of the EtcdCluster to back up, in the same namespace.
@@ -86,8 +86,8 @@ spec:
                 type: string
               deadline:
                 description: |-
-                  How long the backup may take, with all its attempts, such as 2h; between 1m
-                  and 240h. Default: 6h.
+                  Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
+                  Default: 6h.
                 maxLength: 16
                 pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                 type: string
@@ -100,22 +100,22 @@ spec:
               deletionPolicy:
                 default: Retain
                 description: |-
-                  What retention does with the data when it deletes this backup: Delete deletes the
-                  data first, Retain leaves it in the store. It has no effect where anybody else
-                  deletes the object: the data then stays. Default: Retain.
+                  What happens to the data when retention deletes this backup. Delete: the data is deleted
+                  first. Retain: the data stays in the store. If you or another tool delete the object,
+                  the data stays. Default: Retain.
                 enum:
                 - Retain
                 - Delete
                 type: string
               encryption:
-                description: 'How the backup is encrypted. Default: not at all.'
+                description: 'How the backup is encrypted. Default: not encrypted.'
                 properties:
                   secretName:
                     description: |-
-                      Secret of the same namespace with the key `recipients`: age public keys
-                      (age1...), one on each line, any of whose owners can read the backup; and
-                      the key `identities`: private keys (AGE-SECRET-KEY-1...) of one of them at
-                      least, by which the backup is verified and restored.
+                      Secret in the same namespace with two keys. `recipients` holds age public keys
+                      (age1...), one per line; the private key of any of them can decrypt the backup.
+                      `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
+                      Quorate uses to verify and restore the backup.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -128,9 +128,8 @@ spec:
                   backup's Jobs.
                 properties:
                   imagePullSecrets:
-                    description: |-
-                      Secrets of the same namespace with credentials for pulling the images.
-                      Default: none.
+                    description: 'Secrets in the same namespace with credentials for
+                      pulling the images. Default: none.'
                     items:
                       description: |-
                         LocalObjectReference contains enough information to let you locate the
@@ -228,16 +227,15 @@ spec:
                     type: object
                   serviceAccountName:
                     description: |-
-                      Name of the ServiceAccount of the pods, which a cloud may give an identity. It must
-                      say that backups may use it, by the annotation etcd.quorate.dev/backups=true.
-                      Default: `default`, which must say so too where a cloud's store has no credentials in a
-                      Secret. Its token is mounted only where this is set and the store has no Secret.
+                      Name of the ServiceAccount of the pods, for example one with a cloud identity. It must
+                      have the annotation etcd.quorate.dev/backups=true. Default: `default`, which also needs
+                      the annotation if a cloud store has no credentials in a Secret. The token is mounted
+                      only if this field is set and the store has no Secret.
                     maxLength: 253
                     pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                     type: string
                   tolerations:
-                    description: 'Taints of nodes that the pods put up with. Default:
-                      none.'
+                    description: 'Tolerations of the pods. Default: none.'
                     items:
                       description: |-
                         The pod this Toleration is attached to tolerates any taint that matches
@@ -286,10 +284,9 @@ spec:
                 - type: integer
                 - type: string
                 description: |-
-                  How many bytes per second of the database are read at most, such as 64Mi, or
-                  in bytes; between 1Mi and 1Ti. What was stored is read back as fast. The less,
-                  the less the writes of clients are held up, and the longer it takes. Default:
-                  32Mi.
+                  Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
+                  1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
+                  client writes less, but the backup takes longer. Default: 32Mi.
                 maxLength: 20
                 maximum: 9007199254740991
                 minimum: 0
@@ -299,22 +296,22 @@ spec:
                 - message: maxBytesPerSecond must be a whole number of bytes, with
                     or without a suffix, such as 64Mi
                   rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
-                - message: 'maxBytesPerSecond must be between 1Mi and 1Ti: while a
-                    database is read etcd cannot use its free pages again, so it must
-                    not take for ever'
+                - message: maxBytesPerSecond must be between 1Mi and 1Ti, because
+                    etcd cannot reuse free pages while the database is read, so reading
+                    must not take too long
                   rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                     || (quantity(string(self)).compareTo(quantity(''1Mi'')) >= 0 &&
                     quantity(string(self)).compareTo(quantity(''1Ti'')) <= 0)'
               signing:
                 description: |-
-                  How the backup is signed, so that a restore refuses one that somebody else has put into
-                  the store. Default: not at all.
+                  How the backup is signed. A signature lets a restore reject backups that someone else
+                  added to the store. Default: not signed.
                 properties:
                   secretName:
                     description: |-
-                      Secret of the same namespace with the key `private-key`: an Ed25519 key in PEM, as
-                      `openssl genpkey -algorithm ed25519` writes it. It never reaches the store. Keep its
-                      public half for `restore.publicKey`.
+                      Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
+                      as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
+                      the public key for `restore.publicKey`.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -323,13 +320,13 @@ spec:
                 - secretName
                 type: object
               store:
-                description: Where the backup lies. No default.
+                description: Where the backup is stored. No default.
                 properties:
                   pathStyle:
                     description: |-
-                      Whether the bucket is named in the path of an S3 URL and not in its host, as
-                      most stores but Amazon's want it. Default: false; true where the Secret has an
-                      endpoint.
+                      Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
+                      Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
+                      otherwise false.
                     type: boolean
                   region:
                     description: 'Region of an S3 bucket, such as eu-central-1. Default:
@@ -339,98 +336,95 @@ spec:
                     type: string
                   secretName:
                     description: |-
-                      Secret of the same namespace with the credentials: for s3:// the keys
-                      access-key-id, secret-access-key and, where needed, session-token; for gs://
-                      service-account.json; for azblob:// account-name and account-key or
-                      sas-token. For any of them, the key endpoint has the URL of the store's API where
-                      that is not the cloud's own, such as https://minio.example:9000: the credentials
-                      are sent nowhere else. The key ca.crt has the authorities that signed its
-                      certificate. Default: the identity that the cloud gives to the ServiceAccount of
-                      the Jobs.
+                      Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
+                      secret-access-key and, if needed, session-token. For gs://: service-account.json. For
+                      azblob://: account-name, and account-key or sas-token. For any store, the optional key
+                      endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
+                      sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate.
+                      Default: the cloud identity of the Jobs' ServiceAccount.
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                   url:
                     description: |-
-                      Where backups lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                      azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a
-                      PersistentVolumeClaim of the same namespace. The prefix may be left out.
-                      Each backup lies below it under NAMESPACE/CLUSTER/NAME.UID, with the UID of its
-                      EtcdBackup, so that several Kubernetes clusters may share it. No credentials here:
-                      they belong into a Secret.
+                      Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
+                      azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
+                      same namespace. The prefix is optional. Each backup is stored under
+                      NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
+                      clusters can share a store. Put credentials in a Secret, not in the URL.
                     maxLength: 512
                     type: string
                     x-kubernetes-validations:
                     - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                        azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, of letters,
-                        digits, dots, dashes and underscores
+                        azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using
+                        only letters, digits, dots, dashes and underscores
                       rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
                         && !self.contains('/../') && !self.endsWith('/..') && !self.contains('/./')
                 required:
                 - url
                 type: object
                 x-kubernetes-validations:
-                - message: store.region and store.pathStyle are for s3:// alone; remove
+                - message: store.region and store.pathStyle apply only to s3://; remove
                     them
                   rule: self.url.startsWith('s3://') || (!has(self.region) && !has(self.pathStyle))
-                - message: store.secretName has no effect on volume://, which asks
-                    for no credentials; remove it
+                - message: store.secretName has no effect on volume://, which needs
+                    no credentials; remove it
                   rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
               verification:
                 default: Hash
                 description: |-
-                  How the backup is verified. Hash: it is read back from the store and compared.
-                  Restore: it is restored from the store, etcd is started on it, and the hash
-                  of its keys is compared with the cluster's; that takes as much space on the
-                  node as the database, twice. Default: Hash.
+                  How the backup is verified. Hash: Quorate reads it back from the store and compares it.
+                  Restore: Quorate restores it from the store, starts etcd on it, and compares the hash of
+                  its keys with the cluster's. Restore needs space on the node for twice the size of the
+                  database. Default: Hash.
                 enum:
                 - Hash
                 - Restore
                 type: string
               withoutQuorum:
                 description: |-
-                  Whether to back up without a quorum, from the member with the most data. Writes
-                  that only other members have are then missing. May be set later, on a backup
-                  that waits. Default: false; the backup waits for a quorum.
+                  Whether to back up without a quorum, from the member with the most data. The backup then
+                  lacks writes that only other members have. You can set this later, on a backup that is
+                  waiting. Default: false; the backup waits for a quorum.
                 type: boolean
             required:
             - clusterName
             - store
             type: object
             x-kubernetes-validations:
-            - message: spec.clusterName and spec.store are immutable, because the
-                backup lies where it was written; make another EtcdBackup
+            - message: spec.clusterName and spec.store are immutable, because a backup
+                cannot be moved; create another EtcdBackup
               rule: self.clusterName == oldSelf.clusterName && self.store == oldSelf.store
             - fieldPath: .encryption
               message: spec.encryption is immutable, because the backup was written
-                with it; make another EtcdBackup
+                with it; create another EtcdBackup
               rule: has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption)
                 || self.encryption == oldSelf.encryption)
             - message: spec.compression and spec.verification are immutable, because
-                the backup was written with them; make another EtcdBackup
+                the backup was written with them; create another EtcdBackup
               rule: '(has(self.compression) ? self.compression : ''Zstd'') == (has(oldSelf.compression)
                 ? oldSelf.compression : ''Zstd'') && (has(self.verification) ? self.verification
                 : ''Hash'') == (has(oldSelf.verification) ? oldSelf.verification :
                 ''Hash'')'
             - fieldPath: .signing
-              message: spec.signing is immutable, because the backup was signed with
-                it, or not at all; make another EtcdBackup
+              message: spec.signing is immutable, because a backup's signature cannot
+                be added, changed or removed; create another EtcdBackup
               rule: has(self.signing) == has(oldSelf.signing) && (!has(self.signing)
                 || self.signing == oldSelf.signing)
           status:
             default: {}
-            description: How far the backup is.
+            description: Progress and result of the backup.
             properties:
               clusterID:
                 description: ID of the cluster, in hexadecimal digits.
                 type: string
               completedAt:
-                description: When it was complete.
+                description: When the backup completed.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               conditions:
-                description: Whether the backup is complete, and verified.
+                description: Whether the backup is complete and verified.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -493,27 +487,26 @@ spec:
                 x-kubernetes-list-type: map
               confirmedBy:
                 description: |-
-                  Another member, which had the same data as the one that was read. Empty where there is
-                  none, as in a cluster of one.
+                  A second member that had the same data as the member that was backed up. Empty if there
+                  is none, as in a single-member cluster.
                 type: string
               duration:
-                description: |-
-                  How long it took to read the database, write it into the store and prove it,
-                  such as 1m30s.
+                description: Time taken to read the database, write it to the store
+                  and verify it, such as 1m30s.
                 maxLength: 32
                 type: string
               etcdVersion:
-                description: Version of etcd that the data is from.
+                description: Version of etcd that wrote the data.
                 type: string
               hashKV:
                 description: |-
-                  etcd's hash of all keys, before they were read. A restored cluster has the same
-                  hash, until it compacts its history.
+                  etcd's hash of all keys, computed before the database was read. A restored cluster has
+                  the same hash until it compacts its history.
                 properties:
                   compactRevision:
                     description: |-
-                      The revision up to which the history was compacted. Only hashes with the
-                      same one can be compared.
+                      The revision up to which the history was compacted. Hashes are comparable only if this
+                      revision is the same.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
@@ -537,8 +530,8 @@ spec:
                 type: object
               jobUID:
                 description: |-
-                  UID of the Job that was the first to make it: by that a later one knows what lies in the store
-                  already.
+                  UID of the first Job of this backup. A later Job uses it to recognize data that is
+                  already in the store.
                 maxLength: 64
                 type: string
               location:
@@ -547,8 +540,8 @@ spec:
               observedGeneration:
                 default: -1
                 description: |-
-                  The generation that was last looked at.
-                  -1 until the operator has looked at it: tools that wait would take it for finished.
+                  The generation that the operator last observed. It is -1 until the operator first sees
+                  the object, so that tools that wait for it do not report it as finished.
                 format: int64
                 maximum: 9007199254740991
                 minimum: -9007199254740991
@@ -558,9 +551,9 @@ spec:
                 type: string
               readBackIn:
                 description: |-
-                  How long of that it took to read all of it back from the store and compare.
-                  What is left of the duration are the hash of the cluster's keys before, and
-                  with verification Restore the restore after.
+                  The part of `duration` spent reading the backup back from the store and comparing it.
+                  The remaining time goes to hashing the cluster's keys and, with verification Restore, to
+                  the restore.
                 maxLength: 32
                 type: string
               revision:
@@ -571,8 +564,8 @@ spec:
                 type: integer
               savedIn:
                 description: |-
-                  How long of that the database took on its way from the member until the store
-                  had all of it, such as 1m.
+                  The part of `duration` spent copying the database from the member to the store, such as
+                  1m.
                 maxLength: 32
                 type: string
               sha256:
@@ -580,17 +573,17 @@ spec:
                 type: string
               size:
                 description: |-
-                  Size of the database, for people: such as 1.5GiB. The manifest in the store
-                  has it in bytes.
+                  Human-readable size of the database, such as 1.5GiB. The manifest in the store has the
+                  size in bytes.
                 maxLength: 32
                 type: string
               startedAt:
-                description: When it was begun.
+                description: When the backup started.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               storedSize:
-                description: Size of the data in the store, for people.
+                description: Human-readable size of the data in the store.
                 maxLength: 32
                 type: string
               verified:

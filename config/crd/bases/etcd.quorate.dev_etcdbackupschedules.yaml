@@ -21,27 +21,27 @@ spec:
       jsonPath: .spec.clusterName
       name: Cluster
       type: string
-    - description: When, as cron's five fields.
+    - description: The schedule, in cron format.
       jsonPath: .spec.schedule
       name: Schedule
       type: string
-    - description: Whether it rests.
+    - description: Whether the schedule is suspended.
       jsonPath: .spec.suspend
       name: Suspend
       type: boolean
-    - description: Time since a backup of this schedule was complete, and verified.
+    - description: Time since a backup of this schedule last completed and was verified.
       jsonPath: .status.lastSuccessfulTime
       name: Last Success
       type: date
-    - description: When the next backup begins, in UTC.
+    - description: When the next backup starts, in UTC.
       jsonPath: .status.nextScheduleTime
       name: Next
       type: string
-    - description: Scheduled, or why no backup is made.
+    - description: Scheduled, or why no backup is created.
       jsonPath: .status.conditions[?(@.type=="Scheduled")].reason
       name: Reason
       type: string
-    - description: 'What the last drill showed: Equal, or what is wrong.'
+    - description: 'Result of the last drill: Equal, or what is wrong.'
       jsonPath: .status.lastDrill.result
       name: Drill
       type: string
@@ -53,8 +53,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EtcdBackupSchedule makes EtcdBackups of one cluster at its times, and deletes
-          those that its retention does not keep. The backups outlive it.
+          EtcdBackupSchedule creates EtcdBackups of one cluster on a schedule, and deletes those
+          that its retention rules do not keep. Deleting the schedule does not delete its backups.
         properties:
           apiVersion:
             description: |-
@@ -74,7 +74,8 @@ spec:
           metadata:
             type: object
           spec:
-            description: What to back up, when, where to, and for how long.
+            description: What to back up, when, where to store it, and how long to
+              keep it.
             properties:
               clusterName:
                 description: Name of the EtcdCluster to back up, in the same namespace.
@@ -89,9 +90,9 @@ spec:
                 properties:
                   interval:
                     description: |-
-                      How long it is from one drill to the next, such as 24h, in whole minutes;
-                      between 1m and 8760h. The first is made as soon as there is a verified backup.
-                      Default: 168h, unless `schedule` says when.
+                      Time between drills, in whole minutes, such as 24h; between 1m and 8760h. The first
+                      drill runs as soon as there is a verified backup. Default: 168h, unless `schedule` is
+                      set.
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -104,8 +105,8 @@ spec:
                         0
                   replicas:
                     default: 1
-                    description: 'Number of members of the throw-away cluster: 1,
-                      3, 5, 7 or 9. Default: 1.'
+                    description: 'Number of members of the temporary cluster: 1, 3,
+                      5, 7 or 9. Default: 1.'
                     format: int32
                     maximum: 2147483647
                     minimum: -2147483647
@@ -115,29 +116,28 @@ spec:
                       rule: self in [1, 3, 5, 7, 9]
                   schedule:
                     description: |-
-                      When drills are made: cron's five fields, as in `spec.schedule` and read in
-                      the same time zone, such as `0 4 * * 0`. Default: as `interval` says.
+                      When drills run, in five-field cron format, such as `0 4 * * 0`. Uses the same syntax
+                      and time zone as `spec.schedule`. Default: `interval` applies.
                     maxLength: 128
                     type: string
                     x-kubernetes-validations:
-                    - message: spec.drill.schedule takes five fields, minute, hour,
-                        day of the month, month and day of the week, such as `0 4
-                        * * 0`, or one of @hourly, @daily, @weekly, @monthly and @yearly;
+                    - message: spec.drill.schedule must have five cron fields (minute,
+                        hour, day of month, month, day of week), such as `0 4 * *
+                        0`, or be one of @hourly, @daily, @weekly, @monthly and @yearly;
                         correct it
                       rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+(
                         +[0-9A-Za-z*?,/-]+){4})$')
                   storage:
-                    description: |-
-                      Where the members of the throw-away cluster keep their data. Default: as those
-                      of the cluster that is backed up.
+                    description: 'Storage of the temporary cluster''s members. Default:
+                      the same as in the source cluster.'
                     properties:
                       size:
                         anyOf:
                         - type: integer
                         - type: string
                         description: |-
-                          Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. It must have room for
-                          the database and a log. Default: that of the cluster that is backed up.
+                          Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. It must fit the
+                          database and the write-ahead log. Default: the same as in the source cluster.
                         maxLength: 20
                         maximum: 9007199254740991
                         minimum: 0
@@ -149,15 +149,14 @@ spec:
                           rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                         - message: spec.drill.storage.size must be at least 1Gi, because
                             etcd needs room for its write-ahead log and snapshots
-                            beside the database, and at most 64Ti
+                            in addition to the database, and at most 64Ti
                           rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                             || (quantity(string(self)).compareTo(quantity(''1Gi''))
                             >= 0 && quantity(string(self)).compareTo(quantity(''64Ti''))
                             <= 0)'
                       storageClassName:
-                        description: |-
-                          Name of the StorageClass of the volumes. Default: that of the cluster that is
-                          backed up.
+                        description: 'Name of the StorageClass of the volumes. Default:
+                          the same as in the source cluster.'
                         maxLength: 253
                         minLength: 1
                         pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
@@ -165,8 +164,8 @@ spec:
                     type: object
                   timeout:
                     description: |-
-                      How long a drill may take until its cluster serves and was compared, such as
-                      30m; between 1m and 240h. One that takes longer has failed. Default: 1h.
+                      Time limit for the temporary cluster to start serving and be compared, such as 30m;
+                      between 1m and 240h. A drill that takes longer fails. Default: 1h.
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -178,19 +177,18 @@ spec:
                         <= duration('240h')
                 type: object
                 x-kubernetes-validations:
-                - message: 'spec.drill.interval and spec.drill.schedule exclude each
-                    other: say one of them'
+                - message: spec.drill.interval and spec.drill.schedule are mutually
+                    exclusive; specify only one
                   rule: '!has(self.interval) || !has(self.schedule)'
               immediate:
-                description: |-
-                  Whether the first backup is made at once, as soon as the cluster is formed.
-                  Default: false.
+                description: 'Whether to create the first backup as soon as the cluster
+                  is formed. Default: false.'
                 type: boolean
               jitter:
                 description: |-
-                  Over how long schedules with the same moments are spread, such as 10m;
-                  between 1s and 24h. Each begins by the same part of it after each of its
-                  moments, always. Default: not spread.
+                  Maximum delay of each run, such as 10m; between 1s and 24h. It spreads out schedules
+                  that have the same times. Each schedule always uses the same delay within this limit.
+                  Default: no delay.
                 maxLength: 16
                 pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                 type: string
@@ -205,16 +203,16 @@ spec:
                 properties:
                   daily:
                     description: |-
-                      Keep the last backup of each day, for this many days with a backup. Default:
-                      no such rule.
+                      Keep the last backup of each day, for this many days that have a backup. Default: not
+                      set.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   hourly:
                     description: |-
-                      Keep the last backup of each hour, for this many hours with a backup.
-                      Default: no such rule.
+                      Keep the last backup of each hour, for this many hours that have a backup. Default: not
+                      set.
                     format: int32
                     maximum: 10000
                     minimum: 1
@@ -222,16 +220,16 @@ spec:
                   keepFailed:
                     default: 3
                     description: |-
-                      Keep this many of the newest backups that failed. These take no place in any
-                      other rule. Default: 3.
+                      Keep this many of the newest failed backups. Failed backups do not count toward the
+                      rules for successful backups. Default: 3.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   keepFailedWithin:
                     description: |-
-                      Keep failed backups that are at most this old, too, such as 168h; between 1m
-                      and 87600h. Default: no such rule.
+                      Also keep failed backups that are at most this old, such as 168h; between 1m and 87600h.
+                      Default: not set.
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -242,16 +240,16 @@ spec:
                         && size(self) > 0 && duration(self) >= duration('1m') && duration(self)
                         <= duration('87600h')
                   keepLast:
-                    description: 'Keep this many of the newest backups. Default: no
-                      such rule.'
+                    description: 'Keep this many of the newest backups. Default: not
+                      set.'
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   keepWithin:
                     description: |-
-                      Keep what is at most this much older than the newest verified backup, such as
-                      72h; between 1m and 87600h, which is ten years. Default: no such rule.
+                      Keep backups that are at most this much older than the newest verified backup, such as
+                      72h; between 1m and 87600h (ten years). Default: not set.
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -263,24 +261,24 @@ spec:
                         <= duration('87600h')
                   monthly:
                     description: |-
-                      Keep the last backup of each month, for this many months with a backup.
-                      Default: no such rule.
+                      Keep the last backup of each month, for this many months that have a backup.
+                      Default: not set.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   weekly:
                     description: |-
-                      Keep the last backup of each ISO week, for this many weeks with a backup.
-                      Default: no such rule.
+                      Keep the last backup of each ISO week, for this many weeks that have a backup.
+                      Default: not set.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   yearly:
                     description: |-
-                      Keep the last backup of each year, for this many years with a backup.
-                      Default: no such rule.
+                      Keep the last backup of each year, for this many years that have a backup. Default: not
+                      set.
                     format: int32
                     maximum: 10000
                     minimum: 1
@@ -288,22 +286,22 @@ spec:
                 type: object
               schedule:
                 description: |-
-                  When backups are made: the five fields of cron, minute, hour, day of the
-                  month, month and day of the week, such as `30 2 * * *`, or one of @hourly,
-                  @daily, @weekly, @monthly and @yearly. A change holds from then on: it makes
-                  up for nothing. No default.
+                  When backups run, in five-field cron format (minute, hour, day of month, month, day of
+                  week), such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly. A
+                  change applies only to future runs. No default.
                 maxLength: 128
                 type: string
                 x-kubernetes-validations:
-                - message: spec.schedule takes five fields, minute, hour, day of the
-                    month, month and day of the week, such as `30 2 * * *`, or one
-                    of @hourly, @daily, @weekly, @monthly and @yearly; correct it
+                - message: spec.schedule must have five cron fields (minute, hour,
+                    day of month, month, day of week), such as `30 2 * * *`, or be
+                    one of @hourly, @daily, @weekly, @monthly and @yearly; correct
+                    it
                   rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+(
                     +[0-9A-Za-z*?,/-]+){4})$')
               startingDeadline:
                 description: |-
-                  How late a backup may still begin, such as 2h; between 1m and 8760h. What is
-                  later is left out. Default: however late, once.
+                  How late a backup may start, such as 2h; between 1m and 8760h. A run that is later than
+                  this is skipped. Default: no deadline; missed runs result in one backup.
                 maxLength: 16
                 pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                 type: string
@@ -315,9 +313,8 @@ spec:
                     <= duration('8760h')
               suspend:
                 description: |-
-                  Whether the schedule is suspended: no backup is made or deleted. Set back to
-                  false, it continues with the next run, and missed runs are not made up for.
-                  Default: false.
+                  Whether the schedule is suspended: no backup is created or deleted. When you set it back
+                  to false, it continues with the next run and skips the missed runs. Default: false.
                 type: boolean
               template:
                 description: Settings of each backup. A change applies to new backups.
@@ -333,8 +330,8 @@ spec:
                     type: string
                   deadline:
                     description: |-
-                      How long the backup may take, with all its attempts, such as 2h; between 1m
-                      and 240h. Default: 6h.
+                      Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
+                      Default: 6h.
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -347,23 +344,23 @@ spec:
                   deletionPolicy:
                     default: Delete
                     description: |-
-                      What retention does with the data of a backup that it deletes: Delete deletes the
-                      data first, and then the object. Retain deletes the object alone: then nothing but
-                      rules of the store itself bounds what lies there. Whoever else deletes the object
-                      deletes no data. Default: Delete.
+                      What happens to the data when retention deletes a backup. Delete: the data is deleted,
+                      then the object. Retain: only the object is deleted, so only the store's own lifecycle
+                      rules limit the stored data. If you or another tool delete the object, the data stays.
+                      Default: Delete.
                     enum:
                     - Retain
                     - Delete
                     type: string
                   encryption:
-                    description: 'How the backup is encrypted. Default: not at all.'
+                    description: 'How the backup is encrypted. Default: not encrypted.'
                     properties:
                       secretName:
                         description: |-
-                          Secret of the same namespace with the key `recipients`: age public keys
-                          (age1...), one on each line, any of whose owners can read the backup; and
-                          the key `identities`: private keys (AGE-SECRET-KEY-1...) of one of them at
-                          least, by which the backup is verified and restored.
+                          Secret in the same namespace with two keys. `recipients` holds age public keys
+                          (age1...), one per line; the private key of any of them can decrypt the backup.
+                          `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
+                          Quorate uses to verify and restore the backup.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -376,9 +373,8 @@ spec:
                       the backup's Jobs.
                     properties:
                       imagePullSecrets:
-                        description: |-
-                          Secrets of the same namespace with credentials for pulling the images.
-                          Default: none.
+                        description: 'Secrets in the same namespace with credentials
+                          for pulling the images. Default: none.'
                         items:
                           description: |-
                             LocalObjectReference contains enough information to let you locate the
@@ -476,16 +472,15 @@ spec:
                         type: object
                       serviceAccountName:
                         description: |-
-                          Name of the ServiceAccount of the pods, which a cloud may give an identity. It must
-                          say that backups may use it, by the annotation etcd.quorate.dev/backups=true.
-                          Default: `default`, which must say so too where a cloud's store has no credentials in a
-                          Secret. Its token is mounted only where this is set and the store has no Secret.
+                          Name of the ServiceAccount of the pods, for example one with a cloud identity. It must
+                          have the annotation etcd.quorate.dev/backups=true. Default: `default`, which also needs
+                          the annotation if a cloud store has no credentials in a Secret. The token is mounted
+                          only if this field is set and the store has no Secret.
                         maxLength: 253
                         pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       tolerations:
-                        description: 'Taints of nodes that the pods put up with. Default:
-                          none.'
+                        description: 'Tolerations of the pods. Default: none.'
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -534,10 +529,9 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      How many bytes per second of the database are read at most, such as 64Mi, or
-                      in bytes; between 1Mi and 1Ti. What was stored is read back as fast. The less,
-                      the less the writes of clients are held up, and the longer it takes. Default:
-                      32Mi.
+                      Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
+                      1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
+                      client writes less, but the backup takes longer. Default: 32Mi.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -547,23 +541,23 @@ spec:
                     - message: maxBytesPerSecond must be a whole number of bytes,
                         with or without a suffix, such as 64Mi
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
-                    - message: 'maxBytesPerSecond must be between 1Mi and 1Ti: while
-                        a database is read etcd cannot use its free pages again, so
-                        it must not take for ever'
+                    - message: maxBytesPerSecond must be between 1Mi and 1Ti, because
+                        etcd cannot reuse free pages while the database is read, so
+                        reading must not take too long
                       rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                         || (quantity(string(self)).compareTo(quantity(''1Mi'')) >=
                         0 && quantity(string(self)).compareTo(quantity(''1Ti'')) <=
                         0)'
                   signing:
                     description: |-
-                      How the backup is signed, so that a restore refuses one that somebody else has put into
-                      the store. Default: not at all.
+                      How the backup is signed. A signature lets a restore reject backups that someone else
+                      added to the store. Default: not signed.
                     properties:
                       secretName:
                         description: |-
-                          Secret of the same namespace with the key `private-key`: an Ed25519 key in PEM, as
-                          `openssl genpkey -algorithm ed25519` writes it. It never reaches the store. Keep its
-                          public half for `restore.publicKey`.
+                          Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
+                          as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
+                          the public key for `restore.publicKey`.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -572,13 +566,13 @@ spec:
                     - secretName
                     type: object
                   store:
-                    description: Where the backup lies. No default.
+                    description: Where the backup is stored. No default.
                     properties:
                       pathStyle:
                         description: |-
-                          Whether the bucket is named in the path of an S3 URL and not in its host, as
-                          most stores but Amazon's want it. Default: false; true where the Secret has an
-                          endpoint.
+                          Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
+                          Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
+                          otherwise false.
                         type: boolean
                       region:
                         description: 'Region of an S3 bucket, such as eu-central-1.
@@ -588,31 +582,28 @@ spec:
                         type: string
                       secretName:
                         description: |-
-                          Secret of the same namespace with the credentials: for s3:// the keys
-                          access-key-id, secret-access-key and, where needed, session-token; for gs://
-                          service-account.json; for azblob:// account-name and account-key or
-                          sas-token. For any of them, the key endpoint has the URL of the store's API where
-                          that is not the cloud's own, such as https://minio.example:9000: the credentials
-                          are sent nowhere else. The key ca.crt has the authorities that signed its
-                          certificate. Default: the identity that the cloud gives to the ServiceAccount of
-                          the Jobs.
+                          Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
+                          secret-access-key and, if needed, session-token. For gs://: service-account.json. For
+                          azblob://: account-name, and account-key or sas-token. For any store, the optional key
+                          endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
+                          sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate.
+                          Default: the cloud identity of the Jobs' ServiceAccount.
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
                       url:
                         description: |-
-                          Where backups lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                          azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a
-                          PersistentVolumeClaim of the same namespace. The prefix may be left out.
-                          Each backup lies below it under NAMESPACE/CLUSTER/NAME.UID, with the UID of its
-                          EtcdBackup, so that several Kubernetes clusters may share it. No credentials here:
-                          they belong into a Secret.
+                          Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
+                          azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
+                          same namespace. The prefix is optional. Each backup is stored under
+                          NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
+                          clusters can share a store. Put credentials in a Secret, not in the URL.
                         maxLength: 512
                         type: string
                         x-kubernetes-validations:
                         - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                            azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, of
-                            letters, digits, dots, dashes and underscores
+                            azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using
+                            only letters, digits, dots, dashes and underscores
                           rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
                             && !self.contains('/../') && !self.endsWith('/..') &&
                             !self.contains('/./')
@@ -620,20 +611,20 @@ spec:
                     - url
                     type: object
                     x-kubernetes-validations:
-                    - message: store.region and store.pathStyle are for s3:// alone;
+                    - message: store.region and store.pathStyle apply only to s3://;
                         remove them
                       rule: self.url.startsWith('s3://') || (!has(self.region) &&
                         !has(self.pathStyle))
                     - message: store.secretName has no effect on volume://, which
-                        asks for no credentials; remove it
+                        needs no credentials; remove it
                       rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
                   verification:
                     default: Hash
                     description: |-
-                      How the backup is verified. Hash: it is read back from the store and compared.
-                      Restore: it is restored from the store, etcd is started on it, and the hash
-                      of its keys is compared with the cluster's; that takes as much space on the
-                      node as the database, twice. Default: Hash.
+                      How the backup is verified. Hash: Quorate reads it back from the store and compares it.
+                      Restore: Quorate restores it from the store, starts etcd on it, and compares the hash of
+                      its keys with the cluster's. Restore needs space on the node for twice the size of the
+                      database. Default: Hash.
                     enum:
                     - Hash
                     - Restore
@@ -643,15 +634,14 @@ spec:
                 type: object
               timeZone:
                 description: |-
-                  IANA name of the time zone that the schedule is read in and in which the
-                  days of retention begin, such as Europe/Berlin. A moment that comes twice
-                  when clocks are put back is run once; one that is leapt over is run at the
-                  end of the leap. Default: UTC.
+                  IANA name of the time zone for the schedule and for the day boundaries of retention,
+                  such as Europe/Berlin. A time that occurs twice when clocks go back runs once. A time
+                  that is skipped when clocks go forward runs right after the change. Default: UTC.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:
                 - message: spec.timeZone must be an IANA name such as Europe/Berlin;
-                    correct it, or leave it out for UTC
+                    correct it, or omit it for UTC
                   rule: self.matches('^[A-Za-z0-9+_/-]*$') && self != 'Local'
             required:
             - clusterName
@@ -660,21 +650,22 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: spec.clusterName is immutable, because retention counts the
-                backups of one cluster; make another EtcdBackupSchedule
+                backups of one cluster; create another EtcdBackupSchedule
               rule: self.clusterName == oldSelf.clusterName
           status:
             default: {}
             description: The last and the next runs.
             properties:
               active:
-                description: Names of the backups that have begun and not ended.
+                description: Names of the backups in progress.
                 items:
                   type: string
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
               conditions:
-                description: Whether backups are made, and whether they are healthy.
+                description: Whether backups are being created, and whether they are
+                  healthy.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -737,18 +728,18 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               drill:
-                description: The drill that has begun and not ended.
+                description: The drill in progress.
                 properties:
                   backup:
                     description: Name of the EtcdBackup that it restores.
                     maxLength: 253
                     type: string
                   name:
-                    description: Name of the throw-away EtcdCluster.
+                    description: Name of the temporary EtcdCluster.
                     maxLength: 63
                     type: string
                   startedAt:
-                    description: When it began.
+                    description: When the drill started.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
@@ -758,12 +749,12 @@ spec:
                 - startedAt
                 type: object
               drillTerms:
-                description: The schedule of drills that applies now.
+                description: The drill schedule currently in effect.
                 properties:
                   since:
                     description: |-
-                      Since when they hold. Nothing is made up for from before. Empty: since the
-                      schedule was created.
+                      When these settings took effect. Runs missed before this time are skipped. Empty means
+                      when the schedule was created.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
@@ -776,25 +767,25 @@ spec:
                     type: boolean
                 type: object
               lastBackup:
-                description: Name of the EtcdBackup that was made last.
+                description: Name of the most recently created EtcdBackup.
                 maxLength: 63
                 type: string
               lastDrill:
-                description: The drill that ended last, and what it showed.
+                description: The most recently finished drill, and its result.
                 properties:
                   backup:
                     description: Name of the EtcdBackup that it restores.
                     maxLength: 253
                     type: string
                   completedAt:
-                    description: When it ended.
+                    description: When the drill finished.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   duration:
                     description: |-
-                      How long it took from the beginning until the throw-away cluster served, such
-                      as 1m30s. Empty where it never did.
+                      Time from the start of the drill until the temporary cluster was serving, such as 1m30s.
+                      Empty if it never served.
                     maxLength: 32
                     type: string
                   message:
@@ -802,15 +793,14 @@ spec:
                     maxLength: 2048
                     type: string
                   name:
-                    description: Name of the throw-away EtcdCluster.
+                    description: Name of the temporary EtcdCluster.
                     maxLength: 63
                     type: string
                   result:
                     description: |-
-                      What it showed: Equal, where the restored cluster gave the very hash of all
-                      keys and their history that the backed up cluster gave; Different where it
-                      gave another; NotComparable where there is nothing to compare with; Failed
-                      and TimedOut where no cluster served.
+                      Result of the drill. Equal: the restored cluster has the same hash of all keys and their
+                      history as the source cluster had. Different: the hashes differ. NotComparable: there is
+                      nothing to compare with. Failed or TimedOut: the temporary cluster never served.
                     enum:
                     - Equal
                     - Different
@@ -819,7 +809,7 @@ spec:
                     - TimedOut
                     type: string
                   startedAt:
-                    description: When it began.
+                    description: When the drill started.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
@@ -831,8 +821,7 @@ spec:
                 - startedAt
                 type: object
               lastScheduleTime:
-                description: The moment of the schedule that a backup was last made
-                  for.
+                description: The scheduled time of the most recent backup.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
@@ -844,28 +833,28 @@ spec:
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               lastSuccessfulTime:
-                description: When a backup of this schedule was last complete, and
+                description: When a backup of this schedule last completed and was
                   verified.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               nextDrillTime:
-                description: When the next drill begins, jitter included. Empty while
-                  none will.
+                description: When the next drill starts, including jitter. Empty if
+                  none is scheduled.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               nextScheduleTime:
-                description: When the next backup begins, jitter included. Empty while
-                  none will.
+                description: When the next backup starts, including jitter. Empty
+                  if none is scheduled.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               observedGeneration:
                 default: -1
                 description: |-
-                  The generation that was last looked at.
-                  -1 until the operator has looked at it: tools that wait would take it for finished.
+                  The generation that the operator last observed. It is -1 until the operator first sees
+                  the object, so that tools that wait for it do not report it as finished.
                 format: int64
                 maximum: 9007199254740991
                 minimum: -9007199254740991
@@ -875,12 +864,13 @@ spec:
                 maxLength: 317
                 type: string
               terms:
-                description: The schedule that applies now, by which a change is noticed.
+                description: The schedule currently in effect. The operator uses it
+                  to detect changes.
                 properties:
                   since:
                     description: |-
-                      Since when they hold. Nothing is made up for from before. Empty: since the
-                      schedule was created.
+                      When these settings took effect. Runs missed before this time are skipped. Empty means
+                      when the schedule was created.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string

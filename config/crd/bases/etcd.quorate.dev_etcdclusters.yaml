@@ -19,7 +19,7 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - description: Whether this generation is served by a healthy quorum.
+    - description: Whether a healthy quorum serves this generation.
       jsonPath: .status.conditions[?(@.type=="Ready")].status
       name: Ready
       type: string
@@ -27,7 +27,7 @@ spec:
       jsonPath: .status.quorum
       name: Quorum
       type: string
-    - description: The pod that leads.
+    - description: The leader's pod.
       jsonPath: .status.leader
       name: Leader
       type: string
@@ -73,28 +73,28 @@ spec:
             type: object
           spec:
             description: |-
-              What the cluster should be. `replicas`, `version` and `storage` are enough
-              for a secure cluster.
+              Desired state of the cluster. `replicas`, `version` and `storage` are enough for a
+              secure cluster.
             properties:
               bootstrap:
                 description: |-
-                  Where the first data comes from. Default: the cluster starts empty. Cannot
-                  be set, changed or removed once the cluster exists.
+                  Source of the initial data. Default: the cluster starts empty. Cannot be added, changed
+                  or removed after the cluster is created, except for `restore.job`.
                 properties:
                   restore:
                     description: |-
-                      Start with the data of a backup instead of empty. Members get it by a Job
-                      before any of them starts; nothing starts from one that is damaged, cannot be
-                      decrypted, or was written by a newer etcd. Default: start empty.
+                      Start the cluster from a backup. A Job delivers the data to the members before any of
+                      them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
+                      written by a newer etcd. Default: start empty.
                     properties:
                       at:
                         description: |-
-                          A moment in UTC such as 2026-01-31T12:00:00Z: the newest backup in `store` that
-                          was begun no later is taken. Default: the newest of all.
+                          A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in `store` that
+                          started at or before this time. Default: the newest backup.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
-                        - message: at must be a moment in UTC such as 2026-01-31T12:00:00Z
+                        - message: at must be a time in UTC such as 2026-01-31T12:00:00Z
                           rule: self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]Z$')
                       backupName:
                         description: Name of an EtcdBackup in the same namespace.
@@ -103,36 +103,36 @@ spec:
                         type: string
                       clusterName:
                         description: |-
-                          Of which cluster backups in `store` are taken: its name. Default: this
-                          cluster's.
+                          Name of the cluster whose backups in `store` are used. Default: the name of this
+                          cluster.
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         type: string
                       clusterNamespace:
-                        description: 'In which namespace that cluster was. Default:
-                          this one.'
+                        description: 'Namespace of the cluster that was backed up.
+                          Default: this namespace.'
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         type: string
                       clusterUID:
                         description: |-
-                          UID of that EtcdCluster, where `store` has backups of several with its name, such as
-                          those of two Kubernetes clusters: nothing is then restored, and a message lists them.
-                          Default: the only one.
+                          UID of the EtcdCluster that was backed up. Required if `store` has backups of several
+                          clusters with that name, for example from two Kubernetes clusters. Without it nothing is
+                          restored, and a message lists the UIDs. Default: the only such cluster.
                         maxLength: 36
                         pattern: ^[-0-9a-f]{36}$
                         type: string
                       encryption:
                         description: |-
-                          For whom the backup in `store` is encrypted: a Secret with the key
-                          `identities`. Default: it is not.
+                          How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
+                          backup is not encrypted.
                         properties:
                           secretName:
                             description: |-
-                              Secret of the same namespace with the key `recipients`: age public keys
-                              (age1...), one on each line, any of whose owners can read the backup; and
-                              the key `identities`: private keys (AGE-SECRET-KEY-1...) of one of them at
-                              least, by which the backup is verified and restored.
+                              Secret in the same namespace with two keys. `recipients` holds age public keys
+                              (age1...), one per line; the private key of any of them can decrypt the backup.
+                              `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
+                              Quorate uses to verify and restore the backup.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -142,22 +142,21 @@ spec:
                         type: object
                       file:
                         description: |-
-                          Name of one file in `store` that `etcdctl snapshot save` wrote, or
-                          data/member/snap/db on a copied volume of a member. Default: none; the newest
-                          backup is taken, or the one that `at` says.
+                          Name of a file in `store`: a snapshot from `etcdctl snapshot save`, or
+                          data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
+                          used, or the one that `at` selects.
                         maxLength: 255
                         pattern: ^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*$
                         type: string
                       job:
                         description: |-
-                          How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
-                          says; for a `store`, with the imagePullSecrets of the cluster's members. It alone
-                          can be changed: delete a Job that exists, and it is created anew.
+                          Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
+                          `store`, the imagePullSecrets of the cluster's members. This is the only field here that
+                          you can change. To apply a change, delete the existing Job, and Quorate recreates it.
                         properties:
                           imagePullSecrets:
-                            description: |-
-                              Secrets of the same namespace with credentials for pulling the images.
-                              Default: none.
+                            description: 'Secrets in the same namespace with credentials
+                              for pulling the images. Default: none.'
                             items:
                               description: |-
                                 LocalObjectReference contains enough information to let you locate the
@@ -256,16 +255,15 @@ spec:
                             type: object
                           serviceAccountName:
                             description: |-
-                              Name of the ServiceAccount of the pods, which a cloud may give an identity. It must
-                              say that backups may use it, by the annotation etcd.quorate.dev/backups=true.
-                              Default: `default`, which must say so too where a cloud's store has no credentials in a
-                              Secret. Its token is mounted only where this is set and the store has no Secret.
+                              Name of the ServiceAccount of the pods, for example one with a cloud identity. It must
+                              have the annotation etcd.quorate.dev/backups=true. Default: `default`, which also needs
+                              the annotation if a cloud store has no credentials in a Secret. The token is mounted
+                              only if this field is set and the store has no Secret.
                             maxLength: 253
                             pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                             type: string
                           tolerations:
-                            description: 'Taints of nodes that the pods put up with.
-                              Default: none.'
+                            description: 'Tolerations of the pods. Default: none.'
                             items:
                               description: |-
                                 The pod this Toleration is attached to tolerates any taint that matches
@@ -311,25 +309,26 @@ spec:
                         type: object
                       publicKey:
                         description: |-
-                          Ed25519 public key in PEM, as `openssl pkey -pubout` writes it: only backups in `store`
-                          that its owner has signed are restored. Default: whoever can write to the store can put a
-                          backup there, and a condition says that nobody has checked whose it is.
+                          Ed25519 public key in PEM format, as written by `openssl pkey -pubout`. Only backups in
+                          `store` that are signed with the matching private key are restored. Default: none;
+                          anyone who can write to the store can add a backup, and a condition reports that its
+                          origin was not checked.
                         maxLength: 256
                         type: string
                         x-kubernetes-validations:
                         - message: restore.publicKey must be an Ed25519 public key
-                            in PEM, as openssl pkey -pubout writes it
+                            in PEM format, as written by openssl pkey -pubout
                           rule: self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END
                             PUBLIC KEY-----\n?$')
                       store:
-                        description: A store with backups, as their `spec.store` had
-                          it. No default.
+                        description: The store that contains the backups, as specified
+                          in their `spec.store`. No default.
                         properties:
                           pathStyle:
                             description: |-
-                              Whether the bucket is named in the path of an S3 URL and not in its host, as
-                              most stores but Amazon's want it. Default: false; true where the Secret has an
-                              endpoint.
+                              Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
+                              Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
+                              otherwise false.
                             type: boolean
                           region:
                             description: 'Region of an S3 bucket, such as eu-central-1.
@@ -339,31 +338,28 @@ spec:
                             type: string
                           secretName:
                             description: |-
-                              Secret of the same namespace with the credentials: for s3:// the keys
-                              access-key-id, secret-access-key and, where needed, session-token; for gs://
-                              service-account.json; for azblob:// account-name and account-key or
-                              sas-token. For any of them, the key endpoint has the URL of the store's API where
-                              that is not the cloud's own, such as https://minio.example:9000: the credentials
-                              are sent nowhere else. The key ca.crt has the authorities that signed its
-                              certificate. Default: the identity that the cloud gives to the ServiceAccount of
-                              the Jobs.
+                              Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
+                              secret-access-key and, if needed, session-token. For gs://: service-account.json. For
+                              azblob://: account-name, and account-key or sas-token. For any store, the optional key
+                              endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
+                              sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate.
+                              Default: the cloud identity of the Jobs' ServiceAccount.
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             type: string
                           url:
                             description: |-
-                              Where backups lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                              azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a
-                              PersistentVolumeClaim of the same namespace. The prefix may be left out.
-                              Each backup lies below it under NAMESPACE/CLUSTER/NAME.UID, with the UID of its
-                              EtcdBackup, so that several Kubernetes clusters may share it. No credentials here:
-                              they belong into a Secret.
+                              Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
+                              azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
+                              same namespace. The prefix is optional. Each backup is stored under
+                              NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
+                              clusters can share a store. Put credentials in a Secret, not in the URL.
                             maxLength: 512
                             type: string
                             x-kubernetes-validations:
                             - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
                                 azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX,
-                                of letters, digits, dots, dashes and underscores
+                                using only letters, digits, dots, dashes and underscores
                               rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
                                 && !self.contains('/../') && !self.endsWith('/..')
                                 && !self.contains('/./')
@@ -371,55 +367,55 @@ spec:
                         - url
                         type: object
                         x-kubernetes-validations:
-                        - message: store.region and store.pathStyle are for s3://
-                            alone; remove them
+                        - message: store.region and store.pathStyle apply only to
+                            s3://; remove them
                           rule: self.url.startsWith('s3://') || (!has(self.region)
                             && !has(self.pathStyle))
                         - message: store.secretName has no effect on volume://, which
-                            asks for no credentials; remove it
+                            needs no credentials; remove it
                           rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
                     type: object
                     x-kubernetes-validations:
-                    - message: 'restore must have either backupName or store: say
-                        which backup is meant'
+                    - message: restore must have either backupName or store; specify
+                        exactly one
                       rule: has(self.backupName) != has(self.store)
                     - message: restore.at, restore.file, restore.encryption, restore.clusterName,
-                        restore.clusterNamespace and restore.clusterUID belong to
-                        restore.store; remove them beside backupName
+                        restore.clusterNamespace and restore.clusterUID require restore.store;
+                        remove them when you use backupName
                       rule: '!has(self.backupName) || (!has(self.at) && !has(self.file)
                         && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace)
                         && !has(self.clusterUID))'
-                    - message: restore.file names one backup, and restore.at chooses
-                        among several; remove one of them
+                    - message: restore.file names one backup, and restore.at selects
+                        one by time; remove one of them
                       rule: '!has(self.file) || !has(self.at)'
-                    - message: 'restore.publicKey is for backups that Quorate has
-                        made in restore.store: an EtcdBackup knows its own, and restore.file
+                    - message: 'restore.publicKey applies only to Quorate backups
+                        in restore.store: an EtcdBackup has its own key, and restore.file
                         has no signature; remove it'
                       rule: '!has(self.publicKey) || (has(self.store) && !has(self.file))'
                     - message: restore.file is a plain snapshot, and restore.encryption
-                        is for backups that Quorate has made; remove it
+                        applies only to Quorate backups; remove restore.encryption
                       rule: '!has(self.file) || !has(self.encryption)'
                 type: object
                 x-kubernetes-validations:
                 - message: 'spec.bootstrap must have restore: without it the cluster
-                    would begin empty, for good; remove spec.bootstrap if that is
-                    meant'
+                    starts empty, and you cannot add it later; to start empty, remove
+                    spec.bootstrap'
                   rule: has(self.restore)
               etcd:
                 description: |-
-                  Settings of the etcd server. Default: etcd's own, but for what each field
-                  says.
+                  Settings of the etcd server. Default: etcd's own defaults, unless a field says
+                  otherwise.
                 properties:
                   autoCompaction:
                     description: |-
-                      When etcd drops old revisions of keys by itself. Default: never. A
-                      kube-apiserver compacts its etcd itself and needs none.
+                      When etcd automatically compacts old revisions of keys. Default: never. A kube-apiserver
+                      compacts its own etcd and does not need this.
                     properties:
                       mode:
                         default: periodic
                         description: |-
-                          periodic keeps the revisions of the last while; revision keeps a number of
-                          them. Default: periodic.
+                          periodic keeps the revisions of a period of time; revision keeps a number of revisions.
+                          Default: periodic.
                         enum:
                         - periodic
                         - revision
@@ -448,10 +444,10 @@ spec:
                       rule: '!has(self.mode) || self.mode != ''revision'' || self.retention.matches(''^[1-9][0-9]{0,9}$'')'
                   electionTimeout:
                     description: |-
-                      Time without a heartbeat after which a member calls an election, in
-                      milliseconds or seconds such as 1000ms; at least five times
-                      `heartbeatInterval` and at most 50s. Default: 1000ms. Longer rides out
-                      slower networks; shorter replaces a dead leader sooner.
+                      Time without a heartbeat after which a member starts an election, in milliseconds or
+                      seconds such as 1000ms; at least five times `heartbeatInterval` and at most 50s.
+                      Default: 1000ms. A longer timeout tolerates slower networks. A shorter one replaces a
+                      failed leader sooner.
                     maxLength: 8
                     pattern: ^([0-9]{1,5}ms|[0-9]{1,2}([.][0-9]{1,3})?s)$
                     type: string
@@ -467,15 +463,15 @@ spec:
                       pattern: ^[^\r\n]*$
                       type: string
                     description: |-
-                      Further options of etcd as its command line names them, without the dashes
-                      in front, such as `max-txn-ops: "256"`. Default: none. Options that Quorate
-                      sets itself, and those that have a field of their own, are refused.
+                      Additional etcd options, named like its command-line flags without the leading dashes,
+                      such as `max-txn-ops: "256"`. Default: none. Options that Quorate sets itself, or that
+                      have their own field, are rejected.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: 'spec.etcd.extraConfig takes options as etcd''s command
-                        line names them, without the dashes in front: small letters,
-                        digits and dashes, 2 to 49 characters; correct the name'
+                    - message: 'spec.etcd.extraConfig keys must be etcd flag names
+                        without the leading dashes: lowercase letters, digits and
+                        dashes, 2 to 49 characters; correct the name'
                       rule: self.all(k, size(k) >= 2 && size(k) <= 49 && k.charAt(0)
                         >= 'a' && [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14,
                         15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29,
@@ -496,17 +492,17 @@ spec:
                         'discovery', 'proxy', 'force-', 'unsafe-', 'log-', 'client-',
                         'peer-', 'cert-', 'key-', 'trusted-', 'tls-', 'self-signed-'].exists(p,
                         k != 'log-level' && k.startsWith(p)))
-                    - message: spec.etcd.extraConfig must not set what has a field
-                        of its own; use spec.etcd.quotaBackend, snapshotCount, heartbeatInterval,
-                        electionTimeout, maxRequestBytes or autoCompaction instead
+                    - message: spec.etcd.extraConfig must not set options that have
+                        their own field; use spec.etcd.quotaBackend, snapshotCount,
+                        heartbeatInterval, electionTimeout, maxRequestBytes or autoCompaction
+                        instead
                       rule: self.all(k, !(k in ['quota-backend-bytes', 'snapshot-count',
                         'heartbeat-interval', 'election-timeout', 'max-request-bytes',
                         'auto-compaction-mode', 'auto-compaction-retention']))
                   heartbeatInterval:
                     description: |-
-                      Time between two heartbeats of the leader, in milliseconds or seconds such
-                      as 100ms; between 10ms and 10s. Default: 100ms. About the round-trip time
-                      between the members is right.
+                      Time between the leader's heartbeats, in milliseconds or seconds such as 100ms; between
+                      10ms and 10s. Default: 100ms. Set it to about the round-trip time between the members.
                     maxLength: 8
                     pattern: ^([0-9]{1,5}ms|[0-9]{1,2}([.][0-9]{1,3})?s)$
                     type: string
@@ -521,8 +517,8 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      Largest request that etcd accepts, such as 1536Ki, or in bytes; between
-                      64Ki and 10Mi. Default: 1536Ki. Large requests hold up all others.
+                      Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
+                      Default: 1536Ki. Large requests delay all others.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -533,7 +529,7 @@ spec:
                         bytes, with or without a suffix, such as 1536Ki
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                     - message: spec.etcd.maxRequestBytes must be between 64Ki and
-                        10Mi, because larger requests hold up all others
+                        10Mi, because larger requests delay all others
                       rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                         || (quantity(string(self)).compareTo(quantity(''64Ki'')) >=
                         0 && quantity(string(self)).compareTo(quantity(''10Mi''))
@@ -543,10 +539,10 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      Largest size of etcd's database, such as 4Gi, or in bytes; between 16Mi and
-                      8Gi, and at least 512Mi below `storage.size`. Default: half of what
-                      `storage.size` leaves above 512Mi, at most 8Gi. A database that reaches it
-                      refuses further writes until it is compacted and defragmented.
+                      Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 8Gi, and at
+                      least 512Mi below `storage.size`. Default: (`storage.size` - 512Mi) / 2, at most 8Gi.
+                      When the database reaches it, etcd rejects writes until the database is compacted and
+                      defragmented.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -558,16 +554,16 @@ spec:
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                     - message: spec.etcd.quotaBackend must be between 16Mi and 8Gi,
                         because larger databases take too long to copy and to open;
-                        keep less in one cluster
+                        store less data in one cluster
                       rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                         || (quantity(string(self)).compareTo(quantity(''16Mi'')) >=
                         0 && quantity(string(self)).compareTo(quantity(''8Gi'')) <=
                         0)'
                   snapshotCount:
                     description: |-
-                      Number of committed entries after which etcd writes a snapshot of its state
-                      to disk; between 10 and 1000000. Default: that of the etcd version (10000
-                      since 3.6). Lower means less memory and a faster start, and more writing.
+                      Number of committed entries after which etcd writes a snapshot of its state to disk;
+                      between 10 and 1000000. Default: that of the etcd version (10000 since 3.6). A lower
+                      value uses less memory and speeds up starts, but causes more disk writes.
                     format: int64
                     maximum: 1000000
                     minimum: 10
@@ -576,7 +572,7 @@ spec:
                 x-kubernetes-validations:
                 - message: spec.etcd.electionTimeout (1000ms when not set) must be
                     at least five times spec.etcd.heartbeatInterval (100ms when not
-                    set), or one late heartbeat costs an election; raise electionTimeout
+                    set), or a late heartbeat can trigger an election; raise electionTimeout
                   rule: '![(has(self.heartbeatInterval) ? self.heartbeatInterval :
                     ''100ms''), (has(self.electionTimeout) ? self.electionTimeout
                     : ''1000ms'')].all(d, d.matches(''^([0-9]{1,5}ms|[0-9]{1,2}([.][0-9]{1,3})?s)$''))
@@ -585,46 +581,47 @@ spec:
                     ? self.heartbeatInterval : ''100ms'')).getMilliseconds()'
               hibernated:
                 description: |-
-                  Whether all pods are stopped, with the volumes and certificates kept.
-                  Default: false. Set back to false, the same cluster starts again with its data. A hibernated cluster is
-                  never reported as Ready.
+                  Whether to stop all pods and keep the volumes and certificates. Default: false. When you
+                  set it back to false, the same cluster starts again with its data. A hibernated cluster
+                  is never reported as Ready.
                 type: boolean
               maintenance:
                 description: |-
-                  Maintenance of etcd's database: defragmentation, and what to do when it is
-                  full. A change of it restarts nothing.
+                  Maintenance of etcd's database: defragmentation, and what to do when it is full.
+                  Changing it restarts nothing.
                 properties:
                   compactOnNoSpace:
                     description: |-
-                      Whether the history of all keys is dropped when a database has reached its
-                      quota and etcd refuses to write. Default: false; then only what was
-                      compacted already is given back. Who watches from an older revision, or
-                      reads one, is told that it is gone. A kube-apiserver bears that.
+                      Whether to compact the history of all keys when a database reaches its quota and etcd
+                      rejects writes. Clients that then watch or read an older revision get an error that it
+                      is compacted. A kube-apiserver tolerates this. Default: false; only space that is
+                      already compacted is reclaimed.
                     type: boolean
                   defragmentation:
                     description: |-
-                      When the space that deleted and compacted keys have left in the database is
-                      given back. A member answers nobody meanwhile: it leaves the client Service
-                      first, one member at a time, the leader last. Default: by threshold, at any
-                      time.
+                      When to reclaim the space that deleted and compacted keys leave in the database. A
+                      member serves no requests during defragmentation, so it leaves the client Service first.
+                      Members are defragmented one at a time, the leader last. Default: whenever the
+                      thresholds are reached.
                     properties:
                       disabled:
-                        description: 'Whether it is never done, but when etcd refuses
-                          to write. Default: false.'
+                        description: |-
+                          Whether to turn off defragmentation, except when etcd rejects writes because the
+                          database is full. Default: false.
                         type: boolean
                       freePercent:
                         description: |-
-                          How much of the database must be free, in percent; between 10 and 90.
-                          Default: 45.
+                          Minimum share of the database that must be free for defragmentation to start, in
+                          percent; between 10 and 90. Default: 45.
                         format: int32
                         maximum: 90
                         minimum: 10
                         type: integer
                       maxPause:
                         description: |-
-                          How long a member may take, in seconds or minutes such as 30s; between 1s
-                          and 30m. When one has taken longer no other is defragmented before this is
-                          raised. Default: 30s.
+                          How long defragmenting one member may take, in seconds or minutes such as 30s; between
+                          1s and 30m. If a member takes longer, no other member is defragmented until you raise
+                          this value. Default: 30s.
                         maxLength: 10
                         pattern: ^([0-9]{1,4}m)?([0-9]{1,4}s)?$
                         type: string
@@ -640,8 +637,8 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          How much must be free at least, such as 100Mi, or in bytes; between 1Mi and
-                          8Gi. Default: 100Mi.
+                          Minimum free space in the database for defragmentation to start, such as 100Mi, or in
+                          bytes; between 1Mi and 8Gi. Default: 100Mi.
                         maxLength: 20
                         maximum: 9007199254740991
                         minimum: 0
@@ -660,16 +657,15 @@ spec:
                             <= 0)'
                       schedule:
                         description: |-
-                          When a defragmentation may begin: within an hour of these moments, in UTC,
-                          as the five fields of cron in numbers, such as `30 2 * * *`. Default: at any
-                          time.
+                          When defragmentation may start: within one hour after each scheduled time, in UTC.
+                          Five-field cron format with numbers only, such as `30 2 * * *`. Default: at any time.
                         maxLength: 64
                         pattern: ^([0-9*,/-]+)( [0-9*,/-]+){4}$
                         type: string
                         x-kubernetes-validations:
-                        - message: spec.maintenance.defragmentation.schedule takes
-                            five fields in numbers, minute hour day month weekday,
-                            such as `30 2 * * *`; correct it
+                        - message: spec.maintenance.defragmentation.schedule must
+                            have five numeric cron fields (minute, hour, day of month,
+                            month, day of week), such as `30 2 * * *`; correct it
                           rule: self.matches('^(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)*
                             (\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,(\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)*
                             (\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,(\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)*
@@ -679,10 +675,10 @@ spec:
                 type: object
               networkPolicy:
                 description: |-
-                  Who may connect to the client port and the metrics port, where the network
-                  enforces NetworkPolicies. Open: everybody, also in a namespace that denies by default.
-                  Restricted: only Quorate's own pods; allow your clients and Prometheus with
-                  a NetworkPolicy of your own. A change of it restarts nothing. Default: Open.
+                  Who can connect to the client and metrics ports, if the network enforces
+                  NetworkPolicies. Open: anyone, even in a namespace that denies by default. Restricted:
+                  only Quorate's own pods; allow your clients and Prometheus with your own NetworkPolicy.
+                  Changing it restarts nothing. Default: Open.
                 enum:
                 - Open
                 - Restricted
@@ -700,8 +696,8 @@ spec:
                 properties:
                   affinity:
                     description: |-
-                      Rules that draw members to nodes and pods, or keep them apart. Default:
-                      none; members are spread by `topologySpreadConstraints`.
+                      Node affinity, pod affinity and pod anti-affinity of the members. Default: none; members
+                      are spread by `topologySpreadConstraints`.
                     properties:
                       nodeAffinity:
                         description: Describes node affinity scheduling rules for
@@ -1627,8 +1623,8 @@ spec:
                     type: object
                   env:
                     description: |-
-                      Environment variables to add to the member's container. Default: none.
-                      POD_NAME, POD_NAMESPACE and names that start with ETCD_ are Quorate's own.
+                      Environment variables to add to the member's container. Default: none. POD_NAME,
+                      POD_NAMESPACE and names that start with ETCD_ or QUORATE_ are reserved.
                     items:
                       description: EnvVar represents an environment variable present
                         in a Container.
@@ -1762,8 +1758,8 @@ spec:
                     x-kubernetes-list-type: map
                     x-kubernetes-validations:
                     - message: spec.podTemplate.env must not set POD_NAME, POD_NAMESPACE,
-                        or names that start with ETCD_ or QUORATE_, which are Quorate's
-                        own; use spec.etcd for settings of etcd
+                        or names that start with ETCD_ or QUORATE_, which are reserved;
+                        use spec.etcd to configure etcd
                       rule: self.all(e, !(e.name in ['POD_NAME', 'POD_NAMESPACE'])
                         && !e.name.startsWith('ETCD_') && !e.name.startsWith('QUORATE_'))
                   imagePullPolicy:
@@ -1777,8 +1773,8 @@ spec:
                     type: string
                   imagePullSecrets:
                     description: |-
-                      Secrets of the same namespace with credentials for pulling the member's
-                      image. Default: none.
+                      Secrets in the same namespace with credentials for pulling the member's image.
+                      Default: none.
                     items:
                       description: |-
                         LocalObjectReference contains enough information to let you locate the
@@ -1807,15 +1803,14 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: |-
-                          Annotations to add. Default: none. Keys below etcd.quorate.dev are
-                          Quorate's own.
+                        description: 'Annotations to add. Default: none. The prefix
+                          etcd.quorate.dev/ is reserved.'
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
                         - message: spec.podTemplate.metadata.annotations must not
-                            set keys below etcd.quorate.dev/, which are Quorate's
-                            own; choose another key
+                            use the prefix etcd.quorate.dev/, which Quorate reserves;
+                            choose another key
                           rule: self.all(k, !k.startsWith('etcd.quorate.dev/'))
                       labels:
                         additionalProperties:
@@ -1823,14 +1818,14 @@ spec:
                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                           type: string
                         description: |-
-                          Labels to add. Default: none. Keys below etcd.quorate.dev and
-                          app.kubernetes.io are Quorate's own.
+                          Labels to add. Default: none. The prefixes etcd.quorate.dev/ and app.kubernetes.io/ are
+                          reserved.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: spec.podTemplate.metadata.labels must not set keys
-                            below etcd.quorate.dev/ or app.kubernetes.io/, which are
-                            Quorate's own; choose another key
+                        - message: spec.podTemplate.metadata.labels must not use the
+                            prefix etcd.quorate.dev/ or app.kubernetes.io/, which
+                            Quorate reserves; choose another key
                           rule: self.all(k, !k.startsWith('etcd.quorate.dev/') &&
                             !k.startsWith('app.kubernetes.io/'))
                         - message: spec.podTemplate.metadata.labels must not set keys
@@ -1906,9 +1901,9 @@ spec:
                     type: string
                   securityContext:
                     description: |-
-                      Users, groups and kernel options of the pods. Default: non-root, user and
-                      group 65532, the volume owned by that group, the runtime's seccomp profile.
-                      What the restricted Pod Security level forbids is refused.
+                      Security context of the pods. Default: non-root, user and group 65532, the volume owned
+                      by that group, and the runtime's default seccomp profile. Settings that the restricted
+                      Pod Security level forbids are rejected.
                     properties:
                       appArmorProfile:
                         description: |-
@@ -2187,23 +2182,21 @@ spec:
                         ''container_kvm_t'', ''container_engine_t'']))'
                   serviceAccountName:
                     description: |-
-                      Name of the ServiceAccount of the pods. Default: that of the namespace.
-                      Members never talk to Kubernetes: no token is mounted, whatever is named
-                      here.
+                      Name of the ServiceAccount of the pods. Default: the namespace's default ServiceAccount.
+                      Members never call the Kubernetes API, so no token is mounted.
                     maxLength: 253
                     pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                     type: string
                   terminationGracePeriodSeconds:
                     description: |-
-                      Time in seconds that a stopping member has to hand its leadership over and
-                      close its files; between 10 and 600. Default: 30.
+                      Time in seconds that a stopping member has to transfer leadership and close its files;
+                      between 10 and 600. Default: 30.
                     format: int64
                     maximum: 600
                     minimum: 10
                     type: integer
                   tolerations:
-                    description: 'Taints of nodes that members put up with. Default:
-                      none.'
+                    description: 'Tolerations of the member pods. Default: none.'
                     items:
                       description: |-
                         The pod this Toleration is attached to tolerates any taint that matches
@@ -2248,11 +2241,11 @@ spec:
                     x-kubernetes-list-type: atomic
                   topologySpreadConstraints:
                     description: |-
-                      How to spread the members over nodes and zones. Default: such that the loss of
-                      one node never costs quorum, and evenly over zones as far as possible; members
-                      wait for a node if they have to. Where Kubernetes never had nodes enough, they
-                      share those that there are. What is given here replaces all of that. A constraint
-                      without `labelSelector` counts the members of this cluster.
+                      How to spread the members over nodes and zones. Default: losing one node never loses
+                      quorum, even if members must wait for a node, and zones are used as evenly as possible.
+                      If the Kubernetes cluster has never had enough nodes, members share the available ones.
+                      Constraints that you specify replace all of these defaults. A constraint without
+                      `labelSelector` counts the members of this cluster.
                     items:
                       description: TopologySpreadConstraint specifies how to spread
                         matching pods among the given topology.
@@ -2437,11 +2430,10 @@ spec:
                 type: object
               quorumLoss:
                 description: |-
-                  What happens once quorum is lost. Manual: nothing, until a person brings members
-                  back or applies an EtcdRestore. Survivor: after quorumLossAfter an EtcdRestore
-                  with source survivor is made, but only where every member that does not hold data
-                  is lost by evidence. Writes that only lost members have are then lost.
-                  Default: Manual.
+                  What Quorate does when quorum is lost. Manual: it waits until you bring members back or
+                  apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
+                  source survivor, but only if every member without data is proven lost. Writes that only
+                  the lost members have are then lost. Default: Manual.
                 enum:
                 - Manual
                 - Survivor
@@ -2462,53 +2454,51 @@ spec:
               replicas:
                 default: 3
                 description: |-
-                  Number of voting members: 1, 3, 5, 7 or 9. Default: 3. A cluster of N
-                  members works as long as more than half of them do: 3 survive the loss of
-                  1, 5 the loss of 2. Even sizes are refused, because they survive no more
-                  losses than one member fewer. May be changed at any time, with
-                  `kubectl scale` too: members join as learners and leave one at a time.
+                  Number of voting members: 1, 3, 5, 7 or 9. Default: 3. A cluster works while more than
+                  half of its members do: 3 members tolerate 1 failure, and 5 tolerate 2. Even numbers are
+                  rejected, because the extra member adds no fault tolerance. You can change it at any
+                  time, also with `kubectl scale`. Members join as learners and leave one at a time.
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483647
                 type: integer
                 x-kubernetes-validations:
                 - message: spec.replicas must be at least 1, because the members hold
-                    the data; to be rid of the cluster delete the EtcdCluster, which
+                    the data; to remove the cluster, delete the EtcdCluster, which
                     keeps its volumes by default
                   rule: self >= 1
                 - message: spec.replicas must be at most 9, because every write waits
                     for a majority of the members; use 3, 5, 7 or 9
                   rule: self <= 9
-                - message: spec.replicas must be odd, because 2 members survive no
-                    loss, no more than 1 does; use 1 or 3
+                - message: spec.replicas must be odd, because 2 members tolerate no
+                    failure, the same as 1; use 1 or 3
                   rule: self != 2
-                - message: spec.replicas must be odd, because 4 members survive the
-                    loss of only 1, no more than 3 do; use 3 or 5
+                - message: spec.replicas must be odd, because 4 members tolerate only
+                    1 failure, the same as 3; use 3 or 5
                   rule: self != 4
-                - message: spec.replicas must be odd, because 6 members survive the
-                    loss of only 2, no more than 5 do; use 5 or 7
+                - message: spec.replicas must be odd, because 6 members tolerate only
+                    2 failures, the same as 5; use 5 or 7
                   rule: self != 6
-                - message: spec.replicas must be odd, because 8 members survive the
-                    loss of only 3, no more than 7 do; use 7 or 9
+                - message: spec.replicas must be odd, because 8 members tolerate only
+                    3 failures, the same as 7; use 7 or 9
                   rule: self != 8
               storage:
-                description: Where each member keeps its data.
+                description: Where each member stores its data.
                 properties:
                   ephemeral:
                     description: |-
-                      Run without volumes: a member that loses its pod has lost its data, and a
-                      cluster that loses its pods has lost everything. The explicit way to ask
-                      for that is `ephemeral: {}` instead of `size`.
+                      Not supported by this release: set `size` instead. `ephemeral: {}` is reserved for
+                      running without persistent volumes, where a member loses its data with its pod.
                     type: object
                   size:
                     anyOf:
                     - type: integer
                     - type: string
                     description: |-
-                      Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. No default: either
-                      this or `ephemeral` is required. It may grow, never shrink: the volumes then
-                      grow under the running members, where their StorageClass allows it. etcd's
-                      database gets a part of it: see `etcd.quotaBackend`.
+                      Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
+                      You can increase it, but not decrease it. The volumes are expanded while the members
+                      run, if their StorageClass allows it. etcd's database uses only part of the volume: see
+                      `etcd.quotaBackend`.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -2519,18 +2509,18 @@ spec:
                         a suffix, such as 8Gi
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                     - message: spec.storage.size must be at least 1Gi, because etcd
-                        needs room for its write-ahead log and snapshots beside the
-                        database, and at most 64Ti
+                        needs room for its write-ahead log and snapshots in addition
+                        to the database, and at most 64Ti
                       rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                         || (quantity(string(self)).compareTo(quantity(''1Gi'')) >=
                         0 && quantity(string(self)).compareTo(quantity(''64Ti''))
                         <= 0)'
                   storageClassName:
                     description: |-
-                      Name of the StorageClass of the volumes. Default: the default StorageClass
-                      of the Kubernetes cluster. It may be set or changed later, not removed: the
-                      members then move to volumes of the new class one at a time, with one member
-                      more than `replicas` meanwhile.
+                      Name of the StorageClass of the volumes. Default: the default StorageClass of the
+                      Kubernetes cluster. You can set or change it later, but not remove it. Members then move
+                      to volumes of the new class one at a time. During the move, the cluster has one member
+                      more than `replicas`.
                     maxLength: 253
                     minLength: 1
                     pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
@@ -2538,9 +2528,9 @@ spec:
                   whenDeleted:
                     default: Retain
                     description: |-
-                      What becomes of the volumes when the EtcdCluster is deleted: Retain keeps
-                      them, and the same manifest applied again finds its data; Delete removes
-                      them with all data, also those that are kept from before a restore. Default: Retain.
+                      What happens to the volumes when the EtcdCluster is deleted. Retain keeps them: if you
+                      apply the same manifest again, the cluster starts with its data. Delete deletes them and
+                      all data, including volumes kept from before a restore. Default: Retain.
                     enum:
                     - Retain
                     - Delete
@@ -2550,8 +2540,8 @@ spec:
                 - message: 'spec.storage.size is required: set it to the size of each
                     member''s volume, such as 8Gi'
                   rule: has(self.size) || has(self.ephemeral)
-                - message: spec.storage.size and spec.storage.ephemeral exclude each
-                    other; remove ephemeral
+                - message: spec.storage.size and spec.storage.ephemeral are mutually
+                    exclusive; remove ephemeral
                   rule: '!has(self.size) || !has(self.ephemeral)'
                 - fieldPath: .ephemeral
                   message: spec.storage.ephemeral is not supported by this release
@@ -2569,20 +2559,20 @@ spec:
                     || quantity(string(self.size)).compareTo(quantity(string(oldSelf.size)))
                     >= 0'
                 - message: spec.storage.storageClassName cannot be removed, because
-                    the members' volumes are of that class; set it back, or to the
-                    class that the volumes shall move to
+                    the members' volumes use that class; set it back, or specify the
+                    class to move them to
                   rule: '!has(oldSelf.storageClassName) || has(self.storageClassName)'
               tls:
                 description: |-
-                  How clients and members authenticate. Default: mutual TLS on the
-                  client and the peer port, under certificate authorities that Quorate makes
-                  for this cluster alone. `tls: {}` and leaving it out mean the same.
+                  How clients and members authenticate. Default: mutual TLS on the client and peer ports,
+                  with CAs that Quorate creates for this cluster only. `tls: {}` is the same as omitting
+                  the field.
                 properties:
                   authorityGrace:
                     description: |-
-                      How long clients have to take up new authorities, when Quorate's own are
-                      replaced or `issuerRef` changes, such as 72h, and then again to give up the
-                      old; between 1s and 8760h. Default: 24h.
+                      How long clients have to load new CAs when Quorate's CAs are rotated or `issuerRef`
+                      changes, such as 72h; between 1s and 8760h. The same period then passes again before the
+                      old CAs are removed. Default: 24h.
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -2594,16 +2584,15 @@ spec:
                         <= duration('8760h')
                   disabled:
                     description: |-
-                      Serve clients and peers in plain text, without any authentication: whoever
-                      reaches the ports can read, change and delete everything. Default: false.
-                      This release cannot change it later.
+                      Serve clients and peers in plain text, without authentication. Anyone who can reach the
+                      ports can read, change and delete all data. Default: false. In this release, you cannot
+                      change it later.
                     type: boolean
                   issuerRef:
                     description: |-
-                      A cert-manager issuer that signs the certificate which members show to
-                      clients, instead of Quorate's own authority. Clients and peers are let in by
-                      authorities of this cluster alone. Default: none. When it changes, clients
-                      have `authorityGrace` to take up the new authority.
+                      A cert-manager issuer that signs the members' server certificate, instead of Quorate's
+                      own CA. Clients and peers still need certificates from this cluster's own CAs.
+                      Default: none. When it changes, clients have `authorityGrace` to load the new CA.
                     properties:
                       group:
                         default: cert-manager.io
@@ -2628,9 +2617,8 @@ spec:
                     type: object
                   renewBefore:
                     description: |-
-                      How long before its end a certificate is renewed, such as 720h; at least
-                      10m and less than `validity`. Default: a third of `validity`. Renewing
-                      restarts nothing.
+                      How long before expiry a certificate is renewed, such as 720h; at least 10m and less
+                      than `validity`. Default: a third of `validity`. Renewal restarts nothing.
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -2642,29 +2630,28 @@ spec:
                         duration(self) <= duration('87600h')
                   secretRefs:
                     description: |-
-                      Certificates of your own for clients and peers, in Secrets of the same
-                      namespace, instead of Quorate's. Default: none. Cannot be set, changed or
-                      removed once the cluster exists; what the Secrets hold may be renewed at any
-                      time, under the same authority.
+                      Your own certificates for clients and peers, in Secrets in the same namespace, instead
+                      of Quorate's. Default: none. Cannot be added, changed or removed after the cluster is
+                      created. You can renew the certificates in the Secrets at any time, with the same CA.
                     properties:
                       client:
                         description: |-
-                          Secret with the client certificate that Quorate uses. With etcd's own
-                          authentication on, its common name must be root.
+                          Secret with the client certificate that Quorate uses. If etcd authentication is enabled,
+                          its common name must be root.
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
                       peer:
                         description: |-
-                          Secret with the certificate that members show to each other, for
-                          *.NAME-peers.NAMESPACE.svc, good for servers and for clients.
+                          Secret with the peer certificate, which members present to each other. It must be valid
+                          for *.NAME-peers.NAMESPACE.svc, and for both server and client authentication.
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
                       server:
                         description: |-
-                          Secret with the certificate that members show to clients, for
-                          *.NAME-peers.NAMESPACE.svc and NAME-client.NAMESPACE.svc.
+                          Secret with the server certificate, which members present to clients. It must be valid
+                          for *.NAME-peers.NAMESPACE.svc and NAME-client.NAMESPACE.svc.
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
@@ -2675,9 +2662,9 @@ spec:
                     type: object
                   serverNames:
                     description: |-
-                      More names and addresses by which clients reach the members, such as that of a load
-                      balancer: etcd.example.com, *.etcd.example.com or 203.0.113.7. They are added to the
-                      certificate that members show to clients; nothing restarts. At most 16. Default: none.
+                      Additional DNS names and IP addresses that clients use to reach the members, such as
+                      those of a load balancer: etcd.example.com, *.etcd.example.com or 203.0.113.7. They are
+                      added to the server certificate without a restart. At most 16. Default: none.
                     items:
                       maxLength: 253
                       minLength: 1
@@ -2690,15 +2677,16 @@ spec:
                     - message: spec.tls.serverNames must be DNS names with a dot,
                         in lower case, such as etcd.example.com, or IP addresses
                       rule: self.all(n, isIP(n) || n.matches('^([*][.])?([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?[.])+[a-z]([-a-z0-9]{0,61}[a-z0-9])?$'))
-                    - message: 'spec.tls.serverNames must not name Services: those
-                        of this cluster are covered already, and others are not its
-                        own; remove names with .svc or .local'
+                    - message: 'spec.tls.serverNames must not name Services: this
+                        cluster''s Services are already included, and other Services
+                        are not allowed; remove names with .svc or .local'
                       rule: '!self.exists(n, n.endsWith(''.svc'') || n.contains(''.svc.'')
                         || n.endsWith(''.local''))'
                   validity:
                     description: |-
-                      How long a certificate for a member or a client is valid, also when it is
-                      asked for from `issuerRef`, in hours, minutes and seconds such as 8760h; between 1h and 87600h. Default: 2160h (90 days).
+                      How long member and client certificates are valid, including those requested from
+                      `issuerRef`, in hours, minutes and seconds such as 8760h; between 1h and 87600h.
+                      Default: 2160h (90 days).
                     maxLength: 16
                     pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -2710,16 +2698,16 @@ spec:
                         <= duration('87600h')
                 type: object
                 x-kubernetes-validations:
-                - message: 'spec.tls.issuerRef and spec.tls.secretRefs exclude each
-                    other: certificates have one source; remove one of them'
+                - message: spec.tls.issuerRef and spec.tls.secretRefs are mutually
+                    exclusive; remove one of them
                   rule: '!has(self.issuerRef) || !has(self.secretRefs)'
                 - message: spec.tls.issuerRef and spec.tls.secretRefs have no effect
                     while spec.tls.disabled is true; remove them
                   rule: '!has(self.disabled) || !self.disabled || (!has(self.issuerRef)
                     && !has(self.secretRefs))'
                 - message: spec.tls.validity and spec.tls.renewBefore have no effect
-                    with spec.tls.secretRefs, whose certificates you renew; remove
-                    them
+                    with spec.tls.secretRefs, because you renew those certificates
+                    yourself; remove them
                   rule: '!has(self.secretRefs) || (!has(self.validity) && !has(self.renewBefore))'
                 - message: spec.tls.validity and spec.tls.renewBefore have no effect
                     while spec.tls.disabled is true; remove them
@@ -2733,22 +2721,21 @@ spec:
                     || duration(self.renewBefore) < duration(has(self.validity) ?
                     self.validity : ''2160h'')'
                 - message: spec.tls.serverNames has no effect with spec.tls.secretRefs,
-                    whose certificates you make, nor while spec.tls.disabled is true;
-                    remove it
+                    where you issue the certificates, or while spec.tls.disabled is
+                    true; remove it
                   rule: '!has(self.serverNames) || (!has(self.secretRefs) && (!has(self.disabled)
                     || !self.disabled))'
               update:
                 description: |-
-                  How a change of version, configuration or pod template reaches the
-                  members. Default: one after the other, without asking.
+                  How changes to the version, configuration or pod template are rolled out. Default: one
+                  member at a time, without approval.
                 properties:
                   mode:
                     default: Automatic
                     description: |-
-                      Automatic restarts one member after the other as long as quorum is safe.
-                      Supervised stops before each member that serves, names it in the condition
-                      Stalled, and waits until the EtcdCluster bears the annotation
-                      etcd.quorate.dev/approve with the value that the condition gives.
+                      Automatic restarts one member at a time, as long as quorum is safe. Supervised pauses
+                      before each serving member and names it in the Stalled condition. To continue, annotate
+                      the EtcdCluster with etcd.quorate.dev/approve and the value from that condition.
                       Default: Automatic.
                     enum:
                     - Automatic
@@ -2773,20 +2760,20 @@ spec:
             - fieldPath: .tls
               message: 'spec.tls.disabled cannot change while the cluster exists:
                 that is not supported by this release of Quorate; set it back, or
-                make a new cluster'
+                create a new cluster'
               rule: (has(self.tls) && has(self.tls.disabled) && self.tls.disabled)
                 == (has(oldSelf.tls) && has(oldSelf.tls.disabled) && oldSelf.tls.disabled)
             - fieldPath: .tls
               message: 'spec.tls.secretRefs is immutable, because running members
-                trust the authority that they were started with: it can be neither
-                added, changed nor removed; set it back and renew what the Secrets
-                hold, or make a new cluster and copy the data'
+                trust the CA that they started with: it cannot be added, changed or
+                removed; set it back and renew the certificates in the Secrets, or
+                create a new cluster and copy the data'
               rule: (has(self.tls) && has(self.tls.secretRefs)) == (has(oldSelf.tls)
                 && has(oldSelf.tls.secretRefs)) && (!has(self.tls) || !has(self.tls.secretRefs)
                 || self.tls.secretRefs == oldSelf.tls.secretRefs)
             - message: 'spec.bootstrap is immutable, because a cluster is bootstrapped
-                once: it can be neither added, changed nor removed; set it back to
-                what it was'
+                once: it cannot be added, changed or removed; set it back to what
+                it was'
               rule: 'has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap)
                 || has(self.bootstrap.restore) && (has(self.bootstrap.restore.backupName)
                 ? has(oldSelf.bootstrap.restore.backupName) && self.bootstrap.restore.backupName
@@ -2828,8 +2815,8 @@ spec:
           status:
             default: {}
             description: |-
-              What Quorate observes and does. Nothing in it changes while the cluster is at
-              rest.
+              Observed state of the cluster, and what Quorate is doing. It does not change while the
+              cluster is in a steady state.
             properties:
               bootstrap:
                 description: 'How the cluster was bootstrapped: with which token,
@@ -2837,8 +2824,8 @@ spec:
                 properties:
                   discarding:
                     description: |-
-                      Whether this attempt failed before there was a quorum. Its volumes are then
-                      wiped for the next one.
+                      Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
+                      the next attempt.
                     type: boolean
                   members:
                     description: The members of the new cluster, each with its volume.
@@ -2863,12 +2850,12 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   restore:
-                    description: 'The snapshot that the cluster was restored from.
-                      None: it started empty.'
+                    description: The snapshot that the cluster was restored from.
+                      Not set if the cluster started empty.
                     properties:
                       bumpRevisions:
-                        description: By how much the first revision is higher than
-                          the last one of the snapshot.
+                        description: Amount added to the snapshot's last revision
+                          to get the cluster's first revision.
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -2881,7 +2868,7 @@ spec:
                     - sha256
                     type: object
                   token:
-                    description: The cluster token, fresh for each attempt.
+                    description: The cluster token. Each attempt uses a new one.
                     maxLength: 128
                     type: string
                 required:
@@ -2889,20 +2876,20 @@ spec:
                 type: object
               clusterID:
                 description: |-
-                  The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is
-                  formed, and never changed but by a restore.
+                  The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is formed. Only
+                  a restore changes it.
                 maxLength: 32
                 type: string
               completedCARotation:
                 description: |-
-                  The value of the annotation etcd.quorate.dev/rotate-ca, once the certificate
-                  authorities were replaced for it. If they are lost later, only another value replaces them.
+                  The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
+                  rotated. If the CAs are lost later, set a different value to replace them.
                 maxLength: 253
                 type: string
               conditions:
                 description: |-
-                  The cluster's condition: Ready, QuorumAvailable, Progressing, Stalled,
-                  BackupHealthy, CertificatesValid and Secured.
+                  The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
+                  CertificatesValid and Secured.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2966,22 +2953,22 @@ spec:
                 x-kubernetes-list-type: map
               epoch:
                 description: |-
-                  Which set of volumes the cluster uses. Each restore in place makes a new set.
-                  PVCs are named data-POD in the first set (0 or 1), and data-N-POD in later ones.
+                  Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
+                  named data-POD in the first set (0 or 1), and data-N-POD in later ones.
                 format: int32
                 maximum: 2147483647
                 minimum: 0
                 type: integer
               intent:
-                description: The last action of the operator, written before it was
-                  done.
+                description: The operator's most recent action, recorded before it
+                  was performed.
                 properties:
                   action:
                     description: Name of the action.
                     maxLength: 64
                     type: string
                   number:
-                    description: Number of this action; each one has the next number.
+                    description: Sequence number of the action.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
@@ -2995,8 +2982,7 @@ spec:
                 - number
                 type: object
               joining:
-                description: 'The learner that was added last: its ID, and the volume
-                  that it is for.'
+                description: 'The most recently added learner: its ID and its volume.'
                 properties:
                   id:
                     description: The member's ID as etcd prints it, in hexadecimal.
@@ -3016,14 +3002,13 @@ spec:
                 - volumeID
                 type: object
               leader:
-                description: The name of the pod that leads. Empty while there is
-                  no leader.
+                description: Name of the leader's pod. Empty while there is no leader.
                 maxLength: 253
                 type: string
               members:
                 description: The members, by name.
                 items:
-                  description: MemberStatus is what is known of one member.
+                  description: MemberStatus is the observed state of one member.
                   properties:
                     id:
                       description: The member's ID as etcd prints it, in hexadecimal.
@@ -3034,7 +3019,7 @@ spec:
                       maxLength: 1024
                       type: string
                     name:
-                      description: Name of the member, which is that of its pod.
+                      description: Name of the member and of its pod.
                       maxLength: 253
                       type: string
                     ready:
@@ -3063,16 +3048,16 @@ spec:
               observedGeneration:
                 default: -1
                 description: |-
-                  The generation of the object that this status is about.
-                  -1 until the operator has looked at it: tools that wait would take it for finished.
+                  The generation that the operator last observed. It is -1 until the operator first sees
+                  the object, so that tools that wait for it do not report it as finished.
                 format: int64
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
               operator:
                 description: |-
-                  The operator that manages this cluster, as namespace/name. Other operators
-                  leave it alone.
+                  The operator that manages this cluster, as namespace/name. Other operators do not change
+                  the cluster.
                 maxLength: 317
                 type: string
               outvotedMembers:
@@ -3102,13 +3087,12 @@ spec:
                 minimum: -2147483647
                 type: integer
               restore:
-                description: The EtcdRestore that is in progress, or was the last
-                  one.
+                description: The current or most recent EtcdRestore.
                 properties:
                   backup:
                     description: |-
-                      The backup that was read through, by its name in the store, and the SHA-256 of its
-                      database: no newer one comes in its place.
+                      Name in the store of the backup that was verified for this restore. The restore uses
+                      this backup even if a newer one appears.
                     maxLength: 512
                     type: string
                   completedAt:
@@ -3123,37 +3107,37 @@ spec:
                     minimum: -2147483647
                     type: integer
                   formerClusterID:
-                    description: The cluster's ID before.
+                    description: The cluster's ID before the restore.
                     maxLength: 32
                     type: string
                   formerEpoch:
                     description: |-
-                      The epoch and the cluster's ID before, to which all goes back if the
-                      EtcdRestore is deleted before the cluster has formed anew.
+                      The epoch before the restore. The cluster rolls back to this epoch and to
+                      `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.
                     format: int32
                     maximum: 2147483647
                     minimum: -2147483647
                     type: integer
                   lastRevision:
-                    description: The highest revision that the former cluster was
-                      seen to have.
+                    description: The highest revision observed before the restore.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
                   name:
-                    description: The EtcdRestore.
+                    description: Name of the EtcdRestore.
                     maxLength: 63
                     type: string
                   revision:
-                    description: The highest revision that the cluster was seen to
-                      have once it was Ready.
+                    description: The highest revision observed once the cluster was
+                      Ready again.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
                   sha256:
-                    description: SHA-256 of its database, in hexadecimal digits.
+                    description: SHA-256 of the backup's database, in hexadecimal
+                      digits.
                     maxLength: 64
                     type: string
                   source:
@@ -3163,18 +3147,19 @@ spec:
                     - survivor
                     type: string
                   startedAt:
-                    description: When it was begun.
+                    description: When the restore started.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   survivor:
                     description: |-
-                      The member that was told to survive the others, for source survivor. From then
-                      on it is not taken back.
+                      ID of the member that the cluster is recovered from, for source survivor. Once it is
+                      set, the restore cannot be rolled back.
                     maxLength: 16
                     type: string
                   uid:
-                    description: 'Its UID: another one of its name is another restore.'
+                    description: UID of the EtcdRestore. A new object with the same
+                      name is a different restore.
                     maxLength: 64
                     type: string
                 required:
@@ -3184,8 +3169,8 @@ spec:
                 type: object
               restored:
                 description: |-
-                  The EtcdRestores that are complete, each as its name and a hash of its spec.
-                  Applied again, they change nothing: to restore again, use another name.
+                  The completed EtcdRestores, each as its name and a hash of its spec. Applying one again
+                  has no effect. To restore again, use a different name.
                 items:
                   maxLength: 128
                   type: string
@@ -3194,8 +3179,8 @@ spec:
                 x-kubernetes-list-type: atomic
               revisionFloor:
                 description: |-
-                  A revision that the cluster has reached, kept from a restore that was rolled back.
-                  A later restore begins above it, also when no member can be asked.
+                  A revision that the cluster has reached, kept from a restore that was rolled back. A
+                  later restore starts above it, even if no member is reachable.
                 format: int64
                 maximum: 9007199254740991
                 minimum: -9007199254740991
@@ -3215,8 +3200,9 @@ spec:
                 type: string
               volumesOwned:
                 description: |-
-                  Whether the volumes may have the EtcdCluster as their owner, and so go with it. It stays true
-                  after `spec.storage.whenDeleted` became Retain, until the operator has acted on that.
+                  Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
+                  it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
+                  has applied that change.
                 type: boolean
             type: object
         required:
@@ -3224,8 +3210,8 @@ spec:
         type: object
         x-kubernetes-validations:
         - fieldPath: .metadata
-          message: metadata.name must be at most 52 characters, because each pod's
-            DNS name is the cluster's name with a suffix and holds 63; choose a shorter
+          message: metadata.name must be at most 52 characters, because pod names
+            add a suffix to it and a DNS label is limited to 63; choose a shorter
             name
           reason: FieldValueInvalid
           rule: size(self.metadata.name) <= 52

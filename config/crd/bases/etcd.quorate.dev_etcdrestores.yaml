@@ -25,11 +25,11 @@ spec:
       jsonPath: .spec.source
       name: Source
       type: string
-    - description: Complete, or how far it is, or what it waits for.
+    - description: Complete, the current step, or what it is waiting for.
       jsonPath: .status.conditions[?(@.type=="Complete")].reason
       name: Status
       type: string
-    - description: Until when the volumes with the former data are kept.
+    - description: Time until which the volumes with the old data are kept.
       jsonPath: .status.keptUntil
       name: Old-Volumes-Until
       type: string
@@ -41,10 +41,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EtcdRestore replaces the data of an existing EtcdCluster, once: by a backup or,
-          where quorum is lost for good, by the data of one surviving member. The cluster
-          keeps its name, its Services and its certificates. Until the cluster has formed
-          again, deleting the EtcdRestore rolls it back.
+          EtcdRestore replaces the data of an existing EtcdCluster, once. The data comes from a
+          backup or, if quorum is permanently lost, from one surviving member. The cluster keeps
+          its name, its Services and its certificates. Until the cluster has formed again,
+          deleting the EtcdRestore rolls the restore back.
         properties:
           apiVersion:
             description: |-
@@ -64,19 +64,19 @@ spec:
           metadata:
             type: object
           spec:
-            description: Which data to replace, and by what.
+            description: Which cluster to restore, and from what.
             properties:
               backup:
-                description: Which backup, for source backup. No default.
+                description: The backup to restore, for source backup. No default.
                 properties:
                   at:
                     description: |-
-                      A moment in UTC such as 2026-01-31T12:00:00Z: the newest backup in `store` that
-                      was begun no later is taken. Default: the newest of all.
+                      A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in `store` that
+                      started at or before this time. Default: the newest backup.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: at must be a moment in UTC such as 2026-01-31T12:00:00Z
+                    - message: at must be a time in UTC such as 2026-01-31T12:00:00Z
                       rule: self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]Z$')
                   backupName:
                     description: Name of an EtcdBackup in the same namespace. No default.
@@ -84,36 +84,36 @@ spec:
                     type: string
                   clusterName:
                     description: |-
-                      Of which cluster backups in `store` are taken: its name. Default: this
-                      cluster's.
+                      Name of the cluster whose backups in `store` are used. Default: the name of this
+                      cluster.
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
                   clusterNamespace:
-                    description: 'In which namespace that cluster was. Default: this
-                      one.'
+                    description: 'Namespace of the cluster that was backed up. Default:
+                      this namespace.'
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
                   clusterUID:
                     description: |-
-                      UID of that EtcdCluster, where `store` has backups of several with its name, such as
-                      those of two Kubernetes clusters: nothing is then restored, and a message lists them.
-                      Default: the only one.
+                      UID of the EtcdCluster that was backed up. Required if `store` has backups of several
+                      clusters with that name, for example from two Kubernetes clusters. Without it nothing is
+                      restored, and a message lists the UIDs. Default: the only such cluster.
                     maxLength: 36
                     pattern: ^[-0-9a-f]{36}$
                     type: string
                   encryption:
                     description: |-
-                      For whom the backup in `store` is encrypted: a Secret with the key
-                      `identities`. Default: it is not.
+                      How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
+                      backup is not encrypted.
                     properties:
                       secretName:
                         description: |-
-                          Secret of the same namespace with the key `recipients`: age public keys
-                          (age1...), one on each line, any of whose owners can read the backup; and
-                          the key `identities`: private keys (AGE-SECRET-KEY-1...) of one of them at
-                          least, by which the backup is verified and restored.
+                          Secret in the same namespace with two keys. `recipients` holds age public keys
+                          (age1...), one per line; the private key of any of them can decrypt the backup.
+                          `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
+                          Quorate uses to verify and restore the backup.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -123,22 +123,21 @@ spec:
                     type: object
                   file:
                     description: |-
-                      Name of one file in `store` that `etcdctl snapshot save` wrote, or
-                      data/member/snap/db on a copied volume of a member. Default: none; the newest
-                      backup is taken, or the one that `at` says.
+                      Name of a file in `store`: a snapshot from `etcdctl snapshot save`, or
+                      data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
+                      used, or the one that `at` selects.
                     maxLength: 255
                     pattern: ^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*$
                     type: string
                   job:
                     description: |-
-                      How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
-                      says; for a `store`, with the imagePullSecrets of the cluster's members. It alone
-                      can be changed: delete a Job that exists, and it is created anew.
+                      Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
+                      `store`, the imagePullSecrets of the cluster's members. This is the only field here that
+                      you can change. To apply a change, delete the existing Job, and Quorate recreates it.
                     properties:
                       imagePullSecrets:
-                        description: |-
-                          Secrets of the same namespace with credentials for pulling the images.
-                          Default: none.
+                        description: 'Secrets in the same namespace with credentials
+                          for pulling the images. Default: none.'
                         items:
                           description: |-
                             LocalObjectReference contains enough information to let you locate the
@@ -236,16 +235,15 @@ spec:
                         type: object
                       serviceAccountName:
                         description: |-
-                          Name of the ServiceAccount of the pods, which a cloud may give an identity. It must
-                          say that backups may use it, by the annotation etcd.quorate.dev/backups=true.
-                          Default: `default`, which must say so too where a cloud's store has no credentials in a
-                          Secret. Its token is mounted only where this is set and the store has no Secret.
+                          Name of the ServiceAccount of the pods, for example one with a cloud identity. It must
+                          have the annotation etcd.quorate.dev/backups=true. Default: `default`, which also needs
+                          the annotation if a cloud store has no credentials in a Secret. The token is mounted
+                          only if this field is set and the store has no Secret.
                         maxLength: 253
                         pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       tolerations:
-                        description: 'Taints of nodes that the pods put up with. Default:
-                          none.'
+                        description: 'Tolerations of the pods. Default: none.'
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -291,25 +289,26 @@ spec:
                     type: object
                   publicKey:
                     description: |-
-                      Ed25519 public key in PEM, as `openssl pkey -pubout` writes it: only backups in `store`
-                      that its owner has signed are restored. Default: whoever can write to the store can put a
-                      backup there, and a condition says that nobody has checked whose it is.
+                      Ed25519 public key in PEM format, as written by `openssl pkey -pubout`. Only backups in
+                      `store` that are signed with the matching private key are restored. Default: none;
+                      anyone who can write to the store can add a backup, and a condition reports that its
+                      origin was not checked.
                     maxLength: 256
                     type: string
                     x-kubernetes-validations:
                     - message: restore.publicKey must be an Ed25519 public key in
-                        PEM, as openssl pkey -pubout writes it
+                        PEM format, as written by openssl pkey -pubout
                       rule: self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END
                         PUBLIC KEY-----\n?$')
                   store:
-                    description: A store with backups, as their `spec.store` had it.
-                      No default.
+                    description: The store that contains the backups, as specified
+                      in their `spec.store`. No default.
                     properties:
                       pathStyle:
                         description: |-
-                          Whether the bucket is named in the path of an S3 URL and not in its host, as
-                          most stores but Amazon's want it. Default: false; true where the Secret has an
-                          endpoint.
+                          Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
+                          Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
+                          otherwise false.
                         type: boolean
                       region:
                         description: 'Region of an S3 bucket, such as eu-central-1.
@@ -319,31 +318,28 @@ spec:
                         type: string
                       secretName:
                         description: |-
-                          Secret of the same namespace with the credentials: for s3:// the keys
-                          access-key-id, secret-access-key and, where needed, session-token; for gs://
-                          service-account.json; for azblob:// account-name and account-key or
-                          sas-token. For any of them, the key endpoint has the URL of the store's API where
-                          that is not the cloud's own, such as https://minio.example:9000: the credentials
-                          are sent nowhere else. The key ca.crt has the authorities that signed its
-                          certificate. Default: the identity that the cloud gives to the ServiceAccount of
-                          the Jobs.
+                          Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
+                          secret-access-key and, if needed, session-token. For gs://: service-account.json. For
+                          azblob://: account-name, and account-key or sas-token. For any store, the optional key
+                          endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
+                          sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate.
+                          Default: the cloud identity of the Jobs' ServiceAccount.
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
                       url:
                         description: |-
-                          Where backups lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                          azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a
-                          PersistentVolumeClaim of the same namespace. The prefix may be left out.
-                          Each backup lies below it under NAMESPACE/CLUSTER/NAME.UID, with the UID of its
-                          EtcdBackup, so that several Kubernetes clusters may share it. No credentials here:
-                          they belong into a Secret.
+                          Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
+                          azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
+                          same namespace. The prefix is optional. Each backup is stored under
+                          NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
+                          clusters can share a store. Put credentials in a Secret, not in the URL.
                         maxLength: 512
                         type: string
                         x-kubernetes-validations:
                         - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                            azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, of
-                            letters, digits, dots, dashes and underscores
+                            azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using
+                            only letters, digits, dots, dashes and underscores
                           rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
                             && !self.contains('/../') && !self.endsWith('/..') &&
                             !self.contains('/./')
@@ -351,33 +347,33 @@ spec:
                     - url
                     type: object
                     x-kubernetes-validations:
-                    - message: store.region and store.pathStyle are for s3:// alone;
+                    - message: store.region and store.pathStyle apply only to s3://;
                         remove them
                       rule: self.url.startsWith('s3://') || (!has(self.region) &&
                         !has(self.pathStyle))
                     - message: store.secretName has no effect on volume://, which
-                        asks for no credentials; remove it
+                        needs no credentials; remove it
                       rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
                 type: object
                 x-kubernetes-validations:
-                - message: 'restore must have either backupName or store: say which
-                    backup is meant'
+                - message: restore must have either backupName or store; specify exactly
+                    one
                   rule: has(self.backupName) != has(self.store)
                 - message: restore.at, restore.file, restore.encryption, restore.clusterName,
-                    restore.clusterNamespace and restore.clusterUID belong to restore.store;
-                    remove them beside backupName
+                    restore.clusterNamespace and restore.clusterUID require restore.store;
+                    remove them when you use backupName
                   rule: '!has(self.backupName) || (!has(self.at) && !has(self.file)
                     && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace)
                     && !has(self.clusterUID))'
-                - message: restore.file names one backup, and restore.at chooses among
-                    several; remove one of them
+                - message: restore.file names one backup, and restore.at selects one
+                    by time; remove one of them
                   rule: '!has(self.file) || !has(self.at)'
-                - message: 'restore.publicKey is for backups that Quorate has made
-                    in restore.store: an EtcdBackup knows its own, and restore.file
-                    has no signature; remove it'
+                - message: 'restore.publicKey applies only to Quorate backups in restore.store:
+                    an EtcdBackup has its own key, and restore.file has no signature;
+                    remove it'
                   rule: '!has(self.publicKey) || (has(self.store) && !has(self.file))'
                 - message: restore.file is a plain snapshot, and restore.encryption
-                    is for backups that Quorate has made; remove it
+                    applies only to Quorate backups; remove restore.encryption
                   rule: '!has(self.file) || !has(self.encryption)'
               clusterName:
                 description: |-
@@ -392,10 +388,9 @@ spec:
                 type: boolean
               keepOldFor:
                 description: |-
-                  How long the volumes with the former data are kept once the cluster is Ready
-                  again, such as 72h; at most 8760h. No effect with source survivor: that member
-                  keeps its volume, and the PVCs of lost members are deleted.
-                  Default: 168h.
+                  How long the volumes with the old data are kept after the cluster is Ready again, such
+                  as 72h; at most 8760h. No effect with source survivor: that member keeps its volume, and
+                  the PVCs of lost members are deleted. Default: 168h.
                 maxLength: 16
                 pattern: ^([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                 type: string
@@ -406,9 +401,9 @@ spec:
                     && size(self) > 0 && duration(self) <= duration('8760h')
               lostMembers:
                 description: |-
-                  IDs of members that are lost for good, for source survivor, as etcd prints
-                  them. Only needed for members that Quorate cannot know to be lost. They must
-                  never run again. Default: none.
+                  IDs of permanently lost members, as etcd prints them, for source survivor. Only needed
+                  for members that Quorate cannot prove to be lost. They must never run again.
+                  Default: none.
                 items:
                   maxLength: 16
                   pattern: ^[0-9a-f]{1,16}$
@@ -418,10 +413,9 @@ spec:
                 x-kubernetes-list-type: set
               source:
                 description: |-
-                  Where the data comes from. backup: the one that `backup` names; all pods are
-                  stopped, and the cluster is formed again on new volumes. survivor: of the
-                  members that are left, the one with the most complete log; only without a
-                  quorum. No default.
+                  Where the data comes from. backup: the backup specified in `backup`; all pods are
+                  stopped, and the cluster is formed again on new volumes. survivor: the remaining member
+                  with the most complete log; only possible when quorum is lost. No default.
                 enum:
                 - backup
                 - survivor
@@ -432,18 +426,19 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .backup
-              message: 'spec.backup goes with source backup, and only with it: say
-                which backup is meant'
+              message: spec.backup is required with source backup and not allowed
+                otherwise; specify it, or remove it for source survivor
               rule: 'self.source == ''backup'' ? has(self.backup) : !has(self.backup)'
             - fieldPath: .lostMembers
-              message: spec.lostMembers belongs to source survivor; remove it
+              message: spec.lostMembers is only allowed with source survivor; remove
+                it
               rule: self.source == 'survivor' || !has(self.lostMembers)
-            - message: spec.clusterName and spec.source are immutable; make another
+            - message: spec.clusterName and spec.source are immutable; create another
                 EtcdRestore
               rule: self.clusterName == oldSelf.clusterName && self.source == oldSelf.source
             - fieldPath: .backup
-              message: spec.backup is immutable, because the restore may have begun
-                with it; make another EtcdRestore
+              message: spec.backup is immutable, because the restore may have already
+                started; create another EtcdRestore
               rule: 'has(self.backup) == has(oldSelf.backup) && (!has(self.backup)
                 || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) &&
                 self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName))
@@ -465,16 +460,16 @@ spec:
                 !has(oldSelf.backup.at)))'
             - fieldPath: .dryRun
               message: spec.dryRun cannot be set later, because the restore may have
-                begun; delete the EtcdRestore to take it back
+                already started; to cancel it, delete the EtcdRestore
               rule: '!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) &&
                 oldSelf.dryRun)'
           status:
             default: {}
-            description: How far the restore is.
+            description: Progress and result of the restore.
             properties:
               clusterID:
-                description: The cluster's ID after the restore. A survivor keeps
-                  it.
+                description: The cluster's ID after the restore. With source survivor,
+                  the ID does not change.
                 maxLength: 32
                 type: string
               completedAt:
@@ -483,7 +478,7 @@ spec:
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               conditions:
-                description: Complete, with how far it is.
+                description: Whether the restore is complete, and its progress.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -551,14 +546,14 @@ spec:
                 type: string
               keptUntil:
                 description: |-
-                  Until when the volumes with the former data are kept. To change that, change the
-                  annotation etcd.quorate.dev/kept-until of their PVCs.
+                  Time until which the volumes with the old data are kept. To change it, edit the
+                  annotation etcd.quorate.dev/kept-until on their PVCs.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               lastRevision:
-                description: 'The highest known revision before the restore. 0: not
-                  known.'
+                description: The highest known revision before the restore. 0 means
+                  unknown.
                 format: int64
                 maximum: 9007199254740991
                 minimum: -9007199254740991
@@ -566,14 +561,14 @@ spec:
               observedGeneration:
                 default: -1
                 description: |-
-                  The generation of the object that this status is about.
-                  -1 until the operator has looked at it: tools that wait would take it for finished.
+                  The generation that the operator last observed. It is -1 until the operator first sees
+                  the object, so that tools that wait for it do not report it as finished.
                 format: int64
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
               startedAt:
-                description: When the cluster was stopped for it.
+                description: When the cluster was stopped for the restore.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string

@@ -9,10 +9,10 @@ import (
 // AutoCompactionApplyConfiguration represents a declarative configuration of the AutoCompaction type for use
 // with apply.
 //
-// AutoCompaction says when etcd drops old revisions.
+// AutoCompaction configures when etcd compacts old revisions.
 type AutoCompactionApplyConfiguration struct {
-	// periodic keeps the revisions of the last while; revision keeps a number of
-	// them. Default: periodic.
+	// periodic keeps the revisions of a period of time; revision keeps a number of revisions.
+	// Default: periodic.
 	Mode *apiv1alpha1.CompactionMode `json:"mode,omitempty"`
 	// How much to keep. With mode periodic a duration in hours, minutes and
 	// seconds such as 1h or 30m; with mode revision a number of revisions such as

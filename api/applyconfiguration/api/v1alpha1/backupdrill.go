@@ -9,26 +9,26 @@ import (
 // BackupDrillApplyConfiguration represents a declarative configuration of the BackupDrill type for use
 // with apply.
 //
-// BackupDrill says how the newest verified backup of a schedule is tried: it is
-// restored into a cluster of its own in the same namespace, whose keys are compared
-// with what the backed up cluster said of them. Then that cluster is deleted. One
-// drill is made at a time. The cluster's own version, pod template and settings are
-// used, but no compaction, and no labels of its pods, which Services may select.
+// BackupDrill configures regular restore tests. A drill restores the schedule's newest
+// verified backup into a temporary cluster in the same namespace. It compares the hash of
+// the keys with the hash that the source cluster reported, then deletes the temporary
+// cluster. Only one drill runs at a time. It uses the source cluster's version, pod
+// template and settings, but not its compaction or its pod labels, which Services may
+// select.
 type BackupDrillApplyConfiguration struct {
-	// How long it is from one drill to the next, such as 24h, in whole minutes;
-	// between 1m and 8760h. The first is made as soon as there is a verified backup.
-	// Default: 168h, unless `schedule` says when.
+	// Time between drills, in whole minutes, such as 24h; between 1m and 8760h. The first
+	// drill runs as soon as there is a verified backup. Default: 168h, unless `schedule` is
+	// set.
 	Interval *v1.Duration `json:"interval,omitempty"`
-	// When drills are made: cron's five fields, as in `spec.schedule` and read in
-	// the same time zone, such as `0 4 * * 0`. Default: as `interval` says.
+	// When drills run, in five-field cron format, such as `0 4 * * 0`. Uses the same syntax
+	// and time zone as `spec.schedule`. Default: `interval` applies.
 	Schedule *string `json:"schedule,omitempty"`
-	// Number of members of the throw-away cluster: 1, 3, 5, 7 or 9. Default: 1.
+	// Number of members of the temporary cluster: 1, 3, 5, 7 or 9. Default: 1.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// Where the members of the throw-away cluster keep their data. Default: as those
-	// of the cluster that is backed up.
+	// Storage of the temporary cluster's members. Default: the same as in the source cluster.
 	Storage *DrillStorageApplyConfiguration `json:"storage,omitempty"`
-	// How long a drill may take until its cluster serves and was compared, such as
-	// 30m; between 1m and 240h. One that takes longer has failed. Default: 1h.
+	// Time limit for the temporary cluster to start serving and be compared, such as 30m;
+	// between 1m and 240h. A drill that takes longer fails. Default: 1h.
 	Timeout *v1.Duration `json:"timeout,omitempty"`
 }
 

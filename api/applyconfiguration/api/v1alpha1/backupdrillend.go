@@ -10,18 +10,17 @@ import (
 // BackupDrillEndApplyConfiguration represents a declarative configuration of the BackupDrillEnd type for use
 // with apply.
 //
-// BackupDrillEnd is a drill that has ended.
+// BackupDrillEnd is a drill that has finished.
 type BackupDrillEndApplyConfiguration struct {
 	BackupDrillRunApplyConfiguration `json:""`
-	// When it ended.
+	// When the drill finished.
 	CompletedAt *v1.Time `json:"completedAt,omitempty"`
-	// How long it took from the beginning until the throw-away cluster served, such
-	// as 1m30s. Empty where it never did.
+	// Time from the start of the drill until the temporary cluster was serving, such as 1m30s.
+	// Empty if it never served.
 	Duration *string `json:"duration,omitempty"`
-	// What it showed: Equal, where the restored cluster gave the very hash of all
-	// keys and their history that the backed up cluster gave; Different where it
-	// gave another; NotComparable where there is nothing to compare with; Failed
-	// and TimedOut where no cluster served.
+	// Result of the drill. Equal: the restored cluster has the same hash of all keys and their
+	// history as the source cluster had. Different: the hashes differ. NotComparable: there is
+	// nothing to compare with. Failed or TimedOut: the temporary cluster never served.
 	Result *apiv1alpha1.DrillResult `json:"result,omitempty"`
 	// What was compared, or what is wrong and what to do.
 	Message *string `json:"message,omitempty"`

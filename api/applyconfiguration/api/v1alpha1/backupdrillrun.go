@@ -9,13 +9,13 @@ import (
 // BackupDrillRunApplyConfiguration represents a declarative configuration of the BackupDrillRun type for use
 // with apply.
 //
-// BackupDrillRun is a drill that has begun.
+// BackupDrillRun is a drill that has started.
 type BackupDrillRunApplyConfiguration struct {
-	// Name of the throw-away EtcdCluster.
+	// Name of the temporary EtcdCluster.
 	Name *string `json:"name,omitempty"`
 	// Name of the EtcdBackup that it restores.
 	Backup *string `json:"backup,omitempty"`
-	// When it began.
+	// When the drill started.
 	StartedAt *v1.Time `json:"startedAt,omitempty"`
 }
 

@@ -5,12 +5,13 @@ package v1alpha1
 // BackupEncryptionApplyConfiguration represents a declarative configuration of the BackupEncryption type for use
 // with apply.
 //
-// BackupEncryption says for whom backups are encrypted, with age.
+// BackupEncryption specifies the keys that encrypt and decrypt backups, using the age
+// format.
 type BackupEncryptionApplyConfiguration struct {
-	// Secret of the same namespace with the key `recipients`: age public keys
-	// (age1...), one on each line, any of whose owners can read the backup; and
-	// the key `identities`: private keys (AGE-SECRET-KEY-1...) of one of them at
-	// least, by which the backup is verified and restored.
+	// Secret in the same namespace with two keys. `recipients` holds age public keys
+	// (age1...), one per line; the private key of any of them can decrypt the backup.
+	// `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
+	// Quorate uses to verify and restore the backup.
 	SecretName *string `json:"secretName,omitempty"`
 }
 

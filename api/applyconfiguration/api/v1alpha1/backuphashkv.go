@@ -9,8 +9,8 @@ package v1alpha1
 type BackupHashKVApplyConfiguration struct {
 	// The revision.
 	Revision *int64 `json:"revision,omitempty"`
-	// The revision up to which the history was compacted. Only hashes with the
-	// same one can be compared.
+	// The revision up to which the history was compacted. Hashes are comparable only if this
+	// revision is the same.
 	CompactRevision *int64 `json:"compactRevision,omitempty"`
 	// The hash.
 	Hash *int64 `json:"hash,omitempty"`

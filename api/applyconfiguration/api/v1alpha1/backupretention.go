@@ -9,37 +9,37 @@ import (
 // BackupRetentionApplyConfiguration represents a declarative configuration of the BackupRetention type for use
 // with apply.
 //
-// BackupRetention says which backups are kept: each that any rule keeps, and
-// without a rule all. Whatever the rules say, the newest verified backup is kept, and
-// so is the newest that was verified by a restore. Only backups that bear the label
-// etcd.quorate.dev/schedule with the schedule's name are counted and deleted:
-// remove it from one that shall stay.
+// BackupRetention specifies which backups to keep. A backup is kept if any rule keeps it.
+// Without rules, all backups are kept. The newest verified backup is always kept, and so
+// is the newest one verified by a restore. Retention only counts and deletes backups whose
+// label etcd.quorate.dev/schedule is the schedule's name. To keep a backup indefinitely,
+// remove that label.
 type BackupRetentionApplyConfiguration struct {
-	// Keep this many of the newest backups. Default: no such rule.
+	// Keep this many of the newest backups. Default: not set.
 	KeepLast *int32 `json:"keepLast,omitempty"`
-	// Keep what is at most this much older than the newest verified backup, such as
-	// 72h; between 1m and 87600h, which is ten years. Default: no such rule.
+	// Keep backups that are at most this much older than the newest verified backup, such as
+	// 72h; between 1m and 87600h (ten years). Default: not set.
 	KeepWithin *v1.Duration `json:"keepWithin,omitempty"`
-	// Keep the last backup of each hour, for this many hours with a backup.
-	// Default: no such rule.
+	// Keep the last backup of each hour, for this many hours that have a backup. Default: not
+	// set.
 	Hourly *int32 `json:"hourly,omitempty"`
-	// Keep the last backup of each day, for this many days with a backup. Default:
-	// no such rule.
+	// Keep the last backup of each day, for this many days that have a backup. Default: not
+	// set.
 	Daily *int32 `json:"daily,omitempty"`
-	// Keep the last backup of each ISO week, for this many weeks with a backup.
-	// Default: no such rule.
+	// Keep the last backup of each ISO week, for this many weeks that have a backup.
+	// Default: not set.
 	Weekly *int32 `json:"weekly,omitempty"`
-	// Keep the last backup of each month, for this many months with a backup.
-	// Default: no such rule.
+	// Keep the last backup of each month, for this many months that have a backup.
+	// Default: not set.
 	Monthly *int32 `json:"monthly,omitempty"`
-	// Keep the last backup of each year, for this many years with a backup.
-	// Default: no such rule.
+	// Keep the last backup of each year, for this many years that have a backup. Default: not
+	// set.
 	Yearly *int32 `json:"yearly,omitempty"`
-	// Keep this many of the newest backups that failed. These take no place in any
-	// other rule. Default: 3.
+	// Keep this many of the newest failed backups. Failed backups do not count toward the
+	// rules for successful backups. Default: 3.
 	KeepFailed *int32 `json:"keepFailed,omitempty"`
-	// Keep failed backups that are at most this old, too, such as 168h; between 1m
-	// and 87600h. Default: no such rule.
+	// Also keep failed backups that are at most this old, such as 168h; between 1m and 87600h.
+	// Default: not set.
 	KeepFailedWithin *v1.Duration `json:"keepFailedWithin,omitempty"`
 }
 

@@ -5,11 +5,11 @@ package v1alpha1
 // BackupSigningApplyConfiguration represents a declarative configuration of the BackupSigning type for use
 // with apply.
 //
-// BackupSigning says with what backups are signed.
+// BackupSigning specifies the key that signs backups.
 type BackupSigningApplyConfiguration struct {
-	// Secret of the same namespace with the key `private-key`: an Ed25519 key in PEM, as
-	// `openssl genpkey -algorithm ed25519` writes it. It never reaches the store. Keep its
-	// public half for `restore.publicKey`.
+	// Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
+	// as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
+	// the public key for `restore.publicKey`.
 	SecretName *string `json:"secretName,omitempty"`
 }
 

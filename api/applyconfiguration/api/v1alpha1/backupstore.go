@@ -5,30 +5,27 @@ package v1alpha1
 // BackupStoreApplyConfiguration represents a declarative configuration of the BackupStore type for use
 // with apply.
 //
-// BackupStore says where backups lie: one URL, and where the store asks for
-// them, one Secret.
+// BackupStore specifies where backups are stored: a URL and, if the store needs
+// credentials, a Secret.
 type BackupStoreApplyConfiguration struct {
-	// Where backups lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-	// azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a
-	// PersistentVolumeClaim of the same namespace. The prefix may be left out.
-	// Each backup lies below it under NAMESPACE/CLUSTER/NAME.UID, with the UID of its
-	// EtcdBackup, so that several Kubernetes clusters may share it. No credentials here:
-	// they belong into a Secret.
+	// Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
+	// azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
+	// same namespace. The prefix is optional. Each backup is stored under
+	// NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
+	// clusters can share a store. Put credentials in a Secret, not in the URL.
 	URL *string `json:"url,omitempty"`
-	// Secret of the same namespace with the credentials: for s3:// the keys
-	// access-key-id, secret-access-key and, where needed, session-token; for gs://
-	// service-account.json; for azblob:// account-name and account-key or
-	// sas-token. For any of them, the key endpoint has the URL of the store's API where
-	// that is not the cloud's own, such as https://minio.example:9000: the credentials
-	// are sent nowhere else. The key ca.crt has the authorities that signed its
-	// certificate. Default: the identity that the cloud gives to the ServiceAccount of
-	// the Jobs.
+	// Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
+	// secret-access-key and, if needed, session-token. For gs://: service-account.json. For
+	// azblob://: account-name, and account-key or sas-token. For any store, the optional key
+	// endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
+	// sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate.
+	// Default: the cloud identity of the Jobs' ServiceAccount.
 	SecretName *string `json:"secretName,omitempty"`
 	// Region of an S3 bucket, such as eu-central-1. Default: us-east-1.
 	Region *string `json:"region,omitempty"`
-	// Whether the bucket is named in the path of an S3 URL and not in its host, as
-	// most stores but Amazon's want it. Default: false; true where the Secret has an
-	// endpoint.
+	// Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
+	// Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
+	// otherwise false.
 	PathStyle *bool `json:"pathStyle,omitempty"`
 }
 

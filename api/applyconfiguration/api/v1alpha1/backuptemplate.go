@@ -11,30 +11,29 @@ import (
 // BackupTemplateApplyConfiguration represents a declarative configuration of the BackupTemplate type for use
 // with apply.
 //
-// BackupTemplate is what a backup has beside its cluster and its deletionPolicy,
-// by itself or made by a schedule.
+// BackupTemplate holds the settings that an EtcdBackup and a schedule's template have in
+// common, apart from deletionPolicy.
 type BackupTemplateApplyConfiguration struct {
-	// Where the backup lies. No default.
+	// Where the backup is stored. No default.
 	Store *BackupStoreApplyConfiguration `json:"store,omitempty"`
 	// How the backup is compressed: Zstd or None. Default: Zstd.
 	Compression *apiv1alpha1.BackupCompression `json:"compression,omitempty"`
-	// How the backup is encrypted. Default: not at all.
+	// How the backup is encrypted. Default: not encrypted.
 	Encryption *BackupEncryptionApplyConfiguration `json:"encryption,omitempty"`
-	// How the backup is signed, so that a restore refuses one that somebody else has put into
-	// the store. Default: not at all.
+	// How the backup is signed. A signature lets a restore reject backups that someone else
+	// added to the store. Default: not signed.
 	Signing *BackupSigningApplyConfiguration `json:"signing,omitempty"`
-	// How the backup is verified. Hash: it is read back from the store and compared.
-	// Restore: it is restored from the store, etcd is started on it, and the hash
-	// of its keys is compared with the cluster's; that takes as much space on the
-	// node as the database, twice. Default: Hash.
+	// How the backup is verified. Hash: Quorate reads it back from the store and compares it.
+	// Restore: Quorate restores it from the store, starts etcd on it, and compares the hash of
+	// its keys with the cluster's. Restore needs space on the node for twice the size of the
+	// database. Default: Hash.
 	Verification *apiv1alpha1.BackupVerification `json:"verification,omitempty"`
-	// How long the backup may take, with all its attempts, such as 2h; between 1m
-	// and 240h. Default: 6h.
+	// Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
+	// Default: 6h.
 	Deadline *v1.Duration `json:"deadline,omitempty"`
-	// How many bytes per second of the database are read at most, such as 64Mi, or
-	// in bytes; between 1Mi and 1Ti. What was stored is read back as fast. The less,
-	// the less the writes of clients are held up, and the longer it takes. Default:
-	// 32Mi.
+	// Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
+	// 1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
+	// client writes less, but the backup takes longer. Default: 32Mi.
 	MaxBytesPerSecond *resource.Quantity `json:"maxBytesPerSecond,omitempty"`
 	// Scheduling, resources and identity of the pods of the backup's Jobs.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`

@@ -5,11 +5,11 @@ package v1alpha1
 // BootstrapApplyConfiguration represents a declarative configuration of the Bootstrap type for use
 // with apply.
 //
-// Bootstrap says where a new cluster's first data comes from.
+// Bootstrap specifies the source of a new cluster's initial data.
 type BootstrapApplyConfiguration struct {
-	// Start with the data of a backup instead of empty. Members get it by a Job
-	// before any of them starts; nothing starts from one that is damaged, cannot be
-	// decrypted, or was written by a newer etcd. Default: start empty.
+	// Start the cluster from a backup. A Job delivers the data to the members before any of
+	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
+	// written by a newer etcd. Default: start empty.
 	Restore *RestoreSourceApplyConfiguration `json:"restore,omitempty"`
 }
 

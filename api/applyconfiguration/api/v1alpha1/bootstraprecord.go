@@ -5,16 +5,16 @@ package v1alpha1
 // BootstrapRecordApplyConfiguration represents a declarative configuration of the BootstrapRecord type for use
 // with apply.
 //
-// BootstrapRecord is the one-time right of empty volumes to form a cluster.
+// BootstrapRecord authorizes a set of empty volumes to form a cluster, once.
 type BootstrapRecordApplyConfiguration struct {
-	// The cluster token, fresh for each attempt.
+	// The cluster token. Each attempt uses a new one.
 	Token *string `json:"token,omitempty"`
 	// The members of the new cluster, each with its volume.
 	Members []BootstrapMemberApplyConfiguration `json:"members,omitempty"`
-	// The snapshot that the cluster was restored from. None: it started empty.
+	// The snapshot that the cluster was restored from. Not set if the cluster started empty.
 	Restore *BootstrapRestoreApplyConfiguration `json:"restore,omitempty"`
-	// Whether this attempt failed before there was a quorum. Its volumes are then
-	// wiped for the next one.
+	// Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
+	// the next attempt.
 	Discarding *bool `json:"discarding,omitempty"`
 }
 

@@ -9,7 +9,7 @@ package v1alpha1
 type BootstrapRestoreApplyConfiguration struct {
 	// SHA-256 of the snapshot, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
-	// By how much the first revision is higher than the last one of the snapshot.
+	// Amount added to the snapshot's last revision to get the cluster's first revision.
 	BumpRevisions *int64 `json:"bumpRevisions,omitempty"`
 }
 

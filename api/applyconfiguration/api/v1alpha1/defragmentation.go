@@ -10,24 +10,25 @@ import (
 // DefragmentationApplyConfiguration represents a declarative configuration of the Defragmentation type for use
 // with apply.
 //
-// Defragmentation says when a member's database is copied without its free
-// pages. With a database that has reached its quota none of this is waited for.
+// Defragmentation configures when a member's database is rewritten without its free pages.
+// A database that has reached its quota is defragmented without waiting for the thresholds
+// or the schedule.
 type DefragmentationApplyConfiguration struct {
-	// Whether it is never done, but when etcd refuses to write. Default: false.
+	// Whether to turn off defragmentation, except when etcd rejects writes because the
+	// database is full. Default: false.
 	Disabled *bool `json:"disabled,omitempty"`
-	// How much of the database must be free, in percent; between 10 and 90.
-	// Default: 45.
+	// Minimum share of the database that must be free for defragmentation to start, in
+	// percent; between 10 and 90. Default: 45.
 	FreePercent *int32 `json:"freePercent,omitempty"`
-	// How much must be free at least, such as 100Mi, or in bytes; between 1Mi and
-	// 8Gi. Default: 100Mi.
+	// Minimum free space in the database for defragmentation to start, such as 100Mi, or in
+	// bytes; between 1Mi and 8Gi. Default: 100Mi.
 	MinFree *resource.Quantity `json:"minFree,omitempty"`
-	// When a defragmentation may begin: within an hour of these moments, in UTC,
-	// as the five fields of cron in numbers, such as `30 2 * * *`. Default: at any
-	// time.
+	// When defragmentation may start: within one hour after each scheduled time, in UTC.
+	// Five-field cron format with numbers only, such as `30 2 * * *`. Default: at any time.
 	Schedule *string `json:"schedule,omitempty"`
-	// How long a member may take, in seconds or minutes such as 30s; between 1s
-	// and 30m. When one has taken longer no other is defragmented before this is
-	// raised. Default: 30s.
+	// How long defragmenting one member may take, in seconds or minutes such as 30s; between
+	// 1s and 30m. If a member takes longer, no other member is defragmented until you raise
+	// this value. Default: 30s.
 	MaxPause *v1.Duration `json:"maxPause,omitempty"`
 }
 

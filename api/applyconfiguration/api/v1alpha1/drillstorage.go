@@ -9,13 +9,12 @@ import (
 // DrillStorageApplyConfiguration represents a declarative configuration of the DrillStorage type for use
 // with apply.
 //
-// DrillStorage says where the members of a throw-away cluster keep their data.
+// DrillStorage configures the volumes of a drill's temporary cluster.
 type DrillStorageApplyConfiguration struct {
-	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. It must have room for
-	// the database and a log. Default: that of the cluster that is backed up.
+	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. It must fit the
+	// database and the write-ahead log. Default: the same as in the source cluster.
 	Size *resource.Quantity `json:"size,omitempty"`
-	// Name of the StorageClass of the volumes. Default: that of the cluster that is
-	// backed up.
+	// Name of the StorageClass of the volumes. Default: the same as in the source cluster.
 	StorageClassName *string `json:"storageClassName,omitempty"`
 }
 

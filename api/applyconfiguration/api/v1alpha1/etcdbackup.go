@@ -14,18 +14,18 @@ import (
 // EtcdBackupApplyConfiguration represents a declarative configuration of the EtcdBackup type for use
 // with apply.
 //
-// EtcdBackup is one backup of one cluster. It is complete once it is verified: read
-// back from the store, or restored. Deleting the cluster keeps it, and deleting it
-// keeps its data in the store. To delete it with its data, annotate it with
-// etcd.quorate.dev/delete-data=true.
+// EtcdBackup is one backup of one cluster. It is complete once it is verified: read back
+// from the store, or restored. Deleting the cluster does not delete the EtcdBackup.
+// Deleting the EtcdBackup does not delete its data in the store. To delete both the object
+// and its data, annotate it with etcd.quorate.dev/delete-data=true.
 type EtcdBackupApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// Standard object metadata. The name has at most 52 characters and contains no
 	// dots.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// What to back up, and where to.
+	// What to back up, and where to store it.
 	Spec *EtcdBackupSpecApplyConfiguration `json:"spec,omitempty"`
-	// How far the backup is.
+	// Progress and result of the backup.
 	Status *EtcdBackupStatusApplyConfiguration `json:"status,omitempty"`
 }
 

@@ -14,15 +14,16 @@ import (
 // EtcdBackupScheduleApplyConfiguration represents a declarative configuration of the EtcdBackupSchedule type for use
 // with apply.
 //
-// EtcdBackupSchedule makes EtcdBackups of one cluster at its times, and deletes
-// those that its retention does not keep. The backups outlive it.
+// EtcdBackupSchedule creates EtcdBackups of one cluster on a schedule, and deletes those
+// that its retention rules do not keep. Deleting the schedule does not delete its backups.
 type EtcdBackupScheduleApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
-	// Standard object metadata. The name has at most 52 characters and contains no
-	// dots. Each backup is named after it and its moment in UTC, such as
-	// nightly-202611280230; a name of more than 39 characters is cut for that.
+	// Standard object metadata. The name has at most 52 characters and contains no dots. Each
+	// backup is named after the schedule and the scheduled time in UTC, such as
+	// nightly-202611280230. In backup names, a schedule name longer than 39 characters is
+	// shortened.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// What to back up, when, where to, and for how long.
+	// What to back up, when, where to store it, and how long to keep it.
 	Spec *EtcdBackupScheduleSpecApplyConfiguration `json:"spec,omitempty"`
 	// The last and the next runs.
 	Status *EtcdBackupScheduleStatusApplyConfiguration `json:"status,omitempty"`

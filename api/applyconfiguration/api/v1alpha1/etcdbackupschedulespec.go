@@ -9,35 +9,31 @@ import (
 // EtcdBackupScheduleSpecApplyConfiguration represents a declarative configuration of the EtcdBackupScheduleSpec type for use
 // with apply.
 //
-// EtcdBackupScheduleSpec says what to back up, when, where to, and for how long.
-// One backup is made at a time: what comes due meanwhile is made once, when the
-// other has ended. So are moments that were missed.
+// EtcdBackupScheduleSpec specifies what to back up, when, where to store it, and how long
+// to keep it. Only one backup runs at a time. Runs that become due meanwhile are combined
+// into one backup, which starts afterwards. Missed runs are also combined into one.
 type EtcdBackupScheduleSpecApplyConfiguration struct {
 	// Name of the EtcdCluster to back up, in the same namespace. No default.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// When backups are made: the five fields of cron, minute, hour, day of the
-	// month, month and day of the week, such as `30 2 * * *`, or one of @hourly,
-	// @daily, @weekly, @monthly and @yearly. A change holds from then on: it makes
-	// up for nothing. No default.
+	// When backups run, in five-field cron format (minute, hour, day of month, month, day of
+	// week), such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly. A
+	// change applies only to future runs. No default.
 	Schedule *string `json:"schedule,omitempty"`
-	// IANA name of the time zone that the schedule is read in and in which the
-	// days of retention begin, such as Europe/Berlin. A moment that comes twice
-	// when clocks are put back is run once; one that is leapt over is run at the
-	// end of the leap. Default: UTC.
+	// IANA name of the time zone for the schedule and for the day boundaries of retention,
+	// such as Europe/Berlin. A time that occurs twice when clocks go back runs once. A time
+	// that is skipped when clocks go forward runs right after the change. Default: UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
-	// Whether the schedule is suspended: no backup is made or deleted. Set back to
-	// false, it continues with the next run, and missed runs are not made up for.
-	// Default: false.
+	// Whether the schedule is suspended: no backup is created or deleted. When you set it back
+	// to false, it continues with the next run and skips the missed runs. Default: false.
 	Suspend *bool `json:"suspend,omitempty"`
-	// Whether the first backup is made at once, as soon as the cluster is formed.
-	// Default: false.
+	// Whether to create the first backup as soon as the cluster is formed. Default: false.
 	Immediate *bool `json:"immediate,omitempty"`
-	// Over how long schedules with the same moments are spread, such as 10m;
-	// between 1s and 24h. Each begins by the same part of it after each of its
-	// moments, always. Default: not spread.
+	// Maximum delay of each run, such as 10m; between 1s and 24h. It spreads out schedules
+	// that have the same times. Each schedule always uses the same delay within this limit.
+	// Default: no delay.
 	Jitter *v1.Duration `json:"jitter,omitempty"`
-	// How late a backup may still begin, such as 2h; between 1m and 8760h. What is
-	// later is left out. Default: however late, once.
+	// How late a backup may start, such as 2h; between 1m and 8760h. A run that is later than
+	// this is skipped. Default: no deadline; missed runs result in one backup.
 	StartingDeadline *v1.Duration `json:"startingDeadline,omitempty"`
 	// Which backups are kept. Default: all.
 	Retention *BackupRetentionApplyConfiguration `json:"retention,omitempty"`

@@ -10,36 +10,36 @@ import (
 // EtcdBackupScheduleStatusApplyConfiguration represents a declarative configuration of the EtcdBackupScheduleStatus type for use
 // with apply.
 //
-// EtcdBackupScheduleStatus is the status of a schedule. It changes at each of its
-// times, and when a backup begins or ends.
+// EtcdBackupScheduleStatus is the status of a schedule. It changes at each scheduled time,
+// and when a backup starts or finishes.
 type EtcdBackupScheduleStatusApplyConfiguration struct {
-	// The generation that was last looked at.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// Whether backups are made, and whether they are healthy.
+	// Whether backups are being created, and whether they are healthy.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// The moment of the schedule that a backup was last made for.
+	// The scheduled time of the most recent backup.
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
-	// When a backup of this schedule was last complete, and verified.
+	// When a backup of this schedule last completed and was verified.
 	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`
-	// Name of the EtcdBackup that was made last.
+	// Name of the most recently created EtcdBackup.
 	LastBackup *string `json:"lastBackup,omitempty"`
 	// When the store was last checked for missing backups, and for data that failed
 	// attempts left behind.
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
-	// Names of the backups that have begun and not ended.
+	// Names of the backups in progress.
 	Active []string `json:"active,omitempty"`
-	// When the next backup begins, jitter included. Empty while none will.
+	// When the next backup starts, including jitter. Empty if none is scheduled.
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
-	// The schedule that applies now, by which a change is noticed.
+	// The schedule currently in effect. The operator uses it to detect changes.
 	Terms *ScheduleTermsApplyConfiguration `json:"terms,omitempty"`
-	// The drill that has begun and not ended.
+	// The drill in progress.
 	Drill *BackupDrillRunApplyConfiguration `json:"drill,omitempty"`
-	// The drill that ended last, and what it showed.
+	// The most recently finished drill, and its result.
 	LastDrill *BackupDrillEndApplyConfiguration `json:"lastDrill,omitempty"`
-	// When the next drill begins, jitter included. Empty while none will.
+	// When the next drill starts, including jitter. Empty if none is scheduled.
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`
-	// The schedule of drills that applies now.
+	// The drill schedule currently in effect.
 	DrillTerms *ScheduleTermsApplyConfiguration `json:"drillTerms,omitempty"`
 	// The operator that manages it, as namespace/name.
 	Operator *string `json:"operator,omitempty"`

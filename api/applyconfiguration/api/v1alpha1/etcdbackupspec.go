@@ -11,18 +11,19 @@ import (
 // EtcdBackupSpecApplyConfiguration represents a declarative configuration of the EtcdBackupSpec type for use
 // with apply.
 //
-// EtcdBackupSpec says what to back up, and where to. What is written cannot change later.
+// EtcdBackupSpec specifies what to back up, and where to store it. Fields that determine
+// the stored data are immutable.
 type EtcdBackupSpecApplyConfiguration struct {
 	// Name of the EtcdCluster to back up, in the same namespace. No default.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// Whether to back up without a quorum, from the member with the most data. Writes
-	// that only other members have are then missing. May be set later, on a backup
-	// that waits. Default: false; the backup waits for a quorum.
+	// Whether to back up without a quorum, from the member with the most data. The backup then
+	// lacks writes that only other members have. You can set this later, on a backup that is
+	// waiting. Default: false; the backup waits for a quorum.
 	WithoutQuorum                    *bool `json:"withoutQuorum,omitempty"`
 	BackupTemplateApplyConfiguration `json:""`
-	// What retention does with the data when it deletes this backup: Delete deletes the
-	// data first, Retain leaves it in the store. It has no effect where anybody else
-	// deletes the object: the data then stays. Default: Retain.
+	// What happens to the data when retention deletes this backup. Delete: the data is deleted
+	// first. Retain: the data stays in the store. If you or another tool delete the object,
+	// the data stays. Default: Retain.
 	DeletionPolicy *apiv1alpha1.DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
 

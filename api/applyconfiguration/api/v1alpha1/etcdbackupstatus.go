@@ -11,53 +11,52 @@ import (
 // EtcdBackupStatusApplyConfiguration represents a declarative configuration of the EtcdBackupStatus type for use
 // with apply.
 //
-// EtcdBackupStatus is the status of a backup. Once it is complete, or has failed,
-// nothing in it changes.
+// EtcdBackupStatus is the status of a backup. It does not change after the backup has
+// completed or failed.
 type EtcdBackupStatusApplyConfiguration struct {
-	// The generation that was last looked at.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// Whether the backup is complete, and verified.
+	// Whether the backup is complete and verified.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// When it was begun.
+	// When the backup started.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
-	// UID of the Job that was the first to make it: by that a later one knows what lies in the store
-	// already.
+	// UID of the first Job of this backup. A later Job uses it to recognize data that is
+	// already in the store.
 	JobUID *string `json:"jobUID,omitempty"`
-	// When it was complete.
+	// When the backup completed.
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
-	// How long it took to read the database, write it into the store and prove it,
-	// such as 1m30s.
+	// Time taken to read the database, write it to the store and verify it, such as 1m30s.
 	Duration *string `json:"duration,omitempty"`
-	// How long of that the database took on its way from the member until the store
-	// had all of it, such as 1m.
+	// The part of `duration` spent copying the database from the member to the store, such as
+	// 1m.
 	SavedIn *string `json:"savedIn,omitempty"`
-	// How long of that it took to read all of it back from the store and compare.
-	// What is left of the duration are the hash of the cluster's keys before, and
-	// with verification Restore the restore after.
+	// The part of `duration` spent reading the backup back from the store and comparing it.
+	// The remaining time goes to hashing the cluster's keys and, with verification Restore, to
+	// the restore.
 	ReadBackIn *string `json:"readBackIn,omitempty"`
 	// URL of the data in the store.
 	Location *string `json:"location,omitempty"`
 	// Every write up to this revision is in the backup.
 	Revision *int64 `json:"revision,omitempty"`
-	// Size of the database, for people: such as 1.5GiB. The manifest in the store
-	// has it in bytes.
+	// Human-readable size of the database, such as 1.5GiB. The manifest in the store has the
+	// size in bytes.
 	Size *string `json:"size,omitempty"`
-	// Size of the data in the store, for people.
+	// Human-readable size of the data in the store.
 	StoredSize *string `json:"storedSize,omitempty"`
 	// SHA-256 of the database, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
-	// etcd's hash of all keys, before they were read. A restored cluster has the same
-	// hash, until it compacts its history.
+	// etcd's hash of all keys, computed before the database was read. A restored cluster has
+	// the same hash until it compacts its history.
 	HashKV *BackupHashKVApplyConfiguration `json:"hashKV,omitempty"`
-	// Another member, which had the same data as the one that was read. Empty where there is
-	// none, as in a cluster of one.
+	// A second member that had the same data as the member that was backed up. Empty if there
+	// is none, as in a single-member cluster.
 	ConfirmedBy *string `json:"confirmedBy,omitempty"`
 	// How it was verified: Hash or Restore.
 	Verified *apiv1alpha1.BackupVerification `json:"verified,omitempty"`
 	// ID of the cluster, in hexadecimal digits.
 	ClusterID *string `json:"clusterID,omitempty"`
-	// Version of etcd that the data is from.
+	// Version of etcd that wrote the data.
 	EtcdVersion *string `json:"etcdVersion,omitempty"`
 	// The operator that manages it, as namespace/name.
 	Operator *string `json:"operator,omitempty"`

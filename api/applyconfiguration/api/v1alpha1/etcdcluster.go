@@ -18,14 +18,14 @@ import (
 // that embed the etcd server, and forms, secures, repairs and upgrades it.
 type EtcdClusterApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
-	// Standard object metadata. The name has at most 52 characters, starts with
-	// a letter and contains no dots, because each pod's DNS name is made of it.
+	// Standard object metadata. The name is part of each pod's DNS name, so it must have at
+	// most 52 characters, start with a letter and contain no dots.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// What the cluster should be. `replicas`, `version` and `storage` are enough
-	// for a secure cluster.
+	// Desired state of the cluster. `replicas`, `version` and `storage` are enough for a
+	// secure cluster.
 	Spec *EtcdClusterSpecApplyConfiguration `json:"spec,omitempty"`
-	// What Quorate observes and does. Nothing in it changes while the cluster is at
-	// rest.
+	// Observed state of the cluster, and what Quorate is doing. It does not change while the
+	// cluster is in a steady state.
 	Status *EtcdClusterStatusApplyConfiguration `json:"status,omitempty"`
 }
 

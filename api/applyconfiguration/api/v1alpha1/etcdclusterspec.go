@@ -10,42 +10,40 @@ import (
 // EtcdClusterSpecApplyConfiguration represents a declarative configuration of the EtcdClusterSpec type for use
 // with apply.
 //
-// EtcdClusterSpec says what a cluster should be.
+// EtcdClusterSpec is the desired state of a cluster.
 type EtcdClusterSpecApplyConfiguration struct {
-	// Number of voting members: 1, 3, 5, 7 or 9. Default: 3. A cluster of N
-	// members works as long as more than half of them do: 3 survive the loss of
-	// 1, 5 the loss of 2. Even sizes are refused, because they survive no more
-	// losses than one member fewer. May be changed at any time, with
-	// `kubectl scale` too: members join as learners and leave one at a time.
+	// Number of voting members: 1, 3, 5, 7 or 9. Default: 3. A cluster works while more than
+	// half of its members do: 3 members tolerate 1 failure, and 5 tolerate 2. Even numbers are
+	// rejected, because the extra member adds no fault tolerance. You can change it at any
+	// time, also with `kubectl scale`. Members join as learners and leave one at a time.
 	Replicas *int32 `json:"replicas,omitempty"`
 	// Version of etcd to run, such as "3.7.3": three numbers without a leading
 	// "v". No default. An upgrade moves one minor release at a time.
 	Version *string `json:"version,omitempty"`
-	// Where each member keeps its data.
+	// Where each member stores its data.
 	Storage *StorageApplyConfiguration `json:"storage,omitempty"`
-	// How clients and members authenticate. Default: mutual TLS on the
-	// client and the peer port, under certificate authorities that Quorate makes
-	// for this cluster alone. `tls: {}` and leaving it out mean the same.
+	// How clients and members authenticate. Default: mutual TLS on the client and peer ports,
+	// with CAs that Quorate creates for this cluster only. `tls: {}` is the same as omitting
+	// the field.
 	TLS *TLSApplyConfiguration `json:"tls,omitempty"`
-	// Who may connect to the client port and the metrics port, where the network
-	// enforces NetworkPolicies. Open: everybody, also in a namespace that denies by default.
-	// Restricted: only Quorate's own pods; allow your clients and Prometheus with
-	// a NetworkPolicy of your own. A change of it restarts nothing. Default: Open.
+	// Who can connect to the client and metrics ports, if the network enforces
+	// NetworkPolicies. Open: anyone, even in a namespace that denies by default. Restricted:
+	// only Quorate's own pods; allow your clients and Prometheus with your own NetworkPolicy.
+	// Changing it restarts nothing. Default: Open.
 	NetworkPolicy *apiv1alpha1.NetworkPolicyMode `json:"networkPolicy,omitempty"`
-	// Settings of the etcd server. Default: etcd's own, but for what each field
-	// says.
+	// Settings of the etcd server. Default: etcd's own defaults, unless a field says
+	// otherwise.
 	Etcd *EtcdConfigurationApplyConfiguration `json:"etcd,omitempty"`
-	// How a change of version, configuration or pod template reaches the
-	// members. Default: one after the other, without asking.
+	// How changes to the version, configuration or pod template are rolled out. Default: one
+	// member at a time, without approval.
 	Update *UpdateApplyConfiguration `json:"update,omitempty"`
-	// Maintenance of etcd's database: defragmentation, and what to do when it is
-	// full. A change of it restarts nothing.
+	// Maintenance of etcd's database: defragmentation, and what to do when it is full.
+	// Changing it restarts nothing.
 	Maintenance *MaintenanceApplyConfiguration `json:"maintenance,omitempty"`
-	// What happens once quorum is lost. Manual: nothing, until a person brings members
-	// back or applies an EtcdRestore. Survivor: after quorumLossAfter an EtcdRestore
-	// with source survivor is made, but only where every member that does not hold data
-	// is lost by evidence. Writes that only lost members have are then lost.
-	// Default: Manual.
+	// What Quorate does when quorum is lost. Manual: it waits until you bring members back or
+	// apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
+	// source survivor, but only if every member without data is proven lost. Writes that only
+	// the lost members have are then lost. Default: Manual.
 	QuorumLoss *apiv1alpha1.QuorumLoss `json:"quorumLoss,omitempty"`
 	// How long quorum has to be lost before quorumLoss takes effect, such as 10m.
 	// Default: 5m.
@@ -53,16 +51,16 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// What to add to each member's pod: labels, annotations, scheduling,
 	// resources, environment. Default: nothing.
 	PodTemplate *PodTemplateApplyConfiguration `json:"podTemplate,omitempty"`
-	// Where the first data comes from. Default: the cluster starts empty. Cannot
-	// be set, changed or removed once the cluster exists.
+	// Source of the initial data. Default: the cluster starts empty. Cannot be added, changed
+	// or removed after the cluster is created, except for `restore.job`.
 	Bootstrap *BootstrapApplyConfiguration `json:"bootstrap,omitempty"`
 	// Whether Quorate stops changing this cluster. Default: false. While true, etcd
 	// keeps running and its status is reported, but nothing is repaired, scaled or
 	// rolled out.
 	Paused *bool `json:"paused,omitempty"`
-	// Whether all pods are stopped, with the volumes and certificates kept.
-	// Default: false. Set back to false, the same cluster starts again with its data. A hibernated cluster is
-	// never reported as Ready.
+	// Whether to stop all pods and keep the volumes and certificates. Default: false. When you
+	// set it back to false, the same cluster starts again with its data. A hibernated cluster
+	// is never reported as Ready.
 	Hibernated *bool `json:"hibernated,omitempty"`
 }
 

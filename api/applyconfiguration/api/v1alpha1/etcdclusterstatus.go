@@ -9,17 +9,17 @@ import (
 // EtcdClusterStatusApplyConfiguration represents a declarative configuration of the EtcdClusterStatus type for use
 // with apply.
 //
-// EtcdClusterStatus says what Quorate sees and does.
+// EtcdClusterStatus is the observed state of a cluster, and what Quorate is doing.
 type EtcdClusterStatusApplyConfiguration struct {
-	// The generation of the object that this status is about.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is
-	// formed, and never changed but by a restore.
+	// The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is formed. Only
+	// a restore changes it.
 	ClusterID *string `json:"clusterID,omitempty"`
 	// The etcd version that every member has reached.
 	Version *string `json:"version,omitempty"`
-	// The name of the pod that leads. Empty while there is no leader.
+	// Name of the leader's pod. Empty while there is no leader.
 	Leader *string `json:"leader,omitempty"`
 	// Healthy voters out of all voters, such as "3/3".
 	Quorum *string `json:"quorum,omitempty"`
@@ -33,37 +33,38 @@ type EtcdClusterStatusApplyConfiguration struct {
 	ServiceName *string `json:"serviceName,omitempty"`
 	// The members, by name.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
-	// The cluster's condition: Ready, QuorumAvailable, Progressing, Stalled,
-	// BackupHealthy, CertificatesValid and Secured.
+	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
+	// CertificatesValid and Secured.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// IDs of the members whose data differed from that of a majority, until a later
 	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
 	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
-	// The value of the annotation etcd.quorate.dev/rotate-ca, once the certificate
-	// authorities were replaced for it. If they are lost later, only another value replaces them.
+	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
+	// rotated. If the CAs are lost later, set a different value to replace them.
 	CompletedCARotation *string `json:"completedCARotation,omitempty"`
-	// The operator that manages this cluster, as namespace/name. Other operators
-	// leave it alone.
+	// The operator that manages this cluster, as namespace/name. Other operators do not change
+	// the cluster.
 	Operator *string `json:"operator,omitempty"`
 	// How the cluster was bootstrapped: with which token, and on which volumes.
 	Bootstrap *BootstrapRecordApplyConfiguration `json:"bootstrap,omitempty"`
-	// The learner that was added last: its ID, and the volume that it is for.
+	// The most recently added learner: its ID and its volume.
 	Joining *JoiningApplyConfiguration `json:"joining,omitempty"`
-	// Which set of volumes the cluster uses. Each restore in place makes a new set.
-	// PVCs are named data-POD in the first set (0 or 1), and data-N-POD in later ones.
+	// Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
+	// named data-POD in the first set (0 or 1), and data-N-POD in later ones.
 	Epoch *int32 `json:"epoch,omitempty"`
-	// The EtcdRestore that is in progress, or was the last one.
+	// The current or most recent EtcdRestore.
 	Restore *RestoreRecordApplyConfiguration `json:"restore,omitempty"`
-	// A revision that the cluster has reached, kept from a restore that was rolled back.
-	// A later restore begins above it, also when no member can be asked.
+	// A revision that the cluster has reached, kept from a restore that was rolled back. A
+	// later restore starts above it, even if no member is reachable.
 	RevisionFloor *int64 `json:"revisionFloor,omitempty"`
-	// Whether the volumes may have the EtcdCluster as their owner, and so go with it. It stays true
-	// after `spec.storage.whenDeleted` became Retain, until the operator has acted on that.
+	// Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
+	// it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
+	// has applied that change.
 	VolumesOwned *bool `json:"volumesOwned,omitempty"`
-	// The EtcdRestores that are complete, each as its name and a hash of its spec.
-	// Applied again, they change nothing: to restore again, use another name.
+	// The completed EtcdRestores, each as its name and a hash of its spec. Applying one again
+	// has no effect. To restore again, use a different name.
 	Restored []string `json:"restored,omitempty"`
-	// The last action of the operator, written before it was done.
+	// The operator's most recent action, recorded before it was performed.
 	Intent *IntentApplyConfiguration `json:"intent,omitempty"`
 }
 

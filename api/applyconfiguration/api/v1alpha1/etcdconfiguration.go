@@ -10,36 +10,35 @@ import (
 // EtcdConfigurationApplyConfiguration represents a declarative configuration of the EtcdConfiguration type for use
 // with apply.
 //
-// EtcdConfiguration holds settings of the etcd server. A change of any of them
-// restarts the members one after the other.
+// EtcdConfiguration holds settings of the etcd server. Changing any of them restarts the
+// members one at a time.
 type EtcdConfigurationApplyConfiguration struct {
-	// Largest size of etcd's database, such as 4Gi, or in bytes; between 16Mi and
-	// 8Gi, and at least 512Mi below `storage.size`. Default: half of what
-	// `storage.size` leaves above 512Mi, at most 8Gi. A database that reaches it
-	// refuses further writes until it is compacted and defragmented.
+	// Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 8Gi, and at
+	// least 512Mi below `storage.size`. Default: (`storage.size` - 512Mi) / 2, at most 8Gi.
+	// When the database reaches it, etcd rejects writes until the database is compacted and
+	// defragmented.
 	QuotaBackend *resource.Quantity `json:"quotaBackend,omitempty"`
-	// When etcd drops old revisions of keys by itself. Default: never. A
-	// kube-apiserver compacts its etcd itself and needs none.
+	// When etcd automatically compacts old revisions of keys. Default: never. A kube-apiserver
+	// compacts its own etcd and does not need this.
 	AutoCompaction *AutoCompactionApplyConfiguration `json:"autoCompaction,omitempty"`
-	// Number of committed entries after which etcd writes a snapshot of its state
-	// to disk; between 10 and 1000000. Default: that of the etcd version (10000
-	// since 3.6). Lower means less memory and a faster start, and more writing.
+	// Number of committed entries after which etcd writes a snapshot of its state to disk;
+	// between 10 and 1000000. Default: that of the etcd version (10000 since 3.6). A lower
+	// value uses less memory and speeds up starts, but causes more disk writes.
 	SnapshotCount *int64 `json:"snapshotCount,omitempty"`
-	// Time between two heartbeats of the leader, in milliseconds or seconds such
-	// as 100ms; between 10ms and 10s. Default: 100ms. About the round-trip time
-	// between the members is right.
+	// Time between the leader's heartbeats, in milliseconds or seconds such as 100ms; between
+	// 10ms and 10s. Default: 100ms. Set it to about the round-trip time between the members.
 	HeartbeatInterval *v1.Duration `json:"heartbeatInterval,omitempty"`
-	// Time without a heartbeat after which a member calls an election, in
-	// milliseconds or seconds such as 1000ms; at least five times
-	// `heartbeatInterval` and at most 50s. Default: 1000ms. Longer rides out
-	// slower networks; shorter replaces a dead leader sooner.
+	// Time without a heartbeat after which a member starts an election, in milliseconds or
+	// seconds such as 1000ms; at least five times `heartbeatInterval` and at most 50s.
+	// Default: 1000ms. A longer timeout tolerates slower networks. A shorter one replaces a
+	// failed leader sooner.
 	ElectionTimeout *v1.Duration `json:"electionTimeout,omitempty"`
-	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between
-	// 64Ki and 10Mi. Default: 1536Ki. Large requests hold up all others.
+	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
+	// Default: 1536Ki. Large requests delay all others.
 	MaxRequestBytes *resource.Quantity `json:"maxRequestBytes,omitempty"`
-	// Further options of etcd as its command line names them, without the dashes
-	// in front, such as `max-txn-ops: "256"`. Default: none. Options that Quorate
-	// sets itself, and those that have a field of their own, are refused.
+	// Additional etcd options, named like its command-line flags without the leading dashes,
+	// such as `max-txn-ops: "256"`. Default: none. Options that Quorate sets itself, or that
+	// have their own field, are rejected.
 	ExtraConfig map[string]string `json:"extraConfig,omitempty"`
 }
 

@@ -14,18 +14,18 @@ import (
 // EtcdRestoreApplyConfiguration represents a declarative configuration of the EtcdRestore type for use
 // with apply.
 //
-// EtcdRestore replaces the data of an existing EtcdCluster, once: by a backup or,
-// where quorum is lost for good, by the data of one surviving member. The cluster
-// keeps its name, its Services and its certificates. Until the cluster has formed
-// again, deleting the EtcdRestore rolls it back.
+// EtcdRestore replaces the data of an existing EtcdCluster, once. The data comes from a
+// backup or, if quorum is permanently lost, from one surviving member. The cluster keeps
+// its name, its Services and its certificates. Until the cluster has formed again,
+// deleting the EtcdRestore rolls the restore back.
 type EtcdRestoreApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// Standard object metadata. The name has at most 52 characters and contains no
 	// dots.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// Which data to replace, and by what.
+	// Which cluster to restore, and from what.
 	Spec *EtcdRestoreSpecApplyConfiguration `json:"spec,omitempty"`
-	// How far the restore is.
+	// Progress and result of the restore.
 	Status *EtcdRestoreStatusApplyConfiguration `json:"status,omitempty"`
 }
 

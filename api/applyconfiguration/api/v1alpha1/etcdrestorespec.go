@@ -10,27 +10,26 @@ import (
 // EtcdRestoreSpecApplyConfiguration represents a declarative configuration of the EtcdRestoreSpec type for use
 // with apply.
 //
-// EtcdRestoreSpec says which data to replace, and by what. `clusterName`, `source`
-// and `backup` are immutable; `dryRun` can be taken back, and not set later.
+// EtcdRestoreSpec specifies which cluster to restore, and from what. `clusterName`,
+// `source` and `backup` (except `backup.job`) are immutable. After creation, `dryRun` can
+// be turned off, but not on.
 type EtcdRestoreSpecApplyConfiguration struct {
 	// Name of the EtcdCluster whose data is replaced, in the same namespace. No
 	// default.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// Where the data comes from. backup: the one that `backup` names; all pods are
-	// stopped, and the cluster is formed again on new volumes. survivor: of the
-	// members that are left, the one with the most complete log; only without a
-	// quorum. No default.
+	// Where the data comes from. backup: the backup specified in `backup`; all pods are
+	// stopped, and the cluster is formed again on new volumes. survivor: the remaining member
+	// with the most complete log; only possible when quorum is lost. No default.
 	Source *apiv1alpha1.RestoreFrom `json:"source,omitempty"`
-	// Which backup, for source backup. No default.
+	// The backup to restore, for source backup. No default.
 	Backup *RestoreSourceApplyConfiguration `json:"backup,omitempty"`
-	// IDs of members that are lost for good, for source survivor, as etcd prints
-	// them. Only needed for members that Quorate cannot know to be lost. They must
-	// never run again. Default: none.
+	// IDs of permanently lost members, as etcd prints them, for source survivor. Only needed
+	// for members that Quorate cannot prove to be lost. They must never run again.
+	// Default: none.
 	LostMembers []string `json:"lostMembers,omitempty"`
-	// How long the volumes with the former data are kept once the cluster is Ready
-	// again, such as 72h; at most 8760h. No effect with source survivor: that member
-	// keeps its volume, and the PVCs of lost members are deleted.
-	// Default: 168h.
+	// How long the volumes with the old data are kept after the cluster is Ready again, such
+	// as 72h; at most 8760h. No effect with source survivor: that member keeps its volume, and
+	// the PVCs of lost members are deleted. Default: 168h.
 	KeepOldFor *v1.Duration `json:"keepOldFor,omitempty"`
 	// Only report what the restore would do, and what may be lost. Default: false.
 	DryRun *bool `json:"dryRun,omitempty"`

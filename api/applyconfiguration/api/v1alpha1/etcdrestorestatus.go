@@ -12,23 +12,23 @@ import (
 //
 // EtcdRestoreStatus is the status of a restore.
 type EtcdRestoreStatusApplyConfiguration struct {
-	// The generation of the object that this status is about.
-	// -1 until the operator has looked at it: tools that wait would take it for finished.
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// Complete, with how far it is.
+	// Whether the restore is complete, and its progress.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// When the cluster was stopped for it.
+	// When the cluster was stopped for the restore.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// When the cluster was Ready again.
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
 	// The cluster's ID before the restore, as etcd prints it.
 	FormerClusterID *string `json:"formerClusterID,omitempty"`
-	// The cluster's ID after the restore. A survivor keeps it.
+	// The cluster's ID after the restore. With source survivor, the ID does not change.
 	ClusterID *string `json:"clusterID,omitempty"`
-	// The highest known revision before the restore. 0: not known.
+	// The highest known revision before the restore. 0 means unknown.
 	LastRevision *int64 `json:"lastRevision,omitempty"`
-	// Until when the volumes with the former data are kept. To change that, change the
-	// annotation etcd.quorate.dev/kept-until of their PVCs.
+	// Time until which the volumes with the old data are kept. To change it, edit the
+	// annotation etcd.quorate.dev/kept-until on their PVCs.
 	KeptUntil *metav1.Time `json:"keptUntil,omitempty"`
 }
 

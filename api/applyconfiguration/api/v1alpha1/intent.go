@@ -5,10 +5,10 @@ package v1alpha1
 // IntentApplyConfiguration represents a declarative configuration of the Intent type for use
 // with apply.
 //
-// Intent is an action that the operator is about to take. It is written with the
-// object's resourceVersion, so that of two operators only one acts.
+// Intent is an action that the operator is about to take. It is written with the object's
+// resourceVersion, so only one operator acts even if two are running.
 type IntentApplyConfiguration struct {
-	// Number of this action; each one has the next number.
+	// Sequence number of the action.
 	Number *int64 `json:"number,omitempty"`
 	// Name of the action.
 	Action *string `json:"action,omitempty"`

@@ -9,22 +9,21 @@ import (
 // JobTemplateApplyConfiguration represents a declarative configuration of the JobTemplate type for use
 // with apply.
 //
-// JobTemplate says how the pods of backup and restore Jobs run.
+// JobTemplate configures the pods of backup and restore Jobs.
 type JobTemplateApplyConfiguration struct {
 	// Labels that a node must have for the pods to run on it. Default: none.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// Taints of nodes that the pods put up with. Default: none.
+	// Tolerations of the pods. Default: none.
 	Tolerations []v1.Toleration `json:"tolerations,omitempty"`
 	// CPU and memory of each container. Default: requests of 100m CPU and 128Mi
 	// memory, and no limits.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
-	// Name of the ServiceAccount of the pods, which a cloud may give an identity. It must
-	// say that backups may use it, by the annotation etcd.quorate.dev/backups=true.
-	// Default: `default`, which must say so too where a cloud's store has no credentials in a
-	// Secret. Its token is mounted only where this is set and the store has no Secret.
+	// Name of the ServiceAccount of the pods, for example one with a cloud identity. It must
+	// have the annotation etcd.quorate.dev/backups=true. Default: `default`, which also needs
+	// the annotation if a cloud store has no credentials in a Secret. The token is mounted
+	// only if this field is set and the store has no Secret.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
-	// Secrets of the same namespace with credentials for pulling the images.
-	// Default: none.
+	// Secrets in the same namespace with credentials for pulling the images. Default: none.
 	ImagePullSecrets []v1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
 }
 

@@ -5,17 +5,17 @@ package v1alpha1
 // MaintenanceApplyConfiguration represents a declarative configuration of the Maintenance type for use
 // with apply.
 //
-// Maintenance says what is done about etcd's database while it serves.
+// Maintenance configures online maintenance of etcd's database.
 type MaintenanceApplyConfiguration struct {
-	// When the space that deleted and compacted keys have left in the database is
-	// given back. A member answers nobody meanwhile: it leaves the client Service
-	// first, one member at a time, the leader last. Default: by threshold, at any
-	// time.
+	// When to reclaim the space that deleted and compacted keys leave in the database. A
+	// member serves no requests during defragmentation, so it leaves the client Service first.
+	// Members are defragmented one at a time, the leader last. Default: whenever the
+	// thresholds are reached.
 	Defragmentation *DefragmentationApplyConfiguration `json:"defragmentation,omitempty"`
-	// Whether the history of all keys is dropped when a database has reached its
-	// quota and etcd refuses to write. Default: false; then only what was
-	// compacted already is given back. Who watches from an older revision, or
-	// reads one, is told that it is gone. A kube-apiserver bears that.
+	// Whether to compact the history of all keys when a database reaches its quota and etcd
+	// rejects writes. Clients that then watch or read an older revision get an error that it
+	// is compacted. A kube-apiserver tolerates this. Default: false; only space that is
+	// already compacted is reclaimed.
 	CompactOnNoSpace *bool `json:"compactOnNoSpace,omitempty"`
 }
 

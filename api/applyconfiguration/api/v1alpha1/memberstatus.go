@@ -9,9 +9,9 @@ import (
 // MemberStatusApplyConfiguration represents a declarative configuration of the MemberStatus type for use
 // with apply.
 //
-// MemberStatus is what is known of one member.
+// MemberStatus is the observed state of one member.
 type MemberStatusApplyConfiguration struct {
-	// Name of the member, which is that of its pod.
+	// Name of the member and of its pod.
 	Name *string `json:"name,omitempty"`
 	// The member's ID as etcd prints it, in hexadecimal.
 	ID *string `json:"id,omitempty"`

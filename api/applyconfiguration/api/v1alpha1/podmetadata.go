@@ -7,11 +7,10 @@ package v1alpha1
 //
 // PodMetadata holds labels and annotations for each pod.
 type PodMetadataApplyConfiguration struct {
-	// Labels to add. Default: none. Keys below etcd.quorate.dev and
-	// app.kubernetes.io are Quorate's own.
+	// Labels to add. Default: none. The prefixes etcd.quorate.dev/ and app.kubernetes.io/ are
+	// reserved.
 	Labels map[string]string `json:"labels,omitempty"`
-	// Annotations to add. Default: none. Keys below etcd.quorate.dev are
-	// Quorate's own.
+	// Annotations to add. Default: none. The prefix etcd.quorate.dev/ is reserved.
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 

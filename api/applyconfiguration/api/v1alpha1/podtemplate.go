@@ -9,23 +9,23 @@ import (
 // PodTemplateApplyConfiguration represents a declarative configuration of the PodTemplate type for use
 // with apply.
 //
-// PodTemplate says what to add to each member's pod. A change restarts the
-// members one after the other.
+// PodTemplate specifies what to add to each member's pod. Changing it restarts the members
+// one at a time.
 type PodTemplateApplyConfiguration struct {
 	// Labels and annotations to add to each pod. Default: none.
 	Metadata *PodMetadataApplyConfiguration `json:"metadata,omitempty"`
 	// Labels that a node must have for a member to run on it. Default: none.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// Taints of nodes that members put up with. Default: none.
+	// Tolerations of the member pods. Default: none.
 	Tolerations []v1.Toleration `json:"tolerations,omitempty"`
-	// Rules that draw members to nodes and pods, or keep them apart. Default:
-	// none; members are spread by `topologySpreadConstraints`.
+	// Node affinity, pod affinity and pod anti-affinity of the members. Default: none; members
+	// are spread by `topologySpreadConstraints`.
 	Affinity *v1.Affinity `json:"affinity,omitempty"`
-	// How to spread the members over nodes and zones. Default: such that the loss of
-	// one node never costs quorum, and evenly over zones as far as possible; members
-	// wait for a node if they have to. Where Kubernetes never had nodes enough, they
-	// share those that there are. What is given here replaces all of that. A constraint
-	// without `labelSelector` counts the members of this cluster.
+	// How to spread the members over nodes and zones. Default: losing one node never loses
+	// quorum, even if members must wait for a node, and zones are used as evenly as possible.
+	// If the Kubernetes cluster has never had enough nodes, members share the available ones.
+	// Constraints that you specify replace all of these defaults. A constraint without
+	// `labelSelector` counts the members of this cluster.
 	TopologySpreadConstraints []v1.TopologySpreadConstraint `json:"topologySpreadConstraints,omitempty"`
 	// CPU and memory of the member's container. Default: requests of 100m CPU and
 	// 256Mi memory, and no limits.
@@ -36,25 +36,24 @@ type PodTemplateApplyConfiguration struct {
 	// Name of the scheduler that places the pods. Default: that of the Kubernetes
 	// cluster.
 	SchedulerName *string `json:"schedulerName,omitempty"`
-	// Name of the ServiceAccount of the pods. Default: that of the namespace.
-	// Members never talk to Kubernetes: no token is mounted, whatever is named
-	// here.
+	// Name of the ServiceAccount of the pods. Default: the namespace's default ServiceAccount.
+	// Members never call the Kubernetes API, so no token is mounted.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
-	// Secrets of the same namespace with credentials for pulling the member's
-	// image. Default: none.
+	// Secrets in the same namespace with credentials for pulling the member's image.
+	// Default: none.
 	ImagePullSecrets []v1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
 	// When to pull the member's image: Always, IfNotPresent or Never. Default:
 	// IfNotPresent.
 	ImagePullPolicy *v1.PullPolicy `json:"imagePullPolicy,omitempty"`
-	// Environment variables to add to the member's container. Default: none.
-	// POD_NAME, POD_NAMESPACE and names that start with ETCD_ are Quorate's own.
+	// Environment variables to add to the member's container. Default: none. POD_NAME,
+	// POD_NAMESPACE and names that start with ETCD_ or QUORATE_ are reserved.
 	Env []v1.EnvVar `json:"env,omitempty"`
-	// Users, groups and kernel options of the pods. Default: non-root, user and
-	// group 65532, the volume owned by that group, the runtime's seccomp profile.
-	// What the restricted Pod Security level forbids is refused.
+	// Security context of the pods. Default: non-root, user and group 65532, the volume owned
+	// by that group, and the runtime's default seccomp profile. Settings that the restricted
+	// Pod Security level forbids are rejected.
 	SecurityContext *v1.PodSecurityContext `json:"securityContext,omitempty"`
-	// Time in seconds that a stopping member has to hand its leadership over and
-	// close its files; between 10 and 600. Default: 30.
+	// Time in seconds that a stopping member has to transfer leadership and close its files;
+	// between 10 and 600. Default: 30.
 	TerminationGracePeriodSeconds *int64 `json:"terminationGracePeriodSeconds,omitempty"`
 	// Name of the RuntimeClass of the pods. Default: that of the nodes.
 	RuntimeClassName *string `json:"runtimeClassName,omitempty"`

@@ -10,34 +10,34 @@ import (
 // RestoreRecordApplyConfiguration represents a declarative configuration of the RestoreRecord type for use
 // with apply.
 //
-// RestoreRecord is what an EtcdCluster's status remembers of an EtcdRestore.
+// RestoreRecord is the record of an EtcdRestore in the status of an EtcdCluster.
 type RestoreRecordApplyConfiguration struct {
-	// The EtcdRestore.
+	// Name of the EtcdRestore.
 	Name *string `json:"name,omitempty"`
-	// Its UID: another one of its name is another restore.
+	// UID of the EtcdRestore. A new object with the same name is a different restore.
 	UID *string `json:"uid,omitempty"`
 	// backup or survivor.
 	Source *apiv1alpha1.RestoreFrom `json:"source,omitempty"`
-	// The backup that was read through, by its name in the store, and the SHA-256 of its
-	// database: no newer one comes in its place.
+	// Name in the store of the backup that was verified for this restore. The restore uses
+	// this backup even if a newer one appears.
 	Backup *string `json:"backup,omitempty"`
-	// SHA-256 of its database, in hexadecimal digits.
+	// SHA-256 of the backup's database, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
-	// The member that was told to survive the others, for source survivor. From then
-	// on it is not taken back.
+	// ID of the member that the cluster is recovered from, for source survivor. Once it is
+	// set, the restore cannot be rolled back.
 	Survivor *string `json:"survivor,omitempty"`
 	// The epoch of the new volumes.
 	Epoch *int32 `json:"epoch,omitempty"`
-	// The epoch and the cluster's ID before, to which all goes back if the
-	// EtcdRestore is deleted before the cluster has formed anew.
+	// The epoch before the restore. The cluster rolls back to this epoch and to
+	// `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.
 	FormerEpoch *int32 `json:"formerEpoch,omitempty"`
-	// The cluster's ID before.
+	// The cluster's ID before the restore.
 	FormerClusterID *string `json:"formerClusterID,omitempty"`
-	// The highest revision that the former cluster was seen to have.
+	// The highest revision observed before the restore.
 	LastRevision *int64 `json:"lastRevision,omitempty"`
-	// The highest revision that the cluster was seen to have once it was Ready.
+	// The highest revision observed once the cluster was Ready again.
 	Revision *int64 `json:"revision,omitempty"`
-	// When it was begun.
+	// When the restore started.
 	StartedAt *v1.Time `json:"startedAt,omitempty"`
 	// When the cluster was Ready again.
 	CompletedAt *v1.Time `json:"completedAt,omitempty"`

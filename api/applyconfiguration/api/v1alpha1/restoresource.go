@@ -5,39 +5,40 @@ package v1alpha1
 // RestoreSourceApplyConfiguration represents a declarative configuration of the RestoreSource type for use
 // with apply.
 //
-// RestoreSource names the backup that a new cluster starts from: an EtcdBackup
-// by name, or what lies in a store.
+// RestoreSource specifies the backup to restore: an EtcdBackup by name, or a backup in a
+// store.
 type RestoreSourceApplyConfiguration struct {
 	// Name of an EtcdBackup in the same namespace. No default.
 	BackupName *string `json:"backupName,omitempty"`
-	// A store with backups, as their `spec.store` had it. No default.
+	// The store that contains the backups, as specified in their `spec.store`. No default.
 	Store *BackupStoreApplyConfiguration `json:"store,omitempty"`
-	// Of which cluster backups in `store` are taken: its name. Default: this
-	// cluster's.
+	// Name of the cluster whose backups in `store` are used. Default: the name of this
+	// cluster.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// In which namespace that cluster was. Default: this one.
+	// Namespace of the cluster that was backed up. Default: this namespace.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
-	// UID of that EtcdCluster, where `store` has backups of several with its name, such as
-	// those of two Kubernetes clusters: nothing is then restored, and a message lists them.
-	// Default: the only one.
+	// UID of the EtcdCluster that was backed up. Required if `store` has backups of several
+	// clusters with that name, for example from two Kubernetes clusters. Without it nothing is
+	// restored, and a message lists the UIDs. Default: the only such cluster.
 	ClusterUID *string `json:"clusterUID,omitempty"`
-	// For whom the backup in `store` is encrypted: a Secret with the key
-	// `identities`. Default: it is not.
+	// How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
+	// backup is not encrypted.
 	Encryption *BackupEncryptionApplyConfiguration `json:"encryption,omitempty"`
-	// Ed25519 public key in PEM, as `openssl pkey -pubout` writes it: only backups in `store`
-	// that its owner has signed are restored. Default: whoever can write to the store can put a
-	// backup there, and a condition says that nobody has checked whose it is.
+	// Ed25519 public key in PEM format, as written by `openssl pkey -pubout`. Only backups in
+	// `store` that are signed with the matching private key are restored. Default: none;
+	// anyone who can write to the store can add a backup, and a condition reports that its
+	// origin was not checked.
 	PublicKey *string `json:"publicKey,omitempty"`
-	// Name of one file in `store` that `etcdctl snapshot save` wrote, or
-	// data/member/snap/db on a copied volume of a member. Default: none; the newest
-	// backup is taken, or the one that `at` says.
+	// Name of a file in `store`: a snapshot from `etcdctl snapshot save`, or
+	// data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
+	// used, or the one that `at` selects.
 	File *string `json:"file,omitempty"`
-	// A moment in UTC such as 2026-01-31T12:00:00Z: the newest backup in `store` that
-	// was begun no later is taken. Default: the newest of all.
+	// A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in `store` that
+	// started at or before this time. Default: the newest backup.
 	At *string `json:"at,omitempty"`
-	// How the pods run that read the backup. Default: as `spec.job` of the EtcdBackup
-	// says; for a `store`, with the imagePullSecrets of the cluster's members. It alone
-	// can be changed: delete a Job that exists, and it is created anew.
+	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
+	// `store`, the imagePullSecrets of the cluster's members. This is the only field here that
+	// you can change. To apply a change, delete the existing Job, and Quorate recreates it.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
 

@@ -11,13 +11,13 @@ import (
 // ScheduledBackupTemplateApplyConfiguration represents a declarative configuration of the ScheduledBackupTemplate type for use
 // with apply.
 //
-// ScheduledBackupTemplate is what each backup of a schedule is like.
+// ScheduledBackupTemplate holds the settings of each backup that a schedule creates.
 type ScheduledBackupTemplateApplyConfiguration struct {
 	BackupTemplateApplyConfiguration `json:""`
-	// What retention does with the data of a backup that it deletes: Delete deletes the
-	// data first, and then the object. Retain deletes the object alone: then nothing but
-	// rules of the store itself bounds what lies there. Whoever else deletes the object
-	// deletes no data. Default: Delete.
+	// What happens to the data when retention deletes a backup. Delete: the data is deleted,
+	// then the object. Retain: only the object is deleted, so only the store's own lifecycle
+	// rules limit the stored data. If you or another tool delete the object, the data stays.
+	// Default: Delete.
 	DeletionPolicy *apiv1alpha1.DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
 

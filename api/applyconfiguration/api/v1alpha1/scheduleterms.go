@@ -9,14 +9,14 @@ import (
 // ScheduleTermsApplyConfiguration represents a declarative configuration of the ScheduleTerms type for use
 // with apply.
 //
-// ScheduleTerms are what a schedule ran by when it was last looked at.
+// ScheduleTerms are the settings of a schedule as the operator last observed them.
 type ScheduleTermsApplyConfiguration struct {
 	// The schedule and its time zone.
 	Slots *string `json:"slots,omitempty"`
 	// Whether it was suspended.
 	Suspended *bool `json:"suspended,omitempty"`
-	// Since when they hold. Nothing is made up for from before. Empty: since the
-	// schedule was created.
+	// When these settings took effect. Runs missed before this time are skipped. Empty means
+	// when the schedule was created.
 	Since *v1.Time `json:"since,omitempty"`
 }
 

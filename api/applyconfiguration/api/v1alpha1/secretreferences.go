@@ -5,18 +5,18 @@ package v1alpha1
 // SecretReferencesApplyConfiguration represents a declarative configuration of the SecretReferences type for use
 // with apply.
 //
-// SecretReferences names Secrets of the same namespace, each with the keys
-// ca.crt, tls.crt and tls.key. Each ca.crt holds the authorities that signed
-// tls.crt; that of `client` also those of every other client that is let in.
+// SecretReferences names Secrets in the same namespace, each with the keys ca.crt, tls.crt
+// and tls.key. Each ca.crt holds the CAs that signed tls.crt. The ca.crt of `client` also
+// holds the CAs of all other allowed clients.
 type SecretReferencesApplyConfiguration struct {
-	// Secret with the certificate that members show to each other, for
-	// *.NAME-peers.NAMESPACE.svc, good for servers and for clients.
+	// Secret with the peer certificate, which members present to each other. It must be valid
+	// for *.NAME-peers.NAMESPACE.svc, and for both server and client authentication.
 	Peer *string `json:"peer,omitempty"`
-	// Secret with the certificate that members show to clients, for
-	// *.NAME-peers.NAMESPACE.svc and NAME-client.NAMESPACE.svc.
+	// Secret with the server certificate, which members present to clients. It must be valid
+	// for *.NAME-peers.NAMESPACE.svc and NAME-client.NAMESPACE.svc.
 	Server *string `json:"server,omitempty"`
-	// Secret with the client certificate that Quorate uses. With etcd's own
-	// authentication on, its common name must be root.
+	// Secret with the client certificate that Quorate uses. If etcd authentication is enabled,
+	// its common name must be root.
 	Client *string `json:"client,omitempty"`
 }
 

@@ -10,25 +10,24 @@ import (
 // StorageApplyConfiguration represents a declarative configuration of the Storage type for use
 // with apply.
 //
-// Storage says where each member keeps its data.
+// Storage specifies where each member stores its data.
 type StorageApplyConfiguration struct {
-	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. No default: either
-	// this or `ephemeral` is required. It may grow, never shrink: the volumes then
-	// grow under the running members, where their StorageClass allows it. etcd's
-	// database gets a part of it: see `etcd.quotaBackend`.
+	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
+	// You can increase it, but not decrease it. The volumes are expanded while the members
+	// run, if their StorageClass allows it. etcd's database uses only part of the volume: see
+	// `etcd.quotaBackend`.
 	Size *resource.Quantity `json:"size,omitempty"`
-	// Name of the StorageClass of the volumes. Default: the default StorageClass
-	// of the Kubernetes cluster. It may be set or changed later, not removed: the
-	// members then move to volumes of the new class one at a time, with one member
-	// more than `replicas` meanwhile.
+	// Name of the StorageClass of the volumes. Default: the default StorageClass of the
+	// Kubernetes cluster. You can set or change it later, but not remove it. Members then move
+	// to volumes of the new class one at a time. During the move, the cluster has one member
+	// more than `replicas`.
 	StorageClassName *string `json:"storageClassName,omitempty"`
-	// What becomes of the volumes when the EtcdCluster is deleted: Retain keeps
-	// them, and the same manifest applied again finds its data; Delete removes
-	// them with all data, also those that are kept from before a restore. Default: Retain.
+	// What happens to the volumes when the EtcdCluster is deleted. Retain keeps them: if you
+	// apply the same manifest again, the cluster starts with its data. Delete deletes them and
+	// all data, including volumes kept from before a restore. Default: Retain.
 	WhenDeleted *apiv1alpha1.RetentionPolicy `json:"whenDeleted,omitempty"`
-	// Run without volumes: a member that loses its pod has lost its data, and a
-	// cluster that loses its pods has lost everything. The explicit way to ask
-	// for that is `ephemeral: {}` instead of `size`.
+	// Not supported by this release: set `size` instead. `ephemeral: {}` is reserved for
+	// running without persistent volumes, where a member loses its data with its pod.
 	Ephemeral *apiv1alpha1.EphemeralStorage `json:"ephemeral,omitempty"`
 }
 

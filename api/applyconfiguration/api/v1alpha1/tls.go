@@ -9,36 +9,34 @@ import (
 // TLSApplyConfiguration represents a declarative configuration of the TLS type for use
 // with apply.
 //
-// TLS says how clients and members prove who they are.
+// TLS configures how clients and members authenticate.
 type TLSApplyConfiguration struct {
-	// Serve clients and peers in plain text, without any authentication: whoever
-	// reaches the ports can read, change and delete everything. Default: false.
-	// This release cannot change it later.
+	// Serve clients and peers in plain text, without authentication. Anyone who can reach the
+	// ports can read, change and delete all data. Default: false. In this release, you cannot
+	// change it later.
 	Disabled *bool `json:"disabled,omitempty"`
-	// A cert-manager issuer that signs the certificate which members show to
-	// clients, instead of Quorate's own authority. Clients and peers are let in by
-	// authorities of this cluster alone. Default: none. When it changes, clients
-	// have `authorityGrace` to take up the new authority.
+	// A cert-manager issuer that signs the members' server certificate, instead of Quorate's
+	// own CA. Clients and peers still need certificates from this cluster's own CAs.
+	// Default: none. When it changes, clients have `authorityGrace` to load the new CA.
 	IssuerRef *IssuerReferenceApplyConfiguration `json:"issuerRef,omitempty"`
-	// Certificates of your own for clients and peers, in Secrets of the same
-	// namespace, instead of Quorate's. Default: none. Cannot be set, changed or
-	// removed once the cluster exists; what the Secrets hold may be renewed at any
-	// time, under the same authority.
+	// Your own certificates for clients and peers, in Secrets in the same namespace, instead
+	// of Quorate's. Default: none. Cannot be added, changed or removed after the cluster is
+	// created. You can renew the certificates in the Secrets at any time, with the same CA.
 	SecretRefs *SecretReferencesApplyConfiguration `json:"secretRefs,omitempty"`
-	// More names and addresses by which clients reach the members, such as that of a load
-	// balancer: etcd.example.com, *.etcd.example.com or 203.0.113.7. They are added to the
-	// certificate that members show to clients; nothing restarts. At most 16. Default: none.
+	// Additional DNS names and IP addresses that clients use to reach the members, such as
+	// those of a load balancer: etcd.example.com, *.etcd.example.com or 203.0.113.7. They are
+	// added to the server certificate without a restart. At most 16. Default: none.
 	ServerNames []string `json:"serverNames,omitempty"`
-	// How long a certificate for a member or a client is valid, also when it is
-	// asked for from `issuerRef`, in hours, minutes and seconds such as 8760h; between 1h and 87600h. Default: 2160h (90 days).
+	// How long member and client certificates are valid, including those requested from
+	// `issuerRef`, in hours, minutes and seconds such as 8760h; between 1h and 87600h.
+	// Default: 2160h (90 days).
 	Validity *v1.Duration `json:"validity,omitempty"`
-	// How long before its end a certificate is renewed, such as 720h; at least
-	// 10m and less than `validity`. Default: a third of `validity`. Renewing
-	// restarts nothing.
+	// How long before expiry a certificate is renewed, such as 720h; at least 10m and less
+	// than `validity`. Default: a third of `validity`. Renewal restarts nothing.
 	RenewBefore *v1.Duration `json:"renewBefore,omitempty"`
-	// How long clients have to take up new authorities, when Quorate's own are
-	// replaced or `issuerRef` changes, such as 72h, and then again to give up the
-	// old; between 1s and 8760h. Default: 24h.
+	// How long clients have to load new CAs when Quorate's CAs are rotated or `issuerRef`
+	// changes, such as 72h; between 1s and 8760h. The same period then passes again before the
+	// old CAs are removed. Default: 24h.
 	AuthorityGrace *v1.Duration `json:"authorityGrace,omitempty"`
 }
 

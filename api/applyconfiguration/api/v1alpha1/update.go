@@ -9,12 +9,11 @@ import (
 // UpdateApplyConfiguration represents a declarative configuration of the Update type for use
 // with apply.
 //
-// Update says how changes reach the members.
+// Update configures how changes are rolled out to the members.
 type UpdateApplyConfiguration struct {
-	// Automatic restarts one member after the other as long as quorum is safe.
-	// Supervised stops before each member that serves, names it in the condition
-	// Stalled, and waits until the EtcdCluster bears the annotation
-	// etcd.quorate.dev/approve with the value that the condition gives.
+	// Automatic restarts one member at a time, as long as quorum is safe. Supervised pauses
+	// before each serving member and names it in the Stalled condition. To continue, annotate
+	// the EtcdCluster with etcd.quorate.dev/approve and the value from that condition.
 	// Default: Automatic.
 	Mode *apiv1alpha1.UpdateMode `json:"mode,omitempty"`
 }

@@ -1,4 +1,4 @@
-# want: store.region and store.pathStyle are for s3://
+# want: store.region and store.pathStyle apply only to s3://
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:

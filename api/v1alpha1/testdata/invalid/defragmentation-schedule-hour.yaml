@@ -1,4 +1,4 @@
-# want: spec.maintenance.defragmentation.schedule takes five fields in numbers | correct it
+# want: spec.maintenance.defragmentation.schedule must have five numeric cron fields | correct it
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.lostMembers belongs to source survivor
+# want: spec.lostMembers is only allowed with source survivor
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:

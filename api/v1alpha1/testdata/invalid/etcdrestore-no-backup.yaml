@@ -1,4 +1,4 @@
-# want: spec.backup goes with source backup
+# want: spec.backup is required with source backup
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.etcd.extraConfig takes options as etcd
+# want: spec.etcd.extraConfig keys must be etcd flag names
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.etcd.extraConfig takes options as etcd's command line names them, without the dashes in front
+# want: spec.etcd.extraConfig keys must be etcd flag names without the leading dashes
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.etcd.extraConfig must not set what has a field of its own | snapshotCount
+# want: spec.etcd.extraConfig must not set options that have their own field | snapshotCount
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: belong to restore.store
+# want: require restore.store
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.clusterName is immutable | make another EtcdBackupSchedule
+# want: spec.clusterName is immutable | create another EtcdBackupSchedule
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:

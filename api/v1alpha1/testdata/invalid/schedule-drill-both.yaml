@@ -1,4 +1,4 @@
-# want: spec.drill.interval and spec.drill.schedule exclude each other
+# want: spec.drill.interval and spec.drill.schedule are mutually exclusive
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:

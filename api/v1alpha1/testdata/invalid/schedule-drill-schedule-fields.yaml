@@ -1,4 +1,4 @@
-# want: spec.drill.schedule takes five fields
+# want: spec.drill.schedule must have five cron fields
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:

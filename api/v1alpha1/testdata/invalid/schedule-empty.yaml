@@ -1,4 +1,4 @@
-# want: spec.schedule takes five fields | correct it
+# want: spec.schedule must have five cron fields | correct it
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.timeZone must be an IANA name | leave it out for UTC
+# want: spec.timeZone must be an IANA name | omit it for UTC
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:

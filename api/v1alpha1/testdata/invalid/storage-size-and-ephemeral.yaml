@@ -1,4 +1,4 @@
-# want: spec.storage.size and spec.storage.ephemeral exclude each other
+# want: spec.storage.size and spec.storage.ephemeral are mutually exclusive
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

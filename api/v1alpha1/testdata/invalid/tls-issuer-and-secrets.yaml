@@ -1,4 +1,4 @@
-# want: spec.tls.issuerRef and spec.tls.secretRefs exclude each other | remove one
+# want: spec.tls.issuerRef and spec.tls.secretRefs are mutually exclusive | remove one
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
