@@ -40,9 +40,9 @@ func newManifest(version string) manifest {
 		Spec: spec{
 			Version:          version,
 			Homepage:         "https://github.com/quorate/quorate",
-			ShortDescription: "See and operate etcd clusters",
-			Description: `Shows how the etcd clusters are that the operator Quorate runs, and what to do; opens their keys in a browser; runs
-etcdctl; makes and restores backups; and more. It also shows the etcd of Kubernetes itself, and any other.`,
+			ShortDescription: "Inspect and operate etcd clusters",
+			Description: `Shows the status of etcd clusters that the Quorate operator manages, opens their keys in a browser, runs
+etcdctl, and creates and restores backups. It can also show the etcd of Kubernetes itself, or any other etcd.`,
 			Caveats: "Most commands need Quorate in the Kubernetes cluster. `kubectl quorate ui --endpoints` and `--control-plane` do not.",
 		},
 	}

@@ -43,7 +43,7 @@ func TLS(ctx context.Context, from client.Reader, c *v1alpha1.EtcdCluster) (*tls
 		case err != nil && !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err):
 			return nil, err
 		case len(mine[pki.KeyBundle]) == 0:
-			return nil, fmt.Errorf("the authority of the members' certificates is unknown: add it as %s to the Secret %s, or let the Secret %s be read", pki.KeyBundle, own.Client, own.Server)
+			return nil, fmt.Errorf("the CA of the members' certificates is unknown: add it as %s to the Secret %s, or get read access to the Secret %s", pki.KeyBundle, own.Client, own.Server)
 		}
 	}
 	config, err := pki.UserTLS(mine)
@@ -56,7 +56,7 @@ func TLS(ctx context.Context, from client.Reader, c *v1alpha1.EtcdCluster) (*tls
 func read(ctx context.Context, from client.Reader, c *v1alpha1.EtcdCluster, name string) (pki.Content, error) {
 	secret := &corev1.Secret{}
 	if err := from.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, secret); err != nil {
-		return nil, fmt.Errorf("read the Secret %s, which has certificates of the cluster: %w", name, err)
+		return nil, fmt.Errorf("read the cluster's TLS Secret %s: %w", name, err)
 	}
 	content := pki.Content{}
 	maps.Copy(content, secret.Data)

@@ -16,19 +16,19 @@ func (k *kube) approveCommand() *cobra.Command {
 	var w waiting
 	cmd := &cobra.Command{
 		Use:   "approve [NAME]",
-		Short: "Let the next member restart, where updates are supervised",
-		Long: `Let the next member restart for a change, where spec.update.mode is Supervised. It says which one, and for what,
-and waits until that member is back.`,
+		Short: "Approve the next member restart of a supervised update",
+		Long: `Approve the next member restart when spec.update.mode is Supervised. The command prints which member restarts and why,
+and waits until that member is ready again.`,
 		Example: `  kubectl quorate approve demo
-  kubectl quorate approve demo --all    # one after the other, until all have the change`,
+  kubectl quorate approve demo --all    # one at a time, until all members are updated`,
 		Args:              atMost(1),
 		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			return k.approve(ctx, c, w, all, dryRun)
 		}),
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "approve each restart of this change, one after the other")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only say what would be approved")
+	cmd.Flags().BoolVar(&all, "all", false, "approve every restart of this update, one at a time")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print what would be approved")
 	w.addFlags(cmd.Flags())
 	return cmd
 }
@@ -54,13 +54,13 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 	approval, change, message := approvalAsked(c)
 	if approval == "" {
 		if c.Spec.Update.Mode != v1alpha1.UpdateSupervised {
-			return fmt.Errorf("%s asks for no approval: spec.update.mode is not Supervised, so members restart by themselves", c.Name)
+			return fmt.Errorf("%s is not waiting for approval: spec.update.mode is not Supervised, so members restart automatically", c.Name)
 		}
-		return fmt.Errorf("%s asks for no approval now. `kubectl quorate status %s` says what it does", c.Name, c.Name)
+		return fmt.Errorf("%s is not waiting for approval. Run `kubectl quorate status %s` to see its state", c.Name, c.Name)
 	}
 	fmt.Fprintln(k.Out, message)
 	if dryRun {
-		fmt.Fprintln(k.Out, "Nothing was approved: --dry-run.")
+		fmt.Fprintln(k.Out, "Nothing was approved (dry run).")
 		return nil
 	}
 	for {
@@ -69,7 +69,7 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 		}
 		fmt.Fprintf(k.Out, "Approved: %s.\n", approval)
 		next := ""
-		err := k.followCluster(ctx, w, c, "The restart goes on without you.", func(c *v1alpha1.EtcdCluster) (bool, error) {
+		err := k.followCluster(ctx, w, c, "The restart continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
 			switch next, _, _ = approvalAsked(c); next {
 			case approval:
 				return false, nil // not seen yet
@@ -83,7 +83,7 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 			return err
 		}
 		if _, of, message := approvalAsked(c); !all || of != change {
-			fmt.Fprintf(k.Out, "%s\nTo let it restart, too: kubectl quorate approve %s\n", message, c.Name)
+			fmt.Fprintf(k.Out, "%s\nTo approve this restart: kubectl quorate approve %s\n", message, c.Name)
 			return nil
 		}
 		approval = next

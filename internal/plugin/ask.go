@@ -15,8 +15,8 @@ import (
 type consent struct{ yes, dryRun bool }
 
 func (c *consent) addFlags(flags *pflag.FlagSet) {
-	flags.BoolVarP(&c.yes, "yes", "y", false, "do it without asking")
-	flags.BoolVar(&c.dryRun, "dry-run", false, "only say what would be done")
+	flags.BoolVarP(&c.yes, "yes", "y", false, "skip the confirmation prompt")
+	flags.BoolVar(&c.dryRun, "dry-run", false, "only print what would be done")
 }
 
 // agree shows what will happen, and returns whether to go on. Who does not agree gets an error.
@@ -24,22 +24,22 @@ func (k *kube) agree(ctx context.Context, c consent, what string) (bool, error) 
 	fmt.Fprintln(k.Out, what)
 	switch {
 	case c.dryRun:
-		fmt.Fprintln(k.Out, "Nothing was done: --dry-run.")
+		fmt.Fprintln(k.Out, "Nothing was done (dry run).")
 		return false, nil
 	case c.yes:
 		return true, nil
 	}
 	if file, ok := k.In.(*os.File); ok && !term.IsTerminal(int(file.Fd())) {
-		return false, endWith(exitNotAgreed, "nobody is there to be asked, so nothing was done. Add --yes to do it")
+		return false, endWith(exitNotAgreed, "cannot ask for confirmation: stdin is not a terminal, so nothing was done. Use --yes to confirm")
 	}
-	fmt.Fprint(k.Out, "Go on? [y/N] ")
+	fmt.Fprint(k.Out, "Continue? [y/N] ")
 	answer, err := typed(ctx, func() (string, error) { return bufio.NewReader(k.In).ReadString('\n') })
 	if err != nil {
 		fmt.Fprintln(k.Out)
 		return false, err
 	}
 	if a := strings.ToLower(strings.TrimSpace(answer)); a != "y" && a != "yes" {
-		return false, endWith(exitNotAgreed, "you did not agree, so nothing was done")
+		return false, endWith(exitNotAgreed, "not confirmed, so nothing was done")
 	}
 	return true, nil
 }

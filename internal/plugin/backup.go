@@ -29,10 +29,10 @@ func (k *kube) backupCommand() *cobra.Command {
 	var w waiting
 	cmd := &cobra.Command{
 		Use:   "backup [NAME]",
-		Short: "Make a backup now, and wait until it is verified",
-		Long: `Make a backup of a cluster now, and wait until it was read back from its store. Without --store it goes where the
-cluster's EtcdBackupSchedule puts them, or else where the last complete EtcdBackup went, with the same encryption and
-signature.`,
+		Short: "Create a backup and wait until it is verified",
+		Long: `Create a backup of a cluster now, and wait until it has been read back from the store and verified. Without --store,
+the command uses the store, encryption and signing settings of the cluster's EtcdBackupSchedule or, if there is none,
+of the last complete EtcdBackup.`,
 		Example: `  kubectl quorate backup demo
   kubectl quorate backup demo --store s3://my-bucket/etcd --secret s3-credentials`,
 		Args:              atMost(1),
@@ -42,10 +42,10 @@ signature.`,
 		}),
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&options.name, "name", "", "name of the EtcdBackup; by default the cluster's and the time")
-	flags.StringVar(&options.store, "store", "", "where to: s3://BUCKET/PREFIX, gs://..., azblob://... or volume://CLAIM/PREFIX")
-	flags.StringVar(&options.secret, "secret", "", "Secret with the credentials of --store")
-	flags.BoolVar(&options.dryRun, "dry-run", false, "only say where it would go")
+	flags.StringVar(&options.name, "name", "", "name of the EtcdBackup; defaults to the cluster name plus a timestamp")
+	flags.StringVar(&options.store, "store", "", "destination: s3://BUCKET/PREFIX, gs://..., azblob://... or volume://CLAIM/PREFIX")
+	flags.StringVar(&options.secret, "secret", "", "Secret with the credentials for --store")
+	flags.BoolVar(&options.dryRun, "dry-run", false, "only print where the backup would be stored")
 	w.addFlags(flags)
 	return cmd
 }
@@ -61,7 +61,7 @@ func (k *kube) backup(ctx context.Context, c *v1alpha1.EtcdCluster, options back
 	if err := k.claimOf(ctx, c, template.Store.URL); err != nil {
 		return err
 	}
-	where := fmt.Sprintf("of %s goes to %s%s.", c.Name, template.Store.URL, from)
+	where := fmt.Sprintf("of %s: destination %s%s.", c.Name, template.Store.URL, from)
 	b := &v1alpha1.EtcdBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.name},
 		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: c.Name, BackupTemplate: template},
@@ -77,11 +77,11 @@ func (k *kube) backup(ctx context.Context, c *v1alpha1.EtcdCluster, options back
 	}
 	switch {
 	case apierrors.IsAlreadyExists(err):
-		return fmt.Errorf("there is an EtcdBackup %s already, and a backup is made once. Choose another --name", b.Name)
+		return fmt.Errorf("EtcdBackup %s already exists and cannot be run again. Choose another --name", b.Name)
 	case err != nil:
 		return invalidAsUsage(err)
 	case options.dryRun:
-		fmt.Fprintf(k.Out, "A backup %s\nNothing was done: --dry-run.\n", where)
+		fmt.Fprintf(k.Out, "Backup %s\nNothing was done (dry run).\n", where)
 		return nil
 	}
 	fmt.Fprintf(k.Out, "EtcdBackup %s %s\n", b.Name, where)
@@ -102,7 +102,7 @@ func (k *kube) claimOf(ctx context.Context, c *v1alpha1.EtcdCluster, store strin
 	name, _, _ := strings.Cut(path, "/")
 	err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &corev1.PersistentVolumeClaim{})
 	if apierrors.IsNotFound(err) {
-		return endWith(exitStalled, "there is no PersistentVolumeClaim %s in the namespace %s, so nothing was done. Create it, or name another one with --store", name, c.Namespace)
+		return endWith(exitStalled, "there is no PersistentVolumeClaim %s in the namespace %s, so nothing was done. Create it, or specify another one with --store", name, c.Namespace)
 	}
 	if apierrors.IsForbidden(err) {
 		return nil
@@ -113,9 +113,9 @@ func (k *kube) claimOf(ctx context.Context, c *v1alpha1.EtcdCluster, store strin
 func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBackup) error {
 	began := time.Now()
 	var refused error
-	err := k.followObject(ctx, b, w, "The backup goes on without you: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
+	err := k.followObject(ctx, b, w, "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
 		if failed := trueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
-			return "", false, endWith(exitFailed, "EtcdBackup %s has failed (%s): %s Then make another one", b.Name, failed.Reason, failed.Message)
+			return "", false, endWith(exitFailed, "EtcdBackup %s failed (%s): %s Then create a new backup", b.Name, failed.Reason, failed.Message)
 		}
 		if refused = refusedBackup(b); refused != nil {
 			return "", true, nil
@@ -130,9 +130,9 @@ func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBack
 		return refused
 	}
 	if err := k.deleteOwn(ctx, b); err != nil {
-		return endWith(exitStalled, "%w\nEtcdBackup %s is still there (%w). `kubectl delete etcdbackup %s` deletes it", refused, b.Name, err, b.Name)
+		return endWith(exitStalled, "%w\nEtcdBackup %s could not be deleted (%w). Delete it with `kubectl delete etcdbackup %s`", refused, b.Name, err, b.Name)
 	}
-	return endWith(exitStalled, "%w\nNothing was written, and EtcdBackup %s was deleted again. Once the cause is gone, repeat this command", refused, b.Name)
+	return endWith(exitStalled, "%w\nNothing was written, and EtcdBackup %s was deleted. Fix the cause, then run this command again", refused, b.Name)
 }
 
 // refusedBackup is an error where a backup waits for a person to change what it names.
@@ -141,7 +141,7 @@ func refusedBackup(b *v1alpha1.EtcdBackup) error {
 	if c == nil || c.Status == metav1.ConditionTrue || c.Reason != reasonMembersVolume && c.Reason != v1alpha1.ReasonSecretInvalid {
 		return nil
 	}
-	return endWith(exitStalled, "the backup cannot begin (%s): %s", c.Reason, c.Message)
+	return endWith(exitStalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
 }
 
 // backupTemplate says where a backup goes and how, and in words from where that is known.
@@ -153,7 +153,7 @@ func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 		}, "", nil
 	}
 	if options.secret != "" {
-		return v1alpha1.BackupTemplate{}, "", badUsage("--secret has the credentials of --store: name that, too")
+		return v1alpha1.BackupTemplate{}, "", badUsage("--secret requires --store")
 	}
 	schedules := &v1alpha1.EtcdBackupScheduleList{}
 	if err := k.List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
@@ -161,7 +161,7 @@ func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 	}
 	for _, s := range schedules.Items {
 		if s.Spec.ClusterName == c.Name {
-			return s.Spec.Template.BackupTemplate, ", as EtcdBackupSchedule " + s.Name + " has it", nil
+			return s.Spec.Template.BackupTemplate, " (from EtcdBackupSchedule " + s.Name + ")", nil
 		}
 	}
 	backups, err := k.backupsOf(ctx, c)
@@ -171,9 +171,9 @@ func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 	// One that was refused or has failed may name a store that takes none.
 	last := slices.IndexFunc(backups, isComplete)
 	if last < 0 {
-		return v1alpha1.BackupTemplate{}, "", badUsage("no backup of %s is complete, so say where to: --store s3://BUCKET/PREFIX --secret NAME. docs/backup.md has all kinds of stores", c.Name)
+		return v1alpha1.BackupTemplate{}, "", badUsage("%s has no backup schedule and no complete backup. Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See docs/backup.md for all store types", c.Name)
 	}
-	return backups[last].Spec.BackupTemplate, ", as EtcdBackup " + backups[last].Name + " had it", nil
+	return backups[last].Spec.BackupTemplate, " (from EtcdBackup " + backups[last].Name + ")", nil
 }
 
 // backupsOf are the EtcdBackups of a cluster, the newest first.

@@ -18,7 +18,7 @@ func (k *kube) cluster(ctx context.Context, args []string) (*v1alpha1.EtcdCluste
 		c := &v1alpha1.EtcdCluster{}
 		err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: clusterName(args[0])}, c)
 		if apierrors.IsNotFound(err) {
-			return nil, fmt.Errorf("there is no EtcdCluster %s in the namespace %s. `kubectl quorate status -A` lists all", clusterName(args[0]), k.namespace)
+			return nil, fmt.Errorf("there is no EtcdCluster %s in the namespace %s. Run `kubectl quorate status -A` to list all clusters", clusterName(args[0]), k.namespace)
 		}
 		return c, err
 	}
@@ -28,7 +28,7 @@ func (k *kube) cluster(ctx context.Context, args []string) (*v1alpha1.EtcdCluste
 	}
 	if len(all) > 1 {
 		names := namesOf(all, (*v1alpha1.EtcdCluster).GetName)
-		return nil, badUsage("there are %d etcd clusters in the namespace %s. Name one of them: %s", len(names), k.namespace, strings.Join(names, ", "))
+		return nil, badUsage("there are %d etcd clusters in the namespace %s. Specify one of them: %s", len(names), k.namespace, strings.Join(names, ", "))
 	}
 	return &all[0], nil
 }
@@ -38,7 +38,7 @@ func (k *kube) clusters(ctx context.Context) ([]v1alpha1.EtcdCluster, error) {
 	list := &v1alpha1.EtcdClusterList{}
 	err := k.List(ctx, list, client.InNamespace(k.namespace))
 	if err == nil && len(list.Items) == 0 {
-		err = fmt.Errorf("there is no EtcdCluster in the namespace %s. Name another one with -n; `kubectl quorate status -A` lists all", k.namespace)
+		err = fmt.Errorf("there is no EtcdCluster in the namespace %s. Specify another namespace with -n, or run `kubectl quorate status -A` to list all clusters", k.namespace)
 	}
 	return list.Items, err
 }
@@ -74,5 +74,5 @@ func memberNames(c *v1alpha1.EtcdCluster) []string {
 }
 
 func noMember(c *v1alpha1.EtcdCluster, name string) error {
-	return badUsage("%s has no member %s. It has %s", c.Name, name, strings.Join(memberNames(c), ", "))
+	return badUsage("%s has no member %s. Its members are: %s", c.Name, name, strings.Join(memberNames(c), ", "))
 }

@@ -14,7 +14,7 @@ func paused(c *v1alpha1.EtcdCluster) error {
 	if !c.Spec.Paused {
 		return nil
 	}
-	return endWith(exitStalled, "spec.paused of %s is true, so Quorate changes nothing. To go on, set it to false and repeat this command: `%s`", c.Name, unpause(c))
+	return endWith(exitStalled, "%s is paused (spec.paused is true), so Quorate makes no changes. Unpause it, then run this command again: `%s`", c.Name, unpause(c))
 }
 
 func unpause(c *v1alpha1.EtcdCluster) string {
@@ -24,7 +24,7 @@ func unpause(c *v1alpha1.EtcdCluster) string {
 // active is an error where no member runs on purpose, or Quorate changes nothing.
 func active(c *v1alpha1.EtcdCluster) error {
 	if c.Spec.Hibernated {
-		return endWith(exitStalled, "%s is hibernated, so no member runs. `kubectl quorate wake %s` starts it again", c.Name, c.Name)
+		return endWith(exitStalled, "%s is hibernated, so no member is running. Run `kubectl quorate wake %s` to start it", c.Name, c.Name)
 	}
 	return paused(c)
 }

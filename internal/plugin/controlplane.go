@@ -34,7 +34,7 @@ func (k *kube) showControlPlane(ctx context.Context, options uiOptions) error {
 		return err
 	}
 	if len(nodes.Items) == 0 {
-		return fmt.Errorf("this Kubernetes has no control-plane node of its own. Where a provider runs it, nobody else reaches its etcd. On minikube, kind and kubeadm this works")
+		return fmt.Errorf("this Kubernetes cluster has no control-plane nodes. The etcd of a managed control plane is not accessible. --control-plane works on minikube, kind and kubeadm")
 	}
 	pod, err := controlPlanePod(ownPodName(), options.image, options.certificatesOn(nodes.Items[0]))
 	if err != nil {
@@ -48,12 +48,12 @@ func (k *kube) showControlPlane(ctx context.Context, options uiOptions) error {
 		return err
 	}
 	defer func() { _ = listener.Close() }()
-	fmt.Fprintf(k.Out, "Starting the pod %s in %s. It is removed when you end this.\n", pod.Name, pod.Namespace)
+	fmt.Fprintf(k.Out, "Starting the pod %s in %s. It is deleted when this command exits.\n", pod.Name, pod.Namespace)
 	defer func() { // also after Ctrl-C, and where the answer to Create is lost
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
 		defer cancel()
 		if err := client.IgnoreNotFound(k.Delete(ctx, pod, client.GracePeriodSeconds(1))); err != nil {
-			fmt.Fprintf(k.ErrOut, "The pod stays, and ends by itself soon: %v\n", err)
+			fmt.Fprintf(k.ErrOut, "Could not delete the pod. It exits on its own when idle: %v\n", err)
 		}
 	}()
 	if err := k.Create(ctx, pod); err != nil {
@@ -107,7 +107,7 @@ var localLink = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=[^\s"]+`)
 func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error) {
 	var link *url.URL
 	began := time.Now()
-	err := k.followObject(ctx, pod, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was removed.", func(ctx context.Context) (string, bool, error) {
+	err := k.followObject(ctx, pod, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was deleted.", func(ctx context.Context) (string, bool, error) {
 		if pod.Status.Phase != corev1.PodRunning {
 			return k.whyNotRunning(ctx, pod, time.Since(began))
 		}
@@ -128,11 +128,11 @@ func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error)
 func (k *kube) whyNotRunning(ctx context.Context, pod *corev1.Pod, waited time.Duration) (string, bool, error) {
 	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
 		log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{})
-		return "", false, endWith(exitFailed, "the pod has ended: %s %s", pod.Status.Message, strings.TrimSpace(string(log)))
+		return "", false, endWith(exitFailed, "the pod has terminated: %s %s", pod.Status.Message, strings.TrimSpace(string(log)))
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "Image") {
-			return "", false, endWith(exitFailed, "the image %s cannot be pulled (%s). Load it into the nodes, as docs/install.md shows for kind and minikube, or name another with --image", pod.Spec.Containers[0].Image, w.Reason)
+			return "", false, endWith(exitFailed, "the image %s cannot be pulled (%s). Load it onto the nodes (see docs/install.md for kind and minikube), or specify another image with --image", pod.Spec.Containers[0].Image, w.Reason)
 		} else if w != nil && w.Message != "" {
 			return w.Message, false, nil
 		} else if w != nil && w.Reason == "ContainerCreating" && waited > creating {
@@ -158,7 +158,7 @@ func notCreated(pod *corev1.Pod) string {
 			files = append(files, v.HostPath.Path)
 		}
 	}
-	return fmt.Sprintf("The container is not created yet. Its image is still being pulled, or the node %s lacks one of these files: %s. If they are in another folder there, name that with --certificates.",
+	return fmt.Sprintf("The container has not been created yet. Its image is still being pulled, or one of these files is missing on node %s: %s. If they are in another directory, specify it with --certificates.",
 		pod.Spec.NodeName, strings.Join(files, ", "))
 }
 
@@ -193,7 +193,7 @@ func (k *kube) untilEnded(ctx context.Context, pod *corev1.Pod) error {
 		}
 		err := k.Get(ctx, client.ObjectKeyFromObject(pod), pod)
 		if apierrors.IsNotFound(err) || err == nil && pod.Status.Phase != corev1.PodRunning {
-			return fmt.Errorf("the pod has ended, perhaps because nobody used it for long. Start again for a new one")
+			return fmt.Errorf("the pod has terminated, possibly because it was idle for too long. Run this command again to start a new one")
 		}
 	}
 }

@@ -20,7 +20,7 @@ import (
 func (k *kube) target(ctx context.Context, c *v1alpha1.EtcdCluster) (keyspace.Target, error) {
 	config, err := access.TLS(ctx, k, c)
 	if apierrors.IsNotFound(err) {
-		return keyspace.Target{}, fmt.Errorf("%s has no certificate for clients yet: %w. `kubectl quorate status %s` says how far it is", c.Name, err, c.Name)
+		return keyspace.Target{}, fmt.Errorf("%s has no client certificate yet: %w. `kubectl quorate status %s` shows the progress", c.Name, err, c.Name)
 	}
 	if err != nil {
 		return keyspace.Target{}, err
@@ -75,7 +75,7 @@ func (k *kube) endpoints(ctx context.Context, c *v1alpha1.EtcdCluster) ([]string
 	if c.Spec.Hibernated {
 		return nil, active(c)
 	}
-	return nil, fmt.Errorf("no member of %s runs. `kubectl quorate status %s` says why", c.Name, c.Name)
+	return nil, fmt.Errorf("no member of %s is running. `kubectl quorate status %s` shows why", c.Name, c.Name)
 }
 
 func (k *kube) memberPods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.Pod, error) {

@@ -21,13 +21,13 @@ import (
 func (k *kube) etcdctlCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "etcdctl [NAME] -- COMMAND",
-		Short: "Run etcdctl on a cluster; nothing needs to be installed",
-		Long: `Run etcdctl 3.7 on a cluster, from here: it is part of this program. Endpoints and certificate are given to
-it. It reaches the members through the API server, and writes no file but those that you ask it for.
+		Short: "Run the built-in etcdctl against a cluster",
+		Long: `Run etcdctl 3.7 against a cluster. It is built into this plugin, which sets the endpoints and the client certificate.
+It connects to the members through the API server, and writes only the files that you ask for.
 
-It asks one member that serves. To choose another, name it as "endpoint status --cluster" does: with --endpoints behind the --.
+Requests go to one ready member. To choose another, pass --endpoints after the --, with a URL from "endpoint status --cluster".
 
-It exits with etcdctl's own codes.`,
+The exit code is that of etcdctl.`,
 		Example: `  kubectl quorate etcdctl demo -- get --prefix --keys-only /
   kubectl quorate etcdctl demo -- endpoint status --cluster -w table
   kubectl quorate etcdctl demo -- snapshot save demo.db`,
@@ -35,7 +35,7 @@ It exits with etcdctl's own codes.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			at := cmd.ArgsLenAtDash()
 			if at < 0 || at > 1 {
-				return badUsage("write -- before what is for etcdctl, such as: kubectl quorate etcdctl demo -- endpoint status")
+				return badUsage("put -- before the etcdctl arguments, for example: kubectl quorate etcdctl demo -- endpoint status")
 			}
 			return k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 				return k.etcdctl(ctx, c, args[at:])
@@ -76,7 +76,7 @@ func (k *kube) etcdctl(ctx context.Context, c *v1alpha1.EtcdCluster, args []stri
 	}
 	os.Args = append(own, args...)
 	if lostQuorum(c) { // etcdctl ends the process, and says only that time is up
-		fmt.Fprintf(k.ErrOut, "%s has no quorum, so most requests end with \"context deadline exceeded\". What to do: kubectl quorate status %s\n", c.Name, c.Name)
+		fmt.Fprintf(k.ErrOut, "%s has no quorum, so most requests fail with \"context deadline exceeded\". For next steps: kubectl quorate status %s\n", c.Name, c.Name)
 	}
 	signal.Reset(os.Interrupt, syscall.SIGTERM) // `watch` ends so
 	cobra.EnablePrefixMatching = true           // as etcdctl has it
@@ -103,7 +103,7 @@ func useProxy(proxy string) error {
 		_ = os.Setenv(name, value)
 	}
 	if err != nil || got == nil || got.String() != proxy {
-		return fmt.Errorf("this process has another proxy already (%v): please report this", httpproxy.FromEnvironment().HTTPSProxy)
+		return fmt.Errorf("this process already uses another proxy (%v): please report this as a bug", httpproxy.FromEnvironment().HTTPSProxy)
 	}
 	return nil
 }

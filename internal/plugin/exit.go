@@ -20,12 +20,12 @@ const (
 )
 
 const exitHelp = `Exit codes:
-  0    done
-  1    it failed; the message says why, and what to do
-  2    the command line is wrong; nothing was done
-  3    you must act first: the cluster is stalled, paused, hibernated or without a quorum, or something is in the way
-  4    you did not agree; nothing was done
-  130  interrupted; what had begun in the cluster goes on`
+  0    success
+  1    failure; the message says why and what to do
+  2    invalid command line; nothing was done
+  3    action required: the cluster is stalled, paused, hibernated or has no quorum, or something blocks the command
+  4    not confirmed; nothing was done
+  130  interrupted; an operation that has already started in the cluster continues`
 
 // exitError is an error with an exit code of its own.
 type exitError struct {
@@ -66,7 +66,7 @@ func exitCode(err error) int {
 func atMost(n int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) > n {
-			return badUsage("%q is one word too many. Usage: %s", args[n], cmd.UseLine())
+			return badUsage("unexpected argument %q. Usage: %s", args[n], cmd.UseLine())
 		}
 		return nil
 	}

@@ -15,16 +15,16 @@ func (k *kube) hibernateCommand() *cobra.Command {
 	var w waiting
 	cmd := &cobra.Command{
 		Use:   "hibernate [NAME]",
-		Short: "Stop all members, and keep the data",
-		Long: `Stop all members of a cluster together. Its volumes, certificates and Services stay, and ` + "`wake`" + ` brings the same
-cluster back. Clients are not served meanwhile.`,
+		Short: "Stop all members and keep the data",
+		Long: `Stop all members of a cluster at once. Its volumes, certificates and Services are kept, and ` + "`wake`" + ` starts the same
+cluster again. The cluster is unavailable to clients until then.`,
 		Args:              atMost(1),
 		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			if err := paused(c); err != nil {
 				return err
 			}
-			if goOn, err := k.agree(ctx, agreed, fmt.Sprintf("All members of %s stop, and no client is served until you wake it. All data stays.", c.Name)); !goOn {
+			if goOn, err := k.agree(ctx, agreed, fmt.Sprintf("All members of %s will stop. The cluster will be unavailable until you wake it. All data is kept.", c.Name)); !goOn {
 				return err
 			}
 			return k.setHibernated(ctx, c, w, true)
@@ -40,12 +40,12 @@ func (k *kube) wakeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:               "wake [NAME]",
 		Short:             "Start a hibernated cluster again",
-		Long:              "Start the members of a hibernated cluster again, on their own data, and wait until they serve.",
+		Long:              "Start the members of a hibernated cluster with their existing data, and wait until they are ready.",
 		Args:              atMost(1),
 		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			if !c.Spec.Hibernated && isReady(c) {
-				fmt.Fprintf(k.Out, "%s is awake already.\n", c.Name)
+				fmt.Fprintf(k.Out, "%s is already running.\n", c.Name)
 				return nil
 			}
 			if err := paused(c); err != nil {
@@ -63,9 +63,9 @@ func (k *kube) setHibernated(ctx context.Context, c *v1alpha1.EtcdCluster, w wai
 	if err := k.change(ctx, c, func() { c.Spec.Hibernated = hibernated }); err != nil {
 		return err
 	}
-	goesOn := "It wakes without you, too."
+	goesOn := "The cluster continues to wake up in the background."
 	if hibernated {
-		goesOn = "It goes to rest without you, too."
+		goesOn = "Hibernation continues in the background."
 	}
 	return k.followCluster(ctx, w, c, goesOn, func(c *v1alpha1.EtcdCluster) (bool, error) {
 		return hibernationDone(c, hibernated)
@@ -76,9 +76,9 @@ func (k *kube) setHibernated(ctx context.Context, c *v1alpha1.EtcdCluster, w wai
 func hibernationDone(c *v1alpha1.EtcdCluster, hibernated bool) (bool, error) {
 	switch {
 	case c.Spec.Hibernated && !hibernated:
-		return false, endWith(exitFailed, "%s does not wake: somebody has hibernated it meanwhile, and spec.hibernated is true again", c.Name)
+		return false, endWith(exitFailed, "%s will not wake up: spec.hibernated was set back to true while this command was waiting", c.Name)
 	case !c.Spec.Hibernated && hibernated:
-		return false, endWith(exitFailed, "%s does not go to rest: somebody has woken it meanwhile, and spec.hibernated is false again", c.Name)
+		return false, endWith(exitFailed, "%s will not hibernate: spec.hibernated was set back to false while this command was waiting", c.Name)
 	case hibernated:
 		r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 		return r != nil && r.Reason == reasonHibernated && r.ObservedGeneration == c.Generation, stalled(c)

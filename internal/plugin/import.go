@@ -26,14 +26,14 @@ func (k *kube) importCommand() *cobra.Command {
 	var w waiting
 	cmd := &cobra.Command{
 		Use:   "import STATEFULSET --into NAME",
-		Short: "Make a new cluster with the data of another etcd, such as that of Bitnami's chart",
-		Long: `Make a new cluster with everything that another etcd in this namespace has: keys, leases, users and passwords. A
-StatefulSet runs that etcd. The StatefulSet and its volumes are not changed.
+		Short: "Create a cluster from the data of another etcd, such as a Bitnami chart release",
+		Long: `Create a cluster with all data of another etcd in this namespace: keys, leases, users and passwords. That etcd must
+run as a StatefulSet. The StatefulSet and its volumes are not changed.
 
-The old etcd refuses writes before the last copy is taken, so that no acknowledged write is missing. It can still be
-read. If the copy fails, the old etcd accepts writes again. --undo does the same later, until applications use the new cluster.
+Writes to the old etcd are blocked before the final copy, so no acknowledged write is lost. Reads still work. If the
+copy fails, writes are unblocked. You can also unblock them later with --undo, until applications use the new cluster.
 
-The password of root is read from the Secret of Bitnami's chart, or from the one that --password-secret names.`,
+The root password is read from the Secret of the Bitnami chart, or from the Secret specified with --password-secret.`,
 		Example: `  kubectl quorate import my-release-etcd --into demo --dry-run
   kubectl quorate import my-release-etcd --into demo
   kubectl quorate import my-release-etcd --undo`,
@@ -41,9 +41,9 @@ The password of root is read from the Secret of Bitnami's chart, or from the one
 		RunE: k.verb(func(ctx context.Context, args []string) error {
 			switch {
 			case len(args) == 0:
-				return badUsage("say which StatefulSet runs the old etcd. `kubectl get statefulsets` lists them")
+				return badUsage("specify the StatefulSet that runs the old etcd. Run `kubectl get statefulsets` to list them")
 			case options.undo == (options.into != ""):
-				return badUsage("say how the new cluster is to be called: --into NAME. Or take an earlier import back: --undo")
+				return badUsage("specify either --into NAME to name the new cluster, or --undo to roll back an earlier import")
 			}
 			old, err := k.source(ctx, clusterName(args[0]), options.login)
 			if err != nil {
@@ -59,7 +59,7 @@ The password of root is read from the Secret of Bitnami's chart, or from the one
 	flags := cmd.Flags()
 	flags.StringVar(&options.into, "into", "", "name of the new cluster")
 	flags.BoolVar(&options.undo, "undo", false, "let the old etcd accept writes again")
-	flags.StringVar(&options.image, "image", "", "image with etcdctl, which takes the copy; by default that of the old etcd")
+	flags.StringVar(&options.image, "image", "", "image with etcdctl, used to copy the data; defaults to the image of the old etcd")
 	options.login.addFlags(flags)
 	agreed.addFlags(flags)
 	w.addFlags(flags)
@@ -105,10 +105,10 @@ func (k *kube) makeSuccessor(ctx context.Context, old *source, made *v1alpha1.Et
 	if err := k.createOrUnfence(ctx, old, made); err != nil {
 		return err
 	}
-	goesOn := fmt.Sprintf("%s is made without you, too. %s still refuses writes. To go back to it: %s", made.Name, old.set.Name, old.wayBack())
+	goesOn := fmt.Sprintf("Creation of %s continues in the background. %s still refuses writes. To roll back: %s", made.Name, old.set.Name, old.wayBack())
 	err := k.followCluster(ctx, w, made, goesOn, untilReady)
 	if exitCode(err) == exitStalled {
-		return endWith(exitStalled, "%w %s still refuses writes. To go back to it: %s", err, old.set.Name, old.wayBack())
+		return endWith(exitStalled, "%w %s still refuses writes. To roll back: %s", err, old.set.Name, old.wayBack())
 	}
 	if err == nil && w.wait {
 		if err := old.stillFenced(ctx); err != nil {
@@ -128,7 +128,7 @@ func (k *kube) operatorAnswers(ctx context.Context, made *v1alpha1.EtcdCluster, 
 		return err
 	}
 	defer func() { err = cmp.Or(err, k.deleteOwn(ctx, r)) }()
-	silent := fmt.Sprintf("No operator has answered in namespace %s, so nothing was done. Check that it runs, and that this is one of its watchNamespaces", made.Namespace)
+	silent := fmt.Sprintf("No operator has responded in namespace %s, so nothing was done. Check that the operator is running and that its watchNamespaces include this namespace", made.Namespace)
 	return k.followObject(ctx, r, waiting{wait: true, timeout: cmp.Or(timeout, time.Minute)}, silent, func(context.Context) (string, bool, error) {
 		return "", len(r.Status.Conditions) > 0, nil
 	})
@@ -147,7 +147,7 @@ func (k *kube) createOrUnfence(ctx context.Context, old *source, made *v1alpha1.
 	case there == nil && !apierrors.IsAlreadyExists(err):
 		return nil // only the answer was lost
 	case !apierrors.IsNotFound(there): // what is written to the old etcd would be missing in that cluster
-		return endWith(exitStalled, "%w. EtcdCluster %s may exist, so %s still refuses writes. If it does not, let it accept them again: %s", err, made.Name, old.set.Name, old.wayBack())
+		return endWith(exitStalled, "%w. EtcdCluster %s may exist, so %s still refuses writes. If the EtcdCluster does not exist, unblock writes: %s", err, made.Name, old.set.Name, old.wayBack())
 	}
 	return old.unfenceAfter(ctx, invalidAsUsage(err))
 }
@@ -159,10 +159,10 @@ func (k *kube) undoImport(ctx context.Context, old *source, agreed consent) erro
 		return err
 	}
 	if len(fences) == 0 {
-		fmt.Fprintf(k.Out, "No import stops the writes of %s. Nothing was done.\n", old.set.Name)
+		fmt.Fprintf(k.Out, "No import is blocking writes to %s. Nothing was done.\n", old.set.Name)
 		return nil
 	}
-	what := fmt.Sprintf("%s accepts writes again. What applications have written to the new cluster is not in it.", old.set.Name)
+	what := fmt.Sprintf("%s will accept writes again. It does not contain anything that applications wrote to the new cluster.", old.set.Name)
 	if goOn, err := k.agree(ctx, agreed, what); !goOn {
 		return err
 	}

@@ -140,8 +140,8 @@ func TestNameFree(t *testing.T) {
 		return k.nameFree(t.Context(), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}})
 	}
 	wantError(t, free("demo"), exitUsage, "kubectl delete pvc -l etcd.quorate.dev/cluster=demo")
-	wantError(t, free("etcd"), exitUsage, "StatefulSet etcd exists")
-	wantError(t, free("old"), exitUsage, "Service old-client exists")
+	wantError(t, free("etcd"), exitUsage, "StatefulSet etcd already exists")
+	wantError(t, free("old"), exitUsage, "Service old-client already exists")
 	wantError(t, free("left"), exitUsage, "PVC data-left-0")
 	if err := free("other"); err != nil {
 		t.Error(err)
@@ -185,7 +185,7 @@ func TestStillFenced(t *testing.T) {
 		t.Error(err)
 	}
 	must(t, s.unfence(t.Context())) // as --undo does
-	wantError(t, s.stillFenced(t.Context()), exitFailed, "accept writes again")
+	wantError(t, s.stillFenced(t.Context()), exitFailed, "were unblocked during the import")
 }
 
 func TestUserIsNotExpanded(t *testing.T) {

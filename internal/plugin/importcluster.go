@@ -26,7 +26,7 @@ func (s *source) successor(name string) (*v1alpha1.EtcdCluster, error) {
 	minor, _, _ := strings.Cut(rest, ".")
 	release, ok := releases[major+"."+minor]
 	if !ok {
-		return nil, endWith(exitStalled, "%s runs etcd %s, and Quorate runs 3.5 to 3.7. Upgrade it first, one minor version at a time", s.set.Name, s.version)
+		return nil, endWith(exitStalled, "%s runs etcd %s, but Quorate supports 3.5 to 3.7. Upgrade it first, one minor version at a time", s.set.Name, s.version)
 	}
 	storage := v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}
 	if s.claim != nil {
@@ -53,7 +53,7 @@ func (s *source) successor(name string) (*v1alpha1.EtcdCluster, error) {
 func (k *kube) nameFree(ctx context.Context, made *v1alpha1.EtcdCluster) error {
 	switch err := k.Get(ctx, client.ObjectKeyFromObject(made), &v1alpha1.EtcdCluster{}); {
 	case err == nil:
-		return badUsage("there is an EtcdCluster %s already, so nothing was done. Choose another name for --into", made.Name)
+		return badUsage("EtcdCluster %s already exists, so nothing was done. Choose another name for --into", made.Name)
 	case !apierrors.IsNotFound(err):
 		return err
 	}
@@ -67,7 +67,7 @@ func (k *kube) nameFree(ctx context.Context, made *v1alpha1.EtcdCluster) error {
 	} {
 		switch err := k.Get(ctx, client.ObjectKey{Namespace: made.Namespace, Name: needed.name}, needed.object); {
 		case err == nil:
-			return badUsage("a %s %s exists already, and the new cluster would need that name, so nothing was done. Choose another name for --into", needed.kind, needed.name)
+			return badUsage("%s %s already exists and the new cluster needs that name, so nothing was done. Choose another name for --into", needed.kind, needed.name)
 		case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err): // who may not see it is told later
 			return err
 		}
@@ -79,9 +79,9 @@ func (k *kube) nameFree(ctx context.Context, made *v1alpha1.EtcdCluster) error {
 	for _, c := range claims.Items {
 		switch {
 		case c.Labels[v1alpha1.LabelCluster] == made.Name:
-			return badUsage("PVCs of an earlier EtcdCluster %[1]s have its data, so nothing was done. Choose another name for --into, or delete them: kubectl delete pvc -l %[2]s=%[1]s", made.Name, v1alpha1.LabelCluster)
+			return badUsage("PVCs of an earlier EtcdCluster %[1]s still hold its data, so nothing was done. Choose another name for --into, or delete them: kubectl delete pvc -l %[2]s=%[1]s", made.Name, v1alpha1.LabelCluster)
 		case isMemberClaim(made.Name, c.Name):
-			return badUsage("the new cluster would use the PVC %s, which is somebody else's, so nothing was done. Choose another name for --into", c.Name)
+			return badUsage("the new cluster would use the existing PVC %s, which does not belong to it, so nothing was done. Choose another name for --into", c.Name)
 		}
 	}
 	return nil
@@ -100,11 +100,11 @@ func (k *kube) printManifest(c *v1alpha1.EtcdCluster) error {
 
 // plan says what is about to happen.
 func (s *source) plan(made *v1alpha1.EtcdCluster) string {
-	return fmt.Sprintf(`%[1]s gets the data and users of %[2]s (etcd %[3]s, %[4]s): replicas: %[5]d, etcd %[6]s, volumes of %[7]s.
+	return fmt.Sprintf(`%[1]s will get the data and users of %[2]s (etcd %[3]s, %[4]s): replicas: %[5]d, etcd %[6]s, volumes of %[7]s.
 %[10]s
-The old etcd is copied while applications write, to see that it works. Then it refuses writes, and is copied again.
-Applications can write again when they use %[1]s. To go back until then: %[8]s
-Do not restart the old pods meanwhile.%[9]s`,
+A test copy is taken first, while applications can still write. Then the old etcd refuses writes, and the final copy is taken.
+Applications can write again once they use %[1]s. To roll back before that: %[8]s
+Do not restart the old pods during the import.%[9]s`,
 		made.Name, s.set.Name, s.version, amount(s.size), made.Spec.Replicas, made.Spec.Version, made.Spec.Storage.Size, s.wayBack(), s.danger(), s.settingsLeft())
 }
 
@@ -113,7 +113,7 @@ func (s *source) danger() string {
 	for _, c := range s.pod.Spec.Containers {
 		for _, e := range c.Env {
 			if e.Name == "ETCD_DISASTER_RECOVERY" && e.Value == "yes" {
-				return "\nWith disasterRecovery.enabled, an old pod that restarts while writes are refused deletes its data. So stop the old etcd soon, or go back."
+				return "\nWith disasterRecovery.enabled, an old pod that restarts while writes are refused deletes its data. Stop the old etcd soon after the import, or roll back."
 			}
 		}
 	}
@@ -123,9 +123,9 @@ func (s *source) danger() string {
 // whatNext is for the person who has waited.
 func (s *source) whatNext(made *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf(`
-%[1]s has everything that %[2]s had. The old etcd refuses writes.
-1. Let applications use https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are the same.
-   Applications that use locks or elect a leader in etcd: stop all of their instances before you start the first one here. Locks on the old etcd do not end.
-2. When all of them do, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
-To go back instead, before applications write to %[1]s: %[4]s`, made.Name, s.set.Name, clientPort, s.wayBack())
+%[1]s now has all data of %[2]s. The old etcd refuses writes.
+1. Point applications to https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are unchanged.
+   If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster. Locks in the old etcd do not expire.
+2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
+To roll back instead, before applications write to %[1]s: %[4]s`, made.Name, s.set.Name, clientPort, s.wayBack())
 }

@@ -37,7 +37,7 @@ func (k *kube) copyAll(ctx context.Context, old *source, made *v1alpha1.EtcdClus
 			return err
 		}
 		if !labels.SelectorFromSet(ownLabels).Matches(labels.Set(claim.Labels)) {
-			return badUsage("the PVC %s is somebody else's, so nothing was done. Choose another name for --into", claim.Name)
+			return badUsage("the PVC %s already exists and was not created by this command, so nothing was done. Choose another name for --into", claim.Name)
 		}
 	} else if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (k *kube) copyAll(ctx context.Context, old *source, made *v1alpha1.EtcdClus
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(k.Out, "That works. %s refuses writes from now on. Copying again.\n", old.set.Name)
+	fmt.Fprintf(k.Out, "The test copy succeeded. %s refuses writes from now on. Taking the final copy.\n", old.set.Name)
 	if err = old.stopWrites(ctx); err == nil {
 		err = k.copyOnce(ctx, old, pod, bound)
 	}
@@ -74,7 +74,7 @@ func (k *kube) copyAll(ctx context.Context, old *source, made *v1alpha1.EtcdClus
 func (s *source) sameUsers(ctx context.Context, before uint64) error {
 	now, err := s.etcd.UsersRevision(ctx)
 	if err == nil && now != before {
-		err = endWith(exitFailed, "somebody has changed the users or roles of %s during the copy. Check them, then import again", s.set.Name)
+		err = endWith(exitFailed, "the users or roles of %s were changed during the copy. Check them, then import again", s.set.Name)
 	}
 	return err
 }
@@ -85,13 +85,13 @@ func (k *kube) copyOnce(ctx context.Context, old *source, pod *corev1.Pod, timeo
 		return err
 	}
 	defer func() { _ = k.deleteOwn(ctx, pod) }()
-	return k.followObject(ctx, pod, waiting{wait: true, timeout: timeout}, "No copy was taken. Can other pods connect to the old etcd? A NetworkPolicy may forbid it", func(ctx context.Context) (string, bool, error) {
+	return k.followObject(ctx, pod, waiting{wait: true, timeout: timeout}, "The copy did not finish. Check that other pods can connect to the old etcd: a NetworkPolicy may block them", func(ctx context.Context) (string, bool, error) {
 		switch pod.Status.Phase {
 		case corev1.PodSucceeded:
 			return "", true, nil
 		case corev1.PodFailed:
 			log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{TailLines: new(int64(1))})
-			return "", false, endWith(exitFailed, "etcdctl could not take the copy: %s", strings.TrimSpace(string(log)))
+			return "", false, endWith(exitFailed, "etcdctl could not copy the data: %s", strings.TrimSpace(string(log)))
 		}
 		if err := k.sameAddress(ctx, old.pod); err != nil {
 			return "", false, err

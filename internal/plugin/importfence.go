@@ -29,11 +29,11 @@ func (s *source) unfenced(ctx context.Context) error {
 		switch fence, is := a.Fence(); {
 		case fence == s.fence:
 		case is:
-			return endWith(exitStalled, "%s refuses writes already: another import has begun. If it no longer runs, let %s accept writes again: %s", s.set.Name, s.set.Name, s.wayBack())
+			return endWith(exitStalled, "%s already refuses writes: another import has started. If that import is no longer running, unblock writes to %s: %s", s.set.Name, s.set.Name, s.wayBack())
 		case a.Name == "NOSPACE":
-			return endWith(exitStalled, "%s refuses writes, because the database of member %s is full (alarm NOSPACE). Compact and defragment it first, then end the alarm: etcdctl alarm disarm", s.set.Name, a.Member)
+			return endWith(exitStalled, "%s refuses writes because the database of member %s is full (alarm NOSPACE). Compact and defragment it first, then clear the alarm: etcdctl alarm disarm", s.set.Name, a.Member)
 		case a.Name == "CORRUPT":
-			return endWith(exitStalled, "etcd reports that member %s of %s has other data than the rest (alarm CORRUPT). Replace that member first, then end the alarm: etcdctl alarm disarm", a.Member, s.set.Name)
+			return endWith(exitStalled, "etcd reports that the data of member %s of %s differs from the other members (alarm CORRUPT). Replace that member first, then clear the alarm: etcdctl alarm disarm", a.Member, s.set.Name)
 		}
 	}
 	return err
@@ -54,7 +54,7 @@ func (s *source) stillFenced(ctx context.Context) error {
 	if err != nil || slices.Contains(fences, s.fence) {
 		return err
 	}
-	return endWith(exitFailed, "somebody has let %s accept writes again (`--undo` or `etcdctl alarm disarm`), so the copy may lack writes", s.set.Name)
+	return endWith(exitFailed, "writes to %s were unblocked during the import (by `--undo` or `etcdctl alarm disarm`), so the copy may be missing writes", s.set.Name)
 }
 
 // unfenceAfter lets the old etcd accept writes again after a failure, also where the person has left. The fence of
@@ -67,9 +67,9 @@ func (s *source) unfenceAfter(ctx context.Context, failed error) error {
 		return failed
 	}
 	if err == nil {
-		return endWith(exitCode(failed), "%w. %s accepts writes again, and no cluster was made", failed, s.set.Name)
+		return endWith(exitCode(failed), "%w. %s accepts writes again, and no cluster was created", failed, s.set.Name)
 	}
-	return endWith(exitCode(failed), "%w. %s may still refuse writes. Let it accept them again: %s", errors.Join(failed, err), s.set.Name, s.wayBack())
+	return endWith(exitCode(failed), "%w. %s may still refuse writes. To unblock them: %s", errors.Join(failed, err), s.set.Name, s.wayBack())
 }
 
 func (s *source) alarms(ctx context.Context) (all []keyspace.Alarm, err error) {

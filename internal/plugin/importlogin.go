@@ -37,9 +37,9 @@ func (o loginOptions) typed() string {
 }
 
 func (o *loginOptions) addFlags(flags *pflag.FlagSet) {
-	flags.StringVar(&o.user, "user", rootUser, "user of the old etcd, with the role root")
+	flags.StringVar(&o.user, "user", rootUser, "user in the old etcd; must have the root role")
 	flags.StringVar(&o.passwordSecret, "password-secret", "", "Secret with the password of that user, as NAME/KEY")
-	flags.StringVar(&o.tlsSecret, "tls-secret", "", "where the old etcd uses TLS: Secret with ca.crt, and with tls.crt and tls.key if clients need a certificate")
+	flags.StringVar(&o.tlsSecret, "tls-secret", "", "if the old etcd uses TLS: Secret with ca.crt, plus tls.crt and tls.key if it requires client certificates")
 }
 
 // login is how one speaks to the old etcd: from here, and from a pod that reads the same Secrets.
@@ -61,7 +61,7 @@ func (k *kube) login(ctx context.Context, set string, o loginOptions) (*login, e
 	l := &login{typed: o.typed()}
 	secret, key, named := strings.Cut(o.passwordSecret, "/")
 	if o.passwordSecret != "" && !named {
-		return l, badUsage("--password-secret is NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPassword)
+		return l, badUsage("--password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPassword)
 	}
 	if !named {
 		secret, key = set, bitnamiPassword
@@ -103,7 +103,7 @@ func (k *kube) loginTLS(ctx context.Context, name string, l *login) error {
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(secret.Data[l.files["cacert"]]) {
-		return badUsage("Secret %s has no ca.crt with the authority that signed the certificate of the old etcd", name)
+		return badUsage("Secret %s has no valid ca.crt. It must contain the CA that signed the certificate of the old etcd", name)
 	}
 	// The API server has led us to this pod, so its name need not be in the certificate: its authority has to be right.
 	l.tls = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true, VerifyConnection: func(s tls.ConnectionState) error {
@@ -161,7 +161,7 @@ func (l *login) nameOf(pod string) (string, error) {
 			return name, nil
 		}
 	}
-	return "", fmt.Errorf("the certificate of %s has no DNS name, so no other pod can check it", pod)
+	return "", fmt.Errorf("the certificate of %s has no DNS name, so other pods cannot verify it", pod)
 }
 
 func (l *login) scheme() string {
@@ -175,9 +175,9 @@ func (l *login) scheme() string {
 func explainRefusal(err error) error {
 	switch text := err.Error(); {
 	case strings.Contains(text, "user name is empty"):
-		return fmt.Errorf("the old etcd has users: name the Secret with the password of root, with --password-secret NAME/KEY (%w)", err)
+		return fmt.Errorf("the old etcd requires authentication: specify the Secret with the root password with --password-secret NAME/KEY (%w)", err)
 	case strings.Contains(text, "authentication failed"), strings.Contains(text, "permission denied"):
-		return fmt.Errorf("the old etcd refuses this user or password: name another Secret with --password-secret NAME/KEY, or another user with the role root with --user (%w)", err)
+		return fmt.Errorf("the old etcd rejected this user or password: specify another Secret with --password-secret NAME/KEY, or another user that has the root role with --user (%w)", err)
 	}
-	return fmt.Errorf("the old etcd does not answer. If it uses TLS, name a Secret with --tls-secret (%w)", err)
+	return fmt.Errorf("cannot connect to the old etcd. If it uses TLS, specify a Secret with --tls-secret (%w)", err)
 }

@@ -31,7 +31,7 @@ func (k *kube) fitsQuotas(ctx context.Context, made *v1alpha1.EtcdCluster, copie
 	}
 	for _, quota := range quotas.Items {
 		if short := needs.beyond(quota); len(short) > 0 && len(quota.Spec.Scopes) == 0 && quota.Spec.ScopeSelector == nil {
-			return endWith(exitStalled, "ResourceQuota %s has no room for the new cluster, so nothing was done. Raise its %s", quota.Name, strings.Join(short, ", "))
+			return endWith(exitStalled, "ResourceQuota %s is too low for the new cluster, so nothing was done. Raise its %s", quota.Name, strings.Join(short, ", "))
 		}
 	}
 	return nil

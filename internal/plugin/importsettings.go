@@ -51,7 +51,7 @@ func (s *source) settingsLeft() string {
 		}
 	}
 	if len(c.EnvFrom) > 0 {
-		text += "\nThe old etcd has more variables in envFrom: look there for its settings."
+		text += "\nThe old etcd also gets variables from envFrom: check them for more settings."
 	}
 	if a := s.pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		text += "\nThe nodeAffinity of the old pods is not copied: new members may run on other nodes."

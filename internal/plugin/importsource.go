@@ -39,11 +39,11 @@ func (k *kube) source(ctx context.Context, name string, options loginOptions) (*
 	err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: name}, s.set)
 	switch {
 	case apierrors.IsNotFound(err):
-		return nil, fmt.Errorf("there is no StatefulSet %s in the namespace %s. `kubectl get statefulsets -A` lists all", name, k.namespace)
+		return nil, fmt.Errorf("there is no StatefulSet %s in the namespace %s. Run `kubectl get statefulsets -A` to list all StatefulSets", name, k.namespace)
 	case err != nil:
 		return nil, err
 	case s.set.Labels[v1alpha1.LabelCluster] != "":
-		return nil, badUsage("Quorate runs %s already. For a second cluster with its data see `kubectl quorate restore --help`", name)
+		return nil, badUsage("%s is already managed by Quorate. To create a second cluster with its data, see `kubectl quorate restore --help`", name)
 	}
 	if s.login, err = k.login(ctx, name, options); err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func (k *kube) podsOf(ctx context.Context, set *appsv1.StatefulSet) ([]corev1.Po
 		return p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil || !metav1.IsControlledBy(&p, set)
 	})
 	if len(running) == 0 {
-		return nil, fmt.Errorf("no pod of the StatefulSet %s runs. Start it first: kubectl scale statefulset %s --replicas=N", set.Name, set.Name)
+		return nil, fmt.Errorf("the StatefulSet %s has no running pods. Start it first: kubectl scale statefulset %s --replicas=N", set.Name, set.Name)
 	}
 	return running, nil
 }
@@ -87,7 +87,7 @@ func (k *kube) podsOf(ctx context.Context, set *appsv1.StatefulSet) ([]corev1.Po
 func (s *source) connect(ctx context.Context, pods []corev1.Pod, k *kube) error {
 	target := keyspace.Target{TLS: s.login.tls, Username: s.login.user, Password: s.login.password, Dial: k.dialMember(s.set.Namespace)}
 	return retryTimeouts(ctx, func() error {
-		failed := errors.New("no member of it is a voter")
+		failed := errors.New("none of its running members is a voter")
 		for i, p := range pods {
 			target.Endpoints = []string{fmt.Sprintf("%s://%s:%d", s.login.scheme(), p.Name, etcdPort(&p))}
 			etcd, err := keyspace.Open(ctx, target)

@@ -106,13 +106,13 @@ func explain(err error) string {
 	var unanswered *url.Error
 	switch {
 	case apierrors.IsForbidden(err), strings.Contains(text, "is forbidden: User"):
-		return text + ".\nYou lack that right. docs/kubectl-quorate.md has the least Role for each command; the cluster's administrator can give it to you."
+		return text + ".\nYou do not have this permission. docs/kubectl-quorate.md lists the permissions that each command needs. Ask your cluster administrator for them."
 	case apierrors.IsUnauthorized(err):
-		return text + ".\nKubernetes does not know you any more. Log in again, or look at the user of `kubectl config view --minify`."
+		return text + ".\nThe API server rejected your credentials. Log in again, or check the user in `kubectl config view --minify`."
 	case meta.IsNoMatchError(err), strings.Contains(text, "could not find the requested resource"):
-		return "Quorate is not installed in this Kubernetes: it has no EtcdClusters. docs/install.md shows how to install it, and `kubectl config current-context` which one this is."
+		return "Quorate is not installed in this Kubernetes cluster: the EtcdCluster resource type was not found. Check `kubectl config current-context`, or see docs/install.md to install it."
 	case errors.As(err, &unanswered):
-		return text + ".\nThe API server does not answer. See which one is asked: kubectl config view --minify"
+		return text + ".\nCannot reach the API server. Check its address: kubectl config view --minify"
 	}
 	return text + "."
 }

@@ -30,7 +30,7 @@ func (k *kube) logsCommand() *cobra.Command {
 	var options logOptions
 	cmd := &cobra.Command{
 		Use:   "logs [NAME]",
-		Short: "Show the logs of all members together, in the order of time",
+		Short: "Show the logs of all members, sorted by time",
 		Example: `  kubectl quorate logs demo -f
   kubectl quorate logs demo --since 10m | grep -v '"level":"info"'`,
 		Args:              atMost(1),
@@ -40,10 +40,10 @@ func (k *kube) logsCommand() *cobra.Command {
 		}),
 	}
 	flags := cmd.Flags()
-	flags.BoolVarP(&options.follow, "follow", "f", false, "go on with what is written from now on, of new pods too")
-	flags.BoolVarP(&options.previous, "previous", "p", false, "of the containers before, where they have crashed")
-	flags.DurationVar(&options.since, "since", 0, "only lines that are younger, such as 10m")
-	flags.Int64Var(&options.tail, "tail", -1, "only so many lines of each member, the last ones")
+	flags.BoolVarP(&options.follow, "follow", "f", false, "stream new log lines, including those of new pods")
+	flags.BoolVarP(&options.previous, "previous", "p", false, "show the logs of the previous containers, for example after a crash")
+	flags.DurationVar(&options.since, "since", 0, "only show lines newer than this duration, such as 10m")
+	flags.Int64Var(&options.tail, "tail", -1, "number of recent lines to show for each member")
 	return cmd
 }
 
@@ -61,7 +61,7 @@ func (k *kube) logs(ctx context.Context, c *v1alpha1.EtcdCluster, options logOpt
 		return err
 	}
 	if len(pods) == 0 && !options.follow {
-		return fmt.Errorf("%s has no pods. `kubectl quorate status %s` says why", c.Name, c.Name)
+		return fmt.Errorf("%s has no pods. `kubectl quorate status %s` shows why", c.Name, c.Name)
 	}
 	var sources []*logSource
 	var silent error
@@ -80,13 +80,13 @@ func (k *kube) logs(ctx context.Context, c *v1alpha1.EtcdCluster, options logOpt
 		l.print(k.Out)
 	})
 	if silent != nil {
-		fmt.Fprintf(k.ErrOut, "Not all members have a log: %s.\n", strings.ReplaceAll(silent.Error(), "\n", "; "))
+		fmt.Fprintf(k.ErrOut, "Could not read the logs of some members: %s.\n", strings.ReplaceAll(silent.Error(), "\n", "; "))
 	}
 	if options.follow {
 		return k.followLogs(ctx, c, last, began)
 	}
 	if len(sources) == 0 {
-		return errors.New("no member has a log")
+		return errors.New("could not read the logs of any member")
 	}
 	return nil
 }

@@ -31,11 +31,11 @@ func TestReplacementKeepsQuorum(t *testing.T) {
 	}{
 		{"one of three is away", []v1alpha1.MemberStatus{voter("a", false), voter("b", true), voter("c", true)}, ""},
 		{"one of three that serves", []v1alpha1.MemberStatus{voter("a", true), voter("b", true), voter("c", true)}, ""},
-		{"two of three are away", []v1alpha1.MemberStatus{voter("a", false), voter("b", false), voter("c", true)}, "only 1 serve"},
+		{"two of three are away", []v1alpha1.MemberStatus{voter("a", false), voter("b", false), voter("c", true)}, "only 1 ready"},
 		{"two of five are away", []v1alpha1.MemberStatus{voter("a", false), voter("b", false), voter("c", true), voter("d", true), voter("e", true)}, ""},
 		{"the only one serves", []v1alpha1.MemberStatus{voter("a", true)}, ""},
 		{"the only one is away", []v1alpha1.MemberStatus{voter("a", false)}, "the only member"},
-		{"there is no quorum", []v1alpha1.MemberStatus{unknown, unknown, unknown}, "nobody knows who votes"},
+		{"there is no quorum", []v1alpha1.MemberStatus{unknown, unknown, unknown}, "the voters of demo are unknown"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := clusterOf("", test.members...)
@@ -63,7 +63,7 @@ func TestReplaced(t *testing.T) {
 	}
 	c.Annotations[v1alpha1.AnnotationReplace] = "id-b"
 	_, err := replaced(c, "a", "id-a")
-	wantError(t, err, exitFailed, "a is not replaced", "meanwhile")
+	wantError(t, err, exitFailed, "a was not replaced", "while this command was waiting")
 	c.Status.Members[0].ID = "id-new"
 	if _, err := replaced(c, "a", "id-a"); err != nil {
 		t.Errorf("it has left, and the annotation is free: %v", err)
@@ -96,10 +96,10 @@ func TestPausedMeanwhile(t *testing.T) {
 func TestRests(t *testing.T) {
 	c := clusterOf("")
 	_, err := hibernationDone(c, true)
-	wantError(t, err, exitFailed, "somebody has woken it")
+	wantError(t, err, exitFailed, "spec.hibernated was set back to false")
 	c.Spec.Hibernated = true
 	_, err = hibernationDone(c, false)
-	wantError(t, err, exitFailed, "somebody has hibernated it")
+	wantError(t, err, exitFailed, "spec.hibernated was set back to true")
 	if done, err := hibernationDone(c, true); done || err != nil {
 		t.Errorf("on its way: %v, %v", done, err)
 	}

@@ -57,7 +57,7 @@ func (g *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if r.Method != http.MethodConnect {
-		http.Error(w, "this proxy only connects", http.StatusMethodNotAllowed)
+		http.Error(w, "this proxy supports only CONNECT", http.StatusMethodNotAllowed)
 		return
 	}
 	member, err := g.connect(r.Context(), r.Host)
@@ -104,7 +104,7 @@ func (g *proxy) connect(ctx context.Context, address string) (net.Conn, error) {
 	member := tls.Client(conn, config)
 	if err := member.HandshakeContext(ctx); err != nil {
 		_ = conn.Close()
-		return nil, fmt.Errorf("the member at %s is not trusted, or does not trust you: %w", address, err)
+		return nil, fmt.Errorf("TLS handshake with the member at %s failed: %w", address, err)
 	}
 	return member, nil
 }

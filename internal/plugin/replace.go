@@ -20,15 +20,15 @@ func (k *kube) replaceCommand() *cobra.Command {
 	var w waiting
 	cmd := &cobra.Command{
 		Use:   "replace NAME MEMBER",
-		Short: "Replace a member whose data will never come back",
-		Long: `Replace a member: it leaves the cluster, its volume is deleted, and it comes back on an empty one, to which the
-others copy their data. Quorate does so by itself where it can prove that the data is lost. Do it by hand where only you know.`,
+		Short: "Replace a member whose data is permanently lost",
+		Long: `Replace a member: remove it from the cluster, delete its volume, and add it again with an empty volume. It then gets the
+data from the other members. Quorate does this automatically when it can prove that the data is lost. Use this command when it cannot.`,
 		Example:           `  kubectl quorate replace demo demo-1`,
 		Args:              atMost(2),
 		ValidArgsFunction: k.complete(k.clusterThenMemberNames),
 		RunE: k.verb(func(ctx context.Context, args []string) error {
 			if len(args) < 2 {
-				return badUsage("name the cluster and the member, such as: kubectl quorate replace demo demo-1")
+				return badUsage("specify the cluster and the member, for example: kubectl quorate replace demo demo-1")
 			}
 			c, err := k.cluster(ctx, args)
 			if err != nil {
@@ -48,7 +48,7 @@ func (k *kube) replace(ctx context.Context, c *v1alpha1.EtcdCluster, name string
 		return noMember(c, name)
 	}
 	if member.ID == "" {
-		return fmt.Errorf("%s has no ID, so it is no member of the cluster yet, and there is nothing to replace: %s", name, member.Message)
+		return fmt.Errorf("%s has no member ID: it has not joined the cluster yet, so there is nothing to replace: %s", name, member.Message)
 	}
 	if err := errors.Join(active(c), otherReplacement(c, member.ID)); err != nil {
 		return err
@@ -64,7 +64,7 @@ func (k *kube) replace(ctx context.Context, c *v1alpha1.EtcdCluster, name string
 	if err := k.askReplacement(ctx, c, former); err != nil {
 		return err
 	}
-	return k.followCluster(ctx, w, c, "The replacement goes on without you.", func(c *v1alpha1.EtcdCluster) (bool, error) {
+	return k.followCluster(ctx, w, c, "The replacement continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
 		return replaced(c, name, former)
 	})
 }
@@ -92,7 +92,7 @@ func otherReplacement(c *v1alpha1.EtcdCluster, id string) error {
 	if i < 0 || asked == id {
 		return nil
 	}
-	return endWith(exitStalled, "%s (%s) is to be replaced first, and members are replaced one at a time. Nothing was changed. Wait until it is done; `kubectl annotate etcd %s %s-` takes that back",
+	return endWith(exitStalled, "a replacement of %s (%s) is already pending, and members are replaced one at a time. Nothing was changed. Wait for it to finish, or cancel it with `kubectl annotate etcd %s %s-`",
 		c.Status.Members[i].Name, asked, c.Name, v1alpha1.AnnotationReplace)
 }
 
@@ -105,7 +105,7 @@ func replaced(c *v1alpha1.EtcdCluster, name, former string) (bool, error) {
 	case now.ID != former:
 		return now.Ready && isReady(c), stalled(c)
 	case c.Annotations[v1alpha1.AnnotationReplace] != former:
-		return false, endWith(exitFailed, "%s is not replaced: somebody has changed or removed the annotation %s meanwhile, and it still has its ID. If it is still to be replaced, repeat this command", name, v1alpha1.AnnotationReplace)
+		return false, endWith(exitFailed, "%s was not replaced: the annotation %s was changed or removed while this command was waiting. To replace the member, run this command again", name, v1alpha1.AnnotationReplace)
 	}
 	return false, nil
 }
@@ -125,20 +125,20 @@ func replacement(c *v1alpha1.EtcdCluster, member *v1alpha1.MemberStatus) (string
 			}
 		}
 	}
-	see := fmt.Sprintf("`kubectl quorate status %s` says why they do not serve", c.Name)
+	see := fmt.Sprintf("`kubectl quorate status %s` shows why they are not ready", c.Name)
 	switch {
 	case remaining == 0 && !votes:
-		return "", endWith(exitStalled, "nobody knows who votes in %s, because it has no quorum, and without one no member can be replaced. Bring its members back first; %s", c.Name, see)
+		return "", endWith(exitStalled, "the voters of %s are unknown because it has no quorum. Replacing a member requires a quorum. Bring the members back first; %s", c.Name, see)
 	case remaining == 0 && !member.Ready:
-		return "", endWith(exitStalled, "%s is the only member of %s, so nobody else has its data. Bring it back, or restore a backup: kubectl quorate restore %s", member.Name, c.Name, c.Name)
+		return "", endWith(exitStalled, "%s is the only member of %s, so no other member has its data. Bring it back, or restore a backup: kubectl quorate restore %s", member.Name, c.Name, c.Name)
 	case remaining > 0 && serving < remaining/2+1:
-		return "", endWith(exitStalled, "of the %d other voters only %d serve, which is no quorum. Bring one back first; %s", remaining, serving, see)
+		return "", endWith(exitStalled, "the %d other voters have no quorum: only %d ready. Bring more of them back first; %s", remaining, serving, see)
 	}
-	what := fmt.Sprintf("%s (%s) leaves %s, and its volume is deleted for good. It comes back on an empty one, under another ID, and gets its data from the others.", member.Name, member.ID, c.Name)
+	what := fmt.Sprintf("%s (%s) will be removed from %s, and its volume will be permanently deleted. It will rejoin with an empty volume and a new ID, and get the data from the other members.", member.Name, member.ID, c.Name)
 	if member.Ready {
-		what += " It serves now: what it has is not lost."
+		what += " It is currently ready: its data is not lost."
 	} else {
-		what += fmt.Sprintf(" It does not serve now (%s). If it may still come back with its data, wait instead.", strings.TrimPrefix(member.Message, member.Name+": "))
+		what += fmt.Sprintf(" It is currently not ready (%s). If it might still recover with its data, wait instead.", strings.TrimPrefix(member.Message, member.Name+": "))
 	}
 	return what, nil
 }

@@ -26,10 +26,10 @@ func (k *kube) reportCommand() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
 		Use:   "report [NAME]",
-		Short: "Pack what others need to help you into one file",
-		Long: `Pack what others need to help you into one file: the objects of a cluster with their conditions, Events, logs, and what
-its members say. Neither a Secret is in it, nor the value of any environment variable, nor any key of etcd. Look through it before you publish
-it: names of nodes, images and addresses are in it.`,
+		Short: "Collect diagnostics for troubleshooting into one archive",
+		Long: `Collect diagnostics for troubleshooting into one archive: the cluster's objects and their conditions, Events, logs and
+member status. The archive contains no Secrets, no environment variable values and no etcd keys. It does contain node
+names, image names and addresses, so review it before you share it.`,
 		Example:           `  kubectl quorate report demo`,
 		Args:              atMost(1),
 		ValidArgsFunction: k.complete(k.clusterNames),
@@ -48,11 +48,11 @@ it: names of nodes, images and addresses are in it.`,
 			if err := os.WriteFile(file, packed.Bytes(), 0o600); err != nil {
 				return err
 			}
-			fmt.Fprintf(k.Out, "%s has what is known of %s. Look through it before you publish it.\n", file, c.Name)
+			fmt.Fprintf(k.Out, "Wrote %s with diagnostics for %s. Review it before you share it.\n", file, c.Name)
 			return nil
 		}),
 	}
-	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write; - is the standard output")
+	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write, or - for stdout")
 	return cmd
 }
 
@@ -133,7 +133,7 @@ func (k *kube) reportState(ctx context.Context, c *v1alpha1.EtcdCluster, a *arch
 	s := summarize(c)
 	if err := k.askMembers(ctx, c, &s); err != nil {
 		s.Unasked = err.Error()
-		a.lacks("what etcd says of itself", err)
+		a.lacks("etcd status", err)
 	}
 	s.NextBackup = k.nextBackup(ctx, c)
 	var text bytes.Buffer

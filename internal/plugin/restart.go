@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -22,11 +23,12 @@ func (k *kube) restartCommand() *cobra.Command {
 	w := waiting{wait: true}
 	cmd := &cobra.Command{
 		Use:   "restart [NAME] [MEMBER...]",
-		Short: "Restart members, one after the other",
-		Long: `Restart members, all or those that are named, one after the other and the leader last. Each is evicted as in a drain,
-once all others serve, and awaited. Clients notice nothing, provided that they try again what fails.
+		Short: "Restart members one at a time",
+		Long: `Restart all members, or the specified ones, one at a time and the leader last. Each pod is evicted, as in a node drain,
+once all other members are ready. The command then waits until the member is ready again. Clients that retry failed
+requests are not affected.
 
-A change of the spec needs no restart by hand: Quorate restarts the members for it.`,
+You do not need this command after a spec change: Quorate restarts the members automatically.`,
 		Example: `  kubectl quorate restart demo
   kubectl quorate restart demo demo-1`,
 		Args:              cobra.ArbitraryArgs,
@@ -39,9 +41,9 @@ A change of the spec needs no restart by hand: Quorate restarts the members for 
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(k.Out, "Restarting, one after the other: %s.\n", strings.Join(order, ", "))
+			fmt.Fprintf(k.Out, "Restart order: %s.\n", strings.Join(order, ", "))
 			if dryRun {
-				fmt.Fprintln(k.Out, "Nothing was done: --dry-run.")
+				fmt.Fprintln(k.Out, "Nothing was done (dry run).")
 				return nil
 			}
 			for i, name := range order {
@@ -49,12 +51,12 @@ A change of the spec needs no restart by hand: Quorate restarts the members for 
 					return err
 				}
 			}
-			fmt.Fprintln(k.Out, "Done: all of them serve.")
+			fmt.Fprintln(k.Out, "Done: the restarted members are ready.")
 			return nil
 		}),
 	}
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only say in which order")
-	cmd.Flags().DurationVar(&w.timeout, "timeout", 0, "how long to wait for each member, such as 5m; 0 is as long as it takes")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print the restart order")
+	cmd.Flags().DurationVar(&w.timeout, "timeout", 0, "how long to wait for each member, such as 5m; 0 means no limit")
 	return cmd
 }
 
@@ -71,47 +73,73 @@ func restartOrder(c *v1alpha1.EtcdCluster, wanted []string) ([]string, error) {
 		order = append(slices.Delete(order, i, i+1), c.Status.Leader)
 	}
 	if len(order) == 0 {
-		return nil, fmt.Errorf("%s has no members that run. `kubectl quorate status %s` says why", c.Name, c.Name)
+		return nil, fmt.Errorf("%s has no running members. `kubectl quorate status %s` shows why", c.Name, c.Name)
 	}
 	return order, nil
 }
 
-// restart evicts the pod of one member, and waits until it serves again.
+// restart evicts the pod of one member, and waits until it is ready again. One timeout covers both.
 func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, left []string) error {
-	goesOn := fmt.Sprintf("%s comes back without you.", name)
-	if len(left) > 0 {
-		goesOn += " These were not restarted: " + strings.Join(left, ", ") + "."
+	if w.timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, w.timeout)
+		defer cancel()
 	}
-	var before types.UID
-	return k.followObject(ctx, c, w, goesOn, func(ctx context.Context) (string, bool, error) {
+	evicted, err := k.evictMember(ctx, w, c, name, left)
+	if err != nil {
+		return err
+	}
+	return k.awaitRestarted(ctx, w, c, name, evicted, left)
+}
+
+// evictMember evicts the pod of a member once all others are ready, and returns the UID of that pod.
+func (k *kube) evictMember(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, left []string) (types.UID, error) {
+	pod := &corev1.Pod{}
+	err := k.followObject(ctx, c, w, notRestarted(append([]string{name}, left...)), func(ctx context.Context) (string, bool, error) {
 		if err := active(c); err != nil {
 			return "", false, err
 		}
-		if before == "" && othersNotReady(c, name) != "" {
-			return fmt.Sprintf("Waiting for %s before %s restarts.", othersNotReady(c, name), name), false, stalled(c)
+		if others := othersNotReady(c, name); others != "" {
+			return fmt.Sprintf("Waiting for %s to be ready before restarting %s.", others, name), false, stalled(c)
 		}
-		pod := &corev1.Pod{}
-		err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod)
-		switch {
-		case apierrors.IsNotFound(err) && before != "":
-			return fmt.Sprintf("%s: its pod is made anew.", name), false, nil
+		if err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); err != nil {
+			return "", false, err
+		}
+		switch err := k.evict(ctx, pod); {
+		case apierrors.IsTooManyRequests(err):
+			return fmt.Sprintf("Cannot evict %s yet: its PodDisruptionBudget protects the quorum. Retrying.", name), false, nil
 		case err != nil:
 			return "", false, err
-		case before == "":
-			if err := k.evict(ctx, pod); err != nil {
-				if apierrors.IsTooManyRequests(err) {
-					return fmt.Sprintf("%s may not go now, for its PodDisruptionBudget protects the quorum: trying again.", name), false, nil
-				}
-				return "", false, err
-			}
-			before = pod.UID
-			return name + " restarts.", false, nil
-		case pod.UID != before && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && othersNotReady(c, name) == "":
-			return name + " serves again.", true, nil
+		}
+		return "Evicted " + name + ".", true, nil
+	})
+	return pod.UID, err
+}
+
+// awaitRestarted waits until a member is ready in a new pod. It does not promise that: the node may be dead.
+func (k *kube) awaitRestarted(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, evicted types.UID, left []string) error {
+	state := fmt.Sprintf("%s was evicted, but its restart is not confirmed yet. Check `kubectl quorate status %s`.", name, c.Name)
+	if len(left) > 0 {
+		state += " " + notRestarted(left)
+	}
+	return k.followObject(ctx, c, w, state, func(ctx context.Context) (string, bool, error) {
+		if err := active(c); err != nil {
+			return "", false, err
+		}
+		pod := &corev1.Pod{}
+		switch err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); {
+		case apierrors.IsNotFound(err):
+			return fmt.Sprintf("Waiting for the pod %s to be recreated.", name), false, nil
+		case err != nil:
+			return "", false, err
+		case pod.UID != evicted && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && othersNotReady(c, name) == "":
+			return name + " is ready again.", true, nil
 		}
 		return "", false, nil
 	})
 }
+
+func notRestarted(names []string) string { return "Not restarted: " + strings.Join(names, ", ") + "." }
 
 // othersNotReady names the members beside one that do not serve; empty when all do.
 func othersNotReady(c *v1alpha1.EtcdCluster, name string) string {
@@ -124,8 +152,11 @@ func othersNotReady(c *v1alpha1.EtcdCluster, name string) string {
 	return strings.Join(away, ", ")
 }
 
-// evict asks for the very pod that was seen to go.
+// evict asks for the very pod that was seen to go. Ctrl-C and --timeout do not cancel the request: it would be unknown
+// whether the pod was evicted.
 func (k *kube) evict(ctx context.Context, pod *corev1.Pod) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 30*time.Second)
+	defer cancel()
 	return k.SubResource("eviction").Create(ctx, pod, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
 		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},

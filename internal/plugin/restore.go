@@ -28,11 +28,12 @@ func (k *kube) restoreCommand() *cobra.Command {
 	var w waiting
 	cmd := &cobra.Command{
 		Use:   "restore [NAME] --backup BACKUP",
-		Short: "Replace a cluster's data by a backup, or make a new cluster of it",
-		Long: `Replace the data of a cluster by that of a backup. Before you agree, the operator says what would be lost. The former
-volumes are kept for a week. With --into a new cluster is made, and this one is not touched.
+		Short: "Restore a backup in place or into a new cluster",
+		Long: `Replace the data of a cluster with a backup. Before you confirm, the operator reports what would be lost. The old
+volumes are kept for a week. With --into, a new cluster is created and this one is not changed.
 
-With --survivor no backup is taken, but the member that has most: the last resort where quorum is lost for good.`,
+With --survivor, the data comes from the most up-to-date member instead of a backup. This is the last resort when
+quorum is permanently lost.`,
 		Example: `  kubectl quorate restore demo --backup demo-first --dry-run
   kubectl quorate restore demo --backup demo-first
   kubectl quorate restore demo --backup demo-first --into demo-copy`,
@@ -41,7 +42,7 @@ With --survivor no backup is taken, but the member that has most: the last resor
 		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			switch {
 			case options.survivor && (options.backup != "" || options.into != ""):
-				return badUsage("--survivor takes a member's data, so it goes with neither --backup nor --into")
+				return badUsage("--survivor restores from a member's data and cannot be combined with --backup or --into")
 			case !options.survivor && options.backup == "":
 				return k.whichBackup(ctx, c)
 			}
@@ -56,9 +57,9 @@ With --survivor no backup is taken, but the member that has most: the last resor
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&options.backup, "backup", "", "name of the EtcdBackup")
-	flags.StringVar(&options.into, "into", "", "name of a new cluster, with the spec of this one, that begins with the backup")
-	flags.BoolVar(&options.survivor, "survivor", false, "take the data of the member that has most; only without a quorum")
-	flags.StringSliceVar(&options.lost, "lost-member", nil, "with --survivor: ID of a member that never runs again, anywhere")
+	flags.StringVar(&options.into, "into", "", "restore into a new cluster with this name and the same spec")
+	flags.BoolVar(&options.survivor, "survivor", false, "restore from the most up-to-date member; only when quorum is lost")
+	flags.StringSliceVar(&options.lost, "lost-member", nil, "with --survivor: ID of a member that will never run again, anywhere")
 	agreed.addFlags(flags)
 	w.addFlags(flags)
 	_ = cmd.RegisterFlagCompletionFunc("backup", k.complete(k.backupNames))
@@ -78,9 +79,9 @@ func (k *kube) whichBackup(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 		}
 	}
 	if len(names) == 0 {
-		return badUsage("no EtcdBackup of %s is complete. Where only the store is left, see docs/restore.md#from-a-store", c.Name)
+		return badUsage("no EtcdBackup of %s is complete. To restore directly from a store, see docs/restore.md#from-a-store", c.Name)
 	}
-	return badUsage("say which backup. There are, the newest first:\n%s", strings.Join(names, "\n"))
+	return badUsage("specify a backup. Available backups, newest first:\n%s", strings.Join(names, "\n"))
 }
 
 // restorable is an error where there is no such backup, or nothing can be restored of it. Without a name it is nil.
@@ -95,11 +96,11 @@ func (k *kube) restorable(ctx context.Context, name string) error {
 	i := slices.IndexFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == name })
 	switch {
 	case i < 0:
-		return badUsage("there is no EtcdBackup %s in the namespace %s, so nothing was done. Without --backup this command lists what can be restored", name, k.namespace)
+		return badUsage("there is no EtcdBackup %s in the namespace %s, so nothing was done. Omit --backup to list the available backups", name, k.namespace)
 	case list.Items[i].DeletionTimestamp != nil, list.Items[i].Annotations[v1alpha1.AnnotationDeleteData] == "true":
-		return badUsage("EtcdBackup %s is being deleted, so nothing was done. Without --backup this command lists what can be restored", name)
+		return badUsage("EtcdBackup %s is being deleted, so nothing was done. Omit --backup to list the available backups", name)
 	case !isComplete(list.Items[i]):
-		return badUsage("EtcdBackup %s is not complete, so nothing was done. Without --backup this command lists what can be restored", name)
+		return badUsage("EtcdBackup %s is not complete, so nothing was done. Omit --backup to list the available backups", name)
 	}
 	return nil
 }
@@ -109,14 +110,14 @@ func (k *kube) restoreInto(ctx context.Context, c *v1alpha1.EtcdCluster, options
 	made := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
 	made.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: options.backup}}
 	made.Spec.Hibernated, made.Spec.Paused = false, false
-	taken := fmt.Errorf("there is an EtcdCluster %s already, so nothing was done. Choose another name for --into", made.Name)
+	taken := fmt.Errorf("EtcdCluster %s already exists, so nothing was done. Choose another name for --into", made.Name)
 	switch err := k.Get(ctx, client.ObjectKeyFromObject(made), &v1alpha1.EtcdCluster{}); {
 	case err == nil:
 		return taken
 	case !apierrors.IsNotFound(err):
 		return err
 	}
-	if goOn, err := k.agree(ctx, agreed, fmt.Sprintf("A new cluster %s begins with EtcdBackup %s. It has the size and settings of %s, which is not touched.", made.Name, options.backup, c.Name)); !goOn {
+	if goOn, err := k.agree(ctx, agreed, fmt.Sprintf("A new cluster %s will be created from EtcdBackup %s. It gets the size and settings of %s, which is not changed.", made.Name, options.backup, c.Name)); !goOn {
 		return err
 	}
 	if err := k.Create(ctx, made); apierrors.IsAlreadyExists(err) {
@@ -124,5 +125,5 @@ func (k *kube) restoreInto(ctx context.Context, c *v1alpha1.EtcdCluster, options
 	} else if err != nil {
 		return invalidAsUsage(err)
 	}
-	return k.followCluster(ctx, w, made, "The new cluster is made without you, too.", untilReady)
+	return k.followCluster(ctx, w, made, "Creation of the new cluster continues in the background.", untilReady)
 }

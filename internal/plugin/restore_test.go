@@ -46,7 +46,7 @@ func TestRestoreWithdrawn(t *testing.T) {
 		begun bool
 		stay  int
 		says  string
-	}{"not begun": {false, 0, "nothing was changed"}, "begun": {true, 1, "has begun"}} {
+	}{"not begun": {false, 0, "nothing was changed"}, "begun": {true, 1, "has already started"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := clusterOf("")
@@ -91,7 +91,7 @@ func TestPreviewIsGone(t *testing.T) {
 		}
 		return 0, io.EOF
 	})
-	wantError(t, k.restoreInPlace(t.Context(), c, fromFirst, consent{}, waiting{wait: true}), exitNotAgreed, "did not agree")
+	wantError(t, k.restoreInPlace(t.Context(), c, fromFirst, consent{}, waiting{wait: true}), exitNotAgreed, "not confirmed")
 	if said := k.Out.(*bytes.Buffer).String(); !strings.Contains(said, "All is replaced.") {
 		t.Errorf("it says %q", said)
 	}
@@ -124,7 +124,7 @@ func TestRestoreInto(t *testing.T) {
 	wantError(t, k.restorable(t.Context(), "partial"), exitUsage, "not complete")
 	for _, agreed := range []consent{{dryRun: true}, {yes: true}} {
 		err := k.restoreInto(t.Context(), c, restoreOptions{backup: "first", into: "demo"}, agreed, waiting{})
-		wantError(t, err, exitFailed, "an EtcdCluster demo already")
+		wantError(t, err, exitFailed, "EtcdCluster demo already exists")
 	}
 }
 

@@ -67,7 +67,7 @@ func (k *kube) carryOut(ctx context.Context, r *v1alpha1.EtcdRestore) error {
 }
 
 func (k *kube) followRestore(ctx context.Context, w waiting, r *v1alpha1.EtcdRestore) error {
-	goesOn := fmt.Sprintf("The restore goes on without you: kubectl get etcdrestore %s. To take it back before the cluster has formed: kubectl delete etcdrestore %s", r.Name, r.Name)
+	goesOn := fmt.Sprintf("The restore continues in the background: kubectl get etcdrestore %s. To roll it back before the cluster has formed: kubectl delete etcdrestore %s", r.Name, r.Name)
 	began := time.Now()
 	return k.followObject(ctx, r, w, goesOn, func(context.Context) (string, bool, error) {
 		if r.Status.ObservedGeneration < r.Generation {
@@ -79,10 +79,10 @@ func (k *kube) followRestore(ctx context.Context, w waiting, r *v1alpha1.EtcdRes
 
 func stalledRestore(r *v1alpha1.EtcdRestore) error {
 	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == reasonNextUp {
-		return endWith(exitStalled, "the restore does not begin: %s", c.Message)
+		return endWith(exitStalled, "the restore cannot start: %s", c.Message)
 	}
 	if s := trueCondition(r.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
-		return endWith(exitStalled, "the restore cannot go on (%s): %s", s.Reason, s.Message)
+		return endWith(exitStalled, "the restore cannot continue (%s): %s", s.Reason, s.Message)
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func (k *kube) inTheWay(ctx context.Context, r *v1alpha1.EtcdRestore) error {
 		if said := conditionText(other.Status.Conditions, v1alpha1.ConditionComplete); said != "" {
 			text = fmt.Sprintf(" (%s)", strings.TrimSuffix(said, "."))
 		}
-		return endWith(exitStalled, "EtcdRestore %s of %s is not done yet%s, and two at once would replace the data twice. Nothing was changed. Wait until it is done; `kubectl delete etcdrestore %s` takes it back",
+		return endWith(exitStalled, "EtcdRestore %s of %s has not finished%s, and a second restore would replace the data again. Nothing was changed. Wait for it to finish, or cancel it with `kubectl delete etcdrestore %s`",
 			other.Name, r.Spec.ClusterName, text, other.Name)
 	}
 	return nil
@@ -55,13 +55,13 @@ func (k *kube) withdraw(ctx context.Context, r *v1alpha1.EtcdRestore, why error)
 	c := &v1alpha1.EtcdCluster{}
 	err := k.Get(context.WithoutCancel(ctx), client.ObjectKey{Namespace: r.Namespace, Name: r.Spec.ClusterName}, c)
 	if err == nil && c.Status.Restore != nil && c.Status.Restore.UID == string(r.UID) {
-		return endWith(exitCode(why), "%s.\nEtcdRestore %s has begun, and goes on once that is done", text, r.Name)
+		return endWith(exitCode(why), "%s.\nEtcdRestore %s has already started, and continues when the cause is fixed", text, r.Name)
 	}
 	if err == nil {
 		err = k.deleteOwn(ctx, r)
 	}
 	if err != nil {
-		return endWith(exitCode(why), "%s.\nEtcdRestore %s is still there, and may replace the data later (%w). `kubectl delete etcdrestore %s` prevents that", text, r.Name, err, r.Name)
+		return endWith(exitCode(why), "%s.\nEtcdRestore %s still exists and may replace the data later (%w). To prevent that, run `kubectl delete etcdrestore %s`", text, r.Name, err, r.Name)
 	}
-	return endWith(exitCode(why), "%s.\nEtcdRestore %s was deleted again, and nothing was changed. Once the cause is gone, repeat this command", text, r.Name)
+	return endWith(exitCode(why), "%s.\nEtcdRestore %s was deleted, and nothing was changed. Fix the cause, then run this command again", text, r.Name)
 }

@@ -39,11 +39,11 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 func (k *kube) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-quorate",
-		Short: "See and operate etcd clusters that Quorate runs",
-		Long: `See and operate etcd clusters that Quorate runs, with your own rights in Kubernetes.
+		Short: "Inspect and operate etcd clusters managed by Quorate",
+		Long: `Inspect and operate etcd clusters managed by Quorate, using your own Kubernetes permissions.
 
-Where NAME is left out, the only etcd cluster of the namespace is meant. All of kubectl's flags for the connection are taken,
-also those that are not listed here.
+If you omit NAME, the only etcd cluster in the namespace is used. All kubectl connection flags are supported,
+including those not listed here.
 
 ` + exitHelp,
 		Version:       version.Version,
@@ -59,16 +59,16 @@ also those that are not listed here.
 			if similar := cmd.SuggestionsFor(args[0]); len(similar) > 0 {
 				hint = fmt.Sprintf(" Did you mean %s?", strings.Join(similar, " or "))
 			}
-			return badUsage("there is no command %q.%s `kubectl quorate --help` lists all", args[0], hint)
+			return badUsage("unknown command %q.%s Run `kubectl quorate --help` to list the commands", args[0], hint)
 		},
 	}
 	root.SuggestionsMinimumDistance = 2
 	root.CompletionOptions.DisableDefaultCmd = true // kubectl asks for completions itself
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return badUsage("%w. `%s --help` lists what there is", err, cmd.CommandPath())
+		return badUsage("%w. Run `%s --help` for usage", err, cmd.CommandPath())
 	})
 	k.addFlags(root.PersistentFlags())
-	root.AddGroup(&cobra.Group{ID: "see", Title: "See how it is:"}, &cobra.Group{ID: "do", Title: "Change something:"})
+	root.AddGroup(&cobra.Group{ID: "see", Title: "Inspect a cluster:"}, &cobra.Group{ID: "do", Title: "Manage a cluster:"})
 	root.SetHelpCommandGroupID("see")
 	add := func(group string, commands ...*cobra.Command) {
 		for _, c := range commands {
@@ -90,8 +90,8 @@ func (k *kube) addFlags(flags *pflag.FlagSet) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		f.Hidden = !slices.Contains([]string{"as", "context", "kubeconfig", "namespace"}, f.Name)
 	})
-	flags.Lookup("as").Usage = "user to act as, where you may"
-	flags.Lookup("namespace").Usage = "namespace of the etcd cluster; by default that of the context"
-	flags.Lookup("context").Usage = "context of the kubeconfig"
-	flags.Lookup("kubeconfig").Usage = "kubeconfig file"
+	flags.Lookup("as").Usage = "user to impersonate"
+	flags.Lookup("namespace").Usage = "namespace of the etcd cluster; defaults to the namespace of the context"
+	flags.Lookup("context").Usage = "kubeconfig context to use"
+	flags.Lookup("kubeconfig").Usage = "path to the kubeconfig file"
 }

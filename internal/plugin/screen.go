@@ -17,7 +17,7 @@ func (s Summary) print(out io.Writer) {
 	state := "is not Ready"
 	switch {
 	case s.Stalled:
-		state = "is stalled: you must act"
+		state = "is stalled: action required"
 	case s.Ready:
 		state = "is Ready"
 	}
@@ -32,18 +32,18 @@ func (s Summary) print(out io.Writer) {
 	paragraph(out, "Quorum", s.quorum())
 	paragraph(out, "Version", s.version())
 	if len(s.Alarms) > 0 {
-		paragraph(out, "Alarms", strings.Join(s.Alarms, ", ")+". docs/maintenance.md explains NOSPACE, docs/replace-member.md CORRUPT.")
+		paragraph(out, "Alarms", strings.Join(s.Alarms, ", ")+". See docs/maintenance.md for NOSPACE and docs/replace-member.md for CORRUPT.")
 	} else if s.Unasked == "" {
 		paragraph(out, "Alarms", "none")
 	}
 	if s.Unasked != "" {
-		paragraph(out, "Not shown", "alarms and sizes of the databases, for etcd was not asked: "+s.Unasked)
+		paragraph(out, "Not shown", "alarms and database sizes, because etcd could not be queried: "+s.Unasked)
 	}
 	paragraph(out, "Certificates", s.Certificates)
 	paragraph(out, "Security", s.Security)
-	backups := cmp.Or(s.Backups, "None, and none is scheduled. To make one: kubectl quorate backup "+s.Name)
+	backups := cmp.Or(s.Backups, "None, and none is scheduled. To create one: kubectl quorate backup "+s.Name)
 	if s.NextBackup != nil {
-		backups += " The next one begins at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
+		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
 	}
 	paragraph(out, "Backups", backups)
 }
@@ -51,18 +51,18 @@ func (s Summary) print(out io.Writer) {
 func (s Summary) quorum() string {
 	switch {
 	case s.Quorum == "":
-		return "nobody has looked yet"
+		return "not reported yet"
 	case s.Leader == "":
-		return s.Quorum + " voters serve, and there is no leader"
+		return s.Quorum + " voters are healthy; there is no leader"
 	}
-	return s.Quorum + " voters serve; " + s.Leader + " leads"
+	return s.Quorum + " voters are healthy; " + s.Leader + " is the leader"
 }
 
 func (s Summary) version() string {
 	if s.Version == s.Wanted || s.Version == "" {
 		return "etcd " + s.Wanted
 	}
-	return fmt.Sprintf("etcd %s, on the way to %s", s.Version, s.Wanted)
+	return fmt.Sprintf("etcd %s, changing to %s", s.Version, s.Wanted)
 }
 
 func (s Summary) printMembers(out io.Writer) {

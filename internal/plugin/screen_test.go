@@ -55,7 +55,7 @@ func TestScreens(t *testing.T) {
 func TestUnasked(t *testing.T) {
 	k := fakeKube(t, nil)
 	_, err := k.endpoints(t.Context(), clusterOf(""))
-	if got := unasked(err); got != "no member of demo runs." {
+	if got := unasked(err); got != "no member of demo is running." {
 		t.Errorf("it says %q", got)
 	}
 }

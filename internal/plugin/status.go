@@ -17,11 +17,11 @@ func (k *kube) statusCommand() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
-		Short: "Show how etcd clusters are, and what to do",
-		Long: `Show how a cluster is: what Quorate does or waits for, what you do next, members, database, alarms,
-certificates and backups. Without NAME, all clusters of the namespace in short.
+		Short: "Show the status of etcd clusters and the next step",
+		Long: `Show the status of a cluster: what Quorate is doing or waiting for, your next step, members, database sizes, alarms,
+certificates and backups. Without NAME, list all clusters in the namespace.
 
-It exits with 3 where a cluster is stalled, so that you must act, or has no quorum.`,
+The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Example: `  kubectl quorate status -A
   kubectl quorate status demo
   kubectl quorate status demo -o json | jq -r .next`,
@@ -29,7 +29,7 @@ It exits with 3 where a cluster is stalled, so that you must act, or has no quor
 		ValidArgsFunction: k.complete(k.clusterNames),
 		RunE: k.verb(func(ctx context.Context, args []string) error {
 			if output != "" && output != "json" {
-				return badUsage("-o takes json, and not %q", output)
+				return badUsage("unsupported output format %q: -o supports only json", output)
 			}
 			if len(args) == 0 {
 				return k.showAll(ctx, all, output == "json")
@@ -37,9 +37,9 @@ It exits with 3 where a cluster is stalled, so that you must act, or has no quor
 			return k.showOne(ctx, args, output == "json", watch)
 		}),
 	}
-	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "clusters of all namespaces")
-	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show what happens until the cluster is Ready")
-	cmd.Flags().StringVarP(&output, "output", "o", "", "json: for programs")
+	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "list clusters in all namespaces")
+	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
+	cmd.Flags().StringVarP(&output, "output", "o", "", "output format: json")
 	return cmd
 }
 
@@ -64,7 +64,7 @@ func (k *kube) showOne(ctx context.Context, args []string, asJSON, watch bool) e
 		return alarming(c)
 	}
 	fmt.Fprintln(k.Out)
-	return k.followCluster(ctx, waiting{wait: true}, c, "Quorate goes on without you.", untilReady)
+	return k.followCluster(ctx, waiting{wait: true}, c, "Quorate continues in the background.", untilReady)
 }
 
 // unasked is why etcd was not asked, without the advice to type the command that says so.
@@ -100,9 +100,9 @@ func (k *kube) showAll(ctx context.Context, everywhere, asJSON bool) error {
 			return err
 		}
 	case len(all) == 0 && everywhere:
-		fmt.Fprintln(k.Out, "There is no EtcdCluster in this Kubernetes. docs/first-cluster.md shows how to make one.")
+		fmt.Fprintln(k.Out, "No EtcdClusters found in any namespace. To create one, see docs/first-cluster.md.")
 	case len(all) == 0:
-		fmt.Fprintf(k.Out, "There is no EtcdCluster in the namespace %s. With -A you see those of all namespaces.\n", namespace)
+		fmt.Fprintf(k.Out, "No EtcdClusters found in namespace %s. Use -A to list all namespaces.\n", namespace)
 	default:
 		printAll(k.Out, all, everywhere)
 	}

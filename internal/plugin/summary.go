@@ -77,7 +77,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		})
 	}
 	if c.Status.ObservedGeneration <= 0 {
-		s.Reason, s.Message = "NotSeen", "The operator has not looked at it yet."
+		s.Reason, s.Message = "NotSeen", "The operator has not reconciled this cluster yet."
 	}
 	s.Next = next(c, s)
 	return s
@@ -90,30 +90,30 @@ func next(c *v1alpha1.EtcdCluster, s Summary) string {
 	})
 	switch {
 	case s.Reason == "NotSeen":
-		return "Wait a moment. If it stays so, see whether the operator runs: kubectl get pods -A -l app.kubernetes.io/name=quorate"
+		return "Wait a moment. If nothing changes, check that the operator is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
 	case s.Reason == reasonApproval:
-		return "To let it restart: kubectl quorate approve " + c.Name
+		return "To approve the restart: kubectl quorate approve " + c.Name
 	case s.Reason == reasonHibernated:
 		return "To wake it: kubectl quorate wake " + c.Name
 	case s.Reason == reasonPaused:
-		return "To have it looked after again: " + unpause(c)
+		return "To unpause it: " + unpause(c)
 	case away >= 0:
-		return fmt.Sprintf("Bring %s back. Only if its data will never return: kubectl quorate replace %s %s", s.Members[away].Name, c.Name, s.Members[away].Name)
+		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", s.Members[away].Name, c.Name, s.Members[away].Name)
 	case s.Reason == reasonQuorumLost:
-		return "Bring back the nodes, volumes or pods that are named. Delete no pod and no PVC. docs/lost-quorum.md has the way if they cannot come back."
+		return "Bring back the nodes, volumes or pods named above. Do not delete any pod or PVC. If they cannot be recovered, see docs/lost-quorum.md."
 	case s.Stalled, s.Reason == reasonUnschedulable:
-		return "Do what the message says. docs/conditions.md explains " + s.Reason + "."
+		return "Follow the message above. docs/conditions.md explains " + s.Reason + "."
 	case s.Ready:
 		return "None."
 	default:
-		return "Wait: Quorate is at work. To see how far it is: kubectl quorate status " + c.Name + " --watch"
+		return "Wait: Quorate is working on it. To follow the progress: kubectl quorate status " + c.Name + " --watch"
 	}
 }
 
 // askMembers adds what only etcd knows.
 func (k *kube) askMembers(ctx context.Context, c *v1alpha1.EtcdCluster, s *Summary) error {
 	if c.Spec.Hibernated {
-		return errors.New("it is hibernated")
+		return errors.New("the cluster is hibernated")
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()

@@ -67,7 +67,7 @@ func TestPasswordIsTyped(t *testing.T) {
 		t.Errorf("typed: %q, %v", got.password, got.err)
 	}
 	shows(t, at, true)
-	if seen, err := bufio.NewReader(person).ReadString('\n'); seen != "Password of reader in etcd: \r\n" {
+	if seen, err := bufio.NewReader(person).ReadString('\n'); seen != "Password for etcd user reader: \r\n" {
 		t.Errorf("one sees %q, %v", seen, err)
 	}
 

@@ -28,12 +28,12 @@ func (k *kube) uiCommand() *cobra.Command {
 	var options uiOptions
 	cmd := &cobra.Command{
 		Use:   "ui [NAME]",
-		Short: "Look through the keys of a cluster in a browser, and edit them",
-		Long: `Look through the keys of a cluster in a browser, and edit them. The page is served on this machine, to you alone, for
-as long as this command runs. Without NAME it has all clusters of the namespace.
+		Short: "Browse and edit the keys of a cluster in a web browser",
+		Long: `Browse and edit the keys of a cluster in a web browser. The page is served on this machine, only to you, while this
+command runs. Without NAME, it shows all clusters in the namespace.
 
-With --endpoints it shows any etcd. With --control-plane it shows, read-only, the etcd in which Kubernetes itself keeps its
-objects, on minikube, kind and kubeadm: a pod on a control-plane node serves it, and is removed at the end.`,
+With --endpoints, it shows any etcd. With --control-plane, it shows the etcd of Kubernetes itself, read-only. This works
+on minikube, kind and kubeadm: a pod on a control-plane node serves the page, and is deleted when the command exits.`,
 		Example: `  kubectl quorate ui demo
   kubectl quorate ui --control-plane
   kubectl quorate ui --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert client.crt --key client.key`,
@@ -42,13 +42,13 @@ objects, on minikube, kind and kubeadm: a pod on a control-plane node serves it,
 		RunE:              func(cmd *cobra.Command, args []string) error { return k.ui(cmd.Context(), args, options) },
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&options.noBrowser, "no-browser", false, "only print the link")
-	flags.IntVar(&options.port, "port", 0, "port on this machine; by default a free one")
-	flags.BoolVar(&options.readOnly, "read-only", false, "let nothing be changed")
-	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "let keys be changed that a Kubernetes API server keeps; it checks nothing of that")
-	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of this Kubernetes itself, read-only")
+	flags.BoolVar(&options.noBrowser, "no-browser", false, "print the link without opening a browser")
+	flags.IntVar(&options.port, "port", 0, "local port to listen on; defaults to a free port")
+	flags.BoolVar(&options.readOnly, "read-only", false, "do not allow changes")
+	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
+	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of the Kubernetes control plane, read-only")
 	flags.StringVar(&options.image, "image", "", "with --control-plane: image of the pod, such as one in your own registry")
-	flags.StringVar(&options.certificates, "certificates", "", "with --control-plane: folder of kubeadm's certificates on its node, where it is not /etc/kubernetes/pki")
+	flags.StringVar(&options.certificates, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
 	options.files.addFlags(flags)
 	return cmd
 }
@@ -57,11 +57,11 @@ func (k *kube) ui(ctx context.Context, args []string, options uiOptions) error {
 	hasEndpoints := len(options.files.endpoints) > 0
 	switch {
 	case hasEndpoints && (len(args) > 0 || options.controlPlane):
-		return badUsage("--endpoints names an etcd by itself: leave out NAME and --control-plane")
+		return badUsage("--endpoints cannot be combined with NAME or --control-plane")
 	case !hasEndpoints && options.files.isSet():
-		return badUsage("--cacert, --cert, --key, --user and --password-file are for --endpoints: name these, too")
+		return badUsage("--cacert, --cert, --key, --user and --password-file require --endpoints")
 	case options.controlPlane && len(args) > 0:
-		return badUsage("--control-plane shows the etcd of Kubernetes itself, and not %s: leave out one of them", args[0])
+		return badUsage("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
 	case hasEndpoints: // it needs no Kubernetes
 		place, err := k.endpointsPlace(ctx, options)
 		if err != nil {
@@ -110,7 +110,7 @@ func (k *kube) places(ctx context.Context, args []string, options uiOptions) ([]
 func (o uiOptions) target(id, title string) explorer.Target {
 	t := explorer.Target{ID: id, Title: title, Reveals: true} // it is this person's own certificate
 	if o.readOnly {
-		t.ReadOnly = "The explorer was started with --read-only. Start it without to change keys."
+		t.ReadOnly = "The explorer was started with --read-only. To change keys, restart it without that flag."
 	}
 	return t
 }
@@ -130,19 +130,19 @@ func (k *kube) serve(ctx context.Context, options uiOptions, places ...explorer.
 func (o uiOptions) listen() (net.Listener, error) {
 	listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(o.port)))
 	if err != nil {
-		return nil, fmt.Errorf("%w. Choose another --port, or leave it out", err)
+		return nil, fmt.Errorf("%w. Choose another --port, or omit it", err)
 	}
 	return listener, nil
 }
 
 // show tells the link, and opens it.
 func (k *kube) show(options uiOptions, url string) {
-	fmt.Fprintf(k.Out, "The explorer is at %s\nThe link opens it in one browser only. End it with Ctrl-C.\n", url)
+	fmt.Fprintf(k.Out, "The explorer is at %s\nThe link works in one browser only. Press Ctrl-C to stop.\n", url)
 	if options.noBrowser {
 		return
 	}
 	browser.Stdout, browser.Stderr = io.Discard, io.Discard
 	if err := browser.OpenURL(url); err != nil {
-		fmt.Fprintln(k.ErrOut, "No browser was found: open the link yourself.")
+		fmt.Fprintln(k.ErrOut, "Could not open a browser. Open the link manually.")
 	}
 }

@@ -24,7 +24,7 @@ func TestPortInUse(t *testing.T) {
 func TestControlPlaneHasNoName(t *testing.T) {
 	t.Parallel()
 	code, said := run(t, "ui", "demo", "--control-plane")
-	if code != exitUsage || !strings.Contains(said, "leave out one of them") {
+	if code != exitUsage || !strings.Contains(said, "specify only one of them") {
 		t.Errorf("it ends with %d: %s", code, said)
 	}
 }

@@ -26,11 +26,11 @@ type endpointOptions struct {
 }
 
 func (f *endpointOptions) addFlags(flags *pflag.FlagSet) {
-	flags.StringSliceVar(&f.endpoints, "endpoints", nil, "URLs of any etcd's members, such as https://10.0.0.5:2379")
-	flags.StringVar(&f.cacert, "cacert", "", "with --endpoints: file with the authorities that signed the members' certificates")
-	flags.StringVar(&f.cert, "cert", "", "with --endpoints: file with your certificate")
-	flags.StringVar(&f.key, "key", "", "with --endpoints: file with its key")
-	flags.StringVar(&f.user, "user", "", "with --endpoints: your name in etcd; the password is asked for")
+	flags.StringSliceVar(&f.endpoints, "endpoints", nil, "client URLs of any etcd cluster, such as https://10.0.0.5:2379")
+	flags.StringVar(&f.cacert, "cacert", "", "with --endpoints: CA bundle file to verify the server certificates")
+	flags.StringVar(&f.cert, "cert", "", "with --endpoints: client certificate file")
+	flags.StringVar(&f.key, "key", "", "with --endpoints: client key file")
+	flags.StringVar(&f.user, "user", "", "with --endpoints: etcd user name; prompts for the password")
 	flags.StringVar(&f.passwordFile, "password-file", "", "with --user: file with the password")
 }
 
@@ -56,7 +56,7 @@ func (k *kube) endpointsPlace(ctx context.Context, options uiOptions) (explorer.
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
 			client, err := keyspace.Open(ctx, target)
 			if errors.Is(err, keyspace.ErrCertificate) {
-				err = fmt.Errorf("%w. Start this again, with --cert and --key of a certificate that etcd's authority has signed", err)
+				err = fmt.Errorf("%w. Run this command again with --cert and --key for a certificate signed by a CA that etcd trusts", err)
 			}
 			return client, err
 		},
@@ -76,7 +76,7 @@ func (f *endpointOptions) urls() ([]string, error) {
 		}
 		at, err := url.Parse(endpoint)
 		if err != nil || at.Host == "" || at.Scheme != "http" && at.Scheme != "https" {
-			return nil, badUsage("the endpoint %q is no URL such as https://10.0.0.5:2379", f.endpoints[i])
+			return nil, badUsage("the endpoint %q is not a valid URL, such as https://10.0.0.5:2379", f.endpoints[i])
 		}
 		urls[i] = endpoint
 	}
@@ -87,7 +87,7 @@ func (f *endpointOptions) urls() ([]string, error) {
 func (f *endpointOptions) tls() (*tls.Config, error) {
 	if !strings.HasPrefix(f.endpoints[0], "https://") {
 		if f.cacert != "" || f.cert != "" {
-			return nil, badUsage("--cacert and --cert need endpoints that begin with https://")
+			return nil, badUsage("--cacert and --cert require https:// endpoints")
 		}
 		return nil, nil
 	}
@@ -99,16 +99,16 @@ func (f *endpointOptions) tls() (*tls.Config, error) {
 		}
 		config.RootCAs = x509.NewCertPool()
 		if !config.RootCAs.AppendCertsFromPEM(text) {
-			return nil, fmt.Errorf("%s has no certificate in PEM", f.cacert)
+			return nil, fmt.Errorf("%s contains no PEM certificate", f.cacert)
 		}
 	}
 	if (f.cert == "") != (f.key == "") {
-		return nil, badUsage("--cert and --key go together")
+		return nil, badUsage("--cert and --key must be specified together")
 	}
 	if f.cert != "" {
 		pair, err := tls.LoadX509KeyPair(f.cert, f.key)
 		if err != nil {
-			return nil, fmt.Errorf("read your certificate: %w", err)
+			return nil, fmt.Errorf("read the client certificate: %w", err)
 		}
 		config.Certificates = []tls.Certificate{pair}
 	}
@@ -118,7 +118,7 @@ func (f *endpointOptions) tls() (*tls.Config, error) {
 func (k *kube) password(ctx context.Context, f endpointOptions) (string, error) {
 	switch {
 	case f.user == "" && f.passwordFile != "":
-		return "", badUsage("--password-file is for --user: name that, too")
+		return "", badUsage("--password-file requires --user")
 	case f.user == "":
 		return "", nil
 	case f.passwordFile != "":
@@ -127,9 +127,9 @@ func (k *kube) password(ctx context.Context, f endpointOptions) (string, error) 
 	}
 	terminal, ok := k.In.(*os.File)
 	if !ok || !term.IsTerminal(int(terminal.Fd())) {
-		return "", errors.New("nobody is there to be asked for the password. Put it into a file, and name that with --password-file")
+		return "", errors.New("cannot prompt for the password: stdin is not a terminal. Use --password-file")
 	}
-	fmt.Fprintf(k.ErrOut, "Password of %s in etcd: ", f.user)
+	fmt.Fprintf(k.ErrOut, "Password for etcd user %s: ", f.user)
 	defer fmt.Fprintln(k.ErrOut)
 	state, err := term.GetState(int(terminal.Fd()))
 	if err != nil {

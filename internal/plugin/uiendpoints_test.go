@@ -30,7 +30,7 @@ func TestEndpoints(t *testing.T) {
 		files := endpointOptions{endpoints: []string{of.endpoint}, cert: of.cert}
 		urls, err := files.urls()
 		if of.want == "" {
-			wantError(t, err, exitUsage, "no URL")
+			wantError(t, err, exitUsage, "not a valid URL")
 		} else if err != nil || urls[0] != of.want {
 			t.Errorf("%q becomes %q, %v", of.endpoint, urls, err)
 		}

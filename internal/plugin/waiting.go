@@ -21,8 +21,8 @@ type waiting struct {
 }
 
 func (w *waiting) addFlags(flags *pflag.FlagSet) {
-	flags.BoolVar(&w.wait, "wait", true, "show how far it is until it is done; it goes on without you, too")
-	flags.DurationVar(&w.timeout, "timeout", 0, "how long to wait, such as 5m; 0 is as long as it takes")
+	flags.BoolVar(&w.wait, "wait", true, "wait for completion and show progress; with --wait=false the operation continues in the background")
+	flags.DurationVar(&w.timeout, "timeout", 0, "how long to wait, such as 5m; 0 means no limit")
 }
 
 const (
@@ -83,9 +83,9 @@ func (w *waiting) pause(ctx context.Context, goesOn string) error {
 		return nil
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			return fmt.Errorf("it is not done after %s. %s", w.timeout, goesOn)
+			return fmt.Errorf("timed out after %s. %s", w.timeout, goesOn)
 		}
-		return endWith(exitInterrupted, "you have stopped waiting. %s", goesOn)
+		return endWith(exitInterrupted, "interrupted. %s", goesOn)
 	}
 }
 
@@ -125,5 +125,5 @@ func unseen(since time.Time) string {
 	if time.Since(since) < unseenFor {
 		return ""
 	}
-	return "The operator has not noticed the change yet. Does it run? kubectl get pods -A -l app.kubernetes.io/name=quorate"
+	return "The operator has not observed the change yet. Check that it is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
 }

@@ -43,14 +43,14 @@ func TestPluginImport(t *testing.T) {
 	wants(t, p.types(0, "", "import", "old", "--into", "fresh", "--dry-run"), "volume://fresh-import", "Nothing was done")
 	wants(t, p.types(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
 	wants(t, p.types(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
-	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has answered", "nothing was done")
+	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has responded", "nothing was done")
 	operator(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
 		unanswered := len(r.Status.Conditions) == 0
 		r.Status.Conditions = withCondition(r.Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, "ClusterNotFound", "There is none.", r.Generation)
 		return unanswered
 	})
 	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes"), "old was not changed")
-	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes"), "accepts writes again, and no cluster was made")
+	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes"), "accepts writes again, and no cluster was created")
 	if err := write(); err != nil {
 		t.Errorf("after a failure the old etcd says %v", err)
 	}
@@ -59,7 +59,7 @@ func TestPluginImport(t *testing.T) {
 		t.Errorf("while its successor serves, the old etcd says %v", err)
 	}
 	wants(t, p.types(3, "", "import", "old", "--into", "other", "--yes"), "kubectl quorate import old --undo")
-	wants(t, p.types(0, "yes\n", "import", "old", "--undo"), "accepts writes again")
+	wants(t, p.types(0, "yes\n", "import", "old", "--undo"), "will accept writes again")
 	if err := write(); err != nil {
 		t.Errorf("after the way back the old etcd says %v", err)
 	}

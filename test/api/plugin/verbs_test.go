@@ -19,7 +19,7 @@ func TestPluginApprove(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
 	p := c.personFor("approve")
-	wants(t, p.types(1, "", "approve", "demo"), "asks for no approval")
+	wants(t, p.types(1, "", "approve", "demo"), "is not waiting for approval")
 	ask := func(o *v1alpha1.EtcdCluster, member string) {
 		says(o, v1alpha1.ConditionReady, metav1.ConditionFalse, "AwaitingApproval", member+" must restart")
 		says(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "AwaitingApproval", member+" must restart (x), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve="+member+"@0a1b.")
@@ -50,7 +50,7 @@ func TestPluginReplace(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
 	p := c.personFor("replace")
-	wants(t, p.types(4, "n\n", "replace", "demo", "demo-1"), "c0101", "deleted for good", "nothing was done")
+	wants(t, p.types(4, "n\n", "replace", "demo", "demo-1"), "c0101", "permanently deleted", "nothing was done")
 	if got := c.object().Annotations[v1alpha1.AnnotationReplace]; got != "" {
 		t.Fatalf("without consent %s is replaced", got)
 	}
@@ -81,7 +81,7 @@ func TestPluginHibernate(t *testing.T) {
 		return true
 	})
 	asleep := c.personFor("hibernate")
-	wants(t, asleep.types(4, "", "hibernate", "demo"), "no client is served")
+	wants(t, asleep.types(4, "", "hibernate", "demo"), "will be unavailable")
 	wants(t, asleep.types(0, "", "hibernate", "demo", "--yes"), "Hibernated: It rests.")
 	wants(t, c.personFor("wake").types(0, "", "wake", "demo"), "All voters serve")
 	if c.object().Spec.Hibernated {
@@ -111,7 +111,7 @@ func TestPluginRestart(t *testing.T) {
 	}()
 	p := c.personFor("restart")
 	wants(t, p.types(2, "", "restart", "demo", "demo-7"), "no member demo-7")
-	wants(t, p.types(0, "", "restart", "demo"), "demo-2, demo-1, demo-0", "demo-0 serves again")
+	wants(t, p.types(0, "", "restart", "demo"), "demo-2, demo-1, demo-0", "demo-0 is ready again")
 	stop()
 	<-ended
 	if got := strings.Join(order, " "); got != "demo-2 demo-1 demo-0" {
@@ -143,9 +143,9 @@ func TestPluginBackup(t *testing.T) {
 		return true
 	})
 	wants(t, p.types(0, "", "backup", "demo", "--store", "s3://bucket/etcd", "--secret", "keys", "--name", "first"), "read back", "--backup first")
-	wants(t, p.types(0, "", "backup", "demo"), "s3://bucket/etcd, as EtcdBackup first had it")
+	wants(t, p.types(0, "", "backup", "demo"), "s3://bucket/etcd (from EtcdBackup first)")
 	wants(t, p.types(1, "", "backup", "demo", "--name", "bad"), "The store refuses the key.")
-	wants(t, p.types(3, "", "backup", "demo", "--name", "refused", "--store", "s3://b", "--secret", "nope"), "There is no Secret nope", "was deleted again")
+	wants(t, p.types(3, "", "backup", "demo", "--name", "refused", "--store", "s3://b", "--secret", "nope"), "There is no Secret nope", "EtcdBackup refused was deleted")
 }
 
 // TestPluginRestore: the operator says what would be lost, then the person is asked. Who does not agree leaves nothing
@@ -185,7 +185,7 @@ func TestPluginRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	wants(t, p.types(0, "", "restore", "demo", "--backup", "first", "--dry-run"), "would be lost")
-	wants(t, p.types(4, "no\n", "restore", "demo", "--backup", "first"), "would be lost", "Go on?")
+	wants(t, p.types(4, "no\n", "restore", "demo", "--backup", "first"), "would be lost", "Continue?")
 	if n := restores(); n != 0 {
 		t.Errorf("%d EtcdRestores stay, and nobody agreed", n)
 	}
