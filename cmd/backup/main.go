@@ -59,7 +59,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if o.result != "" {
 		// Written in place: the kubelet has mounted this very file.
 		if err := os.WriteFile(o.result, result.Encode(), 0o600); err != nil {
-			o.log.Error("the result cannot be written", "error", err.Error())
+			o.log.Error("cannot write the result", "error", err.Error())
 			return 1
 		}
 	}

@@ -55,33 +55,33 @@ func parse(command string, args []string, usage io.Writer) (*options, error) {
 		o.bindFetch(flags, &name)
 	case "fetch":
 		o.bindFetch(flags, &name)
-		flags.StringVar(&o.to, "to", "", "file that gets the plain snapshot")
+		flags.StringVar(&o.to, "to", "", "file to write the plain snapshot to")
 	case "commit":
-		flags.StringVar(&name, "name", "", "name of the backup in the store, as the manifest to be has it")
-		flags.StringVar(&o.draft, "manifest", "", "manifest to be, as save has left it")
+		flags.StringVar(&name, "name", "", "name of the backup in the store, which must match the draft manifest")
+		flags.StringVar(&o.draft, "manifest", "", "file with the draft manifest that save wrote")
 		o.bindSigning(flags)
 	case "delete":
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
-		flags.StringVar(&o.owned.UID, "uid", "", "UID of the EtcdBackup whose data it must be")
-		flags.StringVar(&o.owned.SHA256, "sha256", "", "SHA-256 of its database, by which a backup is known whose name has no UID")
+		flags.StringVar(&o.owned.UID, "uid", "", "UID of the EtcdBackup that must own the backup")
+		flags.StringVar(&o.owned.SHA256, "sha256", "", "SHA-256 of the database; identifies a backup whose name has no UID")
 	case "send":
 		o.bindFetch(flags, &name)
-		flags.Func("volumes", "where the snapshot goes: HOST:PORT=VOLUME of each member, with commas between", func(s string) (err error) {
+		flags.Func("volumes", "members to send the snapshot to, as comma-separated HOST:PORT=VOLUME", func(s string) (err error) {
 			o.volumes, err = parseVolumes(s)
 			return err
 		})
 		flags.StringVar(&o.controlTLS, "control-tls", "", "directory with restore.crt, restore.key and control-ca.crt for the members' control port")
 	case "list":
-		flags.Func("series", "only the backups of a schedule: what their names begin with, such as prod/demo/nightly-", func(s string) error {
+		flags.Func("series", "list only the backups of one schedule, by name prefix, such as prod/demo/nightly-", func(s string) error {
 			o.series = snapshot.Series(s)
 			return nil
 		})
-		flags.Func("expect", "names of backups that shall be there, with commas between: the result has the places of those that are not", func(s string) error {
+		flags.Func("expect", "comma-separated names of backups that should exist; the result lists the indexes of the missing ones", func(s string) error {
 			o.expected = strings.Split(s, ",")
 			return nil
 		})
-		flags.DurationVar(&o.orphansOf, "orphans-older-than", 24*time.Hour, "how old data without a manifest are that count as orphans")
-		flags.DurationVar(&o.cleanBefore, "clean-older-than", 0, "remove orphans and unfinished uploads that are older; 0 removes nothing")
+		flags.DurationVar(&o.orphansOf, "orphans-older-than", 24*time.Hour, "age after which data without a manifest counts as an orphan")
+		flags.DurationVar(&o.cleanBefore, "clean-older-than", 0, "remove orphans and unfinished uploads older than this; 0 removes nothing")
 	}
 	if err := flags.Parse(args); err != nil {
 		return nil, err
@@ -117,33 +117,33 @@ func (o *options) check(command string) error {
 
 func (o *options) bindStore(flags *flag.FlagSet) {
 	flags.StringVar(&o.store.URL, "store", "", "s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix or file:///volume/prefix")
-	flags.StringVar(&o.store.Prefix, "prefix", "", "goes between the store's URL and every name")
-	flags.StringVar(&o.store.Endpoint, "endpoint", "", "URL of the service, where it is not the cloud's own, and the credentials do not say it")
+	flags.StringVar(&o.store.Prefix, "prefix", "", "path between the store's URL and each backup name")
+	flags.StringVar(&o.store.Endpoint, "endpoint", "", "URL of the storage service, if it is not the cloud provider's default and the credentials do not specify it")
 	flags.StringVar(&o.store.Region, "region", "", "region of an S3 bucket")
-	flags.BoolFunc("path-style", "put the bucket behind the host of an S3 endpoint, as by default, or before it: false", func(s string) error {
+	flags.BoolFunc("path-style", "use path-style URLs with an S3 endpoint (the default); false uses virtual-hosted-style URLs", func(s string) error {
 		behind, err := strconv.ParseBool(s)
 		o.store.PathStyle = &behind
 		return err
 	})
-	flags.StringVar(&o.store.Credentials, "credentials", "", "directory with the store's credentials; the Pod's identity in the cloud without")
-	flags.StringVar(&o.store.CABundle, "ca-bundle", "", "file with certificates that are trusted besides the system's")
-	flags.DurationVar(&o.store.Stall, "stall", 30*time.Second, "how long the store may make no progress")
-	flags.DurationVar(&o.timeout, "timeout", time.Hour, "bound for the whole command")
-	flags.StringVar(&o.result, "result", "/dev/termination-log", "file that gets the result; nothing where it is empty")
+	flags.StringVar(&o.store.Credentials, "credentials", "", "directory with the store's credentials; if unset, the Pod's cloud identity is used")
+	flags.StringVar(&o.store.CABundle, "ca-bundle", "", "file with CA certificates to trust in addition to the system's")
+	flags.DurationVar(&o.store.Stall, "stall", 30*time.Second, "how long to wait for a store that makes no progress")
+	flags.DurationVar(&o.timeout, "timeout", time.Hour, "timeout for the whole command")
+	flags.StringVar(&o.result, "result", "/dev/termination-log", "file to write the result to; if empty, no file is written")
 }
 
 func (o *options) bindSave(flags *flag.FlagSet) {
 	o.save.Stream.Compression, o.save.Verification = snapshot.CompressionZstd, snapshot.VerificationHash
-	flags.Func("endpoints", "client URLs of the members, with commas between", func(s string) error {
+	flags.Func("endpoints", "comma-separated client URLs of the members", func(s string) error {
 		o.endpoints = strings.Split(s, ",")
 		return nil
 	})
-	flags.StringVar(&o.tls, "etcd-tls", "", "directory with client-ca.crt, client.crt and client.key for etcd; plain text without")
-	flags.StringVar(&o.serverName, "server-name", "", "name that the members' certificates bear")
+	flags.StringVar(&o.tls, "etcd-tls", "", "directory with client-ca.crt, client.crt and client.key for etcd; if unset, TLS is not used")
+	flags.StringVar(&o.serverName, "server-name", "", "server name to verify in the members' certificates")
 	flags.StringVar(&o.save.Cluster.Namespace, "namespace", "", "namespace of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.Name, "cluster", "", "name of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.UID, "cluster-uid", "", "UID of the EtcdCluster")
-	flags.StringVar(&o.save.Cluster.ID, "cluster-id", "", "etcd's ID of the cluster, in hexadecimal: another one is refused")
+	flags.StringVar(&o.save.Cluster.ID, "cluster-id", "", "expected etcd cluster ID, in hexadecimal; a cluster with another ID is rejected")
 	flags.Func("compression", "zstd or none", func(s string) error {
 		o.save.Stream.Compression = snapshot.Compression(s)
 		return oneOf(s, string(snapshot.CompressionZstd), string(snapshot.CompressionNone))
@@ -152,37 +152,37 @@ func (o *options) bindSave(flags *flag.FlagSet) {
 		o.save.Verification = snapshot.Verification(s)
 		return oneOf(s, string(snapshot.VerificationHash), string(snapshot.VerificationNone))
 	})
-	flags.StringVar(&o.age, "age", "", "directory with recipients, age public keys that the backup is encrypted for, and identities, private keys, with which what is read back is opened too")
-	flags.StringVar(&o.save.Keep, "keep", "", "file that gets the plain snapshot as it is read back; the manifest is left to commit")
-	flags.StringVar(&o.draft, "keep-manifest", "", "file that gets the manifest to be, which commit reads; with --keep")
-	flags.Func("max-bytes-per-second", "how fast the member is read at most, and what was stored after it; no bound without", func(s string) error {
+	flags.StringVar(&o.age, "age", "", "directory with the files recipients (age public keys to encrypt the backup for) and identities (private keys to decrypt it for verification)")
+	flags.StringVar(&o.save.Keep, "keep", "", "file to write the plain snapshot to during verification; the manifest is then stored by commit, not by save")
+	flags.StringVar(&o.draft, "keep-manifest", "", "file to write the draft manifest to, for commit; required with --keep")
+	flags.Func("max-bytes-per-second", "rate limit for reading the snapshot from the member and reading it back from the store; if unset, no limit", func(s string) error {
 		n, err := strconv.ParseInt(s, 10, 64)
 		o.save.Pace = stream.NewPace(n)
 		return err
 	})
-	flags.BoolVar(&o.save.Survivor, "survivor", false, "read a member of a cluster without quorum")
-	flags.IntVar(&o.save.Attempts, "attempts", 5, "how often to begin at most")
+	flags.BoolVar(&o.save.Survivor, "survivor", false, "allow a snapshot from a member of a cluster without quorum")
+	flags.IntVar(&o.save.Attempts, "attempts", 5, "maximum number of attempts")
 	o.bindSigning(flags)
 }
 
 func (o *options) bindSigning(flags *flag.FlagSet) {
-	flags.StringVar(&o.signing, "signing", "", "directory with private-key, an Ed25519 key in PEM that signs the manifest; without, it is not signed")
+	flags.StringVar(&o.signing, "signing", "", "directory with private-key, an Ed25519 key in PEM that signs the manifest; if unset, the manifest is not signed")
 }
 
 func (o *options) bindFetch(flags *flag.FlagSet, name *string) {
-	flags.StringVar(name, "name", "", "name of the backup in the store; the newest where neither name nor key is given")
-	flags.StringVar(&o.which.Key, "key", "", "an object that etcdctl snapshot save wrote, without manifest")
-	flags.StringVar(&o.which.Of.Namespace, "namespace", "", "the newest of a cluster in this namespace")
-	flags.StringVar(&o.which.Of.Name, "cluster", "", "the newest of a cluster of this name")
-	flags.StringVar(&o.which.Of.UID, "cluster-uid", "", "the newest of the EtcdCluster with this UID, where several match")
-	flags.Func("at", "the newest that was begun no later: a time as in RFC 3339", func(s string) (err error) {
+	flags.StringVar(name, "name", "", "name of the backup in the store; if neither --name nor --key is set, the newest backup is used")
+	flags.StringVar(&o.which.Key, "key", "", "key of an object that etcdctl snapshot save wrote, without a manifest")
+	flags.StringVar(&o.which.Of.Namespace, "namespace", "", "use the newest backup of a cluster in this namespace")
+	flags.StringVar(&o.which.Of.Name, "cluster", "", "use the newest backup of a cluster with this name")
+	flags.StringVar(&o.which.Of.UID, "cluster-uid", "", "use the newest backup of the EtcdCluster with this UID, if several clusters match")
+	flags.Func("at", "use the newest backup that started at or before this time (RFC 3339)", func(s string) (err error) {
 		o.which.At, err = time.Parse(time.RFC3339, s)
 		return err
 	})
-	flags.StringVar(&o.age, "age", "", "directory with identities, age private keys")
+	flags.StringVar(&o.age, "age", "", "directory with the file identities (age private keys)")
 	flags.StringVar(&o.which.SHA256, "sha256", "", "SHA-256 that the database must have")
 	flags.BoolVar(&o.which.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
-	flags.Func("signed-by", "Ed25519 public key in PEM whose owner must have signed the backup", func(s string) (err error) {
+	flags.Func("signed-by", "Ed25519 public key in PEM to verify the backup's signature with", func(s string) (err error) {
 		o.which.SignedBy, err = snapshot.ParsePublicKey([]byte(s))
 		return err
 	})

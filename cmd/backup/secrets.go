@@ -79,7 +79,7 @@ func (o *options) target() (etcdclient.Target, error) {
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(authority) {
-		return t, errors.New("read etcd's certificates: client-ca.crt holds none")
+		return t, errors.New("read etcd's certificates: client-ca.crt contains no certificate")
 	}
 	pair, err := tls.LoadX509KeyPair(filepath.Join(o.tls, "client.crt"), filepath.Join(o.tls, "client.key"))
 	if err != nil {
@@ -97,11 +97,11 @@ func controlTLS(dir string) (*tls.Config, error) {
 	}
 	bundle, err := os.ReadFile(filepath.Join(dir, "control-ca.crt"))
 	if err != nil {
-		return nil, fmt.Errorf("read the authority of the control port: %w", err)
+		return nil, fmt.Errorf("read the CA certificate of the control port: %w", err)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(bundle) {
-		return nil, fmt.Errorf("control-ca.crt holds no certificate")
+		return nil, fmt.Errorf("control-ca.crt contains no certificate")
 	}
 	return &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, RootCAs: roots}, nil
 }

@@ -58,7 +58,7 @@ func parseVolumes(text string) ([]volume, error) {
 		address, id, ok := strings.Cut(entry, "=")
 		host, port, err := net.SplitHostPort(address)
 		if !ok || id == "" || err != nil || port != strconv.Itoa(memberapi.Port) {
-			return nil, fmt.Errorf("want HOST:%d=VOLUME, with commas between, not %q", memberapi.Port, entry)
+			return nil, fmt.Errorf("want comma-separated HOST:%d=VOLUME, not %q", memberapi.Port, entry)
 		}
 		all = append(all, volume{host: host, id: id})
 	}

@@ -24,15 +24,15 @@ type etcd struct{ node, ca, cert, key string }
 func controlPlane(flags *flag.FlagSet) func(context.Context, io.Writer, *slog.Logger) error {
 	var of etcd
 	flags.StringVar(&of.node, "node", "", "address of the control plane's node, where its etcd listens on port 2379")
-	flags.StringVar(&of.ca, "ca", "", "file with the certificate authority of etcd")
+	flags.StringVar(&of.ca, "ca", "", "file with etcd's CA certificate")
 	flags.StringVar(&of.cert, "cert", "", "file with a client certificate for etcd")
-	flags.StringVar(&of.key, "key", "", "file with its private key")
+	flags.StringVar(&of.key, "key", "", "file with the client certificate's private key")
 	port := flags.Int("port", 8080, "port on 127.0.0.1, for kubectl port-forward")
-	idle := flags.Duration("idle", time.Hour, "end when nobody has used it for so long")
-	reveal := flags.Bool("reveal-secrets", false, "show the values of Secrets on request: whoever may reach this pod then reads the whole cluster's")
+	idle := flags.Duration("idle", time.Hour, "exit after this much time without use")
+	reveal := flags.Bool("reveal-secrets", false, "show the values of Secrets on request: anyone with access to this pod can then read all Secrets of the cluster")
 	return func(ctx context.Context, stdout io.Writer, log *slog.Logger) error {
 		if of.node == "" {
-			return errors.New("--node is missing: name the address of the control plane's node")
+			return errors.New("--node is missing: specify the address of the control plane's node")
 		}
 		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", *port))
 		if err != nil {
@@ -40,7 +40,7 @@ func controlPlane(flags *flag.FlagSet) func(context.Context, io.Writer, *slog.Lo
 		}
 		door := &explorer.Local{Listener: listener, Idle: *idle, Log: log, Places: []explorer.Place{{Connect: of.connect, Target: explorer.Target{
 			ID: "control-plane", Title: "Kubernetes", Start: "/registry/", Reveals: *reveal,
-			ReadOnly: "The etcd of Kubernetes itself is only shown here. Change its objects with kubectl.",
+			ReadOnly: "The control plane's etcd is read-only here. Change its objects with kubectl.",
 		}}}}
 		if _, err := fmt.Fprintln(stdout, door.URL()); err != nil {
 			return err

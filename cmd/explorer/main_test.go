@@ -34,8 +34,8 @@ func TestControlPlane(t *testing.T) {
 		status int
 		says   string
 	}{
-		{strings.TrimSpace(link), 200, "opens"},
-		{base + "/api/v1/targets", 200, `"start":"/registry/","readOnly":"The etcd of Kubernetes itself is only shown here. Change its objects with kubectl.","reveals":false`},
+		{strings.TrimSpace(link), 200, "Opening the explorer"},
+		{base + "/api/v1/targets", 200, `"start":"/registry/","readOnly":"The control plane's etcd is read-only here. Change its objects with kubectl.","reveals":false`},
 		{base + "/api/v1/targets/control-plane/level", 503, "certificates"},
 	} {
 		answer, err := browser.Get(of.url)

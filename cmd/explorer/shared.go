@@ -37,21 +37,21 @@ type inPod struct {
 // shared shows the keys of EtcdClusters to whom Kubernetes allows it.
 func shared(flags *flag.FlagSet) func(context.Context, io.Writer, *slog.Logger) error {
 	var pod inPod
-	flags.Func("host", "name by which browsers know the explorer; may be given again", func(name string) error {
+	flags.Func("host", "host name that browsers use to reach the explorer; may be repeated", func(name string) error {
 		pod.hosts = append(pod.hosts, name)
 		return nil
 	})
-	flags.StringVar(&pod.listen, "listen", ":8443", "where to listen")
-	flags.StringVar(&pod.health, "health", ":8081", "where the kubelet asks for /healthz")
-	flags.StringVar(&pod.tls, "tls", "", "directory with tls.crt and tls.key, read again when they change; without, a certificate of its own that nobody knows")
-	flags.BoolVar(&pod.plain, "plain", false, "listen without TLS: only behind something that has it and runs in the same pod")
-	flags.BoolVar(&pod.registryWrites, "allow-registry-writes", false, "let keys be changed that a Kubernetes API server keeps; it checks nothing of that")
+	flags.StringVar(&pod.listen, "listen", ":8443", "address to listen on")
+	flags.StringVar(&pod.health, "health", ":8081", "address to serve /healthz on, for the kubelet")
+	flags.StringVar(&pod.tls, "tls", "", "directory with tls.crt and tls.key, reloaded when they change; if unset, a self-signed certificate is used")
+	flags.BoolVar(&pod.plain, "plain", false, "listen without TLS: use only behind a proxy that terminates TLS in the same pod")
+	flags.BoolVar(&pod.registryWrites, "allow-registry-writes", false, "allow changes to keys that a Kubernetes API server manages; they bypass its admission and validation")
 	return pod.serve
 }
 
 func (p *inPod) serve(ctx context.Context, _ io.Writer, log *slog.Logger) error {
 	if len(p.hosts) == 0 {
-		return errors.New("--host is missing: name the host by which browsers know the explorer")
+		return errors.New("--host is missing: specify the host name that browsers use to reach the explorer")
 	}
 	config, err := rest.InClusterConfig()
 	if err != nil {
@@ -76,7 +76,7 @@ func (p *inPod) serve(ctx context.Context, _ io.Writer, log *slog.Logger) error 
 	door := shareddoor.NewDoor(kubernetes)
 	server := &explorer.Server{Authenticate: door.Authenticate, Unauthenticated: http.HandlerFunc(door.SignIn), Shared: true, AllowRegistryWrites: p.registryWrites, Log: log,
 		IsHost: func(name string) bool { return slices.Contains(p.hosts, name) }}
-	log.Info("the explorer listens", "address", p.listen, "hosts", p.hosts)
+	log.Info("the explorer is listening", "address", p.listen, "hosts", p.hosts)
 	return server.Serve(ctx, listener)
 }
 

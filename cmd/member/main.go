@@ -66,7 +66,7 @@ func run(args []string) int {
 	ctx := stopSignals(m)
 	go member.FollowMemoryLimit(ctx)
 	if err := m.Run(ctx); err != nil {
-		log.Error("member ends", zap.Error(err))
+		log.Error("member failed", zap.Error(err))
 		return 1
 	}
 	return 0
@@ -94,15 +94,15 @@ func parse(args []string, usage io.Writer) (server.Config, error) {
 	flags.StringVar((*string)(&config.Name), "name", "", "name of this member: the pod's name")
 	flags.StringVar(&config.Namespace, "namespace", "", "namespace of the pod")
 	flags.StringVar(&config.Cluster, "cluster", "", "name of the EtcdCluster")
-	flags.StringVar(&config.PeersService, "peers-service", "", "headless Service that names the pods")
+	flags.StringVar(&config.PeersService, "peers-service", "", "headless Service that gives the pods their DNS names")
 	flags.StringVar(&config.ClientService, "client-service", "", "Service in front of the ready members")
 	flags.StringVar(&config.Dir, "data", "/var/lib/etcd", "mount point of the volume")
 	flags.StringVar(&config.TLSDir, "tls", "/etc/quorate/tls", "directory with the certificates")
-	flags.DurationVar(&config.Drain, "drain", 2*time.Second, "how long to go on serving when told to stop")
+	flags.DurationVar(&config.Drain, "drain", 2*time.Second, "how long to continue serving after a stop signal")
 	flags.Var((*mutual)(&config.ClientTLS), "client-tls", "mtls or disabled")
 	flags.Var((*mutual)(&config.PeerTLS), "peer-tls", "mtls or disabled")
-	flags.BoolVar(&config.SharedAuthority, "shared-authority", false, "the peers' authority signs for others too: take only peers whose certificate is valid for this member's host name")
-	flags.Func("etcd", "one of etcd's own settings, KEY=VALUE; may be repeated", func(s string) error {
+	flags.BoolVar(&config.SharedAuthority, "shared-authority", false, "the peer CA also signs other certificates: accept only peers whose certificate is valid for this member's host name")
+	flags.Func("etcd", "etcd setting as KEY=VALUE; may be repeated", func(s string) error {
 		config.Options = append(config.Options, s)
 		return nil
 	})

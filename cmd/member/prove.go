@@ -38,7 +38,7 @@ func prove(args []string, out, errOut io.Writer) int {
 	defer stop()
 	proof, err := config.Run(ctx, member.NewLogger(errOut, zap.NewAtomicLevel()))
 	if err != nil {
-		_, _ = fmt.Fprintln(errOut, "member: the snapshot could not be tried:", err)
+		_, _ = fmt.Fprintln(errOut, "member: cannot run the snapshot verification:", err)
 		return exitNotTried
 	}
 	line, err := json.Marshal(proof)
@@ -62,14 +62,14 @@ func parseProve(args []string, usage io.Writer) (config restore.Prove, result st
 	flags := flag.NewFlagSet("member prove", flag.ContinueOnError)
 	flags.SetOutput(usage)
 	flags.StringVar(&config.Snapshot, "snapshot", "", "plain file as etcdctl snapshot save writes it")
-	manifest := flags.String("manifest", "", "file with the backup's manifest, in place of the four flags about hashes")
+	manifest := flags.String("manifest", "", "file with the backup's manifest, instead of --sha256, --hash, --hash-revision and --compact-revision")
 	flags.StringVar(&config.SHA256, "sha256", "", "SHA-256 of the whole file, in lower-case hexadecimal digits")
-	flags.Int64Var(&config.Expected.Revision, "hash-revision", 0, "revision at which HashKV was asked before the snapshot; zero: it was not")
-	flags.Int64Var(&config.Expected.CompactRevision, "compact-revision", 0, "compact revision that HashKV told")
-	hash := flags.Uint64("hash", 0, "hash that HashKV told")
-	flags.StringVar(&config.Dir, "dir", "", "directory with room for the database; what is made in it is deleted again")
-	flags.DurationVar(&config.Patience, "patience", 0, "how long etcd may take to start; zero: two minutes")
-	flags.StringVar(&result, "result", "", "file that gets the result too, such as a termination message")
+	flags.Int64Var(&config.Expected.Revision, "hash-revision", 0, "revision at which HashKV was called before the snapshot; 0 if it was not called")
+	flags.Int64Var(&config.Expected.CompactRevision, "compact-revision", 0, "compact revision that HashKV returned")
+	hash := flags.Uint64("hash", 0, "hash that HashKV returned")
+	flags.StringVar(&config.Dir, "dir", "", "directory with space for the database; files created in it are deleted afterwards")
+	flags.DurationVar(&config.Patience, "patience", 0, "how long etcd may take to start; 0 means two minutes")
+	flags.StringVar(&result, "result", "", "file to also write the result to, such as a termination message")
 	if err := flags.Parse(args); err != nil {
 		return config, "", err
 	}
@@ -86,7 +86,7 @@ func parseProve(args []string, usage io.Writer) (config restore.Prove, result st
 	case config.Snapshot == "" || config.SHA256 == "" || config.Dir == "":
 		return config, "", fmt.Errorf("--snapshot, --sha256 and --dir must be set")
 	case uint64(config.Expected.Hash) != *hash || config.Expected.Revision < 0:
-		return config, "", fmt.Errorf("--hash is of 32 bits, and --hash-revision not negative")
+		return config, "", fmt.Errorf("--hash must fit in 32 bits, and --hash-revision must not be negative")
 	}
 	return config, result, nil
 }

@@ -64,7 +64,7 @@ func TestProve(t *testing.T) {
 		"good":         {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir}, exitProven, `"proven":true,"compared":"Revision"`},
 		"another file": {[]string{"--snapshot=" + file, "--sha256=" + strings.Repeat("0", 64), "--dir=" + dir}, exitUnproven, `"reason":"CorruptSnapshot"`},
 		"another hash": {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir, "--hash-revision=1", "--hash=7"}, exitUnproven, `"reason":"Different"`},
-		"no file":      {[]string{"--snapshot=" + file + "x", "--sha256=" + sum, "--dir=" + dir}, exitNotTried, "could not be tried"},
+		"no file":      {[]string{"--snapshot=" + file + "x", "--sha256=" + sum, "--dir=" + dir}, exitNotTried, "cannot run the snapshot verification"},
 		"no directory": {[]string{"--snapshot=" + file, "--sha256=" + sum}, exitUsage, "must be set"},
 		"a large hash": {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir, "--hash=4294967296"}, exitUsage, "32 bits"},
 		"an argument":  {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir, "more"}, exitUsage, "unexpected"},

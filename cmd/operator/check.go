@@ -25,12 +25,12 @@ func check(ctx context.Context, o *options) error {
 	for {
 		holder, err := leading(ctx, c, client.ObjectKey{Namespace: o.namespace, Name: o.name})
 		if err == nil {
-			fmt.Printf("operator %s looks after clusters; this is Quorate %s\n", holder, version.Version)
+			fmt.Printf("operator %s is managing clusters; this is Quorate %s\n", holder, version.Version)
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("no operator looks after clusters: %w; see `kubectl -n %s logs deployment/%s`", err, o.namespace, o.name)
+			return fmt.Errorf("no operator is managing clusters: %w; see `kubectl -n %s logs deployment/%s`", err, o.namespace, o.name)
 		case <-time.After(time.Second):
 		}
 	}
@@ -44,7 +44,7 @@ func leading(ctx context.Context, c client.Reader, key client.ObjectKey) (string
 	}
 	s := lease.Spec
 	if s.HolderIdentity == nil || *s.HolderIdentity == "" || s.RenewTime == nil || s.LeaseDurationSeconds == nil {
-		return "", fmt.Errorf("nobody holds Lease %s", key)
+		return "", fmt.Errorf("no replica holds Lease %s", key)
 	}
 	if age := time.Since(s.RenewTime.Time); age > time.Duration(*s.LeaseDurationSeconds)*time.Second {
 		return "", fmt.Errorf("%s has not renewed Lease %s for %s", *s.HolderIdentity, key, age.Round(time.Second))

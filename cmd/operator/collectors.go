@@ -38,11 +38,11 @@ func newCollectors(config *rest.Config) (*collectors, error) {
 	config.QPS, config.Burst = reviewsPerSecond, reviewsPerSecond
 	tokens, err := authentication.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("make a client for TokenReviews: %w", err)
+		return nil, fmt.Errorf("create a client for TokenReviews: %w", err)
 	}
 	rights, err := authorization.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("make a client for SubjectAccessReviews: %w", err)
+		return nil, fmt.Errorf("create a client for SubjectAccessReviews: %w", err)
 	}
 	return &collectors{tokens.TokenReviews(), rights.SubjectAccessReviews(), make(chan struct{}, 1)}, nil
 }
@@ -52,7 +52,7 @@ func (c *collectors) only(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 		if !strings.EqualFold(scheme, "Bearer") || token == "" {
-			http.Error(w, "A bearer token of Kubernetes is needed.", http.StatusUnauthorized)
+			http.Error(w, "A Kubernetes bearer token is required.", http.StatusUnauthorized)
 			return
 		}
 		if status, why := c.review(r.Context(), token); status != http.StatusOK {
@@ -79,7 +79,7 @@ func (c *collectors) review(caller context.Context, token string) (status int, w
 		return http.StatusServiceUnavailable, "The operator's TokenReview failed: " + failure(err)
 	}
 	if !who.Status.Authenticated {
-		return http.StatusUnauthorized, "Kubernetes does not know this token, or it has expired."
+		return http.StatusUnauthorized, "The token is invalid or has expired."
 	}
 	may, err := c.rights.Create(ctx, mayCollect(who.Status.User), metav1.CreateOptions{})
 	if err != nil {

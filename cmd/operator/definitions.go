@@ -47,7 +47,7 @@ func connect(ctx context.Context) (client.Client, error) {
 	}
 	c, err := client.New(config, client.Options{})
 	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return c, checkDefinitions(ctx, c)
 }

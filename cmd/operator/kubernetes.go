@@ -55,7 +55,7 @@ func newLock(config *rest.Config, o *options) (resourcelock.Interface, error) {
 	}
 	client, err := kubernetes.NewForConfig(rest.AddUserAgent(rest.CopyConfig(config), "leader-election"))
 	if err != nil {
-		return nil, fmt.Errorf("make the leader election client: %w", err)
+		return nil, fmt.Errorf("create the leader election client: %w", err)
 	}
 	return resourcelock.New(resourcelock.LeasesResourceLock, o.namespace, o.name, client.CoreV1(), client.CoordinationV1(),
 		resourcelock.ResourceLockConfig{Identity: identity})
@@ -70,7 +70,7 @@ func resizesPods(config *rest.Config) (bool, error) {
 	}
 	served, err := found.ServerResourcesForGroupVersion("v1")
 	if err != nil {
-		return false, fmt.Errorf("ask the API server what it serves: %w", err)
+		return false, fmt.Errorf("discover the API server's resources: %w", err)
 	}
 	return slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == "pods/resize" }), nil
 }
@@ -80,7 +80,7 @@ func resizesPods(config *rest.Config) (bool, error) {
 func seesNodes(ctx context.Context, config *rest.Config) (bool, error) {
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
-		return false, fmt.Errorf("make a client: %w", err)
+		return false, fmt.Errorf("create a client: %w", err)
 	}
 	_, err = client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 1, FieldSelector: controllers.Cordoned.String()})
 	if apierrors.IsForbidden(err) {

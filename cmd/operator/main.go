@@ -26,8 +26,8 @@ func main() {
 
 func usage() {
 	fmt.Fprint(os.Stderr, `Usage:
-  operator [flags]      look after etcd clusters
-  operator check        say whether an operator looks after clusters
+  operator [flags]      manage etcd clusters
+  operator check        check whether an operator is managing clusters
   operator install-crds apply the CustomResourceDefinitions of this release, unless there are newer ones
 
 Flags:

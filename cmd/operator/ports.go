@@ -37,7 +37,7 @@ func openPorts(mgr manager.Manager, o *options) error {
 			return err
 		}
 		if secure, err = selfSigned(); err != nil {
-			return fmt.Errorf("make a certificate for the metrics: %w", err)
+			return fmt.Errorf("create a certificate for the metrics: %w", err)
 		}
 		handler = allowed.only(handler)
 	}

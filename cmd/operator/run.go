@@ -64,7 +64,7 @@ func run(ctx context.Context, o *options) error {
 	} else if seen {
 		operator.Observer.Cordoned = mgr.GetClient()
 	} else {
-		ctrl.Log.Info("nodes may not be watched: leadership stays on a node that is cordoned, until its pod is told to stop")
+		ctrl.Log.Info("no permission to watch nodes: etcd leadership stays on a cordoned node until its pod is terminated")
 	}
 	clusters := &controllers.EtcdClusterReconciler{Operator: operator}
 	if err := clusters.SetupWithManager(mgr); err != nil {
@@ -108,7 +108,7 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 	}
 	mgr, err := ctrl.NewManager(config, options)
 	if err != nil {
-		return nil, fmt.Errorf("make the manager: %w", err)
+		return nil, fmt.Errorf("create the manager: %w", err)
 	}
 	return mgr, openPorts(mgr, o)
 }

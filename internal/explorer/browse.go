@@ -34,7 +34,7 @@ func (c *call) level() error {
 		return p.err
 	}
 	if page.From != "" && !strings.HasPrefix(page.From, page.Prefix) {
-		return Refuse(Invalid, "A level goes on from a key below its own prefix.")
+		return Refuse(Invalid, "The key in from must start with the prefix.")
 	}
 	c.audit("list", page.Prefix)
 	var err, bad error

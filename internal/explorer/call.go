@@ -177,7 +177,7 @@ func (c *call) audit(verb, key string) {
 func send(w http.ResponseWriter, status int, answer any) {
 	text, err := json.Marshal(answer)
 	if err != nil {
-		status, text = http.StatusInternalServerError, []byte(`{"code":"invalid","message":"The answer cannot be written as JSON."}`)
+		status, text = http.StatusInternalServerError, []byte(`{"code":"invalid","message":"The response cannot be encoded as JSON."}`)
 	}
 	write(w, status, text)
 }

@@ -87,7 +87,7 @@ func TestCreateWithLease(t *testing.T) {
 	if _, err := etcd.Revoke(t.Context(), lease.ID); err != nil {
 		t.Fatal(err)
 	}
-	if e := b.refused("POST", at("value"), edit); e.Code != Missing || !strings.Contains(e.Message, "lease has ended") {
+	if e := b.refused("POST", at("value"), edit); e.Code != Missing || !strings.Contains(e.Message, "lease has expired or was revoked") {
 		t.Errorf("with a lease that has ended: %v", e)
 	}
 	edit.Seconds = 500

@@ -10,10 +10,10 @@ func (c *call) remove() error {
 		return p.err
 	}
 	if modified == 0 {
-		return Refuse(Invalid, "A key is deleted as it was read: name the revision.")
+		return Refuse(Invalid, "To delete a key, specify the revision at which it was read.")
 	}
 	if c.isProtected(key) {
-		return Refuse(Refused, "Kubernetes keeps this key. A deletion here would bypass finalizers and owners. Use kubectl delete.")
+		return Refuse(Refused, "Kubernetes manages this key. Deleting it here would bypass finalizers and owners. Use kubectl delete.")
 	}
 	c.audit("delete", key)
 	return c.done(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))

@@ -23,7 +23,7 @@ func (c *call) body(into any) error {
 	from.DisallowUnknownFields()
 	err := from.Decode(into)
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return Refuse(Refused, "This is too large: a request has %d MiB at most here.", maxBody>>20)
+		return Refuse(Refused, "The request is too large: the explorer's limit is %d MiB.", maxBody>>20)
 	}
 	if err != nil {
 		return Refuse(Invalid, "The request cannot be read: %v.", err)
@@ -61,7 +61,7 @@ func (c *call) edit() (change, error) {
 		return change{}, err
 	}
 	if edit.Text != "" && edit.Bytes != "" {
-		return change{}, Refuse(Invalid, "A value is either text or bytes.")
+		return change{}, Refuse(Invalid, "Specify either text or bytes, not both.")
 	}
 	if edit.Modified == 0 {
 		return c.newKey(key, edit)
@@ -82,15 +82,15 @@ func (c *call) edit() (change, error) {
 
 func (c *call) newKey(key string, edit Edit) (made change, err error) {
 	if c.isProtected(key) {
-		return change{}, Refuse(Refused, "Only Kubernetes writes here. Use kubectl apply.")
+		return change{}, Refuse(Refused, "Kubernetes manages the keys under this prefix. Use kubectl apply.")
 	}
 	if edit.Lease != "" {
 		if made.lease, err = strconv.ParseInt(edit.Lease, 16, 64); err != nil {
-			return change{}, Refuse(Invalid, "The lease %q is no hexadecimal number.", edit.Lease)
+			return change{}, Refuse(Invalid, "The lease %q is not a hexadecimal number.", edit.Lease)
 		}
 	}
 	if edit.Seconds < 0 || edit.Seconds > maxSeconds || edit.Seconds > 0 && edit.Lease != "" {
-		return change{}, Refuse(Invalid, "A new key ends with one lease, or after 1 to %d seconds.", maxSeconds)
+		return change{}, Refuse(Invalid, "Specify either an existing lease or a TTL of 1 to %d seconds.", maxSeconds)
 	}
 	made.read.Key, made.value, made.seconds = key, edit.Text+edit.Bytes, edit.Seconds
 	err = c.limits.decode(c.r.Context(), func() { made.after = textOf(made.value) })
@@ -132,11 +132,11 @@ func (c *call) edited(kv keyspace.KeyValue, edit Edit) (change, error) {
 		}
 		value, err := kubevalue.Edit([]byte(kv.Value), text)
 		if err != nil {
-			return change{}, Refuse(Refused, "This cannot be stored: %v.", err)
+			return change{}, Refuse(Refused, "The value cannot be saved: %v.", err)
 		}
 		made.value = string(value)
 	case (before.Format == "binary" || before.Format == "protobuf") && edit.Bytes == "":
-		return change{}, Refuse(Refused, "This value is binary: a text would destroy it.")
+		return change{}, Refuse(Refused, "This value is binary: saving it as text would corrupt it.")
 	}
 	made.after = textOf(made.value)
 	return made, nil
@@ -166,7 +166,7 @@ func (c *call) create() error {
 		return err
 	}
 	if made.read.Modified != 0 {
-		return Refuse(Invalid, "A new key has no revision yet.")
+		return Refuse(Invalid, "Do not specify a revision for a new key.")
 	}
 	c.audit("create", made.read.Key)
 	if made.seconds > 0 {

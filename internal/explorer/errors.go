@@ -47,25 +47,25 @@ func errorOf(err error) *Error {
 	case errors.As(err, &known):
 		return known
 	case errors.Is(err, keyspace.ErrNoKey):
-		return &Error{Code: Missing, Message: "There is no such key, or there was none at that revision."}
+		return &Error{Code: Missing, Message: "The key does not exist, or did not exist at that revision."}
 	case errors.Is(err, keyspace.ErrNoLease):
-		return &Error{Code: Missing, Message: "This lease has ended."}
+		return &Error{Code: Missing, Message: "This lease has expired or was revoked."}
 	case errors.Is(err, keyspace.ErrCompacted):
-		return &Error{Code: Compacted, Message: "This revision was compacted: etcd has only later ones. Read the present one."}
+		return &Error{Code: Compacted, Message: "This revision was compacted: etcd has only later ones. Read the current value."}
 	case errors.Is(err, keyspace.ErrTooLarge):
-		return &Error{Code: Refused, Message: "This is too large. etcd takes 1.5 MiB at most, unless its members run with a larger --max-request-bytes."}
+		return &Error{Code: Refused, Message: "The request is too large. etcd accepts at most 1.5 MiB, unless its members run with a larger --max-request-bytes."}
 	case status.Code(err) == codes.ResourceExhausted && strings.Contains(err.Error(), "received message larger"):
-		return &Error{Code: Refused, Message: "The answer of etcd is too large for this explorer. Open a folder by its name, or use kubectl quorate etcdctl."}
+		return &Error{Code: Refused, Message: "The response from etcd is too large for this explorer. Open a folder by its name, or use kubectl quorate etcdctl."}
 	case errors.Is(err, keyspace.ErrUnclear):
 		return &Error{Code: Unavailable, Message: "etcd did not answer in time, and the change may have been made. Read the key again."}
 	case errors.Is(err, context.DeadlineExceeded):
 		return &Error{Code: Unavailable, Message: "etcd did not answer in time. Try again."}
 	case errors.As(err, &etcd) && etcd.Code() == codes.PermissionDenied:
-		return &Error{Code: Denied, Message: "etcd does not let this user read or change these keys. Begin with a folder that it may read: type its name, up to the slash."}
+		return &Error{Code: Denied, Message: "This etcd user has no permission to read or change these keys. Open a folder that the user can read: type its name, including the trailing slash."}
 	case errors.As(err, &etcd) && etcd.Code() == codes.OutOfRange:
-		return &Error{Code: Invalid, Message: "etcd has not come to this revision yet."}
+		return &Error{Code: Invalid, Message: "etcd has not reached this revision yet."}
 	case errors.As(err, &etcd) && (etcd.Code() == codes.InvalidArgument || etcd.Code() == codes.FailedPrecondition || etcd.Code() == codes.ResourceExhausted):
-		return &Error{Code: Refused, Message: "etcd refuses this: " + err.Error()}
+		return &Error{Code: Refused, Message: "etcd rejected the request: " + err.Error()}
 	}
-	return &Error{Code: Unavailable, Message: "etcd cannot be asked: " + err.Error()}
+	return &Error{Code: Unavailable, Message: "The request to etcd failed: " + err.Error()}
 }

@@ -63,7 +63,7 @@ func (l *limits) enter(what, target string, most int) (leave func(), err error) 
 	defer l.mu.Unlock()
 	of := what + " " + target
 	if l.going[of] >= most {
-		return nil, Refuse(Busy, "Too many %s are under way here. Try again soon.", what)
+		return nil, Refuse(Busy, "Too many %s are running on this cluster. Try again soon.", what)
 	}
 	l.going[of]++
 	return func() {
@@ -76,7 +76,7 @@ func (l *limits) enter(what, target string, most int) (leave func(), err error) 
 }
 
 // errNewSearch ends a search when the same person begins another one.
-var errNewSearch = Refuse(Busy, "This search has ended, because you began another one.")
+var errNewSearch = Refuse(Busy, "This search was canceled because you started another one.")
 
 // onlySearch ends what the same person was looking for before.
 func (l *limits) onlySearch(ctx context.Context, person string) (context.Context, func()) {

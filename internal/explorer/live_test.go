@@ -125,7 +125,7 @@ func TestWithoutRights(t *testing.T) {
 		t.Errorf("the folder has %v", rows)
 	}
 	for _, path := range []string{at("level"), at("value", "key", "other")} {
-		if e := b.refused("GET", path, nil); e.Code != Denied || !strings.Contains(e.Message, "Begin with a folder") {
+		if e := b.refused("GET", path, nil); e.Code != Denied || !strings.Contains(e.Message, "Open a folder that the user can read") {
 			t.Errorf("%s: %v", path, e)
 		}
 	}

@@ -66,7 +66,7 @@ func isLoopback(host string) bool { return host == "localhost" || host == "127.0
 
 func (l *Local) authenticate(r *http.Request) (Visitor, error) {
 	if cookie, err := r.Cookie(l.cookieName); err != nil || !isSame(cookie.Value, l.cookie) {
-		return nil, Refuse(Unknown, "Open the explorer with the link that it printed when it was started.")
+		return nil, Refuse(Unknown, "Open the link that the explorer printed when it started.")
 	}
 	if l.idle != nil {
 		l.idle.Reset(l.Idle)
@@ -79,7 +79,7 @@ func isSame(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []b
 // letIn takes the token of somebody who has no cookie yet.
 func (l *Local) letIn(w http.ResponseWriter, r *http.Request) {
 	if !isSame(r.URL.Query().Get("token"), l.token) {
-		sendPlainPage(w, http.StatusUnauthorized, "This is not the link to the explorer", "Open the link that it printed when it was started.")
+		sendPlainPage(w, http.StatusUnauthorized, "This link is not valid", "Open the link that the explorer printed when it started.")
 		return
 	}
 	l.mu.Lock()
@@ -87,11 +87,11 @@ func (l *Local) letIn(w http.ResponseWriter, r *http.Request) {
 	l.used = true
 	l.mu.Unlock()
 	if again {
-		sendPlainPage(w, http.StatusForbidden, "This link was already used", "It opens the explorer in one browser only. Go on there, or start the explorer again for a new link.")
+		sendPlainPage(w, http.StatusForbidden, "This link was already used", "It works in one browser only. Continue in that browser, or restart the explorer to get a new link.")
 		return
 	}
 	http.SetCookie(w, &http.Cookie{Name: l.cookieName, Value: l.cookie, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
 	// Not a redirect: after a link from another site, browsers would leave the cookie out of that.
 	w.Header().Set("Refresh", "0; url=/")
-	sendPlainPage(w, http.StatusOK, "Quorate explorer", "It opens now.")
+	sendPlainPage(w, http.StatusOK, "Quorate explorer", "Opening the explorer.")
 }

@@ -24,7 +24,7 @@ const (
 	shedGrace = 250 * time.Millisecond
 )
 
-var errShed = Refuse(Busy, "The shared explorer is short of memory, and has ended the requests to this cluster. "+
+var errShed = Refuse(Busy, "The shared explorer is low on memory and canceled the requests to this cluster. "+
 	"Try again. For very large keys and values, use kubectl quorate ui.")
 
 // traffic counts the recent bytes of a connection: from etcd, and from and to browsers.
@@ -82,7 +82,7 @@ func (c *connections) endBusiest() (busiest *connection) {
 		}
 	}
 	if busiest != nil {
-		c.log.Warn("Short of memory: ending the requests to the cluster with the most traffic", "target", busiest.id)
+		c.log.Warn("Low on memory: canceling the requests to the cluster with the most traffic", "target", busiest.id)
 		busiest.end(errShed)
 		c.drop(busiest)
 	}

@@ -24,7 +24,7 @@ func (c *call) rename() error {
 		return err
 	}
 	if c.isProtected(read.Key) {
-		return Refuse(Refused, "Kubernetes keeps this key, and would no longer find it.")
+		return Refuse(Refused, "Kubernetes manages this key and would not find it under another name.")
 	}
 	c.audit("rename", read.Key)
 	c.audit("create", name)
@@ -46,11 +46,11 @@ func (c *call) move() (read keyspace.KeyValue, name string, err error) {
 	}
 	switch {
 	case key == "" || name == "" || move.Modified == 0:
-		return read, "", Refuse(Invalid, "A key, the revision at which it was read, and a name are needed.")
+		return read, "", Refuse(Invalid, "Specify the key, the revision at which it was read, and the new name.")
 	case key == name:
-		return read, "", Refuse(Refused, "The key has this name already. Choose another one.")
+		return read, "", Refuse(Refused, "The key already has this name. Choose another one.")
 	case c.isProtected(name):
-		return read, "", Refuse(Refused, "Only Kubernetes writes at this name. Use kubectl apply.")
+		return read, "", Refuse(Refused, "The new name is under a prefix that Kubernetes manages. Use kubectl apply.")
 	}
 	hidden := c.may(Reveal)
 	err = c.asRead(key, move.Modified, func(kv keyspace.KeyValue) error {
@@ -65,11 +65,11 @@ func (c *call) move() (read keyspace.KeyValue, name string, err error) {
 
 // conflict shows the key as it is now.
 func (c *call) conflict(with *keyspace.Conflict) error {
-	said := &Error{Code: Conflict, Message: "This key was deleted meanwhile. Nothing was changed."}
+	said := &Error{Code: Conflict, Message: "This key was deleted after you read it. Nothing was changed."}
 	if with.Present == nil {
 		return said
 	}
-	said.Message = "This key was changed meanwhile. Nothing was changed by you: compare, and edit it again."
+	said.Message = "This key was changed after you read it. Your change was not applied. Compare the values and try again."
 	if err := c.limits.decode(c.r.Context(), func() {
 		present := c.describe(*with.Present, kubevalue.Masked)
 		said.Present = &present

@@ -37,7 +37,7 @@ func (p *params) text(name string) string {
 func (p *params) key() string {
 	key := p.text("key")
 	if key == "" {
-		p.err = cmp.Or(p.err, Refuse(Invalid, "No key is named."))
+		p.err = cmp.Or(p.err, Refuse(Invalid, "No key is specified."))
 	}
 	return key
 }
@@ -46,7 +46,7 @@ func (p *params) key() string {
 func (p *params) number(name string) int64 {
 	n, err := strconv.ParseInt(cmp.Or(p.query.Get(name), "0"), 10, 64)
 	if err != nil || n < 0 {
-		p.err = cmp.Or(p.err, Refuse(Invalid, "%s is no number.", name))
+		p.err = cmp.Or(p.err, Refuse(Invalid, "%s is not a valid number.", name))
 	}
 	return n
 }

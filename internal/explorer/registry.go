@@ -20,7 +20,7 @@ func (s *Server) isProtected(key string) bool { return isRegistry(key) && !s.All
 
 // registryRefusal names the way that passes by admission and validation.
 func registryRefusal(v Value) string {
-	const why = "Kubernetes keeps this key. A change here would bypass its admission and validation."
+	const why = "Kubernetes manages this key. A change here would bypass its admission and validation."
 	if command := kubectlEdit(v); command != "" {
 		return why + " Use: " + command
 	}

@@ -92,7 +92,7 @@ func (s *Server) Handler() http.Handler {
 		header.Set("Cross-Origin-Resource-Policy", "same-origin")
 		header.Set("Cross-Origin-Opener-Policy", "same-origin")
 		if !s.IsHost(hostOf(r.Host)) {
-			sendPlainPage(w, http.StatusMisdirectedRequest, "The explorer is not known by this name", "Open it by the address that it was started with.")
+			sendPlainPage(w, http.StatusMisdirectedRequest, "The explorer does not accept this host name", "Open it at the address that it was started with.")
 			return
 		}
 		guarded.ServeHTTP(w, r)

@@ -87,7 +87,7 @@ func (c *call) download() error {
 		return err
 	}
 	if isMasked {
-		return Refuse(Refused, "This has what a Secret keeps. Reveal it to download it.")
+		return Refuse(Refused, "This value contains Secret data. Reveal it to download it.")
 	}
 	c.w.Header().Set("Content-Type", "application/octet-stream")
 	c.w.Header().Set("Content-Length", strconv.Itoa(len(stored)))
@@ -154,7 +154,7 @@ func (c *call) describe(kv keyspace.KeyValue, sight kubevalue.Sight) Value {
 	case c.isProtected(kv.Key):
 		v.Refusal = registryRefusal(v)
 	case v.Masked:
-		v.Refusal = "Values of Secrets are masked in it. Reveal them to edit it."
+		v.Refusal = "Secret data in this value is masked. Reveal it to edit the value."
 	}
 	return v
 }
@@ -165,7 +165,7 @@ func show(kv keyspace.KeyValue, sight kubevalue.Sight) Value {
 	v := Value{Key: encode(kv.Key), Created: kv.Created, Modified: kv.Modified, Writes: kv.Writes, Lease: leaseID(kv.Lease), Size: len(stored)}
 	if len(stored) > maxShown {
 		v.setType(kubevalue.TypeOf(stored), kubevalue.HasSecrets(stored), sight)
-		v.Note = fmt.Sprintf("It has %.1f MiB, and what is larger than 1 MiB is not shown. Download it.", float64(len(stored))/(1<<20))
+		v.Note = fmt.Sprintf("The value is %.1f MiB. Values larger than 1 MiB are not shown. Download it.", float64(len(stored))/(1<<20))
 		v.Refusal = "It is larger than 1 MiB, and can only be downloaded here."
 		return v
 	}
@@ -189,7 +189,7 @@ func show(kv keyspace.KeyValue, sight kubevalue.Sight) Value {
 	}
 	switch {
 	case isLossy && isObject:
-		v.Refusal = "It has bytes that are no text, and an edit would lose them."
+		v.Refusal = "It contains bytes that are not valid UTF-8, and an edit would lose them."
 	case isObject, seen.Format == kubevalue.Encrypted, seen.Format == kubevalue.CBOR:
 		v.Refusal = seen.ReadOnly
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrCertificate is returned where members want another certificate than the client has.
-var ErrCertificate = errors.New("its members do not take this certificate for clients")
+var ErrCertificate = errors.New("the etcd members reject this client certificate")
 
 // expired says it of a certificate: members only hang up.
 func expired(config *tls.Config, now time.Time) error {
@@ -21,7 +21,7 @@ func expired(config *tls.Config, now time.Time) error {
 	}
 	for _, c := range config.Certificates {
 		if c.Leaf != nil && now.After(c.Leaf.NotAfter) {
-			return fmt.Errorf("the certificate for clients, of %s, expired on %s: renew it, and try again", c.Leaf.Subject.CommonName, c.Leaf.NotAfter.UTC().Format(time.DateTime))
+			return fmt.Errorf("the client certificate of %s expired on %s: renew it and try again", c.Leaf.Subject.CommonName, c.Leaf.NotAfter.UTC().Format(time.DateTime))
 		}
 	}
 	return nil

@@ -68,7 +68,7 @@ const maxAnswer = 64 << 20
 // Open connects to a cluster and chooses the member that is asked.
 func Open(ctx context.Context, target Target) (*Client, error) {
 	if len(target.Endpoints) == 0 {
-		return nil, errors.New("no endpoint is named")
+		return nil, errors.New("no endpoint is specified")
 	}
 	if err := expired(target.TLS, time.Now()); err != nil {
 		return nil, err

@@ -20,16 +20,16 @@ type Conflict struct {
 
 func (c *Conflict) Error() string {
 	if c.Present == nil {
-		return fmt.Sprintf("%q was deleted meanwhile", c.Key)
+		return fmt.Sprintf("%q was deleted after it was read", c.Key)
 	}
-	return fmt.Sprintf("%q was changed meanwhile, at revision %d", c.Key, c.Present.Modified)
+	return fmt.Sprintf("%q was changed after it was read, at revision %d", c.Key, c.Present.Modified)
 }
 
 // ErrUnclear is returned where no answer came: the change may have been made.
-var ErrUnclear = errors.New("etcd did not answer in time, and the change may have been made: look at the key")
+var ErrUnclear = errors.New("etcd did not answer in time, and the change may have been made: check the key")
 
 // ErrTooLarge is returned for a value that a member does not take.
-var ErrTooLarge = errors.New("etcd takes no request of this size")
+var ErrTooLarge = errors.New("the request is too large for etcd")
 
 // Create writes a key that does not exist yet. A lease that is not 0 ends it.
 func (c *Client) Create(ctx context.Context, key, value string, lease int64) (revision int64, err error) {
@@ -86,7 +86,7 @@ func (c *Client) change(ctx context.Context, read []KeyValue, operations ...clie
 			return 0, &Conflict{Key: v.Key, Present: &now}
 		}
 	}
-	return 0, errors.New("etcd refused the change, and says the keys are as they were")
+	return 0, errors.New("etcd rejected the change, but reports that the keys are unchanged")
 }
 
 // isTooLarge: a member refuses what is a little too large, and etcd's client what is more than that.

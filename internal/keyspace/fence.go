@@ -40,7 +40,7 @@ func (c *Client) Unfence(ctx context.Context, f Fence) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	if _, err := c.whole.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}); err != nil {
-		return fmt.Errorf("end the alarm that stops writes: %w", err)
+		return fmt.Errorf("disarm the alarm that stops writes: %w", err)
 	}
 	return nil
 }
@@ -57,7 +57,7 @@ func (c *Client) UsersRevision(ctx context.Context) (uint64, error) {
 	defer cancel()
 	status, err := c.whole.AuthStatus(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("ask whether etcd has users: %w", err)
+		return 0, fmt.Errorf("get etcd's auth status: %w", err)
 	}
 	return status.AuthRevision, nil
 }

@@ -198,7 +198,7 @@ func TestExpiredCertificate(t *testing.T) {
 	ended := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	leaf := &x509.Certificate{Subject: pkix.Name{CommonName: "reader"}, NotAfter: ended}
 	target := Target{Endpoints: []string{"https://127.0.0.1:1"}, TLS: &tls.Config{Certificates: []tls.Certificate{{Leaf: leaf}}}}
-	if _, err := Open(t.Context(), target); err == nil || !strings.Contains(err.Error(), "of reader, expired on 2026-01-02 03:04:05") {
+	if _, err := Open(t.Context(), target); err == nil || !strings.Contains(err.Error(), "of reader expired on 2026-01-02 03:04:05") {
 		t.Errorf("it says %v", err)
 	}
 	if err := expired(target.TLS, ended); err != nil {

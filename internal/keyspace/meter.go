@@ -74,7 +74,7 @@ func (c meteredCodec) Unmarshal(data mem.BufferSlice, into any) error {
 	wire, answer := data.Materialize(), into.(proto.Message)
 	n := elements(wire, answer.ProtoReflect().Descriptor(), maxDepth)
 	if n > maxElements {
-		return fmt.Errorf("the answer has more than %d elements, which are too many for the shared explorer: use kubectl quorate ui", maxElements)
+		return fmt.Errorf("the response has more than %d elements, too many for the shared explorer: use kubectl quorate ui", maxElements)
 	}
 	if err := c.meter(max(0, n-2*most) * elementSize); err != nil { // an ordinary search must not look costly
 		return err

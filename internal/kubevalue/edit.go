@@ -21,7 +21,7 @@ func Edit(stored []byte, edited string) ([]byte, error) {
 	case v.ReadOnly != "":
 		return nil, errors.New(v.ReadOnly)
 	case strings.Contains(edited, maskMark):
-		return nil, errors.New("a value is masked: reveal the Secret before it is edited")
+		return nil, errors.New("a value is masked: reveal the Secret before you edit it")
 	}
 	if err := checkYAML(edited); err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func sameObject(before, after string) error {
 		return err
 	}
 	if err := yaml.Unmarshal([]byte(after), &is); err != nil {
-		return fmt.Errorf("this is no YAML of a Kubernetes object: %w", err)
+		return fmt.Errorf("the text is not valid YAML for a Kubernetes object: %w", err)
 	}
 	for _, field := range []struct{ name, was, is string }{
 		{"apiVersion", was.APIVersion, is.APIVersion},

@@ -26,9 +26,9 @@ func readJSON(stored []byte, sight Sight) Value {
 func readCBOR(stored []byte, sight Sight) Value {
 	var object any
 	if err := direct.Unmarshal(stored, &object); err != nil {
-		return Value{Format: Binary, ReadOnly: fmt.Sprintf("It begins as CBOR does, but is damaged: %v.", err)}
+		return Value{Format: Binary, ReadOnly: fmt.Sprintf("It has a CBOR prefix, but is damaged: %v.", err)}
 	}
-	v := Value{Format: CBOR, ReadOnly: "It is stored as CBOR, which is only shown here."}
+	v := Value{Format: CBOR, ReadOnly: "It is stored as CBOR, which is read-only here."}
 	plain, err := json.Marshal(object)
 	if err == nil {
 		err = v.show(plain, sight)
@@ -61,13 +61,13 @@ func staysAsItIs(stored []byte) error {
 		return err
 	}
 	if !reflect.DeepEqual(normal(before), normal(after)) {
-		return errors.New("it does not come back from YAML as it was: a number in it is too long")
+		return errors.New("converting it to YAML and back would change it: a number in it is too long")
 	}
 	if tokens(again) != tokens(stored) {
-		return errors.New("it has a field twice, and an edit would lose one of them")
+		return errors.New("it has a duplicate field, and an edit would lose one of the two")
 	}
 	if replaced(again) > replaced(stored) {
-		return errors.New("it has bytes that are no text, and an edit would lose them")
+		return errors.New("it contains bytes that are not valid UTF-8, and an edit would lose them")
 	}
 	return nil
 }

@@ -24,6 +24,14 @@ const (
 
 var errTooManyElements = fmt.Errorf("it has more than %d fields and list items, which are too many to decode here", maxElements)
 
+// whyNotDecoded is for a value that hasTooManyElements.
+func whyNotDecoded(stored []byte, format Format) error {
+	if format == Protobuf && len(stored) > maxProtobuf {
+		return fmt.Errorf("it has more than %d MiB, which is too large to decode here", maxProtobuf>>20)
+	}
+	return errTooManyElements
+}
+
 func hasTooManyElements(stored []byte, format Format) bool {
 	switch format {
 	case JSON:
@@ -149,7 +157,7 @@ func checkYAML(text string) error {
 	}
 	var root yamlnodes.Node
 	if err := yamlnodes.Unmarshal([]byte(text), &root); err != nil {
-		return fmt.Errorf("this is no YAML of a Kubernetes object: %w", err)
+		return fmt.Errorf("the text is not valid YAML for a Kubernetes object: %w", err)
 	}
 	nodes := []*yamlnodes.Node{&root}
 	for i := 0; i < len(nodes); i++ {

@@ -45,7 +45,7 @@ func TestValuesThatWouldFillTheMemory(t *testing.T) {
 		"containers after a group":   {podWithSpec("\xfb\x07\x0c" + containers), "too many"},
 		"containers after overflows": {podWithSpec("\xf8\x07" + strings.Repeat("\xff", 9) + "\x7f" + containers), "too many"},
 		"packed numbers":             {podWithSpec(wireField(14, wireField(4, strings.Repeat("\x01", 500_000)))), "too many"},
-		"8 MB of packed numbers":     {podWithSpec(wireField(14, wireField(4, strings.Repeat("\x01", 8_000_000)))), "too many"},
+		"8 MB of packed numbers":     {podWithSpec(wireField(14, wireField(4, strings.Repeat("\x01", 8_000_000)))), "more than 2 MiB"},
 		"CBOR":                       {"\xd9\xd9\xf7\xa1as\x9f" + strings.Repeat("\xa1\x60\x00", 300_000) + "\xff", "too many"},
 		"indented lines":             {deep(strings.Repeat(`a\n`, 300_000)), "too deeply"},
 		"indented words":             {deep(strings.Repeat("a ", 500_000) + "a"), "too deeply"},

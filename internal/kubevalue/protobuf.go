@@ -23,7 +23,7 @@ var (
 func readProtobuf(stored []byte, sight Sight) Value {
 	var envelope runtime.Unknown
 	if err := envelope.Unmarshal(stored[len(protobufPrefix):]); err != nil || envelope.Kind == "" {
-		return Value{Format: Protobuf, ReadOnly: "It begins as Kubernetes stores objects, but is damaged: not even its kind can be read."}
+		return Value{Format: Protobuf, ReadOnly: "It has the Kubernetes protobuf prefix, but is damaged: its kind cannot be read."}
 	}
 	v := Value{Format: Protobuf, APIVersion: envelope.APIVersion, Kind: envelope.Kind}
 	object, _, err := protobufs.Decode(stored, nil, nil)
@@ -31,7 +31,7 @@ func readProtobuf(stored []byte, sight Sight) Value {
 		v.Fields = fields(envelope.Raw)
 		v.ReadOnly = "It is damaged: " + err.Error() + "."
 		if runtime.IsNotRegisteredError(err) {
-			v.ReadOnly = "This program does not know its kind: it is shown by the numbers of its fields."
+			v.ReadOnly = "This program does not know its kind: its fields are shown by their protobuf numbers."
 		}
 		return v
 	}
@@ -71,7 +71,7 @@ func comesBack(stored, plain []byte, managed []metav1.ManagedFieldsEntry) error 
 		return err
 	}
 	if field := missing(stored[len(protobufPrefix):], known[len(protobufPrefix):]); field != "" {
-		return fmt.Errorf("this program does not know field %s of it, and an edit would lose that: another release of Kubernetes has stored it", field)
+		return fmt.Errorf("this program does not know field %s, and an edit would lose it: a different Kubernetes version stored the object", field)
 	}
 	text, err := yaml.JSONToYAML(plain)
 	if err != nil {
@@ -82,10 +82,10 @@ func comesBack(stored, plain []byte, managed []metav1.ManagedFieldsEntry) error 
 	}
 	after, err := fromYAML(text, managed)
 	if err != nil {
-		return fmt.Errorf("its YAML cannot be read again: %w", err)
+		return fmt.Errorf("its YAML cannot be parsed: %w", err)
 	}
 	if !equality.Semantic.DeepEqual(before, after) {
-		return fmt.Errorf("it does not come back from YAML as it was")
+		return fmt.Errorf("converting it to YAML and back would change it")
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 // end would become a hundred times as long.
 const deepest = 100
 
-var errNoObject = errors.New("it is no Kubernetes object")
+var errNoObject = errors.New("it is not a Kubernetes object")
 
 // show takes kind and YAML from an object in JSON.
 func (v *Value) show(plain []byte, sight Sight) error {

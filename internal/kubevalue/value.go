@@ -76,7 +76,7 @@ func read(stored []byte, sight Sight) Value {
 		if v.APIVersion == "" || v.Kind == "" {
 			v = Value{Format: format}
 		}
-		v.ReadOnly = sentence(errTooManyElements)
+		v.ReadOnly = sentence(whyNotDecoded(stored, format))
 		return v
 	}
 	switch format {

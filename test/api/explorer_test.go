@@ -61,7 +61,7 @@ func TestExplorerShared(t *testing.T) {
 		says              string
 	}{
 		{"nobody", "GET", at, nil, 401, "Sign in"},
-		{"somebody", "GET", at, nil, 401, "does not know this token"},
+		{"somebody", "GET", at, nil, 401, "token is invalid or has expired"},
 		{"nobody", "GET", "/", nil, 401, "<form"},
 		{"stranger", "GET", at, nil, 403, "etcdclusters/keys"},
 		{"stranger", "GET", "/api/v1/targets", nil, 200, `"targets":[]`},
@@ -72,7 +72,7 @@ func TestExplorerShared(t *testing.T) {
 		{"reader", "POST", at + "/value", create, 403, "verb update"},
 		{"editor", "POST", at + "/value", create, 200, "revision"},
 		{"editor", "POST", at + "/value", create, 409, `"present":{"key":"YQ"`},
-		{"editor", "GET", "//localhost" + at, nil, 421, "not known by this name"},
+		{"editor", "GET", "//localhost" + at, nil, 421, "does not accept this host name"},
 		{"reader", "GET", at + "/value?key=YQ", nil, 200, `"text":"1"`},
 		{"reader", "GET", at + "/value?key=YQ&reveal=true", nil, 403, "secretkeys"},
 		{"reader", "DELETE", at + "/value?key=YQ&modified=2", nil, 403, "verb delete"},

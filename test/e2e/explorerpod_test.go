@@ -34,14 +34,14 @@ func TestExplorerPod(t *testing.T) {
 	page.answers(t, token, at+"/level", http.StatusOK, `"revision"`)
 
 	b := chromium.Launch(t, "https://"+page.address+"/?")
-	b.Sees("Bearer token of Kubernetes")
+	b.Sees("Kubernetes bearer token")
 	signIn := func(token string) {
 		b.Until("the field has the focus", `document.activeElement?.id === 'token'`)
 		b.Paste(token)
 		b.Press(kb.Enter)
 	}
 	signIn("nobody")
-	b.Sees("Kubernetes does not know this token")
+	b.Sees("The token is invalid or has expired")
 	signIn(token)
 	b.Sees("demo ("+c.space.name+")", "Live") // the only cluster that this account may see
 	for _, complaint := range b.Complained() {

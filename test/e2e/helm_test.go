@@ -21,7 +21,7 @@ func TestHelm(t *testing.T) {
 		t.Errorf("a wrong key is not refused by name: %v\n%s", err, out)
 	}
 	first.do("install")
-	prints(t, first.helm("test", first.name, "--logs"), "looks after clusters")
+	prints(t, first.helm("test", first.name, "--logs"), "is managing clusters")
 	c := s.readyEtcd("demo", 1, operatedBy(s.name+"/"+operatorName))
 	keys, before := c.write("before", 20), c.identities()
 	s.create(volumeStore())
@@ -39,7 +39,7 @@ func TestHelm(t *testing.T) {
 	keys.verify()
 	second := s.release("second")
 	second.do("install")
-	prints(t, second.helm("test", second.name, "--logs"), "looks after clusters")
+	prints(t, second.helm("test", second.name, "--logs"), "is managing clusters")
 	if n := c.restarted(before); n != 0 {
 		t.Errorf("%d members have restarted", n)
 	}

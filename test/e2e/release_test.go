@@ -35,7 +35,7 @@ func TestRelease(t *testing.T) {
 	s := newSpace(t)
 	r := s.release("quorate").from("oci://" + registry + "/charts/quorate")
 	r.do("install", "--version", version[1:], "--plain-http", "--set", "image.registry="+registry, "--values", filepath.Join(folder, "digests.yaml"))
-	prints(t, r.helm("test", r.name, "--logs"), "looks after clusters")
+	prints(t, r.helm("test", r.name, "--logs"), "is managing clusters")
 	definitionsAreOf(t, version)
 
 	s.create(volumeStore())

@@ -219,7 +219,7 @@ func conflict(w *world, b *browser) {
 	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press(kb.ArrowDown, kb.End, ` "name": "shop",`)
 	w.put("shop/settings", strings.Replace(settings, `"burst": 20`, `"burst": 50`, 1))
-	b.Sees("The key has changed since you began.")
+	b.Sees("The key has changed since you started editing.")
 	b.Click("Review")
 	b.Click("Save")
 	b.Sees("Somebody changed this key", "What you read", "What is there now", "What you want")
@@ -248,7 +248,7 @@ func moves(w *world, b *browser) {
 	b.Until("the name has the focus", `document.activeElement.matches('.new input')`)
 	b.Press("new", kb.Enter)
 	b.Click("Create")
-	b.Sees("shop/new exists already")
+	b.Sees("shop/new already exists")
 	b.Click("Show that key")
 	b.Click("Duplicate…")
 	const isAsked = `document.activeElement.matches('dialog input')`
@@ -350,10 +350,10 @@ func compacted(w *world, b *browser) {
 	b.At("demo?key=shop/leader&revision=" + strconv.FormatInt(old, 10))
 	b.Sees("This revision is gone")
 	b.look("compacted")
-	b.Click("Show the present value")
+	b.Click("Show the current value")
 	b.Until("it is shown", `document.querySelector('.cm-content')?.innerText === 'c'`)
 	b.Click("History")
-	b.Sees("etcd has compacted what was before")
+	b.Sees("etcd has compacted earlier revisions")
 }
 
 func leases(_ *world, b *browser) {
@@ -397,7 +397,7 @@ func formats(w *world, b *browser) {
 	b.Sees(`1: "hello"`, "2: 7", "example.org/v1")
 	b.look("unknown")
 	b.At("demo?key=shop/large")
-	b.Sees("what is larger than 1 MiB is not shown", "Download")
+	b.Sees("Values larger than 1 MiB are not shown", "Download")
 }
 
 // What a key or a value might make the page do, the browser refuses. It says so, where all these stories look for it.

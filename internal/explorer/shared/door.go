@@ -68,7 +68,7 @@ const atOnce = 16
 func (v visitor) Places(ctx context.Context) ([]explorer.Place, error) {
 	clusters := &v1alpha1.EtcdClusterList{}
 	if err := v.kubernetes.List(ctx, clusters); err != nil {
-		return nil, explorer.Refuse(explorer.Unavailable, "Kubernetes does not list the clusters: %v", err)
+		return nil, explorer.Refuse(explorer.Unavailable, "Cannot list the EtcdClusters: %v", err)
 	}
 	all := make([]*explorer.Place, len(clusters.Items))
 	var asked errgroup.Group

@@ -22,15 +22,15 @@ const fresh = 5 * time.Second
 // who tells whose token it is.
 func (d *Door) who(ctx context.Context, token string) (authenticationv1.UserInfo, error) {
 	if token == "" {
-		return authenticationv1.UserInfo{}, explorer.Refuse(explorer.Unknown, "Sign in: a bearer token of Kubernetes is needed.")
+		return authenticationv1.UserInfo{}, explorer.Refuse(explorer.Unknown, "Sign in with a Kubernetes bearer token.")
 	}
 	return cached(d.users, []byte(token), func() (authenticationv1.UserInfo, error) {
 		review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
 		if err := d.kubernetes.Create(ctx, review); err != nil {
-			return review.Status.User, explorer.Refuse(explorer.Unavailable, "Kubernetes does not say who you are: %v", err)
+			return review.Status.User, explorer.Refuse(explorer.Unavailable, "Cannot verify your token with Kubernetes: %v", err)
 		}
 		if !review.Status.Authenticated {
-			return review.Status.User, explorer.Refuse(explorer.Unknown, "Kubernetes does not know this token, or it has expired. Sign in again.")
+			return review.Status.User, explorer.Refuse(explorer.Unknown, "The token is invalid or has expired. Sign in again.")
 		}
 		return review.Status.User, nil
 	})
@@ -46,7 +46,7 @@ func resourceOf(right explorer.Right) (subresource, verb string) {
 
 func refusal(cluster *v1alpha1.EtcdCluster, right explorer.Right) string {
 	subresource, verb := resourceOf(right)
-	return fmt.Sprintf("You need the verb %s on etcdclusters/%s of %s in the namespace %s. Ask whoever gives rights there.", verb, subresource, cluster.Name, cluster.Namespace)
+	return fmt.Sprintf("You need the verb %s on etcdclusters/%s of %s in the namespace %s. Ask an administrator of that namespace.", verb, subresource, cluster.Name, cluster.Namespace)
 }
 
 // may asks whether somebody has a right to a cluster's keys.
@@ -90,7 +90,7 @@ func (d *Door) reviewed(spec any, ask func() (bool, error)) (bool, error) {
 	return cached(d.reviews, question, func() (bool, error) {
 		allowed, err := ask()
 		if err != nil {
-			return false, explorer.Refuse(explorer.Unavailable, "Kubernetes does not say who may read the keys: %v", err)
+			return false, explorer.Refuse(explorer.Unavailable, "Cannot check your permissions with Kubernetes: %v", err)
 		}
 		return allowed, nil
 	})

@@ -17,7 +17,7 @@ var signIn = template.Must(template.New("").Parse(`<!doctype html>
 <body><main><h1>Quorate explorer</h1>
 {{with .}}<p role="alert">{{.}}</p>{{end}}
 <form method="post" action="/">
-<p><label for="token">Bearer token of Kubernetes</label></p>
+<p><label for="token">Kubernetes bearer token</label></p>
 <p><input id="token" name="token" type="password" autocomplete="off" required autofocus></p>
 <p><button>Sign in</button></p>
 </form>
@@ -34,7 +34,7 @@ func (d *Door) SignIn(w http.ResponseWriter, r *http.Request) {
 		token := strings.TrimSpace(r.PostFormValue("token"))
 		_, err := d.who(r.Context(), token)
 		if err == nil && len(token) > maxToken {
-			problem = "This token is too long for a browser. Use one of a service account."
+			problem = "This token is too long for a browser cookie. Use a service account token."
 		} else if err == nil {
 			// Lax, as people send each other links: no GET writes, and no other site can read an answer or frame the page.
 			http.SetCookie(w, &http.Cookie{Name: cookieName, Value: token, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode})

@@ -38,7 +38,7 @@ export class Failure extends Error {
   constructor(readonly code: string, message: string, readonly present?: Value, readonly last?: number) { super(message); }
 }
 
-const gone = 'The explorer does not answer. If you started it with kubectl quorate ui, look whether that still runs.';
+const gone = 'The explorer does not answer. If you started it with kubectl quorate ui, check that the command is still running.';
 
 export const asFailure = (reason: unknown) =>
   reason instanceof Failure ? reason : new Failure('unavailable', reason instanceof TypeError ? gone : String(reason));

@@ -37,7 +37,7 @@ export function EditValue({place, keyName, value, again}: OfKey & {again: () => 
   const movedOn = draft.read && (value.until || value.modified !== draft.read.modified);
   return <section class="edit" aria-label="Edit">
     <div class="bar">
-      <p>{movedOn ? <>The key {value.until ? 'was deleted' : 'has changed'} since you began. <button onClick={() => to({name: 'conflict'})}>Compare</button></>
+      <p>{movedOn ? <>The key {value.until ? 'was deleted' : 'has changed'} since you started editing. <button onClick={() => to({name: 'conflict'})}>Compare</button></>
         : 'You will see what changes before it is saved.'}</p>
       <span class="buttons"><button onClick={leave}>Discard</button>
         <button class="main" aria-keyshortcuts="Control+Enter" onClick={() => to(review(draft))}>Review</button></span>
@@ -58,7 +58,7 @@ function Conflict({target, keyName, draft, discard, proceed}: {
     </Problem>;
   }
   if (failure) return <Problem failure={failure}><button onClick={again}>Try again</button></Problem>;
-  if (!now) return <Loading what="the present value"/>;
+  if (!now) return <Loading what="the current value"/>;
 
   const read = draft.read ? readable(draft.read) : '', theirs = readable(now), language = languageOf(now);
   const both = draft.bytes ? undefined : combine(read, theirs, draft.text);
@@ -67,7 +67,7 @@ function Conflict({target, keyName, draft, discard, proceed}: {
       <p role="alert" id="conflict"><strong>Somebody changed this key since you read it.</strong> Nothing was saved. {both === undefined
         ? 'Both of you changed the same lines.' : 'You changed different lines: both changes can be kept.'}</p>
       <span class="buttons"><button onClick={discard}>Discard mine</button>
-        <button class={both === undefined ? 'main' : ''} onClick={() => proceed({...draft, read: now})}>Compare mine with the present</button>
+        <button class={both === undefined ? 'main' : ''} onClick={() => proceed({...draft, read: now})}>Compare mine with current</button>
         {both !== undefined && <button class="main" onClick={() => proceed({read: now, text: both})}>Keep both</button>}</span>
     </div>
     <div class="three">

@@ -59,8 +59,8 @@ export function Find({place}: {place: Place}) {
     <input id="find" ref={box} type="search" aria-label="Key, beginning of a key, or part of one" placeholder="Find a key"
       onInput={event => type(event.currentTarget.value)} list="offered" autocomplete="off" autocapitalize="off" spellcheck={false} aria-keyshortcuts="/"/>
     <datalist id="offered">{offered.map(key => <option key={key} value={show(key)}/>)}</datalist>
-    <button type="submit" title="Go to the first key that begins so">Go</button>
-    <button type="button" title="Look for this text in all keys" onClick={() => search(typed(box.current!.value.trim()))}>Search</button>
+    <button type="submit" title="Go to the first key that starts with this text">Go</button>
+    <button type="button" title="Search for this text in key names" onClick={() => search(typed(box.current!.value.trim()))}>Search</button>
     {below && <p class="below">Searches below <bdi>{show(below)}</bdi>
       <button type="button" onClick={() => go({...place, below: undefined})}>Search everywhere</button></p>}
     {failure && <Problem failure={failure}/>}
@@ -90,7 +90,7 @@ export function Results({place, text}: {place: Place; text: Key}) {
     {failure && <Problem failure={failure}/>}
     {state === 'done' && !keys.length && !failure && <p class="state">No key has <code>{show(text)}</code> in its name{place.below
       ? <>. <a href={href({...place, below: undefined})}>Search in all keys</a></>
-      : <>. Capital and small letters differ. {deleted}</>}</p>}
+      : <>. The search is case-sensitive. {deleted}</>}</p>}
     {state === 'done' && keys.length > 0 && !keys.includes(text) && !place.below && <p class="state">{deleted}</p>}
     <ul onKeyDown={walk}>{keys.map(key => <li key={key}>
       <a href={href({target: place.target, key, search: text, below: place.below})} aria-current={key === place.key || undefined}>

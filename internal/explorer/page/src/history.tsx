@@ -20,19 +20,19 @@ export function HistoryOf({target, place, keyName, value, reveal}: OfKey) {
   const to = (revision: number, before?: number) => ({target: place.target, key: keyName, tab: 'history' as const, revision, before});
   return <section class="history" aria-label="History">
     <div class="revisions">
-      <ol aria-label="Revisions, the last one first">{values.map((old, i) => <li key={old.modified}>
+      <ol aria-label="Revisions, the newest first">{values.map((old, i) => <li key={old.modified}>
         <a href={href(to(old.modified))} aria-current={old === chosen ? 'true' : undefined}>
-          <strong>{old.modified}</strong> <span>{i === 0 ? value.until ? 'deleted since' : 'present' : old.writes === 1 ? 'created' : `write ${old.writes}`}</span>
+          <strong>{old.modified}</strong> <span>{i === 0 ? value.until ? 'deleted since' : 'current' : old.writes === 1 ? 'created' : `write ${old.writes}`}</span>
           {' '}<small>{size(old.size)}</small></a>
       </li>)}</ol>
-      <p class="state">{compacted ? 'etcd has compacted what was before.' : more ? 'Older ones are not shown.' : 'This is all since the key was created.'}</p>
+      <p class="state">{compacted ? 'etcd has compacted earlier revisions.' : more ? 'Older ones are not shown.' : 'This is the full history since the key was created.'}</p>
     </div>
     <div class="compared">
       <div class="bar">
         {before ? <label>Revision {chosen.modified}, compared with <select value={before.modified}
           onChange={event => go(to(chosen.modified, Number(event.currentTarget.value)))}>
           {older.map(({modified}) => <option key={modified} value={modified}>{modified}</option>)}</select></label>
-          : <p>Revision {chosen.modified}{compacted || more ? ': the one before is not there to compare.' : ' created the key.'}</p>}
+          : <p>Revision {chosen.modified}{compacted || more ? ': the previous revision is not available to compare.' : ' created the key.'}</p>}
         {canReturn(target.readOnly, chosen, values[0], !!value.until) &&
           <button onClick={() => void bringBack(place.target, keyName, chosen)}>Bring {chosen.modified} back…</button>}
       </div>

@@ -18,13 +18,13 @@ export function Leases({target}: {target: string}) {
     return () => stop.abort();
   }, [target, turn]);
   return <section class="pane wide" aria-label="Leases">
-    <div class="bar"><h1 tabIndex={-1}>Leases</h1><button onClick={() => again(turn + 1)}>Read again</button></div>
-    <p class="quiet">A lease ends after its time, and its keys with it, unless a client keeps it alive.</p>
+    <div class="bar"><h1 tabIndex={-1}>Leases</h1><button onClick={() => again(turn + 1)}>Refresh</button></div>
+    <p class="quiet">A lease expires after its TTL unless a client keeps it alive. etcd then deletes its keys.</p>
     {failure && <Problem failure={failure}/>}
     {!isDone && !failure && <Loading what="the leases"/>}
     {isDone && !leases.length && <p class="state">There are no leases.</p>}
     {leases.length > 0 && <div class="scroll" tabIndex={0} role="region" aria-label="Table of leases"><table>
-      <thead><tr><th>Lease</th><th class="number">Ends in</th><th class="number extra">Granted for</th><th>Keys</th></tr></thead>
+      <thead><tr><th>Lease</th><th class="number">Expires in</th><th class="number extra">Granted for</th><th>Keys</th></tr></thead>
       <tbody>{leases.map(({id, seconds, granted, keys, more = 0}) => <tr key={id}>
         <th><code>{id}</code></th><td class="number">{seconds} s</td><td class="number extra">{granted} s</td>
         <td>{keys.length ? <details open={keys.length < 6}><summary>{count(keys.length + more, 'key')}</summary><ul>

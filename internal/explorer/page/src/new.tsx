@@ -29,7 +29,7 @@ export function NewKey({place}: {place: Place}) {
   };
   return <section class="pane" aria-label="New key">
     <h1>New key</h1>
-    {taken && <Problem failure={new Failure('conflict', `${show(taken.key)} exists already. Nothing was changed. Choose another name, or edit that key.`)}>
+    {taken && <Problem failure={new Failure('conflict', `${show(taken.key)} already exists. Nothing was changed. Choose another name, or edit that key.`)}>
       <a class="button" href={href({target, key: taken.key})}>Show that key</a></Problem>}
     {change ? <Review change={change} back={() => review(undefined)} saved={done} conflict={present => { review(undefined); take({key, present}); }}/>
       : <form class="new" onSubmit={event => { event.preventDefault(); next(); }}>
@@ -37,8 +37,8 @@ export function NewKey({place}: {place: Place}) {
           ref={first}/></label>
         <label>Lease <select value={lease} onChange={event => setLease(event.currentTarget.value)}>
           <option value="">None: the key stays until it is deleted</option>
-          <option value="new">A new one: the key ends after a time</option>
-          {leases.map(({id, seconds}) => <option key={id} value={id}>{id}, ends in {seconds} s unless it is kept alive</option>)}
+          <option value="new">New lease: the key expires after a set time</option>
+          {leases.map(({id, seconds}) => <option key={id} value={id}>{id}, expires in {seconds} s unless kept alive</option>)}
         </select></label>
         {lease === 'new' && <label>Seconds <input type="number" required min={1} max={9e9} value={seconds}
           onInput={event => setSeconds(event.currentTarget.valueAsNumber)}/></label>}

@@ -21,8 +21,8 @@ export function Loading({what}: {what: string}) {
 }
 
 const titles: Record<string, string> = {
-  conflict: 'The key has changed', compacted: 'This revision is gone', denied: 'Not allowed', missing: 'Not there',
-  refused: 'Refused', unavailable: 'No answer', invalid: 'Not understood', busy: 'Too much at once', unknown: 'Not signed in',
+  conflict: 'The key has changed', compacted: 'This revision is gone', denied: 'Not allowed', missing: 'Not found',
+  refused: 'Refused', unavailable: 'No answer', invalid: 'Invalid request', busy: 'Too many requests', unknown: 'Not signed in',
 };
 
 export function Problem({failure, children}: {failure: Failure; children?: ComponentChildren}) {

@@ -7,8 +7,8 @@ import {href} from './place';
 export function Targets({targets, user}: {targets: Target[]; user?: string}) {
   return <section class="pane wide" aria-label="Clusters">
     <h1 tabIndex={-1}>Clusters</h1>
-    {user && <p class="quiet">You are {user}.</p>}
-    {!targets.length && <p class="state">There is no cluster whose keys you may read. Whoever runs the explorer can add you to a role.</p>}
+    {user && <p class="quiet">Signed in as {user}.</p>}
+    {!targets.length && <p class="state">There is no cluster whose keys you may read. Ask the explorer's administrator for access.</p>}
     {targets.map(target => <Cluster key={target.id} target={target}/>)}
   </section>;
 }
@@ -24,7 +24,7 @@ function Cluster({target}: {target: Target}) {
     </div>
     {target.readOnly && <p class="quiet">{target.readOnly}</p>}
     {failure && <Problem failure={failure}><button onClick={again}>Try again</button></Problem>}
-    {!answer && !failure && <Loading what="how its members are"/>}
+    {!answer && !failure && <Loading what="the member status"/>}
     {answer && <div class="scroll" tabIndex={0} role="region" aria-label={`Members of ${target.title}`}><table>
       <thead><tr><th>Member</th><th>Role</th><th>etcd</th><th class="number">Database</th><th class="number extra">In use</th></tr></thead>
       <tbody>{members.map(member => <MemberRow key={member.endpoint} member={member}/>)}</tbody></table></div>}

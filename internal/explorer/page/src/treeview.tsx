@@ -27,7 +27,7 @@ const texts = {earlier: 'Earlier keys', more: 'Reading…', empty: 'No keys', fa
 
 // whatFailed fits into a line, as far as it can be: the whole text is its title.
 const whatFailed = ({failure}: Level) =>
-  failure!.code === 'denied' ? 'You may not read all of this. Find a folder by its name.' : `${failure!.message} Press to try again.`;
+  failure!.code === 'denied' ? 'You may not read all of these keys. Find a folder by its name.' : `${failure!.message} Press to try again.`;
 
 export function TreeView({tree, place}: {tree: Tree; place: Place}) {
   const lines = tree.lines(), box = useRef<HTMLDivElement>(null);

@@ -88,10 +88,10 @@ function Notes({target, place, keyName, value, show: reveal}: OfKey & {show: () 
   const old = place.tab === 'history' || isEdited ? undefined : place.revision ?? value.until;
   return <>
     {old && <p class="note">{value.until ? `This key was deleted. It was last written at revision ${value.modified}.` : `This is the value as of revision ${old}.`} <span class="buttons">
-      {!value.until && <a class="button" href={href({target: place.target, key: keyName})}>Show the present one</a>}
+      {!value.until && <a class="button" href={href({target: place.target, key: keyName})}>Show the current value</a>}
       {!target.readOnly && value.bytes !== undefined && <button onClick={() => void bringBack(place.target, keyName, value)}>Bring it back…</button>}</span></p>}
     {value.masked && <p class="note">Values of Secrets are masked here. {target.reveals
-      ? <><button onClick={reveal}>Show them</button> <small>The explorer's log will say so.</small></> : 'They are not shown here.'}</p>}
+      ? <><button onClick={reveal}>Show them</button> <small>The explorer logs this action.</small></> : 'They are not shown here.'}</p>}
     {value.note && <p class="note">{value.note}</p>}
     {value.refusal && !/masked/.test(value.refusal) && value.refusal !== value.note && place.tab !== 'history' && <p class="note quiet">
       {command ? <>{command[1]} Use: <code>{command[2]}</code> <Copy text={command[2]} label="Copy"/></> : value.refusal}</p>}
@@ -122,7 +122,7 @@ function Gone({failure, place, keyName, again}: {failure: Failure; place: Place;
   const deleted = changes.value.find(change => change.key === keyName && change.deleted);
   const last = failure.last ?? (deleted && deleted.modified - 1);
   return <Problem failure={failure}>
-    {failure.code === 'compacted' && <a class="button" href={href({target: place.target, key: keyName})}>Show the present value</a>}
+    {failure.code === 'compacted' && <a class="button" href={href({target: place.target, key: keyName})}>Show the current value</a>}
     {failure.code === 'missing' && last && <a class="button" href={href({target: place.target, key: keyName, revision: last})}>
       Show it as it was</a>}
     {failure.code === 'missing' && <a class="button" href={href({target: place.target, folder: folderOf(keyName)})}>Show its folder</a>}
