@@ -21,7 +21,7 @@ var stages = map[plan.RotationStage]pki.Stage{
 func (a *Actor) rotateAuthorities(ctx context.Context, s *Situation, action plan.RotateAuthorities) error {
 	from, ok := stages[action.From]
 	if !ok {
-		return fmt.Errorf("no rotation goes on from %s", action.From)
+		return fmt.Errorf("no CA rotation step follows %s", action.From)
 	}
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {

@@ -29,7 +29,7 @@ func (a *Actor) beginBootstrap(ctx context.Context, s *Situation, action plan.Be
 			return fmt.Errorf("the volume of %s is not the empty one that was seen", m.Name)
 		}
 		if r := action.Restore; r != nil && (report.Snapshot == nil || report.Snapshot.State != memberapi.SnapshotStaged || report.Snapshot.SHA256 != r.SHA256) {
-			return fmt.Errorf("the snapshot does not lie on the volume of %s any more", m.Name)
+			return fmt.Errorf("the snapshot is no longer on the volume of %s", m.Name)
 		}
 	}
 	return a.recordBootstrap(ctx, s, action, bootstrapOf(uuid.NewString(), action.Members, action.Restore))

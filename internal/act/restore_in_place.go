@@ -50,18 +50,6 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
 }
 
-// recordedRevision is a revision that the cluster has reached, by its status alone.
-func recordedRevision(status v1alpha1.EtcdClusterStatus) int64 {
-	last := status.RevisionFloor
-	if r := status.Restore; r != nil {
-		last = max(last, r.LastRevision, r.Revision)
-	}
-	if b := status.Bootstrap; b != nil && b.Restore != nil {
-		last = max(last, b.Restore.BumpRevisions)
-	}
-	return last
-}
-
 // supersededClaim is a claim that was superseded by an epoch, in a restore that was not completed; nil when none was.
 // A rollback returns to no data from before a complete restore.
 func (a *Actor) supersededClaim(ctx context.Context, s *Situation, by int) (*corev1.PersistentVolumeClaim, error) {
@@ -177,18 +165,6 @@ func (a *Actor) deleteVerificationJobs(ctx context.Context, r *v1alpha1.EtcdRest
 		}
 	}
 	return nil
-}
-
-// lastRevision asks all agents. One that does not answer is asked in vain: the bump
-// of the restore is far larger than what one member has that others have not.
-func (a *Actor) lastRevision(ctx context.Context, s *Situation) int64 {
-	last := int64(0)
-	for name := range s.Agents {
-		if report, err := a.report(ctx, s, name); err == nil && report.Etcd != nil {
-			last = max(last, report.Etcd.Revision)
-		}
-	}
-	return last
 }
 
 func (a *Actor) statusTime() *metav1.Time { return new(metav1.NewTime(a.Now().Truncate(time.Second))) }

@@ -84,11 +84,11 @@ func forgetRestore(status *v1alpha1.EtcdClusterStatus) {
 // serve only once the claims of a quorum are marked.
 func (a *Actor) neverServed(ctx context.Context, s *Situation, claims []corev1.PersistentVolumeClaim) error {
 	if s.Cluster.Status.ClusterID != "" {
-		return fmt.Errorf("there is no restore to roll back: the cluster has formed anew")
+		return fmt.Errorf("there is no restore to roll back: the restored cluster has already formed")
 	}
 	for i := range claims {
 		if resource.EpochOf(s.Cluster.Name, claims[i].Name) == resource.Epoch(s.Cluster) && claims[i].Annotations[v1alpha1.AnnotationFormed] != "" {
-			return fmt.Errorf("claim %s remembers that the cluster has formed anew", claims[i].Name)
+			return fmt.Errorf("PVC %s shows that the restored cluster has already formed", claims[i].Name)
 		}
 	}
 	return a.noPods(ctx, s)

@@ -48,7 +48,7 @@ const (
 	// ReasonMembersVolume: the backup would be written to a volume of the cluster itself.
 	// Next: Make another EtcdBackup, with another PVC in spec.store.url.
 	ReasonMembersVolume Reason = "MembersVolume"
-	// ReasonPodTrouble: the pod of the backup's Job does not start.
+	// ReasonPodTrouble: the pod of the backup's Job does not start, or its node is not ready.
 	// Next: Fix what the message names.
 	ReasonPodTrouble Reason = "PodNotStarting"
 	// ReasonDeadline: the backup took longer than spec.deadline.

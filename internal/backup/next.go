@@ -46,7 +46,7 @@ func (o Observation) make() Decision {
 		return waiting(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:
 		return waiting(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
-	case !c.Quorate && !o.WithoutQuorum:
+	case !c.HasQuorum && !o.WithoutQuorum:
 		return waiting(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.", c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
 	case o.Within != "":
 		return waiting(ReasonMembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. Delete this EtcdBackup, and make one with another PVC in spec.store.url.", o.Location, o.Within)
@@ -61,7 +61,7 @@ func (o Observation) running() Decision {
 	switch {
 	case o.Writing.Trouble != "":
 		d.Reason, d.Warn = ReasonPodTrouble, true
-		d.Message = fmt.Sprintf("The Job's pod does not start: %s. Provide what it lacks: the backup then continues. If the spec is wrong, delete this EtcdBackup and apply a corrected one, or correct its EtcdBackupSchedule.", strings.TrimSuffix(o.Writing.Trouble, "."))
+		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. If the spec is wrong, delete this EtcdBackup and apply a corrected one, or correct its EtcdBackupSchedule.", strings.TrimSuffix(o.Writing.Trouble, "."))
 	case o.Writing.Attempts > 0 && o.Writing.Result != nil && o.Writing.Result.Message != "":
 		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.Writing.Attempts, strings.TrimSuffix(o.Writing.Result.Message, "."))
 	}
@@ -98,7 +98,7 @@ func confirmation(by string) string {
 func (o Observation) failed() Decision {
 	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: "The Job failed without a message. See the logs of its pods."}
 	if o.Writing.Trouble != "" {
-		d.Reason, d.Message = ReasonPodTrouble, fmt.Sprintf("The Job's pod did not start: %s.", strings.TrimSuffix(o.Writing.Trouble, "."))
+		d.Reason, d.Message = ReasonPodTrouble, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.Writing.Trouble, "."))
 	}
 	if r := o.Writing.Result; r != nil && r.Message != "" {
 		d.Reason, d.Message = Reason(cmp.Or(string(r.Reason), string(ReasonFailed))), sentence(r.Message)
@@ -133,7 +133,7 @@ func (o Observation) erase() Decision {
 		if r := o.Erasing.Result; r != nil && r.Message != "" {
 			why = strings.TrimSuffix(r.Message, ".")
 		}
-		return waiting(ReasonErasing, "The data at %s could not be deleted: %s. Fix the cause, then delete the Job to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why)
+		return waiting(ReasonErasing, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why, o.Erasing.Name)
 	}
 	if o.Missing != "" {
 		return o.cannotErase(o.Missing)
@@ -167,7 +167,7 @@ func trouble(j Job) string {
 	if j.Trouble == "" {
 		return ""
 	}
-	return fmt.Sprintf(" The Job's pod does not start: %s.", strings.TrimSuffix(j.Trouble, "."))
+	return fmt.Sprintf(" The Job's pod does not run: %s.", strings.TrimSuffix(j.Trouble, "."))
 }
 
 func waiting(reason Reason, format string, args ...any) Decision {

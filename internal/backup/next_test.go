@@ -19,7 +19,7 @@ func TestStories(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			o := Observation{
 				Name: "nightly", Location: "s3://bucket/prod/demo/nightly",
-				Cluster: Cluster{Name: "demo", Found: true, Formed: true, Quorate: true},
+				Cluster: Cluster{Name: "demo", Found: true, Formed: true, HasQuorum: true},
 			}
 			for _, arg := range d.CmdArgs {
 				if err := o.tell(arg.Key, strings.Join(arg.Vals, ",")); err != nil {
@@ -70,7 +70,7 @@ func (o *Observation) tell(key, value string) (err error) {
 	case "without-quorum":
 		o.WithoutQuorum = true
 	case "no-quorum":
-		o.Cluster.Quorate, o.Cluster.QuorumMessage = false, value
+		o.Cluster.HasQuorum, o.Cluster.QuorumMessage = false, value
 	case "writing":
 		o.Writing.State, o.Begun = JobState(value), true
 	case "ending":
@@ -89,7 +89,7 @@ func (o *Observation) tell(key, value string) (err error) {
 	case "confirmed":
 		told(&o.Writing).Manifest.ConfirmedBy = value
 	case "erasing":
-		o.Erasing.State = JobState(value)
+		o.Erasing.Name, o.Erasing.State = "nightly-delete", JobState(value)
 	case "erasing-told":
 		told(&o.Erasing).Message = value
 	case "erasing-trouble":

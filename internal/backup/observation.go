@@ -51,9 +51,8 @@ type Cluster struct {
 	Found bool
 	// Formed: it was bootstrapped.
 	Formed bool
-	// Quorate: a quorum of its voters answers; QuorumMessage says what is wrong
-	// where not.
-	Quorate       bool
+	// HasQuorum: a quorum of its voters answers. If not, QuorumMessage says why.
+	HasQuorum     bool
 	QuorumMessage string
 	Hibernated    bool
 }
@@ -71,12 +70,13 @@ const (
 
 // Job is one Job and what its pods tell.
 type Job struct {
+	Name  string
 	State JobState
 	// Ending: it is being deleted, with its pods.
 	Ending bool
 	// Cause is why the Job failed, by Kubernetes' word, such as DeadlineExceeded.
 	Cause string
-	// Trouble is why its pod does not come up; empty when nothing hinders it.
+	// Trouble is why its pod does not run; empty when nothing hinders it.
 	Trouble string
 	// Attempts are the pods that have failed.
 	Attempts int

@@ -5,7 +5,7 @@
 // Each concern has a package of its own. From the bottom up:
 //
 //   - etcdline: what differs between etcd 3.5, 3.6 and 3.7
-//   - volume: what lies on the disk, and whose it is
+//   - volume: what is on the disk, and whose it is
 //   - boot: decides how to start; a pure function
 //   - server: etcd itself: start, certificates, settings, leadership, maintenance, end
 //   - restore: data from a backup, and a cluster from one survivor

@@ -95,8 +95,8 @@ func backupCluster(name string, c *v1alpha1.EtcdCluster) backup.Cluster {
 		return out
 	}
 	out.Found, out.Formed, out.Hibernated = true, c.Status.ClusterID != "", c.Spec.Hibernated
-	if quorate := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorate != nil {
-		out.Quorate, out.QuorumMessage = quorate.Status == metav1.ConditionTrue, quorate.Message
+	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
+		out.HasQuorum, out.QuorumMessage = quorum.Status == metav1.ConditionTrue, quorum.Message
 	}
 	return out
 }

@@ -132,7 +132,7 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 	case err != nil:
 		return nil, err
 	case a.begun() && (!complete || a.beganWithOther(b)): // it was complete when the restore began
-		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot go on. "+
+		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
 			"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
 			"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", a.source.BackupName)}
 		return nil, nil

@@ -27,7 +27,7 @@ func (o *Observer) job(ctx context.Context, b client.Object, name string) (*batc
 	if !metav1.IsControlledBy(job, b) {
 		return nil, backup.Job{State: backup.JobRunning, Trouble: fmt.Sprintf("a Job %q exists that Quorate has not created; delete it if nobody needs it", name)}, nil
 	}
-	out := backup.Job{State: backup.JobRunning, Ending: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
+	out := backup.Job{Name: name, State: backup.JobRunning, Ending: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
 	for _, c := range job.Status.Conditions {
 		if c.Status != corev1.ConditionTrue {
 			continue
@@ -127,7 +127,7 @@ func pastDeadline(job *batchv1.Job, now time.Time) bool {
 	return limit != nil && job.Status.StartTime != nil && now.After(job.Status.StartTime.Add(time.Duration(*limit)*time.Second+time.Minute))
 }
 
-// jobTrouble says why a pod of a Job does not start, or does not end.
+// jobTrouble says why a pod of a Job does not run, or does not end.
 func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, error) {
 	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if w := status.State.Waiting; w != nil && w.Reason != "PodInitializing" && w.Reason != "ContainerCreating" {
@@ -137,10 +137,17 @@ func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, err
 	if message := unschedulable(pod); message != "" {
 		return "no node takes it: " + message, nil
 	}
-	if graceEnds := pod.DeletionTimestamp; graceEnds != nil && !o.Now().Before(graceEnds.Time) {
-		return fmt.Sprintf("pod %q is being deleted, and its node %q does not confirm that it has stopped", pod.Name, pod.Spec.NodeName), nil
+	if pod.Spec.NodeName == "" || resource.Available(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
+		return "", nil
 	}
-	if pod.Status.Phase == corev1.PodRunning || pod.DeletionTimestamp != nil || pod.Spec.NodeName == "" || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
+	switch lost, err := o.lostNode(ctx, pod); {
+	case err != nil:
+		return "", err
+	case lost != nil:
+		return lost.Message, nil
+	case pod.DeletionTimestamp != nil && !o.Now().Before(pod.DeletionTimestamp.Time):
+		return fmt.Sprintf("pod %q is being deleted, and its node %q does not confirm that it has stopped", pod.Name, pod.Spec.NodeName), nil
+	case pod.Status.Phase == corev1.PodRunning || pod.DeletionTimestamp != nil:
 		return "", nil
 	}
 	return o.warning(ctx, pod, "Pod", setUpFailed)

@@ -56,12 +56,28 @@ func TestPodOnADeadNode(t *testing.T) {
 	}
 }
 
+// Kubernetes shows a pod as Running for five minutes after its node has failed.
+func TestPodOnANodeThatIsNotReady(t *testing.T) {
+	job := saveJob()
+	pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
+	if j := seenOf(t, job, pod, jobNode(corev1.ConditionTrue)); j.Trouble != "" {
+		t.Errorf("while the node is ready: %+v", j)
+	}
+	if j := seenOf(t, job, pod, jobNode(corev1.ConditionUnknown)); j.State != backup.JobRunning || !strings.Contains(j.Trouble, `node "node-1" is not ready`) {
+		t.Errorf("%+v", j)
+	}
+}
+
+func jobNode(ready corev1.ConditionStatus) *corev1.Node {
+	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-1"}, Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}}}
+}
+
 // Somebody deletes a Job, as a message advises. Its pod has its grace period before the node is blamed.
 func TestPodWithinItsGracePeriod(t *testing.T) {
 	job := saveJob()
 	pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
 	pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now.Add(29*time.Second))), []string{"batch.kubernetes.io/job-tracking"}
-	if j := seenOf(t, job, pod); j.State != backup.JobRunning || j.Trouble != "" {
+	if j := seenOf(t, job, pod, jobNode(corev1.ConditionTrue)); j.State != backup.JobRunning || j.Trouble != "" {
 		t.Errorf("%+v", j)
 	}
 }

@@ -86,7 +86,7 @@ func (w *world) verificationStatus(r *Request) RestoreStatus {
 	case p.State == JobFailed:
 		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job, correctRestore)}
 	case p.Trouble != "":
-		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not start: %s. The cluster was not changed. Correct spec.backup.job if that is the cause. To start another pod, delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
+		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. Correct spec.backup.job if that is the cause. To start another pod, delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
 	case !w.formed():
 		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
 	default:

@@ -51,21 +51,6 @@ func (DeleteSendJob) action() {}
 func (a SendSnapshot) String() string { return "SendSnapshot " + volumes(a.Members) }
 func (DeleteSendJob) String() string  { return "DeleteSendJob" }
 
-// bumpRevisions is how far a restored cluster's first revision lies above the
-// backup's: no cluster that the backup was made of has come so far since.
-const bumpRevisions = 1_000_000_000
-
-// bump is by how much the revisions rise. Where the cluster that clients know was
-// seen, it is counted from what that had last: the same backup restored twice then
-// shows no revision twice.
-func (w *world) bump() int64 {
-	rec := w.Record.Restore
-	if !rec.active() {
-		return bumpRevisions
-	}
-	return bumpRevisions + max(0, rec.LastRevision-w.Origin.Revision)
-}
-
 // rollbackAdvice is how a restore in place is taken back; empty for a new cluster.
 func (w *world) rollbackAdvice() string {
 	if rec := w.Record.Restore; rec.active() {
@@ -105,7 +90,7 @@ func copySnapshot(w *world, candidates []Member) *Decision {
 	case src.State == JobFailed:
 		return blocked(ReasonRestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Where, strings.TrimSuffix(src.Failure, "."), src.Job)+w.otherBackupAdvice())
 	case src.State == JobRunning && src.Trouble != "":
-		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not start: %s. If the pod's settings are the cause, correct %s. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), w.jobField(), src.Job)+w.otherBackupAdvice())
+		return blocked(ReasonRestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not run: %s. If the pod's settings are the cause, correct %s. To start another pod, delete Job %q.", src.Where, strings.TrimSuffix(src.Trouble, "."), w.jobField(), src.Job)+w.otherBackupAdvice())
 	case src.State == JobRunning && src.Failure != "":
 		return wait(ReasonRestoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Where, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
 	case src.State == JobRunning:

@@ -86,9 +86,9 @@ func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decisio
 
 // awaitedHashes says who still reads its keys, and how that ends. The limit is the agent's comparingTime.
 func awaitedHashes(busy []listedMember) string {
-	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then goes on.", listedNames(busy))
+	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then continues.", listedNames(busy))
 	if m := *busy[0].at; !claimLeaves(m) { // otherwise its data would end with its pod
-		message += fmt.Sprintf(" If %s is stuck, check its disk and delete its pod: the removal may then go on without its hash.", m.Name)
+		message += fmt.Sprintf(" If %s is stuck, check its disk and delete its pod: the removal may then continue without its hash.", m.Name)
 	}
 	return message
 }

@@ -33,7 +33,7 @@ func hibernation(w *world) *Decision {
 		message = "All pods are stopped, and all PVCs were deleted: the cluster has no data. If you still have the volumes, bind them again (docs/volumes.md#bind-a-volume-again). If not, set spec.hibernated to false and restore a backup (docs/restore.md)."
 	case w.WasFormed():
 	case rec.active():
-		message = fmt.Sprintf("No pod runs, and EtcdRestore %q is not complete. The former data is kept. Set spec.hibernated to false to go on.", rec.Name)
+		message = fmt.Sprintf("No pod runs, and EtcdRestore %q is not complete. The former data is kept. Set spec.hibernated to false to continue.", rec.Name)
 	default:
 		message = "No pod runs, and the cluster was never formed. Set spec.hibernated to false to form it."
 	}

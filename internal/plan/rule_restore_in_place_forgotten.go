@@ -116,7 +116,7 @@ func awaitRestore(w *world) *Decision {
 		message = "No volume is known to have this cluster's latest data."
 	}
 	if w.restoreBlocker(r) == nil && !w.verificationStatus(r).Blocked {
-		return wait(ReasonVerifyingBackup, fmt.Sprintf("%s EtcdRestore %q goes on once its backup is verified.", message, r.Name))
+		return wait(ReasonVerifyingBackup, fmt.Sprintf("%s EtcdRestore %q continues once its backup is verified.", message, r.Name))
 	}
 	return blocked(ReasonSuperseded, fmt.Sprintf("%s EtcdRestore %q cannot continue: kubectl describe etcdrestore says why. Fix that, or delete the EtcdRestore. That deletes no old data, and this message then says how to return to it.", message, r.Name))
 }

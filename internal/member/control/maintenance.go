@@ -24,9 +24,9 @@ func (h *Handler) drain(req memberapi.DrainRequest) (follows func() error, err e
 		return nil, nil
 	}
 	if err := v.Server.Clients.Drain(v.Server, req.Withdrawal); err != nil {
-		return nil, memberapi.Refuse("", "Clients cannot be told to connect anew: %v.", err)
+		return nil, memberapi.Refuse("", "Clients cannot be told to reconnect: %v.", err)
 	}
-	h.Log.Info("clients are told to connect anew", zap.String("withdrawal", req.Withdrawal))
+	h.Log.Info("clients are told to reconnect", zap.String("withdrawal", req.Withdrawal))
 	return nil, nil
 }
 

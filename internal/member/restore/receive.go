@@ -53,7 +53,7 @@ func copySnapshot(to io.Writer, from io.Reader, req memberapi.SnapshotRequest) e
 		return err
 	}
 	if n, err := from.Read(buffer[:1]); n > 0 || !errors.Is(err, io.EOF) {
-		return fmt.Errorf("the file goes on after %d bytes, or its end was not seen: %w", req.Size, err)
+		return fmt.Errorf("the file is longer than %d bytes, or its end was not seen: %w", req.Size, err)
 	}
 	whole := hex.EncodeToString(hash.Sum(nil))
 	switch {

@@ -37,7 +37,7 @@ var inStories = []mutant{
 	{"lets-other-keys-lead", "rule_different_keys.go",
 		`!ok || !outvoted`, `!ok || !outvoted || planted("lets-other-keys-lead")`,
 		"corruption", "found:\n              Wait differentKeys/KeysDiffer"},
-	{"takes-a-refusal-for-silence", "rule_quorum_loss.go",
+	{"takes-a-refusal-for-silence", "authentication.go",
 		`if !w.Etcd.Unauthorized {`, `if !w.Etcd.Unauthorized || planted("takes-a-refusal-for-silence") {`,
 		"refused", "Wait quorumLoss/QuorumLost"},
 	{"asks-for-refused-volumes", "rule_claim_template.go",

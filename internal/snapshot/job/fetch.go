@@ -47,7 +47,7 @@ func (t Trust) refuse(st Store, m snapshot.Manifest) error {
 	case t.Encrypted && m.Encryption == nil:
 		return snapshot.NotTrusted.Errorf("%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. Restore another backup, or ask for one without encryption if you know that it is yours", st.Where(m.Name))
 	case t.SignedBy != nil && !m.SignedBy(t.SignedBy):
-		return snapshot.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or apply the object anew with the right publicKey if you know that it is yours", st.Where(m.Name))
+		return snapshot.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or delete the object and apply it again with the right publicKey if you know that it is yours", st.Where(m.Name))
 	}
 	return nil
 }
@@ -184,6 +184,6 @@ func (w Which) manifest(ctx context.Context, st Store) (snapshot.Manifest, error
 		for _, m := range latest {
 			each = append(each, fmt.Sprintf("clusterUID %s (%s/%s, newest %s of %s, revision %d)", m.Cluster.UID, m.Cluster.Namespace, m.Cluster.Name, m.Name, m.CreatedAt.Format(time.RFC3339), m.Revision))
 		}
-		return snapshot.Manifest{}, snapshot.SeveralClusters.Errorf("%s has backups of %d clusters that match, and which is meant must be said: apply the object anew with one of these beside store: %s", st.Where(""), len(latest), strings.Join(each, "; "))
+		return snapshot.Manifest{}, snapshot.SeveralClusters.Errorf("%s has backups of %d clusters that match, so choose one: delete the object and apply it again with one of these beside store: %s", st.Where(""), len(latest), strings.Join(each, "; "))
 	}
 }

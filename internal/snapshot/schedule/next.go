@@ -30,7 +30,7 @@ type kind struct {
 
 func next(spec Spec, state State, now time.Time, k kind) Decision {
 	if spec.Suspended {
-		return Decision{Outcome: Wait, Reason: ReasonSuspended, Message: fmt.Sprintf("The schedule is suspended: no %s is made. Set suspend to false to go on.", k.noun)}
+		return Decision{Outcome: Wait, Reason: ReasonSuspended, Message: fmt.Sprintf("The schedule is suspended: no %s is made. Set suspend to false to continue.", k.noun)}
 	}
 	d := spec.due(state, now)
 	d.NextRun = spec.nextRun(state, now)

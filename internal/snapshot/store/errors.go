@@ -66,7 +66,7 @@ var fixes = map[Reason]string{
 	Exists:               "there is such an object already: choose another name, or delete it first",
 	AccessDenied:         "the credentials may not do this: grant them to list, read, write and delete objects there",
 	BadCredentials:       "the credentials are not accepted: fix the Secret, or the identity of the ServiceAccount",
-	UntrustedCertificate: "the server's certificate is not trusted: give the certificate of its authority as ca.crt in the store's Secret, and the endpoint by the name that it bears",
+	UntrustedCertificate: "the server's certificate is not trusted: give the certificate of its authority as ca.crt in the store's Secret, and the endpoint by a name in the server's certificate",
 	WrongBucket:          "there is no such bucket or directory, or it is in another region: create it, or fix URL, endpoint and region",
 	StoreFull:            "there is no room left: make room or raise the quota",
 	ReadOnly:             "the store takes no writes: make it writable, or use another",

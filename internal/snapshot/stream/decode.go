@@ -37,7 +37,7 @@ func NewReader(src io.Reader, m snapshot.Manifest, ids Identities) (*Reader, err
 	r.source.unhashed = m.Encryption == nil && m.Compression == snapshot.CompressionNone
 	if m.Encryption != nil {
 		if ids.Empty() {
-			return nil, snapshot.WrongKey.Errorf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s. Put it under identities in a Secret, and apply the object anew with encryption.secretName", strings.Join(m.Encryption.Recipients, ", "))
+			return nil, snapshot.WrongKey.Errorf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s. Put it under identities in a Secret, and delete the object and apply it again with encryption.secretName", strings.Join(m.Encryption.Recipients, ", "))
 		}
 		opened, err := age.Decrypt(r.source, ids.keys...)
 		if err != nil {
