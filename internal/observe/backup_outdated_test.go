@@ -59,7 +59,7 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		change func(*batchv1.Job, *corev1.Pod)
 		want   bool
 	}{
-		"no node takes its pod":  {func(*batchv1.Job, *corev1.Pod) {}, true},
+		"it cannot be scheduleds pod":  {func(*batchv1.Job, *corev1.Pod) {}, true},
 		"its pod is refused":     {func(_ *batchv1.Job, p *corev1.Pod) { p.Labels = nil }, true},
 		"its pod is on a node":   {change: func(_ *batchv1.Job, p *corev1.Pod) { p.Spec.NodeName = "node-1" }},
 		"an earlier pod failed":  {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Failed = 1 }},

@@ -135,7 +135,7 @@ func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, err
 		}
 	}
 	if message := unschedulable(pod); message != "" {
-		return "no node takes it: " + message, nil
+		return "it cannot be scheduled: " + message, nil
 	}
 	if pod.Spec.NodeName == "" || resource.Available(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
 		return "", nil

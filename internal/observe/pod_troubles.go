@@ -79,13 +79,15 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	}
 	message := bounds.Text(event.Message)
 	reason := plan.ReasonPodRejected
-	step := "Fix what this names."
+	step := "Fix this cause."
 	if strings.Contains(message, "exceeded quota") {
 		reason, step = plan.ReasonQuotaExceeded, "Raise the namespace's ResourceQuota."
 		if strings.Contains(message, "cpu=") || strings.Contains(message, "memory=") {
 			step += " Or ask for less in spec.podTemplate.resources."
 		}
 	}
+	// The StatefulSet controller backs off for up to 1000 seconds. A changed quota does not wake it, a changed StatefulSet does.
+	step += fmt.Sprintf(" Kubernetes can take 17 minutes to retry. To retry at once, run `kubectl annotate --overwrite statefulset %s retry=$RANDOM`.", live.Name)
 	return &plan.Trouble{
 		Reason: reason, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step),
 		Passing: strings.HasSuffix(message, "is being deleted") && o.Now().Sub(seen(*event)) < nodePatience,
@@ -94,14 +96,14 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 
 // otherClass says how to get volumes of another StorageClass. It never advises to delete what may hold data.
 func otherClass(o *plan.Observation) string {
-	const name = "name an existing one in spec.storage.storageClassName"
+	const name = "name an existing StorageClass in spec.storage.storageClassName"
 	switch restore := o.Record.Restore; {
 	case restore != nil && !restore.Completed && !o.WasFormed():
 		return "delete the EtcdRestore, " + name + ", and restore again"
 	case o.WasFormed() || len(o.Former) > 0:
 		return name
 	default:
-		return "delete the EtcdCluster and its Pending PVCs, and " + name
+		return "delete the EtcdCluster and its Pending PVCs, " + name + ", and apply it again"
 	}
 }
 
@@ -241,7 +243,7 @@ func stuckContainer(pod *corev1.Pod) *plan.Trouble {
 		case "CrashLoopBackOff":
 			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: fmt.Sprintf("its container is crash-looping%s", exit(status, pod.Name))}
 		case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: "its container cannot be created: " + strings.TrimSuffix(waiting.Message, ".") + ". Fix what this names"}
+			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: "its container cannot be created: " + strings.TrimSuffix(waiting.Message, ".") + ". Fix this cause"}
 		}
 	}
 	return nil

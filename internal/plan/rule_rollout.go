@@ -57,7 +57,7 @@ func (w *world) unvalidated() *Decision {
 		}
 		return blocked(ReasonBadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct %s. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), fields, membersKeepRunning))
 	case t.Trouble != nil:
-		return blocked(t.Trouble.Reason, fmt.Sprintf("Quorate cannot check whether etcd %s accepts the new spec (%s). The check does not start: %s. If the change is the cause, correct or revert it. %s", w.Version, t.Changes, strings.TrimSuffix(t.Trouble.Message, "."), membersKeepRunning))
+		return blocked(t.Trouble.Reason, fmt.Sprintf("Quorate cannot check whether etcd %s accepts the new spec (%s). The validation pod does not start: %s. If the change is the cause, correct or revert it. %s", w.Version, t.Changes, strings.TrimSuffix(t.Trouble.Message, "."), membersKeepRunning))
 	case t.Validation == ValidationRuns:
 		return wait(ReasonRollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", w.Version, t.Changes))
 	default:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -30,7 +31,7 @@ func lateBeforeGrant(t *testing.T) {
 	s := newSpace(t)
 	quota := s.limitMembers(2)
 	c := s.etcd("demo", 3, modest)
-	late := c.waitStalled(v1alpha1.ReasonQuotaExceeded, "2 of 3 pods have reported", "exceeded quota", "ResourceQuota")
+	late := c.waitStalled(v1alpha1.ReasonQuotaExceeded, "2 of 3 pods are up", "exceeded quota", "ResourceQuota", "annotate --overwrite statefulset demo retry=")
 	if late.Status.Bootstrap != nil || late.Status.ClusterID != "" {
 		t.Errorf("with a member missing there is a bootstrap %+v of cluster %q", late.Status.Bootstrap, late.Status.ClusterID)
 	}
@@ -97,11 +98,11 @@ func (s *space) limitMembers(members int64) *corev1.ResourceQuota {
 }
 
 // wakeStatefulSets makes their controller, which tries less and less often,
-// look again at once: it does when one of the pods changes.
+// look again at once, in the way that the message of QuotaExceeded advises.
 func (s *space) wakeStatefulSets() {
 	s.t.Helper()
-	modify(s, "demo-0", &corev1.Pod{}, func(p *corev1.Pod) {
-		metav1.SetMetaDataAnnotation(&p.ObjectMeta, "e2e.quorate.dev/woken", rand.String(6))
+	modify(s, "demo", &appsv1.StatefulSet{}, func(set *appsv1.StatefulSet) {
+		metav1.SetMetaDataAnnotation(&set.ObjectMeta, "retry", rand.String(6))
 	})
 }
 

@@ -41,7 +41,7 @@ const (
 
 // What several places decide.
 var (
-	EmptyVolume = Boot{Action: Wait, Message: "The volume is empty; waiting for the operator to authorize it."}
+	EmptyVolume = Boot{Action: Wait, Message: "The volume is empty, so etcd has not started."}
 	Removed     = Boot{Action: StayRemoved, Message: "The cluster has removed this member and its ID never comes back. Delete the pod and its volume."}
 	Halted      = Boot{Action: StayHalted, Message: "etcd was stopped to recover the cluster from a surviving member, and waits for the operator's decision."}
 	Survivor    = Boot{Action: BecomeSurvivor, Message: "The member is becoming a cluster of its own."}

@@ -66,7 +66,7 @@ func TestDecide(t *testing.T) {
 		reason memberapi.Reason
 		says   string
 	}{
-		"empty": {disk: empty(asIs), want: Wait, says: "waiting for the operator"},
+		"empty": {disk: empty(asIs), want: Wait, says: "The volume is empty"},
 		"empty, authorized, killed before anything was written": {
 			disk: empty(func(d *volume.Disk) { d.Authorized = founder(false) }), want: Wait, says: "same authorization"},
 		"unstarted, authorized": {
