@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
@@ -13,7 +14,7 @@ import (
 func (c *call) target() error {
 	told := c.place.Target
 	for _, m := range c.Members(c.r.Context()) {
-		member := Member{Endpoint: m.Endpoint, Version: m.Version, Leader: m.Leader, Learner: m.Learner, Size: m.Size, InUse: m.Use}
+		member := Member{Endpoint: m.Endpoint, Version: bounds.Text(m.Version), Leader: m.Leader, Learner: m.Learner, Size: m.Size, InUse: m.Use}
 		if m.Err != nil {
 			member.Error = errorOf(m.Err).Message
 		}

@@ -2,34 +2,20 @@ package explorer
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strconv"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/keyspace"
 	"github.com/quorate/quorate/internal/kubevalue"
 )
 
-// maxBody is more than an edit of the largest value that is shown.
-const maxBody = 4 * maxShown
-
 // maxSeconds is how long etcd lets a lease last.
 const maxSeconds = 9_000_000_000
 
-// body reads what a request brings.
-func (c *call) body(into any) error {
-	from := json.NewDecoder(http.MaxBytesReader(c.w, c.r.Body, maxBody))
-	from.DisallowUnknownFields()
-	err := from.Decode(into)
-	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return Refuse(Refused, "The request is too large: the explorer's limit is %d MiB.", maxBody>>20)
-	}
-	if err != nil {
-		return Refuse(Invalid, "The request cannot be read: %v.", err)
-	}
-	return nil
-}
+// maxLeaseID is the length of the longest lease ID.
+const maxLeaseID = len("-8000000000000000")
 
 // change is an edit that was checked: what a key was when it was read, and what it shall be.
 type change struct {
@@ -85,15 +71,16 @@ func (c *call) newKey(key string, edit Edit) (made change, err error) {
 		return change{}, Refuse(Refused, "Kubernetes manages the keys under this prefix. Use kubectl apply.")
 	}
 	if edit.Lease != "" {
-		if made.lease, err = strconv.ParseInt(edit.Lease, 16, 64); err != nil {
-			return change{}, Refuse(Invalid, "The lease %q is not a hexadecimal number.", edit.Lease)
+		lease := bounds.Cut(edit.Lease, maxLeaseID) // strconv's error copies its input
+		if made.lease, err = strconv.ParseInt(lease, 16, 64); err != nil {
+			return change{}, Refuse(Invalid, "The lease %q is not a hexadecimal number.", lease)
 		}
 	}
 	if edit.Seconds < 0 || edit.Seconds > maxSeconds || edit.Seconds > 0 && edit.Lease != "" {
 		return change{}, Refuse(Invalid, "Specify either an existing lease or a TTL of 1 to %d seconds.", maxSeconds)
 	}
 	made.read.Key, made.value, made.seconds = key, edit.Text+edit.Bytes, edit.Seconds
-	err = c.limits.decode(c.r.Context(), func() { made.after = textOf(made.value) })
+	err = c.limits.decode(c.r.Context(), c.place.ID, func() { made.after = textOf(made.value) })
 	return made, err
 }
 

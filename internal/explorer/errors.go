@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/keyspace"
 )
 
@@ -34,13 +35,27 @@ var statusOf = map[string]int{
 
 func (e *Error) Error() string { return e.Message }
 
-// Refuse makes an Error for the page.
+// Refuse makes an Error for the page. It shortens its arguments first: %q makes a text up to four times as long.
 func Refuse(code, format string, of ...any) error {
+	for i, argument := range of {
+		switch argument := argument.(type) {
+		case string:
+			of[i] = bounds.Text(argument)
+		case error:
+			of[i] = bounds.Error(argument)
+		}
+	}
 	return &Error{Code: code, Message: fmt.Sprintf(format, of...)}
 }
 
-// errorOf says to the page what went wrong.
+// errorOf says to the page what went wrong. Every error of the API passes here, so its message is bounded here.
 func errorOf(err error) *Error {
+	e := *classify(err) // a copy: requests share some errors
+	e.Message = bounds.Text(e.Message)
+	return &e
+}
+
+func classify(err error) *Error {
 	var known *Error
 	var etcd interface{ Code() codes.Code } // as clientv3 wraps what a member says
 	switch {
@@ -65,7 +80,7 @@ func errorOf(err error) *Error {
 	case errors.As(err, &etcd) && etcd.Code() == codes.OutOfRange:
 		return &Error{Code: Invalid, Message: "etcd has not reached this revision yet."}
 	case errors.As(err, &etcd) && (etcd.Code() == codes.InvalidArgument || etcd.Code() == codes.FailedPrecondition || etcd.Code() == codes.ResourceExhausted):
-		return &Error{Code: Refused, Message: "etcd rejected the request: " + err.Error()}
+		return &Error{Code: Refused, Message: "etcd rejected the request: " + bounds.Text(err.Error())}
 	}
-	return &Error{Code: Unavailable, Message: "The request to etcd failed: " + err.Error()}
+	return &Error{Code: Unavailable, Message: "The request to etcd failed: " + bounds.Text(err.Error())}
 }

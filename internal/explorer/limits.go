@@ -35,6 +35,13 @@ type limits struct {
 	mu       sync.Mutex
 	going    map[string]int // by what, and target
 	searches map[string]*search
+	queues   map[string]*queue // by target, not by connection: a tenant can force new connections
+}
+
+// queue lets one request of a target at a time wait for limits.decoding, so that targets take turns.
+type queue struct {
+	first    *semaphore.Weighted
+	requests int
 }
 
 // search is what one person looks for.
@@ -45,16 +52,41 @@ type search struct {
 
 func (l *limits) init() {
 	l.decoding, l.going, l.searches = semaphore.NewWeighted(maxDecoded), map[string]int{}, map[string]*search{}
+	l.queues = map[string]*queue{}
 }
 
 // decode does what takes memory, when it is its turn.
-func (l *limits) decode(ctx context.Context, what func()) error {
+func (l *limits) decode(ctx context.Context, target string, what func()) error {
+	q, leave := l.join(target)
+	defer leave()
+	if err := q.first.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer q.first.Release(1)
 	if err := l.decoding.Acquire(ctx, 1); err != nil {
 		return err
 	}
 	defer l.decoding.Release(1)
 	what()
 	return nil
+}
+
+// join gives a target's queue, which exists while it has requests.
+func (l *limits) join(target string) (q *queue, leave func()) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if q = l.queues[target]; q == nil {
+		q = &queue{first: semaphore.NewWeighted(1)}
+		l.queues[target] = q
+	}
+	q.requests++
+	return q, func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if q.requests--; q.requests == 0 {
+			delete(l.queues, target)
+		}
+	}
 }
 
 // enter counts one more of something, or refuses it.

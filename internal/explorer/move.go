@@ -70,7 +70,7 @@ func (c *call) conflict(with *keyspace.Conflict) error {
 		return said
 	}
 	said.Message = "This key was changed after you read it. Your change was not applied. Compare the values and try again."
-	if err := c.limits.decode(c.r.Context(), func() {
+	if err := c.limits.decode(c.r.Context(), c.place.ID, func() {
 		present := c.describe(*with.Present, kubevalue.Masked)
 		said.Present = &present
 	}); err != nil {

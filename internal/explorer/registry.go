@@ -27,8 +27,8 @@ func registryRefusal(v Value) string {
 	return why + " Use kubectl."
 }
 
-// plain is what a shell takes as it stands.
-var plain = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.:_-]*$`)
+// plain is what a shell takes as it stands, and no longer than a name in Kubernetes.
+var plain = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$`)
 
 // kubectlEdit is the command that edits a Kubernetes object; empty if it is none, or has a name that a shell
 // could take for something else.

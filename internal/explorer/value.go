@@ -26,7 +26,7 @@ func (c *call) read(key string, revision int64, use func(keyspace.KeyValue)) err
 	if err != nil {
 		return err
 	}
-	return c.limits.decode(ctx, func() { use(kv) })
+	return c.limits.decode(ctx, c.place.ID, func() { use(kv) })
 }
 
 // asked is what the requests for one value have in common. All of a Secret is shown only to whoever asks for it and may.

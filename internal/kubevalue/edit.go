@@ -85,7 +85,7 @@ func sameObject(before, after string) error {
 		{"metadata.resourceVersion", was.ResourceVersion, is.ResourceVersion}, // etcd's own revision
 	} {
 		if field.was != field.is {
-			return fmt.Errorf("%s cannot change from %q to %q", field.name, field.was, field.is)
+			return fmt.Errorf("%s cannot change from %.300q to %.300q", field.name, field.was, field.is)
 		}
 	}
 	return nil
