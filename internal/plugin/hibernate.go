@@ -51,6 +51,9 @@ func (k *kube) wakeCommand() *cobra.Command {
 			if err := paused(c); err != nil {
 				return err
 			}
+			if !c.Spec.Hibernated && lostQuorum(c) {
+				return endWith(exitStalled, "%s is not hibernated, but it has no quorum. Run `kubectl quorate status %s` for next steps", c.Name, c.Name)
+			}
 			return k.setHibernated(ctx, c, w, false)
 		}),
 	}
@@ -60,12 +63,14 @@ func (k *kube) wakeCommand() *cobra.Command {
 
 // setHibernated sets spec.hibernated, and waits until it is so.
 func (k *kube) setHibernated(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, hibernated bool) error {
-	if err := k.change(ctx, c, func() { c.Spec.Hibernated = hibernated }); err != nil {
-		return err
-	}
 	goesOn := "The cluster continues to wake up in the background."
 	if hibernated {
 		goesOn = "Hibernation continues in the background."
+	} else if !c.Spec.Hibernated {
+		goesOn = "The cluster is not hibernated, but it is not ready yet."
+	}
+	if err := k.change(ctx, c, func() { c.Spec.Hibernated = hibernated }); err != nil {
+		return err
 	}
 	return k.followCluster(ctx, w, c, goesOn, func(c *v1alpha1.EtcdCluster) (bool, error) {
 		return hibernationDone(c, hibernated)

@@ -27,6 +27,12 @@ const (
 	reasonUnschedulable = "Unschedulable"
 	reasonRepeated      = "AlreadyRestored"
 
+	reasonCrashLooping  = "PodCrashLooping"
+	reasonImagePull     = "ImagePullFailed"
+	reasonMountFailed   = "MountFailed"
+	reasonPodRejected   = "PodRejected"
+	reasonQuotaExceeded = "QuotaExceeded"
+
 	// What the preview of a restore begins with where nothing would happen, and ends with where something would.
 	previewBlocked  = "It could not begin."
 	previewNeedless = "It would do nothing"

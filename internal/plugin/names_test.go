@@ -29,6 +29,8 @@ func TestNames(t *testing.T) {
 	}
 	for got, want := range map[string]string{
 		memberContainer: resource.ContainerName, inputs: resource.AnnotationInputs,
+		reasonCrashLooping: string(plan.ReasonPodCrashLooping), reasonImagePull: string(plan.ReasonImagePullFailed), reasonMountFailed: string(plan.ReasonMountFailed),
+		reasonPodRejected: string(plan.ReasonPodRejected), reasonQuotaExceeded: string(plan.ReasonQuotaExceeded),
 		reasonApproval: string(plan.ReasonAwaitingApproval), reasonHibernated: string(plan.ReasonHibernated),
 		reasonPaused: string(plan.ReasonPaused), reasonQuorumLost: string(plan.ReasonQuorumLost), reasonDryRun: string(plan.ReasonDryRun),
 		reasonUnschedulable: string(plan.ReasonUnschedulable),

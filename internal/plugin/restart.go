@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,6 +43,10 @@ You do not need this command after a spec change: Quorate restarts the members a
 				return err
 			}
 			fmt.Fprintf(k.Out, "Restart order: %s.\n", strings.Join(order, ", "))
+			if err := newPodBlocked(c, order...); err != nil {
+				fmt.Fprintln(k.Out, notRestarted(order))
+				return err
+			}
 			if dryRun {
 				fmt.Fprintln(k.Out, "Nothing was done (dry run).")
 				return nil
@@ -78,6 +83,24 @@ func restartOrder(c *v1alpha1.EtcdCluster, wanted []string) ([]string, error) {
 	return order, nil
 }
 
+// podCannotStart are the reasons of Stalled that mean that a new pod may not start. A PVC that does not bind is not one
+// of them: a ready member keeps its volume.
+var podCannotStart = []string{reasonUnschedulable, reasonQuotaExceeded, reasonPodRejected, reasonImagePull, reasonMountFailed, reasonCrashLooping}
+
+// newPodBlocked is an error where one of the members is ready, and may not come back after an eviction.
+func newPodBlocked(c *v1alpha1.EtcdCluster, names ...string) error {
+	s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
+	if s == nil || !slices.Contains(podCannotStart, s.Reason) {
+		return nil
+	}
+	for _, name := range names {
+		if m := memberOf(c, name); m != nil && m.Ready {
+			return fmt.Errorf("cannot restart %s: it is ready now, and its new pod may not start. %w", name, stalled(c))
+		}
+	}
+	return nil
+}
+
 // restart evicts the pod of one member, and waits until it is ready again. One timeout covers both.
 func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, left []string) error {
 	if w.timeout > 0 {
@@ -95,17 +118,23 @@ func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, 
 // evictMember evicts the pod of a member once all others are ready, and returns the UID of that pod.
 func (k *kube) evictMember(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, left []string) (types.UID, error) {
 	pod := &corev1.Pod{}
-	err := k.followObject(ctx, c, w, notRestarted(append([]string{name}, left...)), func(ctx context.Context) (string, bool, error) {
+	err := k.followRestart(ctx, c, w, notRestarted(append([]string{name}, left...)), func(ctx context.Context) (string, bool, error) {
 		if err := active(c); err != nil {
+			return "", false, err
+		}
+		if err := newPodBlocked(c, name); err != nil {
 			return "", false, err
 		}
 		if others := othersNotReady(c, name); others != "" {
 			return fmt.Sprintf("Waiting for %s to be ready before restarting %s.", others, name), false, stalled(c)
 		}
-		if err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); err != nil {
-			return "", false, err
+		err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod)
+		if err == nil {
+			err = k.evict(ctx, pod)
 		}
-		switch err := k.evict(ctx, pod); {
+		switch {
+		case apierrors.IsNotFound(err):
+			return "", false, endWith(exitFailed, "%s has no pod, so there is nothing to restart. The pod is being recreated, or cannot be created. `kubectl quorate status %s` shows why", name, c.Name)
 		case apierrors.IsTooManyRequests(err):
 			return fmt.Sprintf("Cannot evict %s yet: its PodDisruptionBudget protects the quorum. Retrying.", name), false, nil
 		case err != nil:
@@ -122,21 +151,42 @@ func (k *kube) awaitRestarted(ctx context.Context, w waiting, c *v1alpha1.EtcdCl
 	if len(left) > 0 {
 		state += " " + notRestarted(left)
 	}
-	return k.followObject(ctx, c, w, state, func(ctx context.Context) (string, bool, error) {
+	return k.followRestart(ctx, c, w, state, func(ctx context.Context) (string, bool, error) {
 		if err := active(c); err != nil {
 			return "", false, err
 		}
 		pod := &corev1.Pod{}
 		switch err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); {
 		case apierrors.IsNotFound(err):
-			return fmt.Sprintf("Waiting for the pod %s to be recreated.", name), false, nil
+			return fmt.Sprintf("Waiting for the pod %s to be recreated.%s", name, whyNotReady(c, name)), false, nil
 		case err != nil:
 			return "", false, err
 		case pod.UID != evicted && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && othersNotReady(c, name) == "":
 			return name + " is ready again.", true, nil
 		}
-		return "", false, nil
+		return fmt.Sprintf("Waiting for %s to be ready.%s", name, whyNotReady(c, name)), false, nil
 	})
+}
+
+// followRestart is followObject that also prints the state of the restart when an error ends it. After a timeout or
+// Ctrl-C, the error itself has that state.
+func (k *kube) followRestart(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, state string, ask look) error {
+	err := k.followObject(ctx, c, w, state, ask)
+	if err != nil && !strings.HasSuffix(err.Error(), state) {
+		fmt.Fprintln(k.Out, state)
+	}
+	return err
+}
+
+// whyNotReady is the member's message, or else the Ready condition's, after a space. It is empty while the status shows no problem.
+func whyNotReady(c *v1alpha1.EtcdCluster, name string) string {
+	if m := memberOf(c, name); m != nil && !m.Ready && m.Message != "" {
+		return " " + m.Message
+	}
+	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReady) {
+		return " " + conditionText(c.Status.Conditions, v1alpha1.ConditionReady)
+	}
+	return ""
 }
 
 func notRestarted(names []string) string { return "Not restarted: " + strings.Join(names, ", ") + "." }

@@ -119,6 +119,37 @@ func TestPluginRestart(t *testing.T) {
 	}
 }
 
+// TestPluginRestartRefused: while a new pod would not start, restart refuses, also in a dry run.
+func TestPluginRestartRefused(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.status(func(o *v1alpha1.EtcdCluster) {
+		says(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "Unschedulable", "Lower the requests.")
+	})
+	p := c.personFor("restart")
+	for _, flag := range []string{"--dry-run", "--timeout=1s"} {
+		wants(t, p.types(3, "", "restart", "demo", flag), "Unschedulable", "Lower the requests.", "Not restarted: demo-0.")
+	}
+}
+
+// TestPluginWakeWithoutQuorum: a cluster that is not hibernated and has lost quorum is not waking up. One that is waking
+// up has no quorum either.
+func TestPluginWakeWithoutQuorum(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	p := c.personFor("wake")
+	notReady := func(reason string) {
+		c.status(func(o *v1alpha1.EtcdCluster) {
+			says(o, v1alpha1.ConditionReady, metav1.ConditionFalse, reason, "No member runs.")
+			says(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, reason, "No member runs.")
+		})
+	}
+	notReady("QuorumLost")
+	wants(t, p.types(3, "", "wake", "demo", "--wait=false"), "is not hibernated", "no quorum", "kubectl quorate status demo")
+	notReady("Waking")
+	wants(t, p.types(0, "", "wake", "demo", "--wait=false"), "not ready yet")
+}
+
 // TestPluginBackup: without a place it asks for one; then it waits until the backup is verified, and goes to the same place the
 // next time. One that fails says why.
 func TestPluginBackup(t *testing.T) {
