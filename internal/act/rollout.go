@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"strings"
+	"regexp"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -114,11 +114,12 @@ func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.Reso
 }
 
 // refusesResize reports whether only a new pod can get what was asked for. That is no help against
-// a right that we lack, or a quota: the new pod would be refused too.
+// a right that we lack, a ResourceQuota or a LimitRange: the new pod would be refused too.
 func refusesResize(err error) bool {
-	return apierrors.IsInvalid(err) ||
-		apierrors.IsForbidden(err) && !strings.Contains(err.Error(), "cannot patch resource") && !strings.Contains(err.Error(), "exceeded quota")
+	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) && !refusesNewPodToo.MatchString(err.Error())
 }
+
+var refusesNewPodToo = regexp.MustCompile(`cannot patch resource|exceeded quota|(usage|ratio) per (Container|Pod)`)
 
 func holds(have, want corev1.ResourceList) bool {
 	for name, amount := range want {

@@ -2,10 +2,12 @@ package observe
 
 import (
 	"context"
+	"fmt"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -99,4 +101,21 @@ func backupCluster(name string, c *v1alpha1.EtcdCluster) backup.Cluster {
 		out.HasQuorum, out.QuorumMessage = quorum.Status == metav1.ConditionTrue, quorum.Message
 	}
 	return out
+}
+
+// runningBackup names a backup that a restore would interrupt; empty for none. Later backups do not count:
+// those of a busy schedule would hold the restore up for ever.
+func (o *Observer) runningBackup(ctx context.Context, r *v1alpha1.EtcdRestore) (name string, _ error) {
+	backups := &v1alpha1.EtcdBackupList{}
+	if err := o.Cached.List(ctx, backups, client.InNamespace(r.Namespace)); err != nil {
+		return "", fmt.Errorf("list EtcdBackups: %w", err)
+	}
+	for _, b := range backups.Items {
+		c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+		runs := c != nil && (c.Reason == string(backup.ReasonStarting) || c.Reason == string(backup.ReasonRunning))
+		if runs && b.Spec.ClusterName == r.Spec.ClusterName && !r.CreationTimestamp.Before(&b.CreationTimestamp) {
+			name = max(name, b.Name) // the same answer each time: it goes into a status
+		}
+	}
+	return name, nil
 }

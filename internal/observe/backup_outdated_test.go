@@ -2,6 +2,7 @@ package observe
 
 import (
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -59,11 +60,11 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		change func(*batchv1.Job, *corev1.Pod)
 		want   bool
 	}{
-		"it cannot be scheduleds pod":  {func(*batchv1.Job, *corev1.Pod) {}, true},
-		"its pod is refused":     {func(_ *batchv1.Job, p *corev1.Pod) { p.Labels = nil }, true},
-		"its pod is on a node":   {change: func(_ *batchv1.Job, p *corev1.Pod) { p.Spec.NodeName = "node-1" }},
-		"an earlier pod failed":  {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Failed = 1 }},
-		"an earlier pod is done": {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Succeeded = 1 }},
+		"it cannot be scheduleds pod": {func(*batchv1.Job, *corev1.Pod) {}, true},
+		"its pod is refused":          {func(_ *batchv1.Job, p *corev1.Pod) { p.Labels = nil }, true},
+		"its pod is on a node":        {change: func(_ *batchv1.Job, p *corev1.Pod) { p.Spec.NodeName = "node-1" }},
+		"an earlier pod failed":       {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Failed = 1 }},
+		"an earlier pod is done":      {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Succeeded = 1 }},
 		"one is not counted yet": {change: func(j *batchv1.Job, _ *corev1.Pod) {
 			j.Status.UncountedTerminatedPods = &batchv1.UncountedTerminatedPods{Failed: []types.UID{"pod"}}
 		}},
@@ -82,6 +83,32 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		must(t, err)
 		if got := sight.Observation.Backups[0].Outdated; got != c.want {
 			t.Errorf("%s: Outdated is %t", name, got)
+		}
+	}
+}
+
+// A restore waits only for an earlier backup of its own cluster that makes progress.
+func TestRunningBackup(t *testing.T) {
+	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", CreationTimestamp: metav1.NewTime(now)}}
+	r.Spec.ClusterName = "demo"
+	for _, tc := range []struct {
+		cluster string
+		reason  backup.Reason
+		later   time.Duration
+		want    string
+	}{
+		{"demo", backup.ReasonRunning, 0, "safety"},
+		{"demo", backup.ReasonStarting, -time.Minute, "safety"},
+		{"demo", backup.ReasonRunning, time.Minute, ""},
+		{"demo", backup.ReasonPodTrouble, 0, ""},
+		{"demo", backup.ReasonComplete, 0, ""},
+		{"other", backup.ReasonRunning, 0, ""},
+	} {
+		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "safety", CreationTimestamp: metav1.NewTime(now.Add(tc.later))}}
+		b.Spec.ClusterName = tc.cluster
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Reason: string(tc.reason)}}
+		if got, err := observer(nil, b).runningBackup(t.Context(), r); err != nil || got != tc.want {
+			t.Errorf("%+v: %q, %v", tc, got, err)
 		}
 	}
 }

@@ -168,7 +168,7 @@ func result(pod *corev1.Pod) *snapshot.Result {
 		r, err := snapshot.DecodeResult([]byte(end.Message))
 		switch {
 		case end.ExitCode != 0 && err != nil:
-			return &snapshot.Result{Message: fmt.Sprintf("container %s ended with code %d (%s) and left no message; if it ran out of memory, raise job.resources", status.Name, end.ExitCode, end.Reason)}
+			return &snapshot.Result{Message: fmt.Sprintf("container %s ended with code %d (%s) and left no message; its node may have failed, or it ran out of memory: then raise job.resources", status.Name, end.ExitCode, end.Reason)}
 		case end.ExitCode != 0:
 			return &r
 		case err == nil && (r.Manifest != nil || r.Plain != nil || r.Command == lookedThrough):

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // shortage says which ResourceQuota leaves no room for what a restore in place makes once
@@ -20,13 +21,9 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 	if c.Spec.Storage.Size == nil {
 		return "", nil
 	}
-	quotas := &corev1.ResourceQuotaList{}
-	err := o.Live.List(ctx, quotas, client.InNamespace(c.Namespace), client.Limit(100))
-	if unreadable(err) {
-		return "", nil // the API server says so when the claims are made
-	}
-	if err != nil {
-		return "", fmt.Errorf("list ResourceQuotas: %w", err)
+	quotas, err := o.quotas(ctx, c)
+	if len(quotas) == 0 {
+		return "", err
 	}
 	class, err := o.classOfNewClaims(ctx, c)
 	if err != nil {
@@ -37,18 +34,52 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 		one := quantity.MustParse("1")
 		all["count/jobs.batch"], all["count/pods"] = one, one
 	}
-	for _, q := range quotas.Items {
-		for _, name := range slices.Sorted(maps.Keys(all)) { // the same answer each time: it goes into a status
-			need := all[name]
+	return lacks(quotas, all), nil
+}
+
+// exceedsQuota says which ResourceQuota would refuse the members' pods with the resources of the spec; empty
+// if none is known to. Quotas are read only while these resources change.
+func (o *Observer) exceedsQuota(ctx context.Context, c *v1alpha1.EtcdCluster, pods []*corev1.Pod) (string, error) {
+	more, dropped := resource.QuotaChange(c.Spec, pods)
+	if len(more)+len(dropped) == 0 {
+		return "", nil
+	}
+	quotas, err := o.quotas(ctx, c)
+	// One with scopes may not apply to members, and a wrong yes would stop all restarts.
+	quotas = slices.DeleteFunc(quotas, func(q corev1.ResourceQuota) bool { return len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil })
+	for _, q := range quotas {
+		for _, name := range dropped {
+			if _, limited := q.Status.Hard[name]; limited {
+				return fmt.Sprintf("ResourceQuota %q requires each pod to set %s", q.Name, name), nil
+			}
+		}
+	}
+	return lacks(quotas, more), err
+}
+
+// quotas are none where they may not be read: the API server then tells of them when it refuses an object.
+func (o *Observer) quotas(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.ResourceQuota, error) {
+	quotas := &corev1.ResourceQuotaList{}
+	if err := o.Live.List(ctx, quotas, client.InNamespace(c.Namespace), client.Limit(100)); err != nil && !unreadable(err) {
+		return nil, fmt.Errorf("list ResourceQuotas: %w", err)
+	}
+	return quotas.Items, nil
+}
+
+// lacks says which quota has no room for what is needed; empty if all have.
+func lacks(quotas []corev1.ResourceQuota, needed corev1.ResourceList) string {
+	for _, q := range quotas {
+		for _, name := range slices.Sorted(maps.Keys(needed)) { // the same answer each time: it goes into a status
+			need := needed[name]
 			hard, limited := q.Status.Hard[name]
 			free := hard.DeepCopy()
 			free.Sub(q.Status.Used[name])
 			if limited && free.Cmp(need) < 0 {
-				return fmt.Sprintf("ResourceQuota %q leaves %s of %s, and %s is needed", q.Name, &free, name, &need), nil
+				return fmt.Sprintf("ResourceQuota %q leaves %s of %s, and %s is needed", q.Name, &free, name, &need)
 			}
 		}
 	}
-	return "", nil
+	return ""
 }
 
 // classOfNewClaims is the StorageClass that the spec names. Where it names none, the default is taken to be

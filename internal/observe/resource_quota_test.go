@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // TestShortage: three members of 2Gi each need three claims more, and 6Gi.
@@ -49,5 +50,40 @@ func TestShortage(t *testing.T) {
 	got, err := observer(nil, claim, quota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")).shortage(t.Context(), unnamed, true)
 	if err != nil || !strings.Contains(got, "leaves 5Gi of standard.storageclass") {
 		t.Errorf("too little of the default class: %q, %v", got, err)
+	}
+}
+
+// TestExceedsQuota: two members request 256Mi each. Their old pods give that back.
+func TestExceedsQuota(t *testing.T) {
+	memory := func(amount string) corev1.ResourceList {
+		return corev1.ResourceList{corev1.ResourceMemory: quantity.MustParse(amount)}
+	}
+	before := cluster().Spec
+	pod := resource.Adjusted(&corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Name: "demo-0", Annotations: map[string]string{}},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: resource.ContainerName, Resources: resource.Resources(before)}}},
+	}, before)
+	for _, tc := range []struct {
+		name, limited, hard string
+		wanted              corev1.ResourceRequirements
+		scopes              []corev1.ResourceQuotaScope
+		want                string
+	}{
+		{name: "nothing changes", limited: "requests.memory", hard: "100Mi"},
+		{name: "it fits exactly", limited: "requests.memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Requests: memory("300Mi")}},
+		{name: "it fits for one member only", limited: "memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Requests: memory("320Mi")}, want: "leaves 88Mi of memory, and 128Mi"},
+		{name: "a limit is a request too", limited: "requests.memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Limits: memory("1Gi")}, want: "leaves 88Mi"},
+		{name: "less, in a quota that is overdrawn", limited: "requests.memory", hard: "100Mi", wanted: corev1.ResourceRequirements{Requests: memory("128Mi")}},
+		{name: "a request is dropped", limited: "requests.cpu", hard: "8", wanted: corev1.ResourceRequirements{Requests: memory("256Mi")}, want: "to set requests.cpu"},
+		{name: "a quota for other pods", limited: "memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Requests: memory("1Gi")}, scopes: []corev1.ResourceQuotaScope{corev1.ResourceQuotaScopeTerminating}},
+	} {
+		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "limits"}, Spec: corev1.ResourceQuotaSpec{Scopes: tc.scopes}}
+		quota.Status.Hard = corev1.ResourceList{corev1.ResourceName(tc.limited): quantity.MustParse(tc.hard)}
+		quota.Status.Used = corev1.ResourceList{"memory": quantity.MustParse("512Mi"), "requests.memory": quantity.MustParse("512Mi")}
+		c := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.PodTemplate.Resources = tc.wanted })
+		got, err := observer(nil, quota).exceedsQuota(t.Context(), c, []*corev1.Pod{pod, nil, pod})
+		if err != nil || (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
+			t.Errorf("%s: %q, %v; want %q", tc.name, got, err, tc.want)
+		}
 	}
 }

@@ -117,6 +117,9 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 		if out.Shortage, err = o.shortage(ctx, c, out.Verification.State == plan.JobSucceeded); err != nil {
 			return nil, nil, err
 		}
+		if out.RunningBackup, err = o.runningBackup(ctx, r); err != nil {
+			return nil, nil, err
+		}
 	}
 	return out, from, nil
 }

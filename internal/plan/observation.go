@@ -70,6 +70,8 @@ type Template struct {
 	Quota int64
 	// ExceedsNodes: it requests more CPU or memory than any node has.
 	ExceedsNodes bool
+	// ExceedsQuota says which ResourceQuota would refuse new pods, as a clause for people.
+	ExceedsQuota string
 	// Validation is what the image to come makes of it; Verdict is why it does
 	// not accept it, Trouble why it cannot be asked.
 	Validation Validation

@@ -21,6 +21,8 @@ type Request struct {
 	// Shortage says which quota leaves no room for new volumes beside those that are kept, as
 	// a clause for people; empty where all do.
 	Shortage string
+	// RunningBackup is an EtcdBackup of the cluster that was applied before the EtcdRestore, and still runs.
+	RunningBackup string
 }
 
 // Verification is how far a backup was read through before a cluster is stopped for it.

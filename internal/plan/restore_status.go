@@ -27,6 +27,9 @@ const (
 	// ReasonWaitingForOtherRestore: another EtcdRestore of this cluster is carried out first.
 	// Next: Wait, or delete the other one.
 	ReasonWaitingForOtherRestore Reason = "WaitingForOtherRestore"
+	// ReasonWaitingForBackup: an earlier EtcdBackup of this cluster still runs. The restore would interrupt it.
+	// Next: Wait, or delete that EtcdBackup.
+	ReasonWaitingForBackup Reason = "WaitingForBackup"
 
 	// ReasonClusterNotFound: there is no EtcdCluster with this name.
 	// Next: Create it, or delete the EtcdRestore and apply one with the right name.
@@ -87,6 +90,8 @@ func (w *world) verificationStatus(r *Request) RestoreStatus {
 		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job, correctRestore)}
 	case p.Trouble != "":
 		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. Correct spec.backup.job if that is the cause. To start another pod, delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
+	case p.State == JobSucceeded && w.awaitedBackup(r) != "":
+		return RestoreStatus{Reason: ReasonWaitingForBackup, Message: fmt.Sprintf("EtcdBackup %q is still saving the data that this restore replaces. The restore begins once it has ended. If you do not need that backup, delete it.", r.RunningBackup)}
 	case !w.formed():
 		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
 	default:

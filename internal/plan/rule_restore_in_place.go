@@ -47,10 +47,19 @@ func beginRestore(w *world) *Decision {
 	if r.Verification.State == "" || r.Verification.State == JobSucceeded && r.Verification.Old {
 		return act(VerifyBackup{r.Name}, ReasonVerifyingBackup, fmt.Sprintf("A Job verifies the backup %s before the cluster is stopped for it.", r.Origin.Where))
 	}
-	if r.Verification.State != JobSucceeded {
+	if r.Verification.State != JobSucceeded || w.awaitedBackup(r) != "" {
 		return nil
 	}
 	return act(BeginRestore{r.Name, r.UID, w.nextEpoch(r)}, ReasonRestoring, fmt.Sprintf("EtcdRestore %q: replacing the cluster's data by the backup %s.", r.Name, r.Origin.Where))
+}
+
+// awaitedBackup is a backup that may be meant to save the data which the restore replaces. Without a quorum
+// it may never end, and nobody waits for it.
+func (w *world) awaitedBackup(r *Request) string {
+	if !w.hasQuorum() {
+		return ""
+	}
+	return r.RunningBackup
 }
 
 // restoreDone reports whether a restore was carried out: once is enough.
@@ -85,6 +94,9 @@ func (w *world) restoreBlocker(r *Request) *Trouble {
 func (w *world) specCannotStart() *Decision {
 	if _, ok := w.supportedVersion(); !ok {
 		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version))
+	}
+	if t := w.unmetResources(); t != nil {
+		return blocked(t.Reason, "The restore has not begun: it stops all members, and their new pods would not start, because "+t.Message)
 	}
 	classless := keep(w.Members, func(m Member) bool {
 		return m.Trouble != nil && m.Trouble.Reason == ReasonNoStorageClass && m.Claim != nil && m.Claim.Class == w.StorageClass

@@ -174,8 +174,8 @@ func (w *world) restart(s listedMember) *Decision {
 		return awaitListed(others, ReasonRollingOut, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.%s",
 			s, hasTo, w.whyNotReady(others), advice))
 	}
-	if w.Template.ExceedsNodes {
-		return blocked(ReasonUnschedulable, fmt.Sprintf("No member restarts, because %s requests more CPU or memory than any node has. A pod that ends now does not come back. Lower the requests. Or add larger nodes: Quorate sees them within five minutes. If an autoscaler adds them, see docs/rollout.md#resources.", resources))
+	if t := w.unmetResources(); t != nil {
+		return blocked(t.Reason, "No member restarts, because "+t.Message+" Until then, a pod that ends may not come back, and CA rotation and defragmentation wait.")
 	}
 	if w.inQuorum(s) && w.Supervised && w.Approved != w.approval(s) {
 		return w.awaitApproval(s, s.at.Stale)

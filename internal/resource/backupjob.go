@@ -168,6 +168,9 @@ func saveArgs(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) []string {
 		"save", "--namespace=" + c.Namespace, "--cluster=" + c.Name, "--cluster-uid=" + string(c.UID),
 		"--endpoints=" + strings.Join(endpoints, ","), "--compression=" + strings.ToLower(string(cmp.Or(b.Spec.Compression, v1alpha1.CompressionZstd))),
 	}
+	if id := c.Status.ClusterID; id != "" { // a later attempt must not save the data of a restore in its place
+		args = append(args, "--cluster-id="+id)
+	}
 	if !c.Spec.TLS.Disabled {
 		args = append(args, "--etcd-tls="+mountEtcd)
 	}

@@ -22,6 +22,7 @@ func TestGoldenBackups(t *testing.T) {
 	for _, name := range []string{"demo-0", "demo-1", "demo-2"} {
 		cluster.Status.Members = append(cluster.Status.Members, v1alpha1.MemberStatus{Name: name})
 	}
+	cluster.Status.ClusterID = "c1d"
 	plain := cluster.DeepCopy()
 	plain.Spec.TLS.Disabled = true
 

@@ -78,7 +78,7 @@ const (
 	// Next: Make another EtcdBackup. If it repeats, read the member's log.
 	SnapshotFailed Reason = "SnapshotFailed"
 	// WrongCluster: the members that answer belong to another cluster.
-	// Next: Check the volumes of the EtcdCluster.
+	// Next: If a restore has replaced the data since the backup began, create another EtcdBackup. Otherwise check the volumes of the EtcdCluster.
 	WrongCluster Reason = "WrongCluster"
 	// NameTaken: the store already has another backup with this name.
 	// Next: Use another name.

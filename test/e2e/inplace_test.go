@@ -60,6 +60,8 @@ func TestResizeBeyondQuota(t *testing.T) {
 	before := c.identities()
 	c.change(requests("50m", "1Gi"))
 	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "revert the spec")
+	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "No member restarts")
 	c.write("meanwhile", 10).verify()
 	c.change(modest)
 	c.waitReady()

@@ -46,7 +46,7 @@ func (s *Story) restoreWords() words {
 	w, r := &s.w, &s.restore.request
 	return words{
 		"old": &r.Verification.Old, "version": &r.Verification.Version, "size": &r.Verification.Size, "revision": &r.Verification.Revision,
-		"missing": missing(&r.Origin), "shortage": &r.Shortage, "instead": &r.Instead, "ephemeral": &s.desired.Ephemeral,
+		"missing": missing(&r.Origin), "shortage": &r.Shortage, "runningBackup": &r.RunningBackup, "instead": &r.Instead, "ephemeral": &s.desired.Ephemeral,
 
 		"name":     s.askForBackup,    // an EtcdRestore from a backup is applied
 		"survivor": &w.recovery.asked, // or one from a survivor
@@ -116,7 +116,7 @@ func (s *Story) overlayRestore(o *plan.Observation) {
 	if r := o.Request; r != nil {
 		told.Verification.State = cmp.Or(told.Verification.State, r.Verification.State)
 		r.Name, r.Verification, r.Shortage, r.Instead = cmp.Or(told.Name, r.Name), told.Verification, told.Shortage, told.Instead
-		r.Origin = told.Origin
+		r.Origin, r.RunningBackup = told.Origin, told.RunningBackup
 		r.Origin.Revision = told.Verification.Revision
 	}
 	if r := o.Record.Restore; r != nil {

@@ -86,7 +86,8 @@ func (s *Story) clusterWords() words {
 	return words{
 		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
 		"version": &d.Version, "operator": &d.Operator, "supervised": &d.Supervised, "approve": &d.Approved,
-		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace, "exceedsNodes": &o.Template.ExceedsNodes,
+		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
+		"exceedsNodes": &o.Template.ExceedsNodes, "exceedsQuota": &o.Template.ExceedsQuota,
 
 		"wanted":     &d.SurvivorWanted,            // spec.quorumLoss is Survivor
 		"longLost":   &o.LostLong,                  // quorum is lost for long enough

@@ -34,7 +34,7 @@ func choose(ctx context.Context, source Source, clusterID string, survivor bool)
 	}
 	for _, v := range voters {
 		if clusterID != "" && v.ClusterID.String() != clusterID {
-			return nil, snapshot.WrongCluster.Errorf("cluster %s answers at %s, and the backup is of cluster %s", v.ClusterID, v.Endpoint, clusterID)
+			return nil, snapshot.WrongCluster.Errorf("cluster %s answers at %s, but this backup is of cluster %s: a restore may have replaced the data since it began", v.ClusterID, v.Endpoint, clusterID)
 		}
 	}
 	if quorum != nil {
