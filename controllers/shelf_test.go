@@ -22,6 +22,8 @@ import (
 type shelf struct {
 	*backups
 	program, folder string
+	// restored: Jobs notice that this etcd has another ID than the EtcdCluster, as they would after a restore.
+	restored bool
 }
 
 // backupProgram builds what the image of backups has.
@@ -69,6 +71,10 @@ func (s *shelf) runs(args ...string) (snapshot.Result, error) {
 			args[i] = flag + "=" + strings.Replace(value, "file:///store", "file://"+s.folder, 1)
 		case "--endpoints":
 			args[i] = flag + "=" + server.ControlPlane.Etcd.URL.String()
+		case "--cluster-id":
+			if !s.restored {
+				args[i] = flag + "="
+			}
 		case "--result":
 			args[i] = flag + "=" + told
 		}
@@ -112,6 +118,18 @@ func (s *shelf) holds() (names []string) {
 func files(b *v1alpha1.EtcdBackup) []string {
 	name := b.Namespace + "/" + b.Spec.ClusterName + "/" + b.Name + "." + string(b.UID)
 	return []string{name + ".db.zst", name + ".json"}
+}
+
+// TestBackupAfterRestore: a Job that tries again after a restore does not save the restored data (decision 0055).
+func TestBackupAfterRestore(t *testing.T) {
+	t.Parallel()
+	s := newShelf(t, backupProgram(t), nil)
+	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
+	s.restored = true
+	job := getAs[batchv1.Job](t, keyIn(s.c, builders.SaveJobName(s.b.Name)))
+	if told, err := s.runs(job.Spec.Template.Spec.Containers[0].Args...); err == nil || told.Reason != snapshot.WrongCluster || len(s.holds()) > 0 {
+		t.Errorf("%+v, %v; the store has %v", told, err, s.holds())
+	}
 }
 
 // TestReappliedBackup: an EtcdBackup that is deleted and applied again under its name is
