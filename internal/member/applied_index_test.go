@@ -27,7 +27,7 @@ func TestWholeDatabaseCountsWithTheNextEntry(t *testing.T) {
 	fillFast(t, leader, maxBehind+500, 10)
 	server.MendPeer(id)
 
-	waitFor(t, "the database to come", func() bool { return away.report().Etcd.Revision == leader.report().Etcd.Revision })
+	awaitLastWrite(t, away, leader)
 	e := away.report().Etcd
 	if e.Index != leader.report().Etcd.Index || e.AppliedIndex+maxBehind >= e.Index {
 		t.Fatalf("it says that it has applied %d of %d", e.AppliedIndex, e.Index)

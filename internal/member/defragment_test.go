@@ -52,7 +52,7 @@ func TestDefragment(t *testing.T) {
 	_, err := p.etcd().Delete(t.Context(), "filled-", clientv3.WithPrefix())
 	must(t, err)
 	putKey(t, p.etcd(), "left", "v")
-	_, err = p.etcd().Compact(t.Context(), p.report().Etcd.Revision, clientv3.WithCompactPhysical())
+	_, err = p.etcd().Compact(t.Context(), awaitLastWrite(t, p, p), clientv3.WithCompactPhysical())
 	must(t, err)
 	before := *p.report().Etcd
 	if before.Compacted != before.Revision || before.Defragmented != nil {

@@ -190,7 +190,7 @@ func TestDatabaseAheadOfItsLog(t *testing.T) {
 		putKey(t, pods[0].etcd(), fmt.Sprintf("key-%d", i%7), fmt.Sprint(i))
 	}
 	for _, by := range []uint64{1, 20} {
-		waitFor(t, "the last write", func() bool { return pods[2].report().Etcd.Revision == pods[0].report().Etcd.Revision })
+		awaitLastWrite(t, pods[2], pods[0])
 		for _, p := range pods[:2] { // a leader would remember that it was told of what is cut off
 			must(t, p.stop())
 		}
@@ -239,7 +239,7 @@ func TestSurviveAheadOfTheLog(t *testing.T) {
 		putKey(t, pods[0].etcd(), fmt.Sprintf("before-%d", i), "v")
 	}
 	p := pods[2]
-	waitFor(t, "the last write", func() bool { return p.report().Etcd.Revision == pods[0].report().Etcd.Revision })
+	awaitLastWrite(t, p, pods[0])
 	must(t, pods[0].stop())
 	must(t, pods[1].stop())
 	aheadOfLog(t, p, 20)

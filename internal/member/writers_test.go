@@ -99,6 +99,16 @@ func fillFast(t *testing.T, p *pod, keys, size int) {
 	running.Wait()
 }
 
+// awaitLastWrite waits until a member reports the revision that another one serves, and returns it. Two reports
+// cannot be compared instead: while its database is slow, a member reports what it read last.
+func awaitLastWrite(t *testing.T, p, serving *pod) int64 {
+	t.Helper()
+	got, err := serving.etcd().Get(t.Context(), "any")
+	must(t, err)
+	waitFor(t, "the last write", func() bool { return p.report().Etcd.Revision == got.Header.Revision })
+	return got.Header.Revision
+}
+
 // wantKey checks that a member has a key that was written before.
 func wantKey(t *testing.T, p *pod, key string) {
 	t.Helper()
