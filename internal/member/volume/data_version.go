@@ -18,8 +18,12 @@ func newer(data *etcd.Version, binary etcd.Version) bool {
 
 // TooOld reports whether a release line lies between the database and this binary.
 func (db Database) TooOld(binary etcd.Version) bool {
-	return db.Cluster != nil && db.Cluster.Major == binary.Major && db.Cluster.Minor+1 < binary.Minor
+	return db.Cluster != nil && !db.versionUndecided() && db.Cluster.Major == binary.Major && db.Cluster.Minor+1 < binary.Minor
 }
+
+// versionUndecided: a new cluster records version 3.0 until its leader has reached all members.
+// etcd 3.0 itself records no term.
+func (db Database) versionUndecided() bool { return db.Cluster.Minor == 0 && db.AppliedTerm > 0 }
 
 // WrittenBy is the newest release line that is recorded in the database; "0.0" where none is.
 func (db Database) WrittenBy() string {
