@@ -53,7 +53,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	case decision.Action == backup.Erase && refused(failure):
 		decision = sight.Observation.EraseRefused(failure.Error())
 	case failure != nil:
-		return ctrl.Result{}, failure
+		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, failure)
 	case decision.Action == backup.Unhold, decision.Action == backup.Remove:
 		return ctrl.Result{}, nil // the object tells of itself, if it is still there
 	}

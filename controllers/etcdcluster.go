@@ -89,7 +89,7 @@ func (r *EtcdClusterReconciler) step(ctx context.Context, seen *look) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	if failure != nil {
-		return ctrl.Result{}, failure
+		return ctrl.Result{}, fmt.Errorf("%s: %w", plan.Name(seen.decision.Action), failure)
 	}
 	return ctrl.Result{RequeueAfter: next}, nil
 }

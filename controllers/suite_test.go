@@ -89,7 +89,7 @@ func newOperator(self string) *operator {
 	o.EtcdClusterReconciler = &EtcdClusterReconciler{Operator: Operator{
 		Client: counted,
 		Observer: &observe.Observer{
-			Cached: apiServer, Live: apiServer, Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
+			Cached: apiServer, Live: apiServer, DryRun: apiServer, Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
 			Renderer: builders.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system"},
 			Domains:  []string{"cluster.local"}, Self: self, Now: time.Now,
 		},

@@ -8,7 +8,7 @@ const (
 	// ConditionQuorumAvailable: True: a quorum of voters answers linearizable reads. False: there is no quorum. Unknown: the
 	// operator cannot reach the members.
 	ConditionQuorumAvailable = "QuorumAvailable"
-	// ConditionProgressing: True: Quorate is changing the cluster, or waits for something that comes by itself.
+	// ConditionProgressing: True: Quorate is changing the cluster, or waits for something that normally needs no person.
 	ConditionProgressing = "Progressing"
 	// ConditionStalled: True: a person must act. The message says what to do.
 	ConditionStalled = "Stalled"

@@ -206,11 +206,11 @@ type Bootstrap struct {
 // RestoreSource specifies the backup to restore: an EtcdBackup by name, or a backup in a
 // store.
 //
-// +kubebuilder:validation:XValidation:rule=`has(self.backupName) != has(self.store)`,message="restore must have either backupName or store; specify exactly one"
-// +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.at) && !has(self.file) && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.clusterUID))`,message="restore.at, restore.file, restore.encryption, restore.clusterName, restore.clusterNamespace and restore.clusterUID require restore.store; remove them when you use backupName"
-// +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.at)`,message="restore.file names one backup, and restore.at selects one by time; remove one of them"
-// +kubebuilder:validation:XValidation:rule=`!has(self.publicKey) || (has(self.store) && !has(self.file))`,message="restore.publicKey applies only to Quorate backups in restore.store: an EtcdBackup has its own key, and restore.file has no signature; remove it"
-// +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.encryption)`,message="restore.file is a plain snapshot, and restore.encryption applies only to Quorate backups; remove restore.encryption"
+// +kubebuilder:validation:XValidation:rule=`has(self.backupName) != has(self.store)`,message="specify exactly one of backupName and store"
+// +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.at) && !has(self.file) && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.clusterUID))`,message="the fields at, file, encryption, clusterName, clusterNamespace and clusterUID require store; remove them when you use backupName"
+// +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.at)`,message="the fields file and at are mutually exclusive: each selects a backup; remove one of them"
+// +kubebuilder:validation:XValidation:rule=`!has(self.publicKey) || (has(self.store) && !has(self.file))`,message="publicKey applies only to Quorate backups in store: an EtcdBackup has its own key, and a file has no signature; remove publicKey"
+// +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.encryption)`,message="file is a plain snapshot, and encryption applies only to Quorate backups; remove encryption"
 type RestoreSource struct {
 	// Name of an EtcdBackup in the same namespace. No default.
 	// +kubebuilder:validation:MaxLength=253
@@ -251,7 +251,7 @@ type RestoreSource struct {
 	// `store` that are signed with the matching private key are restored. Default: none;
 	// anyone who can write to the store can add a backup, and a condition reports that its
 	// origin was not checked.
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END PUBLIC KEY-----\n?$')`,message="restore.publicKey must be an Ed25519 public key in PEM format, as written by openssl pkey -pubout"
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END PUBLIC KEY-----\n?$')`,message="publicKey must be an Ed25519 public key in PEM format, as written by openssl pkey -pubout"
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	PublicKey string `json:"publicKey,omitempty"`

@@ -60,7 +60,7 @@ type BackupEncryption struct {
 type BackupSigning struct {
 	// Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
 	// as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
-	// the public key for `restore.publicKey`.
+	// the public key for the `publicKey` of a restore.
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

@@ -119,7 +119,7 @@ func newOperator(mgr manager.Manager, o *options, self string) controllers.Opera
 	return controllers.Operator{
 		Client: mgr.GetClient(),
 		Observer: &observe.Observer{
-			Cached: mgr.GetClient(), Live: mgr.GetAPIReader(),
+			Cached: mgr.GetClient(), Live: mgr.GetAPIReader(), DryRun: mgr.GetClient(),
 			Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
 			Issued:   observe.NewIssued(o.secretInterval),
 			Nodes:    &observe.Nodes{},

@@ -74,10 +74,7 @@ func (a *Actor) Do(ctx context.Context, s *Situation, action plan.Action) error 
 	if last := s.Cluster.Status.Intent; last != nil && last.Action == name {
 		fault("after", name) // it was begun; also when it failed, which may be halfway
 	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	return nil
+	return err
 }
 
 // do fences all that is not itself a record: of two operators with the same view only one goes on.

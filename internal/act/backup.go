@@ -26,13 +26,6 @@ type BackupSituation struct {
 // the second time: Jobs have fixed names, and the object is written only as it was
 // observed.
 func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backup.Action) error {
-	if err := a.backup(ctx, s, action); err != nil {
-		return fmt.Errorf("%s: %w", action, err)
-	}
-	return nil
-}
-
-func (a *Actor) backup(ctx context.Context, s *BackupSituation, action backup.Action) error {
 	b := s.Backup
 	switch action {
 	case backup.Unhold:

@@ -32,6 +32,8 @@ type Observer struct {
 	Secrets      *Secrets
 	Agents       *memberclient.Pool
 	Etcd         *etcdclient.Pool
+	// DryRun is only sent dry runs; nil sends none.
+	DryRun client.Writer
 	// Issued remembers the Certificates that were in order; nil remembers none.
 	Issued *Issued
 	// Renderer says what objects a cluster shall have.
@@ -139,6 +141,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	s.unused(cluster)
 	s.lostLong(cluster, o.Now())
 	s.waking(cluster, o.Now())
+	o.limitRange(ctx, cluster, s)
 	if err := o.troubles(ctx, s.live(cluster), s); err != nil {
 		return nil, err
 	}

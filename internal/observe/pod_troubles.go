@@ -87,7 +87,7 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 		}
 	}
 	// The StatefulSet controller backs off for up to 1000 seconds. A changed quota does not wake it, a changed StatefulSet does.
-	step += fmt.Sprintf(" Kubernetes can take 17 minutes to retry. To retry at once, run `kubectl annotate --overwrite statefulset %s retry=$RANDOM`.", live.Name)
+	step += fmt.Sprintf(" Kubernetes can take 17 minutes to retry. To retry now, run `kubectl -n %s annotate --overwrite statefulset %s retry=$RANDOM`.", live.Namespace, live.Name)
 	return &plan.Trouble{
 		Reason: reason, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step),
 		Passing: strings.HasSuffix(message, "is being deleted") && o.Now().Sub(seen(*event)) < nodePatience,
@@ -96,14 +96,14 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 
 // otherClass says how to get volumes of another StorageClass. It never advises to delete what may hold data.
 func otherClass(o *plan.Observation) string {
-	const name = "name an existing StorageClass in spec.storage.storageClassName"
+	const name = "set spec.storage.storageClassName to an existing StorageClass"
 	switch restore := o.Record.Restore; {
 	case restore != nil && !restore.Completed && !o.WasFormed():
 		return "delete the EtcdRestore, " + name + ", and restore again"
 	case o.WasFormed() || len(o.Former) > 0:
 		return name
 	default:
-		return "delete the EtcdCluster and its Pending PVCs, " + name + ", and apply it again"
+		return "delete the EtcdCluster and its Pending PVCs, " + name + ", and apply the EtcdCluster again"
 	}
 }
 
@@ -239,7 +239,7 @@ func stuckContainer(pod *corev1.Pod) *plan.Trouble {
 		}
 		switch waiting.Reason {
 		case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull":
-			return &plan.Trouble{Reason: plan.ReasonImagePullFailed, Message: fmt.Sprintf("its image %s cannot be pulled. Check that the release in spec.version exists and that nodes reach the registry (spec.podTemplate.imagePullSecrets), or load the image into the nodes", status.Image)}
+			return &plan.Trouble{Reason: plan.ReasonImagePullFailed, Message: fmt.Sprintf("its image %s cannot be pulled (the Events of the pod say why). Check that this image exists for spec.version and that nodes reach the registry (spec.podTemplate.imagePullSecrets), or load the image into the nodes", status.Image)}
 		case "CrashLoopBackOff":
 			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: fmt.Sprintf("its container is crash-looping%s", exit(status, pod.Name))}
 		case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":

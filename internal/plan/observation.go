@@ -72,6 +72,8 @@ type Template struct {
 	ExceedsNodes bool
 	// ExceedsQuota says which ResourceQuota would refuse new pods, as a clause for people.
 	ExceedsQuota string
+	// BreaksLimitRange is why the API server would refuse new pods for a LimitRange, in its words.
+	BreaksLimitRange string
 	// Validation is what the image to come makes of it; Verdict is why it does
 	// not accept it, Trouble why it cannot be asked.
 	Validation Validation

@@ -228,7 +228,7 @@ const (
 	// ReasonVolumePending: a PVC does not bind.
 	// Next: Check the provisioner that the message names.
 	ReasonVolumePending Reason = "VolumePending"
-	// ReasonPodRejected: the API server or an admission webhook refuses the pod.
+	// ReasonPodRejected: the API server or an admission webhook refuses the pod, or a LimitRange would refuse the next one.
 	// Next: Fix what the message names.
 	ReasonPodRejected Reason = "PodRejected"
 	// ReasonPodCrashLooping: the container of a member is crash-looping.

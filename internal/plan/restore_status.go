@@ -113,7 +113,7 @@ func DryRun(desired Desired, observation Observation) RestoreStatus {
 	if seen := w.lastRevision(); seen > 0 {
 		lost += fmt.Sprintf(" (the members are at revision %d)", seen)
 	}
-	return RestoreStatus{Reason: ReasonDryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all %d members would stop, and the cluster would form again with %d members on new volumes. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.Origin.Where, max(w.Pods, 0), w.Replicas, lost)}
+	return RestoreStatus{Reason: ReasonDryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.Origin.Where, w.Replicas, lost)}
 }
 
 // lastRevision is the highest that any member has, by its agent.

@@ -81,7 +81,7 @@ func authorityRotation(w *world) *Decision {
 	if r.Stage != RotationNotBegun {
 		for _, s := range w.voters() {
 			if s.at.Trust != TrustLoaded {
-				return wait(ReasonRotatingAuthorities, fmt.Sprintf("The certificate authorities are being replaced (%s). Waiting until the kubelet has updated the CA bundle of %s, which takes up to two minutes.", r.Name, s))
+				return wait(ReasonRotatingAuthorities, fmt.Sprintf("The certificate authorities are being replaced (rotate-ca=%s). Waiting until the kubelet has updated the CA bundle of %s, which takes up to two minutes.", r.Name, s))
 			}
 		}
 	}

@@ -89,7 +89,7 @@ func lostAuthorities(w *world) *Decision {
 	if len(lost) == 0 || w.Certificates.Rotation.inProgress() {
 		return nil
 	}
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace the authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. Until then, certificates that it signed are not renewed.", Quoted(lost)))
+	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace all authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. The members then restart one at a time, and clients must load their Secret again (docs/certificates.md#new-authorities). Until you do one of these, certificates that it signed are not renewed.", Quoted(lost)))
 }
 
 // certificatePropagation waits for nodes to bring members what their Secret holds by now: only

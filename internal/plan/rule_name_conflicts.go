@@ -27,11 +27,11 @@ func (w *world) undeleted(of func(Object) bool) *Decision {
 func (w *world) taken(of func(Object) bool) *Decision {
 	for _, o := range w.Objects {
 		if o.State == ObjectTaken && of(o) {
-			advice := "Give the EtcdCluster another name, or delete that object if nobody needs it."
+			advice := fmt.Sprintf("Apply the EtcdCluster under another name and delete this one. Or delete that %s if nobody needs it.", o.Kind)
 			if w.formed() {
-				advice = "Delete that object if nobody needs it. An EtcdCluster with another name would not have this one's data."
+				advice = fmt.Sprintf("Delete that %s if nobody needs it. An EtcdCluster with another name would not have this one's data.", o.Kind)
 			}
-			return blocked(ReasonNameTaken, fmt.Sprintf("%s/%s already exists and does not belong to this cluster: %s. %s", o.Kind, o.Name, o.Detail, advice))
+			return blocked(ReasonNameTaken, fmt.Sprintf("%s/%s already exists and does not belong to this EtcdCluster: %s. %s", o.Kind, o.Name, o.Detail, advice))
 		}
 	}
 	return nil

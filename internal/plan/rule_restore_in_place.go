@@ -216,7 +216,7 @@ func awaitPodsGone(w *world, rec *RestoreRecord) *Decision {
 	if len(running) == 0 {
 		return nil
 	}
-	if d := absentNodes(w); d != nil {
+	if d := orphanedPods(w); d != nil {
 		return d
 	}
 	return awaitStop(running, ReasonStopping, fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop. No member serves meanwhile. To roll back, delete the EtcdRestore.", rec.Name, join(memberNames(running))))
@@ -256,7 +256,7 @@ func completeRestore(w *world, rec *RestoreRecord) *Decision {
 	if !w.hasQuorum() || !w.allServe() {
 		return nil
 	}
-	return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q is complete: all %d members serve the restored data.", rec.Name, len(w.voters())))
+	return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q is complete: all members serve the restored data.", rec.Name))
 }
 
 // allServe reports whether the members are as many as the spec asks for or more, and all of them healthy voters.

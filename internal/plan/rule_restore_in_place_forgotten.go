@@ -76,7 +76,7 @@ func useLatestVolumes(w *world) *Decision {
 	case w.Pods > 0:
 		return act(ScaleStatefulSet{w.Pods, 0}, ReasonRestoring, cause+"Stopping the pods that use the old ones.")
 	case len(running) > 0:
-		return cmp.Or(absentNodes(w), awaitStop(running, ReasonRestoring, fmt.Sprintf(cause+"Waiting for the pods of %s to stop.", join(memberNames(running)))))
+		return cmp.Or(orphanedPods(w), awaitStop(running, ReasonRestoring, fmt.Sprintf(cause+"Waiting for the pods of %s to stop.", join(memberNames(running)))))
 	default:
 		return act(RecreateStatefulSet{}, ReasonRestoring, cause+"Recreating the StatefulSet for the new ones.")
 	}

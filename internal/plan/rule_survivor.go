@@ -254,5 +254,5 @@ func (w *world) completeRecovery(rec *RestoreRecord) *Decision {
 	if len(halted) > 0 || !w.allServe() {
 		return nil
 	}
-	return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q is complete: all %d members serve the recovered data.", rec.Name, len(w.voters())))
+	return act(CompleteRestore{rec.Name}, ReasonFormed, fmt.Sprintf("EtcdRestore %q is complete: all members serve the recovered data.", rec.Name))
 }

@@ -25,7 +25,7 @@ var rules = []rule{
 	{"outdatedPods", outdatedPods},                       // pods of an old template that hold no voter
 	{"suspectedDataLoss", suspectedDataLoss},             // data is lost once two starts have found so
 	{"podUpdate", podUpdate},                             // what changes on pods as they run
-	{"absentNodes", absentNodes},                         // pods of nodes that do not exist any more
+	{"orphanedPods", orphanedPods},                       // pods of nodes that do not exist any more
 	{"existingData", existingData},                       // volumes that were ever formed mean formed
 	{"hibernation", hibernation},                         // no pods, or as many as there were
 	{"volumeExpansion", volumeExpansion},                 // larger volumes disturb nobody

@@ -11,6 +11,9 @@ func (w *world) unmetResources() *Trouble {
 			"Or add larger nodes: Quorate sees them within five minutes. If an autoscaler adds them, see docs/rollout.md#resources."}
 	case t.ExceedsQuota != "":
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("%s. Correct %s, or change the quota.", t.ExceedsQuota, resources)}
+	case t.BreaksLimitRange != "":
+		return &Trouble{Reason: ReasonPodRejected, Message: fmt.Sprintf("a LimitRange of the namespace would refuse a new pod: %s. "+
+			"Set both requests and limits in %s to values that it allows, or change the LimitRange.", t.BreaksLimitRange, resources)}
 	}
 	return nil
 }

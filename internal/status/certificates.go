@@ -52,11 +52,11 @@ func (v View) overdue() string {
 
 // lostAuthorities says which authorities are lost, and what comes of it.
 func lostAuthorities(certs plan.Certificates) string {
-	next := "See condition Ready."
 	if r := certs.Rotation; r != nil && (r.Stage == plan.RotationAnnounced || r.Stage == plan.RotationRetiring) {
-		next = replacing(*r)
+		return fmt.Sprintf("The old certificate authority of Secret %s was lost. %s This condition is True again when the replacement is complete, or earlier.",
+			plan.Quoted(certs.LostAuthorities), replacing(*r))
 	}
-	return unusable(certs) + ". " + next
+	return unusable(certs) + ". See condition Ready."
 }
 
 func unusable(certs plan.Certificates) string {
@@ -65,13 +65,13 @@ func unusable(certs plan.Certificates) string {
 
 // replacing tells of a rotation that has begun, and of the deadline that clients have in it, if any.
 func replacing(r plan.Rotation) string {
-	message := fmt.Sprintf("The certificate authorities are being replaced (%s).", r.Name)
+	message := fmt.Sprintf("The certificate authorities are being replaced (rotate-ca=%s).", r.Name)
 	switch {
 	case r.Until == "":
 		return message
 	case r.Stage == plan.RotationRetiring:
-		return fmt.Sprintf("%s Clients must load the certificate from their Secret again before %s: the new authority has signed it. The old ones are not trusted from then on.", message, r.Until)
+		return fmt.Sprintf("%s Clients must load the certificate from their Secret again before %s: the new authority has signed it. After that time the old authorities are not trusted. To wait less, lower spec.tls.authorityGrace.", message, r.Until)
 	default:
-		return fmt.Sprintf("%s Clients must load ca.crt from their Secret again before %s: it has the new authorities beside the old ones. The new ones sign from then on.", message, r.Until)
+		return fmt.Sprintf("%s Clients must load ca.crt from their Secret again before %s: it has the new authorities beside the old ones. After that time the new ones sign. To wait less, lower spec.tls.authorityGrace.", message, r.Until)
 	}
 }

@@ -12,7 +12,7 @@ func TestLostAuthorityIsBeingReplaced(t *testing.T) {
 	const until = "2026-12-27T02:00:00Z"
 	for r, want := range map[plan.Rotation]string{
 		{Name: "one", Stage: plan.RotationNotBegun}:                "See condition Ready.",
-		{Name: "one", Stage: plan.RotationAnnounced}:               "are being replaced (one).",
+		{Name: "one", Stage: plan.RotationAnnounced}:               "are being replaced (rotate-ca=one).",
 		{Name: "one", Stage: plan.RotationAnnounced, Until: until}: "Clients must load ca.crt from their Secret again before " + until,
 	} {
 		var v View

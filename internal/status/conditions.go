@@ -154,7 +154,7 @@ func progressing(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: "No changes are under way."}
 	idle := v.Decision.Reason == plan.ReasonPaused || v.Decision.Reason == plan.ReasonDeleting
 	if v.Failure == "" && !idle && (v.Decision.Outcome == plan.OutcomeAct || v.Decision.Outcome == plan.OutcomeWait) {
-		c.Status, c.Message = metav1.ConditionTrue, "Quorate is at work, or waits for something that comes by itself. See condition Ready."
+		c.Status, c.Message = metav1.ConditionTrue, "Quorate is changing the cluster, or is waiting. See condition Ready."
 	}
 	return c
 }
@@ -174,6 +174,8 @@ func stalled(v View, before []metav1.Condition) metav1.Condition {
 		c.Status, c.Message = metav1.ConditionTrue, fmt.Sprintf("%s. Quorate does nothing about it while spec.paused is true. Set it to false.", v.neglected())
 	case v.Decision.Reason == plan.ReasonPaused:
 		c.Message = "Quorate repairs nothing while spec.paused is true."
+	case v.Decision.Outcome == plan.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m plan.Member) bool { return m.Trouble != nil }):
+		c.Message = "A pod has a problem that may be temporary. If it stays, do what condition Ready says."
 	}
 	return c
 }
@@ -203,14 +205,14 @@ func (v View) neglected() string {
 	}
 }
 
-// failure names the cause of a failed action by what the API server said.
+// failure says what was tried, and names the cause by what the API server or the member answered.
 func failure(v View) (reason, message string) {
-	text := strings.ReplaceAll(v.Failure, "\n", "; ")
+	text := v.Decision.Message + " Quorate's action failed: " + strings.ReplaceAll(v.Failure, "\n", "; ")
 	reason = reasonActionFailed
 	switch {
-	case strings.Contains(text, "exceeded quota"):
+	case strings.Contains(v.Failure, "exceeded quota"):
 		return v1alpha1.ReasonQuotaExceeded, text + ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
-	case strings.Contains(text, "is forbidden"):
+	case strings.Contains(v.Failure, "is forbidden"):
 		reason = v1alpha1.ReasonForbidden
 	}
 	return reason, strings.TrimSuffix(text, ".") + ". Quorate tries again."

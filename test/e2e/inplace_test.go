@@ -68,6 +68,33 @@ func TestResizeBeyondQuota(t *testing.T) {
 	c.same(before)
 }
 
+// TestResizeBeyondLimitRange: the maximum of a LimitRange is also its default limit. The member keeps its pod
+// when its request is above that, and when its own limit is.
+func TestResizeBeyondLimitRange(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(&corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "small"}, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
+		{Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("512Mi")}},
+	}}})
+	c := s.readyEtcd("demo", 1, modest)
+	before := c.identities()
+	c.change(requests("50m", "1Gi"))
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "memory limit of 512Mi")
+	c.change(func(o *v1alpha1.EtcdCluster) {
+		o.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("1Gi")}
+	})
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "Forbidden", "maximum memory usage per Container is 512Mi")
+	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "maximum memory usage per Container is 512Mi")
+	c.write("meanwhile", 10).verify()
+	c.change(func(o *v1alpha1.EtcdCluster) {
+		modest(o)
+		o.Spec.PodTemplate.Resources.Limits = nil
+	})
+	c.waitReady()
+	c.same(before)
+}
+
 func requests(cpu, memory string) edit {
 	return func(o *v1alpha1.EtcdCluster) {
 		o.Spec.PodTemplate.Resources.Requests = corev1.ResourceList{

@@ -139,7 +139,7 @@ func (c *cluster) survivesDryAndDamagedRestore(seen int64) {
 	c.t.Helper()
 	before := c.identities()
 	dry := c.restoreFrom("first", "dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
-	dry.says(plan.ReasonDryRun, "all 3 members would stop", "Writes since the backup would be lost", fmt.Sprintf("revision %d", seen))
+	dry.says(plan.ReasonDryRun, "all members would stop", "spec.replicas 3", "Writes since the backup would be lost", fmt.Sprintf("revision %d", seen))
 	bad := c.restoreFrom("damaged", "bad")
 	bad.says(plan.ReasonRestoreFailed, "The cluster was not changed")
 	c.waitReady()

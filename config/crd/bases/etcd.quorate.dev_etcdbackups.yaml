@@ -311,7 +311,7 @@ spec:
                     description: |-
                       Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
                       as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
-                      the public key for `restore.publicKey`.
+                      the public key for the `publicKey` of a restore.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$

@@ -316,8 +316,8 @@ spec:
                         maxLength: 256
                         type: string
                         x-kubernetes-validations:
-                        - message: restore.publicKey must be an Ed25519 public key
-                            in PEM format, as written by openssl pkey -pubout
+                        - message: publicKey must be an Ed25519 public key in PEM
+                            format, as written by openssl pkey -pubout
                           rule: self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END
                             PUBLIC KEY-----\n?$')
                       store:
@@ -376,24 +376,22 @@ spec:
                           rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
                     type: object
                     x-kubernetes-validations:
-                    - message: restore must have either backupName or store; specify
-                        exactly one
+                    - message: specify exactly one of backupName and store
                       rule: has(self.backupName) != has(self.store)
-                    - message: restore.at, restore.file, restore.encryption, restore.clusterName,
-                        restore.clusterNamespace and restore.clusterUID require restore.store;
-                        remove them when you use backupName
+                    - message: the fields at, file, encryption, clusterName, clusterNamespace
+                        and clusterUID require store; remove them when you use backupName
                       rule: '!has(self.backupName) || (!has(self.at) && !has(self.file)
                         && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace)
                         && !has(self.clusterUID))'
-                    - message: restore.file names one backup, and restore.at selects
-                        one by time; remove one of them
+                    - message: 'the fields file and at are mutually exclusive: each
+                        selects a backup; remove one of them'
                       rule: '!has(self.file) || !has(self.at)'
-                    - message: 'restore.publicKey applies only to Quorate backups
-                        in restore.store: an EtcdBackup has its own key, and restore.file
-                        has no signature; remove it'
+                    - message: 'publicKey applies only to Quorate backups in store:
+                        an EtcdBackup has its own key, and a file has no signature;
+                        remove publicKey'
                       rule: '!has(self.publicKey) || (has(self.store) && !has(self.file))'
-                    - message: restore.file is a plain snapshot, and restore.encryption
-                        applies only to Quorate backups; remove restore.encryption
+                    - message: file is a plain snapshot, and encryption applies only
+                        to Quorate backups; remove encryption
                       rule: '!has(self.file) || !has(self.encryption)'
                 type: object
                 x-kubernetes-validations:

@@ -51,7 +51,7 @@ func applySettings(c *embed.Config, options []string) error {
 			return fmt.Errorf("etcd setting %q is set by Quorate and cannot be changed; remove it", key)
 		}
 		if set.Lookup(key) == nil {
-			return fmt.Errorf("etcd %s has no setting %q; remove it", etcdline.BinaryVersion(), key)
+			return fmt.Errorf("etcd %s has no setting %q; check its spelling in extraConfig, or remove it", etcdline.BinaryVersion(), key)
 		}
 		if err := set.Set(key, value); err != nil {
 			return fmt.Errorf("etcd setting %s=%q: %w", key, value, err)

@@ -89,7 +89,7 @@ var mutants = []mutant{
 	{"acts-while-paused", "rule_pause.go",
 		`if !w.Paused {`, `if !w.Paused || planted("acts-while-paused") {`,
 		"-members 3 -changes 1", "paused"},
-	{"silent-node-is-gone", "rule_absent_nodes.go",
+	{"silent-node-is-gone", "rule_orphaned_pods.go",
 		`if m.NodeGone && m.Pod != PodAbsent {`, `if (m.NodeGone || planted("silent-node-is-gone") && m.Agent == nil) && m.Pod != PodAbsent {`,
 		"-members 3 -faults 1", "by force"},
 	{"empty-disk-waits", "lost_member_evidence.go",

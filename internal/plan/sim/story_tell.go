@@ -87,7 +87,7 @@ func (s *Story) clusterWords() words {
 		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
 		"version": &d.Version, "operator": &d.Operator, "supervised": &d.Supervised, "approve": &d.Approved,
 		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
-		"exceedsNodes": &o.Template.ExceedsNodes, "exceedsQuota": &o.Template.ExceedsQuota,
+		"exceedsNodes": &o.Template.ExceedsNodes, "exceedsQuota": &o.Template.ExceedsQuota, "breaksLimitRange": &o.Template.BreaksLimitRange,
 
 		"wanted":     &d.SurvivorWanted,            // spec.quorumLoss is Survivor
 		"longLost":   &o.LostLong,                  // quorum is lost for long enough

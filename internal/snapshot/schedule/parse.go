@@ -51,11 +51,11 @@ func Parse(expression, timeZone string) (*Cron, error) {
 func parseZone(name string) (*time.Location, error) {
 	// The library takes it for the zone of the machine that it runs on.
 	if name == "Local" {
-		return nil, errors.New("it depends on the machine; take an IANA name such as Europe/Berlin, or leave it out for UTC")
+		return nil, errors.New("it depends on the machine; use an IANA name such as Europe/Berlin, or leave it out for UTC")
 	}
 	zone, err := time.LoadLocation(name)
 	if err != nil {
-		return nil, errors.New("there is no such time zone; take an IANA name such as Europe/Berlin, or leave it out for UTC")
+		return nil, errors.New("there is no such time zone; use an IANA name such as Europe/Berlin, or leave it out for UTC")
 	}
 	return zone, nil
 }

@@ -9,7 +9,7 @@ package v1alpha1
 type BackupSigningApplyConfiguration struct {
 	// Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
 	// as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
-	// the public key for `restore.publicKey`.
+	// the public key for the `publicKey` of a restore.
 	SecretName *string `json:"secretName,omitempty"`
 }
 

@@ -1,4 +1,4 @@
-# want: require restore.store
+# want: require store
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: restore.file names one backup
+# want: file and at are mutually exclusive
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: restore.file is a plain snapshot
+# want: file is a plain snapshot
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

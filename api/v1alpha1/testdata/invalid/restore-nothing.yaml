@@ -1,4 +1,4 @@
-# want: restore must have either backupName or store
+# want: specify exactly one of backupName and store
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: restore.publicKey applies only to Quorate backups
+# want: publicKey applies only to Quorate backups
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

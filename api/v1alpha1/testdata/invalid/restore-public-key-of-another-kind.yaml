@@ -1,4 +1,4 @@
-# want: restore.publicKey must be an Ed25519 public key
+# want: publicKey must be an Ed25519 public key
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -2,9 +2,9 @@ package plan
 
 import "fmt"
 
-// absentNodes ends pods whose node is confirmed absent: nothing else ever will,
+// orphanedPods deletes pods whose Node is confirmed to be gone: nothing else ever will,
 // and their names are needed elsewhere.
-func absentNodes(w *world) *Decision {
+func orphanedPods(w *world) *Decision {
 	for _, m := range w.Members {
 		if m.NodeGone && m.Pod != PodAbsent {
 			return act(ForceDeletePod{m.Name}, ReasonReplacing, fmt.Sprintf("The node of pod %q no longer exists. Deleting the pod.", m.Name))
