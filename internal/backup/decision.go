@@ -42,6 +42,9 @@ const (
 	// ReasonQuorumLost: the cluster has no quorum, so a backup could lack acknowledged writes.
 	// Next: Wait for a quorum, or set spec.withoutQuorum to save the data of one member.
 	ReasonQuorumLost Reason = "QuorumLost"
+	// ReasonDataReplaced: a restore replaced the cluster's data before the backup could start. Nothing was saved.
+	// Next: To back up the restored data, make another EtcdBackup.
+	ReasonDataReplaced Reason = "DataReplaced"
 	// ReasonSecretInvalid: a Secret or ServiceAccount that the backup needs is missing, or lacks something.
 	// Next: Correct what the message names.
 	ReasonSecretInvalid Reason = "SecretInvalid"

@@ -42,6 +42,8 @@ func (o Observation) make() Decision {
 	switch {
 	case !c.Found:
 		return waiting(ReasonClusterNotFound, "There is no EtcdCluster %q in this namespace. Create it: the backup is then made. Or delete this EtcdBackup.", c.Name)
+	case o.Replaced != "":
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonDataReplaced, Message: fmt.Sprintf("Nothing was saved: EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.", o.Replaced, c.Name)}
 	case c.Hibernated:
 		return waiting(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:

@@ -67,6 +67,8 @@ func (o *Observation) tell(key, value string) (err error) {
 		o.Cluster.Formed = false
 	case "hibernated":
 		o.Cluster.Hibernated = true
+	case "replaced":
+		o.Replaced = value
 	case "without-quorum":
 		o.WithoutQuorum = true
 	case "no-quorum":

@@ -25,6 +25,8 @@ type Observation struct {
 	// Location is where the data is, or would be.
 	Location string
 	Cluster  Cluster
+	// Replaced names the EtcdRestore that has replaced the data that a person made this backup for; empty for none.
+	Replaced string
 	// Missing says what a Job would need and is not there, such as a key of a
 	// Secret; empty where nothing is missing.
 	Missing string

@@ -65,9 +65,22 @@ func (o *Observer) Backup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupS
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: asked,
 		Held: controllerutil.ContainsFinalizer(b, v1alpha1.FinalizerBackupData), Begun: b.Status.StartedAt != nil || saving != nil,
 		Touched: touched(b), Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, made), Cluster: backupCluster(b.Spec.ClusterName, s.Cluster),
-		Missing: missing, Within: within, Writing: writing, Erasing: erasing,
+		Replaced: replacedSince(b, cluster), Missing: missing, Within: within, Writing: writing, Erasing: erasing,
 	}
 	return s, nil
+}
+
+// replacedSince names the restore that began after a backup was applied, once the cluster has formed on other data.
+// A schedule's backup is for whatever data the cluster has.
+func replacedSince(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
+	if c == nil || c.Status.Restore == nil || b.Labels[v1alpha1.LabelSchedule] != "" {
+		return ""
+	}
+	r, id := c.Status.Restore, c.Status.ClusterID
+	if r.Source != v1alpha1.RestoreFromBackup || id == "" || id == r.FormerClusterID || !b.CreationTimestamp.Before(r.StartedAt) {
+		return ""
+	}
+	return r.Name
 }
 
 // touched reports whether a Job was started that deletes the data.

@@ -27,10 +27,6 @@ func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 	s.Next = rendered.Next
 	s.Observation.Template = plan.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
 	s.Observation.Template.ExceedsNodes = o.exceedsNodes(ctx, c)
-	var err error
-	if s.Observation.Template.ExceedsQuota, err = o.exceedsQuota(ctx, c, present.Pods); err != nil {
-		return err
-	}
 	s.differ(rendered.Pods)
 	for _, want := range s.Wanted {
 		object, err := o.object(ctx, c, want, s)

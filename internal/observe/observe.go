@@ -141,7 +141,9 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	s.unused(cluster)
 	s.lostLong(cluster, o.Now())
 	s.waking(cluster, o.Now())
-	o.limitRange(ctx, cluster, s)
+	if err := o.admission(ctx, cluster, s); err != nil {
+		return nil, err
+	}
 	if err := o.troubles(ctx, s.live(cluster), s); err != nil {
 		return nil, err
 	}

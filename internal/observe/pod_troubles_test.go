@@ -63,9 +63,9 @@ func TestOtherClass(t *testing.T) {
 		want string
 	}{
 		"new":                    {plan.Observation{}, "delete the EtcdCluster and its Pending PVCs"},
-		"formed":                 {plan.Observation{Record: plan.Record{ClusterID: 1}}, "to an existing StorageClass"},
+		"formed":                 {plan.Observation{Record: plan.Record{ClusterID: 1}}, "set spec.storage.storageClassName"},
 		"being restored":         {plan.Observation{Record: plan.Record{Restore: &plan.RestoreRecord{}}}, "delete the EtcdRestore"},
-		"an interrupted restore": {plan.Observation{Former: []plan.Volume{{Formed: 1}}}, "to an existing StorageClass"},
+		"an interrupted restore": {plan.Observation{Former: []plan.Volume{{Formed: 1}}}, "set spec.storage.storageClassName"},
 	} {
 		if got := otherClass(&c.seen); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

@@ -37,24 +37,13 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 	return lacks(quotas, all), nil
 }
 
-// exceedsQuota says which ResourceQuota would refuse the members' pods with the resources of the spec; empty
-// if none is known to. Quotas are read only while these resources change.
+// exceedsQuota says which ResourceQuota has no room for the members' pods if they are created again with the
+// resources of the spec; empty if all have.
 func (o *Observer) exceedsQuota(ctx context.Context, c *v1alpha1.EtcdCluster, pods []*corev1.Pod) (string, error) {
-	more, dropped := resource.QuotaChange(c.Spec, pods)
-	if len(more)+len(dropped) == 0 {
-		return "", nil
-	}
 	quotas, err := o.quotas(ctx, c)
 	// One with scopes may not apply to members, and a wrong yes would stop all restarts.
 	quotas = slices.DeleteFunc(quotas, func(q corev1.ResourceQuota) bool { return len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil })
-	for _, q := range quotas {
-		for _, name := range dropped {
-			if _, limited := q.Status.Hard[name]; limited {
-				return fmt.Sprintf("ResourceQuota %q requires each pod to set %s", q.Name, name), nil
-			}
-		}
-	}
-	return lacks(quotas, more), err
+	return lacks(quotas, resource.QuotaChange(c.Spec, pods)), err
 }
 
 // quotas are none where they may not be read: the API server then tells of them when it refuses an object.
@@ -74,7 +63,11 @@ func lacks(quotas []corev1.ResourceQuota, needed corev1.ResourceList) string {
 			hard, limited := q.Status.Hard[name]
 			free := hard.DeepCopy()
 			free.Sub(q.Status.Used[name])
-			if limited && free.Cmp(need) < 0 {
+			switch used := q.Status.Used[name]; {
+			case !limited || free.Cmp(need) >= 0:
+			case free.Sign() < 0:
+				return fmt.Sprintf("ResourceQuota %q allows %s of %s, and %s is used already", q.Name, &hard, name, &used)
+			default:
 				return fmt.Sprintf("ResourceQuota %q leaves %s of %s, and %s is needed", q.Name, &free, name, &need)
 			}
 		}

@@ -69,12 +69,14 @@ func TestExceedsQuota(t *testing.T) {
 		scopes              []corev1.ResourceQuotaScope
 		want                string
 	}{
-		{name: "nothing changes", limited: "requests.memory", hard: "100Mi"},
+		{name: "nothing changes", limited: "requests.memory", hard: "512Mi"},
+		{name: "nothing changes, in a quota that is overdrawn", limited: "requests.memory", hard: "300Mi", want: "allows 300Mi of requests.memory, and 512Mi is used"},
 		{name: "it fits exactly", limited: "requests.memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Requests: memory("300Mi")}},
 		{name: "it fits for one member only", limited: "memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Requests: memory("320Mi")}, want: "leaves 88Mi of memory, and 128Mi"},
 		{name: "a limit is a request too", limited: "requests.memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Limits: memory("1Gi")}, want: "leaves 88Mi"},
-		{name: "less, in a quota that is overdrawn", limited: "requests.memory", hard: "100Mi", wanted: corev1.ResourceRequirements{Requests: memory("128Mi")}},
-		{name: "a request is dropped", limited: "requests.cpu", hard: "8", wanted: corev1.ResourceRequirements{Requests: memory("256Mi")}, want: "to set requests.cpu"},
+		{name: "less, and the first new pod fits", limited: "requests.memory", hard: "384Mi", wanted: corev1.ResourceRequirements{Requests: memory("128Mi")}},
+		{name: "less, but the first new pod does not fit", limited: "requests.memory", hard: "300Mi", wanted: corev1.ResourceRequirements{Requests: memory("128Mi")}, want: "allows 300Mi"},
+		{name: "a request is dropped: the API server knows whether it has a default", limited: "requests.cpu", hard: "8", wanted: corev1.ResourceRequirements{Requests: memory("256Mi")}},
 		{name: "a quota for other pods", limited: "memory", hard: "600Mi", wanted: corev1.ResourceRequirements{Requests: memory("1Gi")}, scopes: []corev1.ResourceQuotaScope{corev1.ResourceQuotaScopeTerminating}},
 	} {
 		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "limits"}, Spec: corev1.ResourceQuotaSpec{Scopes: tc.scopes}}

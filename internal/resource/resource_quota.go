@@ -2,43 +2,39 @@ package resource
 
 import (
 	"maps"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// QuotaChange compares the resources of the spec with those of the members' pods, by the names of a ResourceQuota:
-// how much more all pods would need together, and what the spec no longer sets.
-func QuotaChange(spec v1alpha1.EtcdClusterSpec, pods []*corev1.Pod) (more corev1.ResourceList, dropped []corev1.ResourceName) {
-	more, want := corev1.ResourceList{}, quotaUsage(Resources(spec))
+// QuotaChange is the most that a ResourceQuota must have free, by its names, while the pods are created again
+// one by one with the resources of the spec. It is zero or less where no pod grows: a quota that was lowered
+// below what is used refuses even those. What the spec does not set is taken to stay: a LimitRange may set it.
+func QuotaChange(spec v1alpha1.EtcdClusterSpec, pods []*corev1.Pod) corev1.ResourceList {
+	most := corev1.ResourceList{}
 	for _, pod := range pods {
 		if pod == nil {
 			continue
 		}
-		was, ok := bears(pod)
-		if !ok || equality.Semantic.DeepEqual(was.Resources, Resources(spec)) {
-			continue
-		}
 		has := quotaUsage(memberContainer(pod.Spec).Resources)
+		has[corev1.ResourcePods], has["count/pods"] = resource.MustParse("1"), resource.MustParse("1")
+		want := maps.Clone(has)
+		maps.Copy(want, quotaUsage(Resources(spec)))
 		for name, amount := range want {
-			sum := more[name].DeepCopy()
-			sum.Add(amount)
-			sum.Sub(has[name])
-			more[name] = sum
-		}
-		for name := range quotaUsage(was.Resources) {
-			if _, stays := want[name]; !stays {
-				dropped = append(dropped, name)
+			more := amount.DeepCopy()
+			more.Sub(has[name])
+			before, seen := most[name]
+			if before.Sign() > 0 && more.Sign() > 0 {
+				more.Add(before)
+			}
+			if !seen || more.Cmp(before) > 0 {
+				most[name] = more
 			}
 		}
 	}
-	maps.DeleteFunc(more, func(_ corev1.ResourceName, sum resource.Quantity) bool { return sum.Sign() <= 0 })
-	slices.Sort(dropped)
-	return more, slices.Compact(dropped)
+	return most
 }
 
 // quotaUsage is the CPU and memory that a ResourceQuota counts for a container. A limit is also the default request.

@@ -80,10 +80,13 @@ func modest(c *v1alpha1.EtcdCluster) {
 // which asks for less.
 func (s *space) limitMembers(members int64) *corev1.ResourceQuota {
 	s.t.Helper()
-	quota := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Name: "members"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: memoryFor(members)},
-	}
+	return s.limit("members", memoryFor(members))
+}
+
+// limit makes a ResourceQuota, and waits until it is in force.
+func (s *space) limit(name string, hard corev1.ResourceList) *corev1.ResourceQuota {
+	s.t.Helper()
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ResourceQuotaSpec{Hard: hard}}
 	s.create(quota)
 	eventually(s.t, short, "the quota is in force", func(ctx context.Context) error {
 		if err := world.Get(ctx, s.key(quota.Name), quota); err != nil {

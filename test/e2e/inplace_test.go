@@ -68,6 +68,22 @@ func TestResizeBeyondQuota(t *testing.T) {
 	c.same(before)
 }
 
+// TestQuotaAfterThePod: a quota that came later than the member's pod would refuse the next one, though that does not grow.
+func TestQuotaAfterThePod(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	c := s.readyEtcd("demo", 1, modest)
+	before := c.identities()
+	s.limit("small", corev1.ResourceList{corev1.ResourceRequestsMemory: kresource.MustParse("100Mi")})
+	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "allows 100Mi of requests.memory")
+	s.limit("limits", corev1.ResourceList{corev1.ResourceLimitsCPU: kresource.MustParse("20")})
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "requires each pod to set limits.cpu")
+	c.change(modest)
+	c.waitReady()
+	c.same(before)
+}
+
 // TestResizeBeyondLimitRange: the maximum of a LimitRange is also its default limit. The member keeps its pod
 // when its request is above that, and when its own limit is.
 func TestResizeBeyondLimitRange(t *testing.T) {
@@ -83,9 +99,9 @@ func TestResizeBeyondLimitRange(t *testing.T) {
 	c.change(func(o *v1alpha1.EtcdCluster) {
 		o.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("1Gi")}
 	})
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "Forbidden", "maximum memory usage per Container is 512Mi")
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "keep their resources, because a LimitRange")
 	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "maximum memory usage per Container is 512Mi")
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "No member restarts")
 	c.write("meanwhile", 10).verify()
 	c.change(func(o *v1alpha1.EtcdCluster) {
 		modest(o)

@@ -1,0 +1,35 @@
+package observe
+
+import (
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// TestReplacedSince: the restore "back" has begun now, and cluster a became cluster b.
+func TestReplacedSince(t *testing.T) {
+	for _, tc := range []struct {
+		name, clusterID, schedule string
+		applied                   time.Duration
+		want                      string
+	}{
+		{name: "a backup from before", clusterID: "b", applied: -time.Minute, want: "back"},
+		{name: "the restore can still be rolled back", applied: -time.Minute},
+		{name: "the members are only being stopped", clusterID: "a", applied: -time.Minute},
+		{name: "a backup from after", clusterID: "b", applied: time.Minute},
+		{name: "a schedule's backup", clusterID: "b", schedule: "nightly", applied: -time.Minute},
+	} {
+		c := cluster()
+		c.Status.ClusterID = tc.clusterID
+		c.Status.Restore = &v1alpha1.RestoreRecord{Name: "back", Source: v1alpha1.RestoreFromBackup, FormerClusterID: "a", StartedAt: new(metav1.NewTime(now))}
+		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
+			CreationTimestamp: metav1.NewTime(now.Add(tc.applied)), Labels: map[string]string{v1alpha1.LabelSchedule: tc.schedule},
+		}}
+		if got := replacedSince(b, c); got != tc.want {
+			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
+		}
+	}
+}
