@@ -69,7 +69,7 @@ func (r *EtcdRestoreReconciler) progress(ctx context.Context, restore *v1alpha1.
 	}
 	sight.Observation.Refused = r.refused.of(client.ObjectKeyFromObject(cluster), r.Observer.Now())
 	if restore.Spec.DryRun {
-		if sight.Observation.Request, _, err = r.Observer.Request(ctx, cluster, restore); err != nil {
+		if err := r.Observer.Preview(ctx, cluster, restore, sight); err != nil {
 			return plan.RestoreStatus{}, 0, err
 		}
 		return plan.DryRun(sight.Desired, sight.Observation), pollSteady, nil

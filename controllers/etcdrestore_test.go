@@ -104,7 +104,7 @@ func TestRestoreNeedsRoom(t *testing.T) {
 		}
 		f.restoreSays(r, reason, message)
 	}
-	says("QuotaExceeded", "leaves 2 of persistentvolumeclaims, and 3 is needed")
+	says("QuotaExceeded", "allows 5 of persistentvolumeclaims, and 6 is needed")
 	remove(t, quota)
 	f.settle(t, f.c)
 	told := made()

@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/admission"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/resource"
 )
@@ -116,10 +117,8 @@ func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.Reso
 // refusesResize reports whether only a new pod can get what was asked for. That is no help against
 // a right that we lack, a ResourceQuota or a LimitRange: the new pod would be refused too.
 func refusesResize(err error) bool {
-	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) && !refusesNewPodToo.MatchString(err.Error())
+	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) && !admission.OverLimit(err) && !strings.Contains(err.Error(), "cannot patch resource")
 }
-
-var refusesNewPodToo = regexp.MustCompile(`cannot patch resource|exceeded quota|(usage|ratio) per (Container|Pod)`)
 
 func holds(have, want corev1.ResourceList) bool {
 	for name, amount := range want {

@@ -2,10 +2,11 @@ package bounds
 
 import (
 	"net/http"
+	"path"
 	"strings"
 )
 
-// Events wraps the transport to the API server: reading a list of Events, or of ResourceQuotas, fails
+// Events wraps the transport to the API server: reading a list of Events, ResourceQuotas or LimitRanges fails
 // with an http.MaxBytesError where that is longer than MaxEvents. What a pass reads counts for its Reads.
 func Events(next http.RoundTripper) http.RoundTripper { return events{next} }
 
@@ -17,7 +18,7 @@ func (e events) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil || req.Method != http.MethodGet {
 		return answer, err
 	}
-	if strings.HasSuffix(req.URL.Path, "/events") || strings.HasSuffix(req.URL.Path, "/resourcequotas") {
+	if list := path.Base(req.URL.Path); list == "events" || list == "resourcequotas" || list == "limitranges" {
 		answer.Body = http.MaxBytesReader(nil, answer.Body, MaxEvents)
 	}
 	if p, ok := req.Context().Value(passKey{}).(*pass); ok && strings.Contains(req.URL.Path, "/namespaces/") {

@@ -71,13 +71,13 @@ func (o *Observer) Backup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupS
 }
 
 // replacedSince names the restore that began after a backup was applied, once the cluster has formed on other data.
-// A schedule's backup is for whatever data the cluster has.
+// Times have whole seconds, so the same second counts too. A schedule's backup is for whatever data the cluster has.
 func replacedSince(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
 	if c == nil || c.Status.Restore == nil || b.Labels[v1alpha1.LabelSchedule] != "" {
 		return ""
 	}
 	r, id := c.Status.Restore, c.Status.ClusterID
-	if r.Source != v1alpha1.RestoreFromBackup || id == "" || id == r.FormerClusterID || !b.CreationTimestamp.Before(r.StartedAt) {
+	if r.Source != v1alpha1.RestoreFromBackup || id == "" || id == r.FormerClusterID || r.StartedAt == nil || r.StartedAt.Before(&b.CreationTimestamp) {
 		return ""
 	}
 	return r.Name

@@ -17,6 +17,7 @@ func TestReplacedSince(t *testing.T) {
 		want                      string
 	}{
 		{name: "a backup from before", clusterID: "b", applied: -time.Minute, want: "back"},
+		{name: "a backup from the same second", clusterID: "b", want: "back"},
 		{name: "the restore can still be rolled back", applied: -time.Minute},
 		{name: "the members are only being stopped", clusterID: "a", applied: -time.Minute},
 		{name: "a backup from after", clusterID: "b", applied: time.Minute},

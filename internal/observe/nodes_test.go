@@ -40,6 +40,7 @@ func (m *manyNodes) List(_ context.Context, list client.ObjectList, opts ...clie
 			node.Status.Allocatable = ofMemory("8Gi")
 			node.Labels = map[string]string{"pool": "etcd"}
 		}
+		node.Status.Allocatable[corev1.ResourceEphemeralStorage] = quantity.MustParse("50Gi")
 		page.Items = append(page.Items, node)
 	}
 	if end < m.nodes {
@@ -97,6 +98,7 @@ func TestRequestsExceedNodes(t *testing.T) {
 		"a limit alone is a request": {manyNodes{nodes: 3}, nil, ofMemory("8Gi"), true},
 		"only the limit is larger":   {manyNodes{nodes: 3}, ofMemory("1Gi"), ofMemory("8Gi"), false},
 		"some are not known":         {manyNodes{nodes: 250, failsAt: 3}, ofMemory("8Gi"), nil, false},
+		"all disks are too small":    {manyNodes{nodes: 3}, corev1.ResourceList{corev1.ResourceEphemeralStorage: quantity.MustParse("1Ti")}, nil, true},
 		"none is listed":             {manyNodes{}, ofMemory("8Gi"), nil, false},
 	} {
 		o := &Observer{Live: &c.live, Nodes: &Nodes{}, Now: func() time.Time { return now }}

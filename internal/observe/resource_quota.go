@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/admission"
 )
 
 // shortage says which ResourceQuota leaves no room for what a restore in place makes once
@@ -21,9 +20,12 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 	if c.Spec.Storage.Size == nil {
 		return "", nil
 	}
-	quotas, err := o.quotas(ctx, c)
-	if len(quotas) == 0 {
-		return "", err
+	quotas := &corev1.ResourceQuotaList{}
+	if err := o.Live.List(ctx, quotas, client.InNamespace(c.Namespace), client.Limit(100)); err != nil && !unreadable(err) {
+		return "", fmt.Errorf("list ResourceQuotas: %w", err)
+	}
+	if len(quotas.Items) == 0 {
+		return "", nil
 	}
 	class, err := o.classOfNewClaims(ctx, c)
 	if err != nil {
@@ -34,45 +36,12 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 		one := quantity.MustParse("1")
 		all["count/jobs.batch"], all["count/pods"] = one, one
 	}
-	return lacks(quotas, all), nil
-}
-
-// exceedsQuota says which ResourceQuota has no room for the members' pods if they are created again with the
-// resources of the spec; empty if all have.
-func (o *Observer) exceedsQuota(ctx context.Context, c *v1alpha1.EtcdCluster, pods []*corev1.Pod) (string, error) {
-	quotas, err := o.quotas(ctx, c)
-	// One with scopes may not apply to members, and a wrong yes would stop all restarts.
-	quotas = slices.DeleteFunc(quotas, func(q corev1.ResourceQuota) bool { return len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil })
-	return lacks(quotas, resource.QuotaChange(c.Spec, pods)), err
-}
-
-// quotas are none where they may not be read: the API server then tells of them when it refuses an object.
-func (o *Observer) quotas(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.ResourceQuota, error) {
-	quotas := &corev1.ResourceQuotaList{}
-	if err := o.Live.List(ctx, quotas, client.InNamespace(c.Namespace), client.Limit(100)); err != nil && !unreadable(err) {
-		return nil, fmt.Errorf("list ResourceQuotas: %w", err)
-	}
-	return quotas.Items, nil
-}
-
-// lacks says which quota has no room for what is needed; empty if all have.
-func lacks(quotas []corev1.ResourceQuota, needed corev1.ResourceList) string {
-	for _, q := range quotas {
-		for _, name := range slices.Sorted(maps.Keys(needed)) { // the same answer each time: it goes into a status
-			need := needed[name]
-			hard, limited := q.Status.Hard[name]
-			free := hard.DeepCopy()
-			free.Sub(q.Status.Used[name])
-			switch used := q.Status.Used[name]; {
-			case !limited || free.Cmp(need) >= 0:
-			case free.Sign() < 0:
-				return fmt.Sprintf("ResourceQuota %q allows %s of %s, and %s is used already", q.Name, &hard, name, &used)
-			default:
-				return fmt.Sprintf("ResourceQuota %q leaves %s of %s, and %s is needed", q.Name, &free, name, &need)
-			}
+	for _, q := range quotas.Items {
+		if why := admission.Lacks(q, all); why != "" {
+			return why, nil
 		}
 	}
-	return ""
+	return "", nil
 }
 
 // classOfNewClaims is the StorageClass that the spec names. Where it names none, the default is taken to be

@@ -96,6 +96,14 @@ func next(all []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.
 	return nil
 }
 
+// Preview adds to an observation what it would have if an EtcdRestore with spec.dryRun were next.
+func (o *Observer) Preview(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, s *Sight) (err error) {
+	if s.Observation.Request, _, err = o.Request(ctx, c, r); err != nil {
+		return err
+	}
+	return o.admission(ctx, c, s)
+}
+
 // Request observes one EtcdRestore of a cluster, and where its backup is.
 func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*plan.Request, *resource.RestoreFrom, error) {
 	out := &plan.Request{Name: r.Name, UID: string(r.UID), Survivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor}

@@ -36,6 +36,14 @@ func awaitStop(running []Member, reason Reason, message string) *Decision {
 	return wait(reason, message)
 }
 
+// await waits for a trouble that may end by itself, and is blocked by any other.
+func (t *Trouble) await(message string) *Decision {
+	if t.Passing {
+		return wait(t.Reason, message)
+	}
+	return blocked(t.Reason, message)
+}
+
 // stuck reports whether a member has a trouble that does not end by itself.
 func (m Member) stuck() bool { return m.Trouble != nil && !m.Trouble.Passing }
 

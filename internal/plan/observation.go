@@ -68,12 +68,16 @@ type Template struct {
 	Changes string
 	// Quota is the largest size of etcd's database that the spec asks for, in bytes; 0 if not known.
 	Quota int64
-	// ExceedsNodes: it requests more CPU or memory than any node has.
+	// ExceedsNodes: it requests more CPU, memory or ephemeral storage than any node has.
 	ExceedsNodes bool
 	// ExceedsQuota says which ResourceQuota would refuse new pods, as a clause for people.
 	ExceedsQuota string
 	// BreaksLimitRange is why the API server would refuse new pods for a LimitRange, in its words.
 	BreaksLimitRange string
+	// Rejected is why else it has refused a new pod in a dry run. A policy may refuse only those of the operator.
+	Rejected string
+	// NoAnswer is why that dry run had no result.
+	NoAnswer string
 	// Validation is what the image to come makes of it; Verdict is why it does
 	// not accept it, Trouble why it cannot be asked.
 	Validation Validation

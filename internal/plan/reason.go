@@ -216,6 +216,9 @@ const (
 	// ReasonQuotaExceeded: a ResourceQuota forbids a pod, a PVC or another object.
 	// Next: Raise the quota, or ask for less.
 	ReasonQuotaExceeded Reason = "QuotaExceeded"
+	// ReasonCheckingAdmission: no member is stopped until the API server answers the dry run of its next pod.
+	// Next: None. If it lasts, fix or remove the admission webhook for pods that does not answer.
+	ReasonCheckingAdmission Reason = "CheckingAdmission"
 	// ReasonForbidden: the API server does not allow the operator to do something. Everything else continues.
 	// Next: Apply the operator's RBAC again (kubectl apply -k config/default), or revert what the message names.
 	ReasonForbidden Reason = "Forbidden"
@@ -228,7 +231,7 @@ const (
 	// ReasonVolumePending: a PVC does not bind.
 	// Next: Check the provisioner that the message names.
 	ReasonVolumePending Reason = "VolumePending"
-	// ReasonPodRejected: the API server or an admission webhook refuses the pod, or a LimitRange would refuse the next one.
+	// ReasonPodRejected: the API server or an admission webhook refuses the pod, or has refused the next one in a dry run.
 	// Next: Fix what the message names.
 	ReasonPodRejected Reason = "PodRejected"
 	// ReasonPodCrashLooping: the container of a member is crash-looping.

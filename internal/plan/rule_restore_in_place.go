@@ -95,8 +95,8 @@ func (w *world) specCannotStart() *Decision {
 	if _, ok := w.supportedVersion(); !ok {
 		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version))
 	}
-	if t := w.unmetResources(); t != nil {
-		return blocked(t.Reason, "The restore has not begun: it stops all members, and their new pods would not start, because "+t.Message)
+	if t := w.newPodTrouble(); t != nil {
+		return t.await("The restore has not begun: it stops all members, and their new pods may not start, because " + t.Message)
 	}
 	classless := keep(w.Members, func(m Member) bool {
 		return m.Trouble != nil && m.Trouble.Reason == ReasonNoStorageClass && m.Claim != nil && m.Claim.Class == w.StorageClass

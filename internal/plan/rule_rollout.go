@@ -174,8 +174,8 @@ func (w *world) restart(s listedMember) *Decision {
 		return awaitListed(others, ReasonRollingOut, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.%s",
 			s, hasTo, w.whyNotReady(others), advice))
 	}
-	if t := w.unmetResources(); t != nil {
-		return blocked(t.Reason, "No member restarts, because "+t.Message+" Until then, a pod that ends may not come back, and CA rotation and defragmentation wait.")
+	if t := w.newPodTrouble(); t != nil {
+		return t.await("No member restarts, because " + t.Message + " Until then, a pod that ends may not come back, and CA rotation and defragmentation wait.")
 	}
 	if w.inQuorum(s) && w.Supervised && w.Approved != w.approval(s) {
 		return w.awaitApproval(s, s.at.Stale)

@@ -71,7 +71,7 @@ func resources() meta.RESTMapper {
 	for _, kind := range []string{v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdBackup, v1alpha1.KindEtcdBackupSchedule, v1alpha1.KindEtcdRestore} {
 		mapper.Add(v1alpha1.GroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}
-	for _, kind := range []string{"Pod", "PersistentVolumeClaim", "ResourceQuota", "Secret", "Service"} {
+	for _, kind := range []string{"LimitRange", "Pod", "PersistentVolumeClaim", "ResourceQuota", "Secret", "Service"} {
 		mapper.Add(corev1.SchemeGroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}
 	mapper.Add(appsv1.SchemeGroupVersion.WithKind("StatefulSet"), meta.RESTScopeNamespace)

@@ -19,9 +19,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
+type restartOptions struct {
+	waiting
+	force bool
+}
+
 func (k *kube) restartCommand() *cobra.Command {
 	var dryRun bool
-	w := waiting{wait: true}
+	options := restartOptions{waiting: waiting{wait: true}}
 	cmd := &cobra.Command{
 		Use:   "restart [NAME] [MEMBER...]",
 		Short: "Restart members one at a time",
@@ -43,16 +48,18 @@ You do not need this command after a spec change: Quorate restarts the members a
 				return err
 			}
 			fmt.Fprintf(k.Out, "Restart order: %s.\n", strings.Join(order, ", "))
-			if err := newPodBlocked(c, order...); err != nil {
+			warning, err := k.checkNewPods(ctx, c, options, order...)
+			if err != nil {
 				fmt.Fprintln(k.Out, notRestarted(order))
 				return err
 			}
+			fmt.Fprint(k.ErrOut, warning)
 			if dryRun {
 				fmt.Fprintln(k.Out, "Nothing was done (dry run).")
 				return nil
 			}
 			for i, name := range order {
-				if err := k.restart(ctx, w, c, name, order[i+1:]); err != nil {
+				if err := k.restart(ctx, options, c, name, order[i+1:]); err != nil {
 					return err
 				}
 			}
@@ -60,8 +67,9 @@ You do not need this command after a spec change: Quorate restarts the members a
 			return nil
 		}),
 	}
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print the restart order")
-	cmd.Flags().DurationVar(&w.timeout, "timeout", 0, "how long to wait for each member, such as 5m; 0 means no limit")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print the restart order, and check the new pods")
+	cmd.Flags().BoolVar(&options.force, "force", false, "evict a member even if its new pod may not start; the PodDisruptionBudget still applies")
+	cmd.Flags().DurationVar(&options.timeout, "timeout", 0, "how long to wait for each member, such as 5m; 0 means no limit")
 	return cmd
 }
 
@@ -83,50 +91,32 @@ func restartOrder(c *v1alpha1.EtcdCluster, wanted []string) ([]string, error) {
 	return order, nil
 }
 
-// podCannotStart are the reasons of Stalled that mean that a new pod may not start. A PVC that does not bind is not one
-// of them: a ready member keeps its volume.
-var podCannotStart = []string{reasonUnschedulable, reasonQuotaExceeded, reasonPodRejected, reasonImagePull, reasonMountFailed, reasonCrashLooping}
-
-// newPodBlocked is an error where one of the members is ready, and may not come back after an eviction.
-func newPodBlocked(c *v1alpha1.EtcdCluster, names ...string) error {
-	s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if s == nil || !slices.Contains(podCannotStart, s.Reason) {
-		return nil
-	}
-	for _, name := range names {
-		if m := memberOf(c, name); m != nil && m.Ready {
-			return fmt.Errorf("cannot restart %s: it is ready now, and its new pod may not start. %w", name, stalled(c))
-		}
-	}
-	return nil
-}
-
 // restart evicts the pod of one member, and waits until it is ready again. One timeout covers both.
-func (k *kube) restart(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, left []string) error {
-	if w.timeout > 0 {
+func (k *kube) restart(ctx context.Context, options restartOptions, c *v1alpha1.EtcdCluster, name string, left []string) error {
+	if options.timeout > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, w.timeout)
+		ctx, cancel = context.WithTimeout(ctx, options.timeout)
 		defer cancel()
 	}
-	evicted, err := k.evictMember(ctx, w, c, name, left)
+	evicted, err := k.evictMember(ctx, options, c, name, left)
 	if err != nil {
 		return err
 	}
-	return k.awaitRestarted(ctx, w, c, name, evicted, left)
+	return k.awaitRestarted(ctx, options.waiting, c, name, evicted, left)
 }
 
 // evictMember evicts the pod of a member once all others are ready, and returns the UID of that pod.
-func (k *kube) evictMember(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, left []string) (types.UID, error) {
+func (k *kube) evictMember(ctx context.Context, options restartOptions, c *v1alpha1.EtcdCluster, name string, left []string) (types.UID, error) {
 	pod := &corev1.Pod{}
-	err := k.followRestart(ctx, c, w, notRestarted(append([]string{name}, left...)), func(ctx context.Context) (string, bool, error) {
+	err := k.followRestart(ctx, c, options.waiting, notRestarted(append([]string{name}, left...)), func(ctx context.Context) (string, bool, error) {
 		if err := active(c); err != nil {
-			return "", false, err
-		}
-		if err := newPodBlocked(c, name); err != nil {
 			return "", false, err
 		}
 		if others := othersNotReady(c, name); others != "" {
 			return fmt.Sprintf("Waiting for %s to be ready before restarting %s.", others, name), false, stalled(c)
+		}
+		if _, err := k.checkNewPods(ctx, c, options, name); err != nil {
+			return "", false, err
 		}
 		err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod)
 		if err == nil {

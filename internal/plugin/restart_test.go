@@ -36,7 +36,7 @@ func TestRestartStopsWaiting(t *testing.T) {
 			if test.code == exitInterrupted {
 				interrupt() // the fake client ignores it, so it takes effect at the first pause
 			}
-			err := k.restart(ctx, waiting{wait: true, timeout: pollInterval / 2}, c, "demo-2", []string{"demo-1", "demo-0"})
+			err := k.restart(ctx, restartOptions{waiting: waiting{wait: true, timeout: pollInterval / 2}}, c, "demo-2", []string{"demo-1", "demo-0"})
 			wantError(t, err, test.code)
 			if err.Error() != test.want {
 				t.Errorf("the error is %q, want %q", err, test.want)
@@ -69,7 +69,7 @@ func TestRestartWhileStalled(t *testing.T) {
 		t.Run(fmt.Sprint(test), func(t *testing.T) {
 			t.Parallel()
 			k, c := stalledCluster(t, test.reason, test.ready)
-			_ = k.restart(t.Context(), waiting{wait: true, timeout: pollInterval / 2}, c, "demo-0", nil)
+			_ = k.restart(t.Context(), restartOptions{waiting: waiting{wait: true, timeout: pollInterval / 2}}, c, "demo-0", nil)
 			if pods := count(t, k, &corev1.PodList{}); pods != test.pods {
 				t.Errorf("there are %d pods, want %d", pods, test.pods)
 			}
@@ -101,7 +101,7 @@ func TestRestartShowsProgress(t *testing.T) {
 func TestRestartWithoutPod(t *testing.T) {
 	c := clusterOf("demo-0", voter("demo-0", true), voter("demo-1", false))
 	k := fakeKube(t, nil, c)
-	err := k.restart(t.Context(), waiting{wait: true}, c, "demo-1", []string{"demo-0"})
+	err := k.restart(t.Context(), restartOptions{waiting: waiting{wait: true}}, c, "demo-1", []string{"demo-0"})
 	wantError(t, err, exitFailed, "demo-1 has no pod", "kubectl quorate status demo")
 	if out := fmt.Sprint(k.Out); !strings.Contains(out, "Not restarted: demo-1, demo-0.") {
 		t.Errorf("the output is %q", out)

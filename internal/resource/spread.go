@@ -100,10 +100,10 @@ func Fits(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
 	return true
 }
 
-// LargeEnough reports whether an empty node would have the CPU and memory for a member.
+// LargeEnough reports whether an empty node would have the CPU, memory and ephemeral storage for a member.
 func LargeEnough(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
 	want := Resources(cluster.Spec)
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
 		request, asked := want.Requests[name]
 		if !asked {
 			request = want.Limits[name]

@@ -55,13 +55,6 @@ func Validator(c *v1alpha1.EtcdCluster, wanted string, next *appsv1.StatefulSet)
 	}
 }
 
-// DryRunPod builds a pod with the members' resources, to ask the API server whether it accepts them. It is never created.
-func DryRunPod(c *v1alpha1.EtcdCluster, set *appsv1.StatefulSet) *corev1.Pod {
-	pod := Validator(c, "resources", set)
-	pod.Spec.Containers[0].Resources = Resources(c.Spec)
-	return pod
-}
-
 // little requests next to nothing, and keeps the members' limits: a ResourceQuota on limits
 // authorizes no pod without them. Only a LimitRange for pods asks for one of ephemeral storage.
 // That one is small, as a quota would count it: the pod writes no more than a few lines.

@@ -86,7 +86,11 @@ func (s *space) limitMembers(members int64) *corev1.ResourceQuota {
 // limit makes a ResourceQuota, and waits until it is in force.
 func (s *space) limit(name string, hard corev1.ResourceList) *corev1.ResourceQuota {
 	s.t.Helper()
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ResourceQuotaSpec{Hard: hard}}
+	return s.enforce(&corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ResourceQuotaSpec{Hard: hard}})
+}
+
+func (s *space) enforce(quota *corev1.ResourceQuota) *corev1.ResourceQuota {
+	s.t.Helper()
 	s.create(quota)
 	eventually(s.t, short, "the quota is in force", func(ctx context.Context) error {
 		if err := world.Get(ctx, s.key(quota.Name), quota); err != nil {

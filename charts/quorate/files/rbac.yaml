@@ -182,6 +182,7 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - limitranges
   - resourcequotas
   verbs:
   - list

@@ -70,9 +70,9 @@ rules:
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]
-# Whether there is room for the new volumes of a restore in place.
+# Whether there is room for new pods and volumes, before a member is stopped.
 - apiGroups: [""]
-  resources: [resourcequotas]
+  resources: [limitranges, resourcequotas]
   verbs: [list]
 # Whether clients are still sent to a member that is about to leave.
 - apiGroups: [discovery.k8s.io]

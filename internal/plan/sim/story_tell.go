@@ -88,6 +88,7 @@ func (s *Story) clusterWords() words {
 		"version": &d.Version, "operator": &d.Operator, "supervised": &d.Supervised, "approve": &d.Approved,
 		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
 		"exceedsNodes": &o.Template.ExceedsNodes, "exceedsQuota": &o.Template.ExceedsQuota, "breaksLimitRange": &o.Template.BreaksLimitRange,
+		"podRejected": &o.Template.Rejected, "dryRunFailed": &o.Template.NoAnswer,
 
 		"wanted":     &d.SurvivorWanted,            // spec.quorumLoss is Survivor
 		"longLost":   &o.LostLong,                  // quorum is lost for long enough

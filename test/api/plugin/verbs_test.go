@@ -111,7 +111,7 @@ func TestPluginRestart(t *testing.T) {
 	}()
 	p := c.personFor("restart")
 	wants(t, p.types(2, "", "restart", "demo", "demo-7"), "no member demo-7")
-	wants(t, p.types(0, "", "restart", "demo"), "demo-2, demo-1, demo-0", "demo-0 is ready again")
+	wants(t, p.types(0, "", "restart", "demo"), "demo-2, demo-1, demo-0", "demo-0 is ready again", "Warning: cannot check")
 	stop()
 	<-ended
 	if got := strings.Join(order, " "); got != "demo-2 demo-1 demo-0" {

@@ -1,0 +1,72 @@
+package plugin
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/admission"
+)
+
+// podCannotStart are the reasons of Stalled that mean that a new pod may not start. A PVC that does not bind is not one
+// of them: a ready member keeps its volume.
+var podCannotStart = []string{reasonUnschedulable, reasonQuotaExceeded, reasonPodRejected, reasonImagePull, reasonMountFailed, reasonCrashLooping}
+
+// checkNewPods is an error where one of the members is ready, and may not come back after an eviction.
+// It returns a warning where the user lacks a right to find that out.
+func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, options restartOptions, names ...string) (warning string, _ error) {
+	ready := slices.DeleteFunc(slices.Clone(names), func(name string) bool { m := memberOf(c, name); return m == nil || !m.Ready })
+	if options.force || len(ready) == 0 {
+		return "", nil
+	}
+	refused := fmt.Sprintf("cannot restart %s: a new pod may not start", strings.Join(ready, ", "))
+	if s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil && slices.Contains(podCannotStart, s.Reason) {
+		return "", fmt.Errorf("%s. %w", refused, stalled(c))
+	}
+	verdict, err := k.admission(ctx, c, ready)
+	if err != nil {
+		return "", err
+	}
+	switch why := verdict.Why; verdict.Outcome {
+	case admission.Accepted:
+		return "", nil
+	case admission.NotChecked:
+		return "Warning: cannot check whether Kubernetes accepts the new pods: " + why + ".\n", nil
+	case admission.ExceedsQuota:
+		return "", endWith(exitStalled, "%s. %s. Change the quota, or spec.podTemplate.resources", refused, why)
+	case admission.BreaksLimitRange:
+		return "", endWith(exitStalled, "%s. A LimitRange refuses it: %s. Change the LimitRange, or spec.podTemplate.resources", refused, why)
+	case admission.NoAnswer:
+		return "", endWith(exitFailed, "%s. A dry run had no result: %s. Try again. If this lasts, check the admission webhooks for pods", refused, why)
+	default:
+		return "", endWith(exitStalled, "%s. The API server refused it in a dry run: %s. Fix that cause. If it applies only to pods that you create yourself, use --force", refused, why)
+	}
+}
+
+// admission asks whether the API server accepts new pods in place of the named ones.
+func (k *kube) admission(ctx context.Context, c *v1alpha1.EtcdCluster, names []string) (admission.Verdict, error) {
+	set := &appsv1.StatefulSet{}
+	switch err := k.Get(ctx, client.ObjectKeyFromObject(c), set); {
+	case apierrors.IsForbidden(err), apierrors.IsNotFound(err): // the operator creates a missing one again
+		return admission.Verdict{Outcome: admission.NotChecked, Why: err.Error()}, nil
+	case err != nil:
+		return admission.Verdict{}, err
+	}
+	old := make([]*corev1.Pod, len(names))
+	for i, name := range names {
+		pod := &corev1.Pod{}
+		if err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); err == nil {
+			old[i] = pod
+		} else if !apierrors.IsNotFound(err) {
+			return admission.Verdict{}, err
+		}
+	}
+	return admission.Checker{Live: k.Client, DryRun: k.Client}.Check(ctx, set, old)
+}
