@@ -21,13 +21,21 @@ import (
 	"github.com/quorate/quorate/internal/resource"
 )
 
-// validateSpec starts the pod that asks the image to come.
+// validateSpec starts the pod that asks the image to come. Where it is refused, one that is more like a member may pass.
 func (a *Actor) validateSpec(ctx context.Context, s *Situation, action plan.ValidateSpec) error {
 	if s.Next == nil {
 		return fmt.Errorf("nothing has changed")
 	}
 	pod := resource.Validator(s.Cluster, action.Wanted, s.Next)
-	if err := a.create(ctx, pod); err != nil {
+	err := a.create(ctx, pod)
+	if admission.ByLimitRange(err) {
+		pod = resource.WithMemberResources(pod, s.Cluster)
+		err = a.create(ctx, pod)
+	}
+	if admission.ByPolicy(err) {
+		err = a.create(ctx, resource.WithUserMetadata(pod, s.Cluster))
+	}
+	if err != nil {
 		return fmt.Errorf("start pod %q: %w", pod.Name, err)
 	}
 	return nil
@@ -117,7 +125,8 @@ func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.Reso
 // refusesResize reports whether only a new pod can get what was asked for. That is no help against
 // a right that we lack, a ResourceQuota or a LimitRange: the new pod would be refused too.
 func refusesResize(err error) bool {
-	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) && !admission.OverLimit(err) && !strings.Contains(err.Error(), "cannot patch resource")
+	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) && !admission.ByQuota(err) && !admission.ByLimitRange(err) &&
+		!strings.Contains(err.Error(), "cannot patch resource")
 }
 
 func holds(have, want corev1.ResourceList) bool {

@@ -29,16 +29,20 @@ const (
 var (
 	// brokenLimit matches a minimum, a maximum or a ratio of a LimitRange, and a request above its default limit.
 	brokenLimit   = regexp.MustCompile(`(usage|ratio) per (Container|Pod)|\.resources\.requests: Invalid value: \S+ must be less`)
-	fullQuota     = regexp.MustCompile(`exceeded quota: \S+, requested: (\S+), used: `)
+	fullQuota     = regexp.MustCompile(`exceeded quota: (\S+), requested: (\S+), used: (\S*), limited: (\S+)`)
 	unsetResource = regexp.MustCompile(`^failed quota: (\S+): must specify (\S+)`)
 	failedWebhook = regexp.MustCompile(`failed calling webhook "[^"]+"`)
-	podName       = regexp.MustCompile(`^(pods|Pod) "[^"]+" is (forbidden|invalid): `)
+	objectName    = regexp.MustCompile(`^\S+ "[^"]+" is (forbidden|invalid): `)
 )
 
-// OverLimit reports whether a ResourceQuota or a LimitRange has refused a request.
-func OverLimit(err error) bool {
-	return fullQuota.MatchString(err.Error()) || brokenLimit.MatchString(err.Error())
-}
+// ByQuota reports whether a full ResourceQuota has refused a request.
+func ByQuota(err error) bool { return err != nil && fullQuota.MatchString(err.Error()) }
+
+// ByLimitRange reports whether a LimitRange has refused a pod or its resize.
+func ByLimitRange(err error) bool { return err != nil && brokenLimit.MatchString(err.Error()) }
+
+// ByPolicy reports whether anything else in admission has refused a pod.
+func ByPolicy(err error) bool { return err != nil && !ByQuota(err) && refusal(err).Outcome == Rejected }
 
 // answer is what a dry run has shown. A full quota is Accepted: quotas are the last step of admission,
 // and the old pod may make room.
@@ -46,19 +50,22 @@ type answer struct {
 	Verdict
 	// admitted: the pod now has all that admission adds.
 	admitted bool
-	// requested is what a full quota has counted for the pod, of the resources that it lacks.
+	// quota is a full one, and requested what it has counted for the pod, of the resources that it lacks.
+	quota     corev1.ResourceQuota
 	requested corev1.ResourceList
 }
 
-func (c Checker) dryRun(ctx context.Context, pod *corev1.Pod) answer {
+func (c Checker) dryRun(ctx context.Context, o client.Object) answer {
 	ctx, cancel := context.WithTimeout(ctx, dryRunTimeout)
 	defer cancel()
-	err := c.DryRun.Create(ctx, pod, client.DryRunAll)
+	err := c.DryRun.Create(ctx, o, client.DryRunAll)
 	if err == nil || apierrors.IsAlreadyExists(err) { // names are checked after admission
 		return answer{Verdict: Verdict{Outcome: Accepted}, admitted: err == nil}
 	}
 	if full := fullQuota.FindStringSubmatch(err.Error()); full != nil {
-		return answer{Verdict: Verdict{Outcome: Accepted}, requested: parseAmounts(full[1])}
+		q := corev1.ResourceQuota{}
+		q.Name, q.Status.Used, q.Status.Hard = full[1], parseAmounts(full[3]), parseAmounts(full[4])
+		return answer{Verdict: Verdict{Outcome: Accepted}, quota: q, requested: parseAmounts(full[2])}
 	}
 	v := refusal(err)
 	v.Why = bounds.Cut(strings.Join(strings.Fields(v.Why), " "), maxWhy)
@@ -70,7 +77,7 @@ func refusal(err error) Verdict {
 	if !answered || apierrors.IsTimeout(err) {
 		return Verdict{NoAnswer, "the request failed or timed out"}
 	}
-	why := strings.TrimSuffix(podName.ReplaceAllString(status.Error(), ""), ".")
+	why := strings.TrimSuffix(objectName.ReplaceAllString(status.Error(), ""), ".")
 	switch unset := unsetResource.FindStringSubmatch(why); {
 	case unset != nil:
 		return Verdict{ExceedsQuota, fmt.Sprintf("ResourceQuota %q requires each pod to set %s", unset[1], unset[2])}

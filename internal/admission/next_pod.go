@@ -39,8 +39,8 @@ func nextPod(set *appsv1.StatefulSet) *corev1.Pod {
 // overhead and the default PriorityClass that an old pod got, and default resources.
 func estimate(pod *corev1.Pod, ranges []corev1.LimitRange, old []*corev1.Pod) {
 	spec := &pod.Spec
-	if i := slices.IndexFunc(old, func(p *corev1.Pod) bool { return p != nil }); i >= 0 {
-		former := old[i].Spec.DeepCopy()
+	if len(old) > 0 {
+		former := old[0].Spec.DeepCopy()
 		spec.Containers = withSidecars(spec.Containers, former.Containers)
 		spec.InitContainers = withSidecars(spec.InitContainers, former.InitContainers)
 		spec.Overhead, spec.PriorityClassName = former.Overhead, cmp.Or(spec.PriorityClassName, former.PriorityClassName)

@@ -8,14 +8,24 @@ import (
 
 // inScope reports whether a quota counts a pod.
 func inScope(q corev1.ResourceQuota, pod *corev1.Pod) bool {
-	var all []corev1.ScopedResourceSelectorRequirement
+	return !slices.ContainsFunc(scopes(q), func(scope corev1.ScopedResourceSelectorRequirement) bool { return !matches(scope, pod.Spec) })
+}
+
+// CountsClaims reports whether a quota counts the PVCs of members, which have no VolumeAttributesClass.
+func CountsClaims(q corev1.ResourceQuota) bool {
+	return !slices.ContainsFunc(scopes(q), func(scope corev1.ScopedResourceSelectorRequirement) bool {
+		return scope.ScopeName != corev1.ResourceQuotaScopeVolumeAttributesClass || !selects(scope, "")
+	})
+}
+
+func scopes(q corev1.ResourceQuota) (all []corev1.ScopedResourceSelectorRequirement) {
 	for _, scope := range q.Spec.Scopes {
 		all = append(all, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
 	}
 	if q.Spec.ScopeSelector != nil {
 		all = append(all, q.Spec.ScopeSelector.MatchExpressions...)
 	}
-	return !slices.ContainsFunc(all, func(scope corev1.ScopedResourceSelectorRequirement) bool { return !matches(scope, pod.Spec) })
+	return all
 }
 
 func matches(scope corev1.ScopedResourceSelectorRequirement, pod corev1.PodSpec) bool {

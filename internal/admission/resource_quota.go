@@ -29,7 +29,7 @@ func growth(q corev1.ResourceQuota, each corev1.ResourceList, old []*corev1.Pod)
 	most := corev1.ResourceList{}
 	for _, pod := range old {
 		var freed corev1.ResourceList
-		if pod != nil && inScope(q, pod) {
+		if inScope(q, pod) {
 			freed = usage(pod)
 		}
 		for name := range q.Status.Hard {

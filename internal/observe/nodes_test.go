@@ -89,23 +89,18 @@ func ofMemory(amount string) corev1.ResourceList {
 func TestRequestsExceedNodes(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		live             manyNodes
-		requests, limits corev1.ResourceList
-		want             bool
+		live     manyNodes
+		requests corev1.ResourceList
+		want     bool
 	}{
-		"all are too small":          {manyNodes{nodes: 250}, ofMemory("8Gi"), nil, true},
-		"the last is large enough":   {manyNodes{nodes: 250, labelled: 1}, ofMemory("8Gi"), nil, false},
-		"a limit alone is a request": {manyNodes{nodes: 3}, nil, ofMemory("8Gi"), true},
-		"only the limit is larger":   {manyNodes{nodes: 3}, ofMemory("1Gi"), ofMemory("8Gi"), false},
-		"some are not known":         {manyNodes{nodes: 250, failsAt: 3}, ofMemory("8Gi"), nil, false},
-		"all disks are too small":    {manyNodes{nodes: 3}, corev1.ResourceList{corev1.ResourceEphemeralStorage: quantity.MustParse("1Ti")}, nil, true},
-		"none is listed":             {manyNodes{}, ofMemory("8Gi"), nil, false},
+		"all are too small":        {manyNodes{nodes: 250}, ofMemory("8Gi"), true},
+		"the last is large enough": {manyNodes{nodes: 250, labelled: 1}, ofMemory("8Gi"), false},
+		"some are not known":       {manyNodes{nodes: 250, failsAt: 3}, ofMemory("8Gi"), false},
+		"all disks are too small":  {manyNodes{nodes: 3}, corev1.ResourceList{corev1.ResourceEphemeralStorage: quantity.MustParse("1Ti")}, true},
+		"none is listed":           {manyNodes{}, ofMemory("8Gi"), false},
 	} {
 		o := &Observer{Live: &c.live, Nodes: &Nodes{}, Now: func() time.Time { return now }}
-		cluster := cluster(func(e *v1alpha1.EtcdCluster) {
-			e.Spec.PodTemplate.Resources = corev1.ResourceRequirements{Requests: c.requests, Limits: c.limits}
-		})
-		if got := o.exceedsNodes(t.Context(), cluster); got != c.want {
+		if got := o.exceedsNodes(t.Context(), c.requests); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}

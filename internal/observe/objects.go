@@ -26,7 +26,6 @@ func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 	s.Observation.StaleClaims = rendered.StaleClaims
 	s.Next = rendered.Next
 	s.Observation.Template = plan.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
-	s.Observation.Template.ExceedsNodes = o.exceedsNodes(ctx, c)
 	s.differ(rendered.Pods)
 	for _, want := range s.Wanted {
 		object, err := o.object(ctx, c, want, s)

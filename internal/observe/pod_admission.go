@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/admission"
 	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/resource"
 )
 
 // admission finds out whether the API server would refuse a member's next pod. It asks only while members may have to stop.
@@ -27,21 +29,54 @@ func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Si
 			old = append(old, pod)
 		}
 	}
-	for restores && len(old) < s.Desired.Replicas { // a restore starts all members of the spec
-		old = append(old, nil)
+	checker, set := admission.Checker{Live: o.Live, DryRun: o.DryRun}, s.nextSet()
+	forecast, err := checker.Check(ctx, set, old)
+	if err != nil {
+		return err
 	}
-	verdict, err := admission.Checker{Live: o.Live, DryRun: o.DryRun}.Check(ctx, s.nextSet(), old)
-	switch verdict.Outcome {
+	noteVerdict(&seen.Template, forecast.Verdict)
+	seen.Template.ExceedsNodes = o.exceedsNodes(ctx, forecast.Requests())
+	if restores {
+		s.restoreAdmission(c, &forecast, checker.CheckStatefulSet(ctx, set))
+	}
+	return nil
+}
+
+func noteVerdict(t *plan.Template, v admission.Verdict) {
+	switch v.Outcome {
 	case admission.ExceedsQuota:
-		seen.Template.ExceedsQuota = verdict.Why
+		t.ExceedsQuota = v.Why
 	case admission.BreaksLimitRange:
-		seen.Template.BreaksLimitRange = verdict.Why
+		t.BreaksLimitRange = v.Why
 	case admission.Rejected:
-		seen.Template.Rejected = verdict.Why
+		t.Rejected = v.Why
 	case admission.NoAnswer:
-		seen.Template.NoAnswer = verdict.Why
+		t.NoAnswer = v.Why
 	}
-	return err
+}
+
+// restoreAdmission adds what a restore needs once the members have stopped: it annotates their PVCs, creates the
+// StatefulSet again for new ones, and runs a Job beside the new pods.
+func (s *Sight) restoreAdmission(c *v1alpha1.EtcdCluster, forecast *admission.Forecast, set admission.Verdict) {
+	r := s.Observation.Request
+	if set.Outcome == admission.Rejected {
+		r.StatefulSetRejected = set.Why
+	} else {
+		noteVerdict(&s.Observation.Template, set)
+	}
+	if size := c.Spec.Storage.Size; size != nil {
+		r.ClaimRefused = forecast.ClaimRefused(*size)
+	}
+	for _, m := range s.Observation.Members {
+		if claim := s.Claims[m.Name]; claim != nil {
+			r.ClaimRefused = cmp.Or(r.ClaimRefused, forecast.ClaimRefused(*claim.Spec.Resources.Requests.Storage()))
+		}
+	}
+	// Until the backup is verified, the pod that does so uses the quota too.
+	if s.From != nil && (r.Verification.State == plan.JobSucceeded || s.Restore.Spec.DryRun) {
+		job := resource.SendJob(c, s.Restore, *s.From, nil, resource.BackupImages{})
+		r.Shortage = cmp.Or(r.Shortage, forecast.RestoreLacks(s.Desired.Replicas, job.Spec.Template.Spec))
+	}
 }
 
 // nextSet is the StatefulSet as the spec asks for it.

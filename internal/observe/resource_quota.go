@@ -37,7 +37,7 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 		all["count/jobs.batch"], all["count/pods"] = one, one
 	}
 	for _, q := range quotas.Items {
-		if why := admission.Lacks(q, all); why != "" {
+		if why := admission.Lacks(q, all); why != "" && admission.CountsClaims(q) {
 			return why, nil
 		}
 	}

@@ -18,6 +18,8 @@ func TestShortage(t *testing.T) {
 			Hard: corev1.ResourceList{name: quantity.MustParse(hard)}, Used: corev1.ResourceList{name: quantity.MustParse(used)},
 		}}
 	}
+	scoped := quota("persistentvolumeclaims", "0", "0")
+	scoped.Spec.Scopes = []corev1.ResourceQuotaScope{corev1.ResourceQuotaScopeVolumeAttributesClass}
 	fast := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("fast") })
 	for _, tc := range []struct {
 		name      string
@@ -32,6 +34,7 @@ func TestShortage(t *testing.T) {
 		{"nor for its pod", quota("count/pods", "4", "4"), nil, "allows 4 of count/pods, and 5"},
 		{"too little storage", quota("requests.storage", "10Gi", "6Gi"), nil, "allows 10Gi of requests.storage, and 12Gi"},
 		{"too little of the class", quota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil, "allows 11Gi of fast.storageclass"},
+		{"a quota for other claims", scoped, nil, ""},
 		{"another class", quota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},
 		{"quotas that may not be read", quota("persistentvolumeclaims", "3", "3"), []string{"ResourceQuota"}, ""},
 	} {

@@ -98,7 +98,8 @@ func next(all []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.
 
 // Preview adds to an observation what it would have if an EtcdRestore with spec.dryRun were next.
 func (o *Observer) Preview(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, s *Sight) (err error) {
-	if s.Observation.Request, _, err = o.Request(ctx, c, r); err != nil {
+	s.Restore = r
+	if s.Observation.Request, s.From, err = o.Request(ctx, c, r); err != nil {
 		return err
 	}
 	return o.admission(ctx, c, s)

@@ -21,6 +21,10 @@ type Request struct {
 	// Shortage says which quota leaves no room for new volumes beside those that are kept, as
 	// a clause for people; empty where all do.
 	Shortage string
+	// ClaimRefused says which LimitRange refuses the old or the new PVCs.
+	ClaimRefused string
+	// StatefulSetRejected is why the API server would not create the StatefulSet again.
+	StatefulSetRejected string
 	// RunningBackup is an EtcdBackup of the cluster that was applied before the EtcdRestore, and still runs.
 	RunningBackup string
 }

@@ -7,7 +7,8 @@ import "fmt"
 func (w *world) newPodTrouble() *Trouble {
 	switch t := w.Template; {
 	case t.ExceedsNodes:
-		return &Trouble{Reason: ReasonUnschedulable, Message: resources + " requests more CPU, memory or ephemeral storage than any node has. Lower the requests. " +
+		return &Trouble{Reason: ReasonUnschedulable, Message: "a new pod requests more CPU, memory or ephemeral storage than any node has. " +
+			"Lower the requests in " + resources + ", or those that a LimitRange or a sidecar adds. " +
 			"Or add larger nodes: Quorate sees them within five minutes. If an autoscaler adds them, see docs/rollout.md#resources."}
 	case t.ExceedsQuota != "":
 		return &Trouble{Reason: ReasonQuotaExceeded, Message: fmt.Sprintf("%s. Correct %s, or change the quota.", t.ExceedsQuota, resources)}

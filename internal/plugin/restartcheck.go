@@ -59,14 +59,15 @@ func (k *kube) admission(ctx context.Context, c *v1alpha1.EtcdCluster, names []s
 	case err != nil:
 		return admission.Verdict{}, err
 	}
-	old := make([]*corev1.Pod, len(names))
-	for i, name := range names {
+	var old []*corev1.Pod
+	for _, name := range names {
 		pod := &corev1.Pod{}
 		if err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); err == nil {
-			old[i] = pod
+			old = append(old, pod)
 		} else if !apierrors.IsNotFound(err) {
 			return admission.Verdict{}, err
 		}
 	}
-	return admission.Checker{Live: k.Client, DryRun: k.Client}.Check(ctx, set, old)
+	forecast, err := admission.Checker{Live: k.Client, DryRun: k.Client}.Check(ctx, set, old)
+	return forecast.Verdict, err
 }

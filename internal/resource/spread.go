@@ -100,21 +100,6 @@ func Fits(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
 	return true
 }
 
-// LargeEnough reports whether an empty node would have the CPU, memory and ephemeral storage for a member.
-func LargeEnough(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
-	want := Resources(cluster.Spec)
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		request, asked := want.Requests[name]
-		if !asked {
-			request = want.Limits[name]
-		}
-		if has, known := node.Status.Allocatable[name]; known && request.Cmp(has) > 0 {
-			return false
-		}
-	}
-	return true
-}
-
 // passingTaints are those that Kubernetes itself puts on nodes for a while.
 var passingTaints = []string{
 	corev1.TaintNodeUnschedulable, corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable,

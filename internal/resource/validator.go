@@ -55,6 +55,23 @@ func Validator(c *v1alpha1.EtcdCluster, wanted string, next *appsv1.StatefulSet)
 	}
 }
 
+// WithMemberResources makes a Validator as large as a member, for a LimitRange with a minimum or a ratio.
+// It loses the members' priority, with which it would preempt other pods.
+func WithMemberResources(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1.Pod {
+	pod := validator.DeepCopy()
+	pod.Spec.Containers[0].Resources, pod.Spec.PriorityClassName = Resources(*c.Spec.DeepCopy()), ""
+	return pod
+}
+
+// WithUserMetadata adds spec.podTemplate.metadata to a Validator, for a policy that requires it. That is the second
+// choice: the members' anti-affinity may select these labels. So may a Service, and therefore the pod never becomes ready.
+func WithUserMetadata(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1.Pod {
+	pod, user := validator.DeepCopy(), c.Spec.PodTemplate.Metadata
+	pod.Labels, pod.Annotations = with(user.Labels, pod.Labels), with(user.Annotations, pod.Annotations)
+	pod.Spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: "etcd.quorate.dev/never-ready"}}
+	return pod
+}
+
 // little requests next to nothing, and keeps the members' limits: a ResourceQuota on limits
 // authorizes no pod without them. Only a LimitRange for pods asks for one of ephemeral storage.
 // That one is small, as a quota would count it: the pod writes no more than a few lines.

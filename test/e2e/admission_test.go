@@ -7,53 +7,14 @@ import (
 	"strings"
 	"testing"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	kresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/admission"
-	"github.com/quorate/quorate/internal/plan"
 )
-
-// TestNewPodRefused: rules that are newer than the only member's pod would refuse its next one. Neither the
-// plugin, nor a rollout, nor a restore stops it. The rollout continues once the rules allow it.
-func TestNewPodRefused(t *testing.T) {
-	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 1, modest)
-	before, keys := c.identities(), c.write("before", 10)
-	s.limitRange(defaultLimit)
-	quota := s.limit("small", corev1.ResourceList{corev1.ResourceLimitsMemory: kresource.MustParse("512Mi")})
-	const why = "allows 512Mi of limits.memory, and 1Gi is needed"
-
-	dry := c.restoreFrom("", "dry", func(r *v1alpha1.EtcdRestore) {
-		r.Spec.DryRun = true
-		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
-	})
-	s.remove(dry.says(plan.ReasonDryRun, "could not begin", why))
-	out, _ := c.plugin(patiently(t), "restart", "demo", "--timeout=1m").CombinedOutput()
-	prints(t, string(out), why, "Not restarted: demo-0.")
-	prints(t, c.quorate("restart", "demo", "--dry-run", "--force"), "Nothing was done")
-
-	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitStalled("QuotaExceeded", why)
-	hook := s.failingWebhook()
-	s.remove(quota)
-	c.waitStalled("PodRejected", "No member restarts", "failed calling webhook")
-	c.same(before)
-
-	s.remove(hook)
-	c.waitReady()
-	if n := c.restarted(before); n != 1 {
-		t.Errorf("%d members have restarted", n)
-	}
-	keys.verify()
-}
 
 // A replacement has two old pods that request 256Mi each, then rules, then two new pods. All is YAML.
 type replacement struct {
@@ -62,6 +23,8 @@ type replacement struct {
 	limitRange string
 	// resources and spec are those of the new pods; empty: as before.
 	resources, spec string
+	// oldSpec is added to the spec of the old pods.
+	oldSpec string
 	// want is part of the refusal; empty if both new pods are accepted.
 	want string
 }
@@ -93,6 +56,7 @@ var replacements = []replacement{
 		"hard: {memory: 0}, scopes: [Terminating]", "hard: {memory: 0}, scopes: [CrossNamespacePodAffinity]", "hard: {memory: 0}, " + criticalPods,
 	}, resources: "requests: {memory: 1Gi}"},
 	{name: "into a class", quotas: []string{"hard: {pods: 1}, " + criticalPods}, spec: "priorityClassName: system-cluster-critical", want: "allows 1 of pods"},
+	{name: "out of a class", quotas: []string{"hard: {pods: 0}, " + otherPods}, oldSpec: "priorityClassName: system-cluster-critical", want: "allows 0 of pods"},
 	{name: "into best effort", quotas: []string{"hard: {pods: 1}, scopes: [BestEffort]"}, resources: "requests: {}", want: "allows 1 of pods"},
 	{name: "into an affinity", quotas: []string{"hard: {pods: 1}, scopes: [CrossNamespacePodAffinity]"}, spec: anyNamespaces, want: "allows 1 of pods"},
 	{name: "no such class", quotas: []string{twoPods}, spec: "priorityClassName: gone", want: "no PriorityClass"},
@@ -105,12 +69,14 @@ func TestAdmissionAgrees(t *testing.T) {
 	for _, r := range replacements {
 		t.Run(r.name, func(t *testing.T) {
 			s := newSpace(t)
-			old := []*corev1.Pod{s.gatedPod("a", replacement{}), s.gatedPod("b", replacement{})}
+			old := []*corev1.Pod{s.gatedPod("a", replacement{spec: r.oldSpec}), s.gatedPod("b", replacement{spec: r.oldSpec})}
 			s.awaitDryRun(old[0], "") // the ServiceAccount exists
 			s.create(old[0], old[1])
 			for i, spec := range r.quotas {
 				s.enforce(fromYAML[corev1.ResourceQuota](t, "{metadata: {name: q%d}, spec: {%s}}", i, spec))
 			}
+			s.limit("last", corev1.ResourceList{corev1.ResourceConfigMaps: {}}) // admission learns of quotas in their order
+			s.awaitDryRun(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.name, Name: "any"}}, "exceeded quota")
 			if r.limitRange != "" {
 				s.limitRange(r.limitRange)
 			}
@@ -119,15 +85,31 @@ func TestAdmissionAgrees(t *testing.T) {
 			eventually(t, medium, fmt.Sprintf("the check says %q", r.want), func(ctx context.Context) error {
 				v, err := admission.Checker{Live: world, DryRun: world}.Check(ctx, set, old)
 				if err == nil && ((v.Outcome == admission.Accepted) != (r.want == "") || !strings.Contains(v.Why, r.want)) {
-					return fmt.Errorf("it says %+v", v)
+					return fmt.Errorf("it says %+v", v.Verdict)
 				}
 				return err
 			})
-			if err := s.replacePods(old, r); (err == nil) != (r.want == "") {
-				t.Errorf("the check said %q, and Kubernetes: %v", r.want, err)
+			switch err := s.replacePods(old, r); {
+			case err != nil && r.want == "":
+				t.Errorf("Kubernetes refuses a pod: %v", err)
+			case err == nil && r.want != "": // for a moment, its quota controller may miss the first new pod
+				eventually(t, short, "Kubernetes has accepted both pods beyond a quota", s.overQuota)
 			}
 		})
 	}
+}
+
+func (s *space) overQuota(ctx context.Context) error {
+	quotas := &corev1.ResourceQuotaList{}
+	err := world.List(ctx, quotas, client.InNamespace(s.name))
+	for _, q := range quotas.Items {
+		for name, hard := range q.Status.Hard {
+			if name != corev1.ResourceConfigMaps && hard.Cmp(q.Status.Used[name]) < 0 {
+				return nil
+			}
+		}
+	}
+	return errors.Join(err, errors.New("they fit"))
 }
 
 // replacePods returns the first refusal. Quotas count a deleted pod for a moment longer, so it tries each new pod
@@ -157,10 +139,10 @@ func (s *space) gatedPod(name string, r replacement) *corev1.Pod {
 		s.name, name, r.resources, r.spec)
 }
 
-func (s *space) awaitDryRun(pod *corev1.Pod, refusal string) {
+func (s *space) awaitDryRun(o client.Object, refusal string) {
 	s.t.Helper()
 	eventually(s.t, medium, fmt.Sprintf("a dry run says %q", refusal), func(ctx context.Context) error {
-		err := world.Create(ctx, pod.DeepCopy(), client.DryRunAll)
+		err := world.Create(ctx, o.DeepCopyObject().(client.Object), client.DryRunAll)
 		switch {
 		case refusal != "" && err == nil:
 			return errors.New("it passes")
@@ -176,19 +158,6 @@ func (s *space) limitRange(item string) {
 	s.t.Helper()
 	s.create(fromYAML[corev1.LimitRange](s.t, "{metadata: {name: defaults}, spec: {limits: [%s]}}", item))
 	s.awaitDryRun(s.gatedPod("large", replacement{resources: "requests: {memory: 1Ti}"}), "memory limit of")
-}
-
-// failingWebhook keeps all new pods out of the namespace.
-func (s *space) failingWebhook() client.Object {
-	s.t.Helper()
-	hook := fromYAML[admissionv1.ValidatingWebhookConfiguration](s.t, `{metadata: {name: %[1]s}, webhooks: [{name: down.example.com,
-  sideEffects: None, admissionReviewVersions: [v1], clientConfig: {url: "https://127.0.0.1:1"},
-  namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[1]s}},
-  rules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]}]}`, s.name)
-	s.create(hook)
-	s.t.Cleanup(func() { _ = world.Delete(bounded(s.t), hook) })
-	s.awaitDryRun(s.gatedPod("any", replacement{}), "failed calling webhook")
-	return hook
 }
 
 func fromYAML[T any](t testing.TB, format string, args ...any) *T {

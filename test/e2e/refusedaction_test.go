@@ -26,17 +26,19 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 			"count/jobs.batch":  resource.MustParse("0"),
 		}},
 	}
-	s.create(quota)
+	s.enforce(quota)
 	s.create(&corev1.ResourceQuota{ // early: it counts only once Kubernetes has written its status
 		ObjectMeta: metav1.ObjectMeta{Name: "storage"},
 		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("50Gi")}},
 	})
-	count := int64(5000)
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = &count })
-	c.waitStalled("QuotaExceeded", "exceeded quota: pods", "Everything else continues")
+	s.awaitDryRun(s.gatedPod("any", replacement{}), "exceeded quota")
 	refused := c.restoreFrom("", "back", func(r *v1alpha1.EtcdRestore) {
 		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
 	}).says("QuotaExceeded", "The Job that verifies the backup", "count/jobs.batch")
+	c.loseAndAwaitAnother(0)
+	count := int64(5000)
+	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = &count })
+	c.waitStalled("QuotaExceeded", "exceeded quota: pods", "Everything else continues")
 	c.loseAndAwaitAnother(1)
 	w.progress(50)
 	s.remove(refused)

@@ -1,0 +1,109 @@
+package admission
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	podresources "k8s.io/component-helpers/resource"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// Outcome is what would happen to a new pod.
+type Outcome string
+
+// The outcomes of a check.
+const (
+	Accepted         Outcome = "Accepted"
+	ExceedsQuota     Outcome = "ExceedsQuota"
+	BreaksLimitRange Outcome = "BreaksLimitRange"
+	// Rejected by anything else: Pod Security, an admission policy, a webhook, a missing PriorityClass.
+	Rejected Outcome = "Rejected"
+	// NoAnswer: the API server could not decide. It may later.
+	NoAnswer Outcome = "NoAnswer"
+	// NotChecked: no refusal was found, but the caller lacks a right that the check needs.
+	NotChecked Outcome = "NotChecked"
+)
+
+// Verdict is the result of a check.
+type Verdict struct {
+	Outcome Outcome
+	// Why is a clause for people; empty for Accepted.
+	Why string
+}
+
+// Checker asks the API server. It changes nothing.
+type Checker struct {
+	Live client.Reader
+	// DryRun is only sent dry runs.
+	DryRun client.Writer
+}
+
+// Forecast is what is known about the next pods.
+type Forecast struct {
+	// Verdict is for replacing the old pods one at a time, in any order.
+	Verdict
+	// pod is the next pod after admission, and each what quotas count for it.
+	pod    *corev1.Pod
+	each   corev1.ResourceList
+	old    []*corev1.Pod
+	quotas []corev1.ResourceQuota
+	ranges []corev1.LimitRange
+}
+
+// Check finds out whether pods from the set's template can replace the old ones.
+func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, old []*corev1.Pod) (Forecast, error) {
+	pod, quotas, ranges := nextPod(set), &corev1.ResourceQuotaList{}, &corev1.LimitRangeList{}
+	answer := c.dryRun(ctx, pod)
+	for _, err := range []error{c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)} {
+		if err != nil && !unreadable(err) {
+			return Forecast{}, err
+		}
+		if err != nil && answer.Outcome == Accepted {
+			answer.Verdict = Verdict{NotChecked, err.Error()}
+		}
+	}
+	if !answer.admitted {
+		estimate(pod, ranges.Items, old)
+	}
+	if i := slices.IndexFunc(quotas.Items, func(q corev1.ResourceQuota) bool { return q.Name == answer.quota.Name }); i < 0 {
+		quotas.Items = append(quotas.Items, answer.quota) // none, or one that cannot be listed here
+	} else if !inScope(quotas.Items[i], pod) {
+		pod.Spec.PriorityClassName = set.Spec.Template.Spec.PriorityClassName // the old pod's class was not the default
+	}
+	f := Forecast{Verdict: answer.Verdict, pod: pod, each: usage(pod), old: old, quotas: quotas.Items, ranges: ranges.Items}
+	maps.Copy(f.each, answer.requested)
+	if f.Outcome == ExceedsQuota || f.Outcome == BreaksLimitRange {
+		return f, nil
+	}
+	for _, q := range f.quotas {
+		if why := Lacks(q, growth(q, f.each, old)); why != "" && inScope(q, pod) {
+			f.Verdict = Verdict{ExceedsQuota, why}
+			break
+		}
+	}
+	return f, nil
+}
+
+// Requests are what a node must have for the next pod, with its sidecars and defaults.
+func (f *Forecast) Requests() corev1.ResourceList {
+	return podresources.PodRequests(f.pod, podresources.PodResourcesOptions{})
+}
+
+func (c Checker) list(ctx context.Context, namespace, what string, into client.ObjectList) error {
+	if err := c.Live.List(ctx, into, client.InNamespace(namespace), client.Limit(100)); err != nil {
+		return fmt.Errorf("list %s: %w", what, err)
+	}
+	return nil
+}
+
+func unreadable(err error) bool {
+	_, tooLong := errors.AsType[*http.MaxBytesError](err)
+	return tooLong || apierrors.IsForbidden(err)
+}
