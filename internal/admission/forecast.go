@@ -60,9 +60,14 @@ type Forecast struct {
 // Check finds out whether pods from the set's template can replace the old ones.
 func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, old []*corev1.Pod) (Forecast, error) {
 	pod, quotas, ranges := nextPod(set), &corev1.ResourceQuotaList{}, &corev1.LimitRangeList{}
+	noRanges := c.list(ctx, set.Namespace, "LimitRanges", ranges)
+	if tooLong(noRanges) || ranges.Continue != "" { // a dry run would return all their defaults
+		return Forecast{Verdict: Verdict{NoAnswer, "the LimitRanges of the namespace are too large to check. Delete some, or shorten them"}, pod: pod}, nil
+	}
+	capLimitRanges(ranges.Items)
 	answer := c.dryRun(ctx, pod)
-	for _, err := range []error{c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)} {
-		if err != nil && !unreadable(err) {
+	for _, err := range []error{c.list(ctx, set.Namespace, "ResourceQuotas", quotas), noRanges} {
+		if err != nil && !tooLong(err) && !apierrors.IsForbidden(err) {
 			return Forecast{}, err
 		}
 		if err != nil && answer.Outcome == Accepted {
@@ -79,21 +84,26 @@ func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, old []*core
 	}
 	f := Forecast{Verdict: answer.Verdict, pod: pod, each: usage(pod), old: old, quotas: quotas.Items, ranges: ranges.Items}
 	maps.Copy(f.each, answer.requested)
+	f.checkQuotas()
+	return f, nil
+}
+
+// checkQuotas replaces any verdict that is less certain.
+func (f *Forecast) checkQuotas() {
 	if f.Outcome == ExceedsQuota || f.Outcome == BreaksLimitRange {
-		return f, nil
+		return
 	}
 	for _, q := range f.quotas {
-		if why := Lacks(q, growth(q, f.each, old)); why != "" && inScope(q, pod) {
+		if why := Lacks(q, growth(q, f.each, f.old)); why != "" && inScope(q, f.pod) {
 			f.Verdict = Verdict{ExceedsQuota, why}
-			break
+			return
 		}
 	}
-	return f, nil
 }
 
 // Requests are what a node must have for the next pod, with its sidecars and defaults.
 func (f *Forecast) Requests() corev1.ResourceList {
-	return podresources.PodRequests(f.pod, podresources.PodResourcesOptions{})
+	return podresources.PodRequests(capped(f.pod), podresources.PodResourcesOptions{})
 }
 
 func (c Checker) list(ctx context.Context, namespace, what string, into client.ObjectList) error {
@@ -103,7 +113,7 @@ func (c Checker) list(ctx context.Context, namespace, what string, into client.O
 	return nil
 }
 
-func unreadable(err error) bool {
-	_, tooLong := errors.AsType[*http.MaxBytesError](err)
-	return tooLong || apierrors.IsForbidden(err)
+func tooLong(err error) bool {
+	_, is := errors.AsType[*http.MaxBytesError](err)
+	return is
 }

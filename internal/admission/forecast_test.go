@@ -3,6 +3,7 @@ package admission
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -70,5 +72,27 @@ func TestEstimatedRequests(t *testing.T) {
 	estimate(f.pod, []corev1.LimitRange{{Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{defaults}}}}, nil)
 	if got := f.Requests(); !equality.Semantic.DeepEqual(got, parseAmounts("cpu=1,memory=2Gi,ephemeral-storage=3Gi")) {
 		t.Errorf("it requests %v", got)
+	}
+}
+
+// TestHostileLimits: huge amounts are capped, and LimitRanges that are too long get no dry run.
+func TestHostileLimits(t *testing.T) {
+	huge := corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1e60000")}
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}, Status: corev1.ResourceQuotaStatus{Hard: huge, Used: huge}}
+	server := fake.NewClientBuilder().WithObjects(quota).Build()
+	set := &appsv1.StatefulSet{}
+	set.Spec.Template.Spec.Containers = []corev1.Container{{Resources: corev1.ResourceRequirements{Requests: huge}}}
+	got, err := Checker{server, server}.Check(t.Context(), set, []*corev1.Pod{{}})
+	if err != nil || !strings.Contains(got.Why, "allows 1E of memory, and 2E is needed") {
+		t.Errorf("huge amounts: %.200s, %v", got.Why, err)
+	}
+
+	long := interceptor.NewClient(server, interceptor.Funcs{
+		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error {
+			return &http.MaxBytesError{}
+		},
+	})
+	if got, err := (Checker{Live: long}).Check(t.Context(), set, nil); err != nil || got.Outcome != NoAnswer {
+		t.Errorf("long lists: %+v, %v", got.Verdict, err)
 	}
 }

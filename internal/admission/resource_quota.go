@@ -13,6 +13,7 @@ import (
 
 // Lacks says for which of the needed resources a quota has no room; empty if it has room for all.
 func Lacks(q corev1.ResourceQuota, needed corev1.ResourceList) string {
+	capAmounts(q.Status.Hard, q.Status.Used)
 	for _, name := range slices.Sorted(maps.Keys(needed)) { // the same answer each time: it goes into a status
 		hard, limited := q.Status.Hard[name]
 		used, total := q.Status.Used[name], needed[name].DeepCopy()
@@ -58,6 +59,7 @@ func usage(pod *corev1.Pod) corev1.ResourceList {
 		return all
 	}
 	all[corev1.ResourcePods] = one
+	pod = capped(pod)
 	options := podresources.PodResourcesOptions{UseStatusResources: true}
 	for name, amount := range podresources.PodRequests(pod, options) {
 		all["requests."+name] = amount

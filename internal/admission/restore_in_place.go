@@ -47,16 +47,19 @@ func add(needed, each corev1.ResourceList, times int) {
 }
 
 // ClaimRefused says which LimitRange lets nobody create or update a PVC of that size; empty if none does.
-func (f *Forecast) ClaimRefused(size resource.Quantity) string {
+func (f *Forecast) ClaimRefused(requested resource.Quantity) string {
+	claim := corev1.ResourceList{corev1.ResourceStorage: requested}
+	capAmounts(claim)
+	size := claim.Storage()
 	for _, r := range f.ranges {
 		for _, item := range r.Spec.Limits {
 			least, most := item.Min.Storage(), item.Max.Storage()
 			switch {
 			case item.Type != corev1.LimitTypePersistentVolumeClaim:
 			case size.Cmp(*least) < 0:
-				return fmt.Sprintf("LimitRange %q refuses a PVC of %s: its minimum is %s", r.Name, &size, least)
+				return fmt.Sprintf("LimitRange %q refuses a PVC of %s: its minimum is %s", r.Name, size, least)
 			case !most.IsZero() && size.Cmp(*most) > 0:
-				return fmt.Sprintf("LimitRange %q refuses a PVC of %s: its maximum is %s", r.Name, &size, most)
+				return fmt.Sprintf("LimitRange %q refuses a PVC of %s: its maximum is %s", r.Name, size, most)
 			}
 		}
 	}

@@ -6,8 +6,11 @@ import (
 	"strings"
 )
 
+// maxLimitRanges is small: each default in a LimitRange is copied into the pod of a dry run.
+const maxLimitRanges = 64 << 10
+
 // Events wraps the transport to the API server: reading a list of Events, ResourceQuotas or LimitRanges fails
-// with an http.MaxBytesError where that is longer than MaxEvents. What a pass reads counts for its Reads.
+// with an http.MaxBytesError where that is too long. What a pass reads counts for its Reads.
 func Events(next http.RoundTripper) http.RoundTripper { return events{next} }
 
 type events struct{ http.RoundTripper }
@@ -18,8 +21,11 @@ func (e events) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil || req.Method != http.MethodGet {
 		return answer, err
 	}
-	if list := path.Base(req.URL.Path); list == "events" || list == "resourcequotas" || list == "limitranges" {
+	switch path.Base(req.URL.Path) {
+	case "events", "resourcequotas":
 		answer.Body = http.MaxBytesReader(nil, answer.Body, MaxEvents)
+	case "limitranges":
+		answer.Body = http.MaxBytesReader(nil, answer.Body, maxLimitRanges)
 	}
 	if p, ok := req.Context().Value(passKey{}).(*pass); ok && strings.Contains(req.URL.Path, "/namespaces/") {
 		answer.Body = counted{answer.Body, p}

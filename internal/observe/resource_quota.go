@@ -32,7 +32,8 @@ func (o *Observer) shortage(ctx context.Context, c *v1alpha1.EtcdCluster, verifi
 		return "", err
 	}
 	all := needs(c, class)
-	if verified { // the Job that did so stays with its pod, and another one fills the volumes
+	all["count/statefulsets.apps"] = quantity.Quantity{} // it is created again, which a lowered quota refuses
+	if verified {                                        // the Job that did so stays with its pod, and another one fills the volumes
 		one := quantity.MustParse("1")
 		all["count/jobs.batch"], all["count/pods"] = one, one
 	}

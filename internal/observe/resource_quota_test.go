@@ -35,6 +35,8 @@ func TestShortage(t *testing.T) {
 		{"too little storage", quota("requests.storage", "10Gi", "6Gi"), nil, "allows 10Gi of requests.storage, and 12Gi"},
 		{"too little of the class", quota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil, "allows 11Gi of fast.storageclass"},
 		{"a quota for other claims", scoped, nil, ""},
+		{"one StatefulSet", quota("count/statefulsets.apps", "1", "1"), nil, ""},
+		{"no StatefulSet", quota("count/statefulsets.apps", "0", "1"), nil, "allows 0 of count/statefulsets.apps"},
 		{"another class", quota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},
 		{"quotas that may not be read", quota("persistentvolumeclaims", "3", "3"), []string{"ResourceQuota"}, ""},
 	} {

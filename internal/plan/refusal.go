@@ -36,9 +36,9 @@ func (w *world) refusal(action Action, what string) *Decision {
 	case why == "":
 		return nil
 	case strings.Contains(why, "exceeded quota"):
-		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Everything else continues, and this is tried again every minute.", what, why, alternative(action)))
+		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. %s, and this is tried again every minute.", what, why, alternative(action), meanwhile(action)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow this request of the operator%s. Everything else continues, and this is tried again every minute.", what, why, alternative(action)))
+		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow this request of the operator%s. %s, and this is tried again every minute.", what, why, alternative(action), meanwhile(action)))
 	}
 }
 
@@ -51,5 +51,15 @@ func alternative(action Action) string {
 		return ""
 	default:
 		return ", or revert the spec"
+	}
+}
+
+// meanwhile is what happens while an action is refused. The rule of rollouts comes before those of maintenance.
+func meanwhile(action Action) string {
+	switch action.(type) {
+	case ValidateSpec, UpdateTemplate:
+		return "CA rotation and defragmentation wait. Lost members are still replaced"
+	default:
+		return "Everything else continues"
 	}
 }
