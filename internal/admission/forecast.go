@@ -2,10 +2,8 @@ package admission
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -13,30 +11,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	podresources "k8s.io/component-helpers/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/bounds"
 )
-
-// Outcome is what would happen to a new pod.
-type Outcome string
-
-// The outcomes of a check.
-const (
-	Accepted         Outcome = "Accepted"
-	ExceedsQuota     Outcome = "ExceedsQuota"
-	BreaksLimitRange Outcome = "BreaksLimitRange"
-	// Rejected by anything else: Pod Security, an admission policy, a webhook, a missing PriorityClass.
-	Rejected Outcome = "Rejected"
-	// NoAnswer: the API server could not decide. It may later.
-	NoAnswer Outcome = "NoAnswer"
-	// NotChecked: no refusal was found, but the caller lacks a right that the check needs.
-	NotChecked Outcome = "NotChecked"
-)
-
-// Verdict is the result of a check.
-type Verdict struct {
-	Outcome Outcome
-	// Why is a clause for people; empty for Accepted.
-	Why string
-}
 
 // Checker asks the API server. It changes nothing.
 type Checker struct {
@@ -60,14 +37,14 @@ type Forecast struct {
 // Check finds out whether pods from the set's template can replace the old ones.
 func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, old []*corev1.Pod) (Forecast, error) {
 	pod, quotas, ranges := nextPod(set), &corev1.ResourceQuotaList{}, &corev1.LimitRangeList{}
-	noRanges := c.list(ctx, set.Namespace, "LimitRanges", ranges)
-	if tooLong(noRanges) || ranges.Continue != "" { // a dry run would return all their defaults
-		return Forecast{Verdict: Verdict{NoAnswer, "the LimitRanges of the namespace are too large to check. Delete some, or shorten them"}, pod: pod}, nil
+	noQuotas, noRanges := c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)
+	if bounds.TooLong(noRanges) || ranges.Continue != "" {
+		return Forecast{Verdict: Verdict{Outcome: LimitRangesTooLarge}, pod: pod, quotas: quotas.Items}, nil
 	}
 	capLimitRanges(ranges.Items)
 	answer := c.dryRun(ctx, pod)
-	for _, err := range []error{c.list(ctx, set.Namespace, "ResourceQuotas", quotas), noRanges} {
-		if err != nil && !tooLong(err) && !apierrors.IsForbidden(err) {
+	for _, err := range []error{noQuotas, noRanges} {
+		if err != nil && !bounds.TooLong(err) && !apierrors.IsForbidden(err) {
 			return Forecast{}, err
 		}
 		if err != nil && answer.Outcome == Accepted {
@@ -94,7 +71,7 @@ func (f *Forecast) checkQuotas() {
 		return
 	}
 	for _, q := range f.quotas {
-		if why := Lacks(q, growth(q, f.each, f.old)); why != "" && inScope(q, f.pod) {
+		if why := lacks(q, growth(q, f.each, f.old)); why != "" && inScope(q, f.pod) {
 			f.Verdict = Verdict{ExceedsQuota, why}
 			return
 		}
@@ -106,14 +83,20 @@ func (f *Forecast) Requests() corev1.ResourceList {
 	return podresources.PodRequests(capped(f.pod), podresources.PodResourcesOptions{})
 }
 
+// LargeEnough reports whether an empty node would have what a pod requests. It ignores selectors and taints,
+// which admission may change: a wrong no would stop all restarts.
+func LargeEnough(node *corev1.Node, requests corev1.ResourceList) bool {
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
+		if has, known := node.Status.Allocatable[name]; known && has.Cmp(requests[name]) < 0 {
+			return false
+		}
+	}
+	return true
+}
+
 func (c Checker) list(ctx context.Context, namespace, what string, into client.ObjectList) error {
 	if err := c.Live.List(ctx, into, client.InNamespace(namespace), client.Limit(100)); err != nil {
 		return fmt.Errorf("list %s: %w", what, err)
 	}
 	return nil
-}
-
-func tooLong(err error) bool {
-	_, is := errors.AsType[*http.MaxBytesError](err)
-	return is
 }

@@ -92,7 +92,7 @@ func TestHostileLimits(t *testing.T) {
 			return &http.MaxBytesError{}
 		},
 	})
-	if got, err := (Checker{Live: long}).Check(t.Context(), set, nil); err != nil || got.Outcome != NoAnswer {
+	if got, err := (Checker{Live: long}).Check(t.Context(), set, nil); err != nil || got.Outcome != LimitRangesTooLarge {
 		t.Errorf("long lists: %+v, %v", got.Verdict, err)
 	}
 }

@@ -11,8 +11,8 @@ func inScope(q corev1.ResourceQuota, pod *corev1.Pod) bool {
 	return !slices.ContainsFunc(scopes(q), func(scope corev1.ScopedResourceSelectorRequirement) bool { return !matches(scope, pod.Spec) })
 }
 
-// CountsClaims reports whether a quota counts the PVCs of members, which have no VolumeAttributesClass.
-func CountsClaims(q corev1.ResourceQuota) bool {
+// countsClaims reports whether a quota counts the PVCs of members, which have no VolumeAttributesClass.
+func countsClaims(q corev1.ResourceQuota) bool {
 	return !slices.ContainsFunc(scopes(q), func(scope corev1.ScopedResourceSelectorRequirement) bool {
 		return scope.ScopeName != corev1.ResourceQuotaScopeVolumeAttributesClass || !selects(scope, "")
 	})

@@ -11,8 +11,8 @@ import (
 	podresources "k8s.io/component-helpers/resource"
 )
 
-// Lacks says for which of the needed resources a quota has no room; empty if it has room for all.
-func Lacks(q corev1.ResourceQuota, needed corev1.ResourceList) string {
+// lacks says for which of the needed resources a quota has no room; empty if it has room for all.
+func lacks(q corev1.ResourceQuota, needed Usage) string {
 	capAmounts(q.Status.Hard, q.Status.Used)
 	for _, name := range slices.Sorted(maps.Keys(needed)) { // the same answer each time: it goes into a status
 		hard, limited := q.Status.Hard[name]
@@ -26,8 +26,8 @@ func Lacks(q corev1.ResourceQuota, needed corev1.ResourceList) string {
 
 // growth is the most that a quota must have free while the old pods are replaced by pods that use each.
 // It is zero or less where no pod grows: a quota that was lowered below what is used may refuse even those.
-func growth(q corev1.ResourceQuota, each corev1.ResourceList, old []*corev1.Pod) corev1.ResourceList {
-	most := corev1.ResourceList{}
+func growth(q corev1.ResourceQuota, each corev1.ResourceList, old []*corev1.Pod) Usage {
+	most := Usage{}
 	for _, pod := range old {
 		var freed corev1.ResourceList
 		if inScope(q, pod) {

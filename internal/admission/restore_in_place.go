@@ -9,41 +9,46 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// RestoreLacks says which quota has no room for that many new pods and the pod of a Job, once all old pods
-// are gone; empty if all have.
-func (f *Forecast) RestoreLacks(replicas int, job corev1.PodSpec) string {
-	beside := &corev1.Pod{Spec: *job.DeepCopy()}
-	estimate(beside, f.ranges, nil)
+// VolumesLack says which quota has no room for that many new PVCs beside the old ones, and for the objects that
+// come with them; empty if all have. verified: the Job that verified the backup stays, with its pod, and another one follows.
+func (f *Forecast) VolumesLack(replicas int, size resource.Quantity, class *string, verified bool) string {
+	needed := Usage{}
+	needed.AddClaims(replicas, size, class)
+	needed.AddObjects(0, "count/statefulsets.apps") // it is created again, which a lowered quota refuses
+	if verified {
+		needed.AddObjects(1, "count/jobs.batch", "count/pods")
+	}
 	for _, q := range f.quotas {
-		needed := corev1.ResourceList{}
-		if inScope(q, f.pod) {
-			add(needed, f.each, replicas)
-		}
-		if inScope(q, beside) {
-			add(needed, usage(beside), 1)
-		}
-		for _, pod := range f.old {
-			if inScope(q, pod) {
-				add(needed, usage(pod), -1)
-			}
-		}
-		if why := Lacks(q, needed); why != "" {
+		if why := lacks(q, needed); why != "" && countsClaims(q) {
 			return why
 		}
 	}
 	return ""
 }
 
-// add subtracts only from what is needed: a quota refuses no pod for a resource that the pod does not use.
-func add(needed, each corev1.ResourceList, times int) {
-	for name, amount := range each {
-		if before, used := needed[name]; used || times > 0 && !amount.IsZero() {
-			sum := amount.DeepCopy()
-			sum.Mul(int64(times))
-			sum.Add(before)
-			needed[name] = sum
+// PodsLack says which quota has no room for that many new pods and the pod of a Job, once all old pods
+// are gone; empty if all have.
+func (f *Forecast) PodsLack(replicas int, job corev1.PodSpec) string {
+	beside := &corev1.Pod{Spec: *job.DeepCopy()}
+	estimate(beside, f.ranges, nil)
+	for _, q := range f.quotas {
+		needed := Usage{}
+		if inScope(q, f.pod) {
+			needed.addPods(replicas, f.each)
+		}
+		if inScope(q, beside) {
+			needed.addPods(1, usage(beside))
+		}
+		for _, pod := range f.old {
+			if inScope(q, pod) {
+				needed.addPods(-1, usage(pod))
+			}
+		}
+		if why := lacks(q, needed); why != "" {
+			return why
 		}
 	}
+	return ""
 }
 
 // ClaimRefused says which LimitRange lets nobody create or update a PVC of that size; empty if none does.

@@ -1,6 +1,7 @@
 package bounds
 
 import (
+	"errors"
 	"net/http"
 	"path"
 	"strings"
@@ -10,8 +11,14 @@ import (
 const maxLimitRanges = 64 << 10
 
 // Events wraps the transport to the API server: reading a list of Events, ResourceQuotas or LimitRanges fails
-// with an http.MaxBytesError where that is too long. What a pass reads counts for its Reads.
+// where that is TooLong. What a pass reads counts for its Reads.
 func Events(next http.RoundTripper) http.RoundTripper { return events{next} }
+
+// TooLong reports whether a list was not read because of its length.
+func TooLong(err error) bool {
+	_, is := errors.AsType[*http.MaxBytesError](err)
+	return is
+}
 
 type events struct{ http.RoundTripper }
 

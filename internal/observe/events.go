@@ -2,9 +2,7 @@ package observe
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
@@ -29,7 +27,7 @@ func (o *Observer) lastEvent(ctx context.Context, on client.Object, kind string,
 	events := &corev1.EventList{}
 	err := o.Live.List(ctx, events, client.InNamespace(on.GetNamespace()), client.Limit(200),
 		client.MatchingFields{"involvedObject.kind": kind, "involvedObject.name": on.GetName()})
-	if unreadable(err) {
+	if bounds.TooLong(err) || apierrors.IsForbidden(err) {
 		return nil, nil // a cause that cannot be read is no reason to stop
 	}
 	if err != nil {
@@ -43,12 +41,6 @@ func (o *Observer) lastEvent(ctx context.Context, on client.Object, kind string,
 	}
 	newest := slices.MaxFunc(matching, func(a, b corev1.Event) int { return seen(a).Compare(seen(b)) })
 	return &newest, nil
-}
-
-// unreadable reports whether a list may not be read, or is longer than bounds.MaxEvents.
-func unreadable(err error) bool {
-	_, tooLong := errors.AsType[*http.MaxBytesError](err)
-	return tooLong || apierrors.IsForbidden(err)
 }
 
 // seen is when an Event was last seen; the newer API leaves the old field out.

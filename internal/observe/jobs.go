@@ -116,6 +116,9 @@ func (o *Observer) conclude(ctx context.Context, job *batchv1.Job, out *backup.J
 	case p.own == 0 && out.State != backup.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= patience:
 		var err error
 		out.Trouble, err = o.warning(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
+		if strings.Contains(out.Trouble, "exceeded quota") {
+			out.Trouble = strings.TrimSuffix(out.Trouble, ".") + ". Raise the namespace's ResourceQuota"
+		}
 		return err
 	}
 	return nil

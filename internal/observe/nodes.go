@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/admission"
 	"github.com/quorate/quorate/internal/resource"
 )
 
@@ -42,24 +43,13 @@ func (o *Observer) nodes(ctx context.Context, c *v1alpha1.EtcdCluster) int {
 	return count
 }
 
-// exceedsNodes reports whether every node is known to be too small for a member. It ignores selectors and
-// taints, which admission may change: a wrong yes would stop all restarts.
+// exceedsNodes reports whether every node is known to be too small for a member.
 func (o *Observer) exceedsNodes(ctx context.Context, requests corev1.ResourceList) bool {
 	if o.Nodes == nil {
 		return false
 	}
-	count, known := o.Nodes.count(ctx, o.Live, o.Now(), 1, func(node *corev1.Node) bool { return largeEnough(requests, node) })
+	count, known := o.Nodes.count(ctx, o.Live, o.Now(), 1, func(node *corev1.Node) bool { return admission.LargeEnough(node, requests) })
 	return known && count == 0
-}
-
-// largeEnough reports whether an empty node would have what a pod requests.
-func largeEnough(requests corev1.ResourceList, node *corev1.Node) bool {
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		if has, known := node.Status.Allocatable[name]; known && has.Cmp(requests[name]) < 0 {
-			return false
-		}
-	}
-	return true
 }
 
 // count reads on until enough nodes fit. Fewer are an answer only where all nodes were read. No lock is held

@@ -11,7 +11,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/admission"
 	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/resource"
 )
 
 // admission finds out whether the API server would refuse a member's next pod. It asks only while members may have to stop.
@@ -20,7 +19,11 @@ func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Si
 	changes := slices.ContainsFunc(seen.Members, func(m plan.Member) bool { return m.Stale != "" || m.Adjust != "" })
 	r := seen.Request
 	restores := r != nil && !r.Survivor && (seen.Record.Restore == nil || seen.Record.Restore.UID != r.UID)
-	if o.DryRun == nil || len(s.Wanted) == 0 || !changes && !restores {
+	replaces := slices.ContainsFunc(seen.Members, func(m plan.Member) bool {
+		entry, listed := seen.Etcd.Members.ByPeerURL(m.PeerURL)
+		return listed && entry.ID == s.Desired.Replace && m.Runs()
+	})
+	if o.DryRun == nil || len(s.Wanted) == 0 || !changes && !restores && !replaces {
 		return nil
 	}
 	var old []*corev1.Pod
@@ -34,48 +37,39 @@ func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Si
 	if err != nil {
 		return err
 	}
+	if o.exceedsNodes(ctx, forecast.Requests()) {
+		forecast.Verdict = admission.Verdict{Outcome: admission.ExceedsNodes}
+	}
 	noteVerdict(&seen.Template, forecast.Verdict)
-	seen.Template.ExceedsNodes = o.exceedsNodes(ctx, forecast.Requests())
-	if restores {
-		s.restoreAdmission(c, &forecast, checker.CheckStatefulSet(ctx, set))
+	if !restores {
+		return nil
 	}
-	return nil
-}
-
-func noteVerdict(t *plan.Template, v admission.Verdict) {
-	switch v.Outcome {
-	case admission.ExceedsQuota:
-		t.ExceedsQuota = v.Why
-	case admission.BreaksLimitRange:
-		t.BreaksLimitRange = v.Why
-	case admission.Rejected:
-		t.Rejected = v.Why
-	case admission.NoAnswer:
-		t.NoAnswer = v.Why
-	}
-}
-
-// restoreAdmission adds what a restore needs once the members have stopped: it annotates their PVCs, creates the
-// StatefulSet again for new ones, and runs a Job beside the new pods.
-func (s *Sight) restoreAdmission(c *v1alpha1.EtcdCluster, forecast *admission.Forecast, set admission.Verdict) {
-	r := s.Observation.Request
-	if set.Outcome == admission.Rejected {
-		r.StatefulSetRejected = set.Why
+	if v := checker.CheckStatefulSet(ctx, set); v.Outcome == admission.Rejected {
+		r.StatefulSetRejected = v.Why
 	} else {
-		noteVerdict(&s.Observation.Template, set)
+		noteVerdict(&seen.Template, v)
 	}
-	if size := c.Spec.Storage.Size; size != nil {
-		r.ClaimRefused = forecast.ClaimRefused(*size)
+	return o.restoreAdmission(ctx, c, s, &forecast)
+}
+
+// noteVerdict keeps the first refusal and the first doubt.
+func noteVerdict(t *plan.Template, v admission.Verdict) {
+	note := func(into **plan.Trouble, reason plan.Reason, more string) {
+		*into = cmp.Or(*into, &plan.Trouble{Reason: reason, Message: v.Explain() + more, Passing: v.Outcome == admission.NoAnswer})
 	}
-	for _, m := range s.Observation.Members {
-		if claim := s.Claims[m.Name]; claim != nil {
-			r.ClaimRefused = cmp.Or(r.ClaimRefused, forecast.ClaimRefused(*claim.Spec.Resources.Requests.Storage()))
-		}
-	}
-	// Until the backup is verified, the pod that does so uses the quota too.
-	if s.From != nil && (r.Verification.State == plan.JobSucceeded || s.Restore.Spec.DryRun) {
-		job := resource.SendJob(c, s.Restore, *s.From, nil, resource.BackupImages{})
-		r.Shortage = cmp.Or(r.Shortage, forecast.RestoreLacks(s.Desired.Replicas, job.Spec.Template.Spec))
+	switch v.Outcome {
+	case admission.ExceedsNodes:
+		note(&t.PodRefused, plan.ReasonUnschedulable, " Quorate sees them within five minutes. If an autoscaler adds them, see docs/rollout.md#resources.")
+	case admission.ExceedsQuota:
+		note(&t.PodRefused, plan.ReasonQuotaExceeded, "")
+	case admission.BreaksLimitRange:
+		note(&t.PodRefused, plan.ReasonPodRejected, "")
+	case admission.Rejected:
+		note(&t.PodInDoubt, plan.ReasonPodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
+	case admission.LimitRangesTooLarge:
+		note(&t.PodInDoubt, plan.ReasonPodRejected, "")
+	case admission.NoAnswer:
+		note(&t.PodInDoubt, plan.ReasonCheckingAdmission, " Quorate tries again.")
 	}
 }
 

@@ -123,9 +123,6 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 		return nil, nil, err
 	}
 	if record := c.Status.Restore; record == nil || record.UID != out.UID {
-		if out.Shortage, err = o.shortage(ctx, c, out.Verification.State == plan.JobSucceeded); err != nil {
-			return nil, nil, err
-		}
 		if out.RunningBackup, err = o.runningBackup(ctx, r); err != nil {
 			return nil, nil, err
 		}

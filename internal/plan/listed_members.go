@@ -91,17 +91,17 @@ func (w *world) whyOutOfQuorum(entries []listedMember) string {
 			parts[i] = s.at.Why()
 		}
 	}
-	return strings.Join(parts, "; ")
+	return joinCauses(parts)
 }
 
 // whyNotReady says of each what it lacks.
 func (w *world) whyNotReady(entries []listedMember) string {
-	return strings.Join(collect(entries, func(s listedMember) string {
+	return joinCauses(collect(entries, func(s listedMember) string {
 		if w.inQuorum(s) && !w.caughtUp(s) {
 			return fmt.Sprintf("%s: it is catching up with the leader", s.at.Name)
 		}
 		return w.whyOutOfQuorum([]listedMember{s})
-	}), "; ")
+	}))
 }
 
 // replaceAdvice tells how a person can declare members lost that do not answer. It names none that

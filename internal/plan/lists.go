@@ -58,7 +58,29 @@ func claimNames(ms []Member) []string {
 func ids(of []etcd.MemberID) string { return strings.Join(collect(of, etcd.MemberID.String), ", ") }
 
 // whys joins what is known of members that are not as they should be.
-func whys(ms []Member) string { return strings.Join(collect(ms, Member.Why), "; ") }
+func whys(ms []Member) string { return joinCauses(collect(ms, Member.Why)) }
+
+// joinCauses joins clauses of the form "name: cause". Causes that differ only in the name are told once:
+// "demo-0 (also demo-1, demo-2): its pod is starting".
+func joinCauses(clauses []string) string {
+	var told []string
+	for len(clauses) > 0 {
+		clause, also, others := clauses[0], []string{}, []string{}
+		name, cause, _ := strings.Cut(clause, ": ")
+		for _, other := range clauses[1:] {
+			if otherName, _, ok := strings.Cut(other, ": "); ok && other == strings.ReplaceAll(clause, name, otherName) {
+				also = append(also, otherName)
+			} else {
+				others = append(others, other)
+			}
+		}
+		if len(also) > 0 {
+			clause = fmt.Sprintf("%s (also %s): %s", name, strings.Join(also, ", "), cause)
+		}
+		told, clauses = append(told, clause), others
+	}
+	return strings.Join(told, "; ")
+}
 
 func claims(volumes []Volume) []string {
 	return collect(volumes, func(v Volume) string { return v.Claim })

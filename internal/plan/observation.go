@@ -68,16 +68,9 @@ type Template struct {
 	Changes string
 	// Quota is the largest size of etcd's database that the spec asks for, in bytes; 0 if not known.
 	Quota int64
-	// ExceedsNodes: it requests more CPU, memory or ephemeral storage than any node has.
-	ExceedsNodes bool
-	// ExceedsQuota says which ResourceQuota would refuse new pods, as a clause for people.
-	ExceedsQuota string
-	// BreaksLimitRange is why the API server would refuse new pods for a LimitRange, in its words.
-	BreaksLimitRange string
-	// Rejected is why else it has refused a new pod in a dry run. A policy may refuse only those of the operator.
-	Rejected string
-	// NoAnswer is why that dry run had no result.
-	NoAnswer string
+	// PodRefused is why a new pod would not start: its requests exceed all nodes, a ResourceQuota or a LimitRange.
+	// PodInDoubt is why that is not known: a policy may refuse only the operator's dry run. Both follow the word "because".
+	PodRefused, PodInDoubt *Trouble
 	// Validation is what the image to come makes of it; Verdict is why it does
 	// not accept it, Trouble why it cannot be asked.
 	Validation Validation

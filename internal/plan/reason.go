@@ -219,7 +219,7 @@ const (
 	// ReasonCheckingAdmission: no member is stopped until the API server answers the dry run of its next pod.
 	// Next: None. If it lasts, fix or remove the admission webhook for pods that does not answer.
 	ReasonCheckingAdmission Reason = "CheckingAdmission"
-	// ReasonForbidden: the API server does not allow the operator to do something. Everything else continues.
+	// ReasonForbidden: the API server does not allow the operator to do something. The message says what else waits for that.
 	// Next: Apply the operator's RBAC again (kubectl apply -k config/default), or revert what the message names.
 	ReasonForbidden Reason = "Forbidden"
 	// ReasonImagePullFailed: the image of a member cannot be pulled.

@@ -39,7 +39,7 @@ func podUpdateNotReady(w *world) *Decision {
 // podUpdateProgress waits for nodes. That may never end, so maintenance comes first.
 func podUpdateProgress(w *world) *Decision {
 	if d := w.refusal(UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(w.Members, func(m Member) bool { return m.Adjust != "" }) {
-		if t := w.newPodTrouble(); t != nil && t.Reason == ReasonPodRejected && w.Template.BreaksLimitRange != "" {
+		if t := w.Template.PodRefused; t != nil && t.Reason == ReasonPodRejected { // a LimitRange
 			return blocked(t.Reason, "The running pods keep their resources, because "+t.Message+" Until then, a pod that ends does not come back.")
 		}
 		return d

@@ -103,7 +103,7 @@ func (w *world) lostForGood(present []Member) *Decision {
 	case len(gone) == len(present):
 		advice = "restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md)"
 	}
-	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s (%s). If you still have the volumes with their data, bind them again (docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s", len(gone), len(present), without, whys(gone), advice, f.warning()))
+	return blocked(ReasonQuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s. %s. If you still have the volumes with their data, bind them again (docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s", len(gone), len(present), without, whys(gone), advice, f.warning()))
 }
 
 // votersElsewhere says that all pods are up, and that a quorum needs voters that are none of them. Somebody has added

@@ -78,6 +78,9 @@ func removeMember(w *world) *Decision {
 	if !ok {
 		return nil
 	}
+	if d := w.cannotComeBack(s); d != nil {
+		return d
+	}
 	why := w.whyRemove(s)
 	if d := w.compareFirst(s, reason, why); d != nil {
 		return d

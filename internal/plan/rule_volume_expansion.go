@@ -52,7 +52,7 @@ func volumeExpansionProgress(w *world) *Decision {
 		return blocked(ReasonVolumeNotExpandable, fmt.Sprintf("spec.storage.size is %s, but these PVCs cannot be expanded: %s. If the storage driver supports it, set allowVolumeExpansion: true on the StorageClass. If not, name another class in spec.storage.storageClassName: the members then move there one by one.", bytes(w.StorageSize), strings.Join(stuck, ", ")))
 	}
 	if len(growing) > 0 {
-		return wait(ReasonExpandingVolumes, "Waiting for volumes to expand: "+strings.Join(growing, "; ")+".")
+		return wait(ReasonExpandingVolumes, "Waiting for volumes to expand: "+joinCauses(growing)+".")
 	}
 	return nil
 }

@@ -34,19 +34,15 @@ func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, option
 	if err != nil {
 		return "", err
 	}
-	switch why := verdict.Why; verdict.Outcome {
+	switch verdict.Outcome {
 	case admission.Accepted:
 		return "", nil
 	case admission.NotChecked:
-		return "Warning: cannot check whether Kubernetes accepts the new pods: " + why + ".\n", nil
-	case admission.ExceedsQuota:
-		return "", endWith(exitStalled, "%s. %s. Change the quota, or spec.podTemplate.resources", refused, why)
-	case admission.BreaksLimitRange:
-		return "", endWith(exitStalled, "%s. A LimitRange refuses it: %s. Change the LimitRange, or spec.podTemplate.resources", refused, why)
+		return "Warning: cannot check whether Kubernetes accepts the new pods: " + verdict.Why + ".\n", nil
 	case admission.NoAnswer:
-		return "", endWith(exitFailed, "%s. A dry run had no result: %s. Try again. If this lasts, check the admission webhooks for pods", refused, why)
+		return "", endWith(exitFailed, "%s, because %s Try again", refused, verdict.Explain())
 	default:
-		return "", endWith(exitStalled, "%s. The API server refused it in a dry run: %s. Fix that cause. If it applies only to pods that you create yourself, use --force", refused, why)
+		return "", endWith(exitStalled, "%s, because %s To skip this check, use --force", refused, verdict.Explain())
 	}
 }
 
@@ -69,5 +65,22 @@ func (k *kube) admission(ctx context.Context, c *v1alpha1.EtcdCluster, names []s
 		}
 	}
 	forecast, err := admission.Checker{Live: k.Client, DryRun: k.Client}.Check(ctx, set, old)
+	if err == nil && k.exceedsNodes(ctx, forecast.Requests()) {
+		return admission.Verdict{Outcome: admission.ExceedsNodes}, nil
+	}
 	return forecast.Verdict, err
+}
+
+// exceedsNodes reports whether every node is known to be too small. Most users may not list nodes.
+func (k *kube) exceedsNodes(ctx context.Context, requests corev1.ResourceList) bool {
+	for next := ""; ; {
+		page := &corev1.NodeList{}
+		err := k.List(ctx, page, client.Limit(100), client.Continue(next))
+		if err != nil || slices.ContainsFunc(page.Items, func(node corev1.Node) bool { return admission.LargeEnough(&node, requests) }) {
+			return false
+		}
+		if next = page.Continue; next == "" {
+			return len(page.Items) > 0
+		}
+	}
 }

@@ -48,6 +48,20 @@ func TestNewPodRefused(t *testing.T) {
 	keys.verify()
 }
 
+// TestReplacementWouldBeRefused: a healthy member that a person wants replaced stays until its next pod is accepted.
+func TestReplacementWouldBeRefused(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	c := s.readyEtcd("demo", 3, modest)
+	before, former := c.identities(), memberIDs(c.object())["demo-1"]
+	hook := s.failingWebhook("pods", s.gatedPod("any", replacement{}))
+	c.quorate("replace", "demo", "demo-1", "--yes", "--wait=false")
+	c.waitStalled("PodRejected", "is not replaced yet", "failed calling webhook")
+	c.same(before)
+	s.remove(hook)
+	c.awaitAnother("demo-1", former)
+}
+
 // TestRestoreWouldBeRefused: the member keeps serving while a later step of a restore would be refused.
 func TestRestoreWouldBeRefused(t *testing.T) {
 	t.Parallel()
@@ -71,6 +85,8 @@ func TestRestoreWouldBeRefused(t *testing.T) {
 	r.says(plan.ReasonRestoreFailed, "create the StatefulSet again", "failed calling webhook")
 	s.remove(hook)
 	r.says(plan.ReasonUnschedulable, "than any node has")
+	out, _ := c.plugin(patiently(t), "restart", "demo", "--timeout=1m").CombinedOutput()
+	prints(t, string(out), "than any node has", "Not restarted: demo-0.")
 	s.remove(disk)
 	r.says(plan.ReasonQuotaExceeded, "a Job beside the new members", "allows 1500m of limits.cpu, and 2 is needed")
 	c.same(before)

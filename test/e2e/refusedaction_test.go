@@ -59,7 +59,13 @@ func (c *cluster) loseAndAwaitAnother(ordinal int) {
 	name := c.member(ordinal)
 	before := memberIDs(c.object())[name]
 	c.loseVolume(ordinal)
-	c.await("has another member in place of the lost one", func(o *v1alpha1.EtcdCluster) error {
+	c.awaitAnother(name, before)
+}
+
+// awaitAnother waits until one of three members votes under a new ID.
+func (c *cluster) awaitAnother(name, before string) {
+	c.t.Helper()
+	c.await("has another member in place of "+name, func(o *v1alpha1.EtcdCluster) error {
 		if id := memberIDs(o)[name]; id == "" || id == before || o.Status.Quorum != "3/3" {
 			return fmt.Errorf("it is %q, quorum %s", id, o.Status.Quorum)
 		}

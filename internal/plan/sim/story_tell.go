@@ -87,8 +87,11 @@ func (s *Story) clusterWords() words {
 		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
 		"version": &d.Version, "operator": &d.Operator, "supervised": &d.Supervised, "approve": &d.Approved,
 		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
-		"exceedsNodes": &o.Template.ExceedsNodes, "exceedsQuota": &o.Template.ExceedsQuota, "breaksLimitRange": &o.Template.BreaksLimitRange,
-		"podRejected": &o.Template.Rejected, "dryRunFailed": &o.Template.NoAnswer,
+		"podRefused": func(why string) { o.Template.PodRefused = trouble(why) },
+		"podInDoubt": func(why string) { o.Template.PodInDoubt = trouble(why) },
+		"dryRunFailed": func(why string) {
+			o.Template.PodInDoubt = &plan.Trouble{Reason: plan.ReasonCheckingAdmission, Message: why, Passing: true}
+		},
 
 		"wanted":     &d.SurvivorWanted,            // spec.quorumLoss is Survivor
 		"longLost":   &o.LostLong,                  // quorum is lost for long enough

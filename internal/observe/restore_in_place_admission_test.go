@@ -4,11 +4,15 @@ import (
 	"strings"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plan"
 )
 
 // TestShortage: three members of 2Gi each need three claims more, and 6Gi.
@@ -40,9 +44,8 @@ func TestShortage(t *testing.T) {
 		{"another class", quota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},
 		{"quotas that may not be read", quota("persistentvolumeclaims", "3", "3"), []string{"ResourceQuota"}, ""},
 	} {
-		got, err := observer(tc.forbidden, tc.quota).shortage(t.Context(), fast, true)
-		if err != nil || (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
-			t.Errorf("%s: %q, %v; want %q", tc.name, got, err, tc.want)
+		if got := shortage(t, observer(tc.forbidden, tc.quota), fast); (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
+			t.Errorf("%s: %q; want %q", tc.name, got, tc.want)
 		}
 	}
 
@@ -51,8 +54,21 @@ func TestShortage(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-demo-0", Labels: map[string]string{v1alpha1.LabelCluster: unnamed.Name}},
 		Spec:       corev1.PersistentVolumeClaimSpec{StorageClassName: new("standard")},
 	}
-	got, err := observer(nil, claim, quota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")).shortage(t.Context(), unnamed, true)
-	if err != nil || !strings.Contains(got, "allows 11Gi of standard.storageclass") {
-		t.Errorf("too little of the default class: %q, %v", got, err)
+	got := shortage(t, observer(nil, claim, quota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")), unnamed)
+	if !strings.Contains(got, "allows 11Gi of standard.storageclass") {
+		t.Errorf("too little of the default class: %q", got)
 	}
+}
+
+// shortage is what the observer finds for a restore whose backup is verified.
+func shortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) string {
+	t.Helper()
+	s := &Sight{Desired: desired(c, now), Wanted: []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}}}
+	s.Observation.Request = &plan.Request{}
+	s.Observation.Request.Verification.State = plan.JobSucceeded
+	o.DryRun = fake.NewClientBuilder().Build()
+	if err := o.admission(t.Context(), c, s); err != nil {
+		t.Fatal(err)
+	}
+	return s.Observation.Request.Shortage
 }

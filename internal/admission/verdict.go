@@ -1,0 +1,52 @@
+package admission
+
+import "fmt"
+
+// Outcome is what would happen to a new pod.
+type Outcome string
+
+// The outcomes of a check.
+const (
+	Accepted         Outcome = "Accepted"
+	ExceedsNodes     Outcome = "ExceedsNodes"
+	ExceedsQuota     Outcome = "ExceedsQuota"
+	BreaksLimitRange Outcome = "BreaksLimitRange"
+	// Rejected by anything else: Pod Security, an admission policy, a webhook, a missing PriorityClass.
+	Rejected Outcome = "Rejected"
+	// NoAnswer: the API server could not decide. It may later.
+	NoAnswer Outcome = "NoAnswer"
+	// LimitRangesTooLarge: no dry run was made, because it would return all their defaults.
+	LimitRangesTooLarge Outcome = "LimitRangesTooLarge"
+	// NotChecked: no refusal was found, but the caller lacks a right that the check needs.
+	NotChecked Outcome = "NotChecked"
+)
+
+// Verdict is the result of a check.
+type Verdict struct {
+	Outcome Outcome
+	// Why is a clause for people, where the outcome does not say it all.
+	Why string
+}
+
+// Explain says why a new pod may not start, and what to do. The text follows the word "because".
+func (v Verdict) Explain() string {
+	const resources = "spec.podTemplate.resources"
+	switch v.Outcome {
+	case ExceedsNodes:
+		return "a new pod requests more CPU, memory or ephemeral storage than any node has. " +
+			"Lower the requests in " + resources + ", or those that a LimitRange or a sidecar adds. Or add larger nodes."
+	case ExceedsQuota:
+		return fmt.Sprintf("%s. Change the quota. If it is about CPU, memory or ephemeral storage, you can change %s instead.", v.Why, resources)
+	case BreaksLimitRange:
+		return fmt.Sprintf("a LimitRange of the namespace would refuse a new pod: %s. "+
+			"Set both requests and limits in %s to values that it allows, or change the LimitRange.", v.Why, resources)
+	case Rejected:
+		return fmt.Sprintf("the API server refused a new pod in a dry run: %s. Correct spec.podTemplate, or fix what the refusal names.", v.Why)
+	case NoAnswer:
+		return fmt.Sprintf("the dry run of a new pod had no result: %s. If this lasts, check the admission webhooks for pods.", v.Why)
+	case LimitRangesTooLarge:
+		return "the LimitRanges of the namespace are too large to check a new pod against them. Delete some, or shorten them."
+	default:
+		return v.Why
+	}
+}
