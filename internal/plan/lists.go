@@ -60,7 +60,7 @@ func ids(of []etcd.MemberID) string { return strings.Join(collect(of, etcd.Membe
 // whys joins what is known of members that are not as they should be.
 func whys(ms []Member) string { return joinCauses(collect(ms, Member.Why)) }
 
-// joinCauses joins clauses of the form "name: cause". Causes that differ only in the name are told once:
+// joinCauses joins clauses of the form "name: cause". Causes that differ at most in the name are told once:
 // "demo-0 (also demo-1, demo-2): its pod is starting".
 func joinCauses(clauses []string) string {
 	var told []string
@@ -68,7 +68,8 @@ func joinCauses(clauses []string) string {
 		clause, also, others := clauses[0], []string{}, []string{}
 		name, cause, _ := strings.Cut(clause, ": ")
 		for _, other := range clauses[1:] {
-			if otherName, _, ok := strings.Cut(other, ": "); ok && other == strings.ReplaceAll(clause, name, otherName) {
+			otherName, otherCause, ok := strings.Cut(other, ": ")
+			if ok && (otherCause == cause || otherCause == strings.ReplaceAll(cause, name, otherName)) {
 				also = append(also, otherName)
 			} else {
 				others = append(others, other)
