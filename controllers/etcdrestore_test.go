@@ -104,7 +104,7 @@ func TestRestoreNeedsRoom(t *testing.T) {
 		}
 		f.restoreSays(r, reason, message)
 	}
-	says("QuotaExceeded", "allows 5 of persistentvolumeclaims, and 6 is needed")
+	says("QuotaExceeded", "allows persistentvolumeclaims=5, but must allow 6")
 	remove(t, quota)
 	f.settle(t, f.c)
 	told := made()

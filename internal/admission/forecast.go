@@ -38,11 +38,13 @@ type Forecast struct {
 func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, old []*corev1.Pod) (Forecast, error) {
 	pod, quotas, ranges := nextPod(set), &corev1.ResourceQuotaList{}, &corev1.LimitRangeList{}
 	noQuotas, noRanges := c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)
+	answer := answer{Verdict: Verdict{Outcome: LimitRangesTooLarge}}
 	if bounds.TooLong(noRanges) || ranges.Continue != "" {
-		return Forecast{Verdict: Verdict{Outcome: LimitRangesTooLarge}, pod: pod, quotas: quotas.Items}, nil
+		ranges.Items = nil
+	} else {
+		capLimitRanges(ranges.Items)
+		answer = c.dryRun(ctx, pod)
 	}
-	capLimitRanges(ranges.Items)
-	answer := c.dryRun(ctx, pod)
 	for _, err := range []error{noQuotas, noRanges} {
 		if err != nil && !bounds.TooLong(err) && !apierrors.IsForbidden(err) {
 			return Forecast{}, err

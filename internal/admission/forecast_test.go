@@ -37,12 +37,12 @@ func TestCheck(t *testing.T) {
 		why          string
 	}{
 		{"the sidecar fits", "336Mi", otherQuota, Accepted, ""},
-		{"the sidecar does not fit", "337Mi", otherQuota, ExceedsQuota, "401Mi is needed"},
+		{"the sidecar does not fit", "337Mi", otherQuota, ExceedsQuota, "must allow 401Mi"},
 		{"the sidecar is no longer added", "400Mi", nil, Accepted, ""},
-		{"a new sidecar", "256Mi", forbidden("exceeded quota: team, requested: memory=500Mi, used: memory=320Mi, limited: memory=400Mi"), ExceedsQuota, "500Mi is needed"},
-		{"a quota that is not listed", "256Mi", forbidden("exceeded quota: all, requested: pods=1, used: pods=9, limited: pods=8"), ExceedsQuota, "allows 8 of pods"},
+		{"a new sidecar", "256Mi", forbidden("exceeded quota: team, requested: memory=500Mi, used: memory=320Mi, limited: memory=400Mi"), ExceedsQuota, "must allow 500Mi"},
+		{"a quota that is not listed", "256Mi", forbidden("exceeded quota: all, requested: pods=1, used: pods=9, limited: pods=8"), ExceedsQuota, "allows pods=8"},
 		{"no right for a dry run", "256Mi", noRight, NotChecked, "ann"},
-		{"quotas count without that right", "1Gi", noRight, ExceedsQuota, "1088Mi is needed"},
+		{"quotas count without that right", "1Gi", noRight, ExceedsQuota, "must allow 1088Mi"},
 		{"the name is taken", "256Mi", apierrors.NewAlreadyExists(corev1.Resource("pods"), "demo-99"), Accepted, ""},
 		{"a timeout", "256Mi", context.DeadlineExceeded, NoAnswer, "timed out"},
 		{"too many requests", "256Mi", apierrors.NewTooManyRequests("busy", 1), NoAnswer, "busy"},
@@ -83,16 +83,20 @@ func TestHostileLimits(t *testing.T) {
 	set := &appsv1.StatefulSet{}
 	set.Spec.Template.Spec.Containers = []corev1.Container{{Resources: corev1.ResourceRequirements{Requests: huge}}}
 	got, err := Checker{server, server}.Check(t.Context(), set, []*corev1.Pod{{}})
-	if err != nil || !strings.Contains(got.Why, "allows 1E of memory, and 2E is needed") {
+	if err != nil || !strings.Contains(got.Why, "allows memory=1E, but must allow 2E") {
 		t.Errorf("huge amounts: %.200s, %v", got.Why, err)
 	}
 
 	long := interceptor.NewClient(server, interceptor.Funcs{
-		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error {
-			return &http.MaxBytesError{}
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+			if _, ranges := list.(*corev1.LimitRangeList); ranges {
+				return &http.MaxBytesError{}
+			}
+			return c.List(ctx, list, options...)
 		},
 	})
-	if got, err := (Checker{Live: long}).Check(t.Context(), set, nil); err != nil || got.Outcome != LimitRangesTooLarge {
+	got, err = Checker{Live: long}.Check(t.Context(), set, nil)
+	if err != nil || got.Outcome != LimitRangesTooLarge || got.PodsLack(1, corev1.PodSpec{}) == "" { // quotas still count
 		t.Errorf("long lists: %+v, %v", got.Verdict, err)
 	}
 }

@@ -18,7 +18,7 @@ func lacks(q corev1.ResourceQuota, needed Usage) string {
 		hard, limited := q.Status.Hard[name]
 		used, total := q.Status.Used[name], needed[name].DeepCopy()
 		if total.Add(used); limited && total.Cmp(hard) > 0 {
-			return fmt.Sprintf("ResourceQuota %q allows %s of %s, and %s is needed (%s is in use now)", q.Name, &hard, name, &total, &used)
+			return fmt.Sprintf("ResourceQuota %q allows %s=%s, but must allow %s (in use now: %s)", q.Name, name, &hard, &total, &used)
 		}
 	}
 	return ""

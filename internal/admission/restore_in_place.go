@@ -2,7 +2,6 @@ package admission
 
 import (
 	"context"
-	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -18,12 +17,7 @@ func (f *Forecast) VolumesLack(replicas int, size resource.Quantity, class *stri
 	if verified {
 		needed.AddObjects(1, "count/jobs.batch", "count/pods")
 	}
-	for _, q := range f.quotas {
-		if why := lacks(q, needed); why != "" && countsClaims(q) {
-			return why
-		}
-	}
-	return ""
+	return f.claimsLack(needed)
 }
 
 // PodsLack says which quota has no room for that many new pods and the pod of a Job, once all old pods
@@ -34,38 +28,18 @@ func (f *Forecast) PodsLack(replicas int, job corev1.PodSpec) string {
 	for _, q := range f.quotas {
 		needed := Usage{}
 		if inScope(q, f.pod) {
-			needed.addPods(replicas, f.each)
+			needed.addEach(replicas, f.each)
 		}
 		if inScope(q, beside) {
-			needed.addPods(1, usage(beside))
+			needed.addEach(1, usage(beside))
 		}
 		for _, pod := range f.old {
 			if inScope(q, pod) {
-				needed.addPods(-1, usage(pod))
+				needed.addEach(-1, usage(pod))
 			}
 		}
 		if why := lacks(q, needed); why != "" {
 			return why
-		}
-	}
-	return ""
-}
-
-// ClaimRefused says which LimitRange lets nobody create or update a PVC of that size; empty if none does.
-func (f *Forecast) ClaimRefused(requested resource.Quantity) string {
-	claim := corev1.ResourceList{corev1.ResourceStorage: requested}
-	capAmounts(claim)
-	size := claim.Storage()
-	for _, r := range f.ranges {
-		for _, item := range r.Spec.Limits {
-			least, most := item.Min.Storage(), item.Max.Storage()
-			switch {
-			case item.Type != corev1.LimitTypePersistentVolumeClaim:
-			case size.Cmp(*least) < 0:
-				return fmt.Sprintf("LimitRange %q refuses a PVC of %s: its minimum is %s", r.Name, size, least)
-			case !most.IsZero() && size.Cmp(*most) > 0:
-				return fmt.Sprintf("LimitRange %q refuses a PVC of %s: its maximum is %s", r.Name, size, most)
-			}
 		}
 	}
 	return ""

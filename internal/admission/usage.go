@@ -34,8 +34,8 @@ func (u Usage) AddClaims(count int, size resource.Quantity, class *string) {
 	}
 }
 
-// addPods subtracts only from what is counted already: a quota refuses no pod for a resource that the pod does not use.
-func (u Usage) addPods(count int, each corev1.ResourceList) {
+// addEach subtracts only from what is counted already: a quota refuses no object for a resource that the object does not use.
+func (u Usage) addEach(count int, each corev1.ResourceList) {
 	for name, amount := range each {
 		if _, used := u[name]; used || count > 0 && !amount.IsZero() {
 			u.Add(count, amount, name)

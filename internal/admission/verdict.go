@@ -11,6 +11,8 @@ const (
 	ExceedsNodes     Outcome = "ExceedsNodes"
 	ExceedsQuota     Outcome = "ExceedsQuota"
 	BreaksLimitRange Outcome = "BreaksLimitRange"
+	// ClaimBreaksLimitRange: the pod would get no new PVC.
+	ClaimBreaksLimitRange Outcome = "ClaimBreaksLimitRange"
 	// Rejected by anything else: Pod Security, an admission policy, a webhook, a missing PriorityClass.
 	Rejected Outcome = "Rejected"
 	// NoAnswer: the API server could not decide. It may later.
@@ -40,6 +42,8 @@ func (v Verdict) Explain() string {
 	case BreaksLimitRange:
 		return fmt.Sprintf("a LimitRange of the namespace would refuse a new pod: %s. "+
 			"Set both requests and limits in %s to values that it allows, or change the LimitRange.", v.Why, resources)
+	case ClaimBreaksLimitRange:
+		return v.Why + ". Change the LimitRange."
 	case Rejected:
 		return fmt.Sprintf("the API server refused a new pod in a dry run: %s. Correct spec.podTemplate, or fix what the refusal names.", v.Why)
 	case NoAnswer:

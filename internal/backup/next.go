@@ -63,7 +63,7 @@ func (o Observation) running() Decision {
 	switch {
 	case o.Writing.Trouble != "":
 		d.Reason, d.Warn = ReasonPodTrouble, true
-		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. If the spec is wrong, delete this EtcdBackup and apply a corrected one, or correct the EtcdBackupSchedule if one made it.", strings.TrimSuffix(o.Writing.Trouble, "."))
+		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. If the spec is wrong, delete this EtcdBackup and apply a corrected one. For a scheduled backup, correct the EtcdBackupSchedule.", strings.TrimSuffix(o.Writing.Trouble, "."))
 	case o.Writing.Attempts > 0 && o.Writing.Result != nil && o.Writing.Result.Message != "":
 		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.Writing.Attempts, strings.TrimSuffix(o.Writing.Result.Message, "."))
 	}

@@ -22,7 +22,7 @@ func belonging(have client.Object, c *v1alpha1.EtcdCluster) (plan.ObjectState, s
 	case owner == nil && resource.Orphan(have, c):
 		return plan.ObjectOrphaned, ""
 	case owner == nil:
-		return plan.ObjectTaken, "it has no ownerReference to a controller"
+		return plan.ObjectTaken, "somebody else has created it"
 	case owner.UID == c.UID && have.GetDeletionTimestamp() != nil:
 		return plan.ObjectLeaving, "it is being deleted"
 	case owner.UID == c.UID:

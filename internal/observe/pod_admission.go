@@ -19,37 +19,63 @@ func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Si
 	changes := slices.ContainsFunc(seen.Members, func(m plan.Member) bool { return m.Stale != "" || m.Adjust != "" })
 	r := seen.Request
 	restores := r != nil && !r.Survivor && (seen.Record.Restore == nil || seen.Record.Restore.UID != r.UID)
-	replaces := slices.ContainsFunc(seen.Members, func(m plan.Member) bool {
+	replaced := slices.IndexFunc(seen.Members, func(m plan.Member) bool {
 		entry, listed := seen.Etcd.Members.ByPeerURL(m.PeerURL)
 		return listed && entry.ID == s.Desired.Replace && m.Runs()
 	})
-	if o.DryRun == nil || len(s.Wanted) == 0 || !changes && !restores && !replaces {
+	if o.DryRun == nil || len(s.Wanted) == 0 || !changes && !restores && replaced < 0 {
 		return nil
 	}
-	var old []*corev1.Pod
-	for _, m := range seen.Members {
-		if pod := s.Pods[m.Name]; pod != nil {
-			old = append(old, pod)
-		}
-	}
-	checker, set := admission.Checker{Live: o.Live, DryRun: o.DryRun}, s.nextSet()
-	forecast, err := checker.Check(ctx, set, old)
-	if err != nil {
+	set := s.nextSet()
+	forecast, err := o.forecast(ctx, set, s)
+	switch {
+	case err != nil || !restores && replaced < 0:
 		return err
+	case !restores:
+		return o.replacementAdmission(ctx, c, s, s.Claims[seen.Members[replaced].Name], &forecast)
 	}
-	if o.exceedsNodes(ctx, forecast.Requests()) {
-		forecast.Verdict = admission.Verdict{Outcome: admission.ExceedsNodes}
-	}
-	noteVerdict(&seen.Template, forecast.Verdict)
-	if !restores {
-		return nil
-	}
-	if v := checker.CheckStatefulSet(ctx, set); v.Outcome == admission.Rejected {
+	if v := o.checker().CheckStatefulSet(ctx, set); v.Outcome == admission.Rejected {
 		r.StatefulSetRejected = v.Why
 	} else {
 		noteVerdict(&seen.Template, v)
 	}
 	return o.restoreAdmission(ctx, c, s, &forecast)
+}
+
+// replacementAdmission adds what a replaced member needs: a new PVC, and a pod from the template as it is now.
+// It may come back before the template follows the spec.
+func (o *Observer) replacementAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight, old *corev1.PersistentVolumeClaim, forecast *admission.Forecast) error {
+	if size := c.Spec.Storage.Size; size != nil && old != nil {
+		noteVerdict(&s.Observation.Template, forecast.CheckClaim(old, *size, cmp.Or(c.Spec.Storage.StorageClassName, old.Spec.StorageClassName)))
+	}
+	if s.Next == nil || s.set == nil {
+		return nil
+	}
+	_, err := o.forecast(ctx, s.set, s)
+	return err
+}
+
+func (o *Observer) checker() admission.Checker {
+	return admission.Checker{Live: o.Live, DryRun: o.DryRun}
+}
+
+// forecast checks pods from the set's template, and notes what would refuse them.
+func (o *Observer) forecast(ctx context.Context, set *appsv1.StatefulSet, s *Sight) (admission.Forecast, error) {
+	var old []*corev1.Pod
+	for _, m := range s.Observation.Members {
+		if pod := s.Pods[m.Name]; pod != nil {
+			old = append(old, pod)
+		}
+	}
+	forecast, err := o.checker().Check(ctx, set, old)
+	if err != nil {
+		return forecast, err
+	}
+	if o.exceedsNodes(ctx, forecast.Requests()) {
+		forecast.Verdict = admission.Verdict{Outcome: admission.ExceedsNodes}
+	}
+	noteVerdict(&s.Observation.Template, forecast.Verdict)
+	return forecast, nil
 }
 
 // noteVerdict keeps the first refusal and the first doubt.
@@ -59,15 +85,13 @@ func noteVerdict(t *plan.Template, v admission.Verdict) {
 	}
 	switch v.Outcome {
 	case admission.ExceedsNodes:
-		note(&t.PodRefused, plan.ReasonUnschedulable, " Quorate sees them within five minutes. If an autoscaler adds them, see docs/rollout.md#resources.")
+		note(&t.PodRefused, plan.ReasonUnschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
 	case admission.ExceedsQuota:
 		note(&t.PodRefused, plan.ReasonQuotaExceeded, "")
-	case admission.BreaksLimitRange:
+	case admission.BreaksLimitRange, admission.ClaimBreaksLimitRange, admission.LimitRangesTooLarge:
 		note(&t.PodRefused, plan.ReasonPodRejected, "")
 	case admission.Rejected:
 		note(&t.PodInDoubt, plan.ReasonPodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
-	case admission.LimitRangesTooLarge:
-		note(&t.PodInDoubt, plan.ReasonPodRejected, "")
 	case admission.NoAnswer:
 		note(&t.PodInDoubt, plan.ReasonCheckingAdmission, " Quorate tries again.")
 	}

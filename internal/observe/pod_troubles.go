@@ -80,6 +80,10 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	message := bounds.Text(event.Message)
 	reason := plan.ReasonPodRejected
 	step := "Fix this cause."
+	passing := strings.HasSuffix(message, "is being deleted") && o.Now().Sub(seen(*event)) < nodePatience
+	if passing {
+		step = "This ends by itself once the old PVC is gone."
+	}
 	if strings.Contains(message, "exceeded quota") {
 		reason, step = plan.ReasonQuotaExceeded, "Raise the namespace's ResourceQuota."
 		if strings.Contains(message, "cpu=") || strings.Contains(message, "memory=") {
@@ -90,7 +94,7 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	step += fmt.Sprintf(" Kubernetes can take 17 minutes to retry. To retry now, run `kubectl -n %s annotate --overwrite statefulset %s retry=$RANDOM`.", live.Namespace, live.Name)
 	return &plan.Trouble{
 		Reason: reason, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step),
-		Passing: strings.HasSuffix(message, "is being deleted") && o.Now().Sub(seen(*event)) < nodePatience,
+		Passing: passing,
 	}, nil
 }
 
@@ -123,7 +127,7 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 		return nil, err
 	}
 	if err == nil && !found {
-		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q needs the StorageClass %q, which does not exist. Create it. Or %s", claim.Name, *class, otherClass)}, nil
+		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q needs the StorageClass %q, which does not exist. Create that StorageClass. Or %s", claim.Name, *class, otherClass)}, nil
 	}
 	message, err := o.warning(ctx, claim, "PersistentVolumeClaim", func(e corev1.Event) bool { return e.Type == corev1.EventTypeWarning })
 	if err != nil {

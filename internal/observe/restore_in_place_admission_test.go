@@ -32,15 +32,15 @@ func TestShortage(t *testing.T) {
 		want      string
 	}{
 		{"room for three claims", quota("persistentvolumeclaims", "6", "3"), nil, ""},
-		{"room for two", quota("persistentvolumeclaims", "5", "3"), nil, `ResourceQuota "limits" allows 5 of persistentvolumeclaims, and 6 is needed`},
-		{"claims counted as objects", quota("count/persistentvolumeclaims", "5", "3"), nil, "allows 5 of count/persistentvolumeclaims"},
-		{"no room for a second Job", quota("count/jobs.batch", "1", "1"), nil, "allows 1 of count/jobs.batch, and 2"},
-		{"nor for its pod", quota("count/pods", "4", "4"), nil, "allows 4 of count/pods, and 5"},
-		{"too little storage", quota("requests.storage", "10Gi", "6Gi"), nil, "allows 10Gi of requests.storage, and 12Gi"},
-		{"too little of the class", quota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil, "allows 11Gi of fast.storageclass"},
+		{"room for two", quota("persistentvolumeclaims", "5", "3"), nil, `ResourceQuota "limits" allows persistentvolumeclaims=5, but must allow 6`},
+		{"claims counted as objects", quota("count/persistentvolumeclaims", "5", "3"), nil, "allows count/persistentvolumeclaims=5"},
+		{"no room for a second Job", quota("count/jobs.batch", "1", "1"), nil, "allows count/jobs.batch=1, but must allow 2"},
+		{"nor for its pod", quota("count/pods", "4", "4"), nil, "allows count/pods=4, but must allow 5"},
+		{"too little storage", quota("requests.storage", "10Gi", "6Gi"), nil, "allows requests.storage=10Gi, but must allow 12Gi"},
+		{"too little of the class", quota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil, "allows fast.storageclass.storage.k8s.io/requests.storage=11Gi"},
 		{"a quota for other claims", scoped, nil, ""},
 		{"one StatefulSet", quota("count/statefulsets.apps", "1", "1"), nil, ""},
-		{"no StatefulSet", quota("count/statefulsets.apps", "0", "1"), nil, "allows 0 of count/statefulsets.apps"},
+		{"no StatefulSet", quota("count/statefulsets.apps", "0", "1"), nil, "allows count/statefulsets.apps=0"},
 		{"another class", quota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},
 		{"quotas that may not be read", quota("persistentvolumeclaims", "3", "3"), []string{"ResourceQuota"}, ""},
 	} {
@@ -55,7 +55,7 @@ func TestShortage(t *testing.T) {
 		Spec:       corev1.PersistentVolumeClaimSpec{StorageClassName: new("standard")},
 	}
 	got := shortage(t, observer(nil, claim, quota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")), unnamed)
-	if !strings.Contains(got, "allows 11Gi of standard.storageclass") {
+	if !strings.Contains(got, "allows standard.storageclass.storage.k8s.io/requests.storage=11Gi") {
 		t.Errorf("too little of the default class: %q", got)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // or for ever: to leave, to be defragmented because nobody can write, to restart,
 // or to be defragmented. That is the order of the rules.
 func (w *world) nextAway() etcd.MemberID {
-	if s, _, ok := w.nextToRemove(); ok {
+	if s, _, ok := w.nextToRemove(); ok && w.cannotComeBack(s) == nil {
 		return s.entry.ID
 	}
 	fragmented, _, defragments := w.nextDefragment()

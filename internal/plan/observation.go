@@ -68,7 +68,7 @@ type Template struct {
 	Changes string
 	// Quota is the largest size of etcd's database that the spec asks for, in bytes; 0 if not known.
 	Quota int64
-	// PodRefused is why a new pod would not start: its requests exceed all nodes, a ResourceQuota or a LimitRange.
+	// PodRefused is why a new pod would not start: all nodes are too small, or a ResourceQuota or a LimitRange is against it.
 	// PodInDoubt is why that is not known: a policy may refuse only the operator's dry run. Both follow the word "because".
 	PodRefused, PodInDoubt *Trouble
 	// Validation is what the image to come makes of it; Verdict is why it does

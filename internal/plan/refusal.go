@@ -36,9 +36,9 @@ func (w *world) refusal(action Action, what string) *Decision {
 	case why == "":
 		return nil
 	case strings.Contains(why, "exceeded quota"):
-		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. %s, and this is tried again every minute.", what, why, alternative(action), meanwhile(action)))
+		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why, alternative(action), meanwhile(action)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow this request of the operator%s. %s, and this is tried again every minute.", what, why, alternative(action), meanwhile(action)))
+		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow this request of the operator%s. Quorate tries again every minute. %s.", what, why, alternative(action), meanwhile(action)))
 	}
 }
 
@@ -58,7 +58,7 @@ func alternative(action Action) string {
 func meanwhile(action Action) string {
 	switch action.(type) {
 	case ValidateSpec, UpdateTemplate:
-		return "CA rotation and defragmentation wait. Lost members are still replaced"
+		return "CA rotation and defragmentation are on hold. A member that loses its data is still replaced"
 	default:
 		return "Everything else continues"
 	}

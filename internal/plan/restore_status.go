@@ -89,7 +89,7 @@ func (w *world) verificationStatus(r *Request) RestoreStatus {
 	case p.State == JobFailed:
 		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job, correctRestore)}
 	case p.Trouble != "":
-		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. Correct spec.backup.job if that is the cause. To start another pod, delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
+		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. The restore continues once the pod runs. If the pod's settings are wrong, correct spec.backup.job and delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
 	case p.State == JobSucceeded && w.awaitedBackup(r) != "":
 		return RestoreStatus{Reason: ReasonWaitingForBackup, Message: fmt.Sprintf("EtcdBackup %q is still saving the data that this restore replaces. The restore begins once it has ended. If you do not need that backup, delete it.", r.RunningBackup)}
 	case !w.formed():

@@ -38,9 +38,9 @@ func beginBootstrap(w *world) *Decision {
 		if d := copySnapshot(w, candidates); d != nil {
 			return d
 		}
-		return act(BeginBootstrap{asBootstrapMembers(candidates), w.restore()}, ReasonRestoring, fmt.Sprintf("The backup %s is on all %d volumes. They may form a cluster with it.", w.Origin.Where, len(candidates)))
+		return act(BeginBootstrap{asBootstrapMembers(candidates), w.restore()}, ReasonRestoring, fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", w.Origin.Where))
 	}
-	return act(BeginBootstrap{asBootstrapMembers(candidates), nil}, ReasonForming, fmt.Sprintf("All %d volumes are empty. They may form a cluster.", len(candidates)))
+	return act(BeginBootstrap{asBootstrapMembers(candidates), nil}, ReasonForming, "The volume of each member is empty. Forming a new cluster.")
 }
 
 // awaitDeletedClaims waits for claims that are being deleted: what lies on them ends.

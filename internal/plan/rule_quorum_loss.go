@@ -38,16 +38,17 @@ func quorumLoss(w *world) *Decision {
 	if w.Waking && !hindered && len(absent) > 0 {
 		return wait(ReasonWaking, fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", whys(absent)))
 	}
-	message := fmt.Sprintf("No quorum of members answers (%s). Until one does, Quorate restarts and removes no member, and deletes no data.", strings.TrimSuffix(w.Etcd.Error, "."))
+	message := fmt.Sprintf("The cluster has no quorum that answers (%s).", strings.TrimSuffix(w.Etcd.Error, "."))
 	if len(absent) > 0 {
 		message += " Waiting for " + whys(absent) + "."
 	}
+	message += " Without a quorum, Quorate does not remove members or delete data."
 	if hindered {
-		return blocked(ReasonQuorumLost, message+" Bring these members back. The cluster recovers by itself as soon as a quorum of them runs.")
+		return blocked(ReasonQuorumLost, message+" Fix what stops these members. The cluster recovers by itself as soon as a majority of its members runs.")
 	}
 	unreachable := keep(present, func(m Member) bool { return m.Pod == PodRunning && m.Agent == nil })
 	if len(unreachable) > 0 && !slices.ContainsFunc(present, leaderless) {
-		return wait(ReasonUnreachable, message+" The operator cannot reach them, but they may still serve clients. Check the network between the operator and the pods.")
+		return wait(ReasonUnreachable, message+" The operator cannot reach the members, but they may still serve clients. Check the network between the operator and the pods.")
 	}
 	return wait(ReasonQuorumLost, message)
 }

@@ -78,8 +78,8 @@ func removeMember(w *world) *Decision {
 	if !ok {
 		return nil
 	}
-	if d := w.cannotComeBack(s); d != nil {
-		return d
+	if t := w.cannotComeBack(s); t != nil {
+		return w.postponeReplacement(s, t)
 	}
 	why := w.whyRemove(s)
 	if d := w.compareFirst(s, reason, why); d != nil {

@@ -175,7 +175,7 @@ func (w *world) restart(s listedMember) *Decision {
 			s, hasTo, w.whyNotReady(others), advice))
 	}
 	if t := w.newPodTrouble(); t != nil {
-		return t.await("No member restarts, because " + t.Message + " Until then, a pod that ends may not come back, and CA rotation and defragmentation wait.")
+		return t.await("The rollout is on hold, because " + t.Message + " CA rotation and defragmentation are on hold too. Do not delete pods now: they might not come back.")
 	}
 	if w.inQuorum(s) && w.Supervised && w.Approved != w.approval(s) {
 		return w.awaitApproval(s, s.at.Stale)

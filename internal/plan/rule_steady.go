@@ -11,7 +11,7 @@ func steady(w *world) Decision {
 	n := len(w.Etcd.Members.Voters())
 	message := fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d.", n, n, etcd.FaultTolerance(n))
 	if n == 1 {
-		message = "The only voter is healthy. The cluster does not survive its loss."
+		message = "The only voter is healthy. The cluster does not survive the loss of this voter."
 	} else if node, has := w.busiestNode(); has > etcd.FaultTolerance(n) {
 		message = fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d, but not of node %q, which runs %d of them. To spread them, add nodes, then delete their pods one by one. A volume that is bound to its node keeps its member there (docs/volumes.md).", n, n, etcd.FaultTolerance(n), node, has)
 		if has == n {

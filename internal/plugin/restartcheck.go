@@ -65,22 +65,29 @@ func (k *kube) admission(ctx context.Context, c *v1alpha1.EtcdCluster, names []s
 		}
 	}
 	forecast, err := admission.Checker{Live: k.Client, DryRun: k.Client}.Check(ctx, set, old)
-	if err == nil && k.exceedsNodes(ctx, forecast.Requests()) {
-		return admission.Verdict{Outcome: admission.ExceedsNodes}, nil
+	if err != nil {
+		return admission.Verdict{}, err
 	}
-	return forecast.Verdict, err
+	if exceeds, err := k.exceedsNodes(ctx, forecast.Requests()); exceeds || err != nil {
+		return admission.Verdict{Outcome: admission.ExceedsNodes}, err
+	}
+	return forecast.Verdict, nil
 }
 
-// exceedsNodes reports whether every node is known to be too small. Most users may not list nodes.
-func (k *kube) exceedsNodes(ctx context.Context, requests corev1.ResourceList) bool {
-	for next := ""; ; {
+// exceedsNodes reports whether every node is known to be too small.
+func (k *kube) exceedsNodes(ctx context.Context, requests corev1.ResourceList) (bool, error) {
+	for next := client.Continue(""); ; {
 		page := &corev1.NodeList{}
-		err := k.List(ctx, page, client.Limit(100), client.Continue(next))
-		if err != nil || slices.ContainsFunc(page.Items, func(node corev1.Node) bool { return admission.LargeEnough(&node, requests) }) {
-			return false
+		switch err := k.List(ctx, page, client.Limit(100), next); {
+		case apierrors.IsForbidden(err): // as for most users
+			return false, nil
+		case err != nil:
+			return false, err
+		case slices.ContainsFunc(page.Items, func(node corev1.Node) bool { return admission.LargeEnough(&node, requests) }):
+			return false, nil
+		case page.Continue == "":
+			return len(page.Items) > 0, nil
 		}
-		if next = page.Continue; next == "" {
-			return len(page.Items) > 0
-		}
+		next = client.Continue(page.Continue)
 	}
 }

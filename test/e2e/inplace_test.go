@@ -61,7 +61,7 @@ func TestResizeBeyondQuota(t *testing.T) {
 	c.change(requests("50m", "1Gi"))
 	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "revert the spec")
 	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "No member restarts")
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "The rollout is on hold")
 	c.write("meanwhile", 10).verify()
 	c.change(modest)
 	c.waitReady()
@@ -76,7 +76,7 @@ func TestQuotaAfterThePod(t *testing.T) {
 	before := c.identities()
 	s.limit("small", corev1.ResourceList{corev1.ResourceRequestsMemory: kresource.MustParse("100Mi")})
 	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "allows 100Mi of requests.memory")
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "allows requests.memory=100Mi")
 	s.limit("limits", corev1.ResourceList{corev1.ResourceLimitsCPU: kresource.MustParse("20")})
 	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "requires each pod to set limits.cpu")
 	c.change(modest)
@@ -101,7 +101,7 @@ func TestResizeBeyondLimitRange(t *testing.T) {
 	})
 	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "keep their resources, because a LimitRange")
 	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "No member restarts")
+	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "The rollout is on hold")
 	c.write("meanwhile", 10).verify()
 	c.change(func(o *v1alpha1.EtcdCluster) {
 		modest(o)

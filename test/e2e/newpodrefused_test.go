@@ -22,13 +22,13 @@ func TestNewPodRefused(t *testing.T) {
 	before, keys := c.identities(), c.write("before", 10)
 	s.limitRange(defaultLimit)
 	quota := s.limit("small", corev1.ResourceList{corev1.ResourceLimitsMemory: kresource.MustParse("512Mi")})
-	const why = "allows 512Mi of limits.memory, and 1Gi is needed"
+	const why = "allows limits.memory=512Mi, but must allow 1Gi"
 
 	dry := c.restoreFrom("", "dry", func(r *v1alpha1.EtcdRestore) {
 		r.Spec.DryRun = true
 		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
 	})
-	s.remove(dry.says(plan.ReasonDryRun, "could not begin", "allows 512Mi of limits.memory"))
+	s.remove(dry.says(plan.ReasonDryRun, "could not begin", "allows limits.memory=512Mi"))
 	out, _ := c.plugin(patiently(t), "restart", "demo", "--timeout=1m").CombinedOutput()
 	prints(t, string(out), why, "Not restarted: demo-0.")
 	prints(t, c.quorate("restart", "demo", "--dry-run", "--force"), "Nothing was done")
@@ -37,7 +37,7 @@ func TestNewPodRefused(t *testing.T) {
 	c.waitStalled("QuotaExceeded", why)
 	hook := s.failingWebhook("pods", s.gatedPod("any", replacement{}))
 	s.remove(quota)
-	c.waitStalled("PodRejected", "No member restarts", "failed calling webhook")
+	c.waitStalled("PodRejected", "The rollout is on hold", "failed calling webhook")
 	c.same(before)
 
 	s.remove(hook)
@@ -48,7 +48,7 @@ func TestNewPodRefused(t *testing.T) {
 	keys.verify()
 }
 
-// TestReplacementWouldBeRefused: a healthy member that a person wants replaced stays until its next pod is accepted.
+// TestReplacementWouldBeRefused: a healthy member that a person wants replaced stays until its next pod and PVC are accepted.
 func TestReplacementWouldBeRefused(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -57,8 +57,13 @@ func TestReplacementWouldBeRefused(t *testing.T) {
 	hook := s.failingWebhook("pods", s.gatedPod("any", replacement{}))
 	c.quorate("replace", "demo", "demo-1", "--yes", "--wait=false")
 	c.waitStalled("PodRejected", "is not replaced yet", "failed calling webhook")
-	c.same(before)
+	quota := s.limit("claims", corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: kresource.MustParse("2")})
+	c.waitStalled("QuotaExceeded", "is not replaced yet", "allows persistentvolumeclaims=2, but must allow 3")
 	s.remove(hook)
+	c.same(before)
+	modify(s, quota.Name, quota, func(q *corev1.ResourceQuota) {
+		q.Spec.Hard[corev1.ResourcePersistentVolumeClaims] = kresource.MustParse("3")
+	})
 	c.awaitAnother("demo-1", former)
 }
 
@@ -88,7 +93,7 @@ func TestRestoreWouldBeRefused(t *testing.T) {
 	out, _ := c.plugin(patiently(t), "restart", "demo", "--timeout=1m").CombinedOutput()
 	prints(t, string(out), "than any node has", "Not restarted: demo-0.")
 	s.remove(disk)
-	r.says(plan.ReasonQuotaExceeded, "a Job beside the new members", "allows 1500m of limits.cpu, and 2 is needed")
+	r.says(plan.ReasonQuotaExceeded, "a Job beside the new members", "allows limits.cpu=1500m, but must allow 2")
 	c.same(before)
 	modify(s, "cpu", &corev1.ResourceQuota{}, func(q *corev1.ResourceQuota) { q.Spec.Hard[corev1.ResourceLimitsCPU] = kresource.MustParse("2") })
 	r.says(plan.ReasonRestored)

@@ -38,7 +38,7 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 	c.loseAndAwaitAnother(0)
 	count := int64(5000)
 	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = &count })
-	c.waitStalled("QuotaExceeded", "exceeded quota: pods", "Lost members are still replaced")
+	c.waitStalled("QuotaExceeded", "exceeded quota: pods", "is still replaced")
 	c.loseAndAwaitAnother(1)
 	w.progress(50)
 	s.remove(refused)

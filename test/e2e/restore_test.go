@@ -67,7 +67,7 @@ func TestRestoreNewCluster(t *testing.T) {
 		if c != old {
 			c.beganWith(keys, at)
 			(&keyspace{c, "later", nil}).verify()
-			c.told("BeginBootstrap", "They may form a cluster with it")
+			c.told("BeginBootstrap", "Forming a cluster from it")
 			hashes[c.sameEverywhere()] = c.name
 		}
 		ids[c.object().Status.ClusterID] = c.name
