@@ -38,13 +38,16 @@ type Forecast struct {
 func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, old []*corev1.Pod) (Forecast, error) {
 	pod, quotas, ranges := nextPod(set), &corev1.ResourceQuotaList{}, &corev1.LimitRangeList{}
 	noQuotas, noRanges := c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)
-	answer := answer{Verdict: Verdict{Outcome: LimitRangesTooLarge}}
-	if bounds.TooLong(noRanges) || ranges.Continue != "" {
-		ranges.Items = nil
-	} else {
-		capLimitRanges(ranges.Items)
+	var answer answer
+	switch {
+	case bounds.TooLong(noRanges) || ranges.Continue != "": // a dry run would return all their defaults
+		answer.Verdict, ranges.Items = Verdict{TooManyRules, "LimitRanges"}, nil
+	case bounds.TooLong(noQuotas) || quotas.Continue != "":
+		answer.Verdict = Verdict{TooManyRules, "ResourceQuotas"}
+	default:
 		answer = c.dryRun(ctx, pod)
 	}
+	capLimitRanges(ranges.Items)
 	for _, err := range []error{noQuotas, noRanges} {
 		if err != nil && !bounds.TooLong(err) && !apierrors.IsForbidden(err) {
 			return Forecast{}, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -75,7 +76,7 @@ func TestEstimatedRequests(t *testing.T) {
 	}
 }
 
-// TestHostileLimits: huge amounts are capped, and LimitRanges that are too long get no dry run.
+// TestHostileLimits: huge amounts are capped, and lists that are too long get no dry run.
 func TestHostileLimits(t *testing.T) {
 	huge := corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1e60000")}
 	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}, Status: corev1.ResourceQuotaStatus{Hard: huge, Used: huge}}
@@ -87,16 +88,17 @@ func TestHostileLimits(t *testing.T) {
 		t.Errorf("huge amounts: %.200s, %v", got.Why, err)
 	}
 
-	long := interceptor.NewClient(server, interceptor.Funcs{
-		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
-			if _, ranges := list.(*corev1.LimitRangeList); ranges {
-				return &http.MaxBytesError{}
-			}
-			return c.List(ctx, list, options...)
-		},
-	})
-	got, err = Checker{Live: long}.Check(t.Context(), set, nil)
-	if err != nil || got.Outcome != LimitRangesTooLarge || got.PodsLack(1, corev1.PodSpec{}) == "" { // quotas still count
-		t.Errorf("long lists: %+v, %v", got.Verdict, err)
+	for kind, is := range map[string]client.ObjectList{"LimitRanges": &corev1.LimitRangeList{}, "ResourceQuotas": &corev1.ResourceQuotaList{}} {
+		long := interceptor.NewClient(server, interceptor.Funcs{
+			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+				if reflect.TypeOf(list) == reflect.TypeOf(is) {
+					return &http.MaxBytesError{}
+				}
+				return c.List(ctx, list, options...)
+			},
+		})
+		if got, err := (Checker{Live: long}).Check(t.Context(), set, nil); err != nil || got.Verdict != (Verdict{TooManyRules, kind}) {
+			t.Errorf("long %s: %+v, %v", kind, got.Verdict, err)
+		}
 	}
 }

@@ -17,8 +17,8 @@ const (
 	Rejected Outcome = "Rejected"
 	// NoAnswer: the API server could not decide. It may later.
 	NoAnswer Outcome = "NoAnswer"
-	// LimitRangesTooLarge: no dry run was made, because it would return all their defaults.
-	LimitRangesTooLarge Outcome = "LimitRangesTooLarge"
+	// TooManyRules: the LimitRanges or the ResourceQuotas are too long to be read. Why names the kind.
+	TooManyRules Outcome = "TooManyRules"
 	// NotChecked: no refusal was found, but the caller lacks a right that the check needs.
 	NotChecked Outcome = "NotChecked"
 )
@@ -48,8 +48,8 @@ func (v Verdict) Explain() string {
 		return fmt.Sprintf("the API server refused a new pod in a dry run: %s. Correct spec.podTemplate, or fix what the refusal names.", v.Why)
 	case NoAnswer:
 		return fmt.Sprintf("the dry run of a new pod had no result: %s. If this lasts, check the admission webhooks for pods.", v.Why)
-	case LimitRangesTooLarge:
-		return "the LimitRanges of the namespace are too large to check a new pod against them. Delete some, or shorten them."
+	case TooManyRules:
+		return fmt.Sprintf("the %s of the namespace are too large to check a new pod against them. Delete some, or shorten them.", v.Why)
 	default:
 		return v.Why
 	}

@@ -88,7 +88,7 @@ func noteVerdict(t *plan.Template, v admission.Verdict) {
 		note(&t.PodRefused, plan.ReasonUnschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
 	case admission.ExceedsQuota:
 		note(&t.PodRefused, plan.ReasonQuotaExceeded, "")
-	case admission.BreaksLimitRange, admission.ClaimBreaksLimitRange, admission.LimitRangesTooLarge:
+	case admission.BreaksLimitRange, admission.ClaimBreaksLimitRange, admission.TooManyRules:
 		note(&t.PodRefused, plan.ReasonPodRejected, "")
 	case admission.Rejected:
 		note(&t.PodInDoubt, plan.ReasonPodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")

@@ -30,12 +30,12 @@ func TestVerdictsOfAdmission(t *testing.T) {
 		reason  plan.Reason
 		step    string
 	}{
-		admission.ExceedsNodes:        {true, plan.ReasonUnschedulable, "add larger nodes"},
-		admission.ExceedsQuota:        {true, plan.ReasonQuotaExceeded, "Change the quota"},
-		admission.BreaksLimitRange:    {true, plan.ReasonPodRejected, "change the LimitRange"},
-		admission.Rejected:            {false, plan.ReasonPodRejected, "fix what the refusal names"},
-		admission.LimitRangesTooLarge: {true, plan.ReasonPodRejected, "Delete some"},
-		admission.NoAnswer:            {false, plan.ReasonCheckingAdmission, "check the admission webhooks"},
+		admission.ExceedsNodes:     {true, plan.ReasonUnschedulable, "add larger nodes"},
+		admission.ExceedsQuota:     {true, plan.ReasonQuotaExceeded, "Change the quota"},
+		admission.BreaksLimitRange: {true, plan.ReasonPodRejected, "change the LimitRange"},
+		admission.Rejected:         {false, plan.ReasonPodRejected, "fix what the refusal names"},
+		admission.TooManyRules:     {true, plan.ReasonPodRejected, "Delete some"},
+		admission.NoAnswer:         {false, plan.ReasonCheckingAdmission, "check the admission webhooks"},
 	} {
 		var seen plan.Template
 		noteVerdict(&seen, admission.Verdict{Outcome: admission.NotChecked})
