@@ -92,10 +92,7 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	}
 	// The StatefulSet controller backs off for up to 1000 seconds. A changed quota does not wake it, a changed StatefulSet does.
 	step += fmt.Sprintf(" Kubernetes can take 17 minutes to retry. To retry now, run `kubectl -n %s annotate --overwrite statefulset %s retry=$RANDOM`.", live.Namespace, live.Name)
-	return &plan.Trouble{
-		Reason: reason, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step),
-		Passing: passing,
-	}, nil
+	return &plan.Trouble{Reason: reason, Passing: passing, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step)}, nil
 }
 
 // otherClass says how to get volumes of another StorageClass. It never advises to delete what may hold data.
