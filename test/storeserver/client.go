@@ -67,10 +67,27 @@ func NewClient(a Access) (*Client, error) {
 		s3: s3.New(s3.Options{
 			BaseEndpoint: &a.Endpoint, Region: Region, UsePathStyle: true,
 			Credentials: credentials.NewStaticCredentialsProvider(a.AccessKeyID, a.SecretAccessKey, ""),
-			HTTPClient:  &http.Client{Transport: transport},
+			HTTPClient:  bodyCopier{&http.Client{Transport: transport}},
 			Retryer:     aws.NopRetryer{},
 		}),
 	}, nil
+}
+
+// bodyCopier sends a copy of each request's body. The SDK closes its own when the headers of the
+// answer arrive. If net/http still reads it, it closes the connection, and the rest of the answer is lost.
+type bodyCopier struct{ client *http.Client }
+
+// Do implements s3.HTTPClient.
+func (c bodyCopier) Do(r *http.Request) (*http.Response, error) {
+	if r.Body != nil {
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			return nil, err
+		}
+		r = r.Clone(r.Context())
+		r.Body = io.NopCloser(bytes.NewReader(body))
+	}
+	return c.client.Do(r)
 }
 
 // CreateBucket creates the bucket; one that is the client's already is as good.

@@ -13,8 +13,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/test/storeserver"
 )
@@ -121,6 +123,31 @@ func TestRefused(t *testing.T) {
 	if got := keys(t, l.client(), ""); !slices.Equal(got, []string{"kept"}) {
 		t.Errorf("there are %q", got)
 	}
+}
+
+// TestRefusedWhileSending: the server refuses when it has the headers. A client that
+// is still sending then learns why all the same.
+func TestRefusedWhileSending(t *testing.T) {
+	l := newLoopback(t)
+	var clients sync.WaitGroup
+	for delay := time.Duration(0); delay < 80*time.Millisecond; delay += 5 * time.Millisecond {
+		c := l.client(func(a *storeserver.Access) {
+			a.SecretAccessKey = "wrong"
+			a.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+				conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
+				if err != nil {
+					return nil, err
+				}
+				return slowConn{conn, delay}, nil
+			}
+		})
+		clients.Go(func() {
+			if err := c.Write(t.Context(), "new", pattern(10)); storeserver.Code(err) != "SignatureDoesNotMatch" {
+				t.Errorf("with %s after each write: %v", delay, err)
+			}
+		})
+	}
+	clients.Wait()
 }
 
 // TestReadOnly: reading goes on, all else is refused.
@@ -325,4 +352,20 @@ func (c *dyingConn) Write(b []byte) (int, error) {
 		err = net.ErrClosed
 	}
 	return n, err
+}
+
+// slowConn is the connection of a client on a busy machine.
+type slowConn struct {
+	net.Conn
+	afterWrite time.Duration
+}
+
+func (c slowConn) Write(b []byte) (int, error) {
+	defer time.Sleep(c.afterWrite)
+	return c.Conn.Write(b)
+}
+
+func (c slowConn) Read(b []byte) (int, error) {
+	time.Sleep(5 * time.Millisecond)
+	return c.Conn.Read(b[:min(len(b), 256)])
 }
