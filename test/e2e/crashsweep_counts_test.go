@@ -3,9 +3,12 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"maps"
 	"sync"
 	"testing"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,13 +19,14 @@ type counts struct {
 	mu      sync.Mutex
 	created map[string]map[types.UID]bool
 	deleted map[string]map[types.UID]bool
+	failed  map[string]string // by pod of a Job: why it failed
 	broken  error
 }
 
 // counts counts from now on until the test ends.
 func (s *space) counts() *counts {
 	s.t.Helper()
-	n := &counts{created: map[string]map[types.UID]bool{}, deleted: map[string]map[types.UID]bool{}}
+	n := &counts{created: map[string]map[types.UID]bool{}, deleted: map[string]map[types.UID]bool{}, failed: map[string]string{}}
 	ctx, stop := context.WithCancel(context.Background())
 	s.t.Cleanup(stop)
 	for _, kind := range kinds {
@@ -59,6 +63,18 @@ func (n *counts) see(e watch.Event) {
 	case watch.Deleted:
 		note(n.deleted, name, o.GetUID())
 	}
+	if p, ok := o.(*corev1.Pod); ok && p.Labels[batchv1.JobNameLabel] != "" {
+		if why := podFailure(p); why != "" {
+			n.failed[p.Name] = why
+		}
+	}
+}
+
+// failures says why pods of Jobs have failed. Each such pod is one creation more.
+func (n *counts) failures() map[string]string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return maps.Clone(n.failed)
 }
 
 func note(in map[string]map[types.UID]bool, name string, uid types.UID) {

@@ -202,7 +202,7 @@ func (s scenario) run(t *testing.T, fault string, want *outcome) outcome {
 	}()
 	look := func() int {
 		eventually(t, short, "it ends as the undisturbed run", func(context.Context) error {
-			last = outcome{state: c.state(), counts: counts.read(t), writes: op.writes()}
+			last = outcome{state: c.state(), counts: counts.read(t), writes: op.writes(), failures: counts.failures()}
 			if want != nil {
 				return last.differs(*want)
 			}
@@ -228,12 +228,14 @@ type outcome struct {
 	state  map[string][]string
 	counts map[string]string
 	writes writes
+	// failures are not compared: they explain a count.
+	failures map[string]string
 }
 
 // differs says where an outcome is not the other.
 func (o outcome) differs(want outcome) error {
 	if diff := cmp.Diff(want.counts, o.counts); diff != "" {
-		return fmt.Errorf("other creations and deletions (-undisturbed +disturbed):\n%s", diff)
+		return fmt.Errorf("other creations and deletions (-undisturbed +disturbed):\n%s\nfailed pods of Jobs: %v; undisturbed: %v", diff, o.failures, want.failures)
 	}
 	if got, want := o.writes.members(), want.writes.members(); got != want {
 		return fmt.Errorf("changes of the member list: %s; undisturbed: %s", got, want)

@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -70,4 +71,17 @@ func podReady(p *corev1.Pod) error {
 func (s *space) log(ctx context.Context, pod string) (string, error) {
 	raw, err := world.clientset.CoreV1().Pods(s.name).GetLogs(pod, &corev1.PodLogOptions{}).DoRaw(ctx)
 	return string(raw), err
+}
+
+// podFailure says why a pod or one of its containers has failed; empty if none has.
+func podFailure(p *corev1.Pod) string {
+	for _, c := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
+		if end := c.State.Terminated; end != nil && end.ExitCode != 0 {
+			return fmt.Sprintf("container %s ended with %d (%s): %s", c.Name, end.ExitCode, end.Reason, end.Message)
+		}
+	}
+	if p.Status.Phase == corev1.PodFailed {
+		return p.Status.Reason + ": " + p.Status.Message
+	}
+	return ""
 }
