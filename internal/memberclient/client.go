@@ -34,20 +34,24 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 	config := tlsConfig.Clone()
 	config.ServerName = serverName
 	at := net.JoinHostPort(address, strconv.Itoa(memberapi.Port))
-	transport := fault.Agent(&http.Transport{
-		DialContext:            func(ctx context.Context, _, _ string) (net.Conn, error) { return bounds.Dial(ctx, at) },
-		TLSClientConfig:        config,
-		MaxIdleConnsPerHost:    1,
-		MaxResponseHeaderBytes: bounds.MaxHeader,
-		DisableCompression:     true,
-		IdleConnTimeout:        time.Minute,
-		TLSHandshakeTimeout:    timeout,
-		ExpectContinueTimeout:  timeout,
-	})
+	transport := func(dial func(context.Context) (net.Conn, error)) http.RoundTripper {
+		return fault.Agent(&http.Transport{
+			DialContext:            func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
+			TLSClientConfig:        config,
+			MaxIdleConnsPerHost:    1,
+			MaxResponseHeaderBytes: bounds.MaxHeader,
+			DisableCompression:     true,
+			IdleConnTimeout:        time.Minute,
+			TLSHandshakeTimeout:    timeout,
+			ExpectContinueTimeout:  timeout,
+		})
+	}
+	once := func(ctx context.Context) (net.Conn, error) { return bounds.Dial(ctx, at) }
+	await := func(ctx context.Context) (net.Conn, error) { return awaitConnection(ctx, at, connectLimit) }
 	return &Client{
 		base: "https://" + at,
-		http: &http.Client{Timeout: timeout, Transport: transport, CheckRedirect: stay},
-		long: &http.Client{Transport: transport, CheckRedirect: stay},
+		http: &http.Client{Timeout: timeout, Transport: transport(once), CheckRedirect: stay},
+		long: &http.Client{Transport: transport(await), CheckRedirect: stay},
 	}
 }
 
@@ -55,7 +59,10 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 func stay(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 // Close drops the client's idle connections.
-func (c *Client) Close() { c.http.CloseIdleConnections() }
+func (c *Client) Close() {
+	c.http.CloseIdleConnections()
+	c.long.CloseIdleConnections()
+}
 
 // Report asks what the agent sees.
 func (c *Client) Report(ctx context.Context) (memberapi.Report, error) {
@@ -119,7 +126,7 @@ func (c *Client) ForceNewCluster(ctx context.Context, req memberapi.SurviveReque
 
 // PutSnapshot puts a snapshot onto the agent's empty volume. It takes as long as
 // body does and is bounded by ctx alone; body is not read where the agent refuses,
-// or has that very snapshot.
+// or has that very snapshot. An agent that cannot be reached yet is waited for.
 func (c *Client) PutSnapshot(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
 	query := url.Values{"volume": {req.VolumeID}, "size": {strconv.FormatInt(req.Size, 10)}, "sha256": {req.SHA256}}
 	put, err := http.NewRequestWithContext(ctx, http.MethodPut, c.base+memberapi.PathSnapshot+"?"+query.Encode(), body)
