@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -45,8 +46,8 @@ func TestRestoreBeforeNamesResolve(t *testing.T) {
 	s.remove(noNames)
 	c.awaitEndpoints()
 	c.waitReady()
-	if pods := seen.failures(); len(pods) > 0 {
-		t.Errorf("pods of Jobs have failed: %v", pods)
+	if pods := seen.read(t)["v1.Pod of demo-restore"]; !strings.HasPrefix(pods, "created 1,") {
+		t.Errorf("pods of the Job: %q, want one; failed: %v", pods, seen.failures())
 	}
 	c.beganWith(keys, at)
 }

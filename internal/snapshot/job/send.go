@@ -39,6 +39,9 @@ func Send(ctx context.Context, st Store, which Which, ids stream.Identities, tar
 	}
 	defer func() { _ = from.Close() }()
 	if err := spread(ctx, from, fetched.Plain, targets); err != nil {
+		if errors.Is(ctx.Err(), context.Canceled) { // no member is the cause
+			err = snapshot.Interrupted.Errorf("told to stop")
+		}
 		return Fetched{}, fmt.Errorf("send %s: %w", fetched.Key, err)
 	}
 	return fetched, nil

@@ -128,6 +128,26 @@ func TestSendFails(t *testing.T) {
 	}
 }
 
+// absent is a member that is waited for until the Job's pod is told to stop.
+type absent struct{ stop context.CancelCauseFunc }
+
+func (absent) Name() string { return "demo-0" }
+
+func (a absent) Put(ctx context.Context, _ snapshot.Content, _ io.Reader) error {
+	a.stop(errors.New("terminated signal received"))
+	<-ctx.Done()
+	return context.Cause(ctx)
+}
+
+// A pod that is told to stop does not blame the member that it waits for.
+func TestSendIsStopped(t *testing.T) {
+	st := newStore(t)
+	save(t, threeMembers(), st, saving("good"))
+	ctx, stop := context.WithCancelCause(t.Context())
+	_, err := Send(ctx, st, Which{Name: "good"}, stream.Identities{}, []Target{absent{stop}})
+	wantReason(t, err, snapshot.Interrupted)
+}
+
 // Retention knows no restore of another namespace, and may delete a backup after it was verified.
 // No volume gets anything then, not an older backup either.
 func TestSendOfADeletedBackup(t *testing.T) {
