@@ -37,7 +37,7 @@ type Member struct {
 	hurry  chan struct{} // a second signal: do not drain
 	quit   chan struct{} // closed when Run returns; ends what the member started
 
-	closing sync.WaitGroup // what Run leaves to the end of the process
+	closing sync.WaitGroup // what Run leaves to the end of the process: a boot, an etcd that closes
 }
 
 // New prepares a member; Run starts it. The level follows etcd's log-level

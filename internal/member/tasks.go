@@ -20,7 +20,7 @@ func (m *Member) loop(ctx context.Context) error {
 	busy, done := false, make(chan error, 1)
 	run := func(task func() error) {
 		busy = true
-		go func() { done <- task() }()
+		m.closing.Go(func() { done <- task() }) // a stop does not wait for a boot
 	}
 	run(m.Boot)
 	stop := ctx.Done()
