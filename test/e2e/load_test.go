@@ -18,6 +18,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/test/promise"
 )
@@ -60,8 +62,11 @@ const election = time.Second
 func (c *cluster) load(p pace) *load {
 	c.t.Helper()
 	const pod = "load"
-	c.create(c.clientPod(pod, "--pause="+p.interval.String(), "--attempt="+p.attempt.String(), "--patience="+p.patience.String(),
-		"--connections=4", "steady", fmt.Sprintf(":%d", loadPort)))
+	client := c.clientPod(pod, "--pause="+p.interval.String(), "--attempt="+p.attempt.String(), "--patience="+p.patience.String(),
+		"--connections=4", "steady", fmt.Sprintf(":%d", loadPort))
+	// It uses 30m, and twice that when it retries. With a request of 50m, a busy node gives it as little as 10m.
+	client.Spec.Containers[0].Resources.Requests[corev1.ResourceCPU] = resource.MustParse("200m")
+	c.create(client)
 	c.awaitPod(pod, "is ready", podReady)
 	l := &load{c: c, address: c.forward(pod, loadPort)}
 	l.progress(20)
@@ -223,7 +228,7 @@ func givenUp(attempts []attempt) []string {
 
 // report logs for each phase how many attempts there were, how many failed,
 // the longest time between two successful writes, and the longest that one
-// write took with all its attempts.
+// write took with all its attempts. How late the client itself was tells whose gap it is.
 func (l *load) report(attempts []attempt) (longest time.Duration) {
 	l.c.t.Helper()
 	puts := slices.DeleteFunc(slices.Clone(attempts), func(a attempt) bool { return a.Kind != "put" })
@@ -240,12 +245,15 @@ func (l *load) report(attempts []attempt) (longest time.Duration) {
 			end = l.phases[i+1].start
 		}
 		n, failures, gap, at, last := 0, map[string]int{}, int64(0), int64(0), int64(0)
-		slowest := int64(0)
+		slowest, late := int64(0), int64(0)
 		for _, a := range puts {
 			if a.Return < p.start || a.Return >= end {
 				continue
 			}
 			n++
+			if before, found := began[a.Write-1]; found {
+				late = max(late, began[a.Write]-before)
+			}
 			if a.Error != "" {
 				failures[a.Error]++
 				continue
@@ -256,8 +264,9 @@ func (l *load) report(attempts []attempt) (longest time.Duration) {
 			last = a.Return
 			slowest = max(slowest, a.Return-began[a.Write])
 		}
-		l.c.t.Logf("load, %s: %d attempts, longest gap %d ms at %s, longest write %d ms, failed attempts %v",
-			p.name, n, time.Duration(gap).Milliseconds(), time.Unix(0, at).UTC().Format("15:04:05.000"), time.Duration(slowest).Milliseconds(), failures)
+		l.c.t.Logf("load, %s: %d attempts, longest gap %d ms at %s, longest write %d ms, longest pause of the client %d ms, failed attempts %v",
+			p.name, n, time.Duration(gap).Milliseconds(), time.Unix(0, at).UTC().Format("15:04:05.000"), time.Duration(slowest).Milliseconds(),
+			time.Duration(late).Milliseconds(), failures)
 		longest = max(longest, time.Duration(gap))
 	}
 	return longest
