@@ -2,9 +2,12 @@ package member
 
 import (
 	"crypto/tls"
+	"errors"
 	"io"
+	"net"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 )
 
@@ -49,4 +52,59 @@ func (p *pod) takes(signer authority) bool {
 	_, _ = io.WriteString(conn, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"+settings) // the answer tells
 	_, err = conn.Read(make([]byte, 1))
 	return err == nil
+}
+
+// The kubelet may renew the Secret after a handshake has opened the certificate, and before it opens the key.
+func TestRenewalDuringAHandshake(t *testing.T) {
+	t.Parallel()
+	p := formedOne(t)
+	for _, port := range []struct {
+		number, files string
+		signer        authority
+		caller        *tls.Config
+	}{
+		{"2379", "server", p.as.client, p.as.client.client("user")},
+		{"2382", "control", p.as.control, p.as.operator()},
+	} {
+		renewed := p.renewWhileRead(port.files, port.signer)
+		conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port.number), port.caller)
+		if err != nil {
+			t.Errorf("port %s: %v", port.number, err)
+		} else {
+			_ = conn.Close()
+		}
+		renewed()
+	}
+}
+
+// renewWhileRead gives the next reader the old certificate, through a pipe, and then the new key.
+// It returns a function that checks that this has happened.
+func (p *pod) renewWhileRead(name string, signer authority) (renewed func()) {
+	p.t.Helper()
+	certFile, keyFile := p.config.TLSFile(name+".crt"), p.config.TLSFile(name+".key")
+	old, err := os.ReadFile(certFile)
+	must(p.t, err)
+	cert, key := signer.leaf(name, net.ParseIP(p.host))
+	must(p.t, os.Remove(certFile))
+	must(p.t, syscall.Mkfifo(certFile, 0o600))
+	done := make(chan error, 1)
+	go func() {
+		pipe, err := os.OpenFile(certFile, os.O_WRONLY, 0) // waits for the reader
+		if err != nil {
+			done <- err
+			return
+		}
+		defer func() { _ = pipe.Close() }()
+		_, err = pipe.Write(old)
+		done <- errors.Join(err, os.Remove(certFile), os.WriteFile(certFile, cert, 0o600), os.WriteFile(keyFile, key, 0o600))
+	}()
+	return func() {
+		p.t.Helper()
+		select {
+		case err := <-done:
+			must(p.t, err)
+		default:
+			p.t.Fatalf("the handshake did not read %s", certFile)
+		}
+	}
 }

@@ -30,7 +30,7 @@ func (h *Handler) TLS() *tls.Config {
 }
 
 func handshake(c server.Config) (*tls.Config, error) {
-	certificate, err := tls.LoadX509KeyPair(c.TLSFile("control.crt"), c.TLSFile("control.key"))
+	certificate, err := server.KeyPair(c.TLSFile("control.crt"), c.TLSFile("control.key"))
 	if err != nil {
 		return nil, fmt.Errorf("load control certificate: %w", err)
 	}
@@ -44,7 +44,7 @@ func handshake(c server.Config) (*tls.Config, error) {
 	}
 	return &tls.Config{
 		MinVersion:             tls.VersionTLS13,
-		Certificates:           []tls.Certificate{certificate},
+		Certificates:           []tls.Certificate{*certificate},
 		ClientAuth:             tls.RequireAndVerifyClientCert,
 		ClientCAs:              roots,
 		SessionTicketsDisabled: true,

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"crypto/tls"
 	"os"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -13,6 +14,19 @@ import (
 // the mounted Secret at each handshake. Whom to trust, the CA bundles, etcd reads only as
 // it starts. So the operator compares what lies there with what etcd has loaded, and
 // restarts members for the difference.
+
+// KeyPair reads a certificate and its key from the mounted Secret. They are two files: if
+// the kubelet renews them between the two reads, they do not match, and are read once more.
+func KeyPair(certFile, keyFile string) (*tls.Certificate, error) {
+	pair, err := tls.LoadX509KeyPair(certFile, keyFile)
+	if err != nil {
+		pair, err = tls.LoadX509KeyPair(certFile, keyFile)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &pair, nil
+}
 
 // setTLS names files. Our own peer CA signs nothing but this cluster's peers, so the
 // address from which a peer calls proves nothing more: checking it would only cost

@@ -36,6 +36,7 @@ func newSplit(info transport.TLSInfo) (split, error) {
 	if err != nil {
 		return split{}, fmt.Errorf("configure TLS for clients: %w", err)
 	}
+	onlyGRPC.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return KeyPair(info.CertFile, info.KeyFile) }
 	both := onlyGRPC.Clone()
 	both.NextProtos = []string{http2, http1}
 	onlyGRPC.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
