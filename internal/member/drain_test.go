@@ -4,12 +4,13 @@ import (
 	"context"
 	"crypto/tls"
 	"net"
-	"sync"
 	"testing"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"google.golang.org/grpc/connectivity"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/peer"
 
 	"github.com/quorate/quorate/internal/memberapi"
 )
@@ -33,13 +34,13 @@ func TestDrain(t *testing.T) {
 		p.silent()
 		w := startWriters(t, 10*time.Second, c) // an answer that is lost would take so long
 		for _, withdrawal := range []string{"first", "second"} {
-			moved := reconnects(t, c)
+			before := connection(t, c)
 			r, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
 			must(t, err)
 			if d := *r.Etcd.Drained; d != withdrawal {
 				t.Errorf("it reports %q as drained", d)
 			}
-			moved()
+			waitFor(t, "the client to connect anew", func() bool { return connection(t, c) != before })
 			putKey(t, c, "k", withdrawal)
 			told := time.Now()
 			if e := <-events; e.Err() != nil || len(e.Events) != 1 || string(e.Events[0].Kv.Value) != withdrawal {
@@ -85,21 +86,15 @@ func (p *pod) silent() {
 	must(p.t, tls.Client(conn, config).HandshakeContext(p.t.Context()))
 }
 
-// reconnects returns a function that waits until the client has left the
-// connection that it has now.
-func reconnects(t *testing.T, c *clientv3.Client) func() {
+// connection names the connection that the client uses now, by its own address.
+func connection(t *testing.T, c *clientv3.Client) string {
 	t.Helper()
-	conn := c.ActiveConnection()
-	waitFor(t, "a connection", func() bool { return conn.GetState() == connectivity.Ready })
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-	var left sync.WaitGroup
-	left.Go(func() {
-		defer cancel()
-		if !conn.WaitForStateChange(ctx, connectivity.Ready) {
-			t.Error("the client stays on its connection")
-		}
-	})
-	return left.Wait
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var used peer.Peer
+	_, err := pb.NewKVClient(c.ActiveConnection()).Range(ctx, &pb.RangeRequest{Key: []byte("k")}, grpc.Peer(&used), grpc.WaitForReady(true))
+	must(t, err)
+	return used.LocalAddr.String()
 }
 
 // A member without etcd has no clients to send away.
