@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/quorate/quorate/internal/etcdclient"
+	"github.com/quorate/quorate/internal/pki"
 	"github.com/quorate/quorate/internal/snapshot"
 	"github.com/quorate/quorate/internal/snapshot/stream"
 )
@@ -81,17 +82,17 @@ func (o *options) target() (etcdclient.Target, error) {
 	if !pool.AppendCertsFromPEM(authority) {
 		return t, errors.New("read etcd's certificates: client-ca.crt contains no certificate")
 	}
-	pair, err := tls.LoadX509KeyPair(filepath.Join(o.tls, "client.crt"), filepath.Join(o.tls, "client.key"))
+	pair, err := pki.ReadMounted(filepath.Join(o.tls, "client.crt"), filepath.Join(o.tls, "client.key"))
 	if err != nil {
 		return t, fmt.Errorf("read etcd's certificates: %w", err)
 	}
-	t.TLS = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: pool, Certificates: []tls.Certificate{pair}}
+	t.TLS = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: pool, Certificates: []tls.Certificate{*pair}}
 	return t, nil
 }
 
 // controlTLS reads what the agents' control port asks for.
 func controlTLS(dir string) (*tls.Config, error) {
-	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "restore.crt"), filepath.Join(dir, "restore.key"))
+	pair, err := pki.ReadMounted(filepath.Join(dir, "restore.crt"), filepath.Join(dir, "restore.key"))
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate for the control port: %w", err)
 	}
@@ -103,5 +104,5 @@ func controlTLS(dir string) (*tls.Config, error) {
 	if !roots.AppendCertsFromPEM(bundle) {
 		return nil, fmt.Errorf("control-ca.crt contains no certificate")
 	}
-	return &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, RootCAs: roots}, nil
+	return &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{*pair}, RootCAs: roots}, nil
 }

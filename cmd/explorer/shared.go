@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/explorer"
 	shareddoor "github.com/quorate/quorate/internal/explorer/shared"
+	"github.com/quorate/quorate/internal/pki"
 )
 
 // inPod is how the explorer for many people is reached.
@@ -96,8 +97,7 @@ func (p *inPod) listener() (net.Listener, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if p.tls != "" {
 		config.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-			pair, err := tls.LoadX509KeyPair(filepath.Join(p.tls, "tls.crt"), filepath.Join(p.tls, "tls.key"))
-			return &pair, err
+			return pki.ReadMounted(filepath.Join(p.tls, "tls.crt"), filepath.Join(p.tls, "tls.key"))
 		}
 		_, err = config.GetCertificate(nil)
 		return tls.NewListener(listener, config), err

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 )
@@ -74,6 +75,28 @@ func TestRenewalDuringAHandshake(t *testing.T) {
 			_ = conn.Close()
 		}
 		renewed()
+	}
+}
+
+// A port with a wrong key refuses every caller, and logs why. Anybody may call, so not for each of them.
+func TestWrongKeyIsLogged(t *testing.T) {
+	t.Parallel()
+	const calls = 100
+	for port, name := range map[string]string{"2379": "server", "2382": "control"} {
+		p := formedOne(t)
+		_, wrong := p.as.client.leaf("another")
+		must(t, os.WriteFile(p.config.TLSFile(name+".key"), wrong, 0o600))
+		for range calls {
+			if conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port), p.as.operator()); err == nil {
+				_ = conn.Close()
+				t.Fatalf("port %s takes a caller", port)
+			}
+		}
+		lines := func() int { return strings.Count(p.said.String(), "private key does not match") }
+		waitFor(t, "the cause in the log of port "+port, func() bool { return lines() > 0 })
+		if n := lines(); n > calls/2 {
+			t.Errorf("port %s logs %d lines for %d calls", port, n, calls)
+		}
 	}
 }
 

@@ -8,29 +8,22 @@ import (
 	"net/http"
 	"os"
 
-	"go.uber.org/zap"
-
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/pki"
 )
 
 // TLS reads certificate and CA again at each handshake, so that neither
 // a new leaf nor a new CA needs a restart. Only known callers are let in.
 func (h *Handler) TLS() *tls.Config {
 	return &tls.Config{
-		MinVersion: tls.VersionTLS13,
-		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
-			config, err := handshake(h.Config)
-			if err != nil {
-				h.Log.Error("the control port cannot be served", zap.Error(err))
-			}
-			return config, err
-		},
+		MinVersion:         tls.VersionTLS13,
+		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return handshake(h.Config) },
 	}
 }
 
 func handshake(c server.Config) (*tls.Config, error) {
-	certificate, err := server.KeyPair(c.TLSFile("control.crt"), c.TLSFile("control.key"))
+	certificate, err := pki.ReadMounted(c.TLSFile("control.crt"), c.TLSFile("control.key"))
 	if err != nil {
 		return nil, fmt.Errorf("load control certificate: %w", err)
 	}

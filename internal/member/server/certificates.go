@@ -3,11 +3,15 @@ package server
 import (
 	"crypto/tls"
 	"os"
+	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.etcd.io/etcd/server/v3/embed"
+	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
 
 	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/pki"
 )
 
 // A renewed certificate needs no restart: etcd and the control port read their own from
@@ -15,17 +19,17 @@ import (
 // it starts. So the operator compares what lies there with what etcd has loaded, and
 // restarts members for the difference.
 
-// KeyPair reads a certificate and its key from the mounted Secret. They are two files: if
-// the kubelet renews them between the two reads, they do not match, and are read once more.
-func KeyPair(certFile, keyFile string) (*tls.Certificate, error) {
-	pair, err := tls.LoadX509KeyPair(certFile, keyFile)
-	if err != nil {
-		pair, err = tls.LoadX509KeyPair(certFile, keyFile)
+// certificateForClients reads the client port's certificate at each handshake. The client learns only of an
+// "internal error", so the cause is logged: once a minute, because anybody may call.
+func certificateForClients(info transport.TLSInfo, log *zap.Logger) func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+	log = log.WithOptions(zap.WrapCore(func(c zapcore.Core) zapcore.Core { return zapcore.NewSamplerWithOptions(c, time.Minute, 1, 0) }))
+	return func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		pair, err := pki.ReadMounted(info.CertFile, info.KeyFile)
+		if err != nil {
+			log.Error("new clients are refused: the server certificate cannot be read", zap.Error(err))
+		}
+		return pair, err
 	}
-	if err != nil {
-		return nil, err
-	}
-	return &pair, nil
 }
 
 // setTLS names files. Our own peer CA signs nothing but this cluster's peers, so the

@@ -62,7 +62,7 @@ const (
 
 // serve lets clients in once etcd is ready for them.
 func (p *clientPort) serve(s *Server) {
-	split, err := newSplit(s.Config().ClientTLSInfo)
+	split, err := newSplit(s.Config().ClientTLSInfo, s.GetLogger())
 	if err != nil {
 		p.failed <- err
 		return

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
+	"go.uber.org/zap"
 	"google.golang.org/grpc/credentials"
 )
 
@@ -28,7 +29,7 @@ type split struct {
 	secure *tls.Config // nil in plain text
 }
 
-func newSplit(info transport.TLSInfo) (split, error) {
+func newSplit(info transport.TLSInfo, log *zap.Logger) (split, error) {
 	if info.Empty() {
 		return split{}, nil
 	}
@@ -36,7 +37,7 @@ func newSplit(info transport.TLSInfo) (split, error) {
 	if err != nil {
 		return split{}, fmt.Errorf("configure TLS for clients: %w", err)
 	}
-	onlyGRPC.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return KeyPair(info.CertFile, info.KeyFile) }
+	onlyGRPC.GetCertificate = certificateForClients(info, log)
 	both := onlyGRPC.Clone()
 	both.NextProtos = []string{http2, http1}
 	onlyGRPC.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
