@@ -86,6 +86,11 @@ func TestWrongKeyIsLogged(t *testing.T) {
 		p := formedOne(t)
 		_, wrong := p.as.client.leaf("another")
 		must(t, os.WriteFile(p.config.TLSFile(name+".key"), wrong, 0o600))
+		for range calls { // others' errors must not hide the cause
+			junk, err := net.Dial("tcp", net.JoinHostPort(p.host, port))
+			must(t, err)
+			_ = junk.Close()
+		}
 		for range calls {
 			if conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port), p.as.operator()); err == nil {
 				_ = conn.Close()

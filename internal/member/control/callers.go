@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"os"
 
+	"go.uber.org/zap"
+
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/memberapi"
 	"github.com/quorate/quorate/internal/pki"
@@ -16,9 +18,16 @@ import (
 // TLS reads certificate and CA again at each handshake, so that neither
 // a new leaf nor a new CA needs a restart. Only known callers are let in.
 func (h *Handler) TLS() *tls.Config {
+	log := server.HandshakeLog(h.Log)
 	return &tls.Config{
-		MinVersion:         tls.VersionTLS13,
-		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return handshake(h.Config) },
+		MinVersion: tls.VersionTLS13,
+		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
+			config, err := handshake(h.Config)
+			if err != nil {
+				log.Error("the control port cannot be served", zap.Error(err))
+			}
+			return config, err
+		},
 	}
 }
 

@@ -19,10 +19,15 @@ import (
 // it starts. So the operator compares what lies there with what etcd has loaded, and
 // restarts members for the difference.
 
-// certificateForClients reads the client port's certificate at each handshake. The client learns only of an
-// "internal error", so the cause is logged: once a minute, because anybody may call.
+// HandshakeLog is for why a port cannot read its own certificates: the caller learns only of an
+// "internal error". Anybody may call, so it writes a message once a minute.
+func HandshakeLog(log *zap.Logger) *zap.Logger {
+	return log.WithOptions(zap.WrapCore(func(c zapcore.Core) zapcore.Core { return zapcore.NewSamplerWithOptions(c, time.Minute, 1, 0) }))
+}
+
+// certificateForClients reads the client port's certificate at each handshake.
 func certificateForClients(info transport.TLSInfo, log *zap.Logger) func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-	log = log.WithOptions(zap.WrapCore(func(c zapcore.Core) zapcore.Core { return zapcore.NewSamplerWithOptions(c, time.Minute, 1, 0) }))
+	log = HandshakeLog(log)
 	return func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 		pair, err := pki.ReadMounted(info.CertFile, info.KeyFile)
 		if err != nil {
