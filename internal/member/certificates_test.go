@@ -84,6 +84,15 @@ func TestWrongKeyIsLogged(t *testing.T) {
 	const calls = 100
 	for port, name := range map[string]string{"2379": "server", "2382": "control"} {
 		p := formedOne(t)
+		caller := map[string]*tls.Config{"server": p.as.client.client("user"), "control": p.as.operator()}[name]
+		handshake := func() error {
+			conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port), caller)
+			if err == nil {
+				_ = conn.Close()
+			}
+			return err
+		}
+		must(t, handshake()) // with the right key
 		_, wrong := p.as.client.leaf("another")
 		must(t, os.WriteFile(p.config.TLSFile(name+".key"), wrong, 0o600))
 		for range calls { // others' errors must not hide the cause
@@ -92,8 +101,7 @@ func TestWrongKeyIsLogged(t *testing.T) {
 			_ = junk.Close()
 		}
 		for range calls {
-			if conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port), p.as.operator()); err == nil {
-				_ = conn.Close()
+			if handshake() == nil {
 				t.Fatalf("port %s takes a caller", port)
 			}
 		}
