@@ -84,7 +84,7 @@ func lostAuthorities(w *world) *Decision {
 		return nil
 	}
 	if foreign := w.Certificates.Foreign; len(foreign) > 0 {
-		return blocked(ReasonAuthorityLost, fmt.Sprintf("Somebody has replaced the certificate authority that signed the certificates in Secret %s. Running members trust the old one, so Quorate issues no certificates. Restore the authority's Secret from a backup of the namespace. If there is none, delete the Secret of the new authority, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.", Quoted(foreign)))
+		return blocked(ReasonAuthorityLost, fmt.Sprintf("The cluster's certificate authority did not sign the certificates in Secret %[1]s. Either they or the authority were replaced; Quorate cannot tell which, and issues no certificates. If only Secret %[1]s was changed, delete it and keep the authority: Quorate issues it again. If the authority was replaced, restore its Secret from a backup of the namespace: running members trust the old one. Only if there is no such backup, delete the Secret of the new authority, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.", Quoted(foreign)))
 	}
 	if len(lost) == 0 || w.Certificates.Rotation.inProgress() {
 		return nil
