@@ -335,3 +335,17 @@ func TestRestoredBootstrapIsDiscarded(t *testing.T) {
 	must(t, err)
 	refusedWith(t, p.discard("token"), "Keys were written")
 }
+
+// A restored member has applied nothing until it finds its peers. That is no fault of its disk.
+func TestRestoredMemberWithoutPeers(t *testing.T) {
+	t.Parallel()
+	s, pods := take(t, formedOne(t)), newCluster(t, 3)
+	must(t, pods[0].stage(s))
+	must(t, pods[0].authorizeRestore("token-of-restore", s.restore(), pods...))
+	waitFor(t, "etcd has started", func() bool { return pods[0].report().Etcd != nil })
+	for began := time.Now(); time.Since(began) < 4*time.Second; time.Sleep(100 * time.Millisecond) { // longer than a disk may take
+		if pods[0].report().Etcd.Stalled {
+			t.Fatal("it says that its disk does not answer")
+		}
+	}
+}

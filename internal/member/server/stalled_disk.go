@@ -32,7 +32,8 @@ func (w *diskWatch) stalls(at, raft uint64, agree bool, now time.Time) bool {
 // stalled reports whether etcd does not go on.
 func (s *Server) stalled() bool {
 	status, known := s.raftStatus()
-	return known && s.disk.stalls(s.Server.CommittedIndex(), etcdline.StateOf(status).Commit, status.Lead == uint64(s.Server.Leader()), time.Now())
+	taken := max(s.Server.CommittedIndex(), status.Applied) // etcd does not count the snapshot that it started from
+	return known && s.disk.stalls(taken, etcdline.StateOf(status).Commit, status.Lead == uint64(s.Server.Leader()), time.Now())
 }
 
 // leader is whom etcd follows; zero while it does not go on.
