@@ -75,6 +75,8 @@ func classify(err error) *Error {
 		return &Error{Code: Unavailable, Message: "etcd did not answer in time, and the change may have been made. Read the key again."}
 	case errors.Is(err, context.DeadlineExceeded):
 		return &Error{Code: Unavailable, Message: "etcd did not answer in time. Try again."}
+	case status.Code(err) == codes.Unavailable:
+		return &Error{Code: Unavailable, Message: "No member of etcd answers. Check that the cluster runs and is not hibernated, then try again. The cause: " + bounds.Text(status.Convert(err).Message())}
 	case errors.As(err, &etcd) && etcd.Code() == codes.PermissionDenied:
 		return &Error{Code: Denied, Message: "This etcd user has no permission to read or change these keys. Open a folder that the user can read: type its name, including the trailing slash."}
 	case errors.As(err, &etcd) && etcd.Code() == codes.OutOfRange:

@@ -58,7 +58,7 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 		}
 		return fmt.Errorf("%s is not waiting for approval. Run `kubectl quorate status %s` to see its state", c.Name, c.Name)
 	}
-	fmt.Fprintln(k.Out, message)
+	k.sayf(k.Out, "%s", message)
 	if dryRun {
 		fmt.Fprintln(k.Out, "Nothing was approved (dry run).")
 		return nil
@@ -83,7 +83,7 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 			return err
 		}
 		if _, of, message := approvalAsked(c); !all || of != change {
-			fmt.Fprintf(k.Out, "%s\nTo approve this restart: kubectl quorate approve %s\n", message, c.Name)
+			k.sayf(k.Out, "%s\nTo approve this restart: kubectl quorate approve %s", message, c.Name)
 			return nil
 		}
 		approval = next

@@ -21,7 +21,7 @@ func (c *consent) addFlags(flags *pflag.FlagSet) {
 
 // agree shows what will happen, and returns whether to go on. Who does not agree gets an error.
 func (k *kube) agree(ctx context.Context, c consent, what string) (bool, error) {
-	fmt.Fprintln(k.Out, what)
+	k.sayf(k.Out, "%s", what)
 	switch {
 	case c.dryRun:
 		fmt.Fprintln(k.Out, "Nothing was done (dry run).")

@@ -88,7 +88,7 @@ func (k *kube) backup(ctx context.Context, c *v1alpha1.EtcdCluster, options back
 	if err := k.followBackup(ctx, w, b); err != nil || !w.wait {
 		return err
 	}
-	fmt.Fprintf(k.Out, "To restore it: kubectl quorate restore %s --backup %s\n", c.Name, b.Name)
+	k.sayf(k.Out, "To restore it: kubectl quorate restore %s --backup %s", c.Name, b.Name)
 	return nil
 }
 

@@ -76,7 +76,7 @@ func (k *kube) etcdctl(ctx context.Context, c *v1alpha1.EtcdCluster, args []stri
 	}
 	os.Args = append(own, args...)
 	if lostQuorum(c) { // etcdctl ends the process, and says only that time is up
-		fmt.Fprintf(k.ErrOut, "%s has no quorum, so most requests fail with \"context deadline exceeded\". For next steps: kubectl quorate status %s\n", c.Name, c.Name)
+		k.sayf(k.ErrOut, "%s has no quorum, so most requests fail with \"context deadline exceeded\". For next steps: kubectl quorate status %s", c.Name, c.Name)
 	}
 	signal.Reset(os.Interrupt, syscall.SIGTERM) // `watch` ends so
 	cobra.EnablePrefixMatching = true           // as etcdctl has it

@@ -114,7 +114,7 @@ func (k *kube) makeSuccessor(ctx context.Context, old *source, made *v1alpha1.Et
 		if err := old.stillFenced(ctx); err != nil {
 			return fmt.Errorf("%w. Delete EtcdCluster %s and its PVCs, then import again", err, made.Name)
 		}
-		fmt.Fprintln(k.Out, old.whatNext(made))
+		k.sayf(k.Out, "%s", old.whatNext(made))
 	}
 	return err
 }

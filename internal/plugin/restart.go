@@ -163,7 +163,7 @@ func (k *kube) awaitRestarted(ctx context.Context, w waiting, c *v1alpha1.EtcdCl
 func (k *kube) followRestart(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, state string, ask look) error {
 	err := k.followObject(ctx, c, w, state, ask)
 	if err != nil && !strings.HasSuffix(err.Error(), state) {
-		fmt.Fprintln(k.Out, state)
+		k.sayf(k.Out, "%s", state)
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,6 +30,10 @@ func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, option
 	refused := fmt.Sprintf("cannot restart %s: a new pod may not start", strings.Join(ready, ", "))
 	if s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil && slices.Contains(podCannotStart, s.Reason) {
 		return "", fmt.Errorf("%s. %w", refused, stalled(c))
+	}
+	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionCertificatesValid) {
+		return "", endWith(exitStalled, "%s, because the certificates are not valid: %s. `kubectl quorate status %s` says what to do. To skip this check, use --force",
+			refused, strings.TrimSuffix(message(c, v1alpha1.ConditionCertificatesValid), "."), c.Name)
 	}
 	verdict, err := k.admission(ctx, c, ready)
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -110,19 +109,13 @@ func (k *kube) restoreInto(ctx context.Context, c *v1alpha1.EtcdCluster, options
 	made := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
 	made.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: options.backup}}
 	made.Spec.Hibernated, made.Spec.Paused = false, false
-	taken := fmt.Errorf("EtcdCluster %s already exists, so nothing was done. Choose another name for --into", made.Name)
-	switch err := k.Get(ctx, client.ObjectKeyFromObject(made), &v1alpha1.EtcdCluster{}); {
-	case err == nil:
-		return taken
-	case !apierrors.IsNotFound(err):
+	if err := k.nameFree(ctx, made); err != nil {
 		return err
 	}
 	if goOn, err := k.agree(ctx, agreed, fmt.Sprintf("A new cluster %s will be created from EtcdBackup %s. It gets the size and settings of %s, which is not changed.", made.Name, options.backup, c.Name)); !goOn {
 		return err
 	}
-	if err := k.Create(ctx, made); apierrors.IsAlreadyExists(err) {
-		return taken
-	} else if err != nil {
+	if err := k.Create(ctx, made); err != nil {
 		return invalidAsUsage(err)
 	}
 	return k.followCluster(ctx, w, made, "Creation of the new cluster continues in the background.", untilReady)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -119,12 +120,15 @@ func TestRestoreInto(t *testing.T) {
 	partial := &v1alpha1.EtcdBackup{}
 	partial.Name = "partial"
 	c := clusterOf("")
-	k := fakeKube(t, nil, c, partial)
+	left := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-2-deleted-0", Labels: memberLabels("deleted")}}
+	k := fakeKube(t, nil, c, partial, left)
 	wantError(t, k.restorable(t.Context(), "nope"), exitUsage, "no EtcdBackup nope")
 	wantError(t, k.restorable(t.Context(), "partial"), exitUsage, "not complete")
 	for _, agreed := range []consent{{dryRun: true}, {yes: true}} {
 		err := k.restoreInto(t.Context(), c, restoreOptions{backup: "first", into: "demo"}, agreed, waiting{})
-		wantError(t, err, exitFailed, "EtcdCluster demo already exists")
+		wantError(t, err, exitUsage, "EtcdCluster demo already exists")
+		err = k.restoreInto(t.Context(), c, restoreOptions{backup: "first", into: "deleted"}, agreed, waiting{})
+		wantError(t, err, exitUsage, "PVCs of an earlier EtcdCluster deleted")
 	}
 }
 

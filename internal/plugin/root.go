@@ -31,7 +31,7 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 		if ctx.Err() != nil && exitCode(err) == exitFailed {
 			err = endWith(exitInterrupted, "interrupted")
 		}
-		fmt.Fprintln(streams.ErrOut, "Error:", explain(err))
+		k.sayf(k.ErrOut, "Error: %s", explain(err))
 	}
 	return exitCode(err)
 }

@@ -41,7 +41,7 @@ func (s Summary) print(out io.Writer) {
 	}
 	paragraph(out, "Certificates", s.Certificates)
 	paragraph(out, "Security", s.Security)
-	backups := cmp.Or(s.Backups, "None, and none is scheduled. To create one: kubectl quorate backup "+s.Name)
+	backups := cmp.Or(s.Backups, s.scope.addTo("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
 	if s.NextBackup != nil {
 		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
 	}
@@ -105,14 +105,13 @@ func printAll(out io.Writer, all []Summary, namespaces bool) {
 		if !s.Stalled {
 			continue
 		}
-		name, next := s.Name, s.Next
+		name := s.Name
 		if namespaces {
 			name = s.Namespace + "/" + name
-			next = strings.NewReplacer("kubectl quorate ", "kubectl quorate -n "+s.Namespace+" ", "kubectl patch ", "kubectl patch -n "+s.Namespace+" ").Replace(next)
 		}
 		fmt.Fprintln(out)
 		paragraph(out, name, s.Message)
-		paragraph(out, "Next step", next)
+		paragraph(out, "Next step", s.Next)
 	}
 }
 

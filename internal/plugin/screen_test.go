@@ -31,6 +31,9 @@ func TestScreens(t *testing.T) {
 			if d.HasArg("alarm") {
 				s.Alarms = []string{"NOSPACE on demo-1"}
 			}
+			if d.HasArg("namespaces") {
+				s.setScope(scope{namespace: s.Namespace})
+			}
 			all = append(all, s)
 		}
 		var out bytes.Buffer

@@ -53,6 +53,7 @@ func (k *kube) showOne(ctx context.Context, args []string, asJSON, watch bool) e
 		s.Unasked = unasked(err)
 	}
 	s.NextBackup = k.nextBackup(ctx, c)
+	s.setScope(k.scope())
 	if asJSON {
 		if err := k.printJSON(s); err != nil {
 			return err
@@ -86,6 +87,11 @@ func (k *kube) showAll(ctx context.Context, everywhere, asJSON bool) error {
 	var alarms []string
 	for i := range list.Items {
 		all[i] = summarize(&list.Items[i])
+		where := k.scope()
+		if everywhere {
+			where.namespace = all[i].Namespace
+		}
+		all[i].setScope(where)
 		if err := alarming(&list.Items[i]); err != nil {
 			text := err.Error()
 			if everywhere {

@@ -40,6 +40,8 @@ type Summary struct {
 	Security     string     `json:"security,omitempty"`
 	Backups      string     `json:"backups,omitempty"`
 	NextBackup   *time.Time `json:"nextBackup,omitempty"`
+
+	scope scope
 }
 
 // MemberSummary is one member.
@@ -100,7 +102,7 @@ func next(c *v1alpha1.EtcdCluster, s Summary) string {
 	case away >= 0:
 		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", s.Members[away].Name, c.Name, s.Members[away].Name)
 	case s.Reason == reasonQuorumLost:
-		return "Bring back the nodes, volumes or pods named above. Do not delete any pod or PVC. If they cannot be recovered, see docs/lost-quorum.md."
+		return "Bring back the members named above. Delete a pod or PVC only where the message says so. If the members cannot be recovered, see docs/lost-quorum.md."
 	case s.Stalled, s.Reason == reasonUnschedulable:
 		return "Follow the message above. docs/conditions.md explains " + s.Reason + "."
 	case s.Ready:

@@ -40,7 +40,7 @@ type look func(context.Context) (said string, done bool, err error)
 // what happens without them.
 func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) error {
 	if !w.wait {
-		fmt.Fprintln(k.Out, goesOn)
+		k.sayf(k.Out, "%s", goesOn)
 		return nil
 	}
 	if w.timeout > 0 {
@@ -64,7 +64,7 @@ func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) e
 			said = err.Error()
 		}
 		if said != "" && said != before && ctx.Err() == nil {
-			fmt.Fprintf(k.Out, "%s  %s\n", time.Now().Format(time.TimeOnly), said)
+			k.sayf(k.Out, "%s  %s", time.Now().Format(time.TimeOnly), said)
 			before = said
 		}
 		if done {

@@ -71,7 +71,7 @@ func TestPluginEtcdctl(t *testing.T) {
 	c.status(func(o *v1alpha1.EtcdCluster) {
 		says(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, "QuorumLost", "No linearizable read is answered.")
 	})
-	wants(t, etcdctl("get", "greeting"), "kubectl quorate status demo", "hello")
+	wants(t, etcdctl("get", "greeting"), p.suggestion("status demo"), "hello")
 	if err := filepath.WalkDir(home, func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() { // the folder of envtest is the test's own
 			t.Errorf("it leaves %s", path)

@@ -58,7 +58,7 @@ func TestPluginImport(t *testing.T) {
 	if err := write(); !errors.Is(err, rpctypes.ErrCorrupt) {
 		t.Errorf("while its successor serves, the old etcd says %v", err)
 	}
-	wants(t, p.types(3, "", "import", "old", "--into", "other", "--yes"), "kubectl quorate import old --undo")
+	wants(t, p.types(3, "", "import", "old", "--into", "other", "--yes"), p.suggestion("import old --undo"))
 	wants(t, p.types(0, "yes\n", "import", "old", "--undo"), "will accept writes again")
 	if err := write(); err != nil {
 		t.Errorf("after the way back the old etcd says %v", err)

@@ -127,3 +127,8 @@ func (c *cluster) operated(act func(*v1alpha1.EtcdCluster) bool) {
 	c.t.Helper()
 	operator(c.t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdClusterList{}, act)
 }
+
+// suggestion is a command as a message prints it: with the flags that this person types.
+func (p *person) suggestion(command string) string {
+	return "kubectl quorate --kubeconfig " + p.kubeconfig + " -n " + p.namespace + " " + command
+}

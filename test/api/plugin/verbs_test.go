@@ -25,7 +25,7 @@ func TestPluginApprove(t *testing.T) {
 		says(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "AwaitingApproval", member+" must restart (x), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve="+member+"@0a1b.")
 	}
 	c.status(func(o *v1alpha1.EtcdCluster) { ask(o, "demo-2") })
-	wants(t, p.types(3, "", "status"), "AwaitingApproval (stalled)", "kubectl quorate approve demo")
+	wants(t, p.types(3, "", "status"), "AwaitingApproval (stalled)", p.suggestion("approve demo"))
 	wants(t, p.types(0, "", "approve", "--dry-run"), "demo-2 must restart", "Nothing was approved")
 	if got := c.object().Annotations[v1alpha1.AnnotationApprove]; got != "" {
 		t.Errorf("--dry-run has approved %s", got)
@@ -145,7 +145,7 @@ func TestPluginWakeWithoutQuorum(t *testing.T) {
 		})
 	}
 	notReady("QuorumLost")
-	wants(t, p.types(3, "", "wake", "demo", "--wait=false"), "is not hibernated", "no quorum", "kubectl quorate status demo")
+	wants(t, p.types(3, "", "wake", "demo", "--wait=false"), "is not hibernated", "no quorum", p.suggestion("status demo"))
 	notReady("Waking")
 	wants(t, p.types(0, "", "wake", "demo", "--wait=false"), "not ready yet")
 }

@@ -1,0 +1,21 @@
+package plugin
+
+import "testing"
+
+func TestSuggestedCommands(t *testing.T) {
+	where := scope{typedFlag("--context", "ann's $1") + typedFlag("--server", ""), "prod"}
+	const flag = `--context 'ann'\''s $1' `
+	for text, want := range map[string]string{
+		"Run `kubectl quorate wake demo`":          "Run `kubectl quorate " + flag + "-n prod wake demo`",
+		"kubectl get pvc, then kubectl delete pvc": "kubectl get " + flag + "-n prod pvc, then kubectl delete " + flag + "-n prod pvc",
+		"kubectl -n other annotate pod":            "kubectl -n other annotate " + flag + "pod",
+		"See why with kubectl logs.":               "See why with kubectl logs.",
+	} {
+		if got := where.addTo(text); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+		if got := (scope{}).addTo(text); got != text {
+			t.Errorf("without flags, %q becomes %q", text, got)
+		}
+	}
+}
