@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -110,6 +111,9 @@ func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind p
 	}
 	want.ResourceVersion, want.UID = live.ResourceVersion, live.UID
 	if err := a.Client.Update(ctx, want, client.FieldOwner(FieldManager)); err != nil {
+		if ptr.Deref(live.Immutable, false) && !kind.IsCA() {
+			err = fmt.Errorf("%w. Delete this Secret, so that it can be issued again", err)
+		}
 		return fmt.Errorf("update Secret %q: %w", want.Name, err)
 	}
 	return nil

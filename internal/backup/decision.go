@@ -36,8 +36,8 @@ const (
 	// ReasonClusterNotFound: there is no EtcdCluster with this name.
 	// Next: Create it, or delete the EtcdBackup.
 	ReasonClusterNotFound Reason = "ClusterNotFound"
-	// ReasonClusterNotReady: the cluster is not formed yet, or is hibernated.
-	// Next: Wait, or wake the cluster.
+	// ReasonClusterNotReady: the cluster is not formed yet, is hibernated, or does not answer the operator.
+	// Next: Wait, wake the cluster, or do what its conditions say.
 	ReasonClusterNotReady Reason = "ClusterNotReady"
 	// ReasonQuorumLost: the cluster has no quorum, so a backup could lack acknowledged writes.
 	// Next: Wait for a quorum, or set spec.withoutQuorum to save the data of one member.
@@ -62,6 +62,9 @@ const (
 	ReasonFailed Reason = "Failed"
 	// ReasonDeletingData: the data is about to be deleted, as the annotation etcd.quorate.dev/delete-data asks.
 	ReasonDeletingData Reason = "DeletingData"
+	// ReasonInUse: the data is to be deleted, but a restore still needs it. It is deleted when the restore has ended.
+	// Next: Wait. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.
+	ReasonInUse Reason = "WaitingForRestore"
 	// ReasonErasing: a Job deletes the data. Then the EtcdBackup is deleted.
 	// Next: None. If it fails, the message says what to do.
 	ReasonErasing Reason = "ErasingData"
@@ -91,5 +94,5 @@ type Decision struct {
 
 // OfDeletion says whether it tells of the data's deletion, and not of the backup.
 func (d Decision) OfDeletion() bool {
-	return d.Reason == ReasonDeletingData || d.Reason == ReasonErasing || d.Reason == ReasonBadAnnotation
+	return d.Reason == ReasonDeletingData || d.Reason == ReasonInUse || d.Reason == ReasonErasing || d.Reason == ReasonBadAnnotation
 }

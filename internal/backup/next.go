@@ -48,6 +48,8 @@ func (o Observation) make() Decision {
 		return waiting(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:
 		return waiting(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
+	case c.QuorumUnknown && !o.WithoutQuorum:
+		return waiting(ReasonClusterNotReady, "It is not known whether EtcdCluster %q has a quorum. %s Do what the conditions of the EtcdCluster say: the backup is then made.", c.Name, sentence(c.QuorumMessage))
 	case !c.HasQuorum && !o.WithoutQuorum:
 		return waiting(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.", c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
 	case o.Within != "":
@@ -136,6 +138,9 @@ func (o Observation) erase() Decision {
 			why = strings.TrimSuffix(r.Message, ".")
 		}
 		return waiting(ReasonErasing, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why, o.Erasing.Name)
+	}
+	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.Touched {
+		return waiting(ReasonInUse, "The data at %s is not deleted yet, because %s needs it for a restore. It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
 	}
 	if o.Missing != "" {
 		return o.cannotErase(o.Missing)

@@ -73,6 +73,10 @@ func (o *Observation) tell(key, value string) (err error) {
 		o.WithoutQuorum = true
 	case "no-quorum":
 		o.Cluster.HasQuorum, o.Cluster.QuorumMessage = false, value
+	case "quorum-unknown":
+		o.Cluster.HasQuorum, o.Cluster.QuorumUnknown, o.Cluster.QuorumMessage = false, true, value
+	case "needed-by":
+		o.NeededBy = value
 	case "writing":
 		o.Writing.State, o.Begun = JobState(value), true
 	case "ending":

@@ -14,6 +14,8 @@ type Observation struct {
 	DeleteData string
 	// Touched: a Job was started that deletes the data, and may have deleted a part.
 	Touched bool
+	// NeededBy is the kind and name of what is restoring this backup; empty for nothing.
+	NeededBy string
 	// WithoutQuorum: a person takes what a member has where there is no quorum.
 	WithoutQuorum bool
 	// Held: the object bears the finalizer of a former release.
@@ -56,6 +58,8 @@ type Cluster struct {
 	// HasQuorum: a quorum of its voters answers. If not, QuorumMessage says why.
 	HasQuorum     bool
 	QuorumMessage string
+	// QuorumUnknown: the operator cannot ask the members.
+	QuorumUnknown bool
 	Hibernated    bool
 }
 

@@ -67,7 +67,10 @@ func (o *Observer) Backup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupS
 		Touched: touched(b), Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, made), Cluster: backupCluster(b.Spec.ClusterName, s.Cluster),
 		Replaced: replacedSince(b, cluster), Missing: missing, Within: within, Writing: writing, Erasing: erasing,
 	}
-	return s, nil
+	if asked == backup.Asked && erasing.State == backup.JobAbsent {
+		s.Observation.NeededBy, err = o.neededBy(ctx, b)
+	}
+	return s, err
 }
 
 // replacedSince names the restore that began after a backup was applied, once the cluster has formed on other data.
@@ -112,6 +115,7 @@ func backupCluster(name string, c *v1alpha1.EtcdCluster) backup.Cluster {
 	out.Found, out.Formed, out.Hibernated = true, c.Status.ClusterID != "", c.Spec.Hibernated
 	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
 		out.HasQuorum, out.QuorumMessage = quorum.Status == metav1.ConditionTrue, quorum.Message
+		out.QuorumUnknown = quorum.Status == metav1.ConditionUnknown
 	}
 	return out
 }

@@ -4,26 +4,36 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup"
 	"github.com/quorate/quorate/internal/snapshot/retention"
 )
 
-// wanted names the EtcdBackups that somebody is about to restore, in place or into a new cluster.
-func (o *Observer) wanted(ctx context.Context, namespace string, backups map[string]*v1alpha1.EtcdBackup) ([]string, error) {
-	var names []string
+// pendingRestore is a restore that has not ended, in place or into a new cluster.
+type pendingRestore struct {
+	kind, name string
+	dryRun     bool
+	// backups are the EtcdBackups that it may read.
+	backups []string
+}
+
+func (o *Observer) pendingRestores(ctx context.Context, namespace string, backups map[string]*v1alpha1.EtcdBackup) ([]pendingRestore, error) {
+	var all []pendingRestore
 	restores, clusters := &v1alpha1.EtcdRestoreList{}, &v1alpha1.EtcdClusterList{}
 	if err := o.Cached.List(ctx, restores, client.InNamespace(namespace)); err != nil {
 		return nil, fmt.Errorf("list EtcdRestores: %w", err)
 	}
 	for i := range restores.Items {
 		if r := &restores.Items[i]; !ended(r) && r.Spec.Backup != nil {
-			names = append(names, meant(r, r.Spec.ClusterName, r.Spec.Backup, backups)...)
+			all = append(all, pendingRestore{v1alpha1.KindEtcdRestore, r.Name, r.Spec.DryRun, meant(r, r.Spec.ClusterName, r.Spec.Backup, backups)})
 		}
 	}
 	if err := o.Cached.List(ctx, clusters, client.InNamespace(namespace)); err != nil {
@@ -32,10 +42,43 @@ func (o *Observer) wanted(ctx context.Context, namespace string, backups map[str
 	for i := range clusters.Items {
 		c := &clusters.Items[i]
 		if c.Status.ClusterID == "" && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
-			names = append(names, meant(c, c.Name, c.Spec.Bootstrap.Restore, backups)...)
+			all = append(all, pendingRestore{v1alpha1.KindEtcdCluster, c.Name, false, meant(c, c.Name, c.Spec.Bootstrap.Restore, backups)})
 		}
 	}
-	return names, nil
+	return all, nil
+}
+
+// wanted names the EtcdBackups that somebody is about to restore. Retention keeps them.
+func (o *Observer) wanted(ctx context.Context, namespace string, backups map[string]*v1alpha1.EtcdBackup) (names []string, _ error) {
+	pending, err := o.pendingRestores(ctx, namespace, backups)
+	for _, r := range pending {
+		names = append(names, r.backups...)
+	}
+	return names, err
+}
+
+// neededBy names a restore that the deletion of a backup's data waits for; empty for none.
+func (o *Observer) neededBy(ctx context.Context, b *v1alpha1.EtcdBackup) (by string, _ error) {
+	list, backups := &v1alpha1.EtcdBackupList{}, map[string]*v1alpha1.EtcdBackup{}
+	if err := o.Cached.List(ctx, list, client.InNamespace(b.Namespace)); err != nil {
+		return "", fmt.Errorf("list EtcdBackups: %w", err)
+	}
+	for i := range list.Items {
+		backups[list.Items[i].Name] = &list.Items[i]
+	}
+	pending, err := o.pendingRestores(ctx, b.Namespace, backups)
+	for _, r := range pending {
+		if !r.dryRun && slices.Contains(r.backups, b.Name) {
+			by = max(by, fmt.Sprintf("%s %q", r.kind, r.name)) // the same answer each time: it goes into a status
+		}
+	}
+	return by, err
+}
+
+// deletionWaits reports whether the data of a backup is kept for a restore, although it is to be deleted.
+func deletionWaits(b *v1alpha1.EtcdBackup) bool {
+	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
+	return c != nil && c.Reason == string(backup.ReasonInUse)
 }
 
 // meant names the backups that a restore into a cluster may read. From a store that is the newest until its time, or

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/snapshot/schedule"
 )
 
-// A restore that names a store and no EtcdBackup keeps retention from the backup that it reads.
+// A restore that names a store and no EtcdBackup keeps retention, and a person's delete-data, from the backup that it reads.
 func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	store := v1alpha1.BackupStore{URL: "volume://backups/etcd"}
 	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "hourly", CreationTimestamp: metav1.NewTime(now.Add(-24 * time.Hour))}}
@@ -56,6 +56,13 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		must(t, err)
 		if d := series.Next(sight.Observation, now.Add(2*time.Minute)); (d.Action != series.Delete) != c.kept {
 			t.Errorf("%s: it decides %q %s; the backup of 11:00 is to be kept: %v", name, d.Action, d.Backup, c.kept)
+		}
+		asked := made(now.Add(-time.Hour)).(*v1alpha1.EtcdBackup)
+		asked.Annotations = map[string]string{v1alpha1.AnnotationDeleteData: "true"}
+		seen, err := observer(nil, cluster(recordFormed), asked, made(now), c.restore).Backup(t.Context(), asked)
+		must(t, err)
+		if by := seen.Observation.NeededBy; (by != "") != c.kept {
+			t.Errorf("%s: delete-data waits for %q; it is to wait: %v", name, by, c.kept)
 		}
 	}
 }

@@ -139,7 +139,7 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 	case !found:
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.", a.source.BackupName, a.field, a.begins, a.fix)}
 		return nil, nil
-	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backup.Asked:
+	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backup.Asked && !deletionWaits(b):
 		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q is being deleted. %s again with another one.", b.Name, a.fix)}
 	case !complete:
 		src.Missing = &plan.Trouble{

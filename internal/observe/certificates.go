@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -25,6 +26,9 @@ func (o *Observer) certificates(ctx context.Context, c *v1alpha1.EtcdCluster, s 
 	var names []types.NamespacedName
 	for _, kind := range s.PKI.Kinds() {
 		names = append(names, secretName(c, kind))
+	}
+	if o.confirms() { // members are about to stop, or to start with them
+		o.Secrets.Forget(secretName(c, pki.MemberTLS))
 	}
 	if err := o.Secrets.Glance(ctx, names); err != nil {
 		return err
@@ -112,6 +116,8 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) plan.Certificates {
 			continue // it still signs; its rotation is a bundle rotation
 		case r.Finding == pki.ForeignIssuer:
 			out.Foreign = append(out.Foreign, name)
+			out.ForeignTo = cmp.Or(out.ForeignTo, r.Authority.SecretName(p.Cluster))
+			out.ForeignInUse = out.ForeignInUse || r.Kind != pki.ClientTLS
 		case r.Usable:
 			out.Wanted = append(out.Wanted, name)
 		}

@@ -57,14 +57,16 @@ type Observer struct {
 }
 
 // Confirming returns an observer that takes the API server's own word for all
-// that a membership rests on: the spec, the record, pods, claims, endpoints and
-// the StatefulSet. What is merely compared with what it shall be still comes from
+// that a membership rests on: the spec, the record, pods, claims, endpoints, the members'
+// certificates and the StatefulSet. What is merely compared with what it shall be still comes from
 // the cache: a Service that is behind only makes another decision, or none.
 func (o *Observer) Confirming() *Observer {
 	confirming := *o
 	confirming.Cached, confirming.compared = o.Live, o.Cached
 	return &confirming
 }
+
+func (o *Observer) confirms() bool { return o.compared != nil }
 
 // Forget lets go of all that is kept of a cluster which is gone, or another
 // operator's: connections to its members, and the Secrets of its namespace.
@@ -131,7 +133,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	// Each step may use what those before it have found.
 	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Sight) error{
 		o.backupHealth, o.statefulSet, o.members, o.certificates, o.ask, o.clients, o.claims,
-		o.objects, o.issued, o.request, o.unlabelledEpochs, o.origin,
+		o.objects, o.issued, o.request, o.unlabelledEpochs, o.origin, o.skippedRestore,
 	} {
 		if err := step(ctx, cluster, s); err != nil {
 			return nil, err
@@ -232,7 +234,7 @@ func (s *Sight) live(c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
 // get reads through the cache, and from the API server what the cache does not
 // show: it is restricted by label, and late. A confirming observer has no cache.
 func (o *Observer) get(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error) {
-	return o.look(ctx, o.Cached, o.compared == nil, key, into)
+	return o.look(ctx, o.Cached, !o.confirms(), key, into)
 }
 
 func (o *Observer) look(ctx context.Context, from client.Reader, cached bool, key client.ObjectKey, into client.Object) (bool, error) {

@@ -17,6 +17,9 @@ const (
 	// that run trust the old one, so issuing from the new one would cut them
 	// off from each other.
 	ForeignIssuer
+	// Untrusted: a leaf is not signed by the present CA, although the bundle beside it
+	// is that CA's. So the leaf was replaced, and not the CA: it can be issued again.
+	Untrusted
 	// AuthorityChanged: a Secret from elsewhere is in order by itself, but rests
 	// on another authority than the one that running members have loaded.
 	AuthorityChanged
@@ -33,7 +36,7 @@ const (
 )
 
 var findingNames = [...]string{
-	"Missing", "Malformed", "ForeignIssuer", "AuthorityChanged", "WrongNames", "Superseded", "StaleBundle", "RenewDue", "Current",
+	"Missing", "Malformed", "ForeignIssuer", "Untrusted", "AuthorityChanged", "WrongNames", "Superseded", "StaleBundle", "RenewDue", "Current",
 }
 
 // String returns the finding's name, CamelCase, fit for a condition's reason.
@@ -48,6 +51,8 @@ type Report struct {
 	// one of its certificates now. False beside a finding means that a
 	// CA has to be fixed first.
 	Usable bool
+	// Authority is the CA that should have signed a leaf of a ForeignIssuer.
+	Authority Kind
 	// Fingerprint is the SHA-256 of a CA's certificate, in hexadecimal.
 	Fingerprint string
 	// RenewAt and NotAfter are the earliest of the Secret's certificates;
@@ -173,7 +178,7 @@ func (p Plan) assessLeaves(kind Kind, secrets map[Kind]Content, now time.Time) R
 // worse adds what was found of one more certificate.
 func (r Report) worse(found Report) Report {
 	if found.Finding < r.Finding {
-		r.Finding, r.Message = found.Finding, found.Message
+		r.Finding, r.Message, r.Authority = found.Finding, found.Message, found.Authority
 	}
 	r.RenewAt, r.NotAfter = earliest(r.RenewAt, found.RenewAt), earliest(r.NotAfter, found.NotAfter)
 	return r

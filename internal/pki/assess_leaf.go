@@ -33,6 +33,10 @@ func (p Plan) assessLeaf(l leaf, content, caContent Content, ca *authority, now 
 		r.Finding, r.Message = Superseded, l.certKey+": is an issuer's, and is to be Quorate's own"
 	case !signedByPresent(pair.cert, caContent, trusted) && !superseded(pair.cert, caContent):
 		r.Finding, r.Message = ForeignIssuer, l.certKey+": was not signed by the CA in "+l.ca.SecretName(p.Cluster)
+		r.Authority = l.ca
+		if ca != nil && bytes.Equal(content[l.bundle], present) && !signedBy(pair.cert, trusted) {
+			r.Finding = Untrusted
+		}
 	case l.mismatch(pair.cert) != "":
 		r.Finding, r.Message = WrongNames, l.certKey+": "+l.mismatch(pair.cert)
 	case ca != nil && !signedByPresent(pair.cert, caContent, trusted):

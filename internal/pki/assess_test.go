@@ -119,6 +119,22 @@ func TestFindings(t *testing.T) {
 			},
 		},
 		{
+			name: "a certificate and its key were replaced",
+			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
+				other := createCA(t, *p, pki.PeerCA, bootstrap)
+				s[pki.MemberTLS]["peer.crt"], s[pki.MemberTLS]["peer.key"] = other["tls.crt"], other["tls.key"]
+			},
+			want: []want{{pki.MemberTLS, pki.Untrusted, true, "peer.crt"}},
+		},
+		{
+			name: "a certificate and its key were replaced, and so was another CA",
+			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
+				other := createCA(t, *p, pki.ClientCA, bootstrap)
+				s[pki.MemberTLS]["peer.crt"], s[pki.MemberTLS]["peer.key"], s[pki.ClientCA] = other["tls.crt"], other["tls.key"], other
+			},
+			want: []want{{pki.MemberTLS, pki.ForeignIssuer, true, "server.crt"}},
+		},
+		{
 			name: "the CA was replaced by one without a key",
 			spoil: func(t *testing.T, p *pki.Plan, s secretsMap) {
 				s[pki.ClientCA] = createCA(t, *p, pki.ClientCA, bootstrap)

@@ -38,6 +38,16 @@ func (m Member) diskHangs() bool {
 	return m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.Stalled
 }
 
+// runsOnOtherCertificates reports whether the member would start with other certificates than it has now.
+func (m Member) runsOnOtherCertificates() bool {
+	return m.Trust == TrustAwaited || m.Trust == TrustOnDisk
+}
+
+// failsHandshake reports whether the pod answers, and it or the operator rejects the other's certificate.
+func (m Member) failsHandshake() bool {
+	return m.Agent == nil && strings.Contains(m.AgentError, "tls: ")
+}
+
 // isLearner reports whether a learner believes in a leader, as it does for ever: it
 // tells nobody's list, and is nobody's quorum.
 func (m Member) isLearner() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.IsLearner }

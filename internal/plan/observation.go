@@ -38,6 +38,8 @@ type Observation struct {
 	// Origin is the backup to begin with; nil where there is none, or the cluster
 	// was formed.
 	Origin *Origin
+	// SkippedRestore is not nil while the cluster is to begin with a backup, and has not. Any data is then from before.
+	SkippedRestore *SkippedRestore
 	// Request is the EtcdRestore that is carried out or, where none is, the next
 	// one; nil for none.
 	Request *Request
@@ -208,6 +210,10 @@ type Certificates struct {
 	// means that the authority was replaced, and issuing from it would part
 	// the members.
 	Foreign []string
+	// ForeignTo is the Secret of the authority that should have signed the first of them.
+	ForeignTo string
+	// ForeignInUse: the members or the operator use one of them, and not only clients.
+	ForeignInUse bool
 	// Problems are what is wrong with Secrets that exist, for people.
 	Problems []string
 	// Elsewhere: those of clients and peers come from Secrets that others fill.

@@ -76,6 +76,10 @@ const (
 	// on the volumes. The present data was not changed.
 	// Next: Fix what the message names, then delete the failed Job that it names: docs/restore.md.
 	ReasonRestoreFailed Reason = "RestoreFailed"
+	// ReasonRestoreSkipped: the backup in spec.bootstrap.restore was not restored. The members serve other data, from the
+	// PVCs of an earlier cluster with this name.
+	// Next: Apply an EtcdRestore, or keep this data as the message says: docs/restore.md.
+	ReasonRestoreSkipped Reason = "RestoreSkipped"
 	// ReasonBackupMissing: the EtcdBackup to restore does not exist, or is not complete. On BackupHealthy: the last
 	// verified backup is missing in the store.
 	// Next: Create the EtcdBackup, or name another one.

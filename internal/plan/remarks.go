@@ -1,6 +1,9 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // remark adds to a wait what a person must know besides, whichever rule has decided.
 func (w *world) remark(d Decision) Decision {
@@ -18,6 +21,12 @@ func (w *world) remark(d Decision) Decision {
 	}
 	if held := w.OnDeletedClaims(); (d.Rule == "quorumLoss" || d.Reason == ReasonPaused) && held != "" {
 		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", held)
+	}
+	if w.usesForeignCertificates() && slices.Contains([]string{"bootstrap", "quorumLoss", "membersNotReady"}, d.Rule) { // it may be why they wait
+		d.Outcome, d.Message = OutcomeBlocked, d.Message+" "+w.foreignCertificates().Message
+	}
+	if r := w.Request; r != nil && !r.Survivor && !w.Record.Restore.active() && !w.restoreDone(r) && (d.Reason == ReasonAuthorityLost || d.Reason == ReasonHibernated) {
+		d.Message += fmt.Sprintf(" EtcdRestore %q is waiting, and replaces the cluster's data afterwards. To keep the data, delete the EtcdRestore first.", r.Name)
 	}
 	d.Message += w.uselessReplace()
 	if way := w.displacementAdvice(); way != "" { // only a person ends it

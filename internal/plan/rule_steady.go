@@ -18,7 +18,7 @@ func steady(w *world) Decision {
 			message += " If this is to stay the only node, one member is as safe: set spec.replicas to 1."
 		}
 	}
-	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: ReasonSteady, Message: message + w.unusedClaims()}
+	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: ReasonSteady, Message: message + w.skippedRestoreNote() + w.unusedClaims()}
 }
 
 // busiestNode is the node with the most voters, the first by name, and how many it has.

@@ -73,6 +73,7 @@ var rules = []rule{
 	{"claimTemplateProgress", claimTemplateProgress},     // new volumes that would not follow the spec
 	{"formerVolumes", formerVolumes},                     // volumes from before a restore
 	{"staleClaimProgress", staleClaimProgress},           // volumes that have not gone
+	{"skippedRestore", skippedRestore},                   // old data in place of the backup that was asked for
 }
 
 // Next decides what is to be done next. It is pure: equal arguments, equal

@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,6 +15,9 @@ func certificatesValid(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonCertificatesValid}
 	certs := v.Observation.Certificates
 	valid := "All certificates are valid. The first expires " + certs.Expiry
+	if slices.ContainsFunc(v.Observation.Members, func(m plan.Member) bool { return m.Trust == plan.TrustAwaited }) {
+		valid = "The certificates in the Secrets are valid, but some pods still have earlier ones. The first expires " + certs.Expiry
+	}
 	switch {
 	case v.Observation.LostAuthority():
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost, lostAuthorities(certs)

@@ -47,7 +47,7 @@ func (v View) Served() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorum(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if v.unsettled() {
+	if v.unsettled() || o.ServesOtherData() {
 		return false
 	}
 	atTheirURL := 0

@@ -17,6 +17,8 @@ type toldRestore struct {
 	granted *memberapi.Restore
 	// receiving is the member on whose volume it still arrives.
 	receiving string
+	// beganWith is the SHA-256 of the backup that the volumes say they began with.
+	beganWith string
 	// hidden: the claims of other epochs are not there yet, as while a tool brings a namespace back.
 	hidden bool
 }
@@ -30,7 +32,10 @@ func (s *Story) originWords() words {
 		"exactly": &s.desired.Exactly, "receiving": &s.restore.receiving,
 		"sending": func(state string) { o.State = plan.JobState(state) },
 		"failure": &o.Failure,
-		"lost":    oneOf(names[:], func(i uint8) { s.members[i].volume.staged = false }),
+		// The volumes had data already. The SHA-256 of the backup, and of the one that this data began with.
+		"skipped":   func(sha256 string) { s.seen.SkippedRestore = &plan.SkippedRestore{SHA256: sha256} },
+		"beganWith": &s.restore.beganWith,
+		"lost":      oneOf(names[:], func(i uint8) { s.members[i].volume.staged = false }),
 	}
 }
 

@@ -131,7 +131,10 @@ func (s *Story) tellObject(args []string) error {
 func (s *Story) certificateWords() words {
 	c := &s.seen.Certificates
 	return words{
-		"wanted": &c.Wanted, "lost": &c.LostAuthorities, "foreign": &c.Foreign,
+		"wanted": &c.Wanted, "lost": &c.LostAuthorities,
+		"foreign": func(secret string) {
+			c.Foreign, c.ForeignTo, c.ForeignInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
+		},
 		"unsigned": &c.Unsigned, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
 		"early": func(expiry string) { c.Early, c.Expiry = true, expiry },
 		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; empty: all is well

@@ -24,7 +24,7 @@ func (s *Story) Observe() plan.Observation {
 	o, told := s.w.observe(true), &s.seen
 	o.Self, o.Record.Operator, o.Unretained, o.Refused = told.Self, told.Record.Operator, told.Unretained, told.Refused
 	o.Deleting, o.Waking, o.LostLong, o.Unowned = told.Deleting, told.Waking, told.LostLong, told.Unowned
-	o.Unlabelled = told.Unlabelled
+	o.Unlabelled, o.SkippedRestore = told.Unlabelled, told.SkippedRestore
 	o.StaleClaims = reword(o.StaleClaims, told.StaleClaims)
 	o.Objects = slices.Clone(told.Objects)
 	if i := slices.IndexFunc(o.Objects, func(o plan.Object) bool { return o.Kind == "StatefulSet" && o.State == plan.ObjectCurrent }); i >= 0 && s.w.set.absent {
@@ -90,6 +90,9 @@ func (s *Story) overlayMember(i int, m *plan.Member) {
 	}
 	if r := m.Agent; r != nil {
 		t.overlayReport(&s.w.nodes[i], r)
+		if a := r.Volume.Authorization; a != nil && s.restore.beganWith != "" {
+			a.Restored = &memberapi.Restored{Restore: memberapi.Restore{SHA256: s.restore.beganWith}}
+		}
 		if r.Etcd != nil {
 			s.overlayEtcd(i, r)
 		}

@@ -9,7 +9,8 @@ package v1alpha1
 type BootstrapApplyConfiguration struct {
 	// Start the cluster from a backup. A Job delivers the data to the members before any of
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
-	// written by a newer etcd. Default: start empty.
+	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
+	// data is used and the backup is not restored. Default: start empty.
 	Restore *RestoreSourceApplyConfiguration `json:"restore,omitempty"`
 }
 
