@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"google.golang.org/grpc/codes"
@@ -81,7 +82,7 @@ func classify(err error) *Error {
 		return &Error{Code: Denied, Message: "This etcd user has no permission to read or change these keys. Open a folder that the user can read: type its name, including the trailing slash."}
 	case errors.As(err, &etcd) && etcd.Code() == codes.OutOfRange:
 		return &Error{Code: Invalid, Message: "etcd has not reached this revision yet."}
-	case errors.As(err, &etcd) && (etcd.Code() == codes.InvalidArgument || etcd.Code() == codes.FailedPrecondition || etcd.Code() == codes.ResourceExhausted):
+	case errors.As(err, &etcd) && slices.Contains([]codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}, etcd.Code()):
 		return &Error{Code: Refused, Message: "etcd rejected the request: " + bounds.Text(err.Error())}
 	}
 	return &Error{Code: Unavailable, Message: "The request to etcd failed: " + bounds.Text(err.Error())}

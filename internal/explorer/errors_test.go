@@ -11,6 +11,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/keyspace"
@@ -94,5 +96,12 @@ func TestMemberVersionIsBounded(t *testing.T) {
 	handlerOf(t, placeAt(keyspace.Target{Endpoints: []string{listener.Addr().String()}})).ServeHTTP(answer, httptest.NewRequest("GET", "/api/v1/targets/etcd", nil))
 	if text := answer.Body.String(); len(text) > 2*bounds.MaxText || !strings.Contains(text, "vvv") {
 		t.Errorf("%d bytes: %.200s", len(text), text)
+	}
+}
+
+func TestNoMemberAnswers(t *testing.T) {
+	got := errorOf(status.Error(codes.Unavailable, "connection refused")).Message
+	if !strings.Contains(got, "hibernated") || !strings.HasSuffix(got, "The cause: connection refused") {
+		t.Errorf("it says %q", got)
 	}
 }

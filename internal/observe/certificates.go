@@ -115,9 +115,7 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) plan.Certificates {
 		case r.Kind.IsCA():
 			continue // it still signs; its rotation is a bundle rotation
 		case r.Finding == pki.ForeignIssuer:
-			out.Foreign = append(out.Foreign, name)
-			out.ForeignTo = cmp.Or(out.ForeignTo, r.Authority.SecretName(p.Cluster))
-			out.ForeignInUse = out.ForeignInUse || r.Kind != pki.ClientTLS
+			addForeign(&out, r, p.Cluster)
 		case r.Usable:
 			out.Wanted = append(out.Wanted, name)
 		}
@@ -127,6 +125,12 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) plan.Certificates {
 	}
 	out.Due, out.Early = due(a.Reports, p, out.Wanted), early(a.Reports, now)
 	return out
+}
+
+func addForeign(to *plan.Certificates, r pki.Report, cluster string) {
+	to.Foreign = append(to.Foreign, r.Kind.SecretName(cluster))
+	to.ForeignTo = cmp.Or(to.ForeignTo, r.Authority.SecretName(cluster))
+	to.ForeignInUse = to.ForeignInUse || r.Kind != pki.ClientTLS
 }
 
 // due reports whether one of the wanted Secrets is wanted because of its age.

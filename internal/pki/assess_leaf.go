@@ -32,11 +32,8 @@ func (p Plan) assessLeaf(l leaf, content, caContent Content, ca *authority, now 
 	case l.certKey == "server.crt" && p.shown.leaving:
 		r.Finding, r.Message = Superseded, l.certKey+": is an issuer's, and is to be Quorate's own"
 	case !signedByPresent(pair.cert, caContent, trusted) && !superseded(pair.cert, caContent):
-		r.Finding, r.Message = ForeignIssuer, l.certKey+": was not signed by the CA in "+l.ca.SecretName(p.Cluster)
-		r.Authority = l.ca
-		if ca != nil && bytes.Equal(content[l.bundle], present) && !signedBy(pair.cert, trusted) {
-			r.Finding = Untrusted
-		}
+		r.Finding, r.Authority = whichWasReplaced(pair.cert, trusted, ca != nil && bytes.Equal(content[l.bundle], present)), l.ca
+		r.Message = l.certKey + ": was not signed by the CA in " + l.ca.SecretName(p.Cluster)
 	case l.mismatch(pair.cert) != "":
 		r.Finding, r.Message = WrongNames, l.certKey+": "+l.mismatch(pair.cert)
 	case ca != nil && !signedByPresent(pair.cert, caContent, trusted):
@@ -51,6 +48,14 @@ func (p Plan) assessLeaf(l leaf, content, caContent Content, ca *authority, now 
 		r.Finding, r.Message = RenewDue, dueMessage(l.certKey, r.NotAfter)
 	}
 	return r
+}
+
+// whichWasReplaced judges a leaf that the present CA has not signed, by the bundle beside it.
+func whichWasReplaced(cert *x509.Certificate, bundle []*x509.Certificate, ofPresentCA bool) Finding {
+	if ofPresentCA && !signedBy(cert, bundle) {
+		return Untrusted
+	}
+	return ForeignIssuer
 }
 
 // signedByPresent checks a leaf against the CA that signs now. When that cannot be

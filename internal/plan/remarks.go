@@ -25,14 +25,23 @@ func (w *world) remark(d Decision) Decision {
 	if w.usesForeignCertificates() && slices.Contains([]string{"bootstrap", "quorumLoss", "membersNotReady"}, d.Rule) { // it may be why they wait
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+" "+w.foreignCertificates().Message
 	}
-	if r := w.Request; r != nil && !r.Survivor && !w.Record.Restore.active() && !w.restoreDone(r) && (d.Reason == ReasonAuthorityLost || d.Reason == ReasonHibernated) {
-		d.Message += fmt.Sprintf(" EtcdRestore %q is waiting, and replaces the cluster's data afterwards. To keep the data, delete the EtcdRestore first.", r.Name)
+	if d.Reason == ReasonAuthorityLost || d.Reason == ReasonHibernated { // they say that the data is kept
+		d.Message += w.waitingRestore()
 	}
 	d.Message += w.uselessReplace()
 	if way := w.displacementAdvice(); way != "" { // only a person ends it
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+way
 	}
 	return d
+}
+
+// waitingRestore warns of a restore that begins by itself once it can; empty where there is none.
+func (w *world) waitingRestore() string {
+	r := w.Request
+	if r == nil || r.Survivor || w.Record.Restore.active() || w.restoreDone(r) {
+		return ""
+	}
+	return fmt.Sprintf(" EtcdRestore %q is waiting, and replaces the cluster's data afterwards. To keep the data, delete the EtcdRestore first.", r.Name)
 }
 
 // unhealthyVoters says which voters do not serve, and why; empty where all do.
