@@ -140,7 +140,7 @@ func (o Observation) erase() Decision {
 		return waiting(ReasonErasing, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why, o.Erasing.Name)
 	}
 	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.Touched {
-		return waiting(ReasonInUse, "The data at %s is not deleted yet, because %s needs it for a restore. It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
+		return waiting(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
 	}
 	if o.Missing != "" {
 		return o.cannotErase(o.Missing)

@@ -31,9 +31,9 @@ func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) e
 	config, err := pki.ControlTLS(operator)
 	if err != nil {
 		for i := range s.Observation.Members {
-			s.Observation.Members[i].AgentError = "the operator's own certificate does not exist yet"
+			s.Observation.Members[i].AgentError = "the operator's own certificate is missing or unusable"
 		}
-		s.Observation.Etcd.Error = "the operator's own certificate does not exist yet"
+		s.Observation.Etcd.Error = "the operator's own certificate is missing or unusable"
 		return nil
 	}
 	var wg sync.WaitGroup

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,18 +13,19 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup"
+	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/snapshot/retention"
 )
 
 // pendingRestore is a restore that has not ended, in place or into a new cluster.
 type pendingRestore struct {
-	kind, name string
-	dryRun     bool
-	// backups are the EtcdBackups that it may read.
-	backups []string
+	by            client.Object
+	kind, cluster string
+	from          *v1alpha1.RestoreSource
+	dryRun        bool
 }
 
-func (o *Observer) pendingRestores(ctx context.Context, namespace string, backups map[string]*v1alpha1.EtcdBackup) ([]pendingRestore, error) {
+func (o *Observer) pendingRestores(ctx context.Context, namespace string) ([]pendingRestore, error) {
 	var all []pendingRestore
 	restores, clusters := &v1alpha1.EtcdRestoreList{}, &v1alpha1.EtcdClusterList{}
 	if err := o.Cached.List(ctx, restores, client.InNamespace(namespace)); err != nil {
@@ -33,7 +33,7 @@ func (o *Observer) pendingRestores(ctx context.Context, namespace string, backup
 	}
 	for i := range restores.Items {
 		if r := &restores.Items[i]; !ended(r) && r.Spec.Backup != nil {
-			all = append(all, pendingRestore{v1alpha1.KindEtcdRestore, r.Name, r.Spec.DryRun, meant(r, r.Spec.ClusterName, r.Spec.Backup, backups)})
+			all = append(all, pendingRestore{r, v1alpha1.KindEtcdRestore, r.Spec.ClusterName, r.Spec.Backup, r.Spec.DryRun})
 		}
 	}
 	if err := o.Cached.List(ctx, clusters, client.InNamespace(namespace)); err != nil {
@@ -41,8 +41,10 @@ func (o *Observer) pendingRestores(ctx context.Context, namespace string, backup
 	}
 	for i := range clusters.Items {
 		c := &clusters.Items[i]
-		if c.Status.ClusterID == "" && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
-			all = append(all, pendingRestore{v1alpha1.KindEtcdCluster, c.Name, false, meant(c, c.Name, c.Spec.Bootstrap.Restore, backups)})
+		ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+		skipped := ready != nil && ready.Reason == string(plan.ReasonRestoreSkipped)
+		if (c.Status.ClusterID == "" || skipped) && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
+			all = append(all, pendingRestore{c, v1alpha1.KindEtcdCluster, c.Name, c.Spec.Bootstrap.Restore, false})
 		}
 	}
 	return all, nil
@@ -50,26 +52,19 @@ func (o *Observer) pendingRestores(ctx context.Context, namespace string, backup
 
 // wanted names the EtcdBackups that somebody is about to restore. Retention keeps them.
 func (o *Observer) wanted(ctx context.Context, namespace string, backups map[string]*v1alpha1.EtcdBackup) (names []string, _ error) {
-	pending, err := o.pendingRestores(ctx, namespace, backups)
+	pending, err := o.pendingRestores(ctx, namespace)
 	for _, r := range pending {
-		names = append(names, r.backups...)
+		names = append(names, r.meant(backups)...)
 	}
 	return names, err
 }
 
 // neededBy names a restore that the deletion of a backup's data waits for; empty for none.
 func (o *Observer) neededBy(ctx context.Context, b *v1alpha1.EtcdBackup) (by string, _ error) {
-	list, backups := &v1alpha1.EtcdBackupList{}, map[string]*v1alpha1.EtcdBackup{}
-	if err := o.Cached.List(ctx, list, client.InNamespace(b.Namespace)); err != nil {
-		return "", fmt.Errorf("list EtcdBackups: %w", err)
-	}
-	for i := range list.Items {
-		backups[list.Items[i].Name] = &list.Items[i]
-	}
-	pending, err := o.pendingRestores(ctx, b.Namespace, backups)
+	pending, err := o.pendingRestores(ctx, b.Namespace)
 	for _, r := range pending {
-		if !r.dryRun && slices.Contains(r.backups, b.Name) {
-			by = max(by, fmt.Sprintf("%s %q", r.kind, r.name)) // the same answer each time: it goes into a status
+		if !r.dryRun && r.mayRead(b) {
+			by = max(by, fmt.Sprintf("%s %q", r.kind, r.by.GetName())) // the same answer each time: it goes into a status
 		}
 	}
 	return by, err
@@ -81,24 +76,34 @@ func deletionWaits(b *v1alpha1.EtcdBackup) bool {
 	return c != nil && c.Reason == string(backup.ReasonInUse)
 }
 
-// meant names the backups that a restore into a cluster may read. From a store that is the newest until its time, or
+// mayRead reports whether a restore can come to read a backup. In a store only its Job finds out which one it reads.
+func (r pendingRestore) mayRead(b *v1alpha1.EtcdBackup) bool {
+	switch from := r.from; {
+	case from.Store == nil:
+		return from.BackupName == b.Name
+	case strings.TrimSuffix(b.Spec.Store.URL, "/") != strings.TrimSuffix(from.Store.URL, "/"):
+		return false
+	case from.File != "":
+		return strings.Contains(from.File, b.Name)
+	default:
+		return cmp.Or(from.ClusterNamespace, b.Namespace) == b.Namespace && cmp.Or(from.ClusterName, r.cluster) == b.Spec.ClusterName
+	}
+}
+
+// meant names the backups that a restore most likely reads. From a store that is the newest until its time, or
 // until it was applied. Only the manifest says when exactly a backup was read: so it is the last one that had begun by
 // then, or the last one that was complete.
-func meant(by client.Object, cluster string, from *v1alpha1.RestoreSource, backups map[string]*v1alpha1.EtcdBackup) []string {
-	if from.Store == nil {
-		return []string{from.BackupName}
+func (r pendingRestore) meant(backups map[string]*v1alpha1.EtcdBackup) []string {
+	if r.from.Store == nil {
+		return []string{r.from.BackupName}
 	}
-	if from.File != "" || cmp.Or(from.ClusterNamespace, by.GetNamespace()) != by.GetNamespace() {
-		return nil
-	}
-	until, err := time.Parse(time.RFC3339, from.At)
+	until, err := time.Parse(time.RFC3339, r.from.At)
 	if err != nil {
-		until = by.GetCreationTimestamp().Time
+		until = r.by.GetCreationTimestamp().Time
 	}
 	var begun, complete lastUntil
 	for _, b := range backups {
-		sameURL := strings.TrimSuffix(b.Spec.Store.URL, "/") == strings.TrimSuffix(from.Store.URL, "/")
-		if sameURL && b.Spec.ClusterName == cmp.Or(from.ClusterName, cluster) && oneOf(b, until).State == retention.Complete {
+		if r.mayRead(b) && oneOf(b, until).State == retention.Complete {
 			begun.consider(b.Name, b.Status.StartedAt, until)
 			complete.consider(b.Name, b.Status.CompletedAt, until)
 		}

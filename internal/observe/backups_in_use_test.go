@@ -32,6 +32,11 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	clone := func(from v1alpha1.RestoreSource) client.Object {
 		return &v1alpha1.EtcdCluster{ObjectMeta: applied, Spec: v1alpha1.EtcdClusterSpec{Bootstrap: &v1alpha1.Bootstrap{Restore: &from}}}
 	}
+	formed := func(reason string) client.Object {
+		c := clone(v1alpha1.RestoreSource{BackupName: made(now.Add(-time.Hour)).GetName()}).(*v1alpha1.EtcdCluster)
+		c.Status.ClusterID, c.Status.Conditions = "c01", []metav1.Condition{{Type: v1alpha1.ConditionReady, Reason: reason}}
+		return c
+	}
 	// Whoever can apply a restore elsewhere must not be able to fill this tenant's store.
 	elsewhere := func(o client.Object) client.Object { o.SetNamespace("hostile"); return o }
 	theirs := v1alpha1.RestoreSource{Store: &store, ClusterNamespace: "prod", ClusterName: "demo", At: "2026-01-01T11:30:00Z"}
@@ -43,6 +48,8 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"until just after a Job began": {inPlace(v1alpha1.RestoreSource{Store: &store, At: "2026-01-01T12:00:01Z"}), true},
 		"the newest, as it was":        {inPlace(v1alpha1.RestoreSource{Store: &store}), true},
 		"into a new cluster":           {clone(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo"}), true},
+		"onto old volumes":             {formed("RestoreSkipped"), true},
+		"restored already":             {formed("Steady"), false},
 		"until a later time":           {inPlace(v1alpha1.RestoreSource{Store: &store, At: "2026-01-01T12:01:00Z"}), false},
 		"of another cluster":           {clone(v1alpha1.RestoreSource{Store: &store}), false},
 		"of another namespace":         {inPlace(v1alpha1.RestoreSource{Store: &store, ClusterNamespace: "test"}), false},
@@ -61,8 +68,9 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		asked.Annotations = map[string]string{v1alpha1.AnnotationDeleteData: "true"}
 		seen, err := observer(nil, cluster(recordFormed), asked, made(now), c.restore).Backup(t.Context(), asked)
 		must(t, err)
-		if by := seen.Observation.NeededBy; (by != "") != c.kept {
-			t.Errorf("%s: delete-data waits for %q; it is to wait: %v", name, by, c.kept)
+		waits := c.kept || name == "until a later time" // with a clusterUID, or if the later one is gone, it reads this one
+		if by := seen.Observation.NeededBy; (by != "") != waits {
+			t.Errorf("%s: delete-data waits for %q; it is to wait: %v", name, by, waits)
 		}
 	}
 }

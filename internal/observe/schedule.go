@@ -197,7 +197,7 @@ func leaving(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
 	}
 	told := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
 	switch {
-	case told != nil && (told.Reason == string(backup.ReasonDeletingData) || told.Reason == string(backup.ReasonErasing)):
+	case told != nil && (told.Reason == string(backup.ReasonDeletingData) || told.Reason == string(backup.ReasonErasing) || deletionWaits(b)):
 		return told.LastTransitionTime.Time
 	case b.Annotations[v1alpha1.AnnotationDeleteData] == backup.Asked:
 		return now // its controller has not seen it yet

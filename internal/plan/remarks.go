@@ -1,9 +1,6 @@
 package plan
 
-import (
-	"fmt"
-	"slices"
-)
+import "fmt"
 
 // remark adds to a wait what a person must know besides, whichever rule has decided.
 func (w *world) remark(d Decision) Decision {
@@ -22,8 +19,8 @@ func (w *world) remark(d Decision) Decision {
 	if held := w.OnDeletedClaims(); (d.Rule == "quorumLoss" || d.Reason == ReasonPaused) && held != "" {
 		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", held)
 	}
-	if w.usesForeignCertificates() && slices.Contains([]string{"bootstrap", "quorumLoss", "membersNotReady"}, d.Rule) { // it may be why they wait
-		d.Outcome, d.Message = OutcomeBlocked, d.Message+" "+w.foreignCertificates().Message
+	if d.Rule == "bootstrap" || d.Rule == "quorumLoss" || d.Rule == "membersNotReady" {
+		d = w.blameCertificates(d)
 	}
 	if d.Reason == ReasonAuthorityLost || d.Reason == ReasonHibernated { // they say that the data is kept
 		d.Message += w.waitingRestore()

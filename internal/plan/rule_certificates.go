@@ -95,17 +95,6 @@ func lostAuthorities(w *world) *Decision {
 	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace all authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. The members then restart one at a time, and clients must load their Secret again (docs/certificates.md#new-authorities). Until you do one of these, certificates that it signed are not renewed.", Quoted(lost)))
 }
 
-// foreignCertificates says that certificates and their authority do not belong together.
-func (w *world) foreignCertificates() *Decision {
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %[2]q did not sign the certificates in Secret %[1]s. One side was replaced. Quorate cannot tell which, and issues no certificates. If Secret %[2]q is unchanged, delete Secret %[1]s: Quorate issues it again. If the authority was replaced, restore Secret %[2]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, delete Secret %[2]q, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.", Quoted(w.Certificates.Foreign), w.Certificates.ForeignTo))
-}
-
-// usesForeignCertificates reports whether members may not reach each other, or the operator may not reach them.
-func (w *world) usesForeignCertificates() bool { return w.Certificates.ForeignInUse && w.trusted() }
-
-// propagationAdvice is for pods that keep earlier certificates: a kubelet stops updating a Secret that was immutable.
-const propagationAdvice = "The kubelet updates them within two minutes. If it does not, as after an immutable Secret, restart these pods one at a time"
-
 // certificatePropagation waits for nodes to bring members what their Secret holds by now: only
 // then is it known who has to restart for it.
 func certificatePropagation(w *world) *Decision {
@@ -118,7 +107,7 @@ func certificatePropagation(w *world) *Decision {
 	if len(without) == 0 {
 		return nil
 	}
-	return wait(ReasonCertificates, fmt.Sprintf("New certificates were issued, but the pods of %s still have the earlier ones. %s.", strings.Join(without, ", "), propagationAdvice))
+	return wait(ReasonCertificates, fmt.Sprintf("New certificates were issued, but the pods of %s still have the earlier ones.%s", strings.Join(without, ", "), w.propagationAdvice()))
 }
 
 // withoutCertificates says why members that are stopped would not come back; nil if they would.

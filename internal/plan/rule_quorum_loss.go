@@ -48,21 +48,13 @@ func quorumLoss(w *world) *Decision {
 	}
 	unreachable := keep(present, func(m Member) bool { return m.Pod == PodRunning && m.Agent == nil })
 	if len(unreachable) > 0 && !slices.ContainsFunc(present, leaderless) {
-		return wait(ReasonUnreachable, message+" The operator cannot reach the members, but they may still serve clients."+w.unreachableAdvice(unreachable))
+		message += " The operator cannot reach the members, but they may still serve clients."
+		if !slices.ContainsFunc(unreachable, Member.failsHandshake) {
+			message += " Check the network between the operator and the pods."
+		}
+		return wait(ReasonUnreachable, message)
 	}
 	return wait(ReasonQuorumLost, message)
-}
-
-// unreachableAdvice blames the network only where no certificate is to blame.
-func (w *world) unreachableAdvice(unreachable []Member) string {
-	switch {
-	case !slices.ContainsFunc(unreachable, Member.failsHandshake):
-		return " Check the network between the operator and the pods."
-	case w.usesForeignCertificates(): // remark tells it
-		return ""
-	default:
-		return " Their pods probably have earlier certificates than their Secret. " + propagationAdvice + "."
-	}
 }
 
 // vanished are members that the others list, and of which nothing is left: their claims were deleted

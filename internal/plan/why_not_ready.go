@@ -30,8 +30,6 @@ func (m Member) Why() string {
 		return fmt.Sprintf("%s: its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute", m.Name)
 	case m.diskHangs():
 		return fmt.Sprintf("%s: its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.Name, m.onClaim())
-	case m.Trust == TrustAwaited && leaderless(m) && !claimLeaves(m):
-		return fmt.Sprintf("%s: it finds no leader, and its pod has earlier certificates than its Secret. %s", m.Name, propagationAdvice)
 	case m.Agent.Message != "":
 		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Agent.Message, "."))
 	}

@@ -114,6 +114,8 @@ func explain(err error) string {
 		return "Quorate is not installed in this Kubernetes cluster: the EtcdCluster resource type was not found. Check `kubectl config current-context`, or see docs/install.md to install it."
 	case errors.As(err, &unanswered):
 		return text + ".\nCannot reach the API server. Check its address: kubectl config view --minify"
+	case finalCommand(text) != "": // a full stop would be pasted with it
+		return text
 	}
 	return text + "."
 }

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -31,7 +32,7 @@ func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, option
 	if s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil && slices.Contains(podCannotStart, s.Reason) {
 		return "", fmt.Errorf("%s. %w", refused, stalled(c))
 	}
-	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionCertificatesValid) {
+	if badCertificates(c) {
 		return "", endWith(exitStalled, "%s, because the certificates are not valid: %s. `kubectl quorate status %s` says what to do. To skip this check, use --force",
 			refused, strings.TrimSuffix(message(c, v1alpha1.ConditionCertificatesValid), "."), c.Name)
 	}
@@ -49,6 +50,13 @@ func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, option
 	default:
 		return "", endWith(exitStalled, "%s, because %s To skip this check, use --force", refused, verdict.Explain())
 	}
+}
+
+// badCertificates reports whether a new pod may get certificates that do not work. Those of a lost authority
+// work while it is being replaced.
+func badCertificates(c *v1alpha1.EtcdCluster) bool {
+	valid := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificatesValid)
+	return valid != nil && valid.Status == metav1.ConditionFalse && (valid.Reason != v1alpha1.ReasonCertificateAuthorityLost || stalled(c) != nil)
 }
 
 // admission asks whether the API server accepts new pods in place of the named ones.

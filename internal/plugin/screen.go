@@ -149,11 +149,11 @@ func paragraph(out io.Writer, head, text string) {
 
 // words keeps a command at the end in one piece, so that it can be copied.
 func words(text string) []string {
-	before, command, found := strings.Cut(text, ": kubectl ")
-	if !found || strings.Contains(command, ". ") {
+	command := finalCommand(text)
+	if command == "" {
 		return strings.Fields(text)
 	}
-	return append(strings.Fields(before+":"), "kubectl "+command)
+	return append(strings.Fields(strings.TrimSuffix(text, command)), command)
 }
 
 // amount is a number of bytes for people.

@@ -47,6 +47,15 @@ func typedFlag(name, value string) string {
 	return name + " " + value + " "
 }
 
+// finalCommand is the command that a text ends with; empty for none.
+func finalCommand(text string) string {
+	i := strings.LastIndex(text, ": kubectl ")
+	if i < 0 || strings.Contains(text[i:], ". ") {
+		return ""
+	}
+	return text[i+len(": "):]
+}
+
 // sayf prints a line that may suggest a command.
 func (k *kube) sayf(out io.Writer, format string, args ...any) {
 	fmt.Fprintln(out, k.scope().addTo(fmt.Sprintf(format, args...)))

@@ -19,3 +19,10 @@ func TestSuggestedCommands(t *testing.T) {
 		}
 	}
 }
+
+func TestNoFullStopAfterACommand(t *testing.T) {
+	const text = "See it: kubectl get pvc. Or delete it: kubectl delete pvc old"
+	if got := explain(badUsage(text)); got != text {
+		t.Errorf("it says %q", got)
+	}
+}

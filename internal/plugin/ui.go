@@ -86,8 +86,14 @@ func (k *kube) ui(ctx context.Context, args []string, options uiOptions) error {
 func (k *kube) places(ctx context.Context, args []string, options uiOptions) ([]explorer.Place, error) {
 	place := func(c *v1alpha1.EtcdCluster) explorer.Place {
 		return explorer.Place{
-			Target:  options.target(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
-			Connect: func(ctx context.Context) (*keyspace.Client, error) { return k.open(ctx, c) },
+			Target: options.target(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
+			Connect: func(ctx context.Context) (*keyspace.Client, error) {
+				etcd, err := k.open(ctx, c)
+				if err != nil && suggested.MatchString(err.Error()) {
+					err = explorer.Refuse(explorer.Unavailable, "%s", k.scope().addTo(explain(err)))
+				}
+				return etcd, err
+			},
 		}
 	}
 	if len(args) > 0 {

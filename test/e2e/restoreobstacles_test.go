@@ -62,7 +62,7 @@ func TestRestoreWithForeignCertificates(t *testing.T) {
 	out, _ := s.plugin(patiently(t), "restart", "demo").CombinedOutput()
 	prints(t, string(out), "the certificates are not valid")
 	kubectl(t, "-n", s.name, "annotate", "etcdbackup", "first", v1alpha1.AnnotationDeleteData+"=true")
-	b.says(`EtcdRestore "back" needs it`)
+	b.says(`EtcdRestore "back" may need it`)
 	if !maps.EqualFunc(pods, c.pods(), func(a, b corev1.Pod) bool { return a.UID == b.UID }) {
 		t.Error("a member was restarted")
 	}
