@@ -24,7 +24,7 @@ func (w *world) blameCertificates(d Decision) Decision {
 		d.Message += fmt.Sprintf(" The pods of %s seem to have earlier certificates than their Secret.%s", join(memberNames(inPod)), w.propagationAdvice())
 	case len(inEtcd) > 0 && w.dataOutlivesPods():
 		d.Outcome = OutcomeBlocked
-		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. Delete these pods one at a time: their data stays.", join(memberNames(inEtcd)))
+		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. To load the right ones, %s", join(memberNames(inEtcd)), w.deletePodsAdvice())
 	}
 	return d
 }
@@ -33,9 +33,17 @@ func (w *world) blameCertificates(d Decision) Decision {
 func (w *world) propagationAdvice() string {
 	advice := " The kubelet updates them within two minutes."
 	if w.dataOutlivesPods() {
-		advice += " If it does not, as after an immutable Secret, delete these pods one at a time."
+		advice += " If it does not, as after an immutable Secret, " + w.deletePodsAdvice()
 	}
 	return advice
+}
+
+// deletePodsAdvice keeps a quorum that may serve. Without one, the first new pod does not become Ready alone.
+func (w *world) deletePodsAdvice() string {
+	if !w.Etcd.Reached && w.Leaderless() {
+		return "delete these pods. Their data stays."
+	}
+	return "delete these pods one at a time. Their data stays."
 }
 
 func (w *world) dataOutlivesPods() bool { return !w.Ephemeral && !w.KeepsDeletedClaims() }

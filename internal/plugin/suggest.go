@@ -20,7 +20,8 @@ type scope struct{ connection, namespace string }
 
 func (k *kube) scope() (s scope) {
 	if f := k.flags; f != nil {
-		s.connection = typedFlag("--kubeconfig", *f.KubeConfig) + typedFlag("--context", *f.Context) + typedFlag("--cluster", *f.ClusterName) + typedFlag("--server", *f.APIServer)
+		s.connection = typedFlag("--kubeconfig", *f.KubeConfig) + typedFlag("--context", *f.Context) + typedFlag("--cluster", *f.ClusterName) +
+			typedFlag("--server", *f.APIServer) + typedFlag("--as", *f.Impersonate)
 		s.namespace = *f.Namespace
 	}
 	return s
