@@ -33,7 +33,7 @@ FORCE:
 
 images: $(images_tars) ## Build the four images into .images/, without Docker
 
-images-load: images ## Load the three images into the local cluster
+images-load: images ## Load the four images into the local cluster
 	@$(QUORATE_CLUSTER) load $(images_tars)
 
 docker-images: ## Build the four images with Docker: ETCD_VERSION=3.6.16

@@ -10,7 +10,7 @@ import (
 
 // What is true of a cluster is judged here, each question in one function. Rules, status and
 // restores ask it, and none of them judges by itself. What is true of one member is in facts_member.go, the
-// evidence for a loss in lost_member_evidence.go, that for wrong keys in different_keys.go.
+// evidence for a loss in lost_member_evidence.go, that for wrong keys in key_hashes.go.
 
 // formed reports whether the cluster was recorded as formed.
 func (w *world) formed() bool { return w.Record.ClusterID != 0 }

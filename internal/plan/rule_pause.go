@@ -6,7 +6,7 @@ import (
 )
 
 // pause stops every action of the rules that follow it in rules.go; the status stays true. Two come before
-// it: ownership records the operator, and retention (rule_when_deleted.go) keeps volumes from being deleted with the EtcdCluster.
+// it: ownership records the operator, and claimRetention keeps volumes from being deleted with the EtcdCluster.
 func pause(w *world) *Decision {
 	if !w.Paused {
 		return nil

@@ -10,7 +10,7 @@ type rule struct {
 var rules = []rule{
 	{"deletion", deletion},                               // what is being deleted is never repaired
 	{"ownership", ownership},                             // one operator acts, and has said so
-	{"retention", retention},                             // what is to outlive the EtcdCluster
+	{"claimRetention", claimRetention},                   // what is to outlive the EtcdCluster
 	{"pause", pause},                                     // spec.paused stops every action below
 	{"version", version},                                 // a version that cannot be run starts nothing
 	{"nameConflicts", nameConflicts},                     // what others own is never touched

@@ -32,7 +32,7 @@ func Inspect(dir string) Disk {
 		return d
 	}
 	if d.Authorized == nil {
-		d.Others = l.othersFolder()
+		d.Others = l.unknownFolder()
 	}
 	d.WAL = ScanWAL(l.WALDir())
 	d.Database = ReadDatabase(l)

@@ -22,10 +22,10 @@ func (a Retain) names() string {
 	return cmp.Or(strings.Join(slices.Concat(a.Claims, a.Secrets), ", "), "Volumes")
 }
 
-// retention does what spec.storage.whenDeleted has come to say, also while the
+// claimRetention does what spec.storage.whenDeleted has come to say, also while the
 // cluster is paused: it destroys nothing, and what a person wants to keep would go
 // with the EtcdCluster until then.
-func retention(w *world) *Decision {
+func claimRetention(w *world) *Decision {
 	if !w.Unretained.Recorded && len(w.Unretained.Claims)+len(w.Unretained.Secrets) == 0 {
 		return nil
 	}

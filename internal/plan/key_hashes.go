@@ -10,7 +10,7 @@ import (
 
 // etcd does not notice a byte that flips in a value: it serves it, and every backup has it. But
 // each compaction hashes all keys, at the same revision on every member, and so do the agents
-// once a day where nothing is compacted (see rule_comparison.go). So a majority names the one
+// once a day where nothing is compacted (see rule_key_hashes_comparison.go). So a majority names the one
 // whose keys are others.
 
 // comparison is who has which hash at one revision.
