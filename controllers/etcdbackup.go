@@ -49,9 +49,9 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	case apierrors.HasStatusCause(failure, corev1.NamespaceTerminatingCause):
 		return ctrl.Result{}, nil // nothing can be made any more, and the data stays
 	case decision.Action == backup.Start && (apierrors.IsInvalid(failure) || apierrors.IsForbidden(failure)):
-		decision = backup.Refused(failure.Error(), apierrors.IsInvalid(failure))
+		decision = backup.Refused(quote(failure), apierrors.IsInvalid(failure))
 	case decision.Action == backup.Erase && refused(failure):
-		decision = sight.Observation.EraseRefused(failure.Error())
+		decision = sight.Observation.EraseRefused(quote(failure))
 	case failure != nil:
 		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, failure)
 	case decision.Action == backup.Unhold, decision.Action == backup.Remove:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -150,7 +149,7 @@ func whyRefused(err error) string {
 	if !ok || !refused(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return ""
 	}
-	return strings.TrimSuffix(answer.Error(), ".")
+	return quote(answer)
 }
 
 func (r *EtcdBackupScheduleReconciler) act(ctx context.Context, seen *scheduleLook) error {

@@ -96,7 +96,7 @@ func (r *EtcdClusterReconciler) step(ctx context.Context, seen *look) (ctrl.Resu
 
 // underWay says what an action that is tried again waits for.
 func underWay(d plan.Decision, failure error) string {
-	_, cause, _ := strings.Cut(failure.Error(), act.ErrNotYet.Error()+": ")
+	_, cause, _ := strings.Cut(quote(failure), act.ErrNotYet.Error()+": ")
 	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", d.Message, cause)
 }
 

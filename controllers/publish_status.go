@@ -34,7 +34,7 @@ func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.E
 	}
 	view.Observation.Record.ClusterID = formedID(cluster, sight)
 	if failure != nil {
-		view.Failure = failure.Error()
+		view.Failure = quote(failure)
 	}
 	want := status.Of(view, cluster.Status.Conditions, r.now())
 	setMetrics(cluster, sight, decision, want)

@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/plan"
 )
 
@@ -34,6 +35,11 @@ func refused(failure error) bool {
 		apierrors.IsInternalError(failure) && strings.Contains(failure.Error(), "failed calling webhook")
 }
 
+// quote is a failure as it may stand in a message. A webhook chooses its own words: they must leave room for the next step.
+func quote(failure error) string {
+	return strings.TrimSuffix(bounds.Text(strings.ReplaceAll(failure.Error(), "\n", "; ")), ".")
+}
+
 // note remembers a failure, if it is a refusal that all else can go on with.
 func (r *refusals) note(cluster types.NamespacedName, action plan.Action, failure error, now time.Time) bool {
 	if !refused(failure) || !plan.Deferrable(action) {
@@ -47,7 +53,7 @@ func (r *refusals) note(cluster types.NamespacedName, action plan.Action, failur
 	if r.all[cluster] == nil {
 		r.all[cluster] = map[string]refusal{}
 	}
-	r.all[cluster][plan.Name(action)] = refusal{failure.Error(), now.Add(refusalPause)}
+	r.all[cluster][plan.Name(action)] = refusal{quote(failure), now.Add(refusalPause)}
 	return true
 }
 

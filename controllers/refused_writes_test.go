@@ -3,6 +3,7 @@ package controllers
 import (
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,6 +29,7 @@ func TestRefusedObjectStopsNothing(t *testing.T) {
 			Status: metav1.StatusFailure, Code: http.StatusBadRequest, Message: `admission webhook "policies" denied the request: a label is missing`,
 		}},
 		`failed calling webhook "policies": connection refused`: apierrors.NewInternalError(errors.New(`failed calling webhook "policies": connection refused`)),
+		"a long answer  [2J": apierrors.NewBadRequest("a long answer \x1b[2J" + strings.Repeat(" and more", 5000)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -150,7 +150,7 @@ func (o Observation) erase() Decision {
 
 // EraseRefused is what to show when Kubernetes refuses the Job that deletes the data.
 func (o Observation) EraseRefused(why string) Decision {
-	return o.cannotErase("Kubernetes refuses the Job: " + strings.TrimSuffix(why, "."))
+	return o.cannotErase("Kubernetes refuses the Job: " + why)
 }
 
 // cannotErase keeps the reason that says whether a part of the data may be gone.
@@ -165,9 +165,9 @@ func (o Observation) cannotErase(why string) Decision {
 // Refused is what to show of a Job that Kubernetes does not take: for good, or for now.
 func Refused(why string, forGood bool) Decision {
 	if forGood {
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: fmt.Sprintf("Kubernetes refuses the Job: %s. Correct spec.job, here or in the EtcdBackupSchedule, and make another EtcdBackup.", strings.TrimSuffix(why, "."))}
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: fmt.Sprintf("Kubernetes refuses the Job: %s. Correct spec.job, here or in the EtcdBackupSchedule, and make another EtcdBackup.", why)}
 	}
-	return waiting(ReasonPodTrouble, "Kubernetes refuses the Job for now: %s. Quorate tries again.", strings.TrimSuffix(why, "."))
+	return waiting(ReasonPodTrouble, "Kubernetes refuses the Job for now: %s. Quorate tries again.", why)
 }
 
 func trouble(j Job) string {

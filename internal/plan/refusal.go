@@ -31,7 +31,7 @@ func (w *world) deferred(d *Decision) bool {
 
 // refusal says what was refused; nil when nothing was.
 func (w *world) refusal(action Action, what string) *Decision {
-	why := strings.ReplaceAll(w.Refused[Name(action)], "\n", "; ")
+	why := w.Refused[Name(action)]
 	switch {
 	case why == "":
 		return nil

@@ -207,7 +207,7 @@ func (v View) neglected() string {
 
 // failure says what was tried, and names the cause by what the API server or the member answered.
 func failure(v View) (reason, message string) {
-	text := v.Decision.Message + " Quorate's action failed: " + strings.ReplaceAll(v.Failure, "\n", "; ")
+	text := v.Decision.Message + " Quorate's action failed: " + v.Failure
 	reason = reasonActionFailed
 	switch {
 	case strings.Contains(v.Failure, "exceeded quota"):
@@ -215,5 +215,5 @@ func failure(v View) (reason, message string) {
 	case strings.Contains(v.Failure, "is forbidden"):
 		reason = v1alpha1.ReasonForbidden
 	}
-	return reason, strings.TrimSuffix(text, ".") + ". Quorate tries again."
+	return reason, text + ". Quorate tries again."
 }
