@@ -92,7 +92,7 @@ func formedID(cluster *v1alpha1.EtcdCluster, sight *observe.Sight) (id etcd.Clus
 }
 
 // announce tells each change that a person cares for as one Event: Ready
-// reached or left, and each new cause of standing still.
+// reached or left, and each new cause of standing still. A change of the spec is no cause for a Warning.
 func (r *EtcdClusterReconciler) announce(cluster *v1alpha1.EtcdCluster, sight *observe.Sight, want v1alpha1.EtcdClusterStatus) {
 	before := cluster.Status.Conditions
 	ready := meta.FindStatusCondition(want.Conditions, v1alpha1.ConditionReady)
@@ -100,7 +100,9 @@ func (r *EtcdClusterReconciler) announce(cluster *v1alpha1.EtcdCluster, sight *o
 	case is && !was:
 		r.tell(cluster, nil, false, ready, "Ready")
 	case was && !is:
-		r.tell(cluster, troubled(sight), true, ready, "Unready")
+		pod := troubled(sight)
+		asked := meta.FindStatusCondition(before, v1alpha1.ConditionReady).ObservedGeneration != cluster.Generation
+		r.tell(cluster, pod, pod != nil || !asked, ready, "Unready")
 	}
 	stalled := meta.FindStatusCondition(want.Conditions, v1alpha1.ConditionStalled)
 	was := meta.FindStatusCondition(before, v1alpha1.ConditionStalled)

@@ -25,8 +25,8 @@ const (
 	// ReasonDrillFailed: there is a recent verified backup, but the last drill failed to restore it.
 	// Next: Fix the cause that the message gives, or wait for the schedule's next backup: docs/backup.md#drills.
 	ReasonDrillFailed = "DrillFailed"
-	// ReasonForbidden: the API server does not allow what the operator asks for.
-	// Next: See the condition Ready.
+	// ReasonForbidden: the API server refuses a request of the operator.
+	// Next: Fix what the message names: a policy, a right of the operator, or a missing object such as a PriorityClass.
 	ReasonForbidden = "Forbidden"
 	// ReasonForming: the cluster is not formed yet.
 	ReasonForming = "Forming"

@@ -79,7 +79,7 @@ func (o Observation) ended() Decision {
 			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. Do not rely on it: make another EtcdBackup.", o.Location)}
 	}
 	return Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: ReasonComplete,
-		Message: fmt.Sprintf("%s has every write up to revision %d, verified by %s. %s It stays there when this object is deleted.", o.Location, r.Manifest.Revision, proof(string(r.Manifest.Verification)), confirmation(r.Manifest.ConfirmedBy))}
+		Message: fmt.Sprintf("%s has every write up to revision %d, verified by %s. %s The backup stays in the store when this object is deleted.", o.Location, r.Manifest.Revision, proof(string(r.Manifest.Verification)), confirmation(r.Manifest.ConfirmedBy))}
 }
 
 func proof(verification string) string {

@@ -117,7 +117,7 @@ func (o *Observer) certificate(ctx context.Context, name types.NamespacedName) (
 // notIssued says in cert-manager's own words why a Certificate is not Ready;
 // nil when it is, or is not there.
 func notIssued(c *v1alpha1.EtcdCluster, have client.Object, state plan.ObjectState) *plan.Source {
-	if state != plan.ObjectCurrent && state != plan.ObjectDrifted {
+	if state != plan.ObjectCurrent && !state.Differs() {
 		return nil
 	}
 	said := "cert-manager has not reported anything yet"

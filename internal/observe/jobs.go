@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -130,6 +131,9 @@ func pastDeadline(job *batchv1.Job, now time.Time) bool {
 	return limit != nil && job.Status.StartTime != nil && now.After(job.Status.StartTime.Add(time.Duration(*limit)*time.Second+time.Minute))
 }
 
+// missingClaim matches the scheduler's words for a PVC that does not exist.
+var missingClaim = regexp.MustCompile(`persistentvolumeclaim ("[^"]+") not found`)
+
 // jobTrouble says why a pod of a Job does not run, or does not end.
 func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, error) {
 	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
@@ -138,6 +142,9 @@ func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, err
 		}
 	}
 	if message := unschedulable(pod); message != "" {
+		if claim := missingClaim.FindStringSubmatch(message); claim != nil {
+			return fmt.Sprintf("it needs the PVC %s, which does not exist", claim[1]), nil
+		}
 		return "it cannot be scheduled: " + message, nil
 	}
 	if pod.Spec.NodeName == "" || resource.Available(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < patience {

@@ -68,6 +68,21 @@ func TestPodOnANodeThatIsNotReady(t *testing.T) {
 	}
 }
 
+func TestUnschedulableJob(t *testing.T) {
+	for scheduler, want := range map[string]string{
+		`0/3 nodes are available: persistentvolumeclaim "backups" not found. not found`:        `it needs the PVC "backups", which does not exist`,
+		"0/3 nodes are available: 3 Insufficient cpu. preemption: 0/3 nodes are available: 3.": "it cannot be scheduled: 0/3 nodes are available: 3 Insufficient cpu.",
+	} {
+		job := saveJob()
+		pod := &corev1.Pod{ObjectMeta: ofSave("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
+			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: scheduler},
+		}}}
+		if got := seenOf(t, job, pod).Trouble; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func jobNode(ready corev1.ConditionStatus) *corev1.Node {
 	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-1"}, Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}}}
 }

@@ -191,7 +191,12 @@ func compare(c *v1alpha1.EtcdCluster, have, want client.Object) plan.Object {
 	if object.State, object.Detail = belonging(have, c); object.State != plan.ObjectCurrent {
 		return object
 	}
-	if drift := resource.Drift(have, want); drift != "" {
+	const hash = v1alpha1.AnnotationAppliedHash
+	switch drift := resource.Drift(have, want); {
+	case drift == "":
+	case have.GetAnnotations()[hash] != want.GetAnnotations()[hash]:
+		object.State = plan.ObjectOutdated
+	default:
 		object.State, object.Detail = plan.ObjectDrifted, drift
 	}
 	return object

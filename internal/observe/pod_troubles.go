@@ -78,6 +78,9 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 		return nil, err // what failed before has succeeded since
 	}
 	message := bounds.Text(event.Message)
+	if _, cause, found := strings.Cut(message, " failed error: "); found {
+		message = cause
+	}
 	reason := plan.ReasonPodRejected
 	step := "Fix this cause."
 	passing := strings.HasSuffix(message, "is being deleted") && o.Now().Sub(seen(*event)) < nodePatience
@@ -221,11 +224,13 @@ func schedulingAdvice(scheduler string) string {
 	return advice
 }
 
-// unschedulable is the scheduler's word on a pod that no node takes.
+// unschedulable is the scheduler's sentence on a pod that no node takes. Why it evicts no other pods is left out.
 func unschedulable(pod *corev1.Pod) string {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable {
-			return strings.ReplaceAll(c.Message, "not found. not found", "not found") // of a claim it says so twice
+			cause, _, _ := strings.Cut(c.Message, " preemption: ")
+			cause = strings.ReplaceAll(cause, "not found. not found", "not found") // of a claim it says so twice
+			return strings.TrimRight(cause, ".,") + "."
 		}
 	}
 	return ""

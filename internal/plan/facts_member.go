@@ -48,6 +48,11 @@ func (m Member) failsHandshake() bool {
 	return m.Agent == nil && strings.Contains(m.AgentError, "tls: ")
 }
 
+// seemsToRestart reports whether nothing listens in a pod, and its kubelet agrees. A firewall alone leaves the pod Ready.
+func (m Member) seemsToRestart() bool {
+	return m.Agent == nil && !m.Ready && m.AgentError == ConnectionRefused
+}
+
 // isLearner reports whether a learner believes in a leader, as it does for ever: it
 // tells nobody's list, and is nobody's quorum.
 func (m Member) isLearner() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.IsLearner }

@@ -155,7 +155,10 @@ type ObjectState string
 const (
 	ObjectCurrent ObjectState = "Current"
 	ObjectMissing ObjectState = "Missing"
+	// ObjectDrifted: somebody else has changed it.
 	ObjectDrifted ObjectState = "Drifted"
+	// ObjectOutdated: what it shall be has changed since it was applied.
+	ObjectOutdated ObjectState = "Outdated"
 	// ObjectTaken: the name belongs to somebody else.
 	ObjectTaken ObjectState = "Taken"
 	// ObjectOrphaned: Quorate made it for a cluster of this name, and it has no owner any
@@ -167,6 +170,9 @@ const (
 	// deleted, and will be gone soon.
 	ObjectLeaving ObjectState = "Leaving"
 )
+
+// Differs reports whether the object is the cluster's, and has to be applied again.
+func (s ObjectState) Differs() bool { return s == ObjectDrifted || s == ObjectOutdated }
 
 // Object is one Kubernetes object of the cluster.
 type Object struct {

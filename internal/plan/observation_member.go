@@ -140,3 +140,6 @@ type Claim struct {
 	// Growing says what of a growth is not done yet; empty when all is.
 	Growing string
 }
+
+// ConnectionRefused is the AgentError of a pod in which nothing listens.
+const ConnectionRefused = "connection refused"

@@ -53,6 +53,8 @@ const (
 	ReasonCertManagerMissing Reason = "CertManagerMissing"
 	// ReasonCreating: the StatefulSet, Services, PodDisruptionBudget and NetworkPolicy are being created.
 	ReasonCreating Reason = "Creating"
+	// ReasonUpdatingObjects: the spec or the members have changed, and the cluster's objects follow.
+	ReasonUpdatingObjects Reason = "UpdatingObjects"
 	// ReasonRepairing: an object of the cluster was changed or deleted, and is restored.
 	// Next: None. If it repeats, somebody else keeps changing it: the message names the field.
 	ReasonRepairing Reason = "Repairing"
@@ -124,7 +126,7 @@ const (
 	// Next: Bring the members back that the message names. If they cannot come back: docs/lost-quorum.md.
 	ReasonQuorumLost Reason = "QuorumLost"
 	// ReasonUnreachable: the operator cannot reach enough members to see a quorum. Clients may still be served.
-	// Next: Check the network between the operator and the pods (ports 2379 and 2382).
+	// Next: If the pods restart, see why. Otherwise check the network between the operator and the pods (ports 2379 and 2382).
 	ReasonUnreachable Reason = "MembersUnreachable"
 	// ReasonUnauthorized: etcd's own authentication is enabled and has no user for the operator. Quorate cannot
 	// manage the cluster.

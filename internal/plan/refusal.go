@@ -38,11 +38,11 @@ func (w *world) refusal(action Action, what string) *Decision {
 	case strings.Contains(why, "exceeded quota"):
 		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why, alternative(action), meanwhile(action)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Allow this request of the operator%s. Quorate tries again every minute. %s.", what, why, alternative(action), meanwhile(action)))
+		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.", what, why, alternative(action), meanwhile(action)))
 	}
 }
 
-// alternative is what a person can do instead of allowing an action. The API server lets nobody lower spec.storage.size.
+// alternative is what a person can do instead. The API server lets nobody lower spec.storage.size.
 func alternative(action Action) string {
 	switch action.(type) {
 	case ExpandVolumes:

@@ -135,7 +135,7 @@ func refusingMember(candidates []Member) *Decision {
 
 // awaitAgents waits for pods and agents.
 func awaitAgents(w *world, candidates, absent []Member) *Decision {
-	message := fmt.Sprintf("The cluster forms once all its pods are up. %d of %d pods are up.", len(candidates)-len(absent), w.size())
+	message := fmt.Sprintf("The cluster forms when all its pods are up. %d of %d pods are up.", len(candidates)-len(absent), w.size())
 	if len(absent) > 0 {
 		message += " Waiting for " + whys(absent) + "."
 	}

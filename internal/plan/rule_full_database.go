@@ -101,5 +101,5 @@ func noSpace(w *world) *Decision {
 	if !w.CompactOnNoSpace {
 		next = "Set spec.maintenance.compactOnNoSpace to true, which deletes old versions of keys and keeps the present ones. Or delete keys and run etcdctl compaction. Or, to delete nothing, raise spec.etcd.quotaBackend (and spec.storage.size if needed), which restarts the members."
 	}
-	return blocked(ReasonNoSpace, fmt.Sprintf("etcd refuses writes: the database of %s has reached its quota. %s. %s Quorate then defragments the members, and etcd accepts writes again.", w.names(raised), strings.Join(sizes, "; "), next))
+	return blocked(ReasonNoSpace, fmt.Sprintf("etcd refuses writes: the database of %s has reached its quota. %s. %s In each case Quorate then defragments the members, and etcd accepts writes again.", w.names(raised), strings.Join(sizes, "; "), next))
 }

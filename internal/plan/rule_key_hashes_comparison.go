@@ -81,7 +81,7 @@ func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decisio
 	if asked && !w.comparesAfter(validSeconds) {
 		return nil
 	}
-	return w.compare(reason, fmt.Sprintf("%s must be removed (%s). Comparing the data of all members first: that of the others may be corrupt.", s, why))
+	return w.compare(reason, fmt.Sprintf("%s must be removed (%s). Checking first that all members have the same data, so that no good copy is lost.", s, why))
 }
 
 // awaitedHashes says who still reads its keys, and how that ends. The limit is the agent's comparingTime.

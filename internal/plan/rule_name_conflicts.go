@@ -27,7 +27,7 @@ func (w *world) undeleted(of func(Object) bool) *Decision {
 func (w *world) taken(of func(Object) bool) *Decision {
 	for _, o := range w.Objects {
 		if o.State == ObjectTaken && of(o) {
-			advice := fmt.Sprintf("Apply the EtcdCluster under another name and delete this one. Or delete that %s if nobody needs it.", o.Kind)
+			advice := fmt.Sprintf("Delete this EtcdCluster, and apply it under another name. Or delete that %s if nobody needs it.", o.Kind)
 			if w.formed() {
 				advice = fmt.Sprintf("Delete that %s if nobody needs it. An EtcdCluster with another name would not have this one's data.", o.Kind)
 			}

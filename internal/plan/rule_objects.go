@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -38,7 +39,7 @@ func objects(w *world) *Decision {
 
 // broken are the objects to create or repair.
 func (w *world) broken() []Object {
-	return keep(w.Objects, func(o Object) bool { return o.State == ObjectMissing || o.State == ObjectDrifted })
+	return keep(w.Objects, func(o Object) bool { return o.State == ObjectMissing || o.State.Differs() })
 }
 
 // optional reports whether nothing that Quorate does rests on what is wrong with the object. Where a
@@ -47,20 +48,30 @@ func (o Object) optional() bool {
 	return o.ForClients || o.Kind == kindCertificate || o.Kind == "NetworkPolicy" && o.State == ObjectMissing
 }
 
+// repair calls it a repair only where somebody else has changed or deleted something.
 func (w *world) repair(broken []Object, optional bool) *Decision {
-	var details []string
-	reason := ReasonRepairing
-	for _, o := range broken {
-		if o.State == ObjectDrifted {
-			details = append(details, fmt.Sprintf("%s/%s differs: %s", o.Kind, o.Name, o.Detail))
-			continue
-		}
-		details = append(details, fmt.Sprintf("%s/%s is missing", o.Kind, o.Name))
-		if o.Kind == "StatefulSet" && !w.formed() {
-			reason = ReasonCreating
-		}
+	names := objectNames(broken)
+	apply := Apply{names, optional}
+	switch {
+	case !w.formed() && slices.ContainsFunc(broken, func(o Object) bool { return o.Kind == "StatefulSet" && o.State == ObjectMissing }):
+		return act(apply, ReasonCreating, "Creating "+strings.Join(names, ", ")+".")
+	case !slices.ContainsFunc(broken, func(o Object) bool { return o.State != ObjectOutdated }):
+		return act(apply, ReasonUpdatingObjects, "Updating "+strings.Join(names, ", ")+" to match the spec and the members.")
+	default:
+		return act(apply, ReasonRepairing, strings.Join(collect(broken, Object.fault), "; ")+".")
 	}
-	return act(Apply{objectNames(broken), optional}, reason, strings.Join(details, "; ")+".")
+}
+
+// fault says in a clause what is wrong with a broken object.
+func (o Object) fault() string {
+	switch o.State {
+	case ObjectDrifted:
+		return fmt.Sprintf("%s/%s differs: %s", o.Kind, o.Name, o.Detail)
+	case ObjectOutdated:
+		return fmt.Sprintf("%s/%s is outdated", o.Kind, o.Name)
+	default:
+		return fmt.Sprintf("%s/%s is missing", o.Kind, o.Name)
+	}
 }
 
 // objectsProgress says which objects the API server refuses, or somebody else has.
@@ -82,5 +93,5 @@ func surplus(w *world) *Decision {
 	if len(targets) == 0 {
 		return nil
 	}
-	return act(DeleteObjects{targets}, ReasonRepairing, fmt.Sprintf("Deleting %s, which is no longer needed.", strings.Join(targets, ", ")))
+	return act(DeleteObjects{targets}, ReasonUpdatingObjects, fmt.Sprintf("Deleting %s, which is no longer needed.", strings.Join(targets, ", ")))
 }

@@ -23,5 +23,5 @@ func pause(w *world) *Decision {
 
 // outdatedBudget reports whether a budget may keep more pods than it should, as one does that was raised for a removal.
 func (o Object) outdatedBudget() bool {
-	return o.Kind == "PodDisruptionBudget" && (o.State == ObjectDrifted || o.State == ObjectSurplus)
+	return o.Kind == "PodDisruptionBudget" && (o.State.Differs() || o.State == ObjectSurplus)
 }

@@ -48,13 +48,22 @@ func quorumLoss(w *world) *Decision {
 	}
 	unreachable := keep(present, func(m Member) bool { return m.Pod == PodRunning && m.Agent == nil })
 	if len(unreachable) > 0 && !slices.ContainsFunc(present, leaderless) {
-		message += " The operator cannot reach the members, but they may still serve clients."
-		if !slices.ContainsFunc(unreachable, Member.failsHandshake) {
-			message += " Check the network between the operator and the pods."
-		}
-		return wait(ReasonUnreachable, message)
+		return wait(ReasonUnreachable, message+unreachableAdvice(unreachable))
 	}
 	return wait(ReasonQuorumLost, message)
+}
+
+// unreachableAdvice blames the network only where nothing else explains why pods do not answer.
+func unreachableAdvice(unreachable []Member) string {
+	const mayServe = " The operator cannot reach the members, but they may still serve clients."
+	switch {
+	case len(keep(unreachable, Member.seemsToRestart)) == len(unreachable):
+		return fmt.Sprintf(" The container may be restarting. If this repeats, `kubectl describe pod %s` says why it ended.", unreachable[0].Name)
+	case slices.ContainsFunc(unreachable, Member.failsHandshake):
+		return mayServe
+	default:
+		return mayServe + " Check the network between the operator and the pods."
+	}
 }
 
 // vanished are members that the others list, and of which nothing is left: their claims were deleted

@@ -120,7 +120,7 @@ func stopForRestore(w *world, rec *RestoreRecord) *Decision {
 	unmarked := keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Superseded != rec.Epoch })
 	if len(unmarked) > 0 {
 		names := claimNames(unmarked)
-		return act(SupersedeVolumes{names, rec.Epoch, rec.UID}, ReasonStopping, fmt.Sprintf("Keeping PVC %s. New volumes replace them.", Quoted(names)))
+		return act(SupersedeVolumes{names, rec.Epoch, rec.UID}, ReasonStopping, fmt.Sprintf("The restored data goes onto new PVCs. Keeping the old data, for a rollback, in PVC %s.", Quoted(names)))
 	}
 	return act(SwitchEpoch{w.Record.Epoch, rec.Epoch}, ReasonRestoring, "All members have stopped. Forming the cluster again on new volumes.")
 }

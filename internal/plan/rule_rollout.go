@@ -46,7 +46,7 @@ const membersKeepRunning = "The members keep running as they are."
 // nobody restarts for it.
 func (w *world) unvalidated() *Decision {
 	t := w.Template
-	if d := w.refusal(ValidateSpec{}, fmt.Sprintf("Quorate cannot check whether etcd %s accepts the new spec (%s)", w.Version, t.Changes)); d != nil && t.Validation == "" {
+	if d := w.refusal(ValidateSpec{}, fmt.Sprintf("No member restarts for the new spec (%s), because Kubernetes refuses the pod that validates it", t.Changes)); d != nil && t.Validation == "" {
 		return d
 	}
 	switch {
@@ -57,7 +57,7 @@ func (w *world) unvalidated() *Decision {
 		}
 		return blocked(ReasonBadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct %s. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), fields, membersKeepRunning))
 	case t.Trouble != nil:
-		return blocked(t.Trouble.Reason, fmt.Sprintf("Quorate cannot check whether etcd %s accepts the new spec (%s). The validation pod does not start: %s. If the change is the cause, correct or revert it. %s", w.Version, t.Changes, strings.TrimSuffix(t.Trouble.Message, "."), membersKeepRunning))
+		return blocked(t.Trouble.Reason, fmt.Sprintf("No member restarts for the new spec (%s), because the pod that validates it does not start: %s. If the change is the cause, correct or revert it. %s", t.Changes, strings.TrimSuffix(t.Trouble.Message, "."), membersKeepRunning))
 	case t.Validation == ValidationRuns:
 		return wait(ReasonRollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", w.Version, t.Changes))
 	default:

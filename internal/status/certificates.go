@@ -29,6 +29,8 @@ func certificatesValid(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonPaused), v.overdue()+", and spec.paused is true."
 	case len(certs.Wanted) > 0 && v.Observation.Refused[plan.Name(plan.IssueCertificates{})] != "":
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonForbidden), v.overdue()+", and Kubernetes refuses that. See condition Stalled."
+	case len(certs.Wanted) > 0 && v.Decision.Outcome == plan.OutcomeBlocked:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(v.Decision.Reason), v.overdue()+", but Quorate cannot continue. See condition Stalled."
 	case len(certs.Wanted) > 0 || len(certs.LostAuthorities) > 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonCertificates), "Certificates are being issued."
 	case certs.Rotation != nil && certs.Rotation.Until != "":

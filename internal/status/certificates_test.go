@@ -24,3 +24,12 @@ func TestLostAuthorityIsBeingReplaced(t *testing.T) {
 		}
 	}
 }
+
+// A name conflict stops the planner before it issues anything.
+func TestCertificatesOfAStalledCluster(t *testing.T) {
+	v := View{Decision: plan.Decision{Outcome: plan.OutcomeBlocked, Reason: plan.ReasonNameTaken}}
+	v.Observation.Certificates.Wanted = []string{"demo-member-tls"}
+	if got := certificatesValid(v).Message; !strings.HasSuffix(got, "See condition Stalled.") {
+		t.Errorf("the message is %q", got)
+	}
+}

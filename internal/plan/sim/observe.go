@@ -119,7 +119,7 @@ func (w *World) member(i int, n *node) plan.Member {
 	switch {
 	case n.pod != running:
 	case !n.alive():
-		m.AgentError = "connection refused"
+		m.AgentError = plan.ConnectionRefused
 	case n.hidden:
 		m.AgentError = "timed out"
 	default:
