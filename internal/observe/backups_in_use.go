@@ -13,7 +13,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup"
-	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/snapshot/retention"
 )
 
@@ -40,14 +39,17 @@ func (o *Observer) pendingRestores(ctx context.Context, namespace string) ([]pen
 		return nil, fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	for i := range clusters.Items {
-		c := &clusters.Items[i]
-		ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
-		skipped := ready != nil && ready.Reason == string(plan.ReasonRestoreSkipped)
-		if (c.Status.ClusterID == "" || skipped) && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
+		if c := &clusters.Items[i]; mayNeedItsBackup(c) {
 			all = append(all, pendingRestore{c, v1alpha1.KindEtcdCluster, c.Name, c.Spec.Bootstrap.Restore, false})
 		}
 	}
 	return all, nil
+}
+
+// mayNeedItsBackup reports whether the backup in spec.bootstrap.restore may still be restored. On old volumes only Ready
+// shows that it was not skipped: any other reason can hide RestoreSkipped, and members that do not run prove nothing.
+func mayNeedItsBackup(c *v1alpha1.EtcdCluster) bool {
+	return beginsWithBackup(c) && (c.Status.ClusterID == "" || madeNoData(c) && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady))
 }
 
 // wanted names the EtcdBackups that somebody is about to restore. Retention keeps them.

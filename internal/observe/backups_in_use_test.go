@@ -32,9 +32,10 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	clone := func(from v1alpha1.RestoreSource) client.Object {
 		return &v1alpha1.EtcdCluster{ObjectMeta: applied, Spec: v1alpha1.EtcdClusterSpec{Bootstrap: &v1alpha1.Bootstrap{Restore: &from}}}
 	}
-	formed := func(reason string) client.Object {
+	formed := func(ready metav1.ConditionStatus, reason string, own *v1alpha1.BootstrapRecord) client.Object {
 		c := clone(v1alpha1.RestoreSource{BackupName: made(now.Add(-time.Hour)).GetName()}).(*v1alpha1.EtcdCluster)
-		c.Status.ClusterID, c.Status.Conditions = "c01", []metav1.Condition{{Type: v1alpha1.ConditionReady, Reason: reason}}
+		c.Status.ClusterID, c.Status.Bootstrap = "c01", own
+		c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: ready, Reason: reason}}
 		return c
 	}
 	// Whoever can apply a restore elsewhere must not be able to fill this tenant's store.
@@ -48,8 +49,10 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"until just after a Job began": {inPlace(v1alpha1.RestoreSource{Store: &store, At: "2026-01-01T12:00:01Z"}), true},
 		"the newest, as it was":        {inPlace(v1alpha1.RestoreSource{Store: &store}), true},
 		"into a new cluster":           {clone(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo"}), true},
-		"onto old volumes":             {formed("RestoreSkipped"), true},
-		"restored already":             {formed("Steady"), false},
+		"onto old volumes":             {formed("False", "RestoreSkipped", nil), true},
+		"onto old volumes, restarting": {formed("False", "QuorumLost", nil), true},
+		"applied again":                {formed("True", "Steady", nil), false},
+		"restored already":             {formed("False", "QuorumLost", &v1alpha1.BootstrapRecord{}), false},
 		"until a later time":           {inPlace(v1alpha1.RestoreSource{Store: &store, At: "2026-01-01T12:01:00Z"}), false},
 		"of another cluster":           {clone(v1alpha1.RestoreSource{Store: &store}), false},
 		"of another namespace":         {inPlace(v1alpha1.RestoreSource{Store: &store, ClusterNamespace: "test"}), false},

@@ -131,6 +131,7 @@ func addForeign(to *plan.Certificates, r pki.Report, cluster string) {
 	to.Foreign = append(to.Foreign, r.Kind.SecretName(cluster))
 	to.ForeignTo = cmp.Or(to.ForeignTo, r.Authority.SecretName(cluster))
 	to.ForeignInUse = to.ForeignInUse || r.Kind != pki.ClientTLS
+	to.ForeignToMembers = to.ForeignToMembers || r.Kind == pki.MemberTLS
 }
 
 // due reports whether one of the wanted Secrets is wanted because of its age.

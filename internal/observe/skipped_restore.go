@@ -7,12 +7,21 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
-// skippedRestore finds a cluster that was to begin with a backup, and has had no bootstrap and no restore of its own.
+func beginsWithBackup(c *v1alpha1.EtcdCluster) bool {
+	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil
+}
+
+// madeNoData reports whether the EtcdCluster has had no bootstrap and no restore of its own.
+func madeNoData(c *v1alpha1.EtcdCluster) bool {
+	return c.Status.Bootstrap == nil && c.Status.Restore == nil
+}
+
+// skippedRestore finds a cluster that was to begin with a backup, and has not.
 func (o *Observer) skippedRestore(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
-	wanted, status := c.Spec.Bootstrap, c.Status
-	if wanted == nil || wanted.Restore == nil || status.Bootstrap != nil || status.Restore != nil {
+	if !beginsWithBackup(c) || !madeNoData(c) {
 		return nil
 	}
+	wanted := c.Spec.Bootstrap
 	s.Observation.SkippedRestore = &plan.SkippedRestore{}
 	if wanted.Restore.BackupName == "" {
 		return nil

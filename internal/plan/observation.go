@@ -220,6 +220,8 @@ type Certificates struct {
 	ForeignTo string
 	// ForeignInUse: the members or the operator use one of them, and not only clients.
 	ForeignInUse bool
+	// ForeignToMembers: the members' own Secret is one of them.
+	ForeignToMembers bool
 	// Problems are what is wrong with Secrets that exist, for people.
 	Problems []string
 	// Elsewhere: those of clients and peers come from Secrets that others fill.

@@ -92,7 +92,7 @@ func (w *world) verificationStatus(r *Request) RestoreStatus {
 		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. The restore continues once the pod runs. If the pod's settings are wrong, correct spec.backup.job and delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
 	case p.State == JobSucceeded && w.awaitedBackup(r) != "":
 		return RestoreStatus{Reason: ReasonWaitingForBackup, Message: fmt.Sprintf("EtcdBackup %q is still saving the data that this restore replaces. The restore begins once it has ended. If you do not need that backup, delete it.", r.RunningBackup)}
-	case !w.formed():
+	case !w.formed() || !w.hasQuorum():
 		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
 	default:
 		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.Origin.Where)}

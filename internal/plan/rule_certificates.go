@@ -18,13 +18,14 @@ func (w *world) trusted() bool {
 func certificates(w *world) *Decision {
 	lost := w.Certificates.LostAuthorities
 	if len(lost) > 0 && w.trusted() {
-		switch replaced := w.Certificates.Rotation.inProgress(); {
+		c := w.Certificates
+		switch replaced := c.Rotation.inProgress() && !c.OperatorLockedOut && !c.Unsigned; {
 		case replaced, w.Etcd.Reached:
 		case w.Hibernated && w.Pods > 0:
 			return nil // what else is to be done comes first
-		case w.Certificates.OperatorLockedOut:
+		case c.OperatorLockedOut:
 			return operatorCertificateLost(w)
-		case w.Certificates.Unsigned:
+		case c.Unsigned:
 			return missingCertificates(w)
 		}
 		lost = nil // what the others can sign is signed
@@ -49,11 +50,16 @@ func renewalProgress(w *world) *Decision {
 }
 
 // renewalAdvice is the way out where certificates are lost together with the authority that could sign others.
-const renewalAdvice = "Restore the Secrets from a backup of the namespace. If there is none: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, set spec.hibernated to true, wait until no pod is left, and set it back to false. The members keep their data and get new certificate authorities. Clients must load their Secret again."
+func (w *world) renewalAdvice(first string) string {
+	if !w.Certificates.Rotation.inProgress() {
+		first += "annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, "
+	}
+	return "Restore the Secrets from a backup of the namespace. If there is none: " + first + "set spec.hibernated to true, wait until no pod is left, and set it back to false. The members keep their data and get new certificate authorities. Clients must load their Secret again."
+}
 
 // operatorCertificateLost says that the operator cannot look after a cluster any more.
 func operatorCertificateLost(w *world) *Decision {
-	advice := renewalAdvice
+	advice := w.renewalAdvice("")
 	if !w.formed() && !w.TLSDisabled { // a new object on old volumes, which no agent can be asked about
 		advice = fmt.Sprintf("If these volumes are of a cluster with spec.tls.disabled, it never had authorities for TLS, and nothing is lost. %s with spec.tls.disabled: true. If the cluster had TLS: %s", applyAgain, advice)
 	}
@@ -77,7 +83,7 @@ func missingCertificates(w *world) *Decision {
 	if !w.Certificates.Unsigned || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() {
 		return nil
 	}
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s", Quoted(w.Certificates.LostAuthorities), w.keepServing("none could start again: none is restarted, added or replaced"), renewalAdvice))
+	return blocked(ReasonAuthorityLost, fmt.Sprintf("The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s", Quoted(w.Certificates.LostAuthorities), w.keepServing("none could start again: none is restarted, added or replaced"), w.renewalAdvice("")))
 }
 
 // lostAuthorities says that an authority is lost, which only a person can fix.

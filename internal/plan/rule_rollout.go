@@ -167,7 +167,7 @@ func (w *world) restart(s listedMember) *Decision {
 		return wait(ReasonRollingOut, fmt.Sprintf("%s %s, once its database is defragmented.", s, hasTo))
 	}
 	if others := w.notReady(s); len(others) > 0 {
-		advice := ""
+		advice := w.splitTrustAdvice()
 		if slices.ContainsFunc(others, func(s listedMember) bool { return s.at != nil && s.at.Trouble != nil }) {
 			advice = " If the change is the cause, correct or revert it."
 		}

@@ -32,7 +32,7 @@ func skippedRestore(w *world) *Decision {
 	if !w.ServesOtherData() {
 		return nil
 	}
-	return blocked(ReasonRestoreSkipped, fmt.Sprintf("The backup in spec.bootstrap.restore was not restored, because the PVCs of an earlier cluster with this name still exist. The members serve the data of these PVCs. %s To keep this data instead: %s without spec.bootstrap.", restoreInPlaceAdvice, applyAgain))
+	return blocked(ReasonRestoreSkipped, fmt.Sprintf("The backup in spec.bootstrap.restore was not restored, because the PVCs of an earlier cluster with this name still exist. The members serve the data of these PVCs. %s You can also keep this data. %s without spec.bootstrap.", restoreInPlaceAdvice, applyAgain))
 }
 
 // skippedRestoreNote is for data that may have begun with that very backup; empty where no restore was skipped.

@@ -1,10 +1,32 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // foreignCertificates says that certificates and their authority do not belong together.
 func (w *world) foreignCertificates() *Decision {
-	return blocked(ReasonAuthorityLost, fmt.Sprintf("The certificate authority in Secret %[2]q did not sign the certificates in Secret %[1]s. One side was replaced. Quorate cannot tell which, and issues no certificates. If Secret %[2]q is unchanged, delete Secret %[1]s: Quorate issues it again. If the authority was replaced, restore Secret %[2]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, delete Secret %[2]q, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.", Quoted(w.Certificates.Foreign), w.Certificates.ForeignTo))
+	c := w.Certificates
+	leaves := Quoted(c.Foreign)
+	message := fmt.Sprintf("The certificate authority in Secret %q did not sign the certificates in Secret %s. ", c.ForeignTo, leaves)
+	restore := fmt.Sprintf("Secret %[1]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, delete Secret %[1]q, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.", c.ForeignTo)
+	switch {
+	case w.servesOnForeignCertificates():
+		message += "The members work with these certificates, so the authority seems to have been replaced. Quorate issues no certificates. Do not delete the members' Secret: a member with new certificates could not reach the others. Restore " + restore
+	case c.ForeignToMembers && len(c.LostAuthorities) > 0:
+		message += fmt.Sprintf("Quorate cannot issue them again, because the authority in Secret %s is lost. %s", Quoted(c.LostAuthorities), w.renewalAdvice("delete Secret "+leaves+", "))
+	default:
+		message += fmt.Sprintf("One side was replaced. Quorate cannot tell which, and issues no certificates. If Secret %q is unchanged, delete Secret %s: Quorate issues it again. If the authority was replaced, restore %s", c.ForeignTo, leaves, restore)
+	}
+	return blocked(ReasonAuthorityLost, message)
+}
+
+// servesOnForeignCertificates reports whether a quorum answers, and each member that answers runs on just what its Secret has.
+func (w *world) servesOnForeignCertificates() bool {
+	return w.Certificates.ForeignToMembers && w.hasQuorum() && !slices.ContainsFunc(w.Members, func(m Member) bool {
+		return m.Agent != nil && (m.Trust != TrustLoaded || !m.Healthy())
+	})
 }
 
 // usesForeignCertificates reports whether members may not reach each other, or the operator may not reach them.
@@ -16,17 +38,33 @@ func (w *world) blameCertificates(d Decision) Decision {
 	suspects := keep(w.Members, func(m Member) bool { return m.Pod == PodRunning && (!w.Etcd.Reached || !m.Healthy()) })
 	inPod := keep(suspects, func(m Member) bool { return m.Trust == TrustAwaited || m.failsHandshake() })
 	inEtcd := keep(suspects, func(m Member) bool { return m.Trust == TrustOnDisk })
+	rotates := w.Certificates.Rotation.inProgress() // members then have earlier certificates for a while, and these are still trusted
 	switch {
 	case w.usesForeignCertificates():
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+" "+w.foreignCertificates().Message
-	case w.Certificates.Rotation.inProgress(): // the earlier ones are still trusted
+	case rotates && slices.ContainsFunc(w.present(), func(m Member) bool { return m.Pod != PodRunning || m.Trouble != nil }): // that is the cause
 	case len(inPod) > 0:
 		d.Message += fmt.Sprintf(" The pods of %s seem to have earlier certificates than their Secret.%s", join(memberNames(inPod)), w.propagationAdvice())
 	case len(inEtcd) > 0 && w.dataOutlivesPods():
-		d.Outcome = OutcomeBlocked
-		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. To load the right ones, %s", join(memberNames(inEtcd)), w.deletePodsAdvice())
+		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. ", join(memberNames(inEtcd)))
+		if rotates {
+			d.Message += "If this lasts for a minute, " + w.deletePodsAdvice()
+		} else {
+			d.Outcome, d.Message = OutcomeBlocked, d.Message+"To load the right ones, "+w.deletePodsAdvice()
+		}
 	}
 	return d
+}
+
+// splitTrustAdvice is for a member that has restarted with other authorities than the others have, and does not join.
+// Only a rotation makes sure that both kinds trust each other. Empty where there is no such member.
+func (w *world) splitTrustAdvice() string {
+	restarted := keep(w.Members, func(m Member) bool { return m.Trust == TrustLoaded && leaderless(m) })
+	earlier := keep(w.Members, func(m Member) bool { return m.Trust == TrustOnDisk })
+	if len(restarted) == 0 || len(earlier) == 0 || w.Certificates.Rotation.inProgress() {
+		return ""
+	}
+	return fmt.Sprintf(" %s has other certificate authorities than %s. If it does not join within a minute, they reject each other: see docs/certificates.md#an-authority-was-replaced-by-hand.", join(memberNames(restarted)), join(memberNames(earlier)))
 }
 
 // propagationAdvice is for pods with earlier certificates. A kubelet stops updating a Secret that was immutable.

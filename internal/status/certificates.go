@@ -25,14 +25,9 @@ func certificatesValid(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.Sources[0].Reason), certs.SourcesMessage()
 	case len(certs.Problems) > 0 && len(certs.Wanted) == 0: // what is about to be issued anew is no fault
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonSecretInvalid, strings.Join(certs.Problems, "; ")
-	case len(certs.Wanted) > 0 && v.Decision.Reason == plan.ReasonPaused:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonPaused), v.overdue()+", and spec.paused is true."
-	case len(certs.Wanted) > 0 && v.Observation.Refused[plan.Name(plan.IssueCertificates{})] != "":
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonForbidden), v.overdue()+", and Kubernetes refuses that. See condition Stalled."
-	case len(certs.Wanted) > 0 && v.Decision.Outcome == plan.OutcomeBlocked:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(v.Decision.Reason), v.overdue()+", but Quorate cannot continue. See condition Stalled."
 	case len(certs.Wanted) > 0 || len(certs.LostAuthorities) > 0:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonCertificates), "Certificates are being issued."
+		reason, message := v.issuing()
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason), message
 	case certs.Rotation != nil && certs.Rotation.Until != "":
 		c.Message = valid + ". " + replacing(*certs.Rotation)
 	case certs.IssuerFrom != "":
@@ -45,6 +40,20 @@ func certificatesValid(v View) metav1.Condition {
 		c.Message = valid + " and is renewed before that."
 	}
 	return c
+}
+
+// issuing says that certificates are being issued, or what keeps Quorate from it.
+func (v View) issuing() (plan.Reason, string) {
+	switch {
+	case len(v.Observation.Certificates.Wanted) == 0:
+	case v.Decision.Reason == plan.ReasonPaused:
+		return plan.ReasonPaused, v.overdue() + ", and spec.paused is true."
+	case v.Observation.Refused[plan.Name(plan.IssueCertificates{})] != "":
+		return plan.ReasonForbidden, v.overdue() + ", and Kubernetes refuses that. See condition Stalled."
+	case v.Decision.Outcome == plan.OutcomeBlocked:
+		return v.Decision.Reason, v.overdue() + ", but Quorate cannot continue. See condition Stalled."
+	}
+	return plan.ReasonCertificates, "Certificates are being issued."
 }
 
 // overdue says which certificates are to be issued or renewed.

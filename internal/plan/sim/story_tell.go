@@ -134,6 +134,7 @@ func (s *Story) certificateWords() words {
 		"wanted": &c.Wanted, "lost": &c.LostAuthorities,
 		"foreign": func(secret string) {
 			c.Foreign, c.ForeignTo, c.ForeignInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
+			c.ForeignToMembers = secret == "demo-member-tls"
 		},
 		"unsigned": &c.Unsigned, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
 		"early": func(expiry string) { c.Early, c.Expiry = true, expiry },
