@@ -76,7 +76,7 @@ func (r *EtcdClusterReconciler) step(ctx context.Context, seen *look) (ctrl.Resu
 	if apierrors.HasStatusCause(failure, corev1.NamespaceTerminatingCause) {
 		return ctrl.Result{}, nil // what is being deleted is never repaired
 	}
-	if r.refused.note(client.ObjectKeyFromObject(seen.cluster), seen.decision.Action, failure, r.Observer.Now()) {
+	if r.refused.note(seen.cluster, seen.decision.Action, failure, r.Observer.Now()) {
 		return ctrl.Result{RequeueAfter: soon}, nil // everything else goes on, and the condition says why this does not
 	}
 	next := again(seen.decision, seen.sight, r.Observer.Now())

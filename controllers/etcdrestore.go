@@ -67,7 +67,7 @@ func (r *EtcdRestoreReconciler) progress(ctx context.Context, restore *v1alpha1.
 	if err != nil {
 		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
-	sight.Observation.Refused = r.refused.of(client.ObjectKeyFromObject(cluster), r.Observer.Now())
+	sight.Observation.Refused = r.refused.of(cluster, r.Observer.Now())
 	if restore.Spec.DryRun {
 		if err := r.Observer.Preview(ctx, cluster, restore, sight); err != nil {
 			return plan.RestoreStatus{}, 0, err

@@ -24,7 +24,7 @@ func (r *EtcdClusterReconciler) look(ctx context.Context, observer *observe.Obse
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	sight.Observation.Refused = r.refused.of(client.ObjectKeyFromObject(cluster), observer.Now())
+	sight.Observation.Refused = r.refused.of(cluster, observer.Now())
 	return &look{cluster, sight, plan.Next(sight.Desired, sight.Observation)}, nil
 }
 

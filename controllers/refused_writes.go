@@ -8,7 +8,9 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/plan"
 )
@@ -23,6 +25,8 @@ type refusals struct {
 type refusal struct {
 	why   string
 	until time.Time
+	// generation is the spec that was refused. A corrected one is tried at once.
+	generation int64
 }
 
 // refusalPause is how long until what was refused is tried again.
@@ -41,10 +45,11 @@ func quote(failure error) string {
 }
 
 // note remembers a failure, if it is a refusal that all else can go on with.
-func (r *refusals) note(cluster types.NamespacedName, action plan.Action, failure error, now time.Time) bool {
+func (r *refusals) note(c *v1alpha1.EtcdCluster, action plan.Action, failure error, now time.Time) bool {
 	if !refused(failure) || !plan.Deferrable(action) {
 		return false
 	}
+	cluster := client.ObjectKeyFromObject(c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.all == nil {
@@ -53,15 +58,16 @@ func (r *refusals) note(cluster types.NamespacedName, action plan.Action, failur
 	if r.all[cluster] == nil {
 		r.all[cluster] = map[string]refusal{}
 	}
-	r.all[cluster][plan.Name(action)] = refusal{quote(failure), now.Add(refusalPause)}
+	r.all[cluster][plan.Name(action)] = refusal{quote(failure), now.Add(refusalPause), c.Generation}
 	return true
 }
 
 // of says what is refused by now, and why.
-func (r *refusals) of(cluster types.NamespacedName, now time.Time) map[string]string {
+func (r *refusals) of(c *v1alpha1.EtcdCluster, now time.Time) map[string]string {
+	cluster := client.ObjectKeyFromObject(c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	maps.DeleteFunc(r.all[cluster], func(_ string, one refusal) bool { return !now.Before(one.until) })
+	maps.DeleteFunc(r.all[cluster], func(_ string, one refusal) bool { return !now.Before(one.until) || one.generation < c.Generation })
 	if len(r.all[cluster]) == 0 {
 		delete(r.all, cluster)
 		return nil

@@ -43,6 +43,19 @@ func TestRefusedObjectStopsNothing(t *testing.T) {
 	}
 }
 
+// Who has corrected the spec is not told the refusal of the former one for another minute.
+func TestRefusalEndsWithItsSpec(t *testing.T) {
+	t.Parallel()
+	f := newFormed(t, 3, nil)
+	failCreation[*corev1.Service](f.operator, apierrors.NewBadRequest("a label is missing"))
+	remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
+	f.stalls(string(plan.ReasonForbidden), "a label is missing")
+	f.before = nil
+	f.scale(5)
+	f.settle(t, f.c)
+	get(t, keyIn(f.c, "demo-client"), &corev1.Service{})
+}
+
 // A ResourceQuota refuses the next EtcdBackup. The schedule says so, and its retention makes room.
 func TestScheduleAtItsQuota(t *testing.T) {
 	t.Parallel()

@@ -111,7 +111,7 @@ func (w *world) replaceAdvice(entries []listedMember) string {
 	then := ""
 	for _, s := range entries {
 		switch {
-		case s.at == nil, !w.canBeRemoved(s):
+		case s.at == nil, !w.canBeRemoved(s), s.at.failsHandshake(): // the last is there, and lacks only certificates
 			continue
 		case s.at.hasForeignVolume():
 			then = " Its present volume belongs to another pod: give that back first."

@@ -16,7 +16,7 @@ func hibernation(w *world) *Decision {
 		if w.Pods > 0 {
 			return nil
 		}
-		return act(ScaleStatefulSet{0, w.podsToWake()}, ReasonWaking, fmt.Sprintf("Waking the cluster: starting %d pods on their volumes.", w.podsToWake()))
+		return act(ScaleStatefulSet{0, w.podsToWake()}, ReasonWaking, "Waking the cluster: starting its pods on their volumes.")
 	}
 	if w.hibernatesLater() {
 		return nil
