@@ -18,9 +18,17 @@ func (d *database) measureWrites(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if disturbed(w.rest) {
+			note("this turn does not count: writes were already slow before the backup")
+			continue
+		}
 		before := p99(w.rest)
 		rest, during, paced = append(rest, before), append(during, p99(w.paced)), append(paced, p99(w.paced)/before)
 		unpaced, etcdctl = append(unpaced, p99(w.unpaced)/before), append(etcdctl, p99(w.etcdctl)/before)
+	}
+	if len(rest) == 0 {
+		note("writes.p99.ratio was not measured: no turn counts. Stop other work on this machine, or raise BENCH_ROUNDS")
+		return nil
 	}
 	figure("writes.p99.ms", median(rest), "ms", goal{})
 	figure("writes.backup.p99.ms", median(during), "ms", goal{})
@@ -28,6 +36,12 @@ func (d *database) measureWrites(ctx context.Context) error {
 	figure("writes.unbounded.p99.ratio", median(unpaced), "ratio", goal{})
 	figure("writes.etcdctl.p99.ratio", median(etcdctl), "ratio", goal{})
 	return nil
+}
+
+// disturbed reports whether writes stalled without a backup. Compared with them, every backup
+// would meet its goal. On a quiet machine the 99th percentile is two to three times the median.
+func disturbed(sorted []time.Duration) bool {
+	return quantile(sorted, 0.99) > 5*quantile(sorted, 0.5)
 }
 
 func p99(sorted []time.Duration) float64 { return milliseconds(quantile(sorted, 0.99)) }
