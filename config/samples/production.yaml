@@ -1,5 +1,6 @@
-# Five members on nodes of their own, one per zone as far as possible, with a
-# fast StorageClass, reserved resources, and room for a large database.
+# Five members, spread evenly over the nodes and, as far as possible, over zones,
+# with a fast StorageClass, reserved resources, and room for a large database.
+# With fewer than five nodes, members share nodes.
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -9,7 +10,7 @@ spec:
   version: "3.7.3"
   storage:
     size: 20Gi
-    storageClassName: fast
+    storageClassName: fast # replace with a StorageClass of your Kubernetes
   etcd:
     quotaBackend: 8Gi
     autoCompaction:
