@@ -39,7 +39,7 @@ func (d *database) measureWrites(ctx context.Context) error {
 }
 
 // disturbed reports whether writes stalled without a backup. Compared with them, every backup
-// would meet its goal. On a quiet machine the 99th percentile is two to three times the median.
+// would meet its goal. On a quiet machine the 99th percentile is two to four times the median.
 func disturbed(sorted []time.Duration) bool {
 	return quantile(sorted, 0.99) > 5*quantile(sorted, 0.5)
 }
