@@ -39,11 +39,11 @@ $(bench_dir)/forcedelete.jsonl: FORCE | e2e-install
 	-@$(MAKE) --no-print-directory soak-forced
 
 # Upstream's own main, as the control plane runs it. Made each time: the same binary gives the same image.
-$(bench_dir)/bench-etcd.tar: FORCE | cluster-binaries
+$(bench_dir)/bench-etcd.tar: FORCE | local-binaries
 	@$(QUORATE_CLUSTER) image --name $(BENCH_ETCD_IMAGE) --binary $(CLUSTER_STATE)/bin/etcd:/etcd --entrypoint /etcd --user $(images_user) --out $@
 
 # etcdctl as the local control plane has it: one binary with etcd, which becomes what it is called.
-$(bench_dir)/bench-peer.tar: $(bench_dir)/bin/bench-peer FORCE | cluster-binaries
+$(bench_dir)/bench-peer.tar: $(bench_dir)/bin/bench-peer FORCE | local-binaries
 	@$(QUORATE_CLUSTER) image --name $(BENCH_PEER_IMAGE) --binary $<:/peer --binary $(CLUSTER_STATE)/bin/etcd:/etcdctl \
 		--entrypoint /peer --user $(images_user) --out $@
 

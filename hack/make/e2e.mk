@@ -52,7 +52,7 @@ e2e-faults: bin/gotest
 
 # The control plane's own etcd is shown to TestExplorerControlPlane.
 e2e-images: CONTROL_PLANE := 1
-e2e-images: cluster-up images $(e2e_tars) e2e-members
+e2e-images: local-up images $(e2e_tars) e2e-members
 	@$(QUORATE_CLUSTER) load $(images_tars) $(e2e_tars) $(e2e_members)
 	@$(QUORATE_CLUSTER) load --control-plane $(images_dir)/explorer.tar
 
@@ -117,4 +117,4 @@ $(e2e_dir)/e2e-etcd.tar: $(CLUSTER_STATE)/bin/etcd | images-tool
 $(e2e_dir)/kube-apiserver.tar: $(CLUSTER_STATE)/bin/kubernetes | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-kube-apiserver:e2e --binary $<:/kube-apiserver --entrypoint /kube-apiserver --user $(e2e_user) --out $@
 
-$(CLUSTER_STATE)/bin/kubernetes $(CLUSTER_STATE)/bin/etcd: | cluster-binaries
+$(CLUSTER_STATE)/bin/kubernetes $(CLUSTER_STATE)/bin/etcd: | local-binaries

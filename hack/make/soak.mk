@@ -44,7 +44,7 @@ soak-fuzz:
 	@go test ./internal/kubevalue -run '^$$' -fuzz '^FuzzRead$$' -fuzztime 10m
 
 # A second Kubernetes in a state folder of its own, which knows no IPv4 at all: the demo is the test.
-soak-ipv6: cluster-binaries
+soak-ipv6: local-binaries
 	@mkdir -p $(SOAK_IPV6_STATE) && ln -sfn $(CLUSTER_STATE)/bin $(SOAK_IPV6_STATE)/bin
 	@trap '$(MAKE) --no-print-directory cluster-down CLUSTER_STATE=$(SOAK_IPV6_STATE)' EXIT; \
 		$(MAKE) --no-print-directory demo CLUSTER_STATE=$(SOAK_IPV6_STATE) FAMILY=ipv6

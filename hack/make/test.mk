@@ -40,7 +40,7 @@ test-installed:
 		dist/azurite/package-lock.json
 
 test-built:
-	@MAKEFLAGS= $(MAKE) --no-print-directory bin/gotest cluster-binaries dist/versitygw dist/fake-gcs-server images load-image
+	@MAKEFLAGS= $(MAKE) --no-print-directory bin/gotest local-binaries dist/versitygw dist/fake-gcs-server images load-image
 	@go build ./...
 
 test-simulator: bin/gotest ## Explore the histories of small simulated clusters, and catch planted bugs
@@ -50,9 +50,9 @@ test-unit: bin/gotest bin/helm dist/versitygw prometheus ## Run the tests that n
 	@$(GOTEST) $(unit_packages)
 	@cd hack/cluster && export GOWORK=off && $(GOTEST) $$(go list ./... | grep -v '/test$$')
 
-test-api: bin/gotest cluster-binaries ## Run the tests against a real kube-apiserver
+test-api: bin/gotest local-binaries ## Run the tests against a real kube-apiserver
 	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/.cluster/bin" $(GOTEST) -timeout 25m $(api_packages)
 
-test-docs: bin/gotest cluster-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
+test-docs: bin/gotest local-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
 	@$(QUORATE_CLUSTER) tune throughput
 	@CLUSTER_STATE="$(CLUSTER_STATE)" $(GOTEST) -count=1 -timeout 20m ./test/docs/run

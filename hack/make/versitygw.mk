@@ -2,7 +2,7 @@
 
 .PHONY: e2e-stores
 
-e2e-stores: cluster-up $(images_dir)/versitygw.tar ## Build the S3 server of the tests and load it into the local Kubernetes
+e2e-stores: local-up $(images_dir)/versitygw.tar ## Build the S3 server of the tests and load it into the local Kubernetes
 	@$(QUORATE_CLUSTER) load $(images_dir)/versitygw.tar
 
 dist/versitygw: FORCE
