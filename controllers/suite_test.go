@@ -1,3 +1,5 @@
+//go:build envtest
+
 package controllers
 
 import (
@@ -47,10 +49,10 @@ func runOnServer(m *testing.M) int {
 	ctrl.SetLogger(logr.Discard())
 	binaries := os.Getenv("KUBEBUILDER_ASSETS")
 	if binaries == "" {
-		binaries, _ = filepath.Abs(filepath.Join("..", ".cluster", "bin"))
+		binaries, _ = filepath.Abs(filepath.Join("..", ".embedded", "bin"))
 	}
 	if _, err := os.Stat(filepath.Join(binaries, "kube-apiserver")); err != nil {
-		fmt.Fprintf(os.Stderr, "%v: run `make cluster-binaries`\n", err)
+		fmt.Fprintf(os.Stderr, "%v: run `make kubernetes-programs`\n", err)
 		return 1
 	}
 	server = &envtest.Environment{BinaryAssetsDirectory: binaries, CRDDirectoryPaths: kinds().Paths, ErrorIfCRDPathMissing: true}

@@ -4,62 +4,54 @@ RUN ?=
 E2E_PARALLEL ?= 4
 E2E_TIMEOUT ?= 3h
 
-e2e_dir := .images
-e2e_user := 65532:65532
+e2e_env = E2E_KUBECONFIG="$(call absolute,$(CLUSTER_STATE))/kubeconfig"
 e2e_kubectl = $(CLUSTER_STATE)/bin/kubectl --kubeconfig $(CLUSTER_STATE)/kubeconfig
-e2e_tars := $(e2e_dir)/operator-faults.tar $(e2e_dir)/e2e-client.tar $(e2e_dir)/kube-apiserver.tar $(e2e_dir)/certmanager.tar \
-	$(e2e_dir)/versitygw.tar $(e2e_dir)/e2e-etcd.tar
+e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(images_dir)/kube-apiserver.tar $(images_dir)/certmanager.tar \
+	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar
 # The releases of etcd that tests go through beside the usual one.
 e2e_releases := 3.5.35 3.6.16 3.7.2
-e2e_members := $(e2e_releases:%=$(e2e_dir)/member-%.tar)
+e2e_members := $(e2e_releases:%=$(images_dir)/member-%.tar)
 # Long tests of what others show too, or show in part: `make soak` and RUN=TestX run them.
 e2e_long := OlderLines|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release|UpgradeFromEarlierBuild
-# These need the Kubernetes for themselves, and mostly wait: `make test` runs them beside the tests that need none.
+# These need the Kubernetes for themselves, and mostly wait: `make test-all` runs them beside the tests that need none.
 e2e_waiting := NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|WakeDisplaced|UninstallWithBackups
 e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
 # What TestCrashSweep found out: a test that passes prints nothing.
-e2e_sweep := $(e2e_dir)/crashsweep.json
+e2e_sweep := $(images_dir)/crashsweep.json
 e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,' '= '; echo; }
 
-.PHONY: e2e e2e-serial e2e-parallel patroni chromium e2e-images e2e-members e2e-earlier e2e-install e2e-certmanager e2e-linearizability e2e-faults
+.PHONY: e2e-prepare
+e2e-prepare: bin/helm bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager
 
 # The seed of TestCrashSweep is drawn here, so that a second run of it disturbs the same writes.
-e2e: bin/gotest bin/helm bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager e2e-linearizability e2e-faults ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
+.PHONY: e2e
+e2e: $(gotestsum) e2e-prepare ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
 	@rm -f $(e2e_sweep)
 	@$(QUORATE_CLUSTER) tune throughput
-	@$(throughput) E2E_KUBECONFIG=$(CLUSTER_STATE)/kubeconfig QUORATE_SWEEP_SEED="$${QUORATE_SWEEP_SEED:-$$RANDOM}" \
-		$(GOTEST) ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) $(e2e_which)
+	@$(throughput) $(e2e_env) QUORATE_SWEEP_SEED="$${QUORATE_SWEEP_SEED:-$$RANDOM}" \
+		$(GOTEST) -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) $(e2e_which)
 	@$(e2e_tell_sweep)
 
-# The two stages of `make test`.
+# The two stages of `make test-all`.
+.PHONY: e2e-serial
 e2e-serial: e2e_which = -run '^Test($(e2e_waiting))$$'
+.PHONY: e2e-parallel
 e2e-parallel: e2e_which = -skip '^Test($(e2e_long)|$(e2e_waiting))$$'
 e2e-serial e2e-parallel: e2e
 
-patroni: ## Install Debian's PostgreSQL, Patroni and a Python client of etcd, unless they are there
-	@GOWORK=off go -C hack/cluster run ./cmd/machine -patroni
-
-chromium: ## Install Debian's Chromium, unless there is one
-	@GOWORK=off go -C hack/cluster run ./cmd/machine -browser
-
-# A module of its own: what judges the histories of e2e is itself under test first.
-e2e-linearizability: bin/gotest
-	@cd test/linearizability && GOWORK=off $(GOTEST) .
-
-# So is what disturbs the operator's writes.
-e2e-faults: bin/gotest
-	@$(GOTEST) -tags faults ./internal/fault
-
 # The control plane's own etcd is shown to TestExplorerControlPlane.
+.PHONY: e2e-images
 e2e-images: CONTROL_PLANE := 1
 e2e-images: local-up images $(e2e_tars) e2e-members
 	@$(QUORATE_CLUSTER) load $(images_tars) $(e2e_tars) $(e2e_members)
 	@$(QUORATE_CLUSTER) load --control-plane $(images_dir)/explorer.tar
 
+.PHONY: e2e-members
 e2e-members:
-	@for release in $(e2e_releases); do $(MAKE) --no-print-directory member-image ETCD_VERSION=$$release || exit 1; done
+	@for release in $(e2e_releases); do $(MAKE) member-image ETCD_VERSION=$$release || exit 1; done
 
 # For TestUpgradeFromEarlierBuild: COMMIT is unpacked into the folder CHECKOUT, and becomes a release that is older than any other.
+.PHONY: e2e-earlier
 e2e-earlier: earlier = v0.0.0-g$(shell git rev-parse --short '$(COMMIT)')
 e2e-earlier: tars = $(filter-out %/explorer.tar,$(images_tars))
 e2e-earlier:
@@ -71,50 +63,169 @@ e2e-earlier:
 
 # The tag stays the same while the code changes: the annotation makes the pod
 # anew when the binary is another one.
+.PHONY: e2e-install
 e2e-install: e2e-images
 	@$(e2e_kubectl) apply --server-side --force-conflicts -k config/default >/dev/null
-	@sum=$$(sha256sum <$(e2e_dir)/bin/operator | cut -c1-16); \
+	@sum=$$(sha256sum <$(images_dir)/bin/operator | cut -c1-16); \
 		$(e2e_kubectl) -n quorate-system patch deployment quorate-operator --type merge --patch \
 		"{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"e2e.quorate.dev/binary\":\"$$sum\"}}}}}" >/dev/null
 	@$(e2e_kubectl) -n quorate-system rollout status deployment/quorate-operator --timeout 120s
 
 # cert-manager's own controllers, and its CRDs from the module that they are built from.
+.PHONY: e2e-certmanager
 e2e-certmanager: e2e-images
 	@crds=$$(cd hack/certmanager && export GOWORK=off && go mod download && go list -m -f '{{.Dir}}/deploy/crds' github.com/cert-manager/cert-manager); \
 		for crd in $$crds/*.yaml; do $(e2e_kubectl) apply --server-side --force-conflicts -f $$crd >/dev/null; done
 	@$(e2e_kubectl) apply --server-side --force-conflicts -f hack/certmanager/deploy.yaml >/dev/null
-	@sum=$$(sha256sum <$(e2e_dir)/bin/certmanager | cut -c1-16); \
+	@sum=$$(sha256sum <$(images_dir)/bin/certmanager | cut -c1-16); \
 		$(e2e_kubectl) -n cert-manager patch deployment cert-manager --type merge --patch \
 		"{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"e2e.quorate.dev/binary\":\"$$sum\"}}}}}" >/dev/null
 	@$(e2e_kubectl) -n cert-manager rollout status deployment/cert-manager --timeout 120s
 
-$(e2e_dir)/bin/certmanager: FORCE
+$(images_dir)/bin/certmanager: FORCE
 	$(call images_build,.,,hack/certmanager)
 
-$(e2e_dir)/certmanager.tar: $(e2e_dir)/bin/certmanager | images-tool
-	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-certmanager:e2e --binary $<:/certmanager --entrypoint /certmanager --user $(e2e_user) --out $@
+$(images_dir)/certmanager.tar: $(images_dir)/bin/certmanager | images-tool
+	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-certmanager:e2e --binary $<:/certmanager --entrypoint /certmanager --user $(images_user) --out $@
 
 # The operator as it is, but for the points at which tests let it die, and the writes that they disturb.
-$(e2e_dir)/bin/operator-faults: FORCE
+$(images_dir)/bin/operator-faults: FORCE
 	$(call images_build,./cmd/operator,-tags faults)
 
-$(e2e_dir)/bin/e2e-client: FORCE
+$(images_dir)/bin/e2e-client: FORCE
 	$(call images_build,./test/e2e/client)
 
-$(e2e_dir)/operator-faults.tar: $(e2e_dir)/bin/operator-faults | images-tool
-	@$(QUORATE_CLUSTER) image --name $(OPERATOR_IMAGE)-faults --binary $<:/operator --entrypoint /operator --user $(e2e_user) --out $@
+$(images_dir)/operator-faults.tar: $(images_dir)/bin/operator-faults | images-tool
+	@$(QUORATE_CLUSTER) image --name $(OPERATOR_IMAGE)-faults --binary $<:/operator --entrypoint /operator --user $(images_user) --out $@
 
-$(e2e_dir)/e2e-client.tar: $(e2e_dir)/bin/e2e-client | images-tool
-	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-client:e2e --binary $<:/client --entrypoint /client --user $(e2e_user) --out $@
+$(images_dir)/e2e-client.tar: $(images_dir)/bin/e2e-client | images-tool
+	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-client:e2e --binary $<:/client --entrypoint /client --user $(images_user) --out $@
 
 # For TestMoveFromBitnami: etcd and etcdctl, as the local control plane has them, where images of etcd have them. One binary is
 # either, by the name that it is called.
-$(e2e_dir)/e2e-etcd.tar: $(CLUSTER_STATE)/bin/etcd | images-tool
+$(images_dir)/e2e-etcd.tar: $(CLUSTER_STATE)/bin/etcd | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-etcd:e2e --binary $<:/usr/local/bin/etcd --binary $<:/usr/local/bin/etcdctl \
-		--entrypoint /usr/local/bin/etcd --user $(e2e_user) --out $@
+		--entrypoint /usr/local/bin/etcd --user $(images_user) --out $@
 
 # For TestRealAPIServer: the binary becomes what it is called.
-$(e2e_dir)/kube-apiserver.tar: $(CLUSTER_STATE)/bin/kubernetes | images-tool
-	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-kube-apiserver:e2e --binary $<:/kube-apiserver --entrypoint /kube-apiserver --user $(e2e_user) --out $@
+$(images_dir)/kube-apiserver.tar: $(CLUSTER_STATE)/bin/kubernetes | images-tool
+	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-kube-apiserver:e2e --binary $<:/kube-apiserver --entrypoint /kube-apiserver --user $(images_user) --out $@
 
 $(CLUSTER_STATE)/bin/kubernetes $(CLUSTER_STATE)/bin/etcd: | local-binaries
+
+# A real S3 server for the tests, built as its module is: hack/versitygw.
+
+.PHONY: e2e-stores
+e2e-stores: local-up $(images_dir)/versitygw.tar ## Build the S3 server of the tests and load it into the local Kubernetes
+	@$(QUORATE_CLUSTER) load $(images_dir)/versitygw.tar
+
+$(images_dir)/versitygw.tar: dist/versitygw | images-tool
+	@mkdir -p $(@D)
+	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-versitygw:e2e --binary $<:/versitygw --entrypoint /versitygw --user $(images_user) --out $@
+
+# Longer runs: the local Kubernetes' own tests, the end-to-end tests again and again, every write disturbed, and IPv6.
+
+SOAK_ROUNDS ?= 5
+SOAK_IPV6_STATE ?= dist/cluster-ipv6
+
+.PHONY: soak
+soak: ## Run for hours: end-to-end again and again in random order, every write disturbed, IPv6; SOAK_ROUNDS=5
+	@$(call run_stages,cluster-test soak-race soak-explore soak-fuzz soak-restore e2e-prepare soak-e2e soak-forced soak-sweep soak-ipv6)
+
+.PHONY: soak-race
+soak-race: race_packages := ./internal/... ./controllers/...
+soak-race: test-race
+
+# Each round shuffles the tests by a seed that go test prints: -shuffle=SEED repeats it.
+.PHONY: soak-e2e
+soak-e2e:
+	@for round in $$(seq 1 $(SOAK_ROUNDS)); do \
+		echo "round $$round of $(SOAK_ROUNDS)"; \
+		$(e2e_env) \
+			go test -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -shuffle=on -run "$(RUN)"; \
+	done
+
+# Pods are deleted by force while a client writes, ten times over.
+.PHONY: soak-forced
+soak-forced:
+	@rm -f .images/forcedelete.jsonl
+	@$(e2e_env) go test -tags e2e ./test/e2e -count=10 -timeout 40m -run '^TestForceDeleted$$'
+
+# Each change that a restore or a survivor makes to a volume is its last.
+.PHONY: soak-restore
+soak-restore:
+	@QUORATE_MEMBER_SWEEP=all go test -count=1 -timeout 30m -run '^Test(Restore|Survive)KilledAtEachChange$$' ./internal/member
+
+# Each write of each scenario fails, loses its reply, and is the operator's last.
+.PHONY: soak-sweep
+soak-sweep: ## Disturb every write of the operator in turn: crash sweep, an hour; part of soak
+	@QUORATE_SWEEP=all $(e2e_env) \
+		go test -tags e2e ./test/e2e -count=1 -timeout 4h -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
+	@$(e2e_tell_sweep)
+
+# Deleted claims and wrong keys beside all else, in larger worlds than make test-all has time for.
+.PHONY: soak-explore
+soak-explore:
+	@go run ./internal/plan/sim/explore -minutes 20 -only together
+
+# Values as no API server would write them.
+.PHONY: soak-fuzz
+soak-fuzz:
+	@go test ./internal/kubevalue -run '^$$' -fuzz '^FuzzRead$$' -fuzztime 10m
+
+# A second Kubernetes in a state folder of its own, which knows no IPv4 at all: the demo is the test.
+.PHONY: soak-ipv6
+soak-ipv6: local-binaries
+	@mkdir -p $(SOAK_IPV6_STATE) && ln -sfn "$(call absolute,$(CLUSTER_STATE))/bin" $(SOAK_IPV6_STATE)/bin
+	@trap '$(MAKE) cluster-down CLUSTER_STATE=$(SOAK_IPV6_STATE)' EXIT; \
+		$(MAKE) demo CLUSTER=local CLUSTER_STATE=$(SOAK_IPV6_STATE) FAMILY=ipv6
+
+# Figures, measured on the local Kubernetes beside a bare StatefulSet of plain etcd.
+
+BENCH_ETCD_IMAGE := quorate.dev/bench-etcd:bench
+BENCH_PEER_IMAGE := quorate.dev/bench-peer:bench
+BENCH_RUNS ?= 5
+BENCH_ROUNDS ?= 3
+BENCH_ONLY ?=
+
+# What tests of test/e2e find out, if it is asked for.
+bench_told := $(foreach test,crashsweep.json forcedelete.jsonl,$(if $(BENCH_ONLY),$(if $(findstring $(basename $(test)),$(BENCH_ONLY)),$(test)),$(test)))
+
+# The explorer and the gateway are measured on an etcd of this machine.
+ifeq ($(filter $(BENCH_ONLY),explorer gateway),)
+.PHONY: bench
+bench: bench-load
+endif
+
+bench: ## Measure creation, puts, silence, memory, changes of the size, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
+	@mkdir -p bin && go build -o bin/bench ./test/bench
+	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
+		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
+		--etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)"
+
+.PHONY: bench-load
+bench-load: bin/helm e2e-install load-image-load $(images_dir)/bench-etcd.tar $(images_dir)/bench-peer.tar $(bench_told:%=$(images_dir)/%)
+	@$(QUORATE_CLUSTER) load $(images_dir)/bench-etcd.tar $(images_dir)/bench-peer.tar
+	@$(QUORATE_CLUSTER) tune latency
+
+# A sweep of this very operator, if only its short form. Where it finds
+# failures, its figures say so; where it does not end, there are none.
+$(images_dir)/crashsweep.json: $(images_dir)/bin/operator-faults | e2e-install
+	@rm -f $@
+	-@$(e2e_env) go test -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
+
+# Ten times four force deletions, a quarter of an hour.
+$(images_dir)/forcedelete.jsonl: FORCE | e2e-install
+	-@$(MAKE) soak-forced
+
+# Upstream's own main, as the control plane runs it. Made each time: the same binary gives the same image.
+$(images_dir)/bench-etcd.tar: FORCE | local-binaries
+	@$(QUORATE_CLUSTER) image --name $(BENCH_ETCD_IMAGE) --binary $(CLUSTER_STATE)/bin/etcd:/etcd --entrypoint /etcd --user $(images_user) --out $@
+
+# etcdctl as the local control plane has it: one binary with etcd, which becomes what it is called.
+$(images_dir)/bench-peer.tar: $(images_dir)/bin/bench-peer FORCE | local-binaries
+	@$(QUORATE_CLUSTER) image --name $(BENCH_PEER_IMAGE) --binary $<:/peer --binary $(CLUSTER_STATE)/bin/etcd:/etcdctl \
+		--entrypoint /peer --user $(images_user) --out $@
+
+$(images_dir)/bin/bench-peer: FORCE
+	$(call images_build,./test/bench/peer)

@@ -1,7 +1,7 @@
 # How everything in Go is built, tested and linted here. A package is compiled once for each set of flags, so there is one:
 # whatever adds a flag that reaches packages (-race, -gcflags, other tags' dependencies) pays for a compilation of its own.
 
-ifneq ($(MAKECMDGOALS),)
+ifneq ($(filter-out help docker-images,$(MAKECMDGOALS)),)
 $(if $(shell command -v go),,$(error Go is missing: install Go 1.26 or newer from https://go.dev/dl))
 endif
 
@@ -12,13 +12,48 @@ export CGO_ENABLED := 0
 export GOWORK :=
 
 # go test would vet each package and analyse all that it imports, which `make lint` does too.
-export GOFLAGS := -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w -toolexec=$(CURDIR)/hack/make/toolexec.sh
+# Go splits both GOFLAGS and the value of -toolexec at spaces, so the path is quoted twice.
+export GOFLAGS := -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w "-toolexec='$(CURDIR)/hack/make/toolexec.sh'"
+
+# Targets and variables use relative paths, because make cannot handle a space in a file name.
+# A recipe that needs an absolute path quotes it: "$(call absolute,PATH)".
+absolute = $(if $(filter /%,$(1)),$(1),$(CURDIR)/$(1))
 
 # Before a command that would spend much of its time on collecting garbage.
 fewer_collections := GOGC=400 GOMEMLIMIT=3GiB
 
 .PHONY: env
-
 env: ## Print what a shell needs to build as make does and to reach the local Kubernetes: eval "$(make env)"
-	@echo "export CGO_ENABLED='$(CGO_ENABLED)' GOFLAGS='$(GOFLAGS)'"
-	@echo "export KUBECONFIG='$(CLUSTER_STATE)/kubeconfig' PATH='$(CLUSTER_STATE)/bin':\"\$$PATH\""
+	@printf 'export CGO_ENABLED=%q GOFLAGS=%q\n' "$$CGO_ENABLED" "$$GOFLAGS"
+	@printf 'export KUBECONFIG=%q PATH=%q:"$$PATH"\n' "$(call absolute,$(CLUSTER_STATE))/kubeconfig" "$(call absolute,$(CLUSTER_STATE))/bin"
+
+.PHONY: generate
+generate: ## Regenerate the deep-copy code, the apply configurations, the CRDs, the manifests of the chart, and pages of docs
+	go run ./hack/crdgen
+	go run ./hack/chart
+	go run ./hack/conditions
+	go run ./hack/metrics
+
+# The explorer's page: sources in TypeScript, and the bundle that is committed, so that nobody else needs npm.
+
+page := internal/explorer/page
+page_modules := $(page)/node_modules/.package-lock.json
+
+.PHONY: page
+page: page-types ## Bundle the explorer's page anew from internal/explorer/page/src
+	@GOWORK=off go -C hack/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/$(page)/dist"
+
+.PHONY: page-check
+page-check: page-types
+	@rm -rf dist/page
+	@GOWORK=off go -C hack/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/dist/page"
+	@diff -rq $(page)/dist dist/page >&2 || { echo "the explorer's page is not the one of its sources; run: make page" >&2; exit 1; }
+
+.PHONY: page-types
+page-types: $(page_modules)
+	@cd $(page) && node_modules/.bin/tsc -p .
+
+$(page_modules): $(page)/package.json $(page)/package-lock.json
+	@GOWORK=off go -C hack/cluster run ./cmd/machine -node
+	@cd $(page) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
+	@touch $@

@@ -24,25 +24,22 @@ images_replace = if cmp -s $(images_new) $@; then rm $(images_new); else mv $(im
 # source gives the same file, so that no image is made or loaded again. It links nothing if it finds its output up to date.
 define images_build
 	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $(images_new); }
-	@cd $(or $(3),.) && $(if $(3),GOWORK=off )GOOS=linux go build $(2) -ldflags "$(images_ldflags)" -o $(CURDIR)/$(images_new) $(1)
+	@cd $(or $(3),.) && $(if $(3),GOWORK=off )GOOS=linux go build $(2) -ldflags "$(images_ldflags)" -o "$(CURDIR)/$(images_new)" $(1)
 	@$(images_replace)
 endef
 
-.PHONY: images images-load docker-images images-tool images-etcd-version FORCE
+.PHONY: FORCE
 FORCE:
 
+.PHONY: images
 images: $(images_tars) ## Build the four images into .images/, without Docker
 
+.PHONY: images-load
 images-load: images ## Load the four images into the local cluster
 	@$(QUORATE_CLUSTER) load $(images_tars)
 
-docker-images: ## Build the four images with Docker: ETCD_VERSION=3.6.16
-	docker build --target operator --build-arg VERSION=$(VERSION) --tag $(OPERATOR_IMAGE) .
-	docker build --target member --build-arg VERSION=$(VERSION) --build-arg ETCD_VERSION=$(ETCD_VERSION) --tag $(MEMBER_IMAGE) .
-	docker build --target backup --build-arg VERSION=$(VERSION) --tag $(BACKUP_IMAGE) .
-	docker build --target explorer --build-arg VERSION=$(VERSION) --tag $(EXPLORER_IMAGE) .
-
 # The member's tag promises an etcd release: refuse to build another one under it.
+.PHONY: images-etcd-version
 images-etcd-version:
 	@test "v$(ETCD_VERSION)" = "$(images_etcd)" || { \
 		echo "ETCD_VERSION=$(ETCD_VERSION), but go.mod embeds etcd $(images_etcd): set ETCD_VERSION to that" >&2; exit 1; }
@@ -61,6 +58,7 @@ $(images_dir)/operator.ref $(images_dir)/member.ref $(images_dir)/backup.ref $(i
 	@$(images_replace)
 
 # Of the local Kubernetes only the tool is needed here.
+.PHONY: images-tool
 images-tool:
 	@hack/cluster/build.sh $(CLUSTER_STATE)/bin tool
 
@@ -68,3 +66,34 @@ images-tool:
 $(images_dir)/%.tar: $(images_dir)/bin/% $(images_dir)/%.ref | images-tool
 	@$(QUORATE_CLUSTER) image --name "$$(cat $(images_dir)/$*.ref)" --binary $(images_dir)/bin/$*:/$* \
 		--entrypoint /$* --user $(images_user) --out $@
+
+# One source of the member, three release lines of etcd: hack/etcd has a go.mod for each that is not the root's.
+
+lines := $(sort $(patsubst hack/etcd/%/go.mod,%,$(wildcard hack/etcd/*/go.mod)))
+lines_packages := ./internal/member/... ./cmd/member
+lines_flags = -modfile=hack/etcd/$$line/go.mod -tags=etcd$${line/./}
+
+.PHONY: member-image
+member-image: $(images_dir)/member-$(ETCD_VERSION).tar ## Build the member's image with an etcd release into .images/: ETCD_VERSION=3.6.16
+
+$(images_dir)/bin/member-$(ETCD_VERSION): FORCE
+	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $(images_new); }
+	@GOOS=linux hack/etcd/build.sh $(ETCD_VERSION) $(images_new) -ldflags "$(images_ldflags)"
+	@$(images_replace)
+
+$(images_dir)/member-$(ETCD_VERSION).ref: reference = $(MEMBER_IMAGE)
+$(images_dir)/member-$(ETCD_VERSION).ref: FORCE
+	@mkdir -p $(@D)
+	@echo "$(reference)" > $(images_new)
+	@$(images_replace)
+
+$(images_dir)/member-$(ETCD_VERSION).tar: $(images_dir)/bin/member-$(ETCD_VERSION) $(images_dir)/member-$(ETCD_VERSION).ref | images-tool
+	@$(QUORATE_CLUSTER) image --name "$$(cat $(images_dir)/member-$(ETCD_VERSION).ref)" --binary $<:/member \
+		--entrypoint /member --user $(images_user) --out $@
+
+.PHONY: plugin
+plugin: bin/kubectl-quorate ## Build the plugin `kubectl quorate` into bin/
+
+bin/kubectl-quorate: FORCE
+	@mkdir -p bin && go build -ldflags "$(images_ldflags)" -o $@ ./cmd/kubectl-quorate
+	@ln -sf kubectl-quorate bin/kubectl_complete-quorate

@@ -1,9 +1,5 @@
 # Everything that is checked without running the code.
 
-GOLANGCI_LINT_VERSION := v2.15.0
-
-golangci_lint := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
-
 # The modules that are ours to read. hack/versitygw and what lies below hack/cluster in modules of its own only name what to
 # build.
 lint_modules := . api hack/bundle hack/cluster hack/certmanager hack/page hack/prometheus hack/release test/linearizability
@@ -12,16 +8,17 @@ lint_modules := . api hack/bundle hack/cluster hack/certmanager hack/page hack/p
 # each keeps the versions of its release of etcd, or of Krew.
 built_modules := $(filter-out hack/etcd/% hack/krew/%,$(shell git ls-files '*/go.mod'))
 
-.PHONY: lint lint-format lint-go lint-lines lint-modules lint-versions lint-config lint-sizes lint-workflows align
-
+.PHONY: lint
 lint: lint-format lint-go lint-lines lint-modules lint-versions lint-config lint-sizes lint-workflows page-check ## Check formatting, code, modules, generated files and manifests
 
+.PHONY: lint-format
 lint-format:
 	@unformatted=$$(git ls-files --cached --others --exclude-standard '*.go' | xargs -r ls -d 2>/dev/null | xargs -r gofmt -l); \
 	test -z "$$unformatted" || { echo "not formatted; run gofmt -w on:"; echo "$$unformatted"; exit 1; } >&2
 
+.PHONY: lint-go
 lint-go: $(golangci_lint)
-	@for module in $(lint_modules); do ([[ $$module == . || $$module == api ]] || export GOWORK=off; cd $$module && $(fewer_collections) $(CURDIR)/$(golangci_lint) run --config $(CURDIR)/.golangci.yml); done
+	@for module in $(lint_modules); do ([[ $$module == . || $$module == api ]] || export GOWORK=off; cd $$module && $(fewer_collections) "$(CURDIR)/$(golangci_lint)" run --config "$(CURDIR)/.golangci.yml)"; done
 	@$(golangci_lint) run --build-tags faults ./internal/fault ./internal/act
 
 # `go mod tidy` and `go get` do not look at go.work, and ask the internet for the release of the api module that go.mod names.
@@ -31,7 +28,7 @@ root_mod_back = go mod edit -dropreplace=github.com/quorate/quorate/api $(root_m
 
 $(root_mod): FORCE
 	@mkdir -p $(@D) && cp go.mod $@ && cp go.sum $(@:.mod=.sum)
-	@go mod edit -replace=github.com/quorate/quorate/api=$(CURDIR)/api $@
+	@go mod edit -replace=github.com/quorate/quorate/api="$(CURDIR)/api" $@
 
 # Go's tidy looks at all files whatever their tags, and stumbles over packages that only etcd 3.5 has. So it is shown the
 # root without the adapter to that line.
@@ -46,43 +43,45 @@ $(lint_overlay): FORCE
 	@mkdir -p $(@D)
 	@printf '{"Replace":{%s}}' "$$(find internal/member -name '*35*.go' | sort | sed 's/.*/"&":""/' | paste -sd,)" > $@
 
+.PHONY: lint-modules
 lint-modules: $(lint_overlay) $(root_mod)
 	@go mod tidy -diff -modfile=$(root_mod) -overlay=$(lint_overlay) || { echo "go.mod or go.sum is not tidy; run: make tidy" >&2; exit 1; }
 	@for module in $(filter-out .,$(lint_modules)); do \
 		(cd $$module && go mod tidy -diff) || { echo "go.mod or go.sum is not tidy; run: (cd $$module && go mod tidy)" >&2; exit 1; }; \
 	done
 
+.PHONY: lint-versions
 lint-versions:
 	@go run ./hack/modules go.mod $(built_modules)
 
+.PHONY: align
 align: $(root_mod) ## Bring all go.mod files to the same versions of what they share
 	@go run ./hack/modules -align $(root_mod) $(built_modules)
 	@$(root_mod_back)
 
-# Its tests build every kustomization and judge what comes out, and compare the CRDs and the deep copies with the Go types.
-lint-config: bin/gotest
-	@$(GOTEST) $(spare_timeout) ./config ./hack/conditions
+# Compares the generated files with their sources, which `make test` skips because it compiles the generators.
+.PHONY: lint-config
+lint-config: $(gotestsum)
+	@$(GOTEST) -timeout 20m ./config ./hack/conditions
 
 # Without the linters that actionlint calls where it finds them, so that it says the same everywhere.
+.PHONY: lint-workflows
 lint-workflows: bin/.actionlint/bin/actionlint
 	@$< -shellcheck= -pyflakes=
 
-bin/.actionlint/bin/actionlint:
-	@mkdir -p bin/.install
-	@if command -v micromamba >/dev/null; then \
-		micromamba create -y -q -p $(CURDIR)/bin/.actionlint -c conda-forge actionlint=1.7 >bin/.install/actionlint.log 2>&1 || \
-			{ rm -rf bin/.actionlint; tail -5 bin/.install/actionlint.log >&2; exit 1; }; \
-	else \
-		GOBIN=$(CURDIR)/$(@D) go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12; \
-	fi
-
 # A report, not a limit: STYLE asks a question at 300 lines.
+.PHONY: lint-sizes
 lint-sizes:
 	@git ls-files --cached --others --exclude-standard '*.go' | grep -v -E 'zz_generated|applyconfiguration/|_test\.go$$' | xargs -r wc -l 2>/dev/null \
 		| awk '$$2 != "total" && $$1 > 300 { print "long file: " $$2 ", " $$1 " lines"; n++ } END { if (!n) print "no file above 300 lines" }'
 
-$(golangci_lint):
-	@echo "building golangci-lint $(GOLANGCI_LINT_VERSION), a minute the first time"
-	@mkdir -p bin
-	@GOBIN=$(CURDIR)/bin/.install go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_LINT_VERSION)
-	@mv bin/.install/golangci-lint $@
+# That each line's go.mod is complete, and its adapter good. The root's own go.mod is looked at by lint-modules. The linter
+# cannot be given another go.mod: it sees a copy that has it.
+.PHONY: lint-lines
+lint-lines: $(golangci_lint)
+	@export GOWORK=off; for line in $(lines); do \
+		go list $(lines_flags) -mod=readonly -deps -test $(lines_packages) >/dev/null || exit 1; \
+		tree=dist/_lint/$$line; rm -rf $$tree; mkdir -p $$tree/cmd; \
+		cp hack/etcd/$$line/go.* $$tree/; cp -r cmd/member $$tree/cmd/; cp -r internal $$tree/; cp -r --parents test/promise $$tree/; \
+		(cd $$tree && $(fewer_collections) "$(CURDIR)/$(golangci_lint)" run --config "$(CURDIR)/.golangci.yml" --build-tags etcd$${line/./} $(lines_packages)); \
+	done

@@ -5,7 +5,7 @@ RELEASE_PLUGINS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd
 # The images' base. If empty, one with the certificate authorities of this machine.
 RELEASE_BASE ?=
 # What signs: a key, which is made if it is missing, or `keyless` for the identity of the workflow that runs this.
-RELEASE_KEY ?= $(CURDIR)/dist/test-key/cosign.key
+RELEASE_KEY ?= dist/test-key/cosign.key
 REGISTRY ?= ghcr.io/quorate
 
 release_dir := dist/release
@@ -23,14 +23,14 @@ release_sign := --yes --key=$(RELEASE_KEY) --signing-config=$(dir $(RELEASE_KEY)
 release_verify := --key=$(RELEASE_KEY:.key=.pub) --insecure-ignore-tlog=true
 endif
 
-.PHONY: release release-programs release-plugin release-files release-sign release-verify release-publish test-release
-
+.PHONY: release
 release: ## Make all that a tag publishes into dist/release, signed and verified: VERSION=v0.2.0
 	@[[ "$(VERSION)" =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9a-z.]+)?$$ ]] || { echo "VERSION=$(VERSION) is no release; want one such as v0.2.0" >&2; exit 1; }
 	@rm -rf $(release_dir) $(release_programs) && mkdir -p $(release_dir)
-	@$(MAKE) --no-print-directory release-programs release-plugin release-files release-sign release-verify
+	@$(MAKE) release-programs release-plugin release-files release-sign release-verify
 	@ls -sh $(release_dir)
 
+.PHONY: release-programs
 release-programs: images-etcd-version
 	@for platform in amd64 arm64; do \
 		to=$(release_programs)/linux-$$platform; mkdir -p $$to; export GOOS=linux GOARCH=$$platform; \
@@ -38,57 +38,105 @@ release-programs: images-etcd-version
 		for etcd in $(RELEASE_ETCD); do hack/etcd/build.sh $$etcd $$to/member-$$etcd -ldflags "$(images_ldflags)"; done; \
 	done
 
+.PHONY: release-plugin
 release-plugin: bin/release
-	@$(MAKE) --no-print-directory krew KREW_PLATFORMS="$(RELEASE_PLUGINS)" >/dev/null
+	@$(MAKE) krew KREW_PLATFORMS="$(RELEASE_PLUGINS)" >/dev/null
 	@bin/release -plugin dist/krew/kubectl-quorate-$(firstword $(RELEASE_PLUGINS)) -out $(release_dir)
 	@mv dist/krew/*.tar.gz dist/krew/quorate.yaml $(release_dir)/
 
 bin/release: FORCE
-	@cd hack/release && GOWORK=off go build -o $(CURDIR)/$@ .
+	@cd hack/release && GOWORK=off go build -o "$(CURDIR)/$@" .
 
+.PHONY: release-files
 release-files: bin/release $(release_tools)/cosign bin/helm
 	@bin/release -version "$(VERSION)" -revision "$$(git rev-parse HEAD)" -base "$(RELEASE_BASE)" -programs $(release_programs) \
 		-syft $(release_tools)/syft -out $(release_dir)
-	@$(MAKE) --no-print-directory chart bundle INSTALL_YAML=$(release_dir)/install.yaml BUNDLE_IMAGES=$(release_dir)/images.txt >/dev/null
+	@$(MAKE) chart bundle INSTALL_YAML=$(release_dir)/install.yaml BUNDLE_IMAGES=$(release_dir)/images.txt >/dev/null
 	@tar --create --gzip --file=$(release_dir)/olm-bundle.tar.gz --directory=dist/bundle --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner .
 	@mv dist/quorate-$(VERSION:v%=%).tgz $(release_dir)/
 	@hack/release/notes.sh "$(VERSION)" > $(release_dir)/notes.md
 	@cd $(release_dir) && rm -f checksums.txt && sha256sum * > checksums.txt
 
+.PHONY: release-sign
 release-sign: $(filter-out keyless,$(RELEASE_KEY))
 	@$(release_cosign) sign-blob $(release_sign) --bundle=$(release_dir)/checksums.txt.sigstore.json $(release_dir)/checksums.txt
 	@$(release_cosign) attest-blob $(release_sign) --type=slsaprovenance1 --predicate=$(release_dir)/provenance.json \
 		--bundle=$(release_dir)/provenance.sigstore.json $(release_dir)/checksums.txt
 
+.PHONY: release-verify
 release-verify: ## Verify dist/release as its users do: checksums, signature, provenance
 	@cd $(release_dir) && sha256sum --quiet --check checksums.txt
 	@$(release_cosign) verify-blob $(release_verify) --bundle=$(release_dir)/checksums.txt.sigstore.json $(release_dir)/checksums.txt
 	@$(release_cosign) verify-blob-attestation $(release_verify) --type=slsaprovenance1 \
 		--bundle=$(release_dir)/provenance.sigstore.json $(release_dir)/checksums.txt
 
+.PHONY: release-publish
 release-publish: release-verify ## Push the images and the chart of dist/release, and sign them there: REGISTRY=ghcr.io/quorate
 	@TOOLS=$(release_tools) HELM=bin/helm SIGN="$(release_sign)" hack/release/publish.sh $(release_dir) "$(REGISTRY)"
 
-test-release: bin/gotest $(release_tools)/cosign bin/helm ## Test the way of a release with small programs: made, pushed to a registry, verified
+.PHONY: test-release
+test-release: $(gotestsum) $(release_tools)/cosign bin/helm ## Test the way of a release with small programs: made, pushed to a registry, verified
 	@cd hack/bundle && GOWORK=off $(GOTEST) -count=1 .
 	@cd hack/release && GOWORK=off $(GOTEST) -count=1 -timeout 30m .
 
 %/cosign.key: | $(release_tools)/cosign
 	@mkdir -p $(@D)
-	@cd $(@D) && COSIGN_PASSWORD= $(CURDIR)/$(release_tools)/cosign generate-key-pair 2>/dev/null
+	@cd $(@D) && COSIGN_PASSWORD= "$(CURDIR)/$(release_tools)/cosign" generate-key-pair 2>/dev/null
 	@cd $(@D) && none="--no-default-fulcio --no-default-rekor --no-default-tsa" && \
-		$(CURDIR)/$(release_tools)/cosign signing-config create $$none --no-default-oidc --out services.json && \
-		$(CURDIR)/$(release_tools)/cosign trusted-root create $$none --no-default-ctfe --out root.json
+		"$(CURDIR)/$(release_tools)/cosign" signing-config create $$none --no-default-oidc --out services.json && \
+		"$(CURDIR)/$(release_tools)/cosign" trusted-root create $$none --no-default-ctfe --out root.json
 
 # Seconds where micromamba can bring them, else minutes.
 $(release_tools)/cosign:
 	@mkdir -p bin/.install
 	@if command -v micromamba >/dev/null; then \
-		micromamba create -y -q -p $(CURDIR)/bin/.release -c conda-forge cosign=3 syft=1 crane=0.21 >bin/.install/release.log 2>&1 || \
+		micromamba create -y -q -p "$(CURDIR)/bin/.release" -c conda-forge cosign=3 syft=1 crane=0.21 >bin/.install/release.log 2>&1 || \
 			{ rm -rf bin/.release; tail -5 bin/.install/release.log >&2; exit 1; }; \
 	else \
 		echo "building syft, crane and cosign" && for tool in github.com/anchore/syft/cmd/syft@v1.44.0 \
 			github.com/google/go-containerregistry/cmd/crane@v0.21.6 github.com/sigstore/cosign/v3/cmd/cosign@v3.0.4; do \
-			GOBIN=$(CURDIR)/$(release_tools) go install $$tool; \
+			GOBIN="$(CURDIR)/$(release_tools)" go install $$tool; \
 		done; \
 	fi
+
+# The chart: charts/quorate. Its manifests come from config.
+
+# Tests that run side by side each name a file of their own.
+INSTALL_YAML ?= dist/install.yaml
+
+.PHONY: chart
+chart: bin/helm ## Pack the Helm chart of VERSION into dist/
+	@mkdir -p dist && bin/helm lint --quiet charts/quorate
+	@bin/helm package charts/quorate --version $(VERSION:v%=%) --app-version $(VERSION) --destination dist
+
+.PHONY: install-yaml
+install-yaml: ## Write all that config/default installs, with the images of VERSION, into dist/install.yaml
+	@mkdir -p $(dir $(INSTALL_YAML)) && go run ./hack/chart -folder default -out $(dir $(INSTALL_YAML))
+	@sed "s/$$(awk '/quorate.dev\/release:/ { print $$2 }' config/crd/kustomization.yaml)/$(VERSION)/g" $(dir $(INSTALL_YAML))default.yaml >$(INSTALL_YAML)
+	@rm $(dir $(INSTALL_YAML))default.yaml
+
+# The bundle for the Operator Lifecycle Manager (OLM), made of what install-yaml writes.
+
+# The images of a release with their digests, where they are known.
+BUNDLE_IMAGES ?=
+
+.PHONY: bundle
+bundle: install-yaml bin/bundle ## Write the bundle of VERSION for the Operator Lifecycle Manager into dist/bundle
+	@bin/bundle -manifests $(INSTALL_YAML) -images "$(BUNDLE_IMAGES)"
+
+bin/bundle: FORCE
+	@mkdir -p bin && cd hack/bundle && GOWORK=off go build -o "$(CURDIR)/$@" .
+
+# The plugin `kubectl quorate`: docs/kubectl-quorate.md.
+
+KREW_PLATFORMS ?= $(shell go env GOOS)-$(shell go env GOARCH)
+
+.PHONY: krew
+krew: ## Pack the plugin for Krew into dist/krew: KREW_PLATFORMS="linux-amd64 darwin-arm64"
+	@rm -rf dist/krew && mkdir -p dist/krew
+	@for platform in $(KREW_PLATFORMS); do \
+		case $$platform in windows-*) suffix=.exe ;; *) suffix= ;; esac; \
+		GOOS=$${platform%-*} GOARCH=$${platform#*-} go build -ldflags "$(images_ldflags)" -o dist/krew/kubectl-quorate-$$platform$$suffix ./cmd/kubectl-quorate; \
+	done
+	@go run ./hack/krew -version $(VERSION)
+	@ls dist/krew/*.tar.gz dist/krew/quorate.yaml

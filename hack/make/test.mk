@@ -1,58 +1,109 @@
-# Every test. test.stages has the order, and what each stage is for.
+# The three tiers of tests: `make test`, `make test-ci` and `make test-all`. Each stage of a tier is a target that also runs alone.
 
-# Runs `go test`, and what failed once more: hack/gotest. With UNCACHED=1 no stage and no test counts as passed from before.
-GOTEST := $(CURDIR)/bin/gotest $(if $(UNCACHED),-count=1)
-
-ONLY ?=
-WAIT ?=
-SERIAL ?=
-
-# These packages need a Kubernetes: test-api, e2e and test-docs run them. lint runs ./config.
-# What hack/cluster tests by making clusters of its own takes minutes, and runs in `make soak`.
 api_packages := ./controllers/... ./test/api/...
-unit_packages = $$(go list ./... ./api/... | grep -v -E 'quorate/(config$$|controllers|internal/plan/sim|test/(api|e2e|docs/run))(/|$$)')
+race_packages := ./internal/member/... ./cmd/member ./controllers/...
+envtest_assets = KUBEBUILDER_ASSETS="$(CURDIR)/.embedded/bin"
 
 # Where the member's sweeps begin: the same all day, so that a failed one repeats what it did, and results stay cached.
 export QUORATE_MEMBER_SWEEP ?= $(shell date +%-j)
-
-# A stage that gets only spare processor time may wait for most of the run.
-spare_timeout := -timeout 90m
 
 # Before a command that starts busy servers: its timers may be 2 ms late, as after `quorate-cluster tune throughput`, and it
 # collects less garbage.
 throughput := { echo 2000000 >/proc/self/timerslack_ns; } 2>/dev/null || true; $(fewer_collections)
 
-.PHONY: test test-programs test-installed test-built test-unit test-simulator test-api test-docs
+# $(call run_stages,TARGETS) makes each target, continues after a failure, and lists the results.
+run_stages = MAKE="$(MAKE)" hack/make/stages.sh $@ $(1)
 
-test: bin/stages ## Run every test, on a real Kubernetes that it starts; one stage: ONLY=test-api, some: ONLY="lint test-unit"
-	@$(if $(UNCACHED),rm -f dist/test/passed.json &&) bin/stages $(if $(WAIT),-wait) $(if $(SERIAL),-serial) hack/make/test.stages $(patsubst e2e,e2e-serial e2e-parallel,$(ONLY))
+short_stages := test-short test-embedded
 
-bin/stages bin/gotest: FORCE
-	@mkdir -p bin && go build -o $@ ./hack/$(@F)
+.PHONY: test
+test: ## Run the short unit and API tests, and whole clusters on the embedded Kubernetes; needs no root
+	@$(call run_stages,$(short_stages))
 
-# What more than one stage installs or builds. Side by side they would get in each other's way, or do it twice.
-# Installers wait for the network and the disk, so one runs beside the compilers.
-test-programs:
-	@$(MAKE) --no-print-directory -j2 test-installed test-built
+.PHONY: test-ci
+test-ci: ## Run make test, the linters, the page in a browser, and the promises on real kubelets; needs root
+	@$(call run_stages,$(short_stages) lint test-simulator-short test-page e2e-promises)
 
-test-installed:
-	@MAKEFLAGS= $(MAKE) --no-print-directory bin/helm bin/.actionlint/bin/actionlint prometheus chromium patroni $(page_modules) \
-		dist/azurite/package-lock.json
+# The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
+.PHONY: test-all
+test-all: ## Run every stage at full length; needs root
+	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-page test-embedded \
+		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-lines test-release" e2e-parallel)
 
-test-built:
-	@MAKEFLAGS= $(MAKE) --no-print-directory bin/gotest local-binaries dist/versitygw dist/fake-gcs-server images load-image
-	@go build ./...
+# Programs that concurrent stages would otherwise build or install twice.
+.PHONY: test-programs
+test-programs: local-machine $(gotestsum) bin/helm prometheus chromium patroni local-binaries store-servers images
 
-test-simulator: bin/gotest ## Explore the histories of small simulated clusters, and catch planted bugs
-	@$(fewer_collections) $(GOTEST) $(spare_timeout) ./internal/plan/sim/...
+.PHONY: test-short
+test-short: $(gotestsum) kubernetes-programs ## Run the unit and API tests with -short
+	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags envtest ./... ./api/...
 
-test-unit: bin/gotest bin/helm dist/versitygw prometheus ## Run the tests that need no Kubernetes
-	@$(GOTEST) $(unit_packages)
-	@cd hack/cluster && export GOWORK=off && $(GOTEST) $$(go list ./... | grep -v '/test$$')
+.PHONY: test-unit
+test-unit: $(gotestsum) ## Run the unit tests at full length
+	@$(GOTEST) -timeout 20m $$(go list ./... ./api/... | grep -v /internal/plan/sim)
+	@$(GOTEST) -tags faults ./internal/fault
+	@cd hack/cluster && GOWORK=off $(GOTEST) ./cmd/... ./internal/...
+	@cd test/linearizability && GOWORK=off $(GOTEST) .
 
-test-api: bin/gotest local-binaries ## Run the tests against a real kube-apiserver
-	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/.cluster/bin" $(GOTEST) -timeout 25m $(api_packages)
+.PHONY: test-api
+test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real kube-apiserver, at full length
+	@$(throughput) $(envtest_assets) $(GOTEST) -tags envtest -timeout 25m $(api_packages)
 
-test-docs: bin/gotest local-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
+.PHONY: test-api-oldest
+test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
+	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -timeout 25m $(api_packages)
+
+.PHONY: test-race
+test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and controllers with the race detector; needs a C compiler
+	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -short -tags envtest -timeout 30m $(race_packages)
+
+.PHONY: test-simulator
+test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and catch planted bugs
+	@$(fewer_collections) $(GOTEST) -timeout 30m ./internal/plan/sim/...
+
+.PHONY: test-manifests
+test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, and the alerts with Prometheus
+	@$(GOTEST) -tags helm,prometheus ./test/chart ./test/monitoring
+
+.PHONY: test-stores
+test-stores: $(gotestsum) store-servers ## Run the stores' tests against real servers: S3, Google Cloud Storage, Azure
+	@$(GOTEST) -tags stores -timeout 15m ./internal/snapshot/store ./test/storeserver
+
+# Last, one cluster goes through all lines: each member is a process of the line's own test binary.
+.PHONY: test-lines
+test-lines: $(gotestsum) ## Run the member's tests on the other release lines of etcd, and take clusters from one line to the next
+	@export GOWORK=off; for line in $(lines); do \
+		echo "etcd $$line"; \
+		$(GOTEST) $(lines_flags) $(lines_packages); \
+		go test -c -o dist/lines/$$line.test $(lines_flags) ./internal/member; \
+		go build -o dist/lines/$$line.etcd $(lines_flags) ./test/realetcd/server; \
+	done
+	@KEYSPACE_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/keyspace
+	@echo "from line to line"
+	@MEMBER_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member
+
+.PHONY: page-units
+page-units: $(page_modules)
+	@mkdir -p dist/page-units && echo '{"type": "module"}' > dist/page-units/package.json
+	@GOWORK=off go -C hack/page run . -test "$(CURDIR)/$(page)/src/units.test.ts" "$(CURDIR)/dist/page-units"
+	@node dist/page-units/units.test.js
+
+# Screenshots of each screen are in dist/explorer afterwards; those of the documentation, with PICTURES=1, in docs.
+.PHONY: test-page
+test-page: $(gotestsum) $(page_modules) page-units chromium ## Test the explorer's page in Chromium, on a real etcd
+	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags page -count=1 -timeout 15m ./test/page
+
+.PHONY: test-docs
+test-docs: $(gotestsum) local-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
 	@$(QUORATE_CLUSTER) tune throughput
-	@CLUSTER_STATE="$(CLUSTER_STATE)" $(GOTEST) -count=1 -timeout 20m ./test/docs/run
+	@CLUSTER_STATE="$(call absolute,$(CLUSTER_STATE))" $(GOTEST) -tags e2e -count=1 -timeout 20m ./test/docs/run
+
+# A longer search for histories in which the planner breaks a promise. The same seed walks the same ways.
+
+MINUTES ?= 10
+SEED ?= 0
+
+.PHONY: explore
+explore: ## Explore the planner: every history of small worlds, then random ones: MINUTES=10 SEED=0 (by the clock)
+	@mkdir -p bin && go build -o bin/explore ./internal/plan/sim/explore
+	@bin/explore -minutes $(MINUTES) -seed $(SEED)

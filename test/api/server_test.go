@@ -1,3 +1,5 @@
+//go:build envtest
+
 package api
 
 import (
@@ -56,7 +58,7 @@ func runOnServer(m *testing.M) int {
 func findBinaries() (string, error) {
 	folder := os.Getenv("KUBEBUILDER_ASSETS")
 	if folder == "" {
-		folder = filepath.Join(root, ".cluster", "bin")
+		folder = filepath.Join(root, ".embedded", "bin")
 	}
 	folder, err := filepath.Abs(folder)
 	if err != nil {
@@ -64,7 +66,7 @@ func findBinaries() (string, error) {
 	}
 	for _, name := range []string{"kube-apiserver", "etcd", "kubectl"} {
 		if _, err := exec.LookPath(filepath.Join(folder, name)); err != nil {
-			return "", fmt.Errorf("%s is not in %s: run `make cluster-binaries`", name, folder)
+			return "", fmt.Errorf("%s is not in %s: run `make kubernetes-programs`", name, folder)
 		}
 	}
 	return folder, nil

@@ -1,3 +1,5 @@
+//go:build prometheus
+
 package monitoring
 
 // series is one that a Prometheus collects: its value begins at start and grows by step each minute.

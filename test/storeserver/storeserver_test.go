@@ -1,3 +1,5 @@
+//go:build stores
+
 package storeserver_test
 
 import (

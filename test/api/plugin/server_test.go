@@ -1,3 +1,5 @@
+//go:build envtest
+
 package plugin
 
 import (
@@ -43,14 +45,14 @@ func TestMain(m *testing.M) {
 func runOnServer(m *testing.M) int {
 	folder := os.Getenv("KUBEBUILDER_ASSETS")
 	if folder == "" {
-		folder = filepath.Join(root, ".cluster", "bin")
+		folder = filepath.Join(root, ".embedded", "bin")
 	}
 	folder, err := filepath.Abs(folder)
 	if err == nil {
 		_, err = os.Stat(filepath.Join(folder, "kube-apiserver"))
 	}
 	if err != nil {
-		fmt.Fprintf(os.Stderr, "%v\nType: make cluster-binaries\n", err)
+		fmt.Fprintf(os.Stderr, "%v\nType: make kubernetes-programs\n", err)
 		return 1
 	}
 	server.env = &envtest.Environment{

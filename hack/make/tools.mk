@@ -1,0 +1,82 @@
+# Third-party programs that the tests and the linters use.
+
+GOLANGCI_LINT_VERSION := v2.15.0
+GOTESTSUM_VERSION := v1.13.0
+HELM_VERSION := v4.3.1
+PROMETHEUS_VERSION := 2.34.0
+
+golangci_lint := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
+gotestsum := bin/gotestsum-$(GOTESTSUM_VERSION)
+
+# Takes the arguments of `go test`. A target that uses it depends on $(gotestsum).
+GOTEST := GOTESTSUM="$(CURDIR)/$(gotestsum)" "$(CURDIR)/hack/make/gotest.sh"
+
+# $(call go_install,PACKAGE,VERSION) builds a program as the target.
+go_install = echo "building $(notdir $(1)) $(2)" && GOBIN="$(CURDIR)/bin/.install" go install $(1)@$(2) && mv bin/.install/$(notdir $(1)) $@
+
+$(golangci_lint):
+	@$(call go_install,github.com/golangci/golangci-lint/v2/cmd/golangci-lint,$(GOLANGCI_LINT_VERSION))
+
+$(gotestsum):
+	@$(call go_install,gotest.tools/gotestsum,$(GOTESTSUM_VERSION))
+
+# A minute less where micromamba can bring it.
+bin/helm:
+	@mkdir -p bin/.install
+	@if command -v micromamba >/dev/null && micromamba create -y -q -p "$(CURDIR)/bin/.helm" -c conda-forge kubernetes-helm=4 >bin/.install/helm.log 2>&1; then \
+		ln -sf .helm/bin/helm $@; \
+	else \
+		$(call go_install,helm.sh/helm/v4/cmd/helm,$(HELM_VERSION)); \
+	fi
+
+bin/.actionlint/bin/actionlint:
+	@mkdir -p bin/.install
+	@if command -v micromamba >/dev/null; then \
+		micromamba create -y -q -p "$(CURDIR)/bin/.actionlint" -c conda-forge actionlint=1.7 >bin/.install/actionlint.log 2>&1 || \
+			{ rm -rf bin/.actionlint; tail -5 bin/.install/actionlint.log >&2; exit 1; }; \
+	else \
+		GOBIN="$(CURDIR)/$(@D)" go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12; \
+	fi
+
+.PHONY: patroni
+patroni: ## Install Debian's PostgreSQL, Patroni and a Python client of etcd, unless they are there
+	@GOWORK=off go -C hack/cluster run ./cmd/machine -patroni
+
+.PHONY: chromium
+chromium: ## Install Debian's Chromium, unless there is one
+	@GOWORK=off go -C hack/cluster run ./cmd/machine -browser
+
+.PHONY: prometheus
+prometheus: ## Install Debian's Prometheus and promtool, unless they are there
+	@GOWORK=off go -C hack/cluster run ./cmd/machine -prometheus
+
+# Debian's finds nothing in Kubernetes: it is built without that. Where there is no micromamba, its makers' own release is taken.
+bin/prometheus:
+	@mkdir -p bin/.install
+	@if command -v micromamba >/dev/null && micromamba create -y -q -p "$(CURDIR)/bin/.prometheus" -c conda-forge prometheus=$(PROMETHEUS_VERSION) >bin/.install/prometheus.log 2>&1; then \
+		ln -sf .prometheus/bin/prometheus $@; \
+	else \
+		release=prometheus-$(PROMETHEUS_VERSION).linux-$$(go env GOARCH) && \
+		curl -fsSL https://github.com/prometheus/prometheus/releases/download/v$(PROMETHEUS_VERSION)/$$release.tar.gz | tar -xzO $$release/prometheus >bin/.install/prometheus && \
+		chmod +x bin/.install/prometheus && mv bin/.install/prometheus $@; \
+	fi
+
+dist/prometheus-config: FORCE
+	@mkdir -p $(@D) && cd hack/prometheus && GOWORK=off go build -o "$(CURDIR)/$@" .
+
+dist/versitygw: FORCE
+	$(call images_build,github.com/versity/versitygw/cmd/versitygw,,hack/versitygw)
+
+.PHONY: store-servers
+store-servers: dist/versitygw dist/fake-gcs-server dist/azurite/package-lock.json ## Build the servers that the stores' tests start, into dist/
+
+dist/fake-gcs-server: FORCE
+	$(call images_build,github.com/fsouza/fake-gcs-server,,hack/fakegcs)
+
+# The lock file is copied last: it stands for what npm has installed.
+dist/azurite/package-lock.json: hack/azurite/package.json hack/azurite/package-lock.json
+	@mkdir -p $(@D)
+	@cp hack/azurite/package.json hack/azurite/package-lock.json $(@D)/
+	@touch -d @0 $@
+	@cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
+	@touch $@
