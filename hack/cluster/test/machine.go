@@ -61,7 +61,7 @@ func zombie(dir string) bool {
 
 func mounts(l state.Layout) []string {
 	text, _ := os.ReadFile("/proc/self/mountinfo")
-	return linesWith("mount", string(text), l.Root+"/", l.Run()+"/", "/q"+l.ID)
+	return linesWith("mount", strings.ReplaceAll(string(text), `\040`, " "), l.Root+"/", l.Run()+"/", "/q"+l.ID)
 }
 
 func loops(l state.Layout) []string {

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 )
 
@@ -46,20 +45,6 @@ func (h hierarchy) make(group string) error {
 	return nil
 }
 
-// enableControllers lets the children of a version 2 group have every controller it has itself.
-func enableControllers(dir string) error {
-	text, err := os.ReadFile(filepath.Join(dir, "cgroup.controllers"))
-	if err != nil {
-		return err
-	}
-	for _, c := range strings.Fields(string(text)) {
-		if err := os.WriteFile(filepath.Join(dir, "cgroup.subtree_control"), []byte("+"+c), 0o644); err != nil {
-			return fmt.Errorf("enable %s below %s: %w", c, dir, err)
-		}
-	}
-	return nil
-}
-
 // inherit copies files that a new version 1 group starts without and cannot be used without.
 func inherit(parent, child string, files ...string) error {
 	for _, f := range files {
@@ -69,21 +54,6 @@ func inherit(parent, child string, files ...string) error {
 		}
 		if err := os.WriteFile(filepath.Join(child, f), text, 0o644); err != nil {
 			return err
-		}
-	}
-	return nil
-}
-
-// Join moves a pid into a group, in every hierarchy.
-func Join(group string, pid int) error {
-	all, err := hierarchies()
-	if err != nil {
-		return err
-	}
-	for _, h := range all {
-		procs := filepath.Join(h.path(group), "cgroup.procs")
-		if err := os.WriteFile(procs, []byte(strconv.Itoa(pid)), 0o644); err != nil {
-			return fmt.Errorf("join cgroup %s: %w", h.path(group), err)
 		}
 	}
 	return nil

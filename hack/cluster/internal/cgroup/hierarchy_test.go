@@ -4,23 +4,35 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/moby/sys/mountinfo"
 )
 
-func TestParseMount(t *testing.T) {
-	for line, want := range map[string]hierarchy{
-		"30 24 0:26 / /sys/fs/cgroup/cpu rw,relatime - cgroup cgroup rw,cpu,cpuacct":            {root: "/sys/fs/cgroup/cpu", options: []string{"cpu", "cpuacct"}},
-		"31 24 0:27 / /sys/fs/cgroup/systemd rw shared:9 - cgroup cgroup rw,xattr,name=systemd": {root: "/sys/fs/cgroup/systemd", options: []string{"name=systemd"}},
-		"32 24 0:28 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw,nsdelegate":                        {root: "/sys/fs/cgroup", v2: true},
+func TestSelectHierarchies(t *testing.T) {
+	const (
+		cpu     = "30 24 0:26 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu,cpuacct\n"
+		vpn     = "31 24 0:27 / /opt/my\\040vpn rw shared:9 - cgroup cgroup rw,net_cls\n"
+		v2      = "32 24 0:28 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw,nsdelegate\n"
+		unified = "33 24 0:28 / /sys/fs/cgroup/unified rw - cgroup2 cgroup2 rw\n"
+		proc    = "34 24 0:29 / /proc rw - proc proc rw\n"
+	)
+	for table, want := range map[string][]string{
+		proc + v2:                 {"/sys/fs/cgroup"},
+		vpn + v2:                  {"/sys/fs/cgroup"},
+		unified + cpu + cpu + vpn: {"/sys/fs/cgroup/cpu", "/opt/my vpn"},
+		proc:                      nil,
 	} {
-		got, ok := parseMount(line)
-		if !ok || got.root != want.root || got.v2 != want.v2 || !slices.Equal(got.options, want.options) {
-			t.Errorf("%s: got %+v, %t", line, got, ok)
+		mounts, err := mountinfo.GetMountsFromReader(strings.NewReader(table), nil)
+		must(t, err)
+		selected, err := selectHierarchies(cgroupMounts(mounts))
+		var got []string
+		for _, h := range selected {
+			got = append(got, h.root)
 		}
-	}
-	for _, line := range []string{"33 24 0:29 / /proc rw - proc proc rw", "", "x - y"} {
-		if h, ok := parseMount(line); ok {
-			t.Errorf("%q was taken for %+v", line, h)
+		if !slices.Equal(got, want) || (err != nil) != (want == nil) {
+			t.Errorf("%sgot %q, %v; want %q", table, got, err, want)
 		}
 	}
 }

@@ -71,7 +71,7 @@ func StartClients(l state.Layout, c *state.Cluster) error {
 func inside(l state.Layout, name string, argv []string) daemon.Spec {
 	return daemon.Spec{
 		Name: name, Argv: argv, Log: l.Log(name), Netns: network.Path(l.ControlPlaneNetns()),
-		Join: func(pid int) error { return cgroup.Join(l.ControlPlaneCgroup(), pid) },
+		Cgroup: l.ControlPlaneCgroup(),
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/quorate/quorate/hack/cluster/internal/cgroup"
 )
 
 // Spec is a program to start.
@@ -23,8 +25,8 @@ type Spec struct {
 	Log string
 	// Files become descriptors 3 and up.
 	Files []*os.File
-	// Join puts the new pid where it belongs, such as a cgroup.
-	Join func(pid int) error
+	// Cgroup is the existing cgroup to run in; empty means the caller's.
+	Cgroup string
 }
 
 // Set is the daemons whose records are kept in one folder.
@@ -52,16 +54,10 @@ func (s Set) Start(spec Spec) error {
 	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles, cmd.Dir = log, log, spec.Files, "/"
 	cmd.Env = append(append(os.Environ(), fewerCollections), spec.Env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	if err := cmd.Start(); err != nil {
+	if err := cgroup.Start(cmd, spec.Cgroup); err != nil {
 		return fmt.Errorf("start %s: %w", spec.Name, err)
 	}
 	go func() { _ = cmd.Wait() }()
-	if spec.Join != nil {
-		if err := spec.Join(cmd.Process.Pid); err != nil {
-			_ = cmd.Process.Kill()
-			return fmt.Errorf("start %s: %w", spec.Name, err)
-		}
-	}
 	return s.record(spec.Name, cmd.Process.Pid)
 }
 

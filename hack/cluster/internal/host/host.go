@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,44 +34,61 @@ var programs = []struct{ name, pkg string }{
 	{"sysctl", "procps"},
 }
 
-// Check says in one error everything that keeps this machine from running a cluster.
+// sudoCommand keeps Go in the PATH, which sudo resets, and adds the folders that the PATH of a Debian user lacks.
+const sudoCommand = `sudo env "PATH=$PATH:/usr/sbin:/sbin" make demo CLUSTER=local`
+
+// kernelModule is a module that the cluster needs. It is present when it is loaded or built in.
+type kernelModule struct {
+	name, purpose string
+	present       func() bool
+}
+
+var kernelModules = []kernelModule{
+	{"loop", "volumes with a real size", func() bool { return exists("/dev/loop-control") }},
+	{"br_netfilter", "Services between pods of one node", func() bool { return exists("/proc/sys/net/bridge") }},
+	{"overlay", "container images", func() bool { return hasFilesystem("overlay") }},
+	{"xfs", "volumes", func() bool { return hasFilesystem("xfs") }},
+}
+
+// Check loads missing kernel modules, and returns an error if this machine cannot run real kubelets.
 func Check() error {
-	var wrong []error
 	if runtime.GOOS != "linux" {
 		return fmt.Errorf("the local cluster runs on Linux only; this is %s", runtime.GOOS)
 	}
 	if os.Geteuid() != 0 {
-		wrong = append(wrong, errors.New("it must run as root (it makes network namespaces, mounts and cgroups); try sudo"))
+		return fmt.Errorf("real kubelets need root, for network namespaces, mounts and cgroups. Run `make demo`, which needs no root, "+
+			"or repeat your command like this: %s", sudoCommand)
 	}
-	for _, need := range []struct{ path, what string }{
-		{"/dev/loop-control", "loop devices, for volumes with a real size"},
-		{"/proc/sys/net/bridge", "br_netfilter, for Services between pods of one node (modprobe br_netfilter)"},
-	} {
-		if _, err := os.Stat(need.path); err != nil {
-			wrong = append(wrong, fmt.Errorf("the kernel lacks %s: %s is not there", need.what, need.path))
-		}
-	}
-	for _, fs := range []string{"overlay", "xfs"} {
-		if !hasFilesystem(fs) {
-			wrong = append(wrong, fmt.Errorf("the kernel lacks the %s filesystem (modprobe %s)", fs, fs))
-		}
-	}
-	if len(wrong) > 0 {
-		return fmt.Errorf("this machine cannot run the local cluster:\n%w", errors.Join(wrong...))
-	}
-	return nil
+	return loadModules(kernelModules)
 }
 
-// hasFilesystem also asks the kernel to load the module; where that does not work the list decides.
+func loadModules(modules []kernelModule) error {
+	var failed []error
+	for _, m := range modules {
+		if m.present() {
+			continue
+		}
+		out, err := exec.Command("modprobe", m.name).CombinedOutput()
+		if m.present() {
+			continue
+		}
+		cause := "it is loaded, but not visible here"
+		if err != nil {
+			cause = cmp.Or(strings.TrimSpace(string(out)), err.Error())
+		}
+		failed = append(failed, fmt.Errorf("the kernel module %s is needed for %s: %s. `make demo` runs without it", m.name, m.purpose, cause))
+	}
+	return errors.Join(failed...)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
 func hasFilesystem(name string) bool {
-	listed := func() bool {
-		text, _ := os.ReadFile("/proc/filesystems")
-		return slices.Contains(strings.Fields(string(text)), name)
-	}
-	if !listed() {
-		_ = exec.Command("modprobe", name).Run()
-	}
-	return listed()
+	text, _ := os.ReadFile("/proc/filesystems")
+	return slices.Contains(strings.Fields(string(text)), name)
 }
 
 // Install installs the packages of the programs that are missing.

@@ -28,11 +28,19 @@ func CheckRoom(state string) error {
 	if _, err := os.Stat(filepath.Join(state, "bin", "kubernetes")); err == nil {
 		return checkDisk(roomToRun, state)
 	}
-	caches, err := exec.Command("go", "env", "GOCACHE", "GOMODCACHE").Output()
+	caches, err := goCaches()
 	if err != nil {
-		return fmt.Errorf("ask go for its caches: %w", err)
+		return err
 	}
-	return checkDisk(roomToBuild, append(strings.Fields(string(caches)), state)...)
+	return checkDisk(roomToBuild, append(caches, state)...)
+}
+
+func goCaches() ([]string, error) {
+	out, err := exec.Command("go", "env", "GOCACHE", "GOMODCACHE").Output()
+	if err != nil {
+		return nil, fmt.Errorf("ask go for its caches: %w", err)
+	}
+	return strings.Split(strings.TrimSuffix(string(out), "\n"), "\n"), nil
 }
 
 func checkDisk(need uint64, folders ...string) error {

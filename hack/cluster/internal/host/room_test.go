@@ -4,6 +4,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -31,5 +32,13 @@ func TestSmallMemoryIsNamed(t *testing.T) {
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
+	}
+}
+
+func TestGoCachesWithSpaces(t *testing.T) {
+	cache := filepath.Join(t.TempDir(), "build cache")
+	t.Setenv("GOCACHE", cache)
+	if got, err := goCaches(); err != nil || !slices.Contains(got, cache) {
+		t.Errorf("got %q, %v; want %q among them", got, err, cache)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/quorate/quorate/hack/cluster/internal/cgroup"
 )
 
 // switches are the kernel settings of the whole machine that a kubelet changes when it starts, and the one below.
@@ -47,8 +49,13 @@ func allowWatchers(root string) error {
 
 const sysctls = "/proc/sys"
 
+// controllersSuffix names the record of cgroup controllers, next to that of the sysctls.
+const controllersSuffix = ".controllers"
+
 // Remember writes the kernel settings that a kubelet will change to a file, once.
-func Remember(path string) error { return remember(sysctls, path) }
+func Remember(path string) error {
+	return errors.Join(remember(sysctls, path), cgroup.SaveControllers(path+controllersSuffix))
+}
 
 func remember(root, path string) error {
 	if _, err := os.Stat(path); err == nil {
@@ -71,7 +78,9 @@ func remember(root, path string) error {
 }
 
 // Restore puts the remembered settings back. Nothing remembered is nothing to do.
-func Restore(path string) error { return restore(sysctls, path) }
+func Restore(path string) error {
+	return errors.Join(restore(sysctls, path), cgroup.RestoreControllers(path+controllersSuffix))
+}
 
 func restore(root, path string) error {
 	text, err := os.ReadFile(path)

@@ -113,7 +113,7 @@ func replace(path, text string) error {
 func start(l state.NodeLayout, name string, argv []string) error {
 	return daemon.Set{Dir: l.Records()}.Start(daemon.Spec{
 		Name: l.Daemon(name), Argv: argv, Log: l.Log(l.Daemon(name)), Netns: network.Path(l.Netns()),
-		Join: func(pid int) error { return cgroup.Join(l.SystemCgroup(), pid) },
+		Cgroup: l.SystemCgroup(),
 	})
 }
 

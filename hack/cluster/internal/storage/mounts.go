@@ -1,36 +1,24 @@
 package storage
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
 )
 
-// octal undoes the escapes of mountinfo.
-var octal = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
-
 // mountpoints lists every mountpoint of the machine, in the order of mounting.
 func mountpoints() ([]string, error) {
-	f, err := os.Open("/proc/self/mountinfo")
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
+	mounts, err := mountinfo.GetMounts(nil)
 	var all []string
-	lines := bufio.NewScanner(f)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		if fields := strings.Fields(lines.Text()); len(fields) > 4 {
-			all = append(all, octal.Replace(fields[4]))
-		}
+	for _, m := range mounts {
+		all = append(all, m.Mountpoint)
 	}
-	return all, lines.Err()
+	return all, err
 }
 
 func isMounted(path string) (bool, error) {

@@ -23,12 +23,6 @@ func TestSize(t *testing.T) {
 	}
 }
 
-func TestOctal(t *testing.T) {
-	if got := octal.Replace(`/a\040b/c\134d`); got != `/a b/c\d` {
-		t.Errorf("got %q", got)
-	}
-}
-
 func TestRootIsMounted(t *testing.T) {
 	if mounted, err := isMounted("/proc"); err != nil || !mounted {
 		t.Errorf("/proc: %t, %v", mounted, err)
