@@ -24,20 +24,21 @@ ARG VERSION=v0.0.0-dev
 ENV CGO_ENABLED=0 GOOS=${TARGETOS} GOARCH=${TARGETARCH} GOFLAGS=-buildvcs=false
 ENV LDFLAGS="-s -w -X github.com/quorate/quorate/internal/version.Version=${VERSION}"
 
+# The four builds share Go's build cache, so that a package is compiled once.
 FROM source AS build-operator
-RUN go build -trimpath -ldflags "${LDFLAGS}" -o /out/operator ./cmd/operator
+RUN --mount=type=cache,target=/root/.cache/go-build go build -trimpath -ldflags "${LDFLAGS}" -o /out/operator ./cmd/operator
 
 FROM source AS build-backup
-RUN go build -trimpath -ldflags "${LDFLAGS}" -o /out/backup ./cmd/backup
+RUN --mount=type=cache,target=/root/.cache/go-build go build -trimpath -ldflags "${LDFLAGS}" -o /out/backup ./cmd/backup
 
 FROM source AS build-explorer
-RUN go build -trimpath -ldflags "${LDFLAGS}" -o /out/explorer ./cmd/explorer
+RUN --mount=type=cache,target=/root/.cache/go-build go build -trimpath -ldflags "${LDFLAGS}" -o /out/explorer ./cmd/explorer
 
 # Any etcd release of a line that hack/etcd has a go.mod for, or of the root's.
 FROM source AS build-member
 COPY hack/etcd/ hack/etcd/
 ARG ETCD_VERSION=3.7.3
-RUN hack/etcd/build.sh "${ETCD_VERSION}" /out/member -trimpath -ldflags "${LDFLAGS}"
+RUN --mount=type=cache,target=/root/.cache/go-build hack/etcd/build.sh "${ETCD_VERSION}" /out/member -trimpath -ldflags "${LDFLAGS}"
 
 # Static, without a shell. The user is numeric: runAsNonRoot cannot check a name.
 FROM gcr.io/distroless/static-debian12:nonroot AS operator

@@ -1,7 +1,19 @@
-.PHONY: docker-images
+# Images built with Docker, and the tests on kind and minikube. These recipes must work with the make 3.81 and bash 3.2 of macOS.
 
-docker-images: ## Build the four images with Docker: ETCD_VERSION=3.6.16
-	docker build --target operator --build-arg VERSION=$(VERSION) --tag $(OPERATOR_IMAGE) .
-	docker build --target member --build-arg VERSION=$(VERSION) --build-arg ETCD_VERSION=$(ETCD_VERSION) --tag $(MEMBER_IMAGE) .
-	docker build --target backup --build-arg VERSION=$(VERSION) --tag $(BACKUP_IMAGE) .
-	docker build --target explorer --build-arg VERSION=$(VERSION) --tag $(EXPLORER_IMAGE) .
+.PHONY: docker-check docker-images
+
+docker_problem = $(shell \
+	if ! command -v docker >/dev/null; then echo "Docker is missing. See https://docs.docker.com/get-docker to install it"; \
+	elif ! docker buildx version >/dev/null 2>&1; then echo "Docker's buildx plugin is missing. See https://docs.docker.com/go/buildx to install it"; \
+	elif ! docker version >/dev/null 2>&1; then echo "The Docker daemon does not answer. Start it, or run 'docker version' for details"; fi)
+docker_fail = $(if $(1),$(error $(1)))
+docker_build = docker buildx build --load --build-arg VERSION=$(VERSION)
+
+docker-check:
+	@: $(call docker_fail,$(docker_problem))
+
+docker-images: docker-check ## Build the four images with Docker and buildx, without Go: ETCD_VERSION=3.6.16
+	$(docker_build) --target operator --tag $(OPERATOR_IMAGE) .
+	$(docker_build) --target member --build-arg ETCD_VERSION=$(ETCD_VERSION) --tag $(MEMBER_IMAGE) .
+	$(docker_build) --target backup --tag $(BACKUP_IMAGE) .
+	$(docker_build) --target explorer --tag $(EXPLORER_IMAGE) .
