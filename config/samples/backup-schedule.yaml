@@ -1,5 +1,15 @@
 # A backup of the cluster demo each night, verified by a restore each time, of
 # which the last week, four weeks and a year of months are kept.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: nightly-backups
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 2Gi
+---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:
@@ -19,5 +29,5 @@ spec:
   # drill: {interval: 168h}
   template:
     store:
-      url: volume://backups/etcd
+      url: volume://nightly-backups/etcd
     verification: Restore

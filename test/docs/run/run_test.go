@@ -45,6 +45,9 @@ func TestCommands(t *testing.T) {
 					shell.run(t, block.Text)
 				}
 			}
+			if path == "README.md" { // docs/backup.md creates the same schedule, for a new cluster
+				shell.run(t, "kubectl delete etcdbackupschedule,etcdbackup --all --cascade=foreground")
+			}
 		})
 		delete(byPath, path)
 	}
