@@ -29,8 +29,8 @@ import (
 	"github.com/quorate/quorate/internal/plan"
 )
 
-// certManager is the module that runs cert-manager's controllers.
-var certManager = filepath.Join("..", "hack", "certmanager")
+// certManager is the program that runs cert-manager's controllers.
+var certManager = filepath.Join("..", "hack", "tools", "certmanager")
 
 func inCertManager(t *testing.T, args ...string) string {
 	t.Helper()

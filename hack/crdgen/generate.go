@@ -45,9 +45,9 @@ func runControllerGen(crdDir, apiDir string) error {
 		"crd", "output:crd:dir="+crdDir)
 }
 
-// tool runs one that hack/crdgen/tool names, in the api module or in a copy of it.
+// tool runs one that hack/tools names, in the api module or in a copy of it.
 func tool(apiDir, name string, args ...string) error {
-	versions, err := filepath.Abs("hack/crdgen/tool/go.mod")
+	versions, err := filepath.Abs("hack/tools/go.mod")
 	if err != nil {
 		return err
 	}

@@ -74,16 +74,16 @@ e2e-install: e2e-images
 # cert-manager's own controllers, and its CRDs from the module that they are built from.
 .PHONY: e2e-certmanager
 e2e-certmanager: e2e-images
-	@crds=$$(cd hack/certmanager && export GOWORK=off && go mod download && go list -m -f '{{.Dir}}/deploy/crds' github.com/cert-manager/cert-manager); \
+	@crds=$$(cd hack/tools/certmanager && export GOWORK=off && go mod download github.com/cert-manager/cert-manager && go list -m -f '{{.Dir}}/deploy/crds' github.com/cert-manager/cert-manager); \
 		for crd in $$crds/*.yaml; do $(e2e_kubectl) apply --server-side --force-conflicts -f $$crd >/dev/null; done
-	@$(e2e_kubectl) apply --server-side --force-conflicts -f hack/certmanager/deploy.yaml >/dev/null
+	@$(e2e_kubectl) apply --server-side --force-conflicts -f hack/tools/certmanager/deploy.yaml >/dev/null
 	@sum=$$(sha256sum <$(images_dir)/bin/certmanager | cut -c1-16); \
 		$(e2e_kubectl) -n cert-manager patch deployment cert-manager --type merge --patch \
 		"{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"e2e.quorate.dev/binary\":\"$$sum\"}}}}}" >/dev/null
 	@$(e2e_kubectl) -n cert-manager rollout status deployment/cert-manager --timeout 120s
 
 $(images_dir)/bin/certmanager: FORCE
-	$(call images_build,.,,hack/certmanager)
+	$(call images_build,.,,hack/tools/certmanager)
 
 $(images_dir)/certmanager.tar: $(images_dir)/bin/certmanager | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-certmanager:e2e --binary $<:/certmanager --entrypoint /certmanager --user $(images_user) --out $@
@@ -113,7 +113,7 @@ $(images_dir)/kube-apiserver.tar: $(CLUSTER_STATE)/bin/kubernetes | images-tool
 
 $(CLUSTER_STATE)/bin/kubernetes $(CLUSTER_STATE)/bin/etcd: | local-binaries
 
-# A real S3 server for the tests, built as its module is: hack/versitygw.
+# A real S3 server for the tests, built as its module is: hack/tools.
 
 .PHONY: e2e-stores
 e2e-stores: local-up $(images_dir)/versitygw.tar ## Build the S3 server of the tests and load it into the local Kubernetes

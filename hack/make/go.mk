@@ -41,12 +41,12 @@ page_modules := $(page)/node_modules/.package-lock.json
 
 .PHONY: page
 page: page-types ## Bundle the explorer's page anew from internal/explorer/page/src
-	@GOWORK=off go -C hack/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/$(page)/dist"
+	@GOWORK=off go -C hack/tools/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/$(page)/dist"
 
 .PHONY: page-check
 page-check: page-types
 	@rm -rf dist/page
-	@GOWORK=off go -C hack/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/dist/page"
+	@GOWORK=off go -C hack/tools/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/dist/page"
 	@diff -rq $(page)/dist dist/page >&2 || { echo "the explorer's page is not the one of its sources; run: make page" >&2; exit 1; }
 
 .PHONY: page-types

@@ -1,8 +1,7 @@
 # Everything that is checked without running the code.
 
-# The modules that are ours to read. hack/versitygw and what lies below hack/cluster in modules of its own only name what to
-# build.
-lint_modules := . api hack/bundle hack/cluster hack/certmanager hack/page hack/prometheus hack/release test/linearizability
+# The modules with code of our own. The others only name what to build.
+lint_modules := . api hack/cluster hack/tools test/linearizability
 
 # Side by side with the images: what they share has one version. hack/etcd/*/go.mod and hack/krew/tool are not among them:
 # each keeps the versions of its release of etcd, or of Krew.

@@ -45,7 +45,7 @@ release-plugin: bin/release
 	@mv dist/krew/*.tar.gz dist/krew/quorate.yaml $(release_dir)/
 
 bin/release: FORCE
-	@cd hack/release && GOWORK=off go build -o "$(CURDIR)/$@" .
+	@cd hack/tools/release && GOWORK=off go build -o "$(CURDIR)/$@" .
 
 .PHONY: release-files
 release-files: bin/release $(release_tools)/cosign bin/helm
@@ -54,7 +54,7 @@ release-files: bin/release $(release_tools)/cosign bin/helm
 	@$(MAKE) chart bundle INSTALL_YAML=$(release_dir)/install.yaml BUNDLE_IMAGES=$(release_dir)/images.txt >/dev/null
 	@tar --create --gzip --file=$(release_dir)/olm-bundle.tar.gz --directory=dist/bundle --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner .
 	@mv dist/quorate-$(VERSION:v%=%).tgz $(release_dir)/
-	@hack/release/notes.sh "$(VERSION)" > $(release_dir)/notes.md
+	@hack/tools/release/notes.sh "$(VERSION)" > $(release_dir)/notes.md
 	@cd $(release_dir) && rm -f checksums.txt && sha256sum * > checksums.txt
 
 .PHONY: release-sign
@@ -72,12 +72,12 @@ release-verify: ## Verify dist/release as its users do: checksums, signature, pr
 
 .PHONY: release-publish
 release-publish: release-verify ## Push the images and the chart of dist/release, and sign them there: REGISTRY=ghcr.io/quorate
-	@TOOLS=$(release_tools) HELM=bin/helm SIGN="$(release_sign)" hack/release/publish.sh $(release_dir) "$(REGISTRY)"
+	@TOOLS=$(release_tools) HELM=bin/helm SIGN="$(release_sign)" hack/tools/release/publish.sh $(release_dir) "$(REGISTRY)"
 
 .PHONY: test-release
 test-release: $(gotestsum) $(release_tools)/cosign bin/helm ## Test the way of a release with small programs: made, pushed to a registry, verified
-	@cd hack/bundle && GOWORK=off $(GOTEST) -count=1 .
-	@cd hack/release && GOWORK=off $(GOTEST) -count=1 -timeout 30m .
+	@cd hack/tools/bundle && GOWORK=off $(GOTEST) -count=1 .
+	@cd hack/tools/release && GOWORK=off $(GOTEST) -count=1 -timeout 30m .
 
 %/cosign.key: | $(release_tools)/cosign
 	@mkdir -p $(@D)
@@ -125,7 +125,7 @@ bundle: install-yaml bin/bundle ## Write the bundle of VERSION for the Operator 
 	@bin/bundle -manifests $(INSTALL_YAML) -images "$(BUNDLE_IMAGES)"
 
 bin/bundle: FORCE
-	@mkdir -p bin && cd hack/bundle && GOWORK=off go build -o "$(CURDIR)/$@" .
+	@mkdir -p bin && cd hack/tools/bundle && GOWORK=off go build -o "$(CURDIR)/$@" .
 
 # The plugin `kubectl quorate`: docs/kubectl-quorate.md.
 

@@ -85,7 +85,7 @@ test-lines: $(gotestsum) ## Run the member's tests on the other release lines of
 .PHONY: page-units
 page-units: $(page_modules)
 	@mkdir -p dist/page-units && echo '{"type": "module"}' > dist/page-units/package.json
-	@GOWORK=off go -C hack/page run . -test "$(CURDIR)/$(page)/src/units.test.ts" "$(CURDIR)/dist/page-units"
+	@GOWORK=off go -C hack/tools/page run . -test "$(CURDIR)/$(page)/src/units.test.ts" "$(CURDIR)/dist/page-units"
 	@node dist/page-units/units.test.js
 
 # Screenshots of each screen are in dist/explorer afterwards; those of the documentation, with PICTURES=1, in docs.

@@ -62,21 +62,21 @@ bin/prometheus:
 	fi
 
 dist/prometheus-config: FORCE
-	@mkdir -p $(@D) && cd hack/prometheus && GOWORK=off go build -o "$(CURDIR)/$@" .
+	@mkdir -p $(@D) && cd hack/tools/prometheus && GOWORK=off go build -o "$(CURDIR)/$@" .
 
 dist/versitygw: FORCE
-	$(call images_build,github.com/versity/versitygw/cmd/versitygw,,hack/versitygw)
+	$(call images_build,github.com/versity/versitygw/cmd/versitygw,,hack/tools)
 
 .PHONY: store-servers
 store-servers: dist/versitygw dist/fake-gcs-server dist/azurite/package-lock.json ## Build the servers that the stores' tests start, into dist/
 
 dist/fake-gcs-server: FORCE
-	$(call images_build,github.com/fsouza/fake-gcs-server,,hack/fakegcs)
+	$(call images_build,github.com/fsouza/fake-gcs-server,,hack/tools)
 
 # The lock file is copied last: it stands for what npm has installed.
-dist/azurite/package-lock.json: hack/azurite/package.json hack/azurite/package-lock.json
+dist/azurite/package-lock.json: hack/tools/azurite/package.json hack/tools/azurite/package-lock.json
 	@mkdir -p $(@D)
-	@cp hack/azurite/package.json hack/azurite/package-lock.json $(@D)/
+	@cp hack/tools/azurite/package.json hack/tools/azurite/package-lock.json $(@D)/
 	@touch -d @0 $@
 	@cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
 	@touch $@

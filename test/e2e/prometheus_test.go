@@ -29,7 +29,7 @@ type prometheus struct {
 	address string
 }
 
-// prometheus starts one with what hack/prometheus makes of config/monitoring.
+// prometheus starts one with what hack/tools/prometheus makes of config/monitoring.
 func (s *space) prometheus() *prometheus {
 	s.t.Helper()
 	s.privileged()

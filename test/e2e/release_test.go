@@ -23,7 +23,7 @@ import (
 )
 
 // TestRelease: a whole release is made and pushed to a registry. Helm takes the chart from there, and the nodes pull the images by
-// their digests. A cluster of each release line is backed up with them. TestRelease of hack/release is the short form, with small programs.
+// their digests. A cluster of each release line is backed up with them. TestRelease of hack/tools/release is the short form, with small programs.
 //
 // It is not parallel: it compiles for five platforms, and replaces the CRDs.
 func TestRelease(t *testing.T) {

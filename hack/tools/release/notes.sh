@@ -4,7 +4,7 @@
 #   notes.sh v0.2.0
 set -euo pipefail
 
-section() { awk -v "title=$1" '/^## / { found = index($0, title) > 0; next } found' "$(dirname "$0")/../../CHANGELOG.md"; }
+section() { awk -v "title=$1" '/^## / { found = index($0, title) > 0; next } found' "$(dirname "$0")/../../../CHANGELOG.md"; }
 
 notes=$(section "## ${1#v} ")
 [[ -n $notes ]] || notes=$(section "Unreleased")

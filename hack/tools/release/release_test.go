@@ -101,7 +101,7 @@ func (p published) make(t *testing.T, args ...string) {
 }
 
 func (p published) tryMake(t *testing.T, args ...string) (string, error) {
-	args = append([]string{"--no-print-directory", "-C", "../..", "VERSION=" + version, "release_dir=" + p.folder}, args...)
+	args = append([]string{"--no-print-directory", "-C", "../../..", "VERSION=" + version, "release_dir=" + p.folder}, args...)
 	text, err := exec.CommandContext(t.Context(), "make", args...).CombinedOutput()
 	return string(text), err
 }
@@ -109,7 +109,7 @@ func (p published) tryMake(t *testing.T, args ...string) (string, error) {
 // tool runs one of those that users verify with.
 func tool(t *testing.T, path string, args ...string) string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), filepath.Join("../../bin", path), args...)
+	cmd := exec.CommandContext(t.Context(), filepath.Join("../../../bin", path), args...)
 	var problem bytes.Buffer
 	cmd.Stderr = &problem
 	out, err := cmd.Output()
@@ -134,7 +134,7 @@ func (p published) references(t *testing.T) []string {
 
 func (published) source(t *testing.T) []byte {
 	t.Helper()
-	text, err := os.ReadFile("../../charts/quorate/Chart.yaml")
+	text, err := os.ReadFile("../../../charts/quorate/Chart.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +152,7 @@ func (p published) read(t *testing.T, file string) string {
 
 func (p published) signed(t *testing.T, reference string) {
 	t.Helper()
-	key := []string{"--key=../../dist/test-key/cosign.pub", "--insecure-ignore-tlog=true", reference}
+	key := []string{"--key=../../../dist/test-key/cosign.pub", "--insecure-ignore-tlog=true", reference}
 	tool(t, ".release/bin/cosign", append([]string{"verify"}, key...)...)
 	for _, kind := range []string{"slsaprovenance1", "spdxjson"} {
 		tool(t, ".release/bin/cosign", append([]string{"verify-attestation", "--type=" + kind}, key...)...)

@@ -16,7 +16,7 @@ import (
 func installation(t *testing.T) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "install.yaml")
-	out, err := exec.CommandContext(t.Context(), "make", "--no-print-directory", "-C", "../..", "install-yaml", "VERSION=v9.8.7", "INSTALL_YAML="+file).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "make", "--no-print-directory", "-C", "../../..", "install-yaml", "VERSION=v9.8.7", "INSTALL_YAML="+file).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -29,7 +29,7 @@ func installation(t *testing.T) string {
 
 func from(t *testing.T, manifests string) sources {
 	t.Helper()
-	s := sources{chart: "../../charts/quorate/Chart.yaml", samples: "../../config/samples", icon: "../../internal/explorer/page/src/icon.svg"}
+	s := sources{chart: "../../../charts/quorate/Chart.yaml", samples: "../../../config/samples", icon: "../../../internal/explorer/page/src/icon.svg"}
 	s.manifests, s.images = filepath.Join(t.TempDir(), "install.yaml"), filepath.Join(t.TempDir(), "images.txt")
 	images := "ghcr.io/quorate/operator:v9.8.7@" + digest("a") + "\nghcr.io/quorate/backup:v9.8.7@" + digest("b") + "\nghcr.io/quorate/member:v9.8.7-etcd3.7.3@" + digest("c") + "\n"
 	for file, text := range map[string]string{s.manifests: manifests, s.images: images} {
