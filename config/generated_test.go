@@ -11,6 +11,9 @@ import (
 
 // TestGenerated: the CRDs, the code in the api module and the reference are what the Go types say.
 func TestGenerated(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles the generators; make lint runs it")
+	}
 	crds, api, page := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "reference.md")
 	if err := os.CopyFS(api, os.DirFS("../api")); err != nil {
 		t.Fatal(err)
@@ -29,6 +32,9 @@ func TestGenerated(t *testing.T) {
 
 // TestChart: what the Helm chart installs is what kustomize makes of these folders.
 func TestChart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles the generators; make lint runs it")
+	}
 	made := t.TempDir()
 	cmd := exec.Command("go", "run", "./hack/chart", "-out", made)
 	cmd.Dir = ".."
@@ -40,6 +46,9 @@ func TestChart(t *testing.T) {
 
 // TestMetricsPage: docs/metrics.md has the metrics that the code declares.
 func TestMetricsPage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles the generators; make lint runs it")
+	}
 	made := t.TempDir()
 	cmd := exec.Command("go", "run", "./hack/metrics", "-out", filepath.Join(made, "metrics.md"))
 	cmd.Dir = ".."

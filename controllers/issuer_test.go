@@ -92,6 +92,9 @@ func issuerObject(namespace, name string, spec map[string]any) *unstructured.Uns
 // the issuer is there, the condition says so; what it issues passes the checks
 // as it is, is copied, and a renewal is followed. At rest nothing is written.
 func TestIssuer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles cert-manager")
+	}
 	t.Parallel()
 	c := newCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.TLS.IssuerRef, c.Spec.TLS.AuthorityGrace = &v1alpha1.IssuerReference{Name: "ours"}, &metav1.Duration{Duration: time.Second}

@@ -11,6 +11,9 @@ import (
 
 // TestKrewInstalls: Krew itself installs the packed plugin from manifest and archive, and it runs from where Krew puts it.
 func TestKrewInstalls(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles Krew")
+	}
 	folder, home := t.TempDir(), t.TempDir()
 	platform := runtime.GOOS + "-" + runtime.GOARCH
 	run(t, "../..", nil, "go", "build", "-o", filepath.Join(folder, "kubectl-quorate-"+platform), "./cmd/kubectl-quorate")

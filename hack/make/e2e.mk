@@ -5,6 +5,7 @@ E2E_PARALLEL ?= 4
 E2E_TIMEOUT ?= 3h
 
 e2e_env = E2E_KUBECONFIG="$(call absolute,$(CLUSTER_STATE))/kubeconfig"
+e2e_gotest = $(throughput) $(e2e_env) GOTESTSUM_FORMAT=testname $(GOTEST) -tags e2e ./test/e2e -count=1 -parallel $(E2E_PARALLEL)
 e2e_kubectl = $(CLUSTER_STATE)/bin/kubectl --kubeconfig $(CLUSTER_STATE)/kubeconfig
 e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(images_dir)/kube-apiserver.tar $(images_dir)/certmanager.tar \
 	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar
@@ -28,9 +29,20 @@ e2e-prepare: bin/helm bin/kubectl-quorate bin/prometheus dist/prometheus-config 
 e2e: $(gotestsum) e2e-prepare ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
 	@rm -f $(e2e_sweep)
 	@$(QUORATE_CLUSTER) tune throughput
-	@$(throughput) $(e2e_env) QUORATE_SWEEP_SEED="$${QUORATE_SWEEP_SEED:-$$RANDOM}" \
-		$(GOTEST) -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) $(e2e_which)
+	@export QUORATE_SWEEP_SEED="$${QUORATE_SWEEP_SEED:-$$RANDOM}"; $(e2e_gotest) -timeout $(E2E_TIMEOUT) $(e2e_which)
 	@$(e2e_tell_sweep)
+
+# For CI: tests of docs/promises.md that assert no latency, and the only images that they need.
+e2e_promises := ConfigChange|SecondOperator|ReplaceLostVolume|AllPodsDeleted|RecoverFromSurvivor|BootstrappedOnce
+e2e_promises := $(e2e_promises)|UnreachableIsNotDead|NameTaken|BackupEncrypted|PlaintextRefused
+e2e_promises_tars := $(patsubst %,$(images_dir)/%.tar,operator member backup e2e-client versitygw)
+
+.PHONY: e2e-promises
+e2e-promises: $(gotestsum) local-machine local-up $(e2e_promises_tars) ## Run ten end-to-end tests of the promises on the local Kubernetes
+	@$(QUORATE_CLUSTER) load $(e2e_promises_tars)
+	@$(MAKE) e2e-operator
+	@$(QUORATE_CLUSTER) tune throughput
+	@$(e2e_gotest) -timeout 20m -run '^Test($(e2e_promises))$$'
 
 # The two stages of `make test-all`.
 .PHONY: e2e-serial
@@ -58,13 +70,17 @@ e2e-earlier:
 	@git archive '$(COMMIT)' | tar -x -C '$(CHECKOUT)'
 	@cd '$(CHECKOUT)' && was=$$(sed -n 's/^VERSION ?= //p' hack/make/images.mk) && \
 		grep -rlF --include='*.yaml' "$$was" . | xargs sed -i "s/$$was/$(earlier)/g"
-	@$(MAKE) -C '$(CHECKOUT)' --old-file=images-tool VERSION=$(earlier) CLUSTER_STATE=$(CLUSTER_STATE) $(tars)
-	@cd '$(CHECKOUT)' && $(QUORATE_CLUSTER) load $(tars)
+	@mkdir -p '$(CHECKOUT)/.cluster' && ln -sfn "$(call absolute,$(CLUSTER_STATE))/bin" '$(CHECKOUT)/.cluster/bin'
+	@$(MAKE) -C '$(CHECKOUT)' --old-file=images-tool VERSION=$(earlier) CLUSTER_STATE=.cluster $(tars)
+	@$(QUORATE_CLUSTER) load $(foreach tar,$(tars),'$(CHECKOUT)/$(tar)')
 
-# The tag stays the same while the code changes: the annotation makes the pod
-# anew when the binary is another one.
 .PHONY: e2e-install
 e2e-install: e2e-images
+	@$(MAKE) e2e-operator
+
+# The image's tag stays the same while the code changes, so an annotation replaces the pod when the binary differs.
+.PHONY: e2e-operator
+e2e-operator:
 	@$(e2e_kubectl) apply --server-side --force-conflicts -k config/default >/dev/null
 	@sum=$$(sha256sum <$(images_dir)/bin/operator | cut -c1-16); \
 		$(e2e_kubectl) -n quorate-system patch deployment quorate-operator --type merge --patch \
@@ -75,7 +91,7 @@ e2e-install: e2e-images
 .PHONY: e2e-certmanager
 e2e-certmanager: e2e-images
 	@crds=$$(cd hack/tools/certmanager && export GOWORK=off && go mod download github.com/cert-manager/cert-manager && go list -m -f '{{.Dir}}/deploy/crds' github.com/cert-manager/cert-manager); \
-		for crd in $$crds/*.yaml; do $(e2e_kubectl) apply --server-side --force-conflicts -f $$crd >/dev/null; done
+		for crd in "$$crds"/*.yaml; do $(e2e_kubectl) apply --server-side --force-conflicts -f "$$crd" >/dev/null; done
 	@$(e2e_kubectl) apply --server-side --force-conflicts -f hack/tools/certmanager/deploy.yaml >/dev/null
 	@sum=$$(sha256sum <$(images_dir)/bin/certmanager | cut -c1-16); \
 		$(e2e_kubectl) -n cert-manager patch deployment cert-manager --type merge --patch \
@@ -112,8 +128,6 @@ $(images_dir)/kube-apiserver.tar: $(CLUSTER_STATE)/bin/kubernetes | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-kube-apiserver:e2e --binary $<:/kube-apiserver --entrypoint /kube-apiserver --user $(images_user) --out $@
 
 $(CLUSTER_STATE)/bin/kubernetes $(CLUSTER_STATE)/bin/etcd: | local-binaries
-
-# A real S3 server for the tests, built as its module is: hack/tools.
 
 .PHONY: e2e-stores
 e2e-stores: local-up $(images_dir)/versitygw.tar ## Build the S3 server of the tests and load it into the local Kubernetes

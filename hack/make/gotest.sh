@@ -25,9 +25,20 @@ if [[ $1 == --attempt ]]; then
   exec go test -json "${flags[@]}" "${!#}"
 fi
 
+# envtest's servers have their own process groups, so they outlive an interrupted test. They are found by a variable that only
+# this run sets. Daemons in another session, such as the nodes of the local Kubernetes, stay.
+session_of() { sed 's/.*) //' "/proc/$1/stat" | cut -d' ' -f4; }
+clean_up() {
+  local pid
+  for pid in $(grep -lzxF "QUORATE_TEST_RUN=$scratch" /proc/[0-9]*/environ | cut -d/ -f3); do
+    [[ $(session_of "$pid") != "$(session_of $$)" ]] || kill -KILL "$pid" || true
+  done 2>/dev/null
+  rm -rf "$scratch"
+}
 scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-"$GOTESTSUM" --format-hide-empty-pkg --hide-summary skipped --jsonfile "$scratch/events" \
+trap clean_up EXIT
+
+QUORATE_TEST_RUN=$scratch "$GOTESTSUM" --format-hide-empty-pkg --hide-summary skipped --jsonfile "$scratch/events" \
   --rerun-fails=1 --rerun-fails-run-root-test --rerun-fails-report "$scratch/retried" \
   --raw-command -- "$0" --attempt "$scratch/events" "$@"
 [[ ! -f $scratch/retried ]] || sed 's/^/FLAKY /' "$scratch/retried"

@@ -9,17 +9,42 @@ tier=$1
 shift
 rm -rf "$logs" && mkdir -p "$logs"
 
+# The messages of Go, apt, npm, micromamba and curl.
+module_url='https?://[^ ]+/(@|lookup/|tile/|sumdb/)[^ ]+'
+export download_error="(Get|read) \"$module_url\": |reading $module_url: (429|5..) "
+download_error+='|E: Failed to fetch|^npm error (network|code E(5..|CONN|TIMEDOUT))|Download error \(|^curl: \('
+
+# Prefixes each line with the stage, and prints the elapsed time while the stage is silent.
+show_progress() {
+  local line started=$SECONDS
+  while true; do
+    if IFS= read -r -t 45 line; then
+      echo "[$1] $line"
+    elif (($? > 128)); then
+      echo "[$1] ${line:-still running after $((SECONDS - started)) s}"
+    else
+      exec cat # bash 3.2 also ends up here after a timeout
+    fi
+  done
+}
+
 run_stages() {
-  local stage started result line
+  local stage started log result
   for stage; do
-    echo "== make $stage"
-    started=$SECONDS result=passed
-    "${MAKE:-make}" "$stage" 2>&1 </dev/null | tee "$logs/$stage.log" | while IFS= read -r line; do echo "[$stage] $line"; done ||
-      result="FAILED: see $logs/$stage.log"
+    started=$SECONDS log=$logs/$stage.log
+    # Go tries each download once, and a first build makes thousands. So a stage in which no test failed gets three attempts for them.
+    for _ in 1 2 3; do
+      echo "== make $stage"
+      result=passed
+      "${MAKE:-make}" "$stage" 2>&1 </dev/null | tee "$log" | show_progress "$stage" && break
+      result="FAILED: see $log"
+      if ! grep -qE "$download_error" "$log" || grep -qE '^=== FAIL: [^ ]+ Test|--- FAIL' "$log"; then break; fi
+      result="FAILED: a download failed. Check the network and GOPROXY; see $log"
+    done
     printf '  %-22s %5d s  %s\n' "$stage" $((SECONDS - started)) "$result" >>"$logs/results"
   done
 }
-export -f run_stages
+export -f show_progress run_stages
 
 # Unlike background jobs, the children of xargs end on Ctrl-C.
 for group; do

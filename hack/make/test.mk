@@ -42,6 +42,7 @@ test-short: $(gotestsum) kubernetes-programs ## Run the unit and API tests with 
 test-unit: $(gotestsum) ## Run the unit tests at full length
 	@$(GOTEST) -timeout 20m $$(go list ./... ./api/... | grep -v /internal/plan/sim)
 	@$(GOTEST) -tags faults ./internal/fault
+	@$(GOTEST) -tags gotestsum -count=1 ./hack/make
 	@cd hack/cluster && GOWORK=off $(GOTEST) ./cmd/... ./internal/...
 	@cd test/linearizability && GOWORK=off $(GOTEST) .
 
@@ -60,6 +61,10 @@ test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and
 .PHONY: test-simulator
 test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and catch planted bugs
 	@$(fewer_collections) $(GOTEST) -timeout 30m ./internal/plan/sim/...
+
+.PHONY: test-simulator-short
+test-simulator-short: $(gotestsum)
+	@$(fewer_collections) $(GOTEST) -timeout 30m -skip Mutants ./internal/plan/sim/...
 
 .PHONY: test-manifests
 test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, and the alerts with Prometheus

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/storeserver"
 )
 
-// Built and loaded by hack/make/versitygw.mk.
+// Built and loaded by hack/make/e2e.mk.
 const storeImage = "quorate.dev/e2e-versitygw:e2e"
 
 const (

@@ -10,6 +10,9 @@ import (
 
 // TestInstallByVersion: `go install PROGRAM@VERSION` works for everybody. Go refuses it for a module whose go.mod has a replace.
 func TestInstallByVersion(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles a release of the module")
+	}
 	r, folder := publish(t), t.TempDir()
 	r.run(t, folder, "go", "install", root+"/cmd/kubectl-quorate@"+r.version)
 	if out := r.run(t, folder, filepath.Join(folder, "kubectl-quorate"), "--version"); !strings.Contains(out, r.version) {
@@ -19,6 +22,9 @@ func TestInstallByVersion(t *testing.T) {
 
 // TestImportAPI: who imports the API gets Kubernetes' types and what those are made of, and nothing of the operator.
 func TestImportAPI(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles a release of the module")
+	}
 	r, folder := publish(t), t.TempDir()
 	if err := os.CopyFS(folder, os.DirFS("testdata/stranger")); err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ package promise
 
 import "testing"
 
-// Attribute is what hack/gotest recognises such a failure by.
+// Attribute marks such a failure for hack/make/gotest.sh.
 const Attribute = "broken-promise"
 
 // Broken fails the test as t.Errorf does.

@@ -15,6 +15,9 @@ import (
 // TestMutantsAreCaught shows that the exploration finds bugs: each one planted
 // is found in a world in which the rules as they are break nothing.
 func TestMutantsAreCaught(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles and runs mutants of the planner")
+	}
 	t.Parallel()
 	explore := plant(t, "build", "./explore")
 	worlds := map[string]bool{}
@@ -45,6 +48,9 @@ func TestMutantsAreCaught(t *testing.T) {
 
 // TestStoriesCatchMutants shows the same of the stories.
 func TestStoriesCatchMutants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles and runs mutants of the planner")
+	}
 	t.Parallel()
 	stories := plant(t, "test", "-c", "..")
 	for _, m := range inStories {
