@@ -98,6 +98,7 @@ func parse(args []string, usage io.Writer) (server.Config, error) {
 	flags.StringVar(&config.ClientService, "client-service", "", "Service in front of the ready members")
 	flags.StringVar(&config.Dir, "data", "/var/lib/etcd", "mount point of the volume")
 	flags.StringVar(&config.TLSDir, "tls", "/etc/quorate/tls", "directory with the certificates")
+	flags.StringVar(&config.Listen.Host, "listen", "", "IP address to listen on; all addresses if empty")
 	flags.DurationVar(&config.Drain, "drain", 2*time.Second, "how long to continue serving after a stop signal")
 	flags.Var((*mutual)(&config.ClientTLS), "client-tls", "mtls or disabled")
 	flags.Var((*mutual)(&config.PeerTLS), "peer-tls", "mtls or disabled")

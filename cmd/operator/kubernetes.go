@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -47,9 +48,9 @@ func tooOld(gitVersion string) error {
 
 // newLock makes the Lease by which one replica acts. The host name identifies this process among the
 // replicas. In a pod it is the pod's name: a container that restarts in the same pod is the same
-// candidate and need not wait for its own Lease to run out.
+// candidate and need not wait for its own Lease to run out. $HOSTNAME takes precedence, for replicas that share a host.
 func newLock(config *rest.Config, o *options) (resourcelock.Interface, error) {
-	identity, err := os.Hostname()
+	hostname, err := os.Hostname()
 	if err != nil {
 		return nil, fmt.Errorf("read the host name: %w", err)
 	}
@@ -58,7 +59,7 @@ func newLock(config *rest.Config, o *options) (resourcelock.Interface, error) {
 		return nil, fmt.Errorf("create the leader election client: %w", err)
 	}
 	return resourcelock.New(resourcelock.LeasesResourceLock, o.namespace, o.name, client.CoreV1(), client.CoordinationV1(),
-		resourcelock.ResourceLockConfig{Identity: identity})
+		resourcelock.ResourceLockConfig{Identity: cmp.Or(os.Getenv("HOSTNAME"), hostname)})
 }
 
 // resizesPods reports whether this Kubernetes changes the resources of pods that

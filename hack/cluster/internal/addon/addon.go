@@ -20,7 +20,7 @@ var manifests = template.Must(template.New("manifests").Option("missingkey=error
 
 // Manifests renders everything that is applied to a new cluster.
 func Manifests(c *state.Cluster) (string, error) {
-	plan := network.Plan{Family: c.Family}
+	plan := c.Plan()
 	var out strings.Builder
 	err := manifests.Execute(&out, map[string]any{
 		"Domain": c.Domain, "Image": DNSImage, "Provisioner": provision.Name,

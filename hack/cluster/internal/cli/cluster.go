@@ -14,13 +14,13 @@ import (
 func newUp(o *options) *cobra.Command {
 	var nodes int
 	var family, domain string
-	var controlPlane bool
+	var controlPlane, embedded bool
 	cmd := &cobra.Command{
 		Use:   "up",
 		Short: "Start the cluster, or mend and grow the one there is",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			w := cluster.Wish{Domain: domain, ControlPlane: controlPlane}
+			w := cluster.Wish{Domain: domain, ControlPlane: controlPlane, Embedded: embedded}
 			if cmd.Flags().Changed("nodes") {
 				if nodes < 1 {
 					return fmt.Errorf("--nodes %d: a cluster has at least one node", nodes)
@@ -41,6 +41,7 @@ func newUp(o *options) *cobra.Command {
 			return cluster.Up(cmd.Context(), l, w, cmd.OutOrStdout())
 		},
 	}
+	cmd.Flags().BoolVar(&embedded, "embedded", false, "run pods as plain processes on loopback addresses; needs no root")
 	cmd.Flags().IntVar(&nodes, "nodes", 3, "how many nodes; more than there are adds some")
 	cmd.Flags().StringVar(&family, "family", "", "ipv4, ipv6 or dual (default ipv4)")
 	cmd.Flags().BoolVar(&controlPlane, "control-plane", false, "add node-0, which stands for the control plane's machine: its etcd answers there, and ordinary pods stay away")

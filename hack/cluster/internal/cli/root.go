@@ -38,17 +38,17 @@ func newRoot() *cobra.Command {
 	o := &options{}
 	root := &cobra.Command{
 		Use:   "quorate-cluster",
-		Short: "A real Kubernetes on this machine, built from Go modules",
-		Long: "A real Kubernetes on this machine, built from Go modules: several nodes, each a network namespace with its\n" +
-			"own containerd and kubelet. Needs root, on Debian or alike. Several clusters may run side by side, one per\n" +
-			"state folder.",
+		Short: "A Kubernetes on this machine, for the demo and the tests",
+		Long: "A Kubernetes on this machine, with one of two kinds of node. Embedded nodes run pods as plain processes on loopback,\n" +
+			"and need no privileges. Local nodes are network namespaces with their own containerd and kubelet, and need root.\n" +
+			"Several clusters may run side by side, one per state folder.",
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	root.PersistentFlags().StringVar(&o.state, "state", ".cluster", "the folder that holds the cluster; its bin/ has the binaries")
 	root.AddCommand(
 		newUp(o), newDown(o), newStatus(o), newLoad(o), newImage(), newTune(o),
 		newStopNode(o), newStartNode(o), newCut(o), newHeal(o), newRemoveNode(o),
-		newForward(), newProvision(),
+		newForward(), newProvision(), newEmbeddedNodes(o),
 	)
 	return root
 }

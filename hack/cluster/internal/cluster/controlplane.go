@@ -31,6 +31,6 @@ func labelControlPlane(ctx context.Context, l state.Layout, c *state.Cluster) er
 
 // etcdURL is where the control plane's node answers for etcd.
 func etcdURL(c *state.Cluster) string {
-	address := network.Plan{Family: c.Family}.Node(network.ControlPlaneNode)[0]
+	address := c.Plan().Node(network.ControlPlaneNode)[0]
 	return "https://" + netip.AddrPortFrom(address, network.EtcdPort).String()
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
@@ -25,6 +26,9 @@ var keep = map[string]bool{"bin": true, "logs": true, "lock": true}
 // Down ends the cluster and leaves nothing of it on the machine. It needs no intact record of the cluster.
 func Down(ctx context.Context, l state.Layout, out io.Writer) error {
 	say := newTeller(out)
+	if !hasKubelets(l) {
+		return downEmbedded(ctx, l, say)
+	}
 	if err := host.Check(); err != nil {
 		return err
 	}
@@ -90,6 +94,20 @@ func removeRest(ctx context.Context, l state.Layout) error {
 	if err := errors.Join(failed...); err != nil {
 		return err
 	}
+	return removeState(l)
+}
+
+// hasKubelets reports whether the state folder may belong to a cluster with kubelets, even if its record is damaged.
+func hasKubelets(l state.Layout) bool {
+	return slices.ContainsFunc([]string{l.Run(), l.Settings(), filepath.Join(l.Root, "nodes")}, func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	})
+}
+
+// removeState empties the state folder, except for programs and logs.
+func removeState(l state.Layout) error {
+	var failed []error
 	entries, err := os.ReadDir(l.Root)
 	if err != nil {
 		return err

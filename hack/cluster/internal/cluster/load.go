@@ -17,7 +17,7 @@ import (
 // Load imports image tarballs into every running node that does not have them. The control plane's node gets few: only
 // what is meant for it runs there.
 func Load(ctx context.Context, l state.Layout, paths []string, controlPlane bool, out io.Writer) error {
-	c, err := l.Load()
+	c, err := loadWithKubelets(l)
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // ErrUnwell says that status found something wrong; what, it has printed.
-var ErrUnwell = errors.New("the cluster is not well; mend it with: quorate-cluster up")
+var ErrUnwell = errors.New("the cluster is not healthy; repair it with make cluster-up, and the same CLUSTER")
 
 // Status prints what runs.
 func Status(ctx context.Context, l state.Layout, out io.Writer) error {
@@ -24,12 +24,15 @@ func Status(ctx context.Context, l state.Layout, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if c.Embedded() {
+		return statusEmbedded(ctx, l, c, out)
+	}
 	ready, apiErr := readyNodes(ctx, l)
 	set := daemon.Set{Dir: l.Records()}
 	well := apiErr == nil
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	fmt.Fprintf(w, "state\t%s\nkubeconfig\t%s\nfamily\t%s, domain %s\n", l.Root, l.Kubeconfig(), c.Family, c.Domain)
-	server := fmt.Sprintf("https://127.0.0.1:%d", c.Port)
+	server := c.ServerURL()
 	if apiErr != nil {
 		server += " does not answer: " + apiErr.Error()
 	}
@@ -43,7 +46,7 @@ func Status(ctx context.Context, l state.Layout, out io.Writer) error {
 	for _, n := range c.Nodes {
 		text, ok := describe(l.Of(n), set, ready[n.Name])
 		well = well && ok
-		address := network.Join(network.Plan{Family: c.Family}.Node(n.Index))
+		address := network.Join(c.Plan().Node(n.Index))
 		fmt.Fprintf(w, "%s\t%s\t%s\tnsenter --net=%s\n", n.Name, text, address, network.Path(l.Of(n).Netns()))
 	}
 	if err := w.Flush(); err != nil {

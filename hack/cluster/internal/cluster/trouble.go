@@ -43,7 +43,7 @@ func StartNode(ctx context.Context, l state.Layout, name string, out io.Writer) 
 		if err := l.Save(c); err != nil {
 			return err
 		}
-		if err := network.RoutePods(ctx, network.Plan{Family: c.Family}, l.ControlPlaneNetns(), machines(l, c)); err != nil {
+		if err := network.RoutePods(ctx, c.Plan(), l.ControlPlaneNetns(), machines(l, c)); err != nil {
 			return err
 		}
 		if err := node.Join(l.Of(*n), c); err != nil {
@@ -105,7 +105,7 @@ func deleteObject(ctx context.Context, l state.Layout, name string) error {
 
 // withNode does something to one node of the cluster while no other command changes it.
 func withNode(ctx context.Context, l state.Layout, name string, do func(*state.Cluster, *state.Node) error) error {
-	if _, err := l.Load(); err != nil {
+	if _, err := loadWithKubelets(l); err != nil {
 		return err
 	}
 	unlock, err := l.Lock(ctx)

@@ -29,7 +29,7 @@ var Tunings = map[string]Tuning{
 
 // Tune changes all that runs in the cluster. New pods inherit it.
 func Tune(l state.Layout, t Tuning) error {
-	c, err := l.Load()
+	c, err := loadWithKubelets(l)
 	if err != nil {
 		return err
 	}

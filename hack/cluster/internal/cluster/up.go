@@ -26,11 +26,16 @@ type Wish struct {
 	Domain string
 	// ControlPlane adds a node that stands for the control plane's machine.
 	ControlPlane bool
+	// Embedded selects nodes that run pods as plain processes.
+	Embedded bool
 }
 
 // Up makes the cluster be as wished and waits until it works. Called again it mends what is missing.
 func Up(ctx context.Context, l state.Layout, w Wish, out io.Writer) error {
 	say := newTeller(out)
+	if w.Embedded {
+		return upEmbedded(ctx, l, w, say)
+	}
 	if err := host.Check(); err != nil {
 		return err
 	}
@@ -50,11 +55,7 @@ func Up(ctx context.Context, l state.Layout, w Wish, out io.Writer) error {
 		return err
 	}
 	say.step("%d nodes, %s, state in %s", len(c.Nodes), c.Family, l.Root)
-	if err := startAll(ctx, l, c, say); err != nil {
-		return err
-	}
-	fmt.Fprintf(out, "\nUse it with:\n  export KUBECONFIG=%s\n  %s get nodes\n", l.Kubeconfig(), l.Bin("kubectl"))
-	return nil
+	return startAll(ctx, l, c, say)
 }
 
 // prepare remembers the wish and makes everything that needs no running program.
@@ -63,7 +64,7 @@ func prepare(ctx context.Context, l state.Layout, w Wish) (*state.Cluster, error
 	if err != nil {
 		return nil, err
 	}
-	if err := l.MakeFolders(); err != nil {
+	if err := l.MakeFolders(l.Images(), l.Run()); err != nil {
 		return nil, err
 	}
 	if err := l.Save(c); err != nil {
@@ -87,7 +88,7 @@ func prepare(ctx context.Context, l state.Layout, w Wish) (*state.Cluster, error
 	if err := cgroup.Prefer(l.Cgroup(), 2); err != nil {
 		return nil, err
 	}
-	return c, network.MakeControlPlane(ctx, network.Plan{Family: c.Family}, l.ControlPlaneNetns())
+	return c, network.MakeControlPlane(ctx, c.Plan(), l.ControlPlaneNetns())
 }
 
 // startAll starts the control plane and the nodes side by side; what needs the API server follows.
@@ -104,7 +105,7 @@ func startAll(ctx context.Context, l state.Layout, c *state.Cluster, say *teller
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if err := network.RoutePods(ctx, network.Plan{Family: c.Family}, l.ControlPlaneNetns(), machines(l, c)); err != nil {
+	if err := network.RoutePods(ctx, c.Plan(), l.ControlPlaneNetns(), machines(l, c)); err != nil {
 		return err
 	}
 	for _, n := range running(c) {
@@ -134,7 +135,7 @@ func startControlPlane(ctx context.Context, l state.Layout, c *state.Cluster, sa
 	if err := waitForServer(ctx, l); err != nil {
 		return err
 	}
-	say.step("API server ready on https://127.0.0.1:%d", c.Port)
+	say.step("API server ready on %s", c.ServerURL())
 	if err := controlplane.StartClients(l, c); err != nil {
 		return err
 	}
@@ -145,6 +146,9 @@ func startControlPlane(ctx context.Context, l state.Layout, c *state.Cluster, sa
 func merge(l state.Layout, w Wish) (*state.Cluster, error) {
 	c, err := loadOrNew(l)
 	if err != nil {
+		return nil, err
+	}
+	if err := mergeNodeKind(l, c, w); err != nil {
 		return nil, err
 	}
 	if w.Family != "" && w.Family != c.Family && len(c.Nodes) > 0 {
@@ -183,7 +187,7 @@ func checkBinaries(l state.Layout) error {
 		"cni/bridge", "cni/host-local", "cni/loopback", "cni/portmap",
 	} {
 		if _, err := os.Stat(l.Bin(name)); err != nil {
-			return fmt.Errorf("%s is not built; build it with: make cluster-binaries (or hack/cluster/build.sh %s)", l.Bin(name), filepath.Dir(l.Bin("x")))
+			return fmt.Errorf("%s is not built; build it with: make local-binaries (or hack/cluster/build.sh %s)", l.Bin(name), filepath.Dir(l.Bin("x")))
 		}
 	}
 	return nil

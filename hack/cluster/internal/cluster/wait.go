@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -28,14 +29,17 @@ func client(l state.Layout) (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(cfg)
 }
 
+// errExited ends a poll at once: the program that it waits for is no longer running.
+var errExited = errors.New("exited")
+
 // poll repeats check until it has nothing to object to. What it objected to last becomes the error.
 func poll(ctx context.Context, what string, check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for {
 		objection := check(ctx)
-		if objection == nil {
-			return nil
+		if objection == nil || errors.Is(objection, errExited) {
+			return objection
 		}
 		select {
 		case <-ctx.Done():
@@ -52,8 +56,21 @@ func waitForServer(ctx context.Context, l state.Layout) error {
 	}
 	const name = "kube-apiserver"
 	return poll(ctx, "API server (its log is "+l.Log(name)+")", func(ctx context.Context) error {
+		if err := checkAlive(l, "etcd", name); err != nil {
+			return err
+		}
 		return k.Discovery().RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
 	})
+}
+
+// checkAlive returns errExited for the first of the daemons that is not running.
+func checkAlive(l state.Layout, names ...string) error {
+	for _, name := range names {
+		if !(daemon.Set{Dir: l.Records()}).Alive(name) {
+			return fmt.Errorf("%s %w; the cause is at the end of %s. To start anew, run make cluster-down first", name, errExited, l.Log(name))
+		}
+	}
+	return nil
 }
 
 // restarts is how often a kubelet is started again that ends while its node is waited for. All kubelets of this machine

@@ -14,14 +14,17 @@ const SecurePort = 6443
 
 // Endpoint is the API server's address inside the cluster.
 func Endpoint(c *state.Cluster) netip.AddrPort {
-	return netip.AddrPortFrom(network.Plan{Family: c.Family}.ControlPlane()[0], SecurePort)
+	if c.Embedded() {
+		return c.ControlPlaneAddress(network.LoopbackAPIServerPort)
+	}
+	return c.ControlPlaneAddress(SecurePort)
 }
 
 // Etcd is the command line of the control plane's etcd. It does not wait for the disk: this data may be lost. Whoever is not
 // in the control plane's namespace needs a client certificate.
 func Etcd(l state.Layout, c *state.Cluster) []string {
 	var outside []string
-	for _, address := range (network.Plan{Family: c.Family}).ControlPlane() {
+	for _, address := range c.Plan().ControlPlane() {
 		outside = append(outside, "https://"+netip.AddrPortFrom(address, network.EtcdPort).String())
 	}
 	return []string{
@@ -34,15 +37,23 @@ func Etcd(l state.Layout, c *state.Cluster) []string {
 	}
 }
 
+// etcdURL is where the API server reaches etcd.
+func etcdURL(c *state.Cluster) string {
+	if c.Embedded() {
+		return "https://" + c.ControlPlaneAddress(network.LoopbackEtcdPort).String()
+	}
+	return "http://127.0.0.1:2379"
+}
+
 // APIServer is the command line of the API server.
 func APIServer(l state.Layout, c *state.Cluster) []string {
-	plan := network.Plan{Family: c.Family}
+	plan := c.Plan()
 	return []string{
 		l.Bin("kube-apiserver"),
-		"--etcd-servers=http://127.0.0.1:2379",
+		"--etcd-servers=" + etcdURL(c),
 		"--advertise-address=" + plan.ControlPlane()[0].String(),
 		"--bind-address=" + plan.Any(),
-		fmt.Sprintf("--secure-port=%d", SecurePort),
+		fmt.Sprintf("--secure-port=%d", Endpoint(c).Port()),
 		"--service-cluster-ip-range=" + network.Join(plan.Services()),
 		"--authorization-mode=Node,RBAC",
 		"--enable-admission-plugins=NodeRestriction",
@@ -71,7 +82,7 @@ func APIServer(l state.Layout, c *state.Cluster) []string {
 
 // Controllers is the command line of kube-controller-manager. Pod ranges are the nodes' own, so it allocates none.
 func Controllers(l state.Layout, c *state.Cluster) []string {
-	plan := network.Plan{Family: c.Family}
+	plan := c.Plan()
 	return []string{
 		l.Bin("kube-controller-manager"),
 		"--kubeconfig=" + l.PKI("controllers.kubeconfig"),
@@ -118,7 +129,7 @@ func Kubelet(l state.NodeLayout, c *state.Cluster) []string {
 		"--root-dir=" + l.Path("kubelet"),
 		"--cert-dir=" + l.Path("kubelet", "pki"),
 		"--hostname-override=" + l.Node.Name,
-		"--node-ip=" + network.Join(network.Plan{Family: c.Family}.Node(l.Node.Index)),
+		"--node-ip=" + network.Join(c.Plan().Node(l.Node.Index)),
 		"--node-labels=topology.kubernetes.io/zone=" + l.Node.Zone() + ",topology.kubernetes.io/region=quorate",
 		"--housekeeping-interval=1m", // of the containers' statistics, which nobody reads here
 		"--v=1",

@@ -13,7 +13,7 @@ const PauseImage = "quorate.local/pause:1"
 
 // NodeFiles renders the configuration files of one node, by their path.
 func NodeFiles(l state.NodeLayout, c *state.Cluster) (map[string]string, error) {
-	plan := network.Plan{Family: c.Family}
+	plan := c.Plan()
 	in := nodeInput{
 		NodeLayout: l, Domain: c.Domain, Any: plan.Any(), PauseImage: PauseImage,
 		DNS: plan.DNSService()[0].String(), AllPods: network.Join(plan.Pods()),

@@ -1,7 +1,6 @@
 package controlplane
 
 import (
-	"fmt"
 	"net/netip"
 
 	"github.com/quorate/quorate/hack/cluster/internal/config"
@@ -45,7 +44,7 @@ func MakePKI(l state.Layout, c *state.Cluster) error {
 	if err := ca.Issue(l.PKI("admin"), pki.Request{CommonName: "admin", Groups: []string{admins}}); err != nil {
 		return err
 	}
-	return ca.WriteKubeconfig(l.Kubeconfig(), fmt.Sprintf("https://127.0.0.1:%d", c.Port), "admin", l.PKI("admin"))
+	return ca.WriteKubeconfig(l.Kubeconfig(), c.ServerURL(), "admin", l.PKI("admin"))
 }
 
 func makeServing(l state.Layout, c *state.Cluster, ca *pki.Authority) error {
@@ -59,7 +58,7 @@ func makeServing(l state.Layout, c *state.Cluster, ca *pki.Authority) error {
 	if err := front.Issue(l.PKI("front-proxy-client"), pki.Request{CommonName: "front-proxy-client"}); err != nil {
 		return err
 	}
-	plan := network.Plan{Family: c.Family}
+	plan := c.Plan()
 	addresses := []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.IPv6Loopback()}
 	addresses = append(append(addresses, plan.ControlPlane()...), plan.APIService()...)
 	server := pki.Request{CommonName: "kube-apiserver", Addresses: addresses, DNSNames: []string{
@@ -68,7 +67,7 @@ func makeServing(l state.Layout, c *state.Cluster, ca *pki.Authority) error {
 	if err := ca.Issue(l.PKI("apiserver"), server); err != nil {
 		return err
 	}
-	return ca.Issue(l.PKI("apiserver-kubelet"), pki.Request{CommonName: "kube-apiserver-kubelet-client", Groups: []string{admins}})
+	return ca.Issue(l.PKI("apiserver-kubelet"), pki.Request{CommonName: config.KubeletClientName, Groups: []string{admins}})
 }
 
 // makeEtcd makes what etcd's clients outside the control plane need. The files are called as kubeadm calls them.
@@ -77,7 +76,7 @@ func makeEtcd(l state.Layout, c *state.Cluster) error {
 	if err != nil {
 		return err
 	}
-	plan := network.Plan{Family: c.Family}
+	plan := c.Plan()
 	server := pki.Request{CommonName: "control-plane", Addresses: append(plan.ControlPlane(), plan.Node(network.ControlPlaneNode)...)}
 	if err := ca.Issue(l.PKI("etcd/server"), server); err != nil {
 		return err
@@ -101,7 +100,7 @@ func makeNode(l state.Layout, c *state.Cluster, ca *pki.Authority, n state.Node)
 	user := "system:node:" + n.Name
 	r := pki.Request{
 		CommonName: user, Groups: []string{"system:nodes"}, DNSNames: []string{n.Name},
-		Addresses: network.Plan{Family: c.Family}.Node(n.Index),
+		Addresses: c.Plan().Node(n.Index),
 	}
 	if err := ca.Issue(l.PKI(n.Name), r); err != nil {
 		return err

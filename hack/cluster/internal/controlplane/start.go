@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/quorate/quorate/hack/cluster/internal/cgroup"
@@ -54,7 +53,7 @@ func StartClients(l state.Layout, c *state.Cluster) error {
 	set := daemon.Set{Dir: l.Records()}
 	provisioner := []string{
 		l.Bin("quorate-cluster"), "provision", "--kubeconfig=" + l.PKI("provisioner.kubeconfig"),
-		"--root=" + filepath.Join(l.Root, "volumes"),
+		"--root=" + l.VolumeRoot(),
 	}
 	for _, spec := range []daemon.Spec{
 		inside(l, "kube-controller-manager", config.Controllers(l, c)),

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"sync"
 	"time"
 )
 
@@ -34,27 +33,24 @@ func Serve(ctx context.Context, target string) error {
 		if err != nil {
 			return fmt.Errorf("accept: %w", err)
 		}
-		go carry(ctx, c.(*net.TCPConn), target)
+		go func() { _ = Proxy(ctx, c, target) }()
 	}
 }
 
-func carry(ctx context.Context, client *net.TCPConn, target string) {
+// Proxy copies data between client and the TCP address target until the target closes the connection, and then closes client.
+// It returns an error only if the target cannot be reached.
+func Proxy(ctx context.Context, client io.ReadWriteCloser, target string) error {
 	defer client.Close()
 	dialer := net.Dialer{Timeout: 5 * time.Second}
-	c, err := dialer.DialContext(ctx, "tcp", target)
+	server, err := dialer.DialContext(ctx, "tcp", target)
 	if err != nil {
-		return
+		return err
 	}
-	server := c.(*net.TCPConn)
 	defer server.Close()
-	var both sync.WaitGroup
-	both.Go(func() { pump(server, client) })
-	both.Go(func() { pump(client, server) })
-	both.Wait()
-}
-
-// pump copies one direction and passes the end of it on, so that the other may still finish.
-func pump(to, from *net.TCPConn) {
-	_, _ = io.Copy(to, from)
-	_ = to.CloseWrite()
+	go func() {
+		_, _ = io.Copy(server, client)
+		_ = server.(*net.TCPConn).CloseWrite() // the response may still be in flight
+	}()
+	_, _ = io.Copy(client, server)
+	return nil
 }

@@ -36,7 +36,18 @@ var (
 )
 
 // Plan gives every part of a cluster its addresses. The first of several is the preferred family's.
-type Plan struct{ Family Family }
+type Plan struct {
+	Family Family
+	// Loopback, if valid, is the subnet that holds all addresses of an embedded cluster.
+	Loopback netip.Prefix
+}
+
+func (p Plan) stacks() []stack {
+	if p.Loopback.IsValid() {
+		return []stack{loopbackStack(p.Loopback)}
+	}
+	return p.Family.stacks()
+}
 
 // ControlPlane is the API server's address on the bridge, and the nodes' gateway.
 func (p Plan) ControlPlane() []netip.Addr {
@@ -71,8 +82,8 @@ func (p Plan) NodePods(index int) []netip.Prefix {
 	return p.prefixes(func(s stack) netip.Prefix { return s.nodePods(index) })
 }
 
-// Any is the unspecified address of the preferred family: what a server binds to.
-func (p Plan) Any() string { return p.Family.stacks()[0].any }
+// Any is the address that the API server binds to: the unspecified address of the preferred family, or its own one on loopback.
+func (p Plan) Any() string { return p.stacks()[0].any }
 
 // machineBits is the prefix length with which an address of the machines' network is configured.
 func (p Plan) machineBits(a netip.Addr) int {
@@ -84,7 +95,7 @@ func (p Plan) machineBits(a netip.Addr) int {
 
 func (p Plan) each(pick func(stack) netip.Addr) []netip.Addr {
 	var out []netip.Addr
-	for _, s := range p.Family.stacks() {
+	for _, s := range p.stacks() {
 		out = append(out, pick(s))
 	}
 	return out
@@ -92,7 +103,7 @@ func (p Plan) each(pick func(stack) netip.Addr) []netip.Addr {
 
 func (p Plan) prefixes(pick func(stack) netip.Prefix) []netip.Prefix {
 	var out []netip.Prefix
-	for _, s := range p.Family.stacks() {
+	for _, s := range p.stacks() {
 		out = append(out, pick(s))
 	}
 	return out

@@ -28,7 +28,7 @@ func Machine(l state.NodeLayout) network.Machine {
 
 // Boot brings a node up as far as it gets without the API server: network, disks, container runtime, images.
 func Boot(ctx context.Context, l state.NodeLayout, c *state.Cluster, images []image.Archive) error {
-	plan := network.Plan{Family: c.Family}
+	plan := c.Plan()
 	if err := network.MakeNode(ctx, plan, Machine(l), l.ControlPlaneNetns()); err != nil {
 		return err
 	}

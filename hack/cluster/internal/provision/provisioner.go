@@ -18,7 +18,28 @@ import (
 const Name = "cluster.quorate.dev/local"
 
 // provisioner makes volumes below Root, one folder per node.
-type provisioner struct{ root string }
+type provisioner struct {
+	root    string
+	backend Backend
+}
+
+// Backend creates and deletes the storage behind volumes. Both functions must be idempotent.
+type Backend struct {
+	create func(v storage.Volume, ctx context.Context, bytes int64) error
+	delete func(v storage.Volume, ctx context.Context) error
+	// resizable is true if volumes can grow.
+	resizable bool
+}
+
+var (
+	// LoopDevices gives each volume a filesystem of the requested size. It needs root.
+	LoopDevices = Backend{create: storage.Volume.Create, delete: storage.Volume.Delete, resizable: true}
+	// Folders gives each volume a plain folder, whose size is not enforced.
+	Folders = Backend{
+		create: func(v storage.Volume, _ context.Context, _ int64) error { return os.MkdirAll(v.Mountpoint(), 0o700) },
+		delete: func(v storage.Volume, _ context.Context) error { return os.RemoveAll(v.Mountpoint()) },
+	}
+)
 
 var errNoNode = errors.New("no node was selected: the StorageClass must have volumeBindingMode WaitForFirstConsumer")
 
@@ -37,7 +58,7 @@ func (p provisioner) Provision(ctx context.Context, o controller.ProvisionOption
 	}
 	request := o.PVC.Spec.Resources.Requests[corev1.ResourceStorage]
 	v := storage.Volume{Dir: dir, Name: o.PVName}
-	if err := v.Create(ctx, request.Value()); err != nil {
+	if err := p.backend.create(v, ctx, request.Value()); err != nil {
 		return nil, controller.ProvisioningInBackground, err
 	}
 	return persistentVolume(o, v), controller.ProvisioningFinished, nil
@@ -52,7 +73,7 @@ func (p provisioner) Delete(ctx context.Context, pv *corev1.PersistentVolume) er
 	if filepath.Dir(filepath.Clean(dir)) != p.root {
 		return &controller.IgnoredError{Reason: "its path is outside " + p.root}
 	}
-	return storage.Volume{Dir: filepath.Clean(dir), Name: name}.Delete(ctx)
+	return p.backend.delete(storage.Volume{Dir: filepath.Clean(dir), Name: name}, ctx)
 }
 
 func checkClaim(c *corev1.PersistentVolumeClaim) error {

@@ -13,7 +13,7 @@ import (
 )
 
 // Run provisions below root, for the cluster of the kubeconfig, until the context ends.
-func Run(ctx context.Context, kubeconfig, root string) error {
+func Run(ctx context.Context, kubeconfig, root string, backend Backend) error {
 	cfg, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
 		return fmt.Errorf("read kubeconfig: %w", err)
@@ -25,11 +25,14 @@ func Run(ctx context.Context, kubeconfig, root string) error {
 	}
 	factory := informers.NewSharedInformerFactory(client, 0)
 	claims := factory.Core().V1().PersistentVolumeClaims().Informer()
-	grow, err := newResizer(client, claims)
-	if err != nil {
-		return err
+	if backend.resizable {
+		grow, err := newResizer(client, claims)
+		if err != nil {
+			return err
+		}
+		go grow.run(ctx)
 	}
-	c := controller.NewProvisionController(ctx, client, Name, provisioner{root: root},
+	c := controller.NewProvisionController(ctx, client, Name, provisioner{root: root, backend: backend},
 		controller.LeaderElection(false),
 		controller.Threadiness(16),
 		controller.ClaimsInformer(claims),
@@ -38,7 +41,6 @@ func Run(ctx context.Context, kubeconfig, root string) error {
 		controller.RateLimiter(workqueue.NewTypedItemExponentialFailureRateLimiter[string](200*time.Millisecond, 10*time.Second)),
 	)
 	factory.Start(ctx.Done())
-	go grow.run(ctx)
 	c.Run(ctx)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,14 +17,35 @@ import (
 type Cluster struct {
 	Family network.Family `json:"family"`
 	Domain string         `json:"domain"`
-	// Port is where the API server answers on 127.0.0.1.
+	// Loopback is the subnet of an embedded cluster. It is unset if the nodes run kubelets.
+	Loopback netip.Prefix `json:"loopback,omitzero"`
+	// Port is the API server's port on the host.
 	Port      int    `json:"port"`
 	NextIndex int    `json:"nextIndex"`
 	Nodes     []Node `json:"nodes"`
 }
 
+// Embedded reports whether the cluster's pods are plain processes on loopback addresses, rather than containers of kubelets.
+func (c *Cluster) Embedded() bool { return c.Loopback.IsValid() }
+
+// Plan returns the cluster's address plan.
+func (c *Cluster) Plan() network.Plan { return network.Plan{Family: c.Family, Loopback: c.Loopback} }
+
+// ControlPlaneAddress returns a port on the control plane's address inside the cluster.
+func (c *Cluster) ControlPlaneAddress(port uint16) netip.AddrPort {
+	return netip.AddrPortFrom(c.Plan().ControlPlane()[0], port)
+}
+
+// ServerURL is the URL at which the host reaches the API server.
+func (c *Cluster) ServerURL() string {
+	if c.Embedded() {
+		return "https://" + c.ControlPlaneAddress(uint16(c.Port)).String()
+	}
+	return fmt.Sprintf("https://127.0.0.1:%d", c.Port)
+}
+
 // ErrNoCluster says that the state folder holds no cluster.
-var ErrNoCluster = errors.New("there is no cluster here; start one with: quorate-cluster up")
+var ErrNoCluster = errors.New("there is no cluster here; start one with: make cluster-up")
 
 func (l Layout) clusterFile() string { return filepath.Join(l.Root, "cluster.json") }
 
@@ -38,7 +60,7 @@ func (l Layout) Load() (*Cluster, error) {
 	}
 	c := &Cluster{}
 	if err := json.Unmarshal(text, c); err != nil {
-		return nil, fmt.Errorf("%s is damaged (%w); remove the cluster with: quorate-cluster down", l.clusterFile(), err)
+		return nil, fmt.Errorf("%s is damaged (%w); remove the cluster with: make cluster-down", l.clusterFile(), err)
 	}
 	return c, nil
 }

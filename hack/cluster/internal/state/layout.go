@@ -67,6 +67,12 @@ func (l Layout) Settings() string { return filepath.Join(l.Root, "kernel-setting
 // Images is the folder of the image tarballs that every node gets.
 func (l Layout) Images() string { return filepath.Join(l.Root, "images") }
 
+// VolumeRoot holds one folder of volumes for each node.
+func (l Layout) VolumeRoot() string { return filepath.Join(l.Root, "volumes") }
+
+// Pods holds one folder for each pod of an embedded cluster.
+func (l Layout) Pods() string { return filepath.Join(l.Root, "pods") }
+
 // Run is the short-lived folder: sockets, and what a reboot clears. It is short because socket paths are.
 func (l Layout) Run() string { return filepath.Join("/run", "quorate-"+l.ID) }
 
@@ -79,9 +85,9 @@ func (l Layout) ControlPlaneCgroup() string { return l.Cgroup() + "/control-plan
 // ControlPlaneNetns is the network namespace with the bridge.
 func (l Layout) ControlPlaneNetns() string { return "q" + l.ID + "-cp" }
 
-// MakeFolders creates the folders that every other step expects.
-func (l Layout) MakeFolders() error {
-	for _, dir := range []string{l.Root, l.PKI("etcd"), l.Config(""), filepath.Dir(l.Log("x")), l.Records(), l.EtcdDir(), l.Images(), l.Run()} {
+// MakeFolders creates the folders that every other step expects, and the extra ones.
+func (l Layout) MakeFolders(extra ...string) error {
+	for _, dir := range append(extra, l.Root, l.PKI("etcd"), l.Config(""), filepath.Dir(l.Log("x")), l.Records(), l.EtcdDir()) {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return fmt.Errorf("create folder: %w", err)
 		}

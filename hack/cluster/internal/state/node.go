@@ -64,7 +64,7 @@ func (l NodeLayout) SystemCgroup() string { return l.Cgroup() + "/system" }
 func (l NodeLayout) Socket() string { return l.RunPath("containerd.sock") }
 
 // Volumes is the folder with the node's volumes: NAME.img and the folder NAME it is mounted at.
-func (l NodeLayout) Volumes() string { return filepath.Join(l.Root, "volumes", l.Node.Name) }
+func (l NodeLayout) Volumes() string { return filepath.Join(l.VolumeRoot(), l.Node.Name) }
 
 // Daemon is the record name of one of the node's daemons.
 func (l NodeLayout) Daemon(name string) string { return l.Node.Name + "." + name }

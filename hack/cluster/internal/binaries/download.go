@@ -1,0 +1,74 @@
+package binaries
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+)
+
+// OfficialURL is the base URL of Kubernetes' release binaries: https://kubernetes.io/releases/download/#binaries.
+const OfficialURL = "https://dl.k8s.io/release"
+
+// ErrChecksum means that a download does not match its published SHA-256.
+var ErrChecksum = errors.New("wrong checksum")
+
+func (i Installer) downloadRelease(ctx context.Context, prefix string) error {
+	if err := os.MkdirAll(filepath.Join(prefix, "bin"), 0o755); err != nil {
+		return err
+	}
+	for _, name := range Programs {
+		url := fmt.Sprintf("%s/v%s/bin/%s/%s/%s", strings.TrimSuffix(i.ReleaseURL, "/"), i.Release.Official, runtime.GOOS, runtime.GOARCH, name)
+		if err := i.downloadProgram(ctx, url, filepath.Join(prefix, "bin", name)); err != nil {
+			return errors.Join(err, os.RemoveAll(prefix))
+		}
+	}
+	return nil
+}
+
+// downloadProgram makes the file executable only after it has matched the checksum at url.sha256.
+func (i Installer) downloadProgram(ctx context.Context, url, path string) error {
+	var published strings.Builder
+	if err := download(ctx, url+".sha256", &published, 2*sha256.Size, 30*time.Second); err != nil {
+		return err
+	}
+	fmt.Fprintln(i.Out, "downloading", url)
+	file, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	hash := sha256.New()
+	if err := errors.Join(download(ctx, url, io.MultiWriter(file, hash), 1<<30, 15*time.Minute), file.Close()); err != nil {
+		return err
+	}
+	if hex.EncodeToString(hash.Sum(nil)) != published.String() {
+		return fmt.Errorf("%w for %s, so it was deleted. Run the command again, or set KUBERNETES_RELEASE_URL to another mirror", ErrChecksum, url)
+	}
+	return os.Chmod(path, 0o755)
+}
+
+// download copies at most limit bytes of url to out.
+func download(ctx context.Context, url string, out io.Writer, limit int64, timeout time.Duration) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return err
+	}
+	response, err := (&http.Client{Timeout: timeout}).Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("GET %s: %s", url, response.Status)
+	}
+	_, err = io.Copy(out, io.LimitReader(response.Body, limit))
+	return err
+}
