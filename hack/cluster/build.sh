@@ -3,13 +3,13 @@
 # each component carries a stamp, the hash of its sources and go.sum.
 #
 #   build.sh BIN            build what is out of date
-#   build.sh BIN tool       only the named components: kubernetes etcd coredns cni tool
+#   build.sh BIN tool       only the named components: kubernetes etcd coredns cni tool installer
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 bin=${1:?usage: build.sh BIN [component...]}
 shift
-mkdir -p "$bin/.stamps" "$bin/cni"
+mkdir -p "$bin/.stamps"
 bin=$(cd "$bin" && pwd)
 
 kubernetes_version=v1.37.2
@@ -44,30 +44,38 @@ build_kubernetes() {
   done
 }
 
+build_packages() {
+  go -C "$here" build -ldflags '-s -w' -o "$1/" "${@:2}"
+}
+
 build_etcd() {
-  (cd "$here/etcd" && go build -ldflags '-s -w' -o "$bin/etcd" .)
+  build_packages "$bin" ./cmd/etcd
   ln -sfn etcd "$bin/etcdctl"
 }
 
 build_coredns() {
-  (cd "$here/coredns" && go build -ldflags '-s -w' -o "$bin/coredns" .)
+  build_packages "$bin" ./cmd/coredns
 }
 
 build_cni() {
-  local plugins=github.com/containernetworking/plugins/plugins
-  (cd "$here/cni" && go build -ldflags '-s -w' -o "$bin/cni/" \
-    $plugins/main/bridge $plugins/main/loopback $plugins/ipam/host-local $plugins/meta/portmap)
+  build_packages "$bin/cni" tool # the tool directives of go.mod
 }
 
 build_tool() {
-  (cd "$here" && go build -ldflags '-s -w' -o "$bin/" ./cmd/quorate-cluster ./cmd/pause)
+  build_packages "$bin" ./cmd/quorate-cluster ./cmd/pause
 }
 
-# sources lists the files a component is made of. The tool is everything that is not another component's.
+build_installer() {
+  build_packages "$bin" ./cmd/install-kubernetes
+}
+
+# sources lists the files that a component is made of, relative to this folder.
 sources() {
   case $1 in
-    tool) find "$here/cmd" "$here/internal" "$here/go.mod" "$here/go.sum" -type f ;;
-    *) find "$here/$1" -type f ;;
+    kubernetes) find kubernetes -type f ;;
+    tool | installer) find cmd internal go.mod go.sum -type f ;;
+    cni) ls go.mod go.sum ;;
+    *) find "cmd/$1" go.mod go.sum -type f ;;
   esac
 }
 
@@ -75,7 +83,7 @@ sources() {
 stamp_of() {
   {
     go env GOVERSION
-    sources "$1" | LC_ALL=C sort | xargs sha256sum | sed "s#$here/##"
+    (cd "$here" && sources "$1" | LC_ALL=C sort | xargs sha256sum)
     sha256sum <"$here/build.sh"
   } | sha256sum | cut -d' ' -f1
 }
@@ -94,11 +102,11 @@ build() {
   [[ -f "$bin/.stamps/$component" && $(<"$bin/.stamps/$component") == "$stamp" ]] && return
   started=$SECONDS
   echo "cluster: building $component${2:+ ($2)}"
-  (exec 9>&-; while sleep 30 &>/dev/null; do echo "cluster: still building $component, $((SECONDS - started)) s"; done) &
+  (exec 9>&-; while sleep 30 &>/dev/null && kill -0 $$ 2>/dev/null; do echo "cluster: still building $component, $((SECONDS - started)) s"; done) &
   ticker=$!
   if ! "build_$component"; then
     kill "$ticker" 2>/dev/null || true
-    echo "cluster: building $component failed; the compiler's words are above" >&2
+    echo "cluster: building $component failed; the compiler's output is above" >&2
     exit 1
   fi
   kill "$ticker" 2>/dev/null || true
@@ -110,16 +118,16 @@ build() {
 for component in "${@:-all}"; do
   case $component in
     all)
-      (exec 9>&- &>/dev/null; fetch etcd coredns kubernetes) &
+      (exec 9>&- &>/dev/null; fetch kubernetes) &
       build tool
       build etcd
       build cni
       build coredns
       build kubernetes "about five minutes the first time on two cores"
       ;;
-    kubernetes | etcd | coredns | cni | tool) build "$component" ;;
+    kubernetes | etcd | coredns | cni | tool | installer) build "$component" ;;
     *)
-      echo "cluster: there is no component $component; there are kubernetes, etcd, coredns, cni and tool" >&2
+      echo "cluster: there is no component $component; there are kubernetes, etcd, coredns, cni, tool and installer" >&2
       exit 2
       ;;
   esac

@@ -1,4 +1,5 @@
-// Command demo goes the whole way: it starts a Kubernetes, installs Quorate,
-// applies a sample, waits, and puts and gets a key as an application would.
-// It runs make and kubectl, and says what it does and how long that takes.
+// Command demo starts a Kubernetes, installs Quorate and creates an etcd cluster. While a client writes, it destroys a member's volume
+// and rolls out a setting. It fails if an acknowledged write is lost.
+//
+// It uses only make, kubectl and the standard library, so that it reports progress within seconds on empty build caches.
 package main

@@ -2,175 +2,110 @@ package main
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
 	"fmt"
-	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
 
 const (
-	sample    = "config/samples/etcdcluster.yaml"
-	name      = "demo" // as the sample says
-	patience  = 5 * time.Minute
-	poll      = 300 * time.Millisecond
-	operator  = "deployment/quorate-operator"
-	namespace = "quorate-system"
-	// imageAnnotation, on the operator's Deployment: the image that the demo
-	// last saw it start with. The tag stays the same while the code changes.
-	imageAnnotation = "etcd.quorate.dev/demo-image"
+	operatorDeployment = "deployment/quorate-operator"
+	operatorNamespace  = "--namespace=quorate-system"
 )
 
-// kubectl speaks to one cluster, and to no other.
-type kubectl struct {
-	program string
-	flags   []string
-}
+// kubectl runs kubectl. The zero value uses $PATH and the user's kubeconfig.
+type kubectl struct{ dir, kubeconfig string }
 
 func (k kubectl) run(ctx context.Context, args ...string) (string, error) {
-	return quiet(ctx, "", k.program, append(k.flags, args...)...)
+	return k.runWithInput(ctx, "", args...)
 }
 
-func (k kubectl) apply(ctx context.Context, manifest string) error {
-	_, err := quiet(ctx, manifest, k.program, append(k.flags, "apply", "-f", "-")...)
+func (k kubectl) runWithInput(ctx context.Context, stdin string, args ...string) (string, error) {
+	if k.kubeconfig != "" {
+		args = append([]string{"--kubeconfig", k.kubeconfig}, args...)
+	}
+	return output(ctx, stdin, filepath.Join(k.dir, "kubectl"), args...)
+}
+
+// show prints a command as a user would type it, and runs it.
+func (k kubectl) show(ctx context.Context, args ...string) error {
+	typed := slices.Clone(args)
+	for i, arg := range typed {
+		if strings.Contains(arg, `"`) {
+			typed[i] = "'" + arg + "'"
+		}
+	}
+	printIndented("$ kubectl " + strings.Join(typed, " "))
+	_, err := k.run(ctx, args...)
 	return err
 }
 
+// install applies config/default. It restarts an operator that runs another build under the same tag.
 func (d *demo) install(ctx context.Context) error {
-	before, _ := d.kubectl.run(ctx, "--namespace", namespace, "get", operator, "-o",
-		`jsonpath={.metadata.name} {.metadata.annotations.etcd\.quorate\.dev/demo-image}`)
-	if _, err := d.kubectl.run(ctx, "apply", "-k", "config/default"); err != nil {
-		return err
-	}
-	image := operatorImage()
-	if deployed, ran, _ := strings.Cut(before, " "); deployed != "" && ran != image {
-		say("the operator's image is a new one: restarting it")
-		if _, err := d.kubectl.run(ctx, "--namespace", namespace, "rollout", "restart", operator); err != nil {
-			return err
-		}
-	}
-	if _, err := d.kubectl.run(ctx, "--namespace", namespace, "annotate", "--overwrite", operator, imageAnnotation+"="+image); err != nil {
-		return err
-	}
-	_, err := d.kubectl.run(ctx, "--namespace", namespace, "rollout", "status", operator, "--timeout", patience.String())
-	return err
-}
-
-// operatorImage identifies the image that `make images` last built; empty
-// where the images come from elsewhere.
-func operatorImage() string {
-	tar, err := os.ReadFile(".images/operator.tar")
+	id, err := d.operatorID(ctx)
 	if err != nil {
-		return ""
+		return err
 	}
-	sum := sha256.Sum256(tar)
-	return hex.EncodeToString(sum[:8])
-}
-
-func (d *demo) apply(ctx context.Context) error {
-	out, err := d.kubectl.run(ctx, "apply", "-f", sample)
-	say(out)
-	return err
-}
-
-// cluster is what the demo reads of an EtcdCluster.
-type cluster struct {
-	Metadata struct {
-		Namespace  string
-		Generation int64
+	runningID, notInstalled := d.kubectl.run(ctx, operatorNamespace, "get", operatorDeployment,
+		"-o", `jsonpath={.metadata.annotations.etcd\.quorate\.dev/demo-image}`)
+	if err := d.kubectl.show(ctx, "apply", "-k", "config/default"); err != nil {
+		return err
 	}
-	Status struct {
-		ServiceName string
-		Conditions  []struct {
-			Type, Status, Reason, Message string
-			ObservedGeneration            int64
-		}
-	}
-}
-
-// ready says whether this generation is served, and otherwise why not.
-func (c cluster) ready() (bool, string) {
-	for _, condition := range c.Status.Conditions {
-		if condition.Type == "Ready" {
-			is := condition.Status == "True" && condition.ObservedGeneration == c.Metadata.Generation
-			return is, condition.Reason + ": " + condition.Message
-		}
-	}
-	return false, "the operator has not looked at it yet"
-}
-
-// await shows each thing that the operator says until the cluster is Ready.
-func (d *demo) await(ctx context.Context) error {
-	said := ""
-	for deadline := time.Now().Add(patience); ; {
-		out, err := d.kubectl.run(ctx, "get", "etcd", name, "-o", "json")
-		if err == nil {
-			err = json.Unmarshal([]byte(out), &d.cluster)
-		}
-		ready, words := d.cluster.ready()
-		if err != nil {
-			words = err.Error()
-		}
-		if words != said {
-			say(words)
-			said = words
-		}
-		if ready {
-			return nil
-		}
-		if time.Now().After(deadline) {
-			return fmt.Errorf("it is not Ready after %v. The operator says: %s", patience, said)
-		}
-		if err := rest(ctx); err != nil {
+	if notInstalled == nil && runningID != id {
+		if err := d.kubectl.show(ctx, operatorNamespace, "rollout", "restart", operatorDeployment); err != nil {
 			return err
 		}
 	}
+	if _, err := d.kubectl.run(ctx, operatorNamespace, "annotate", "--overwrite", operatorDeployment, "etcd.quorate.dev/demo-image="+id); err != nil {
+		return err
+	}
+	return poll(ctx, "the operator", func() (bool, error) {
+		if _, err := d.kubectl.run(ctx, operatorNamespace, "rollout", "status", operatorDeployment, "--timeout=10s"); err == nil {
+			return true, nil
+		}
+		return false, d.checkImages(ctx, operatorNamespace)
+	})
 }
 
-func rest(ctx context.Context) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(poll):
-		return nil
+// checkImages fails if one of the selected pods waits for an image that its node cannot pull.
+func (d *demo) checkImages(ctx context.Context, selection string) error {
+	images, _ := d.kubectl.run(ctx, "get", "pods", selection,
+		"-o", `jsonpath={.items[*].status.containerStatuses[?(@.state.waiting.reason=="ImagePullBackOff")].image}`)
+	if images != "" {
+		return fmt.Errorf("the nodes cannot pull %s. Build the images with make docker-images docker-load-image, and load them as docs/install.md shows", images)
+	}
+	return nil
+}
+
+// diagnosed returns a step that prints the cluster's state if run fails.
+func (d *demo) diagnosed(run func(context.Context) error) func(context.Context) error {
+	return func(ctx context.Context) error {
+		err := run(ctx)
+		if err != nil && ctx.Err() == nil {
+			d.printState(ctx)
+		}
+		return err
 	}
 }
 
-// explain shows what Kubernetes knows when a step has failed.
-func (d *demo) explain() {
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+func (d *demo) printState(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	if _, err := d.kubectl.run(ctx, "version"); err != nil {
-		return // no Kubernetes yet: the step's own words are all there is
-	}
 	for _, args := range [][]string{
-		{"get", "etcd", name, "-o", `jsonpath={range .status.conditions[*]}{.type}={.status} {.reason}: {.message}{"\n"}{end}`},
-		{"get", "pods,pvc", "-o", "wide"},
+		{"get", "etcd,pods,pvc", "-o", "wide"},
 		{"get", "events", "--sort-by=.lastTimestamp", "--field-selector=type=Warning"},
-		{"--namespace", namespace, "get", "pods"},
-		{"--namespace", namespace, "logs", operator, "--tail=15"},
+		{operatorNamespace, "get", "pods"},
+		{operatorNamespace, "logs", operatorDeployment, "--tail=10"},
 	} {
 		out, err := d.kubectl.run(ctx, args...)
 		if err != nil {
-			out = err.Error()
+			continue
 		}
-		fmt.Println("\n  kubectl", strings.Join(args, " "))
-		say(last(out, 12))
-	}
-}
-
-// last returns the last lines, each cut where a terminal ends: an operator's
-// log line is long.
-func last(text string, n int) string {
-	const width = 240
-	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
-	lines = lines[max(0, len(lines)-n):]
-	for i, line := range lines {
-		if len(line) > width {
-			lines[i] = line[:width] + " ..."
+		printIndented("\n$ kubectl " + strings.Join(args, " "))
+		lines := strings.Split(out, "\n")
+		for _, line := range lines[max(0, len(lines)-16):] {
+			printIndented(fmt.Sprintf("%.240s", line))
 		}
 	}
-	return strings.Join(lines, "\n")
 }

@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime"
+	"strings"
 	"syscall"
+	"time"
 )
 
 func main() {
-	cluster := flag.String("cluster", "local", "local, kind or current")
-	state := flag.String("state", ".cluster", "folder of the local cluster")
+	cluster := flag.String("cluster", "embedded", "embedded, local, kind, minikube or current")
+	state := flag.String("state", ".embedded", "state folder of the embedded or local Kubernetes")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
@@ -23,47 +26,37 @@ func main() {
 	}
 }
 
+// demo is the state of one run.
+type demo struct {
+	*provider
+	// cluster is the EtcdCluster as it was last read.
+	cluster etcdCluster
+	audit   auditResult
+}
+
 func run(ctx context.Context, cluster, state string) error {
-	p, err := choose(cluster, state)
+	p, err := newProvider(cluster, state, runtime.GOOS)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("Quorate demo on %s\n", p.where)
-	if err := p.missing(); err != nil {
+	fmt.Printf("Quorate demo on %s\n", p.description)
+	d, start := &demo{provider: p}, time.Now()
+	err = runSteps(ctx, append(p.prepare,
+		step{"Install Quorate", d.diagnosed(d.install)},
+		step{"Create an etcd cluster", d.diagnosed(d.createCluster)},
+		step{"Start a client that writes through the Service, over mutual TLS", d.diagnosed(d.startWriter)},
+		step{"Destroy a member's volume", d.diagnosed(d.destroyVolume)},
+		step{"Roll out a new setting", d.diagnosed(d.rollOut)},
+		step{"Read every acknowledged write from every member", d.diagnosed(d.verifyWrites)},
+	))
+	if ctx.Err() != nil {
+		return errors.New("interrupted. Run the same command to continue, or clean up with: " + p.cleanUp)
+	}
+	if err != nil {
 		return err
 	}
-	d := &demo{kubectl: p.kubectl}
-	d.steps = append(p.prepare, []step{
-		{title: "install Quorate: kubectl apply -k config/default", do: d.install},
-		{title: "apply " + sample, do: d.apply},
-		{title: "wait until the cluster is Ready", do: d.await},
-		{title: "put a key through the client Service, over mTLS", do: d.put},
-		{title: "get it back", do: d.get},
-	}...)
-	if err := d.run(ctx); err != nil {
-		if errors.Is(err, context.Canceled) {
-			return errors.New("interrupted; what was started is still there, and make demo goes on from it")
-		}
-		d.explain()
-		return err
-	}
-	return d.conclude(ctx, p)
-}
-
-// choose returns the place to run in. Only the word given on the command line
-// leads to a cluster that the demo did not make.
-func choose(cluster, state string) (*place, error) {
-	switch cluster {
-	case "local":
-		return local(state), nil
-	case "kind":
-		return kind(state), nil
-	case "current":
-		return current(), nil
-	default:
-		return nil, fmt.Errorf("there is no CLUSTER=%s; there are\n"+
-			"  make demo                  a local Kubernetes of its own, on Linux as root\n"+
-			"  make demo CLUSTER=kind     a kind cluster named quorate, with Docker\n"+
-			"  make demo CLUSTER=current  the current context of kubectl", cluster)
-	}
+	fmt.Printf("\nDone in %s: %d writes acknowledged, %d lost. The longest pause between two writes was %s.\n",
+		time.Since(start).Round(time.Second), d.audit.Acknowledged, d.audit.Lost, d.audit.LongestPause.Round(time.Millisecond))
+	fmt.Printf("\nThe cluster is still running. Try it:\n\n  %s\n\nTo remove it: %s\n", strings.Join(p.nextCommands(), "\n  "), p.cleanUp)
+	return nil
 }

@@ -2,13 +2,14 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,98 +17,115 @@ import (
 	"github.com/quorate/quorate/hack/internal/cause"
 )
 
-// step is one thing that the demo does.
+const (
+	waitTimeout  = 5 * time.Minute
+	pollInterval = 500 * time.Millisecond
+	// maxSilence is how long a command may print nothing before the demo shows that it is still running.
+	maxSilence = 35 * time.Second
+)
+
 type step struct {
 	title string
-	do    func(context.Context) error
-	// first is how long it took where nothing had been built before, on two cores. Afterwards every step takes seconds.
-	first time.Duration
+	run   func(context.Context) error
 }
 
-func (s step) String() string {
-	if s.first == 0 {
-		return s.title
-	}
-	return fmt.Sprintf("%s (%v the first time on two cores, then seconds)", s.title, s.first)
-}
-
-// demo is one run.
-type demo struct {
-	kubectl kubectl
-	steps   []step
-	took    []time.Duration
-	cluster cluster
-	value   string
-}
-
-func (d *demo) run(ctx context.Context) error {
-	for i, s := range d.steps {
-		fmt.Printf("\n[%d/%d] %s\n", i+1, len(d.steps), s)
+func runSteps(ctx context.Context, steps []step) error {
+	for i, s := range steps {
+		fmt.Printf("\n[%d/%d] %s\n", i+1, len(steps), s.title)
 		start := time.Now()
-		err := s.do(ctx)
-		d.took = append(d.took, time.Since(start))
-		if ctx.Err() != nil {
-			return ctx.Err()
+		if err := s.run(ctx); err != nil {
+			return err
 		}
-		if err != nil {
-			return fmt.Errorf("step %d, %s: %w", i+1, s.title, err)
-		}
-		fmt.Printf("      %.1f s\n", d.took[i].Seconds())
+		printIndented(fmt.Sprintf("(%.0f s)", time.Since(start).Seconds()))
 	}
 	return nil
 }
 
-// makeTarget runs targets of the Makefile and shows what they print.
-func makeTarget(targets ...string) func(context.Context) error {
-	return func(ctx context.Context) error {
-		return stream(ctx, "make", append([]string{"--no-print-directory"}, targets...)...)
+// poll calls check until it reports done or an error.
+func poll(ctx context.Context, waitingFor string, check func() (done bool, err error)) error {
+	for timeout := time.After(waitTimeout); ; {
+		if done, err := check(); done || err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-timeout:
+			return fmt.Errorf("waited %s for %s; the cluster's state is above", waitTimeout, waitingFor)
+		case <-time.After(pollInterval):
+		}
 	}
 }
 
-// stream runs a command and shows its output, indented, as it comes.
+func makeTarget(args ...string) func(context.Context) error {
+	return func(ctx context.Context) error { return stream(ctx, "make", args...) }
+}
+
+var (
+	// exitNotice matches the lines with which make and go run only repeat that a command has failed.
+	exitNotice = regexp.MustCompile(`^make(\[\d+\])?: \*\*\* (\[|Waiting)|^exit status \d+$|^\s*$`)
+	// errorDecoration matches what make and hack/cluster put around an error message.
+	errorDecoration = regexp.MustCompile(`^\S+ \*\*\* |\.  Stop\.$|^cluster: `)
+)
+
+// stream runs a command and shows its output. The error is the advice for a known cause, or else the command's last line.
 func stream(ctx context.Context, name string, args ...string) error {
 	reader, writer := io.Pipe()
-	shown := make(chan struct{})
-	go func() {
-		defer close(shown)
-		for lines := bufio.NewScanner(reader); lines.Scan(); {
-			say(lines.Text())
-		}
-		_, _ = io.Copy(io.Discard, reader) // a line too long to scan must not block the command
-	}()
+	lastLine := make(chan string)
+	go func() { lastLine <- printProgress(reader) }()
 	advice, err := cause.Run(ctx, writer, func(out io.Writer) error {
 		cmd := exec.CommandContext(ctx, name, args...)
-		cmd.Stdout, cmd.Stderr = out, out
+		cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, 5*time.Second
 		return cmd.Run()
 	})
 	_ = writer.Close()
-	<-shown
-	if err != nil {
-		return fmt.Errorf("%s %s failed. %s", name, strings.Join(args, " "), cmp.Or(advice, "Its output is above."))
+	if line := <-lastLine; err != nil {
+		return errors.New(cmp.Or(advice, errorDecoration.ReplaceAllString(line, ""), name+": "+err.Error()))
 	}
 	return nil
 }
 
-// quiet runs a command and returns what it printed; an error carries what it complained of.
-func quiet(ctx context.Context, input string, name string, args ...string) (string, error) {
-	var out, complaint bytes.Buffer
-	cmd := exec.CommandContext(ctx, name, args...)
-	cmd.Stdin = strings.NewReader(input)
-	cmd.Stdout, cmd.Stderr = &out, &complaint
-	if err := cmd.Run(); err != nil {
-		return out.String(), fmt.Errorf("%s: %s", filepath.Base(name), distinct(complaint.String()))
+// printProgress prints a command's output, fills long silences, and returns the last line.
+func printProgress(out io.Reader) (lastLine string) {
+	lines, start := make(chan string), time.Now()
+	go func() {
+		defer close(lines)
+		for scanner := bufio.NewScanner(out); scanner.Scan(); {
+			lines <- scanner.Text()
+		}
+		_, _ = io.Copy(io.Discard, out) // a line that is too long to scan must not block the command
+	}()
+	for {
+		select {
+		case line, open := <-lines:
+			if !open {
+				return lastLine
+			}
+			if !exitNotice.MatchString(line) {
+				lastLine = line
+				printIndented(line)
+			}
+		case <-time.After(maxSilence):
+			printIndented(fmt.Sprintf("still running, %.0f s", time.Since(start).Seconds()))
+		}
 	}
-	return out.String(), nil
 }
 
-// distinct drops repeated lines: kubectl says the same for each object.
-func distinct(complaint string) string {
-	lines := strings.Split(strings.TrimSpace(complaint), "\n")
-	return strings.Join(slices.Compact(lines), "\n")
+// output runs a command and returns its trimmed standard output. The error holds its standard error.
+func output(ctx context.Context, stdin, name string, args ...string) (string, error) {
+	var stderr strings.Builder
+	cmd := exec.CommandContext(ctx, name, args...)
+	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		lines := slices.Compact(strings.Split(strings.TrimSpace(stderr.String()), "\n")) // kubectl repeats an error for each object
+		return "", fmt.Errorf("%s: %s", filepath.Base(name), cmp.Or(strings.Join(lines, "\n"), err.Error()))
+	}
+	return strings.TrimSpace(string(out)), nil
 }
 
-func say(lines string) {
-	for line := range strings.Lines(strings.TrimRight(lines, "\n") + "\n") {
-		fmt.Print("      ", line)
+func printIndented(text string) {
+	for line := range strings.SplitSeq(text, "\n") {
+		fmt.Println("      " + line)
 	}
 }

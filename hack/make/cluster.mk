@@ -1,92 +1,150 @@
-# The local Kubernetes: built from Go modules, run by hack/cluster. `make cluster-up` is all that is needed.
+# The Kubernetes of the demo and the tests, run by hack/cluster. It is either embedded (pods are processes; no root) or local (real kubelets).
 
-CLUSTER_STATE ?= $(CURDIR)/.cluster
+# Not `?=`: only the command line, never the environment, may point the demo at a cluster that it did not create.
+CLUSTER = embedded
 NODES ?= 3
 FAMILY ?= ipv4
 CLUSTER_DOMAIN ?= cluster.local
 CONTROL_PLANE ?=
 
+CLUSTER_STATE ?= .cluster
+EMBEDDED_STATE ?= .embedded
 QUORATE_CLUSTER := $(CLUSTER_STATE)/bin/quorate-cluster --state $(CLUSTER_STATE)
 
-.PHONY: local-machine cluster-modules local-binaries cluster-up cluster-down cluster-status cluster-test
-
-local-machine:
-	@GOWORK=off go -C hack/cluster run ./cmd/machine $(CLUSTER_STATE)
-
-# Downloads what the first build needs, while Debian's packages are installed. That build reports what fails.
-cluster-modules:
-	@test -e $(CLUSTER_STATE)/bin/quorate-cluster || GOWORK=off go -C hack/cluster list -deps ./cmd/... &>/dev/null || true
-
-local-binaries: ## Build the local Kubernetes (about eight minutes the first time, a second when nothing changed)
-	@hack/cluster/build.sh $(CLUSTER_STATE)/bin
-
-cluster-up local-up: local-binaries ## Start or fix the local Kubernetes: NODES=3 FAMILY=ipv4|ipv6|dual CLUSTER_DOMAIN=cluster.local CONTROL_PLANE=1
-	@$(QUORATE_CLUSTER) up --nodes $(NODES) --family $(FAMILY) --cluster-domain $(CLUSTER_DOMAIN) $(if $(CONTROL_PLANE),--control-plane)
-
-cluster-down: ## End the local Kubernetes and leave nothing of it but the built binaries
-	@hack/cluster/build.sh $(CLUSTER_STATE)/bin tool
-	@$(QUORATE_CLUSTER) down
-	@for state in $(wildcard $(CURDIR)/dist/cluster-*); do $$state/bin/quorate-cluster --state $$state down; done
-
-cluster-status: ## Say what of the local Kubernetes runs
-	@$(QUORATE_CLUSTER) status
-
-cluster-test: local-binaries ## Test the local Kubernetes itself, on clusters of the test's own
-	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN=$(CLUSTER_STATE)/bin go test -count=1 -timeout 20m ./...
-
-# The whole way in one command. Only a word on the command line lets it touch a cluster that it did not make.
-
-CLUSTER = local
-
-.PHONY: demo
-
-demo: ## Start Kubernetes, install Quorate, run an etcd cluster and use it: CLUSTER=local|kind|current
-	@mkdir -p bin && go build -o bin/demo ./hack/demo
-	@LOAD_IMAGE="$(LOAD_IMAGE)" OPERATOR_IMAGE="$(OPERATOR_IMAGE)" MEMBER_IMAGE="$(MEMBER_IMAGE)" BACKUP_IMAGE="$(BACKUP_IMAGE)" \
-		bin/demo --cluster "$(CLUSTER)" --state "$(CLUSTER_STATE)"
+selected_state = $(if $(filter local,$(CLUSTER)),$(CLUSTER_STATE),$(EMBEDDED_STATE))
+up_flags = --nodes $(NODES) --family $(FAMILY) --cluster-domain $(CLUSTER_DOMAIN) $(if $(CONTROL_PLANE),--control-plane)
 
 # The image of test/load, an etcd client that the demo and the benchmark run in pods.
-
-images_dir := .images
 LOAD_IMAGE ?= ghcr.io/quorate/load:$(VERSION)
 
-# What the demo shows needs no backups: their image, which has the packages of three clouds, is not built for it.
-demo_tars := $(images_dir)/operator.tar $(images_dir)/member.tar $(images_dir)/load.tar
+.PHONY: demo
+demo: ## Start Kubernetes, install Quorate, and repair and roll a cluster under load: CLUSTER=embedded|local|kind|minikube|current
+	@mkdir -p bin && GOWORK=off go build -o bin/demo ./hack/demo
+	@LOAD_IMAGE="$(LOAD_IMAGE)" OPERATOR_IMAGE="$(OPERATOR_IMAGE)" MEMBER_IMAGE="$(MEMBER_IMAGE)" BACKUP_IMAGE="$(BACKUP_IMAGE)" \
+		EXPLORER_IMAGE="$(EXPLORER_IMAGE)" bin/demo --cluster "$(CLUSTER)" --state "$(selected_state)"
 
-.PHONY: load-image load-image-load docker-load-image demo-programs demo-own-programs demo-images-load
+.PHONY: cluster-up
+cluster-up: ## Start or repair a Kubernetes without installing Quorate: CLUSTER=embedded|local NODES=3
+	@: $(if $(filter embedded local,$(CLUSTER)),,$(error cluster-up starts only CLUSTER=embedded or CLUSTER=local. For others, run make demo))
+	@$(MAKE) $(CLUSTER)-up $(if $(filter embedded,$(CLUSTER)),embedded-images)
+	@echo 'Use it with: eval "$$(make env CLUSTER=$(CLUSTER))"'
 
-# The tool has most of what the others share, so it comes first. Quorate's programs take the processor that a linker leaves idle.
-demo-programs: images-tool
-	@$(MAKE) --no-print-directory -j2 local-binaries demo-own-programs
+# A cluster is stopped by the tool that started it, so this needs neither a build nor the network.
+.PHONY: cluster-down
+cluster-down: ## Stop the embedded and the local Kubernetes, and delete their data
+	@status=0; for state in $(EMBEDDED_STATE) $(wildcard dist/cluster-*) $(CLUSTER_STATE); do \
+		test ! -d $$state/daemons || $$state/bin/quorate-cluster --state $$state down || status=1; \
+	done; exit $$status
 
-demo-own-programs:
-	@GOMAXPROCS=1 nice -n 19 $(MAKE) --no-print-directory $(demo_tars:$(images_dir)/%.tar=$(images_dir)/bin/%)
+.PHONY: cluster-status
+cluster-status: ## Show which parts of the Kubernetes are running: CLUSTER=embedded|local
+	@: $(if $(wildcard $(selected_state)/cluster.json),,$(error There is no $(CLUSTER) Kubernetes. Start one with make demo CLUSTER=$(CLUSTER)))
+	@$(selected_state)/bin/quorate-cluster --state $(selected_state) status
 
-demo-images-load: $(demo_tars)
-	@$(QUORATE_CLUSTER) load $(demo_tars)
+.PHONY: picture
+picture: ## Record the terminal in README.md again, on the Kubernetes that make demo has left
+	@mkdir -p bin && go build -o bin/picture ./hack/picture
+	@bin/picture --state "$(selected_state)"
 
+# The embedded Kubernetes.
+
+embedded_bin := .embedded/bin
+embedded_images := $(embedded_bin)/images
+embedded_packages := ./cmd/operator ./cmd/member ./cmd/backup ./test/load
+embedded_flags = -overlay hack/cluster/_overlay/overlay.json -ldflags "$(images_ldflags)"
+
+.PHONY: linux-check
+linux-check:
+	@: $(if $(filter Linux,$(shell uname -s)),,$(error This target needs Linux. With Docker, run make demo CLUSTER=kind or make test-kind))
+
+.PHONY: kubernetes-programs
+kubernetes-programs: linux-check
+	@hack/cluster/build.sh $(embedded_bin) installer
+	@flock $(embedded_bin) $(embedded_bin)/install-kubernetes default $(embedded_bin)
+	@hack/cluster/build.sh $(embedded_bin) etcd
+
+.PHONY: kubernetes-oldest
+kubernetes-oldest: linux-check
+	@hack/cluster/build.sh bin/$@ installer etcd
+	@bin/$@/install-kubernetes oldest bin/$@
+
+.PHONY: embedded-binaries
+embedded-binaries: kubernetes-programs
+	@hack/cluster/build.sh $(embedded_bin) tool
+
+# Downloads the modules of later builds while an earlier one compiles. Those builds report what fails.
+.PHONY: download-modules
+download-modules:
+	@{ GOWORK=off go -C hack/cluster list -deps ./cmd/etcd ./cmd/quorate-cluster && go list -deps ./cmd/...; } &>/dev/null || true
+
+.PHONY: embedded-up
+embedded-up: embedded-binaries
+	@test -e $(EMBEDDED_STATE)/bin || { mkdir -p $(EMBEDDED_STATE) && ln -sfn "$(call absolute,$(embedded_bin))" $(EMBEDDED_STATE)/bin; }
+	@$(embedded_bin)/quorate-cluster --state $(EMBEDDED_STATE) up --embedded $(up_flags)
+
+# An image of the embedded Kubernetes is a program with the image's name and tag.
+.PHONY: embedded-images
+embedded-images: images-etcd-version
+	@go build $(embedded_flags) -o $(embedded_images)/ $(embedded_packages)
+	@for image in $(notdir $(OPERATOR_IMAGE) $(MEMBER_IMAGE) $(BACKUP_IMAGE) $(LOAD_IMAGE)); do ln -sf $${image%%:*} $(embedded_images)/$$image; done
+
+.PHONY: embedded-member
+embedded-member: ## Build the member with another etcd release for the embedded Kubernetes: ETCD_VERSION=3.6.16
+	@hack/etcd/build.sh $(ETCD_VERSION) $(embedded_images)/member-$(ETCD_VERSION) $(embedded_flags)
+	@ln -sf member-$(ETCD_VERSION) $(embedded_images)/$(notdir $(MEMBER_IMAGE))
+
+embedded_tests := Create|PodDeleted|Scale|ReplaceLostVolume|ConfigChange|RestoreFromVolume
+embedded_test_state := dist/cluster-test
+embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_state) down
+
+# The Kubernetes is the tests' own, so that they leave the user's demo alone. The demo installs Quorate, and is the first test.
+.PHONY: test-embedded
+test-embedded: $(gotestsum) embedded-binaries embedded-images ## Test the demo and whole clusters on an embedded Kubernetes; other tests: RUN=TestHibernate
+	@go build $(embedded_flags) -o $(embedded_images)/e2e-client:e2e ./test/e2e/client
+	@GOWORK=off go -C test/linearizability build -o /dev/null .
+	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; echo "running make demo; its output is in dist/demo.log"; \
+		$(MAKE) demo CLUSTER=embedded EMBEDDED_STATE=$(embedded_test_state) &>dist/demo.log || { cat dist/demo.log; exit 1; }; \
+		E2E_KUBECONFIG="$(CURDIR)/$(embedded_test_state)/kubeconfig" GOTESTSUM_FORMAT=testname \
+		$(GOTEST) -tags e2e ./test/e2e -count=1 -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
+
+.PHONY: test-embedded-nodes
+test-embedded-nodes: $(gotestsum) embedded-binaries embedded-images ## Test the embedded Kubernetes itself: authentication, restarts, clean-up
+	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN="$(CURDIR)/$(embedded_bin)" $(GOTEST) -count=1 -run '^TestEmbedded' ./test
+
+# The local Kubernetes.
+
+.PHONY: local-machine
+local-machine: linux-check
+	@GOWORK=off go -C hack/cluster run ./cmd/machine "$(call absolute,$(CLUSTER_STATE))"
+
+.PHONY: local-binaries
+local-binaries:
+	@hack/cluster/build.sh $(CLUSTER_STATE)/bin
+
+.PHONY: local-up
+local-up: local-machine local-binaries
+	@$(QUORATE_CLUSTER) up $(up_flags)
+
+.PHONY: cluster-test
+cluster-test: local-binaries ## Test the local Kubernetes itself, on clusters of the test's own
+	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN="$(call absolute,$(CLUSTER_STATE))/bin" go test -count=1 -timeout 20m -skip '^TestEmbedded' ./test
+
+.PHONY: load-image
 load-image: $(images_dir)/load.tar
 
+.PHONY: load-image-load
 load-image-load: load-image
 	@$(QUORATE_CLUSTER) load $(images_dir)/load.tar
 
 $(images_dir)/bin/load: FORCE
 	$(call images_build,./test/load)
 
-$(images_dir)/load.ref: reference = $(LOAD_IMAGE)
 $(images_dir)/load.ref: FORCE
 	@mkdir -p $(@D)
-	@echo "$(reference)" > $(images_new)
+	@echo "$(LOAD_IMAGE)" > $(images_new)
 	@$(images_replace)
 
-docker-load-image: $(images_dir)/bin/load ## Build the demo's client image with Docker
+.PHONY: docker-load-image
+docker-load-image: docker-check $(images_dir)/bin/load ## Build the demo's client image with Docker
 	@printf 'FROM scratch\nCOPY load /load\nUSER 65532:65532\nENTRYPOINT ["/load"]\n' \
-		| docker build --quiet --tag $(LOAD_IMAGE) --file - $(images_dir)/bin
-
-# The terminal in README.md, drawn from a real run: hack/picture.
-
-.PHONY: picture
-
-picture: ## Make README.md's picture anew, from a run on the local Kubernetes that make demo has left
-	@mkdir -p bin && go build -o bin/picture ./hack/picture
-	@bin/picture --state "$(CLUSTER_STATE)"
+		| docker buildx build --load --quiet --tag $(LOAD_IMAGE) --file - $(images_dir)/bin

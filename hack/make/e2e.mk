@@ -191,7 +191,7 @@ soak-fuzz:
 .PHONY: soak-ipv6
 soak-ipv6: local-binaries
 	@mkdir -p $(SOAK_IPV6_STATE) && ln -sfn "$(call absolute,$(CLUSTER_STATE))/bin" $(SOAK_IPV6_STATE)/bin
-	@trap '$(MAKE) cluster-down CLUSTER_STATE=$(SOAK_IPV6_STATE)' EXIT; \
+	@trap '$(SOAK_IPV6_STATE)/bin/quorate-cluster --state $(SOAK_IPV6_STATE) down' EXIT; \
 		$(MAKE) demo CLUSTER=local CLUSTER_STATE=$(SOAK_IPV6_STATE) FAMILY=ipv6
 
 # Figures, measured on the local Kubernetes beside a bare StatefulSet of plain etcd.

@@ -23,9 +23,9 @@ absolute = $(if $(filter /%,$(1)),$(1),$(CURDIR)/$(1))
 fewer_collections := GOGC=400 GOMEMLIMIT=3GiB
 
 .PHONY: env
-env: ## Print what a shell needs to build as make does and to reach the local Kubernetes: eval "$(make env)"
+env: ## Print what a shell needs to build as make does and to reach the Kubernetes of CLUSTER: eval "$(make env)"
 	@printf 'export CGO_ENABLED=%q GOFLAGS=%q\n' "$$CGO_ENABLED" "$$GOFLAGS"
-	@printf 'export KUBECONFIG=%q PATH=%q:"$$PATH"\n' "$(call absolute,$(CLUSTER_STATE))/kubeconfig" "$(call absolute,$(CLUSTER_STATE))/bin"
+	@printf 'export KUBECONFIG=%q PATH=%q:"$$PATH"\n' "$(call absolute,$(selected_state))/kubeconfig" "$(call absolute,$(selected_state))/bin"
 
 .PHONY: generate
 generate: ## Regenerate the deep-copy code, the apply configurations, the CRDs, the manifests of the chart, and pages of docs

@@ -135,3 +135,22 @@ func TestRestoreMissing(t *testing.T) {
 		t.Errorf("it was bootstrapped all the same: %+v", o.Status)
 	}
 }
+
+// TestRestoreFromVolume restores a verified backup into a new cluster, and then in place. It needs no store server.
+func TestRestoreFromVolume(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(volumeStore())
+	c := s.readyEtcd("demo", 3)
+	keys, revision := c.write("before", 20), c.revision()
+	c.backup("first", intoVolume, proveByRestore).complete()
+	c.write("later", 5)
+
+	clone := s.etcd("clone", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "first"}))
+	c.restoreFrom("first", "back").complete()
+	for _, restored := range []*cluster{clone, c} {
+		restored.waitReady()
+		restored.beganWith(keys, revision)
+		(&keyspace{restored, "later", nil}).verify()
+	}
+}

@@ -20,6 +20,7 @@ const usage = `usage: load [flags] COMMAND
   get KEY         print a key's value
   members         print "ID NAME voter|learner" for each member, read linearizably
   lead NAME       make a member the leader
+  audit PREFIX    write keys below PREFIX until the key PREFIXstop exists; then count those that a member has lost
   fill MIB        write values of 1 MiB each that cannot be compressed
   compare         write to cluster A and cluster B in turns; print one line for each turn, then a summary
 flags:`
@@ -56,6 +57,8 @@ func run(ctx context.Context, args []string, a, b target, load workload) error {
 		return a.do(ctx, func(ctx context.Context, c *clientv3.Client) error { return put(ctx, c, args[1], args[2]) })
 	case len(args) == 2 && args[0] == "get":
 		return a.do(ctx, func(ctx context.Context, c *clientv3.Client) error { return get(ctx, c, args[1]) })
+	case len(args) == 2 && args[0] == "audit":
+		return audit(ctx, a, args[1])
 	case command == "members":
 		return a.do(ctx, members)
 	case len(args) == 2 && args[0] == "lead":

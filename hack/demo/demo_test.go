@@ -1,0 +1,90 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/quorate/quorate/internal/plugin"
+)
+
+func wantOneLine(t *testing.T, err error, want string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		t.Errorf("got %v, want one line with %q", err, want)
+	}
+}
+
+// fakeProgram puts a shell script at the front of $PATH.
+func fakeProgram(t *testing.T, name, script string) {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+}
+
+func TestUnsupportedCluster(t *testing.T) {
+	_, err := newProvider("embedded", "state", "darwin")
+	wantOneLine(t, err, "make demo CLUSTER=kind")
+	_, err = newProvider("k3s", "state", "linux")
+	wantOneLine(t, err, "minikube")
+	if _, err := newProvider("kind", "state", "darwin"); err != nil {
+		t.Errorf("kind on macOS: %v", err)
+	}
+}
+
+func TestKindWithoutDocker(t *testing.T) {
+	t.Chdir("../..")
+	t.Setenv("MAKEFLAGS", "")
+	fakeProgram(t, "docker", `test "$1" = buildx`)
+	wantOneLine(t, run(t.Context(), "kind", ""), "The Docker daemon does not answer. Start it")
+}
+
+func TestCurrentContextSparesTheUsersCluster(t *testing.T) {
+	fakeProgram(t, "kubectl", `case $2 in current-context) echo prod ;; etcd) echo "$LABELLED" ;; *) echo "$EXISTING" ;; esac`)
+	if err := checkCurrentContext(t.Context()); err != nil {
+		t.Errorf("an empty namespace: %v", err)
+	}
+	t.Setenv("EXISTING", "persistentvolumeclaim/data-demo-0")
+	wantOneLine(t, checkCurrentContext(t.Context()), "another namespace")
+	t.Setenv("LABELLED", "etcdcluster/demo")
+	if err := checkCurrentContext(t.Context()); err != nil {
+		t.Errorf("a second run: %v", err)
+	}
+}
+
+func TestParseAudit(t *testing.T) {
+	if result, err := parseAudit("writing\n" + `{"acknowledged":7,"lost":0}`); err != nil || result.Acknowledged != 7 {
+		t.Errorf("got %+v, %v", result, err)
+	}
+	_, err := parseAudit(`{"acknowledged":7,"lost":1}`)
+	wantOneLine(t, err, "1 of 7")
+	_, err = parseAudit("writing")
+	wantOneLine(t, err, "no acknowledged writes")
+}
+
+func TestNextCommands(t *testing.T) {
+	const state = "/home/it's my clone/.embedded"
+	p, err := newProvider("embedded", state, "linux")
+	if err != nil {
+		t.Fatal(err)
+	}
+	commands := p.nextCommands()
+	out, err := exec.Command("sh", "-c", strings.Join(commands[:2], "\n")+"\n"+`echo "$KUBECONFIG $PATH"`).Output()
+	if err != nil || !strings.HasPrefix(string(out), state+"/kubeconfig "+state+"/bin:") {
+		t.Errorf("the exports give %q, %v", out, err)
+	}
+	_, typed, _ := strings.Cut(commands[len(commands)-1], "bin/kubectl-quorate ")
+	buffer := &bytes.Buffer{}
+	streams := genericiooptions.IOStreams{In: buffer, Out: buffer, ErrOut: buffer}
+	if code := plugin.Run(t.Context(), append(strings.Fields(typed), "--help"), streams); code != 0 || typed != "ui demo" {
+		t.Errorf("the plugin exits with %d for %q: %s", code, typed, buffer)
+	}
+}

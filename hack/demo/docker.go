@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+)
+
+// profile is the name of the kind cluster, and of the minikube profile.
+const profile = "quorate"
+
+const kindConfig = `kind: Cluster
+apiVersion: kind.x-k8s.io/v1alpha4
+nodes: [{role: control-plane}, {role: worker}, {role: worker}, {role: worker}]
+`
+
+func kindProvider() *provider {
+	return dockerProvider("kind", startKind, []string{"load", "docker-image", "--name", profile}, "kind delete cluster --name "+profile)
+}
+
+func startKind(ctx context.Context) error {
+	clusters, err := output(ctx, "", "kind", "get", "clusters")
+	if err != nil {
+		return err
+	}
+	if slices.Contains(strings.Fields(clusters), profile) {
+		return stream(ctx, "kind", "export", "kubeconfig", "--name", profile)
+	}
+	const file = "dist/kind.yaml"
+	if err := os.WriteFile(file, []byte(kindConfig), 0o644); err != nil {
+		return err
+	}
+	return stream(ctx, "kind", "create", "cluster", "--name", profile, "--config", file, "--wait", "5m")
+}
+
+// minikubeProvider has one node, because minikube's default StorageClass works only on the first.
+func minikubeProvider() *provider {
+	start := func(ctx context.Context) error { return stream(ctx, "minikube", "start", "--profile", profile) }
+	return dockerProvider("minikube", start, []string{"image", "load", "--profile", profile}, "minikube delete --profile "+profile)
+}
+
+// dockerProvider is a cluster that tool runs in Docker. It has its own kubeconfig, so that the user's stays unchanged.
+func dockerProvider(tool string, start func(context.Context) error, loadArgs []string, cleanUp string) *provider {
+	kubeconfig := "dist/" + tool + "-kubeconfig"
+	for _, variable := range []string{"OPERATOR_IMAGE", "MEMBER_IMAGE", "BACKUP_IMAGE", "EXPLORER_IMAGE", "LOAD_IMAGE"} {
+		loadArgs = append(loadArgs, os.Getenv(variable))
+	}
+	return &provider{
+		description: "the " + tool + " cluster " + profile, kubectl: kubectl{kubeconfig: kubeconfig}, cleanUp: cleanUp,
+		prepare: []step{
+			{"Check prerequisites", func(ctx context.Context) error {
+				if err := makeTarget("docker-check")(ctx); err != nil {
+					return err
+				}
+				return requirePrograms(tool, "kubectl")
+			}},
+			{"Build Quorate's images" + slowFirstTime, makeTarget("docker-images", "docker-load-image")},
+			{"Start " + tool, func(ctx context.Context) error {
+				if err := errors.Join(os.MkdirAll("dist", 0o755), os.Setenv("KUBECONFIG", kubeconfig)); err != nil {
+					return err
+				}
+				return start(ctx)
+			}},
+			{"Load the images", func(ctx context.Context) error { return stream(ctx, tool, loadArgs...) }},
+		},
+		operatorID: func(ctx context.Context) (string, error) {
+			return output(ctx, "", "docker", "image", "inspect", "--format", "{{.Id}}", os.Getenv("OPERATOR_IMAGE"))
+		},
+	}
+}

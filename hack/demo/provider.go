@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// provider is a Kubernetes to run the demo on.
+type provider struct {
+	description string
+	// prepare ends when the API server answers and the nodes have the images.
+	prepare []step
+	kubectl kubectl
+	// operatorID identifies the operator's build, whose tag stays the same while the code changes.
+	operatorID func(context.Context) (string, error)
+	// cleanUp is the shell command that removes what the demo has created.
+	cleanUp string
+}
+
+func newProvider(cluster, state, goos string) (*provider, error) {
+	if goos != "linux" && (cluster == "embedded" || cluster == "local") {
+		return nil, fmt.Errorf("the %s Kubernetes needs Linux, and this is %s. With Docker and kind, run: make demo CLUSTER=kind", cluster, goos)
+	}
+	switch cluster {
+	case "embedded":
+		return ownProvider("an embedded Kubernetes, whose pods are plain processes", state, filepath.Join(state, "bin/images/operator"),
+			step{"Get Kubernetes and build etcd" + slowFirstTime, makeTarget("-j2", "embedded-binaries", "download-modules")},
+			step{"Start Kubernetes", makeTarget("embedded-up")},
+			step{"Build Quorate" + slowFirstTime, makeTarget("embedded-images")},
+		), nil
+	case "local":
+		return ownProvider("a local Kubernetes with real kubelets", state, ".images/operator.tar",
+			step{"Check the machine, and install missing Debian packages", makeTarget("local-machine")},
+			step{"Build and start Kubernetes" + slowFirstTime, makeTarget("local-up")},
+			step{"Build and load Quorate's images" + slowFirstTime, makeTarget("images-load", "load-image-load")},
+		), nil
+	case "kind":
+		return kindProvider(), nil
+	case "minikube":
+		return minikubeProvider(), nil
+	case "current":
+		return currentProvider(), nil
+	}
+	return nil, fmt.Errorf("CLUSTER=%s is unknown. Use embedded (the default), local, kind, minikube or current", cluster)
+}
+
+const slowFirstTime = " (minutes the first time)"
+
+// ownProvider is a Kubernetes of hack/cluster.
+func ownProvider(description, state, operatorFile string, prepare ...step) *provider {
+	return &provider{
+		description: description, prepare: prepare, cleanUp: "make cluster-down",
+		kubectl: kubectl{dir: filepath.Join(state, "bin"), kubeconfig: filepath.Join(state, "kubeconfig")},
+		operatorID: func(context.Context) (string, error) {
+			content, err := os.ReadFile(operatorFile)
+			return fmt.Sprintf("%x", sha256.Sum256(content)), err
+		},
+	}
+}
+
+// currentProvider is the current context of kubectl, whose nodes must be able to get the images.
+func currentProvider() *provider {
+	return &provider{
+		description: "the current context of kubectl",
+		prepare:     []step{{"Check the context", checkCurrentContext}},
+		operatorID:  func(context.Context) (string, error) { return "", nil },
+		cleanUp:     "kubectl delete etcd " + clusterName + " && kubectl delete -k config/uninstall",
+	}
+}
+
+// checkCurrentContext refuses a namespace in which the demo would destroy a volume of the user's own cluster.
+func checkCurrentContext(ctx context.Context) error {
+	if err := requirePrograms("kubectl"); err != nil {
+		return err
+	}
+	var k kubectl
+	name, err := k.run(ctx, "config", "current-context")
+	if err != nil {
+		return errors.New("kubectl has no current context. Choose one with: kubectl config use-context NAME")
+	}
+	printIndented(name)
+	existing, err := k.run(ctx, "get", "statefulsets,pvc", "--selector", "etcd.quorate.dev/cluster="+clusterName, "-o", "name")
+	if err != nil || existing == "" {
+		return err
+	}
+	if own, _ := k.run(ctx, "get", "etcd", "--selector", demoLabel, "-o", "name"); own == "" {
+		return errors.New("this namespace has data of a cluster named " + clusterName + ", and the demo would destroy one of its volumes. " +
+			"Switch to another namespace: kubectl config set-context --current --namespace NAME")
+	}
+	return nil
+}
+
+var installGuides = map[string]string{
+	"kubectl":  "https://kubernetes.io/docs/tasks/tools",
+	"kind":     "https://kind.sigs.k8s.io/docs/user/quick-start",
+	"minikube": "https://minikube.sigs.k8s.io/docs/start",
+}
+
+func requirePrograms(names ...string) error {
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err != nil {
+			return fmt.Errorf("%s is missing. See %s to install it", name, installGuides[name])
+		}
+	}
+	return nil
+}
+
+// nextCommands returns shell commands that connect to the cluster, back it up and open the explorer.
+func (p *provider) nextCommands() []string {
+	var commands []string
+	if p.kubectl.kubeconfig != "" {
+		commands = append(commands, "export KUBECONFIG="+shellPath(p.kubectl.kubeconfig))
+	}
+	if p.kubectl.dir != "" {
+		commands = append(commands, "export PATH="+shellPath(p.kubectl.dir)+`:"$PATH"`)
+	}
+	return append(commands,
+		"kubectl get etcd,pods",
+		"# Make a backup, and verify it by a restore",
+		"kubectl apply -f config/samples/backup.yaml",
+		"kubectl wait etcdbackup/demo-first --for=condition=Complete --timeout=2m",
+		"# Explore the keys in a browser",
+		"make plugin && bin/kubectl-quorate ui "+clusterName,
+	)
+}
+
+// shellPath returns the absolute path, quoted for a POSIX shell.
+func shellPath(path string) string {
+	if absolute, err := filepath.Abs(path); err == nil {
+		path = absolute
+	}
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+const (
+	auditInterval = 20 * time.Millisecond
+	// auditAttemptTimeout is short because etcd drops proposals during a change of leader, and clientv3 does not retry them.
+	auditAttemptTimeout = 500 * time.Millisecond
+	// auditTimeout ends an audit whose caller has gone away.
+	auditTimeout = 15 * time.Minute
+)
+
+// auditResult is the last line that audit prints, as JSON.
+type auditResult struct {
+	// Acknowledged counts the writes that etcd confirmed.
+	Acknowledged int `json:"acknowledged"`
+	// Lost counts the acknowledged writes that are missing on at least one member.
+	Lost int `json:"lost"`
+	// LongestPause is the longest time between two acknowledgements, in nanoseconds.
+	LongestPause time.Duration `json:"longestPause"`
+}
+
+// audit deletes the keys below prefix, and writes numbered ones until the key prefix+"stop" exists. Then it reads them from every member.
+// It prints one line after the first acknowledgement, and an auditResult at the end.
+func audit(ctx context.Context, t target, prefix string) error {
+	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
+	defer cancel()
+	c, err := t.connect()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = c.Close() }()
+	if _, err := c.Delete(ctx, prefix, clientv3.WithPrefix()); err != nil {
+		return fmt.Errorf("delete the keys of an earlier run: %w", err)
+	}
+	written, longestPause, err := writeUntilStopped(ctx, c, prefix)
+	if err != nil {
+		return err
+	}
+	lost, err := countLost(ctx, t, c, prefix, written)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(auditResult{Acknowledged: len(written), Lost: lost, LongestPause: longestPause})
+}
+
+// writeUntilStopped returns the acknowledged keys with their values. Each attempt has its own key, since a failed one may still be applied.
+func writeUntilStopped(ctx context.Context, c *clientv3.Client, prefix string) (written map[string]string, longestPause time.Duration, err error) {
+	written = map[string]string{}
+	notStopped := clientv3.Compare(clientv3.CreateRevision(prefix+"stop"), "=", 0)
+	var last time.Time
+	for n, tick := 1, time.Tick(auditInterval); ctx.Err() == nil; n++ {
+		key, value := fmt.Sprintf("%s%06d", prefix, n), (<-tick).UTC().Format(time.RFC3339Nano)
+		attempt, cancel := context.WithTimeout(ctx, auditAttemptTimeout)
+		response, err := c.Txn(attempt).If(notStopped).Then(clientv3.OpPut(key, value)).Commit()
+		cancel()
+		switch {
+		case err != nil:
+			continue
+		case !response.Succeeded:
+			return written, longestPause, nil
+		case last.IsZero():
+			fmt.Printf("writing a key below %s every %s\n", prefix, auditInterval)
+		default:
+			longestPause = max(longestPause, time.Since(last))
+		}
+		written[key], last = value, time.Now()
+	}
+	return nil, 0, errors.New("ended before the stop key was written")
+}
+
+// countLost counts the written keys that are missing, or have another value, on at least one member.
+func countLost(ctx context.Context, t target, c *clientv3.Client, prefix string, written map[string]string) (int, error) {
+	list, err := c.MemberList(ctx)
+	if err != nil {
+		return 0, fmt.Errorf("list members: %w", err)
+	}
+	copies := map[string]int{}
+	for _, m := range list.Members {
+		member := target{endpoints: strings.Join(m.ClientURLs, ","), folder: t.folder}
+		if err := member.do(ctx, func(ctx context.Context, c *clientv3.Client) error {
+			response, err := c.Get(ctx, prefix, clientv3.WithPrefix())
+			if err != nil {
+				return err
+			}
+			for _, kv := range response.Kvs {
+				if written[string(kv.Key)] == string(kv.Value) {
+					copies[string(kv.Key)]++
+				}
+			}
+			return nil
+		}); err != nil {
+			return 0, fmt.Errorf("read from %s: %w", m.Name, err)
+		}
+	}
+	lost := 0
+	for key := range written {
+		if copies[key] < len(list.Members) {
+			lost++
+		}
+	}
+	return lost, nil
+}
