@@ -31,7 +31,9 @@ type demo struct {
 	*provider
 	// cluster is the EtcdCluster as it was last read.
 	cluster etcdCluster
-	audit   auditResult
+	// seenEvents has the UIDs of the Events that are not to be printed again.
+	seenEvents []string
+	audit      auditResult
 }
 
 func run(ctx context.Context, cluster, state string) error {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 const (
@@ -32,8 +33,8 @@ type etcdCluster struct {
 type member struct{ Name, ID string }
 
 type condition struct {
-	Type, Status, Reason, Message string
-	ObservedGeneration            int64
+	Type, Status, Message string
+	ObservedGeneration    int64
 }
 
 // readyCondition returns the Ready condition of the current generation, or the zero value.
@@ -46,9 +47,24 @@ func (c etcdCluster) readyCondition() condition {
 	return condition{}
 }
 
+// milestones are the actions of the operator whose Events the demo shows.
+var milestones = []string{"BeginBootstrap", "RecordFormed", "RemoveMember", "AddLearner", "Promote", "ValidateSpec", "MoveLeader", "RestartMember"}
+
+// newMilestones returns the messages of the milestone Events that no earlier call has returned. After an error, the next call has them.
+func (d *demo) newMilestones(ctx context.Context) (messages []string) {
+	out, _ := d.kubectl.run(ctx, "get", "events", "--field-selector=involvedObject.kind=EtcdCluster,involvedObject.name="+clusterName,
+		"-o", `jsonpath={range .items[*]}{.metadata.uid} {.action} {.message}{"\n"}{end}`)
+	for line := range strings.SplitSeq(out, "\n") {
+		if fields := strings.SplitN(line, " ", 3); len(fields) == 3 && slices.Contains(milestones, fields[1]) && !slices.Contains(d.seenEvents, fields[0]) {
+			d.seenEvents, messages = append(d.seenEvents, fields[0]), append(messages, fields[2])
+		}
+	}
+	return messages
+}
+
 // waitUntilReady prints the operator's progress until the cluster is Ready and no longer has the member without.
 func (d *demo) waitUntilReady(ctx context.Context, without member) error {
-	printed := map[string]bool{"": true}
+	lastProgress, lastMessage := time.Now(), ""
 	return poll(ctx, "the cluster to become Ready", func() (bool, error) {
 		out, err := d.kubectl.run(ctx, "get", "etcd", clusterName, "-o", "json")
 		if err != nil {
@@ -59,15 +75,20 @@ func (d *demo) waitUntilReady(ctx context.Context, without member) error {
 			return false, err
 		}
 		ready := d.cluster.readyCondition()
-		if ready.Status != "True" && !printed[ready.Message] {
-			printed[ready.Message] = true
-			printIndented("  " + ready.Message)
+		messages := d.newMilestones(ctx)
+		if time.Since(lastProgress) > 15*time.Second && ready.Message != lastMessage { // the condition says what takes so long
+			messages, lastMessage = append(messages, ready.Message), ready.Message
+		}
+		for _, message := range messages {
+			printIndented("  " + message)
+			lastProgress = time.Now()
 		}
 		return ready.Status == "True" && !slices.Contains(d.cluster.Status.Members, without), nil
 	})
 }
 
 func (d *demo) createCluster(ctx context.Context) error {
+	d.newMilestones(ctx) // skip those of earlier runs
 	if err := d.kubectl.show(ctx, "apply", "-f", sample); err != nil {
 		return err
 	}

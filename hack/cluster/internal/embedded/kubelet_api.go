@@ -3,11 +3,13 @@ package embedded
 import (
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/cert"
 	"k8s.io/cri-streaming/pkg/streaming/portforward"
 
@@ -25,9 +27,7 @@ func (n *nodes) serveKubeletAPI(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.Handle("/containerLogs/{namespace}/{pod}/{container}", n.podHandler((*podWorker).serveLogs))
 	mux.Handle("/portForward/{namespace}/{pod}", n.podHandler((*podWorker).servePortForward))
-	mux.HandleFunc("/", func(out http.ResponseWriter, _ *http.Request) {
-		http.Error(out, "the embedded Kubernetes supports only logs and port-forward; for more use: make demo CLUSTER=kind", http.StatusNotImplemented)
-	})
+	mux.HandleFunc("/", rejectUnsupported)
 	server := &http.Server{
 		Addr: n.cluster.ControlPlaneAddress(network.LoopbackKubeletPort).String(), Handler: mux, ReadHeaderTimeout: 10 * time.Second,
 		TLSConfig: &tls.Config{
@@ -46,6 +46,14 @@ func (n *nodes) serveKubeletAPI(ctx context.Context) error {
 		return err
 	}
 	return nil
+}
+
+// rejectUnsupported answers with a Status, the only form of error that reaches the user of kubectl exec.
+func rejectUnsupported(out http.ResponseWriter, _ *http.Request) {
+	status := apierrors.NewBadRequest("the embedded Kubernetes supports only logs and port-forward; for more, run make demo CLUSTER=kind").Status()
+	status.APIVersion, status.Kind = "v1", "Status"
+	out.WriteHeader(int(status.Code))
+	_ = json.NewEncoder(out).Encode(status)
 }
 
 func (n *nodes) podHandler(serve func(*podWorker, http.ResponseWriter, *http.Request)) http.HandlerFunc {
