@@ -11,7 +11,7 @@ import (
 )
 
 func main() {
-	state := flag.String("state", ".cluster", "folder of the local Kubernetes")
+	state := flag.String("state", ".embedded", "state folder of the embedded or local Kubernetes")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()

@@ -15,7 +15,7 @@ import (
 
 const namespace = "quorate-demo"
 
-// play shows a cluster that is made, used, and loses a pod.
+// play shows a cluster that is made, used, and loses a volume.
 func play(ctx context.Context, state string) ([]line, error) {
 	folder, err := os.MkdirTemp("", "quorate-picture-")
 	if err != nil {
@@ -40,7 +40,7 @@ func play(ctx context.Context, state string) ([]line, error) {
 	defer disconnect()
 	if err := t.enter(ctx,
 		"etcdctl put greeting hello",
-		"kubectl delete pod demo-0 --wait=false",
+		"kubectl delete pvc/data-demo-0 pod/demo-0 --wait=false",
 		"kubectl get etcd",
 		"kubectl wait etcd/demo --for=condition=Ready",
 		"kubectl get etcd",
@@ -56,7 +56,7 @@ func told(lines []line) error {
 	for _, l := range lines {
 		text.WriteString(l.text + "\n")
 	}
-	if !regexp.MustCompile(`(?s) 3/3 .* 2/3 .* 3/3 .*\nhello\n$`).MatchString(text.String()) {
+	if !regexp.MustCompile(`(?s) 3/3 .* 2/[23] .* 3/3 .*\nhello\n$`).MatchString(text.String()) {
 		return errors.New("this run does not show a cluster that loses a member, gets it back, and still has the key. " +
 			"Type make picture again, on a quiet machine")
 	}
@@ -67,7 +67,7 @@ func told(lines []line) error {
 func (t *terminal) prepare(ctx context.Context, state, folder string) error {
 	config, err := os.ReadFile(filepath.Join(state, "kubeconfig"))
 	if err != nil {
-		return fmt.Errorf("there is no local Kubernetes: %w\nType: make demo", err)
+		return fmt.Errorf("there is no Kubernetes: %w\nType: make demo", err)
 	}
 	own := filepath.Join(folder, "kubeconfig")
 	if err := os.WriteFile(own, config, 0o600); err != nil {

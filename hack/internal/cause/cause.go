@@ -15,7 +15,7 @@ type cause struct {
 
 // The patterns are of what builds say: tests fill disks and cut networks themselves.
 var causes = []cause{
-	{regexp.MustCompile(`(go-build|/pkg/mod/|/pkg/tool/|\.images/|\.cluster/bin/|^go: ).*(no space left on device|disk quota exceeded)`),
+	{regexp.MustCompile(`(go-build|/pkg/mod/|/pkg/tool/|\.images/|\.(cluster|embedded)/bin/|^go: ).*(no space left on device|disk quota exceeded)`),
 		"The disk is full. Free some space, or put Go's cache on another disk with GOCACHE. " + again},
 	{regexp.MustCompile(`(/pkg/tool/|compile|link|golangci-lint).*(signal: killed|cannot allocate memory)`),
 		"The machine ran out of memory. Close other programs, or compile one package at a time: export GOMAXPROCS=1. " + again},

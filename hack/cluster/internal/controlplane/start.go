@@ -101,7 +101,7 @@ func startForwarder(set daemon.Set, l state.Layout, c *state.Cluster) error {
 	}
 	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: c.Port})
 	if err != nil {
-		return fmt.Errorf("port %d, where this cluster's API server answers, is taken by another program. End that, or make a new cluster: make cluster-down cluster-up: %w", c.Port, err)
+		return fmt.Errorf("port %d, where this cluster's API server answers, is taken by another program. End that, or make a new cluster: make cluster-down cluster-up CLUSTER=local: %w", c.Port, err)
 	}
 	defer listener.Close()
 	file, err := listener.File()
