@@ -234,6 +234,9 @@ func TestSweep(t *testing.T) {
 			swept := 0
 			t.Cleanup(func() { t.Logf("%d writes were harmed", swept) })
 			all, stride := os.Getenv("QUORATE_SWEEP") == "all", max(calm.writes.n/6, 1)
+			if testing.Short() {
+				stride = calm.writes.n/2 + 1 // one write, whose reply is lost
+			}
 			for at := 1; at <= calm.writes.n; at++ {
 				for i, how := range []mode{failed, lost, died} {
 					if !all && (at%stride != 0 || at/stride%3 != i) {

@@ -28,6 +28,9 @@ const ownServer = "QUORATE_OWN_SERVER"
 // its place there. There are no pods and no garbage collector here: that Jobs which run
 // meanwhile end with their owners is Kubernetes' part.
 func TestUninstallWithBackups(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a second kube-apiserver")
+	}
 	if os.Getenv(ownServer) == "" {
 		t.Parallel()
 		alone := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")

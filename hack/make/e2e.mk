@@ -38,7 +38,7 @@ e2e_promises := $(e2e_promises)|UnreachableIsNotDead|NameTaken|BackupEncrypted|P
 e2e_promises_tars := $(patsubst %,$(images_dir)/%.tar,operator member backup e2e-client versitygw)
 
 .PHONY: e2e-promises
-e2e-promises: $(gotestsum) local-machine local-up $(e2e_promises_tars) ## Run ten end-to-end tests of the promises on the local Kubernetes
+e2e-promises: $(gotestsum) local-up $(e2e_promises_tars) ## Run ten end-to-end tests of the promises on the local Kubernetes
 	@$(QUORATE_CLUSTER) load $(e2e_promises_tars)
 	@$(MAKE) e2e-operator
 	@$(QUORATE_CLUSTER) tune throughput

@@ -1,8 +1,11 @@
-# The three tiers of tests: `make test`, `make test-ci` and `make test-all`. Each stage of a tier is a target that also runs alone.
+# The three tiers of tests: `make test`, .ci/run and `make test-all`. Each stage of a tier is a target that also runs alone.
 
 api_packages := ./controllers/... ./test/api/...
 race_packages := ./internal/member/... ./cmd/member ./controllers/...
 envtest_assets = KUBEBUILDER_ASSETS="$(CURDIR)/.embedded/bin"
+
+# envtest's default of 20 seconds is too short beside a compiler.
+export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT ?= 2m
 
 # Where the member's sweeps begin: the same all day, so that a failed one repeats what it did, and results stay cached.
 export QUORATE_MEMBER_SWEEP ?= $(shell date +%-j)
@@ -14,29 +17,30 @@ throughput := { echo 2000000 >/proc/self/timerslack_ns; } 2>/dev/null || true; $
 # $(call run_stages,TARGETS) makes each target, continues after a failure, and lists the results.
 run_stages = MAKE="$(MAKE)" hack/make/stages.sh $@ $(1)
 
-short_stages := test-short test-embedded
-
 .PHONY: test
-test: ## Run the short unit and API tests, and whole clusters on the embedded Kubernetes; needs no root
-	@$(call run_stages,$(short_stages))
+test: linux-check ## Run the short unit and API tests, and whole clusters on the embedded Kubernetes; needs no root
+	@$(call run_stages,test-short test-embedded)
 
 .PHONY: test-ci
-test-ci: ## Run make test, the linters, the page in a browser, and the promises on real kubelets; needs root
-	@$(call run_stages,$(short_stages) lint test-simulator-short test-page e2e-promises)
+test-ci: ## Run what CI adds to make test: linters, simulator, the page in a browser, the promises on real kubelets; needs root
+	@$(call run_stages,lint test-simulator-short test-page test-embedded-nodes e2e-promises)
 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
 .PHONY: test-all
 test-all: ## Run every stage at full length; needs root
-	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-page test-embedded \
+	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-page test-embedded test-embedded-nodes \
 		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-lines test-release" e2e-parallel)
 
 # Programs that concurrent stages would otherwise build or install twice.
 .PHONY: test-programs
 test-programs: local-machine $(gotestsum) bin/helm prometheus chromium patroni local-binaries store-servers images
 
+# The longest packages start first. They often wait, so there is one more package at a time than there are processors.
 .PHONY: test-short
 test-short: $(gotestsum) kubernetes-programs ## Run the unit and API tests with -short
-	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags envtest ./... ./api/...
+	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags envtest -timeout 20m -p $$(($$(nproc) + 1)) \
+		./controllers ./internal/member ./test/api/... ./... ./api/...
+	@cd hack/cluster && GOWORK=off $(GOTEST) -short ./internal/...
 
 .PHONY: test-unit
 test-unit: $(gotestsum) ## Run the unit tests at full length
@@ -54,9 +58,10 @@ test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real 
 test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
 	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -timeout 25m $(api_packages)
 
+# Only the race detector needs cgo. With -exec, the programs that tests build reuse the packages that were compiled without it.
 .PHONY: test-race
 test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and controllers with the race detector; needs a C compiler
-	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -short -tags envtest -timeout 30m $(race_packages)
+	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -exec "env CGO_ENABLED=0" -short -tags envtest -timeout 30m $(race_packages)
 
 .PHONY: test-simulator
 test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and catch planted bugs

@@ -73,6 +73,9 @@ func startShared(t *testing.T, endpoint string) (_ *browser, peakMiB func() int)
 
 // One tenant sends many costly requests and does not read the answers. Another one's watch goes on.
 func TestTenantCannotFillTheMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fills the memory of a process")
+	}
 	const podLimitMiB = 512
 	_, etcd, members := cluster(t, "a")
 	large := strings.Repeat("<", maxShown) // six times as long in JSON

@@ -101,7 +101,11 @@ func shown(t *testing.T, c *Client, prefix string, limit int) []string {
 func TestLevels(t *testing.T) {
 	t.Parallel()
 	c, _, _ := opened(t, "a")
-	agreeOnTrees(t, c, 60, false, true)
+	trees := 60
+	if testing.Short() {
+		trees = 4
+	}
+	agreeOnTrees(t, c, trees, false, true)
 }
 
 // agreeOnTrees compares each level of random trees, as a member gives them that streams, or that counts.
@@ -176,6 +180,9 @@ func TestPagesAreOfOneRevision(t *testing.T) {
 
 // A folder with a million keys opens as fast as any other, at its beginning and in its middle, also from a member that counts.
 func TestMillionSiblings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes a million keys")
+	}
 	t.Parallel()
 	const million, together = 1_000_000, 125
 	c, etcd, _ := opened(t, "a")

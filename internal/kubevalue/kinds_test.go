@@ -49,7 +49,11 @@ var neverStored = map[string]bool{
 
 func TestEveryKindComesBack(t *testing.T) {
 	present := kubernetesOwn(t, "HEAD")
-	for _, release := range []string{"HEAD", "v1.36.0", "v1.35.0", "v1.34.0"} {
+	releases := []string{"HEAD", "v1.36.0", "v1.35.0", "v1.34.0"}
+	if testing.Short() {
+		releases = releases[:1]
+	}
+	for _, release := range releases {
 		for kind, stored := range kubernetesOwn(t, release) {
 			if present[kind] == nil {
 				continue // given up since

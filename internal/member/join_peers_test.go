@@ -9,6 +9,9 @@ import (
 // A learner joins by what the leader sends: peers that cannot be reached, or
 // whose name nobody resolves, do not hold it up. etcd's own join asks all.
 func TestJoinBesideAPeerThatIsOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("measures the duration of a join, which needs an idle machine")
+	}
 	t.Parallel()
 	for name, c := range map[string]struct {
 		writes int

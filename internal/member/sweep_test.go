@@ -13,11 +13,16 @@ import (
 const (
 	sweepVariable = "QUORATE_MEMBER_SWEEP" // "all", or a number that decides where a sweep begins
 	sweepRuns     = 4                      // at once
+
+	shortSweepFactor = 5 // -short takes one in so many of the usual changes
 )
 
 // sweep calls killed for one change of every so many, until one says that it came too late.
 func sweep(t *testing.T, every int, killed func(t *testing.T, n int) (inTime bool)) {
 	t.Helper()
+	if testing.Short() {
+		every *= shortSweepFactor
+	}
 	first := 1 + rand.IntN(every)
 	switch asked := os.Getenv(sweepVariable); asked {
 	case "":
@@ -46,6 +51,9 @@ func sweep(t *testing.T, every int, killed func(t *testing.T, n int) (inTime boo
 func byName(t *testing.T, steps []string, killed func(t *testing.T, i int, step string)) {
 	t.Helper()
 	for i, step := range steps {
+		if testing.Short() && i%shortSweepFactor != 0 {
+			continue
+		}
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
 			killed(t, i, step)

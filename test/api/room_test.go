@@ -24,6 +24,9 @@ import (
 // TestTenantFillsMemory: a tenant makes backups as large as they can be, more than the operator has memory. It goes on, looks after
 // others, says why it does nothing for that tenant, and begins once they are gone.
 func TestTenantFillsMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fills the memory of an operator")
+	}
 	const backups, size = 60, 1300 << 10
 	hostile, honest := makeNamespace(t, "hostile-"), makeNamespace(t, "honest-")
 	operator := startOperator(t)

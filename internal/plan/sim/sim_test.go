@@ -12,6 +12,9 @@ import (
 // the order of steps and the place of the faults, no promise breaks, and once
 // the faults end the cluster comes to rest as the spec asks.
 func TestEveryHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-simulator runs the explorations")
+	}
 	t.Parallel()
 	began := time.Now()
 	actions := map[string]int{}
@@ -38,6 +41,9 @@ func TestEveryHistory(t *testing.T) {
 
 // TestRandomHistories walks through larger worlds, the same ways each time.
 func TestRandomHistories(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-simulator runs the explorations")
+	}
 	t.Parallel()
 	for _, s := range Wide() {
 		r := Walk(s.Options, 1, 60, 250)
