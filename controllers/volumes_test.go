@@ -88,6 +88,20 @@ func TestExpandVolumes(t *testing.T) {
 	}
 }
 
+// The API server accepts a size below that of the volumes, and it changes neither the claim template nor the quota.
+func TestSizeBelowVolumes(t *testing.T) {
+	t.Parallel()
+	f := newFormed(t, 3, nil)
+	bound(t, f)
+	c := getAs[v1alpha1.EtcdCluster](t, client.ObjectKeyFromObject(f.c))
+	c.Spec.Storage.Size.Set(1 << 30)
+	update(t, c)
+	_, sight := f.look()
+	if o := sight.Observation; sight.Desired.StorageSize != 1<<30 || o.StaleClaims != "" || o.Template.Changes != "" {
+		t.Errorf("size %d: claim template %q, pod template %q", sight.Desired.StorageSize, o.StaleClaims, o.Template.Changes)
+	}
+}
+
 // bound gives each claim a volume: one without cannot grow.
 func bound(t *testing.T, f *formed) {
 	t.Helper()

@@ -19,13 +19,13 @@ const (
 // +kubebuilder:validation:XValidation:rule=`!has(self.size) || !has(self.ephemeral)`,message="spec.storage.size and spec.storage.ephemeral are mutually exclusive; remove ephemeral"
 // +kubebuilder:validation:XValidation:rule=`!has(self.ephemeral)`,fieldPath=".ephemeral",message="spec.storage.ephemeral is not supported by this release of Quorate; remove it and set spec.storage.size"
 // +kubebuilder:validation:XValidation:rule=`has(self.size) == has(oldSelf.size) && has(self.ephemeral) == has(oldSelf.ephemeral)`,message="spec.storage cannot change between size and ephemeral while the cluster exists; set it back to what it was"
-// +kubebuilder:validation:XValidation:rule=`!has(self.size) || !has(oldSelf.size) || ![string(self.size), string(oldSelf.size)].all(q, q.matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')) || quantity(string(self.size)).compareTo(quantity(string(oldSelf.size))) >= 0`,fieldPath=".size",message="spec.storage.size cannot shrink, because volumes only grow; set it back to at least what it was"
 // +kubebuilder:validation:XValidation:rule=`!has(oldSelf.storageClassName) || has(self.storageClassName)`,message="spec.storage.storageClassName cannot be removed, because the members' volumes use that class; set it back, or specify the class to move them to"
 type Storage struct {
 	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
-	// You can increase it, but not decrease it. The volumes are expanded while the members
-	// run, if their StorageClass allows it. etcd's database uses only part of the volume: see
-	// `etcd.quotaBackend`.
+	// If you increase it, the volumes are expanded while the members run, if their StorageClass
+	// allows it. You can set it back, but volumes never shrink, and a size below that of the
+	// smallest volume does not apply to new members either. etcd's database uses only part of
+	// the volume: see `etcd.quotaBackend`.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20

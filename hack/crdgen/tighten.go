@@ -55,9 +55,9 @@ func strict(s schema) {
 		s["pattern"] = dateTime
 		s["maxLength"] = 35
 	case s["type"] == "integer" && s["format"] == "int32":
-		bound(s, maxInt32)
+		strictInteger(s, maxInt32)
 	case s["type"] == "integer":
-		bound(s, maxInt64)
+		strictInteger(s, maxInt64)
 	}
 }
 
@@ -89,7 +89,11 @@ func ownPattern(s schema) string {
 	return own
 }
 
-func bound(s schema, limit int) {
+// strictInteger bounds an integer and refuses fractions. The schema validation of Kubernetes 1.31 and 1.34 takes a
+// float within a relative 1e-9 of a whole number, such as 3.0000000001, for an integer, and stores it unchanged. CEL does not.
+func strictInteger(s schema, limit int) {
+	rules, _ := s["x-kubernetes-validations"].([]any)
+	s["x-kubernetes-validations"] = append(rules, schema{"rule": "type(self) == int", "message": "must be an integer"})
 	if s["maximum"] == nil {
 		s["maximum"] = limit
 	}

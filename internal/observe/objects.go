@@ -24,7 +24,7 @@ func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 	rendered := o.Renderer.Render(c, present)
 	s.Wanted = rendered.Objects
 	s.Observation.StaleClaims = rendered.StaleClaims
-	s.Next = rendered.Next
+	s.Next, s.volumeSize = rendered.Next, rendered.VolumeSize
 	s.Observation.Template = plan.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
 	s.differ(rendered.Pods)
 	for _, want := range s.Wanted {
@@ -74,8 +74,8 @@ func (s *Sight) present(live *appsv1.StatefulSet) resource.Present {
 		Replicas:    s.pods(),
 		Voters:      s.voters(),
 		Removed:     s.removed(),
-		Smallest:    s.smallest(),
 	}
+	p.Smallest, p.SmallestRequest = s.smallestVolume()
 	for _, m := range s.Observation.Members {
 		if pod := s.Pods[m.Name]; pod != nil {
 			p.Pods = append(p.Pods, pod)
@@ -94,17 +94,20 @@ func (s *Sight) differ(found []resource.PodDifference) {
 	}
 }
 
-// smallest is the size of the smallest volume that holds a member.
-func (s *Sight) smallest() *quantity.Quantity {
-	var least *quantity.Quantity
+// smallestVolume returns the smallest capacity and the smallest request among the PVCs that hold a member.
+func (s *Sight) smallestVolume() (capacity, request *quantity.Quantity) {
 	for _, m := range s.Observation.Members {
-		if m.Claim == nil || m.Claim.Formed == 0 {
-			continue
+		if m.Claim != nil && m.Claim.Formed != 0 {
+			live := s.Claims[m.Name]
+			capacity, request = minStorage(capacity, live.Status.Capacity), minStorage(request, live.Spec.Resources.Requests)
 		}
-		size, ok := s.Claims[m.Name].Status.Capacity[corev1.ResourceStorage]
-		if ok && (least == nil || size.Cmp(*least) < 0) {
-			least = &size
-		}
+	}
+	return capacity, request
+}
+
+func minStorage(least *quantity.Quantity, resources corev1.ResourceList) *quantity.Quantity {
+	if size, ok := resources[corev1.ResourceStorage]; ok && (least == nil || size.Cmp(*least) < 0) {
+		return &size
 	}
 	return least
 }

@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
@@ -107,6 +108,8 @@ type Sight struct {
 	// set is the StatefulSet of the cluster's name, whoever owns it; nil when
 	// there is none.
 	set *appsv1.StatefulSet
+	// volumeSize is the size for a new member's volume.
+	volumeSize *quantity.Quantity
 	// formerPods are those of an earlier StatefulSet that are yet to go.
 	formerPods map[string]*corev1.Pod
 	// Expires is until when former volumes are kept, the first of them; zero: none is.

@@ -45,7 +45,7 @@ func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Si
 // replacementAdmission adds what a replaced member needs: a new PVC, and a pod from the template as it is now.
 // It may come back before the template follows the spec.
 func (o *Observer) replacementAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight, old *corev1.PersistentVolumeClaim, forecast *admission.Forecast) error {
-	if size := c.Spec.Storage.Size; size != nil && old != nil {
+	if size := s.volumeSize; size != nil && old != nil {
 		noteVerdict(&s.Observation.Template, forecast.CheckClaim(old, *size, cmp.Or(c.Spec.Storage.StorageClassName, old.Spec.StorageClassName)))
 	}
 	if s.Next == nil || s.set == nil {

@@ -183,7 +183,7 @@ const (
 	// Next: Wait. If a volume does not expand, check the provisioner that the message names.
 	ReasonExpandingVolumes Reason = "ExpandingVolumes"
 	// ReasonVolumeNotExpandable: spec.storage.size was raised, but the StorageClass does not allow volumes to expand.
-	// Next: Allow it on the StorageClass, or name another one, as the message says.
+	// Next: Set the size back, allow expansion on the StorageClass, or name another class, as the message says.
 	ReasonVolumeNotExpandable Reason = "VolumeNotExpandable"
 	// ReasonUnknownMember: etcd lists a member that is no pod of this cluster. Until it is gone, no member is added
 	// or removed.

@@ -36,17 +36,17 @@ func (w *world) refusal(action Action, what string) *Decision {
 	case why == "":
 		return nil
 	case strings.Contains(why, "exceeded quota"):
-		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why, alternative(action), meanwhile(action)))
+		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why, w.alternative(action), meanwhile(action)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.", what, why, alternative(action), meanwhile(action)))
+		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.", what, why, w.alternative(action), meanwhile(action)))
 	}
 }
 
-// alternative is what a person can do instead. The API server lets nobody lower spec.storage.size.
-func alternative(action Action) string {
+// alternative is what a person can do instead.
+func (w *world) alternative(action Action) string {
 	switch action.(type) {
 	case ExpandVolumes:
-		return ", or go back to the former size as docs/volumes.md says"
+		return ", or set spec.storage.size back to " + bytes(w.smallestClaimSize())
 	case DeleteStaleClaim, RecreateStatefulSet:
 		return ""
 	default:

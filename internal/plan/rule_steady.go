@@ -13,12 +13,14 @@ func steady(w *world) Decision {
 	if n == 1 {
 		message = "The only voter is healthy. The cluster does not survive the loss of this voter."
 	} else if node, has := w.busiestNode(); has > etcd.FaultTolerance(n) {
-		message = fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d, but not of node %q, which runs %d of them. To spread them, add nodes, then delete their pods one by one. A volume that is bound to its node keeps its member there (docs/volumes.md).", n, n, etcd.FaultTolerance(n), node, has)
+		message = fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d, but not of node %q, which runs %d of them. "+
+			"To spread them, add nodes and follow docs/volumes.md#spreading-members. Deleting a pod does not move a volume that is on its node.",
+			n, n, etcd.FaultTolerance(n), node, has)
 		if has == n {
 			message += " If this is to stay the only node, one member is as safe: set spec.replicas to 1."
 		}
 	}
-	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: ReasonSteady, Message: message + w.skippedRestoreNote() + w.unusedClaims()}
+	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: ReasonSteady, Message: message + w.skippedRestoreNote() + w.unusedClaims() + w.largerVolumesNote()}
 }
 
 // busiestNode is the node with the most voters, the first by name, and how many it has.

@@ -49,10 +49,33 @@ func volumeExpansionProgress(w *world) *Decision {
 		if d := w.refusal(ExpandVolumes{}, fmt.Sprintf("The volumes cannot be expanded to %s", bytes(w.StorageSize))); d != nil {
 			return d
 		}
-		return blocked(ReasonVolumeNotExpandable, fmt.Sprintf("spec.storage.size is %s, but these PVCs cannot be expanded: %s. If the storage driver supports it, set allowVolumeExpansion: true on the StorageClass. If not, name another class in spec.storage.storageClassName: the members then move there one by one.", bytes(w.StorageSize), strings.Join(stuck, ", ")))
+		return blocked(ReasonVolumeNotExpandable, fmt.Sprintf("spec.storage.size is %s, but these PVCs cannot be expanded: %s. "+
+			"To keep them, set spec.storage.size back to %s. To expand them, set allowVolumeExpansion: true on the StorageClass, if its driver supports that. "+
+			"Or name another class in spec.storage.storageClassName: the members then move there one by one.",
+			bytes(w.StorageSize), strings.Join(stuck, ", "), bytes(w.smallestClaimSize())))
 	}
 	if len(growing) > 0 {
 		return wait(ReasonExpandingVolumes, "Waiting for volumes to expand: "+joinCauses(growing)+".")
 	}
 	return nil
+}
+
+// smallestClaimSize returns the smallest request of a member's PVC in bytes; zero if there is no PVC.
+func (w *world) smallestClaimSize() (size int64) {
+	for _, m := range w.Members {
+		if m.Claim != nil && !m.Claim.Deleting && (size == 0 || m.Claim.Size < size) {
+			size = m.Claim.Size
+		}
+	}
+	return size
+}
+
+// largerVolumesNote says that all PVCs are larger than spec.storage.size; empty if they are not.
+func (w *world) largerVolumesNote() string {
+	size := w.smallestClaimSize()
+	if w.StorageSize == 0 || size <= w.StorageSize {
+		return ""
+	}
+	return fmt.Sprintf(" spec.storage.size is %s, but every PVC has at least %s, and volumes never shrink. "+
+		"Set it to %[2]s: restores and drills use it for their volumes.", bytes(w.StorageSize), bytes(size))
 }

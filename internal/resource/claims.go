@@ -7,6 +7,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,6 +30,31 @@ func staleClaims(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) string {
 		}
 	}
 	return strings.Join(found, "; ")
+}
+
+// keepVolumeSize returns the cluster with spec.storage.size raised to the size that all of its volumes have reached.
+// The database may already need that size, so neither the default quota nor the volume of a new member may be smaller.
+func (p Present) keepVolumeSize(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
+	if c.Spec.Storage.Size == nil || p.SmallestRequest == nil {
+		return c
+	}
+	sizes := []resource.Quantity{*p.SmallestRequest}
+	if p.Smallest != nil {
+		sizes = append(sizes, *p.Smallest) // an expansion may never finish
+	}
+	// Only the spec raises a live claim template. Otherwise the size would flap while the smallest volume is replaced.
+	if p.StatefulSet != nil && OfEpoch(c, p.StatefulSet) {
+		for _, t := range p.StatefulSet.Spec.VolumeClaimTemplates {
+			sizes = append(sizes, *t.Spec.Resources.Requests.Storage())
+		}
+	}
+	reached := slices.MinFunc(sizes, func(a, b resource.Quantity) int { return a.Cmp(b) })
+	if reached.Cmp(*c.Spec.Storage.Size) <= 0 {
+		return c
+	}
+	c = c.DeepCopy()
+	c.Spec.Storage.Size = &reached
+	return c
 }
 
 // OfEpoch reports whether a StatefulSet makes volumes of the epoch that its cluster

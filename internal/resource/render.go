@@ -47,6 +47,8 @@ type Present struct {
 	// is none. The default quota follows it: a volume that is to grow has not
 	// grown yet.
 	Smallest *resource.Quantity
+	// SmallestRequest is the smallest size that the PVC of a member requests; nil when there is none.
+	SmallestRequest *resource.Quantity
 }
 
 // Rendered is what a cluster shall have, and what its spec asks for beyond.
@@ -57,6 +59,8 @@ type Rendered struct {
 	// StaleClaims says how the StatefulSet's claim template differs from what
 	// the spec asks for; empty when it does not. No apply can change it.
 	StaleClaims string
+	// VolumeSize is the size for a new member's volume: spec.storage.size, or more if all volumes are larger.
+	VolumeSize *resource.Quantity
 	// Wanted names what the spec asks members to be started with.
 	Wanted string
 	// Version is the etcd release in the template.
@@ -78,6 +82,7 @@ type Rendered struct {
 // when the planner says so, as a pod that happens to restart must not be the
 // first to try what nobody has approved.
 func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
+	c = p.keepVolumeSize(c)
 	in := Inputs{
 		Cluster:           c,
 		Replicas:          int32(p.Replicas), //nolint:gosec // at most 32
@@ -91,7 +96,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 	if p.StatefulSet != nil && p.StatefulSet.Spec.Replicas != nil {
 		in.Replicas = *p.StatefulSet.Spec.Replicas
 	}
-	out := Rendered{Objects: Objects(in)}
+	out := Rendered{Objects: Objects(in), VolumeSize: c.Spec.Storage.Size}
 	if PodDisruptionBudget(in) == nil {
 		out.Surplus = append(out.Surplus, &policyv1.PodDisruptionBudget{
 			TypeMeta: typeMeta("policy/v1", "PodDisruptionBudget"), ObjectMeta: meta(c, c.Name),

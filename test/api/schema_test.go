@@ -5,6 +5,7 @@ package api
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -55,6 +56,8 @@ func TestStrict(t *testing.T) {
 			t.Errorf("%s takes integers and strings and bounds neither", path)
 		case field.Type == "integer" && (field.Maximum == nil || field.Minimum == nil):
 			t.Errorf("%s is an integer without bounds", path)
+		case field.Type == "integer" && !slices.ContainsFunc(field.XValidations, refusesFractions):
+			t.Errorf("%s is an integer that older API servers accept with a fraction", path)
 		case field.Type == "string" && field.Format != "":
 			t.Errorf("%s has the format %s, with which the API server takes lists too", path, field.Format)
 		case field.Type == "number":
@@ -62,6 +65,8 @@ func TestStrict(t *testing.T) {
 		}
 	})
 }
+
+func refusesFractions(r apiextensionsv1.ValidationRule) bool { return r.Rule == "type(self) == int" }
 
 // eachField visits every property of every CRD.
 func eachField(t *testing.T, visit func(path string, field apiextensionsv1.JSONSchemaProps)) {

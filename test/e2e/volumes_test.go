@@ -6,14 +6,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,9 +19,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestVolumeGrows: volumes grow under running members; shrinking is refused;
+// TestVolumeGrows: volumes grow under running members; a lower size changes nothing;
 // another StorageClass is moved to by way of one member more; where the class
-// cannot grow volumes, a condition says so and what to do.
+// cannot grow volumes, a condition says so, and the former size is the way back.
 func TestVolumeGrows(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -38,11 +36,9 @@ func TestVolumeGrows(t *testing.T) {
 	c.grown(2 << 30)
 	c.same(before)
 
-	refused := c.object()
-	size("1Gi")(refused)
-	if err := world.Update(bounded(t), refused); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "cannot shrink") {
-		t.Errorf("shrinking: %v", err)
-	}
+	c.change(size("1Gi"))
+	c.waitReady()
+	c.same(before)
 
 	l.phase("to another class")
 	fewest, watched := c.fewestVoters()
@@ -53,14 +49,20 @@ func TestVolumeGrows(t *testing.T) {
 		t.Errorf("there were only %d voters at a time", n)
 	}
 	c.onClass(fixed)
+	c.grown(2 << 30) // the new volumes too, although the spec says 1Gi
 	c.settled(o)
 	if now := memberIDs(o); sharesValue(now, before.ids) {
 		t.Errorf("the members are %v, they were %v", now, before.ids)
 	}
 
 	l.phase("cannot grow")
+	before = c.identities()
 	c.change(size("3Gi"))
-	c.waitStalled("VolumeNotExpandable", fixed, "spec.storage")
+	c.waitStalled("VolumeNotExpandable", fixed, "spec.storage.size back to 2Gi")
+	c.change(size("2Gi"))
+	c.waitReady()
+	c.grown(2 << 30)
+	c.same(before)
 	l.finish()
 }
 

@@ -269,6 +269,9 @@ spec:
                           maximum: 9007199254740991
                           minimum: -9007199254740991
                           type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
                         value:
                           description: |-
                             Value is the taint value the toleration matches to.
@@ -451,6 +454,9 @@ spec:
                       maximum: 9007199254740991
                       minimum: 0
                       type: integer
+                      x-kubernetes-validations:
+                      - message: must be an integer
+                        rule: type(self) == int
                     reason:
                       description: |-
                         reason contains a programmatic identifier indicating the reason for the condition's last transition.
@@ -511,18 +517,27 @@ spec:
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   hash:
                     description: The hash.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   revision:
                     description: The revision.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                 required:
                 - compactRevision
                 - hash
@@ -546,6 +561,9 @@ spec:
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               operator:
                 description: The operator that manages it, as namespace/name.
                 type: string
@@ -562,6 +580,9 @@ spec:
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               savedIn:
                 description: |-
                   The part of `duration` spent copying the database from the member to the store, such as

@@ -114,6 +114,8 @@ spec:
                     x-kubernetes-validations:
                     - message: spec.drill.replicas must be 1, 3, 5, 7 or 9
                       rule: self in [1, 3, 5, 7, 9]
+                    - message: must be an integer
+                      rule: type(self) == int
                   schedule:
                     description: |-
                       When drills run, in five-field cron format, such as `0 4 * * 0`. Uses the same syntax
@@ -209,6 +211,9 @@ spec:
                     maximum: 10000
                     minimum: 1
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   hourly:
                     description: |-
                       Keep the last backup of each hour, for this many hours that have a backup. Default: not
@@ -217,6 +222,9 @@ spec:
                     maximum: 10000
                     minimum: 1
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   keepFailed:
                     default: 3
                     description: |-
@@ -226,6 +234,9 @@ spec:
                     maximum: 10000
                     minimum: 1
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   keepFailedWithin:
                     description: |-
                       Also keep failed backups that are at most this old, such as 168h; between 1m and 87600h.
@@ -246,6 +257,9 @@ spec:
                     maximum: 10000
                     minimum: 1
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   keepWithin:
                     description: |-
                       Keep backups that are at most this much older than the newest verified backup, such as
@@ -267,6 +281,9 @@ spec:
                     maximum: 10000
                     minimum: 1
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   weekly:
                     description: |-
                       Keep the last backup of each ISO week, for this many weeks that have a backup.
@@ -275,6 +292,9 @@ spec:
                     maximum: 10000
                     minimum: 1
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   yearly:
                     description: |-
                       Keep the last backup of each year, for this many years that have a backup. Default: not
@@ -283,6 +303,9 @@ spec:
                     maximum: 10000
                     minimum: 1
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                 type: object
               schedule:
                 description: |-
@@ -514,6 +537,9 @@ spec:
                               maximum: 9007199254740991
                               minimum: -9007199254740991
                               type: integer
+                              x-kubernetes-validations:
+                              - message: must be an integer
+                                rule: type(self) == int
                             value:
                               description: |-
                                 Value is the taint value the toleration matches to.
@@ -692,6 +718,9 @@ spec:
                       maximum: 9007199254740991
                       minimum: 0
                       type: integer
+                      x-kubernetes-validations:
+                      - message: must be an integer
+                        rule: type(self) == int
                     reason:
                       description: |-
                         reason contains a programmatic identifier indicating the reason for the condition's last transition.
@@ -859,6 +888,9 @@ spec:
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               operator:
                 description: The operator that manages it, as namespace/name.
                 maxLength: 317

@@ -298,6 +298,9 @@ spec:
                                   maximum: 9007199254740991
                                   minimum: -9007199254740991
                                   type: integer
+                                  x-kubernetes-validations:
+                                  - message: must be an integer
+                                    rule: type(self) == int
                                 value:
                                   description: |-
                                     Value is the taint value the toleration matches to.
@@ -567,6 +570,9 @@ spec:
                     maximum: 1000000
                     minimum: 10
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                 type: object
                 x-kubernetes-validations:
                 - message: spec.etcd.electionTimeout (1000ms when not set) must be
@@ -616,6 +622,9 @@ spec:
                         maximum: 90
                         minimum: 10
                         type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
                       maxPause:
                         description: |-
                           How long defragmenting one member may take, in seconds or minutes such as 30s; between
@@ -799,6 +808,9 @@ spec:
                                   maximum: 2147483647
                                   minimum: -2147483647
                                   type: integer
+                                  x-kubernetes-validations:
+                                  - message: must be an integer
+                                    rule: type(self) == int
                               required:
                               - preference
                               - weight
@@ -1082,6 +1094,9 @@ spec:
                                   maximum: 2147483647
                                   minimum: -2147483647
                                   type: integer
+                                  x-kubernetes-validations:
+                                  - message: must be an integer
+                                    rule: type(self) == int
                               required:
                               - podAffinityTerm
                               - weight
@@ -1442,6 +1457,9 @@ spec:
                                   maximum: 2147483647
                                   minimum: -2147483647
                                   type: integer
+                                  x-kubernetes-validations:
+                                  - message: must be an integer
+                                    rule: type(self) == int
                               required:
                               - podAffinityTerm
                               - weight
@@ -1943,6 +1961,9 @@ spec:
                         maximum: 9007199254740991
                         minimum: -9007199254740991
                         type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
                       fsGroupChangePolicy:
                         description: |-
                           fsGroupChangePolicy defines behavior of changing ownership and permission of the volume
@@ -1965,6 +1986,9 @@ spec:
                         maximum: 9007199254740991
                         minimum: -9007199254740991
                         type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
                       runAsNonRoot:
                         description: |-
                           Indicates that the container must run as a non-root user.
@@ -1986,6 +2010,9 @@ spec:
                         maximum: 9007199254740991
                         minimum: -9007199254740991
                         type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
                       seLinuxChangePolicy:
                         description: |-
                           seLinuxChangePolicy defines how the container's SELinux label is applied to all volumes used by the Pod.
@@ -2075,6 +2102,9 @@ spec:
                           maximum: 9007199254740991
                           minimum: -9007199254740991
                           type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
                         type: array
                         x-kubernetes-list-type: atomic
                       supplementalGroupsPolicy:
@@ -2194,6 +2224,9 @@ spec:
                     maximum: 600
                     minimum: 10
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   tolerations:
                     description: 'Tolerations of the member pods. Default: none.'
                     items:
@@ -2229,6 +2262,9 @@ spec:
                           maximum: 9007199254740991
                           minimum: -9007199254740991
                           type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
                         value:
                           description: |-
                             Value is the taint value the toleration matches to.
@@ -2337,6 +2373,9 @@ spec:
                           maximum: 2147483647
                           minimum: -2147483647
                           type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
                         minDomains:
                           description: |-
                             MinDomains indicates a minimum number of eligible domains.
@@ -2362,6 +2401,9 @@ spec:
                           maximum: 2147483647
                           minimum: -2147483647
                           type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
                         nodeAffinityPolicy:
                           description: |-
                             NodeAffinityPolicy indicates how we will treat Pod's nodeAffinity/nodeSelector
@@ -2481,6 +2523,8 @@ spec:
                 - message: spec.replicas must be odd, because 8 members tolerate only
                     3 failures, the same as 7; use 7 or 9
                   rule: self != 8
+                - message: must be an integer
+                  rule: type(self) == int
               storage:
                 description: Where each member stores its data.
                 properties:
@@ -2495,9 +2539,10 @@ spec:
                     - type: string
                     description: |-
                       Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
-                      You can increase it, but not decrease it. The volumes are expanded while the members
-                      run, if their StorageClass allows it. etcd's database uses only part of the volume: see
-                      `etcd.quotaBackend`.
+                      If you increase it, the volumes are expanded while the members run, if their StorageClass
+                      allows it. You can set it back, but volumes never shrink, and a size below that of the
+                      smallest volume does not apply to new members either. etcd's database uses only part of
+                      the volume: see `etcd.quotaBackend`.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -2550,13 +2595,6 @@ spec:
                     the cluster exists; set it back to what it was
                   rule: has(self.size) == has(oldSelf.size) && has(self.ephemeral)
                     == has(oldSelf.ephemeral)
-                - fieldPath: .size
-                  message: spec.storage.size cannot shrink, because volumes only grow;
-                    set it back to at least what it was
-                  rule: '!has(self.size) || !has(oldSelf.size) || ![string(self.size),
-                    string(oldSelf.size)].all(q, q.matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$''))
-                    || quantity(string(self.size)).compareTo(quantity(string(oldSelf.size)))
-                    >= 0'
                 - message: spec.storage.storageClassName cannot be removed, because
                     the members' volumes use that class; set it back, or specify the
                     class to move them to
@@ -2859,6 +2897,9 @@ spec:
                         maximum: 9007199254740991
                         minimum: -9007199254740991
                         type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
                       sha256:
                         description: SHA-256 of the snapshot, in hexadecimal digits.
                         maxLength: 64
@@ -2915,6 +2956,9 @@ spec:
                       maximum: 9007199254740991
                       minimum: 0
                       type: integer
+                      x-kubernetes-validations:
+                      - message: must be an integer
+                        rule: type(self) == int
                     reason:
                       description: |-
                         reason contains a programmatic identifier indicating the reason for the condition's last transition.
@@ -2958,6 +3002,9 @@ spec:
                 maximum: 2147483647
                 minimum: 0
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               intent:
                 description: The operator's most recent action, recorded before it
                   was performed.
@@ -2972,6 +3019,9 @@ spec:
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   target:
                     description: What it changes.
                     maxLength: 317
@@ -3053,6 +3103,9 @@ spec:
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               operator:
                 description: |-
                   The operator that manages this cluster, as namespace/name. Other operators do not change
@@ -3079,12 +3132,18 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483647
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               replicas:
                 description: Number of member pods.
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483647
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               restore:
                 description: The current or most recent EtcdRestore.
                 properties:
@@ -3105,6 +3164,9 @@ spec:
                     maximum: 2147483647
                     minimum: -2147483647
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   formerClusterID:
                     description: The cluster's ID before the restore.
                     maxLength: 32
@@ -3117,12 +3179,18 @@ spec:
                     maximum: 2147483647
                     minimum: -2147483647
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   lastRevision:
                     description: The highest revision observed before the restore.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   name:
                     description: Name of the EtcdRestore.
                     maxLength: 63
@@ -3134,6 +3202,9 @@ spec:
                     maximum: 9007199254740991
                     minimum: -9007199254740991
                     type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   sha256:
                     description: SHA-256 of the backup's database, in hexadecimal
                       digits.
@@ -3184,6 +3255,9 @@ spec:
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               selector:
                 description: Label selector of the member pods, for `kubectl scale`
                   and autoscalers.

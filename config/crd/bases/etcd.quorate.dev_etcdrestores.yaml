@@ -277,6 +277,9 @@ spec:
                               maximum: 9007199254740991
                               minimum: -9007199254740991
                               type: integer
+                              x-kubernetes-validations:
+                              - message: must be an integer
+                                rule: type(self) == int
                             value:
                               description: |-
                                 Value is the taint value the toleration matches to.
@@ -503,6 +506,9 @@ spec:
                       maximum: 9007199254740991
                       minimum: 0
                       type: integer
+                      x-kubernetes-validations:
+                      - message: must be an integer
+                        rule: type(self) == int
                     reason:
                       description: |-
                         reason contains a programmatic identifier indicating the reason for the condition's last transition.
@@ -556,6 +562,9 @@ spec:
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               observedGeneration:
                 default: -1
                 description: |-
@@ -565,6 +574,9 @@ spec:
                 maximum: 9007199254740991
                 minimum: -9007199254740991
                 type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               startedAt:
                 description: When the cluster was stopped for the restore.
                 maxLength: 35

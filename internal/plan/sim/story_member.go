@@ -43,6 +43,7 @@ type toldPod struct {
 type toldVolume struct {
 	stuck, byHand, inherited, cannotGrow, staged bool
 	evidence, growing, blocks, kept              string
+	size                                         int64
 	ahead, whole                                 uint64
 	odd, untold                                  []string
 	twice, joining, hashing                      bool
@@ -208,6 +209,7 @@ func (s *Story) volumeWords(i int) words {
 		"joining":    &v.joining,                                       // its claim says that it was given to a learner
 		"hashing":    &v.hashing,                                       // it still reads its keys for a comparison
 		"cannotgrow": &v.cannotGrow,                                    // its StorageClass does not allow it
+		"size":       &v.size,                                          // what its claim requests, in bytes
 		"growing":    &v.growing,                                       // what of that is not done yet
 		"blocks":     func(why string) { v.blocks, t.step = why, nil }, // a step to another release line
 		"ahead":      &v.ahead,                                         // its log has so many entries more than others

@@ -83,6 +83,7 @@ func (s *Story) overlayMember(i int, m *plan.Member) {
 	m.AgentError, m.Loss = reword(m.AgentError, p.silent), reword(m.Loss, v.evidence)
 	if c := m.Claim; c != nil {
 		c.ByHand, c.Growable, c.Growing = v.byHand, !v.cannotGrow, cmp.Or(v.growing, c.Growing)
+		c.Size = cmp.Or(v.size, c.Size, gib)
 		c.Created, c.Joining, c.Inherited = t.made, v.joining, c.Inherited || v.inherited
 		if s.w.nodes[i].mark == borrowed {
 			c.Member = v.other

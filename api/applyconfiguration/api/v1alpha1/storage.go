@@ -13,9 +13,10 @@ import (
 // Storage specifies where each member stores its data.
 type StorageApplyConfiguration struct {
 	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
-	// You can increase it, but not decrease it. The volumes are expanded while the members
-	// run, if their StorageClass allows it. etcd's database uses only part of the volume: see
-	// `etcd.quotaBackend`.
+	// If you increase it, the volumes are expanded while the members run, if their StorageClass
+	// allows it. You can set it back, but volumes never shrink, and a size below that of the
+	// smallest volume does not apply to new members either. etcd's database uses only part of
+	// the volume: see `etcd.quotaBackend`.
 	Size *resource.Quantity `json:"size,omitempty"`
 	// Name of the StorageClass of the volumes. Default: the default StorageClass of the
 	// Kubernetes cluster. You can set or change it later, but not remove it. Members then move

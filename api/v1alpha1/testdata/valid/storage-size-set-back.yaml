@@ -1,8 +1,7 @@
-# want: spec.storage.size cannot shrink | set it back
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: storage-size-shrinks
+  name: storage-size-set-back
 spec:
   version: 3.7.3
   storage:
@@ -11,7 +10,7 @@ spec:
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: storage-size-shrinks
+  name: storage-size-set-back
 spec:
   version: 3.7.3
   storage:
