@@ -55,7 +55,7 @@ const (
 	// Next: Correct spec.etcd.
 	ReasonBadConfig Reason = "BadConfig"
 	// ReasonVolumeUnusable: the volume cannot be read, written or locked.
-	// Next: Fix the volume. Often it is full or read-only.
+	// Next: Fix the volume. Often it is full, read-only, or owned by another user.
 	ReasonVolumeUnusable Reason = "VolumeUnusable"
 	// ReasonCrashed: etcd crashed several times while it started.
 	// Next: Read the pod's log.

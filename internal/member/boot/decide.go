@@ -211,6 +211,11 @@ func Unusable(why string) Boot {
 	if strings.HasSuffix(why, syscall.ENOSPC.Error()) {
 		return Refusal(memberapi.ReasonVolumeUnusable, "The volume is full: %s. Raise spec.storage.size.", why)
 	}
+	if strings.HasSuffix(why, syscall.EACCES.Error()) {
+		return Refusal(memberapi.ReasonVolumeUnusable, "User %d cannot use the volume: %s. Kubernetes does not apply the pod's fsGroup to hostPath "+
+			"and NFS volumes. Use another StorageClass, such as local-path on minikube with several nodes. The steps are in docs/volumes.md#permission-denied.",
+			syscall.Geteuid(), why)
+	}
 	return Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be used: %s. Repair the volume.", why)
 }
 

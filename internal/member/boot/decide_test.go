@@ -230,6 +230,8 @@ func TestDecide(t *testing.T) {
 			disk: volume.Disk{Unusable: "read-only file system"}, want: Refuse, reason: memberapi.ReasonVolumeUnusable, says: "read-only"},
 		"full": {
 			disk: volume.Disk{Unusable: "create .writable: no space left on device"}, want: Refuse, reason: memberapi.ReasonVolumeUnusable, says: "Raise spec.storage.size"},
+		"owned by another user": {
+			disk: volume.Disk{Unusable: "open agent.lock: permission denied"}, want: Refuse, reason: memberapi.ReasonVolumeUnusable, says: "fsGroup"},
 		"identity damaged": {
 			disk: volume.Disk{Damaged: "unexpected end"}, want: Refuse, reason: memberapi.ReasonVolumeUnusable, says: "unexpected end"},
 	} {
