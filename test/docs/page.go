@@ -71,3 +71,15 @@ func blocks(text string) []Block {
 	}
 	return all
 }
+
+// Commands returns the shell blocks from a heading, such as "## Install", to the end of the page.
+func (p Page) Commands(heading string) []string {
+	_, rest, _ := strings.Cut(p.Text, "\n"+heading+"\n")
+	var commands []string
+	for _, block := range blocks(rest) {
+		if block.Shell() {
+			commands = append(commands, block.Text)
+		}
+	}
+	return commands
+}

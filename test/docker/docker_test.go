@@ -1,0 +1,82 @@
+//go:build docker
+
+package docker
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestKind(t *testing.T) {
+	c := newCluster(t, kind)
+	c.runCommonSteps(t)
+	step(t, "volume size is set back", c.revertVolumeSize)
+}
+
+func TestMinikube(t *testing.T) {
+	newCluster(t, minikube).runCommonSteps(t)
+}
+
+func (c cluster) runCommonSteps(t *testing.T) {
+	t.Helper()
+	step(t, "demo", c.runDemo)
+	step(t, "explorer", c.exploreControlPlane) // only the demo has loaded its image so far
+	step(t, "demo replaces a changed operator", c.repeatDemo)
+	step(t, "uninstall", c.uninstall)
+	step(t, "README", c.followREADME)
+	step(t, "backup and restore", c.backUpAndRestore)
+}
+
+const (
+	marker      = "operator built for the first demo"
+	operatorLog = "kubectl -n quorate-system logs deployment/quorate-operator"
+)
+
+// runDemo creates the cluster, with an operator that prints a marker.
+func (c cluster) runDemo(t *testing.T) {
+	c.Run(t, `echo 'package main; func init() { println("`+marker+`") }' >cmd/operator/marker.go`)
+	c.Run(t, "make demo CLUSTER="+c.name)
+	c.Run(t, c.writeKubeconfig)
+	c.expectLine(t, operatorLog, marker)
+}
+
+func (c cluster) repeatDemo(t *testing.T) {
+	c.Run(t, "rm cmd/operator/marker.go && make demo CLUSTER="+c.name)
+	if strings.Contains(c.Run(t, operatorLog), marker) {
+		t.Fatal("the operator of the first demo still runs")
+	}
+}
+
+// uninstall removes the objects and images of the demo, so that the README cannot rely on them.
+func (c cluster) uninstall(t *testing.T) {
+	c.Run(t, `kubectl delete etcd --all --cascade=foreground --timeout=3m
+		kubectl delete pvc,secret -l etcd.quorate.dev/cluster --timeout=3m
+		kubectl delete -k config/default --timeout=3m`)
+	c.Run(t, c.removeImages)
+	c.Run(t, "docker image rm "+images)
+}
+
+func (c cluster) followREADME(t *testing.T) {
+	for _, commands := range c.commands(t, "README.md", "## Install on kind or minikube") {
+		if program := strings.Fields(commands)[0]; program != c.name && (program == kind.name || program == minikube.name) {
+			continue
+		}
+		c.Run(t, commands)
+	}
+}
+
+// backUpAndRestore expects the key that the README has written.
+func (c cluster) backUpAndRestore(t *testing.T) {
+	c.Run(t, c.commands(t, "docs/backup.md", "## Into a volume")[0])
+	c.Run(t, "bin/kubectl-quorate etcdctl demo -- put greeting changed")
+	c.Run(t, c.commands(t, "docs/restore.md", "## By the name of an EtcdBackup")[0])
+	c.expectLine(t, "bin/kubectl-quorate etcdctl demo-restored -- get greeting", "hello")
+}
+
+// revertVolumeSize asks for larger volumes, which kind's StorageClass cannot provide.
+func (c cluster) revertVolumeSize(t *testing.T) {
+	c.Run(t, `kubectl patch etcd demo --type=merge -p '{"spec": {"storage": {"size": "2Gi"}}}'
+		kubectl wait etcd/demo --for=jsonpath='{.status.conditions[?(@.type=="Stalled")].reason}'=VolumeNotExpandable --timeout=2m
+		kubectl apply -f config/samples/etcdcluster.yaml
+		kubectl wait etcd/demo --for=condition=Ready --timeout=2m`)
+}
