@@ -36,8 +36,11 @@ func startKind(ctx context.Context) error {
 }
 
 // minikubeProvider has one node, because minikube's default StorageClass works only on the first.
+// It uses containerd, because minikube removes an image before it loads a new build, and Docker refuses that while a pod uses it.
 func minikubeProvider() *provider {
-	start := func(ctx context.Context) error { return stream(ctx, "minikube", "start", "--profile", profile) }
+	start := func(ctx context.Context) error {
+		return stream(ctx, "minikube", "start", "--profile", profile, "--container-runtime=containerd")
+	}
 	return dockerProvider("minikube", start, []string{"image", "load", "--profile", profile}, "minikube delete --profile "+profile)
 }
 

@@ -47,6 +47,10 @@ ip link set lo up
 sysctl -qw net.ipv4.icmp_ratelimit=0 # DNS queries for outside names are refused at once
 cd "$directory"
 
+# By default, all containers together would get the CPU share of one process, and starve on a busy machine.
+cpu=$(dirname /sys/fs/cgroup/*/cpu.shares)/$CGROUP
+mkdir "$cpu" && echo 4096 >"$cpu/cpu.shares"
+
 dockerd --cgroup-parent="/$CGROUP" --default-cgroupns-mode=private --default-ulimit "nofile=$(ulimit -Hn)" &>/var/log/dockerd.log &
 dockerd=$!
 trap 'kill $dockerd && wait $dockerd' EXIT

@@ -18,6 +18,11 @@ case "$program $*" in
     set -- "$@" --force --driver=docker --container-runtime=containerd --cni=bridge --preload=false --cache-images=false \
       --base-image=standin/node:latest --kubernetes-version="v$KUBERNETES_VERSION"
     ;;
+  "minikube addons enable storage-provisioner-rancher")
+    # The addon names its images by digest too.
+    set -- "$@" --registries=LocalPathProvisioner=docker.io,Helper=docker.io \
+      --images="LocalPathProvisioner=$(grep -o 'rancher/.*:v.*' /standin/programs/local-path-storage.yaml),Helper=busybox:latest"
+    ;;
   "runc "*/buildkit/executor/*)
     # Mount Go and the machine's Go caches into each RUN step of a build.
     for bundle; do

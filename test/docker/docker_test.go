@@ -14,7 +14,9 @@ func TestKind(t *testing.T) {
 }
 
 func TestMinikube(t *testing.T) {
-	newCluster(t, minikube).runCommonSteps(t)
+	c := newCluster(t, minikube)
+	c.runCommonSteps(t)
+	step(t, "members spread to a second node", c.spreadMembers)
 }
 
 func (c cluster) runCommonSteps(t *testing.T) {
@@ -71,6 +73,7 @@ func (c cluster) backUpAndRestore(t *testing.T) {
 	c.Run(t, "bin/kubectl-quorate etcdctl demo -- put greeting changed")
 	c.Run(t, c.commands(t, "docs/restore.md", "## By the name of an EtcdBackup")[0])
 	c.expectLine(t, "bin/kubectl-quorate etcdctl demo-restored -- get greeting", "hello")
+	c.Run(t, "kubectl delete etcd demo-restored")
 }
 
 // revertVolumeSize asks for larger volumes, which kind's StorageClass cannot provide.
@@ -79,4 +82,14 @@ func (c cluster) revertVolumeSize(t *testing.T) {
 		kubectl wait etcd/demo --for=jsonpath='{.status.conditions[?(@.type=="Stalled")].reason}'=VolumeNotExpandable --timeout=2m
 		kubectl apply -f config/samples/etcdcluster.yaml
 		kubectl wait etcd/demo --for=condition=Ready --timeout=2m`)
+}
+
+// spreadMembers follows the advice for minikube, whose default StorageClass works only on the first node.
+func (c cluster) spreadMembers(t *testing.T) {
+	c.Run(t, "minikube node add && minikube image load "+images+" && kubectl wait nodes --all --for=condition=Ready --timeout=3m")
+	c.Run(t, c.commands(t, "docs/volumes.md", "## Spreading members")[0])
+	c.Run(t, `kubectl wait etcd/demo --for=condition=Ready=false --timeout=1m
+		kubectl wait etcd/demo --for=condition=Ready --timeout=10m`)
+	c.expectLine(t, "kubectl get pods -l etcd.quorate.dev/cluster=demo -o custom-columns=:.spec.nodeName", "quorate-m02")
+	c.expectLine(t, "bin/kubectl-quorate etcdctl demo -- get greeting", "changed")
 }
