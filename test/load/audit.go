@@ -16,6 +16,8 @@ const (
 	auditInterval = 20 * time.Millisecond
 	// auditAttemptTimeout is short because etcd drops proposals during a change of leader, and clientv3 does not retry them.
 	auditAttemptTimeout = 500 * time.Millisecond
+	// auditReadTimeout outlasts the 30 seconds for which CoreDNS may cache the former address of a restarted member.
+	auditReadTimeout = 90 * time.Second
 	// auditTimeout ends an audit whose caller has gone away.
 	auditTimeout = 15 * time.Minute
 )
@@ -88,19 +90,14 @@ func countLost(ctx context.Context, t target, c *clientv3.Client, prefix string,
 	copies := map[string]int{}
 	for _, m := range list.Members {
 		member := target{endpoints: strings.Join(m.ClientURLs, ","), folder: t.folder}
-		if err := member.do(ctx, func(ctx context.Context, c *clientv3.Client) error {
-			response, err := c.Get(ctx, prefix, clientv3.WithPrefix())
-			if err != nil {
-				return err
-			}
-			for _, kv := range response.Kvs {
-				if written[string(kv.Key)] == string(kv.Value) {
-					copies[string(kv.Key)]++
-				}
-			}
-			return nil
-		}); err != nil {
+		response, err := readPrefix(ctx, member, prefix)
+		if err != nil {
 			return 0, fmt.Errorf("read from %s: %w", m.Name, err)
+		}
+		for _, kv := range response.Kvs {
+			if written[string(kv.Key)] == string(kv.Value) {
+				copies[string(kv.Key)]++
+			}
 		}
 	}
 	lost := 0
@@ -110,4 +107,19 @@ func countLost(ctx context.Context, t target, c *clientv3.Client, prefix string,
 		}
 	}
 	return lost, nil
+}
+
+// readPrefix reads the keys below prefix from one member. Each attempt connects again, and so resolves the member's name again.
+func readPrefix(ctx context.Context, member target, prefix string) (response *clientv3.GetResponse, err error) {
+	ctx, cancel := context.WithTimeout(ctx, auditReadTimeout)
+	defer cancel()
+	for tick := time.Tick(time.Second); ; <-tick {
+		err = member.do(ctx, func(ctx context.Context, c *clientv3.Client) (err error) {
+			response, err = c.Get(ctx, prefix, clientv3.WithPrefix())
+			return err
+		})
+		if err == nil || ctx.Err() != nil {
+			return response, err
+		}
+	}
 }
