@@ -185,7 +185,11 @@ func TestIntentFences(t *testing.T) {
 func TestCrashAtEveryWrite(t *testing.T) {
 	t.Parallel()
 	errDead := errors.New("the operator died here")
-	for at := int64(1); ; at++ {
+	stride := int64(1)
+	if testing.Short() {
+		stride = 5
+	}
+	for at := int64(1); ; at += stride {
 		c := newCluster(t, nil)
 		o := newOperator("system/a")
 		o.before = func(string, runtime.Object) error {

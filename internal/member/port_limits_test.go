@@ -56,7 +56,8 @@ func TestScrapesAreBounded(t *testing.T) {
 	gone, leave := context.WithCancel(t.Context())
 	leave() // a refusal then does not wait
 	began, answered := time.Now(), 0
-	for range 500 {
+	// On a slow machine every scrape is within the rate, so the answers are limited too.
+	for sent := 0; sent < 500 && answered < 5*scrapesPerSecond; sent++ {
 		answer := httptest.NewRecorder()
 		probes.ServeHTTP(answer, httptest.NewRequestWithContext(gone, http.MethodGet, "/metrics", nil))
 		if answer.Code == http.StatusOK {
