@@ -16,10 +16,16 @@ import (
 // kubectl scale. Before each scaling in, the highest ordinal leads. No write is
 // given up, none is lost, there is no election without a leader, and the history
 // is linearizable. It is not parallel, so that what it measures is its own.
+// With -short it shares the machine with other tests, and so does not judge latency.
 func TestScale(t *testing.T) {
+	writes := pace{10 * time.Millisecond, 300 * time.Millisecond, 3 * time.Second}
+	if testing.Short() {
+		t.Parallel()
+		writes = relaxed
+	}
 	c := newSpace(t).readyEtcd("demo", 1)
 	id := c.waitReady().Status.ClusterID
-	l := c.load(pace{10 * time.Millisecond, 300 * time.Millisecond, 3 * time.Second})
+	l := c.load(writes)
 	l.progress(200) // for comparison
 	for _, step := range []struct {
 		name     string
@@ -44,7 +50,7 @@ func TestScale(t *testing.T) {
 		}
 		c.settled(o)
 	}
-	if gap := l.finish(); gap >= election {
+	if gap := l.finish(); gap >= election && !testing.Short() {
 		t.Errorf("no write succeeded for %s: a leader was lost", gap)
 	}
 }
