@@ -101,7 +101,7 @@ func shown(t *testing.T, c *Client, prefix string, limit int) []string {
 func TestLevels(t *testing.T) {
 	t.Parallel()
 	c, _, _ := opened(t, "a")
-	trees := 60
+	trees := uint64(60)
 	if testing.Short() {
 		trees = 4
 	}

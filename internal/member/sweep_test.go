@@ -12,16 +12,15 @@ import (
 // takes some of them, others each day; make soak, by sweepVariable, all of them.
 const (
 	sweepVariable = "QUORATE_MEMBER_SWEEP" // "all", or a number that decides where a sweep begins
-	sweepRuns     = 4                      // at once
-
-	shortSweepFactor = 5 // -short takes one in so many of the usual changes
+	sweepRuns     = 4                      // at once; -short does the share of one
 )
 
 // sweep calls killed for one change of every so many, until one says that it came too late.
 func sweep(t *testing.T, every int, killed func(t *testing.T, n int) (inTime bool)) {
 	t.Helper()
+	runs := sweepRuns
 	if testing.Short() {
-		every *= shortSweepFactor
+		runs, every = 1, every*sweepRuns
 	}
 	first := 1 + rand.IntN(every)
 	switch asked := os.Getenv(sweepVariable); asked {
@@ -35,10 +34,10 @@ func sweep(t *testing.T, every int, killed func(t *testing.T, n int) (inTime boo
 	}
 	t.Logf("every %dth change, beginning with %d: %s=%d does the same again", every, first, sweepVariable, first)
 	t.Run("killed", func(t *testing.T) {
-		for run := range sweepRuns {
+		for run := range runs {
 			t.Run("", func(t *testing.T) {
 				t.Parallel()
-				for n, more := first+run*every, true; more; n += sweepRuns * every {
+				for n, more := first+run*every, true; more; n += runs * every {
 					more = false
 					t.Run(fmt.Sprintf("before change %d", n), func(t *testing.T) { more = killed(t, n) })
 				}
@@ -51,7 +50,7 @@ func sweep(t *testing.T, every int, killed func(t *testing.T, n int) (inTime boo
 func byName(t *testing.T, steps []string, killed func(t *testing.T, i int, step string)) {
 	t.Helper()
 	for i, step := range steps {
-		if testing.Short() && i%shortSweepFactor != 0 {
+		if testing.Short() && i%sweepRuns != 0 {
 			continue
 		}
 		t.Run(step, func(t *testing.T) {
