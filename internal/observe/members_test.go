@@ -203,7 +203,7 @@ func TestDesired(t *testing.T) {
 		t.Errorf("outvoted %v", ids)
 	}
 	d := desired(c, time.Now())
-	if !d.Hibernated || d.Replace != 0x8e9e05c52164694d || d.StorageClass != "fast" || d.StorageSize != 2<<30 {
+	if !d.Hibernated || d.Replace != 0x8e9e05c52164694d || d.StorageClass != "fast" || d.StorageSize != 2<<30 || d.NewVolumeQuota != 768<<20 {
 		t.Errorf("desired %+v", d)
 	}
 	if j := record(c).Joining; j == nil || j.ID != 0xa3 || j.Name != "demo-3" || j.VolumeID != "v" {

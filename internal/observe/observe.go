@@ -183,7 +183,7 @@ func desired(c *v1alpha1.EtcdCluster, now time.Time) plan.Desired {
 		d.NoMember = bounds.Cut(c.Annotations[v1alpha1.AnnotationReplace], 40)
 	}
 	if size := c.Spec.Storage.Size; size != nil {
-		d.StorageSize = size.Value()
+		d.StorageSize, d.NewVolumeQuota = size.Value(), resource.QuotaBackendBytes(c.Spec)
 	}
 	if b := c.Spec.Bootstrap; b != nil && resource.Epoch(c) == 1 { // later volumes have the data of an EtcdRestore
 		d.OriginUnchecked = resource.OriginUnchecked(b.Restore)

@@ -39,6 +39,8 @@ type Desired struct {
 	StorageClass string
 	// StorageSize is spec.storage.size in bytes; zero when it is not set.
 	StorageSize int64
+	// NewVolumeQuota is etcd's quota in bytes on volumes of StorageSize; zero when that is not set.
+	NewVolumeQuota int64
 	// Defragmentation is spec.maintenance.defragmentation, at this moment.
 	Defragmentation Defragmentation
 	// CompareEvery is how often the keys of all members are compared, in seconds; zero:

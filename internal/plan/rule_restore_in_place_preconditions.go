@@ -28,7 +28,7 @@ func (w *world) restoreBlocker(r *Request) *Trouble {
 	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), w.podsInDoubt(), incompatibleBackup(w, &Origin{Where: r.Origin.Where, Version: r.Verification.Version})); d != nil {
 		return &Trouble{Reason: d.Reason, Message: d.Message, Passing: d.Outcome == OutcomeWait}
 	}
-	return w.tooSmall(r.Verification.Size)
+	return cmp.Or(w.quotaWouldShrink(r.Verification.Size), w.tooSmall(r.Verification.Size))
 }
 
 // specCannotStart says why members may not start with the spec. Those of a restore get it as it is, without a rollout.
@@ -80,6 +80,17 @@ func (w *world) podsInDoubt() *Decision {
 		return nil
 	}
 	return await(doubted, ReasonMemberNotReady, fmt.Sprintf("The restore needs the pods of all members, and begins once they run and answer. Until then the cluster keeps serving. Waiting for %s. The conditions of the EtcdCluster say what else may help.", whys(doubted)))
+}
+
+// quotaWouldShrink says that the restore would lower the quota below the backup's size in bytes; nil if it would not.
+// That happens after spec.storage.size was lowered: the old volumes keep their quota, and the new ones do not.
+func (w *world) quotaWouldShrink(size int64) *Trouble {
+	if w.NewVolumeQuota == 0 || w.NewVolumeQuota >= min(size, w.Template.Quota) {
+		return nil
+	}
+	return &Trouble{Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup's database has %s, but on new volumes of %s etcd would refuse writes above %s. "+
+		"Set spec.storage.size of the EtcdCluster back to %s: the restore then begins.",
+		mebibytes(size), bytes(w.StorageSize), mebibytes(w.NewVolumeQuota), bytes(w.smallestClaimSize()))}
 }
 
 // logRoom is what a member's log takes beside its database: two files of etcd, and as

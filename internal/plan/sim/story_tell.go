@@ -99,6 +99,7 @@ func (s *Story) clusterWords() words {
 		"schedule":   &d.Defragmentation.Malformed, // why it cannot be read
 		"defragment": s.tellDefragmentation,        // percent/MiB/seconds, or off
 		"quota":      parsed(func(mib int64) { o.Template.Quota = mib << 20 }),
+		"newQuota":   parsed(func(mib int64) { d.NewVolumeQuota = mib << 20 }),
 		"class":      oneOf(classes[:], func(c uint8) { spec.class, o.StaleClaims = c, "storageClassName is "+classes[c] }),
 		"size": parsed(func(bytes int64) { // whole GiB
 			spec.size, o.StaleClaims = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
