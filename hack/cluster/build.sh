@@ -37,7 +37,7 @@ version_flags() {
 # No build tags, not even upstream's: notest changes apimachinery and grpcnotrace changes gRPC, so that client-go and all else
 # above them would be compiled a second time. Kubernetes' own packages are in no other program, and compile faster without inlining.
 build_kubernetes() {
-  (cd "$here/kubernetes" && go build -gcflags=k8s.io/{kubernetes,kubectl}/...='-dwarf=false -l' -ldflags "-s -w $(version_flags)" -o "$bin/kubernetes" .)
+  (cd "$here/kubernetes" && go build -gcflags=k8s.io/{kubernetes,kubectl}/...='-dwarf=false -l' -ldflags "-s -w $(version_flags)" -o "$bin/kubernetes" .) || return
   local name
   for name in kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl; do
     ln -sfn kubernetes "$bin/$name"
@@ -49,7 +49,7 @@ build_packages() {
 }
 
 build_etcd() {
-  build_packages "$bin" ./cmd/etcd
+  build_packages "$bin" ./cmd/etcd || return
   ln -sfn etcd "$bin/etcdctl"
 }
 
@@ -97,14 +97,16 @@ fetch() {
 }
 
 build() {
-  local component=$1 stamp started ticker
+  local component=$1 stamp started ticker ticks=0
   stamp=$(stamp_of "$component")
   [[ -f "$bin/.stamps/$component" && $(<"$bin/.stamps/$component") == "$stamp" ]] && return
   started=$SECONDS
   echo "cluster: building $component${2:+ ($2)}"
-  (exec 9>&-; while sleep 30 &>/dev/null && kill -0 $$ 2>/dev/null; do echo "cluster: still building $component, $((SECONDS - started)) s"; done) &
+  (exec 9>&-; while sleep 1 &>/dev/null && kill -0 $$ 2>/dev/null; do
+    ((++ticks % 30)) || echo "cluster: still building $component, $((SECONDS - started)) s"
+  done) &
   ticker=$!
-  if ! "build_$component"; then
+  if ! "build_$component"; then # set -e does not apply inside a condition
     kill "$ticker" 2>/dev/null || true
     echo "cluster: building $component failed; the compiler's output is above" >&2
     exit 1

@@ -88,3 +88,28 @@ func TestNextCommands(t *testing.T) {
 		t.Errorf("the plugin exits with %d for %q: %s", code, typed, buffer)
 	}
 }
+
+func TestMakeTargetsFollowCluster(t *testing.T) {
+	t.Setenv("MAKEFLAGS", "")
+	for cluster, want := range map[string]string{"kind": "kind delete", "minikube": "minikube delete", "local": "for state in .cluster;"} {
+		p, err := newProvider(cluster, ".cluster", "linux")
+		if err != nil {
+			t.Fatal(err)
+		}
+		out, err := output(t.Context(), "", "make", "-C", "../..", "--dry-run", "env", "cluster-down", "CLUSTER="+cluster)
+		if err != nil || !strings.Contains(out, want) || !strings.Contains(out, "/"+p.kubectl.kubeconfig) || strings.Contains(out, ".embedded") {
+			t.Errorf("CLUSTER=%s: got %v and:\n%s", cluster, err, out)
+		}
+	}
+}
+
+func TestSecondRunWakesTheCluster(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fakeProgram(t, "kubectl", `case "$*" in
+		patch*'"hibernated":null'*) touch awake ;;
+		"get etcd"*) test -f awake && echo '{"status": {"conditions": [{"type": "Ready", "status": "True"}]}}' ;;
+	esac`)
+	if err := (&demo{provider: &provider{}}).createCluster(t.Context()); err != nil {
+		t.Error(err)
+	}
+}

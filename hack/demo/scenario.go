@@ -95,6 +95,10 @@ func (d *demo) createCluster(ctx context.Context) error {
 	if _, err := d.kubectl.run(ctx, "label", "--overwrite", "etcd", clusterName, demoLabel); err != nil {
 		return err
 	}
+	// kubectl apply keeps these fields if the user has set them since the last run, and each would hold the demo up.
+	if _, err := d.kubectl.run(ctx, "patch", "etcd", clusterName, "--type=merge", "-p", `{"spec":{"hibernated":null,"paused":null,"update":null}}`); err != nil {
+		return err
+	}
 	if err := d.waitUntilReady(ctx, member{}); err != nil {
 		return err
 	}

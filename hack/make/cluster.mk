@@ -11,7 +11,8 @@ CLUSTER_STATE ?= .cluster
 EMBEDDED_STATE ?= .embedded
 QUORATE_CLUSTER := $(CLUSTER_STATE)/bin/quorate-cluster --state $(CLUSTER_STATE)
 
-selected_state = $(if $(filter local,$(CLUSTER)),$(CLUSTER_STATE),$(EMBEDDED_STATE))
+selected_state = $(if $(filter local,$(CLUSTER)),$(CLUSTER_STATE),$(if $(filter embedded,$(CLUSTER)),$(EMBEDDED_STATE)))
+selected_kubeconfig = $(if $(selected_state),$(selected_state)/kubeconfig,$(patsubst %,dist/%-kubeconfig,$(filter kind minikube,$(CLUSTER))))
 up_flags = --nodes $(NODES) --family $(FAMILY) --cluster-domain $(CLUSTER_DOMAIN) $(if $(CONTROL_PLANE),--control-plane)
 
 # The image of test/load, an etcd client that the demo and the benchmark run in pods.
@@ -31,13 +32,21 @@ cluster-up: ## Start or repair a Kubernetes without installing Quorate: CLUSTER=
 
 # A cluster is stopped by the tool that started it, so this needs neither a build nor the network.
 .PHONY: cluster-down
-cluster-down: ## Stop the embedded and the local Kubernetes, and delete their data
-	@status=0; for state in $(EMBEDDED_STATE) $(wildcard dist/cluster-*) $(CLUSTER_STATE); do \
+cluster-down: ## Stop the embedded and the local Kubernetes, or only that of CLUSTER, and delete their data
+ifeq ($(CLUSTER),kind)
+	kind delete cluster --name quorate --kubeconfig $(selected_kubeconfig)
+else ifeq ($(CLUSTER),minikube)
+	KUBECONFIG=$(selected_kubeconfig) minikube delete --profile quorate
+else
+	@: $(if $(selected_state),,$(error make did not start CLUSTER=$(CLUSTER). To remove Quorate from it, see docs/uninstall.md))
+	@status=0; for state in $(if $(filter file,$(origin CLUSTER)),$(EMBEDDED_STATE) $(wildcard dist/cluster-*) $(CLUSTER_STATE),$(selected_state)); do \
 		test ! -d $$state/daemons || $$state/bin/quorate-cluster --state $$state down || status=1; \
 	done; exit $$status
+endif
 
 .PHONY: cluster-status
 cluster-status: ## Show which parts of the Kubernetes are running: CLUSTER=embedded|local
+	@: $(if $(selected_state),,$(error cluster-status knows only CLUSTER=embedded and CLUSTER=local. For others, run kubectl get nodes))
 	@: $(if $(wildcard $(selected_state)/cluster.json),,$(error There is no $(CLUSTER) Kubernetes. Start one with make demo CLUSTER=$(CLUSTER)))
 	@$(selected_state)/bin/quorate-cluster --state $(selected_state) status
 

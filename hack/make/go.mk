@@ -25,7 +25,8 @@ fewer_collections := GOGC=400 GOMEMLIMIT=3GiB
 .PHONY: env
 env: ## Print what a shell needs to build as make does and to reach the Kubernetes of CLUSTER: eval "$(make env)"
 	@printf 'export CGO_ENABLED=%q GOFLAGS=%q\n' "$$CGO_ENABLED" "$$GOFLAGS"
-	@printf 'export KUBECONFIG=%q PATH=%q:"$$PATH"\n' "$(call absolute,$(selected_state))/kubeconfig" "$(call absolute,$(selected_state))/bin"
+	@$(if $(selected_kubeconfig),printf 'export KUBECONFIG=%q\n' "$(call absolute,$(selected_kubeconfig))")
+	@$(if $(selected_state),printf 'export PATH=%q:"$$PATH"\n' "$(call absolute,$(selected_state))/bin")
 
 .PHONY: generate
 generate: ## Regenerate the deep-copy code, the apply configurations, the CRDs, the manifests of the chart, and pages of docs

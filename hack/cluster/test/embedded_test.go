@@ -38,10 +38,13 @@ func TestEmbedded(t *testing.T) {
 	step("authenticates clients", checkAuthentication)
 	step("explains what it cannot do", checkUnsupported)
 	step("follows probes and ConfigMaps", checkLivenessAndConfigMap)
-	step("runs beside another cluster", func(r *rig, _ *state.Cluster) {
+	step("runs beside another cluster, which ends with its folder", func(r *rig, _ *state.Cluster) {
 		other := newRig(r.T)
 		other.cluster("up", "--embedded")
-		other.cluster("down")
+		if err := os.RemoveAll(other.layout.Records()); err != nil {
+			r.Fatal(err)
+		}
+		r.waitFor("the other cluster to end", func() bool { return len(other.embeddedProcesses()) == 0 })
 		r.cluster("status")
 	})
 	step("recovers after a kill and a port conflict", checkRecovery)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -126,4 +127,18 @@ func TestBadDownload(t *testing.T) {
 	}
 	f.lastProgram = nil
 	f.wantSource(t, "official")
+}
+
+// A component whose build has failed, for example without a network, must be built again by the next run.
+func TestFailedBuildIsNotRecorded(t *testing.T) {
+	tools, bin := t.TempDir(), t.TempDir()
+	writeExecutable(t, filepath.Join(tools, "go"), "#!/bin/sh\ntest \"$1\" = env")
+	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
+	for _, component := range []string{"kubernetes", "etcd", "coredns", "cni", "tool", "installer"} {
+		for range 2 {
+			if out, err := exec.Command("../../build.sh", bin, component).CombinedOutput(); err == nil || !strings.Contains(string(out), "failed") {
+				t.Errorf("%s: got %v and %q", component, err, out)
+			}
+		}
+	}
 }

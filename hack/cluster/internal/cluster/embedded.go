@@ -36,7 +36,7 @@ func mergeNodeKind(l state.Layout, c *state.Cluster, w Wish) error {
 		c.Port = network.LoopbackAPIServerPort
 		for attempt := range uint32(8) {
 			c.Loopback = network.LoopbackSubnet(crc32.ChecksumIEEE([]byte(l.Root)) + attempt)
-			if network.CheckPortsFree(c.Plan().ControlPlane()[0], network.LoopbackEtcdPort) == nil {
+			if network.CheckPortsFree(c.Plan().ControlPlane()[0], network.LoopbackEtcdPort, network.LoopbackAPIServerPort, network.LoopbackKubeletPort) == nil {
 				break
 			}
 		}

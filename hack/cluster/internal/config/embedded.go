@@ -40,7 +40,8 @@ func EmbeddedAPIServer(l state.Layout, c *state.Cluster) []string {
 // not contain loopback addresses, and none for the node lifecycle, because embedded nodes send no heartbeats.
 func EmbeddedControllers(l state.Layout, c *state.Cluster) []string {
 	return append(Controllers(l, c), "--secure-port=0",
-		"--flex-volume-plugin-dir="+l.Config("flex-volume"), // the default, below /usr, would be created
+		// Volumes are neither attached nor expanded. Those controllers would create a plugin folder, and recreate it when it is deleted.
+		"--controllers=-persistentvolume-attach-detach-controller,-persistentvolume-expander-controller",
 		"--controllers=*,-endpoints-controller,-endpointslice-controller,-endpointslice-mirroring-controller,-node-lifecycle-controller",
 	)
 }

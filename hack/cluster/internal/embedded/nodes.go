@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/klog/v2"
 
+	"github.com/quorate/quorate/hack/cluster/internal/daemon"
 	"github.com/quorate/quorate/hack/cluster/internal/network"
 	"github.com/quorate/quorate/hack/cluster/internal/provision"
 	"github.com/quorate/quorate/hack/cluster/internal/state"
@@ -112,6 +113,7 @@ func Run(ctx context.Context, l state.Layout) error {
 		pods: core.Pods().Lister(), services: core.Services().Lister(), secrets: core.Secrets().Lister(), configMaps: core.ConfigMaps().Lister(),
 	}
 	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return daemon.Set{Dir: l.Records()}.KillIfOrphaned(ctx) })
 	factory.Start(ctx.Done())
 	factory.WaitForCacheSync(ctx.Done())
 	if err := errors.Join(
