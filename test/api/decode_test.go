@@ -50,6 +50,9 @@ func TestDecodes(t *testing.T) {
 // TestDecodesCorpus offers each value that is known to have broken a decoder
 // to each of the fields. Each field takes at least one of them.
 func TestDecodesCorpus(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes thousands of requests; TestDecodes tries a sample")
+	}
 	namespace := makeNamespace(t, "corpus")
 	for _, field := range fragileFields(t) {
 		accepted := 0

@@ -10,13 +10,20 @@ import (
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/quorate/quorate/internal/kubevalue"
 )
 
 // TestStoredObjects: what this kube-apiserver has stored can be read, and an edit that changes nothing gives back the same value.
 func TestStoredObjects(t *testing.T) {
+	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}}}
+	pod.Namespace, pod.Name = makeNamespace(t, "stored"), "app"
+	if err := server.client.Create(t.Context(), pod); err != nil {
+		t.Fatal(err)
+	}
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{server.etcd}})
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +56,13 @@ func TestStoredObjects(t *testing.T) {
 }
 
 // isSameValue compares bytes, but for JSON: the order of its fields means nothing.
+// Protobuf from an older API server may grow, because fields that were added since are written with their zero values.
 func isSameValue(format kubevalue.Format, a, b []byte) bool {
+	if format == kubevalue.Protobuf && len(b) > len(a) {
+		before, _, errBefore := scheme.Codecs.UniversalDeserializer().Decode(a, nil, nil)
+		after, _, errAfter := scheme.Codecs.UniversalDeserializer().Decode(b, nil, nil)
+		return errBefore == nil && errAfter == nil && reflect.DeepEqual(before, after)
+	}
 	if format != kubevalue.JSON {
 		return bytes.Equal(a, b)
 	}
