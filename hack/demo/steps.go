@@ -58,6 +58,7 @@ func poll(ctx context.Context, waitingFor string, check func() (done bool, err e
 }
 
 func makeTarget(args ...string) func(context.Context) error {
+	args = append([]string{"--no-print-directory"}, args...) // make 4.3 would otherwise end its output with "Leaving directory"
 	return func(ctx context.Context) error { return stream(ctx, "make", args...) }
 }
 
