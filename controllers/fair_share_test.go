@@ -37,8 +37,9 @@ func TestHungNamespaceHoldsUpNobodyElse(t *testing.T) {
 		f := fairly(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 			if req.Namespace == "tenant" {
 				<-ctx.Done()
+			} else {
+				passed++
 			}
-			passed++
 			return ctrl.Result{}, nil
 		}), NewRoom(), nil)
 		waiting := make(chan time.Duration, 2*concurrency)

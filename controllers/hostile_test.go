@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -28,7 +29,7 @@ func TestHostilePod(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const address = "127.20.0.1"
+	address := fmt.Sprintf("127.12.%d.%d", os.Getpid()/250%250, 1+os.Getpid()%250) // another clone may run this test at the same time
 	pod := f.addPod(0, waiting("demo-0", "v"))
 	pod.Status.PodIP, pod.Status.PodIPs = address, []corev1.PodIP{{IP: address}}
 	updateStatus(t, pod)

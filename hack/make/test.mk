@@ -59,9 +59,12 @@ test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the olde
 	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -timeout 25m $(api_packages)
 
 # Only the race detector needs cgo. With -exec, the programs that tests build reuse the packages that were compiled without it.
+# etcd's package embed is not instrumented: its AddFlags resets two global timeouts, which the other members of a test process read.
+# A pod runs only one member.
 .PHONY: test-race
 test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and controllers with the race detector; needs a C compiler
-	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -exec "env CGO_ENABLED=0" -short -tags envtest -timeout 30m $(race_packages)
+	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -exec "env CGO_ENABLED=0" -short -tags envtest -timeout 30m \
+		-gcflags=go.etcd.io/etcd/server/v3/embed=-race=false $(race_packages)
 
 .PHONY: test-simulator
 test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and catch planted bugs
