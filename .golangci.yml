@@ -63,38 +63,38 @@ linters:
       rules:
         etcd:
           list-mode: strict
-          files: ["**/internal/etcd/*.go", "!$test"]
+          files: ["**/internal/lib/etcd/*.go", "!$test"]
           allow: [$gostd]
         bounds:
           list-mode: strict
-          files: ["**/internal/bounds/*.go", "!$test"]
+          files: ["**/internal/lib/bounds/*.go", "!$test"]
           allow: [$gostd, golang.org/x/time/rate]
         pki:
           list-mode: strict
-          files: ["**/internal/pki/*.go", "!**/hack/cluster/**", "!$test"]
+          files: ["**/internal/lib/pki/*.go", "!**/hack/cluster/**", "!$test"]
           allow: [$gostd]
         control:
           list-mode: strict
-          files: ["**/internal/memberapi/*.go", "!$test"]
-          allow: [$gostd, github.com/quorate/quorate/internal/etcd]
+          files: ["**/internal/member/memberapi/*.go", "!$test"]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/etcd]
           deny:
             - {pkg: net, desc: "the types of the protocol stay free of network code"}
         plan:
           list-mode: strict
-          files: ["**/internal/plan/*.go", "!$test"]
+          files: ["**/internal/operator/plan/*.go", "!$test"]
           allow:
             - $gostd
-            - github.com/quorate/quorate/internal/etcd
-            - github.com/quorate/quorate/internal/memberapi
+            - github.com/quorate/quorate/internal/lib/etcd
+            - github.com/quorate/quorate/internal/member/memberapi
           deny:
-            - {pkg: github.com/quorate/quorate/internal/memberclient, desc: "the planner is pure"}
+            - {pkg: github.com/quorate/quorate/internal/member/memberclient, desc: "the planner is pure"}
             - {pkg: context, desc: "the planner is pure"}
             - {pkg: log, desc: "the planner is pure"}
             - {pkg: net, desc: "the planner is pure"}
             - {pkg: os, desc: "the planner is pure"}
         retention:
           list-mode: strict
-          files: ["**/internal/snapshot/retention/*.go", "!$test"]
+          files: ["**/internal/operator/backupplan/retention/*.go", "!$test"]
           allow: [$gostd]
           deny: &pure
             - {pkg: context, desc: "a pure function"}
@@ -103,33 +103,33 @@ linters:
             - {pkg: os, desc: "a pure function"}
         series:
           list-mode: strict
-          files: ["**/internal/backup/series/*.go", "!$test"]
+          files: ["**/internal/operator/backupplan/series/*.go", "!$test"]
           allow:
             - $gostd
-            - github.com/quorate/quorate/internal/snapshot/retention
-            - github.com/quorate/quorate/internal/snapshot/schedule
+            - github.com/quorate/quorate/internal/operator/backupplan/retention
+            - github.com/quorate/quorate/internal/operator/backupplan/schedule
           deny: *pure
         drill:
           list-mode: strict
-          files: ["**/internal/backup/drill/*.go", "!$test"]
+          files: ["**/internal/operator/backupplan/drill/*.go", "!$test"]
           allow:
             - $gostd
-            - github.com/quorate/quorate/internal/snapshot/schedule
+            - github.com/quorate/quorate/internal/operator/backupplan/schedule
           deny: *pure
         schedule:
           list-mode: strict
-          files: ["**/internal/snapshot/schedule/*.go", "!$test"]
+          files: ["**/internal/operator/backupplan/schedule/*.go", "!$test"]
           allow: [$gostd, github.com/robfig/cron/v3]
           deny: *pure
         snapshot:
           list-mode: strict
-          files: ["**/internal/snapshot/*.go", "!$test"]
+          files: ["**/internal/backup/backupformat/*.go", "!$test"]
           allow: [$gostd]
           deny:
             - {pkg: os, desc: "what a backup is stays pure"}
             - {pkg: net, desc: "what a backup is stays pure"}
         stores:
-          files: ["**/*.go", "!**/internal/snapshot/store/*.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/backup/store/*.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
           deny:
             - {pkg: gocloud.dev, desc: "only snapshot/store speaks to stores"}
             - {pkg: github.com/aws, desc: "only snapshot/store speaks to stores"}
@@ -137,38 +137,38 @@ linters:
             - {pkg: cloud.google.com/go, desc: "only snapshot/store speaks to stores"}
             - {pkg: google.golang.org/api, desc: "only snapshot/store speaks to stores"}
         operator-without-clouds:
-          files: ["**/controllers/*.go", "**/internal/act/*.go", "**/internal/observe/*.go", "**/internal/resource/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
+          files: ["**/controllers/*.go", "**/internal/operator/act/*.go", "**/internal/operator/observe/*.go", "**/internal/operator/resource/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
           deny:
-            - {pkg: github.com/quorate/quorate/internal/snapshot/store, desc: "cloud SDKs are for cmd/backup only"}
-            - {pkg: github.com/quorate/quorate/internal/snapshot/job, desc: "cloud SDKs are for cmd/backup only"}
+            - {pkg: github.com/quorate/quorate/internal/backup/store, desc: "cloud SDKs are for cmd/backup only"}
+            - {pkg: github.com/quorate/quorate/internal/backup/job, desc: "cloud SDKs are for cmd/backup only"}
         status:
-          files: ["**/internal/status/*.go", "!$test"]
+          files: ["**/internal/operator/status/*.go", "!$test"]
           deny:
             - {pkg: k8s.io/client-go, desc: "status is pure"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "status is pure"}
-            - {pkg: github.com/quorate/quorate/internal/act, desc: "imports point down"}
-            - {pkg: github.com/quorate/quorate/internal/observe, desc: "imports point down"}
+            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "imports point down"}
+            - {pkg: github.com/quorate/quorate/internal/operator/observe, desc: "imports point down"}
         resource:
-          files: ["**/internal/resource/*.go", "!$test"]
+          files: ["**/internal/operator/resource/*.go", "!$test"]
           deny:
             - {pkg: k8s.io/client-go, desc: "builders are pure"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "builders are pure"}
         observe:
-          files: ["**/internal/observe/*.go", "!$test"]
+          files: ["**/internal/operator/observe/*.go", "!$test"]
           deny:
-            - {pkg: github.com/quorate/quorate/internal/act, desc: "observe cannot write"}
+            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "observe cannot write"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down"}
         act:
-          files: ["**/internal/act/*.go", "!$test"]
+          files: ["**/internal/operator/act/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down"}
         member:
           files: ["**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/controllers, desc: "the member knows neither operator nor Kubernetes"}
-            - {pkg: github.com/quorate/quorate/internal/plan, desc: "the member knows neither operator nor Kubernetes"}
-            - {pkg: github.com/quorate/quorate/internal/act, desc: "the member knows neither operator nor Kubernetes"}
-            - {pkg: github.com/quorate/quorate/internal/observe, desc: "the member knows neither operator nor Kubernetes"}
+            - {pkg: github.com/quorate/quorate/internal/operator/plan, desc: "the member knows neither operator nor Kubernetes"}
+            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "the member knows neither operator nor Kubernetes"}
+            - {pkg: github.com/quorate/quorate/internal/operator/observe, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: github.com/quorate/quorate/api, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: k8s.io, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: sigs.k8s.io, desc: "the member knows neither operator nor Kubernetes"}
@@ -190,8 +190,8 @@ linters:
           files: ["**/internal/member/boot/*.go", "!$test"]
           allow:
             - $gostd
-            - github.com/quorate/quorate/internal/memberapi
-            - github.com/quorate/quorate/internal/etcd
+            - github.com/quorate/quorate/internal/member/memberapi
+            - github.com/quorate/quorate/internal/lib/etcd
             - github.com/quorate/quorate/internal/member/volume
           deny:
             - {pkg: context, desc: "the decision is pure"}
@@ -209,7 +209,7 @@ linters:
             - {pkg: github.com/quorate/quorate/internal/member/boot, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/control, desc: "imports point down"}
         kubevalue:
-          files: ["**/internal/kubevalue/*.go", "!$test"]
+          files: ["**/internal/explorer/kubevalue/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate, desc: "useful alone"}
             - {pkg: net, desc: "it speaks to nobody"}
@@ -218,26 +218,26 @@ linters:
           files: ["**/internal/plugin/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/controllers, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/act, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/observe, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/plan, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/resource, desc: "the plugin is not the operator"}
+            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "the plugin is not the operator"}
+            - {pkg: github.com/quorate/quorate/internal/operator/observe, desc: "the plugin is not the operator"}
+            - {pkg: github.com/quorate/quorate/internal/operator/plan, desc: "the plugin is not the operator"}
+            - {pkg: github.com/quorate/quorate/internal/operator/resource, desc: "the plugin is not the operator"}
         explorer:
           files: ["**/*.go", "!**/internal/explorer/**/*.go", "!**/internal/explorer/*.go", "!**/cmd/explorer/*.go", "!**/internal/plugin/*.go", "!**/cmd/kubectl-quorate/*.go", "!**/test/**/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/explorer, desc: "the explorer is no part of the operator"}
-            - {pkg: github.com/quorate/quorate/internal/keyspace, desc: "the operator never looks at keys"}
-            - {pkg: github.com/quorate/quorate/internal/kubevalue, desc: "the operator never looks at values"}
+            - {pkg: github.com/quorate/quorate/internal/explorer/keyspace, desc: "the operator never looks at keys"}
+            - {pkg: github.com/quorate/quorate/internal/explorer/kubevalue, desc: "the operator never looks at values"}
         embed:
           files: ["**/*.go", "!**/internal/member/*.go", "!**/internal/member/**/*.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
           deny:
             - {pkg: go.etcd.io/etcd/server/v3/embed, desc: "only the member embeds etcd"}
         cron:
-          files: ["**/*.go", "!**/internal/snapshot/schedule/*.go"]
+          files: ["**/*.go", "!**/internal/operator/backupplan/schedule/*.go"]
           deny:
             - {pkg: github.com/robfig/cron, desc: "only schedule reads cron expressions: the library is wrong where clocks are put forward and back"}
         clientv3:
-          files: ["**/*.go", "!**/internal/etcdclient/*.go", "!**/internal/etcdclient/**/*.go", "!**/internal/keyspace/*.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/lib/etcdclient/*.go", "!**/internal/lib/etcdclient/**/*.go", "!**/internal/explorer/keyspace/*.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
           deny:
             - {pkg: go.etcd.io/etcd/client/v3, desc: "only etcdclient speaks to etcd, and keyspace, which is not part of the operator"}
   exclusions:
@@ -253,10 +253,10 @@ linters:
       - linters: [revive]
         text: exported const
       # Sleeping is for those who have no reconcile to return to.
-      - path-except: ^(controllers|internal/(act|observe|plan|status|resource|pki|backup|snapshot/(retention|schedule)))/
+      - path-except: ^(controllers|internal/(operator|lib/pki))/
         linters: [forbidigo]
       # Reading the clock is only forbidden where everything must be repeatable.
-      - path: ^(controllers|internal/(act|observe))/
+      - path: ^(controllers|internal/operator/(act|observe))/
         linters: [forbidigo]
         text: time is an input here
       - path: _test\.go

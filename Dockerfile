@@ -22,7 +22,7 @@ ARG TARGETOS
 ARG TARGETARCH
 ARG VERSION=v0.0.0-dev
 ENV CGO_ENABLED=0 GOOS=${TARGETOS} GOARCH=${TARGETARCH} GOFLAGS=-buildvcs=false
-ENV LDFLAGS="-s -w -X github.com/quorate/quorate/internal/version.Version=${VERSION}"
+ENV LDFLAGS="-s -w -X github.com/quorate/quorate/internal/lib/version.Version=${VERSION}"
 
 # The four builds share Go's build cache, so that a package is compiled once.
 FROM source AS build-operator

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestNamespaceRestricted: the operator's namespace enforces restricted.

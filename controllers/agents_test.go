@@ -19,8 +19,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // agent stands for the agent of one pod: it reports what a test says it sees,

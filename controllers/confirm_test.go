@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // lagging is a reader that is behind: what it returns is changed first.

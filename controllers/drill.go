@@ -10,9 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/backup/drill"
-	"github.com/quorate/quorate/internal/status"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backupplan/drill"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // sameDrill reports whether two looks decide the very same step.

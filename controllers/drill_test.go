@@ -15,12 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/backup/drill"
-	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/pki"
-	builders "github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backupplan/drill"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // drillTimeout is long: the test's clock is ahead of the API server's.
@@ -184,7 +184,7 @@ func TestDrillFails(t *testing.T) {
 	create(t, claim)
 	s.look()
 	s.quiet()
-	endJob(t, client.ObjectKeyFromObject(job), false, snapshot.Result{Reason: snapshot.Damaged, Message: "the snapshot is damaged"})
+	endJob(t, client.ObjectKeyFromObject(job), false, backupformat.Result{Reason: backupformat.Damaged, Message: "the snapshot is damaged"})
 	s.ended(v1alpha1.DrillFailed, metav1.ConditionFalse, "DrillFailed", "the snapshot is damaged")
 	get(t, client.ObjectKeyFromObject(claim), claim)
 	if !metav1.IsControlledBy(claim, c) {

@@ -18,11 +18,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/backup"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/status"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // EtcdBackupReconciler reconciles EtcdBackups.
@@ -41,20 +41,20 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	if !r.ours(sight.Cluster, b.Status.Operator) {
 		return ctrl.Result{}, nil
 	}
-	decision := backup.Next(sight.Observation)
+	decision := backupplan.Next(sight.Observation)
 	failure := r.act(ctx, b, sight, decision)
 	switch {
 	case apierrors.IsConflict(failure), errors.Is(failure, act.ErrNotYet):
 		return ctrl.Result{RequeueAfter: notYetPause}, nil
 	case apierrors.HasStatusCause(failure, corev1.NamespaceTerminatingCause):
 		return ctrl.Result{}, nil // nothing can be made any more, and the data stays
-	case decision.Action == backup.Start && (apierrors.IsInvalid(failure) || apierrors.IsForbidden(failure)):
-		decision = backup.Refused(quote(failure), apierrors.IsInvalid(failure))
-	case decision.Action == backup.Erase && refused(failure):
+	case decision.Action == backupplan.Start && (apierrors.IsInvalid(failure) || apierrors.IsForbidden(failure)):
+		decision = backupplan.Refused(quote(failure), apierrors.IsInvalid(failure))
+	case decision.Action == backupplan.Erase && refused(failure):
 		decision = sight.Observation.EraseRefused(quote(failure))
 	case failure != nil:
 		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, failure)
-	case decision.Action == backup.Unhold, decision.Action == backup.Remove:
+	case decision.Action == backupplan.Unhold, decision.Action == backupplan.Remove:
 		return ctrl.Result{}, nil // the object tells of itself, if it is still there
 	}
 	if err := r.publish(ctx, b, sight, decision); err != nil {
@@ -63,8 +63,8 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	return ctrl.Result{RequeueAfter: r.again(decision)}, nil
 }
 
-func (r *EtcdBackupReconciler) act(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backup.Decision) error {
-	if d.Action == backup.None {
+func (r *EtcdBackupReconciler) act(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
+	if d.Action == backupplan.None {
 		return nil
 	}
 	images := resource.BackupImages{Backup: r.Actor.BackupImage}
@@ -81,7 +81,7 @@ func (r *EtcdBackupReconciler) act(ctx context.Context, b *v1alpha1.EtcdBackup, 
 }
 
 // publish applies the status where it differs, and tells how a backup has ended.
-func (r *EtcdBackupReconciler) publish(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backup.Decision) error {
+func (r *EtcdBackupReconciler) publish(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
 	var began metav1.Time
 	if s.Saving != nil {
 		began = s.Saving.CreationTimestamp
@@ -98,18 +98,18 @@ func (r *EtcdBackupReconciler) publish(ctx context.Context, b *v1alpha1.EtcdBack
 	}
 	if d.Outcome != "" && s.Observation.Outcome != d.Outcome {
 		log.FromContext(ctx).Info(d.Message, "reason", d.Reason, "outcome", d.Outcome)
-		r.event(b, nil, d.Outcome == backup.OutcomeFailed, string(d.Reason), string(d.Outcome), d.Message)
+		r.event(b, nil, d.Outcome == backupplan.OutcomeFailed, string(d.Reason), string(d.Outcome), d.Message)
 	}
 	return nil
 }
 
 // again says when to look next: Jobs and clusters are watched, Secrets and what
 // hinders a pod are not.
-func (r *EtcdBackupReconciler) again(d backup.Decision) time.Duration {
+func (r *EtcdBackupReconciler) again(d backupplan.Decision) time.Duration {
 	switch {
 	case d.Reason == "" || d.Outcome != "":
 		return 0
-	case d.Reason == backup.ReasonRunning || d.Reason == backup.ReasonPodTrouble:
+	case d.Reason == backupplan.ReasonRunning || d.Reason == backupplan.ReasonPodTrouble:
 		return pollBlocked
 	}
 	return pollSteady

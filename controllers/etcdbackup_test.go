@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	builders "github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // backups is a formed cluster, and the controller that backs it up. What runs in
@@ -71,12 +71,12 @@ func (f *formed) credentials() {
 }
 
 // ends has the Job of a name end, with what its containers tell.
-func (s *backups) ends(name string, well bool, told snapshot.Result) {
+func (s *backups) ends(name string, well bool, told backupformat.Result) {
 	s.t.Helper()
 	endJob(s.t, keyIn(s.c, name), well, told)
 }
 
-func endJob(t *testing.T, key client.ObjectKey, well bool, told snapshot.Result) {
+func endJob(t *testing.T, key client.ObjectKey, well bool, told backupformat.Result) {
 	t.Helper()
 	phase := corev1.PodSucceeded
 	if !well {
@@ -99,7 +99,7 @@ func endJob(t *testing.T, key client.ObjectKey, well bool, told snapshot.Result)
 
 // madePod gives a Job a pod that runs, or has ended and told; of which the Job does not
 // tell yet.
-func madePod(t *testing.T, key client.ObjectKey, phase corev1.PodPhase, told snapshot.Result) (*batchv1.Job, *corev1.Pod) {
+func madePod(t *testing.T, key client.ObjectKey, phase corev1.PodPhase, told backupformat.Result) (*batchv1.Job, *corev1.Pod) {
 	t.Helper()
 	job := getAs[batchv1.Job](t, key)
 	pod := &corev1.Pod{Spec: job.Spec.Template.Spec}
@@ -125,10 +125,10 @@ func madePod(t *testing.T, key client.ObjectKey, phase corev1.PodPhase, told sna
 	return job, pod
 }
 
-func made() snapshot.Result {
-	return snapshot.Result{Manifest: &snapshot.Manifest{
-		Revision: 42, Verification: snapshot.VerificationHash, EtcdVersion: "3.7.3", DurationMillis: 1500, SavedMillis: 800, ReadBackMillis: 600,
-		Cluster: snapshot.Cluster{ID: "c1"}, Plain: snapshot.Content{Size: 24 << 20, SHA256: "abc"}, Stored: snapshot.Content{Size: 1 << 20},
+func made() backupformat.Result {
+	return backupformat.Result{Manifest: &backupformat.Manifest{
+		Revision: 42, Verification: backupformat.VerificationHash, EtcdVersion: "3.7.3", DurationMillis: 1500, SavedMillis: 800, ReadBackMillis: 600,
+		Cluster: backupformat.Cluster{ID: "c1"}, Plain: backupformat.Content{Size: 24 << 20, SHA256: "abc"}, Stored: backupformat.Content{Size: 1 << 20},
 	}}
 }
 
@@ -170,9 +170,9 @@ func TestBackupEndsWithItsPod(t *testing.T) {
 	s.credentials()
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	job := keyIn(s.c, builders.SaveJobName("nightly"))
-	madePod(t, job, corev1.PodFailed, snapshot.Result{Reason: "BadCredentials", Message: "the store refuses the credentials"})
+	madePod(t, job, corev1.PodFailed, backupformat.Result{Reason: "BadCredentials", Message: "the store refuses the credentials"})
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
-	_, other := madePod(t, job, corev1.PodRunning, snapshot.Result{})
+	_, other := madePod(t, job, corev1.PodRunning, backupformat.Result{})
 	madePod(t, job, corev1.PodSucceeded, made())
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	other.Status.Phase = corev1.PodFailed
@@ -186,7 +186,7 @@ func TestBackupFails(t *testing.T) {
 	s := newBackups(t, nil)
 	s.credentials()
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
-	s.ends(builders.SaveJobName("nightly"), false, snapshot.Result{Reason: "BadCredentials", Message: "the store refuses the credentials"})
+	s.ends(builders.SaveJobName("nightly"), false, backupformat.Result{Reason: "BadCredentials", Message: "the store refuses the credentials"})
 	s.says(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "The store refuses the credentials. Fix the cause")
 	job := getAs[batchv1.Job](t, keyIn(s.c, builders.SaveJobName("nightly")))
 	remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))

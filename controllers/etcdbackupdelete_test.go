@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	builders "github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // Whoever deletes an EtcdBackup, be it a person, Helm, or its CRD's deletion, deletes the
@@ -68,7 +68,7 @@ func TestBackupDataDeleted(t *testing.T) {
 	s.wantNoErasing()
 	s.asks("true")
 	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
-	s.ends(builders.EraseJobName("nightly"), false, snapshot.Result{Message: "the store is read-only"})
+	s.ends(builders.EraseJobName("nightly"), false, backupformat.Result{Message: "the store is read-only"})
 	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "the store is read-only")
 	job := getAs[batchv1.Job](t, keyIn(s.c, builders.EraseJobName("nightly")))
 	s.asks("") // a change of mind: once its Job is gone nothing is being deleted
@@ -78,7 +78,7 @@ func TestBackupDataDeleted(t *testing.T) {
 	}
 	s.asks("true")
 	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
-	s.ends(job.Name, true, snapshot.Result{Command: "delete"})
+	s.ends(job.Name, true, backupformat.Result{Command: "delete"})
 	if left := s.look(); left != nil {
 		t.Errorf("it is still there: %+v", left.Status)
 	}
@@ -110,7 +110,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 	b := s.backupsOf(first)
 	b.credentials()
 	b.look()
-	b.ends(builders.EraseJobName(first), true, snapshot.Result{Command: "delete"})
+	b.ends(builders.EraseJobName(first), true, backupformat.Result{Command: "delete"})
 	if left := b.look(); left != nil {
 		t.Errorf("%s is still there: %+v", first, left.Status)
 	}

@@ -19,11 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/backup/drill"
-	"github.com/quorate/quorate/internal/backup/series"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/status"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backupplan/drill"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // EtcdBackupScheduleReconciler reconciles EtcdBackupSchedules.

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/snapshot/schedule"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
 // Backups are made at their times, one at a time, as the template says; between them

@@ -20,9 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/plan"
-	builders "github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // A cluster whose pods do not come makes its objects, then nothing: what the

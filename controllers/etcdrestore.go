@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/status"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // EtcdRestoreReconciler shows how far EtcdRestores are. It carries none out: what

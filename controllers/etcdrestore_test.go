@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plan"
-	builders "github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/plan"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // restoreSays lets an EtcdRestore be shown, reads it again, and checks its condition Complete.
@@ -111,7 +111,7 @@ func TestRestoreNeedsRoom(t *testing.T) {
 	f.settle(t, f.c)
 	told := made()
 	told.Manifest.Name = builders.BackupName(b)
-	told.Plain = &snapshot.Content{Size: f.c.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
+	told.Plain = &backupformat.Content{Size: f.c.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
 	endJob(t, keyIn(f.c, builders.VerificationJobName("back")), true, told)
 	says("RestoreFailed", "does not fit on volumes")
 }

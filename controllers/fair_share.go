@@ -12,7 +12,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/quorate/quorate/internal/bounds"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // fair gives each object and each namespace its share of a controller and no more:

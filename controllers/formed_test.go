@@ -14,13 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/etcdclient/fake"
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/plan"
-	builders "github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 const clusterID etcd.ClusterID = 0xc1

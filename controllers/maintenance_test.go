@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // A member is defragmented that is the one that was seen, and does not lead.

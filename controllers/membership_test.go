@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcdclient/fake"
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // A learner is added for the very empty volume that waits, one at a time.

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/bounds"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // What the caches hold at most, in bytes as the objects are sent. In memory they take two to three times as much.

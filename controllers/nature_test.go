@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
-	builders "github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // nature is what happens by itself around a cluster: the StatefulSet

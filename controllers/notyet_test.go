@@ -13,9 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/etcdclient/fake"
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/act"
 )
 
 // growing is a cluster of three that is to have five, with the pods there and

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // An EtcdCluster is deleted with --cascade=orphan, and applied again: what Quorate had made for it

@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/snapshot/schedule"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // A webhook refuses the Service for clients, as most do: with code 400 and no reason. The

@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/memberapi"
-	builders "github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 const restoredSHA256 = "5aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2"
@@ -54,13 +54,13 @@ func TestBeginWithABackup(t *testing.T) {
 			t.Errorf("the Job has the arguments %s, which lack %s", args, want)
 		}
 	}
-	endJob(t, key, false, snapshot.Result{Reason: snapshot.WrongKey, Message: "the key does not open it"})
+	endJob(t, key, false, backupformat.Result{Reason: backupformat.WrongKey, Message: "the key does not open it"})
 	f.stalls("RestoreFailed", "the key does not open it", "then delete Job")
 	removeJob(t, job)
 	f.settle(t, c)
 	get(t, key, job)
 
-	told := snapshot.Result{Plain: &snapshot.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &snapshot.Manifest{EtcdVersion: "3.7.3"}}
+	told := backupformat.Result{Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}}
 	for n, a := range f.agents {
 		if n > 0 {
 			a.set(staged)

@@ -11,9 +11,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/observe"
 )
 
 // content is what a Secret of the cluster holds.

@@ -14,10 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup"
-	"github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/schedule"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // A Job that was to delete the data of a backup with a mistyped PVC could not start either.
@@ -34,7 +34,7 @@ func TestScheduleWithACorrectedClaim(t *testing.T) {
 	job := getAs[batchv1.Job](t, keyIn(s.c, resource.SaveJobName(stuck)))
 	b.Status.StartedAt, b.Status.JobUID = &job.CreationTimestamp, string(job.UID)
 	meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{
-		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(backup.ReasonPodTrouble), ObservedGeneration: b.Generation,
+		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(backupplan.ReasonPodTrouble), ObservedGeneration: b.Generation,
 	})
 	updateStatus(t, b)
 	s.look()
@@ -84,7 +84,7 @@ func TestScheduleKeepsBackupOfUnseenJob(t *testing.T) {
 			removeJob(t, getAs[batchv1.Job](t, job))
 			if repeated {
 				b.look()
-				_, pod := madePod(t, job, corev1.PodPending, snapshot.Result{})
+				_, pod := madePod(t, job, corev1.PodPending, backupformat.Result{})
 				pod.Status = corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
 					{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "no node"},
 				}}

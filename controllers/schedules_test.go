@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/snapshot/schedule"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
 // schedules is a formed cluster, a schedule of it, the controller that makes its

@@ -14,11 +14,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/backup/series"
-	"github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/schedule"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // A week after the last time, and not beside a backup, a Job looks through the store;
@@ -44,7 +44,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	}
 	s.quiet()
 
-	s.tells(snapshot.Result{Command: "list", Cleaned: 2})
+	s.tells(backupformat.Result{Command: "list", Cleaned: 2})
 	before := s.writes.Load()
 	read := s.says(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "2 objects and uploads")
 	if n := s.writes.Load() - before; n != 1 {
@@ -61,7 +61,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	if resource.StoreCheckExpected(job)[0] != newer {
 		place = 1
 	}
-	s.tells(snapshot.Result{Command: "list", Missing: []int{place}})
+	s.tells(backupformat.Result{Command: "list", Missing: []int{place}})
 	s.says(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "MissingInStore", newer)
 	wantCondition(t, s.read().Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionFalse, v1alpha1.ReasonBackupMissing, newer)
 
@@ -75,13 +75,13 @@ func TestScheduleChecksTheStore(t *testing.T) {
 
 	// It comes back, and takes its place.
 	job = s.again(job)
-	s.tells(snapshot.Result{Command: "list"})
+	s.tells(backupformat.Result{Command: "list"})
 	s.says(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
 	wantCondition(t, s.backupNow(newer).Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionTrue, "InStore", "again")
 	s.want(newer, running)
 
 	job = s.again(job)
-	s.tells(snapshot.Result{Command: "list", Reason: snapshot.Unreachable, Message: "nothing answers there"})
+	s.tells(backupformat.Result{Command: "list", Reason: backupformat.Unreachable, Message: "nothing answers there"})
 	s.says(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "StoreCheckFailed", "nothing answers there")
 	s.quiet()
 
@@ -132,7 +132,7 @@ func (s *schedules) again(last *batchv1.Job) *batchv1.Job {
 }
 
 // tells has the Job end with a last word.
-func (s *schedules) tells(r snapshot.Result) {
+func (s *schedules) tells(r backupformat.Result) {
 	s.t.Helper()
 	endJob(s.t, s.storeCheckJob(), r.Reason == "", r)
 }

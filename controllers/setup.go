@@ -28,7 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // concurrency is how many clusters are reconciled at once. A reconcile mostly waits for its members, each call bounded.

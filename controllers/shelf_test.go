@@ -15,8 +15,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	builders "github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // shelf is a volume store for real. What the Jobs of backups ask for, the program of their
@@ -63,7 +63,7 @@ func (s *shelf) does(name string) {
 }
 
 // runs the program as a pod would: what is mounted there lies elsewhere here.
-func (s *shelf) runs(args ...string) (snapshot.Result, error) {
+func (s *shelf) runs(args ...string) (backupformat.Result, error) {
 	s.t.Helper()
 	told := filepath.Join(s.t.TempDir(), "termination-log")
 	args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "--etcd-tls=") })
@@ -86,7 +86,7 @@ func (s *shelf) runs(args ...string) (snapshot.Result, error) {
 	if err != nil {
 		s.t.Fatalf("%v told nothing: %v, %v", args, failure, err)
 	}
-	r, err := snapshot.DecodeResult(text)
+	r, err := backupformat.DecodeResult(text)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestBackupAfterRestore(t *testing.T) {
 	s.says(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	s.restored = true
 	job := getAs[batchv1.Job](t, keyIn(s.c, builders.SaveJobName(s.b.Name)))
-	if told, err := s.runs(job.Spec.Template.Spec.Containers[0].Args...); err == nil || told.Reason != snapshot.WrongCluster || len(s.holds()) > 0 {
+	if told, err := s.runs(job.Spec.Template.Spec.Containers[0].Args...); err == nil || told.Reason != backupformat.WrongCluster || len(s.holds()) > 0 {
 		t.Errorf("%+v, %v; the store has %v", told, err, s.holds())
 	}
 }

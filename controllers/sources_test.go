@@ -14,9 +14,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/pki"
-	"github.com/quorate/quorate/internal/plan"
-	builders "github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/plan"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 func ownSecrets(c *v1alpha1.EtcdCluster) {

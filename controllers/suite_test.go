@@ -27,11 +27,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/memberclient"
-	"github.com/quorate/quorate/internal/observe"
-	builders "github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/observe"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // apiServer is the kube-apiserver that all tests of this package share. There

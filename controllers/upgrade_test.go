@@ -6,9 +6,9 @@ import (
 	"context"
 	"testing"
 
-	"github.com/quorate/quorate/internal/etcdclient/fake"
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // A member that runs is told to prepare for another release line, and that the

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	builders "github.com/quorate/quorate/internal/resource"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // validators are the pods that validate a change.

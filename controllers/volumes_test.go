@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/plan"
-	builders "github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan"
+	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // The number of pods changes from the one that was seen, never below a member

@@ -4,16 +4,16 @@ import (
 	"context"
 	"time"
 
-	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/job"
-	"github.com/quorate/quorate/internal/snapshot/store"
-	"github.com/quorate/quorate/internal/snapshot/stream"
-	"github.com/quorate/quorate/internal/version"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 // with opens the store for one command.
-func (o *options) with(ctx context.Context, result *snapshot.Result, do func(*store.Store) error) error {
+func (o *options) with(ctx context.Context, result *backupformat.Result, do func(*store.Store) error) error {
 	st, err := store.Open(ctx, o.store)
 	if err != nil {
 		return err
@@ -23,7 +23,7 @@ func (o *options) with(ctx context.Context, result *snapshot.Result, do func(*st
 	return do(st)
 }
 
-func save(ctx context.Context, o *options, result *snapshot.Result) error {
+func save(ctx context.Context, o *options, result *backupformat.Result) error {
 	recipients, identities, err := o.keys(true)
 	if err != nil {
 		return err
@@ -55,19 +55,19 @@ func save(ctx context.Context, o *options, result *snapshot.Result) error {
 	})
 }
 
-func commit(ctx context.Context, o *options, result *snapshot.Result) error {
+func commit(ctx context.Context, o *options, result *backupformat.Result) error {
 	draft, err := job.ReadDraft(o.draft)
 	if err != nil {
 		return err
 	}
 	if draft.Manifest.Name != o.which.Name {
-		return snapshot.BadRequest.Errorf("commit %s: %s is the manifest of %s", o.which.Name, o.draft, draft.Manifest.Name)
+		return backupformat.BadRequest.Errorf("commit %s: %s is the manifest of %s", o.which.Name, o.draft, draft.Manifest.Name)
 	}
 	if draft.Signer, err = o.signer(); err != nil {
 		return err
 	}
 	return o.with(ctx, result, func(st *store.Store) error {
-		saved, err := job.Commit(ctx, st, draft, snapshot.VerificationRestore)
+		saved, err := job.Commit(ctx, st, draft, backupformat.VerificationRestore)
 		if err != nil {
 			return err
 		}
@@ -76,20 +76,20 @@ func commit(ctx context.Context, o *options, result *snapshot.Result) error {
 	})
 }
 
-func read(ctx context.Context, o *options, result *snapshot.Result) error {
+func read(ctx context.Context, o *options, result *backupformat.Result) error {
 	return o.got(ctx, result, func(st *store.Store, identities stream.Identities) (job.Fetched, error) {
 		return job.Read(ctx, st, o.which, identities)
 	})
 }
 
-func fetch(ctx context.Context, o *options, result *snapshot.Result) error {
+func fetch(ctx context.Context, o *options, result *backupformat.Result) error {
 	return o.got(ctx, result, func(st *store.Store, identities stream.Identities) (job.Fetched, error) {
 		return job.Fetch(ctx, st, o.which, identities, o.to)
 	})
 }
 
 // got reads a backup in one way or another, and tells of it.
-func (o *options) got(ctx context.Context, result *snapshot.Result, get func(*store.Store, stream.Identities) (job.Fetched, error)) error {
+func (o *options) got(ctx context.Context, result *backupformat.Result, get func(*store.Store, stream.Identities) (job.Fetched, error)) error {
 	_, identities, err := o.keys(false)
 	if err != nil {
 		return err
@@ -104,14 +104,14 @@ func (o *options) got(ctx context.Context, result *snapshot.Result, get func(*st
 	})
 }
 
-func remove(ctx context.Context, o *options, result *snapshot.Result) error {
+func remove(ctx context.Context, o *options, result *backupformat.Result) error {
 	return o.with(ctx, result, func(st *store.Store) error {
 		result.Location = st.Where(o.which.Name)
 		return job.Delete(ctx, st, o.owned)
 	})
 }
 
-func list(ctx context.Context, o *options, result *snapshot.Result) error {
+func list(ctx context.Context, o *options, result *backupformat.Result) error {
 	return o.with(ctx, result, func(st *store.Store) error {
 		listing, err := job.List(ctx, st, o.series, time.Now().Add(-o.orphansOf))
 		if err != nil {

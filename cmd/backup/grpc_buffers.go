@@ -4,7 +4,7 @@ import (
 	"google.golang.org/grpc/experimental"
 	"google.golang.org/grpc/mem"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // A snapshot comes in messages of a little more than 32 KiB from plain etcd, and in larger ones from a member. gRPC's next size

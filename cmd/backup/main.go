@@ -1,4 +1,4 @@
-// Command backup is what the Jobs of backups run. See internal/snapshot/job.
+// Command backup is what the Jobs of backups run. See internal/backup/job.
 package main
 
 import (
@@ -13,8 +13,8 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/job"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
 )
 
 func main() {
@@ -25,7 +25,7 @@ func main() {
 }
 
 // commands are what the first argument can be.
-var commands = map[string]func(context.Context, *options, *snapshot.Result) error{
+var commands = map[string]func(context.Context, *options, *backupformat.Result) error{
 	"save": save, "fetch": fetch, "commit": commit, "delete": remove, "list": list, "send": send, "read": read,
 }
 
@@ -50,7 +50,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	o.log = slog.New(slog.NewJSONHandler(stderr, nil))
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	result := snapshot.Result{Command: args[0]}
+	result := backupformat.Result{Command: args[0]}
 	err = commands[args[0]](ctx, o, &result)
 	result.PeakBytes = peak()
 	if err != nil {
@@ -66,7 +66,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if err != nil {
 		o.log.Error(args[0]+" failed", "reason", result.Reason, "error", err.Error())
 		if result.Reason.Refused() {
-			return snapshot.ExitRefused
+			return backupformat.ExitRefused
 		}
 		return 1
 	}

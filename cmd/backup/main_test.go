@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // A command tells what it found as its result, whether it goes well or not.
@@ -26,18 +26,18 @@ func TestResults(t *testing.T) {
 	for name, c := range map[string]struct {
 		args   []string
 		code   int
-		reason snapshot.Reason
+		reason backupformat.Reason
 	}{
 		"an empty list":          {[]string{"list", at}, 0, ""},
 		"read through":           {[]string{"read", at, "--key=by-hand.db"}, 0, ""},
-		"read to the damage":     {[]string{"read", at, "--key=cut.db"}, 1, snapshot.Damaged},
+		"read to the damage":     {[]string{"read", at, "--key=cut.db"}, 1, backupformat.Damaged},
 		"a plain file":           {[]string{"fetch", at, "--key=by-hand.db", "--to=" + filepath.Join(t.TempDir(), "db")}, 0, ""},
-		"a damaged file":         {[]string{"fetch", at, "--key=cut.db", "--to=" + filepath.Join(t.TempDir(), "db")}, 1, snapshot.Damaged},
-		"no such backup":         {[]string{"fetch", at, "--name=prod/demo/none", "--to=" + filepath.Join(t.TempDir(), "db")}, 1, snapshot.NoBackup},
+		"a damaged file":         {[]string{"fetch", at, "--key=cut.db", "--to=" + filepath.Join(t.TempDir(), "db")}, 1, backupformat.Damaged},
+		"no such backup":         {[]string{"fetch", at, "--name=prod/demo/none", "--to=" + filepath.Join(t.TempDir(), "db")}, 1, backupformat.NoBackup},
 		"deleting what is gone":  {[]string{"delete", at, "--name=prod/demo/none.u1", "--uid=u1"}, 0, ""},
-		"a manifest that is not": {[]string{"commit", at, "--name=prod/demo/none", "--manifest=" + filepath.Join(volume, "none")}, 1, snapshot.DiskFailed},
+		"a manifest that is not": {[]string{"commit", at, "--name=prod/demo/none", "--manifest=" + filepath.Join(volume, "none")}, 1, backupformat.DiskFailed},
 		"tidying":                {[]string{"list", at, "--series=prod/demo/nightly-", "--expect=prod/demo/nightly-202611280300", "--clean-older-than=24h0m0s"}, 0, ""},
-		"no such volume":         {[]string{"list", "--store=file:///no-such-volume/etcd"}, 1, snapshot.WrongBucket},
+		"no such volume":         {[]string{"list", "--store=file:///no-such-volume/etcd"}, 1, backupformat.WrongBucket},
 	} {
 		t.Run(name, func(t *testing.T) {
 			result := resultOf(t, c.code, c.args...)
@@ -106,23 +106,23 @@ func TestListExpects(t *testing.T) {
 // What another attempt would refuse again ends with a code of its own, by which the Job tries no more.
 func TestRefusedForGood(t *testing.T) {
 	volume, sum := t.TempDir(), strings.Repeat("5e", 32)
-	manifest, err := snapshot.Encode(snapshot.Manifest{
-		FormatVersion: snapshot.FormatVersion, Name: "prod/demo/nightly", EtcdVersion: "3.7.3", Cluster: snapshot.Cluster{ID: "1"}, Member: snapshot.Member{ID: "2"},
-		Revision: 5, HashKV: snapshot.HashKV{Revision: 5}, Plain: snapshot.Content{Size: 1, SHA256: sum}, Stored: snapshot.Content{Size: 1, SHA256: sum},
-		Compression: snapshot.CompressionNone, Verification: snapshot.VerificationHash, CreatedAt: time.Now(),
+	manifest, err := backupformat.Encode(backupformat.Manifest{
+		FormatVersion: backupformat.FormatVersion, Name: "prod/demo/nightly", EtcdVersion: "3.7.3", Cluster: backupformat.Cluster{ID: "1"}, Member: backupformat.Member{ID: "2"},
+		Revision: 5, HashKV: backupformat.HashKV{Revision: 5}, Plain: backupformat.Content{Size: 1, SHA256: sum}, Stored: backupformat.Content{Size: 1, SHA256: sum},
+		Compression: backupformat.CompressionNone, Verification: backupformat.VerificationHash, CreatedAt: time.Now(),
 	})
 	must(t, err)
 	must(t, os.MkdirAll(filepath.Join(volume, "prod/demo"), 0o700))
 	must(t, os.WriteFile(filepath.Join(volume, "prod/demo/nightly.json"), manifest, 0o600))
 	var stderr bytes.Buffer
 	code := run(t.Context(), []string{"read", "--store=file://" + volume, "--name=prod/demo/nightly", "--sha256=" + strings.Repeat("0f", 32), "--result="}, &stderr)
-	if code != snapshot.ExitRefused || !strings.Contains(stderr.String(), string(snapshot.NotTrusted)) {
+	if code != backupformat.ExitRefused || !strings.Contains(stderr.String(), string(backupformat.NotTrusted)) {
 		t.Errorf("it ends with %d: %s", code, stderr.String())
 	}
 }
 
 // resultOf runs a command that must end with a code, and reads its termination message.
-func resultOf(t *testing.T, code int, args ...string) snapshot.Result {
+func resultOf(t *testing.T, code int, args ...string) backupformat.Result {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "termination-log")
 	var stderr bytes.Buffer
@@ -131,7 +131,7 @@ func resultOf(t *testing.T, code int, args ...string) snapshot.Result {
 	}
 	text, err := os.ReadFile(file)
 	must(t, err)
-	result, err := snapshot.DecodeResult(text)
+	result, err := backupformat.DecodeResult(text)
 	must(t, err)
 	return result
 }

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/job"
-	"github.com/quorate/quorate/internal/snapshot/store"
-	"github.com/quorate/quorate/internal/snapshot/stream"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/backup/stream"
 )
 
 // options are the flags. None of them is a secret: those are files.
@@ -34,7 +34,7 @@ type options struct {
 	to          string
 	cleanBefore time.Duration
 	orphansOf   time.Duration
-	series      snapshot.Series
+	series      backupformat.Series
 	expected    []string
 	timeout     time.Duration
 	result      string
@@ -73,7 +73,7 @@ func parse(command string, args []string, usage io.Writer) (*options, error) {
 		flags.StringVar(&o.controlTLS, "control-tls", "", "directory with restore.crt, restore.key and control-ca.crt for the members' control port")
 	case "list":
 		flags.Func("series", "list only the backups of one schedule, by name prefix, such as prod/demo/nightly-", func(s string) error {
-			o.series = snapshot.Series(s)
+			o.series = backupformat.Series(s)
 			return nil
 		})
 		flags.Func("expect", "comma-separated names of backups that should exist; the result lists the indexes of the missing ones", func(s string) error {
@@ -133,7 +133,7 @@ func (o *options) bindStore(flags *flag.FlagSet) {
 }
 
 func (o *options) bindSave(flags *flag.FlagSet) {
-	o.save.Stream.Compression, o.save.Verification = snapshot.CompressionZstd, snapshot.VerificationHash
+	o.save.Stream.Compression, o.save.Verification = backupformat.CompressionZstd, backupformat.VerificationHash
 	flags.Func("endpoints", "comma-separated client URLs of the members", func(s string) error {
 		o.endpoints = strings.Split(s, ",")
 		return nil
@@ -145,12 +145,12 @@ func (o *options) bindSave(flags *flag.FlagSet) {
 	flags.StringVar(&o.save.Cluster.UID, "cluster-uid", "", "UID of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.ID, "cluster-id", "", "expected etcd cluster ID, in hexadecimal; a cluster with another ID is rejected")
 	flags.Func("compression", "zstd or none", func(s string) error {
-		o.save.Stream.Compression = snapshot.Compression(s)
-		return oneOf(s, string(snapshot.CompressionZstd), string(snapshot.CompressionNone))
+		o.save.Stream.Compression = backupformat.Compression(s)
+		return oneOf(s, string(backupformat.CompressionZstd), string(backupformat.CompressionNone))
 	})
 	flags.Func("verification", "Hash or None", func(s string) error {
-		o.save.Verification = snapshot.Verification(s)
-		return oneOf(s, string(snapshot.VerificationHash), string(snapshot.VerificationNone))
+		o.save.Verification = backupformat.Verification(s)
+		return oneOf(s, string(backupformat.VerificationHash), string(backupformat.VerificationNone))
 	})
 	flags.StringVar(&o.age, "age", "", "directory with the files recipients (age public keys to encrypt the backup for) and identities (private keys to decrypt it for verification)")
 	flags.StringVar(&o.save.Keep, "keep", "", "file to write the plain snapshot to during verification; the manifest is then stored by commit, not by save")
@@ -183,7 +183,7 @@ func (o *options) bindFetch(flags *flag.FlagSet, name *string) {
 	flags.StringVar(&o.which.SHA256, "sha256", "", "SHA-256 that the database must have")
 	flags.BoolVar(&o.which.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
 	flags.Func("signed-by", "Ed25519 public key in PEM to verify the backup's signature with", func(s string) (err error) {
-		o.which.SignedBy, err = snapshot.ParsePublicKey([]byte(s))
+		o.which.SignedBy, err = backupformat.ParsePublicKey([]byte(s))
 		return err
 	})
 }

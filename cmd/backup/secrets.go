@@ -10,27 +10,27 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/pki"
-	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/stream"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/pki"
 )
 
 // signer reads the key that signs manifests; nil where none shall.
 func (o *options) signer() (ed25519.PrivateKey, error) {
 	if o.signing == "" {
 		if uid := os.Getenv("JOB_UID"); uid != "" {
-			return snapshot.JobKey(uid), nil
+			return backupformat.JobKey(uid), nil
 		}
 		return nil, nil
 	}
 	text, err := os.ReadFile(filepath.Join(o.signing, "private-key"))
 	if err != nil {
-		return nil, snapshot.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
+		return nil, backupformat.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
 	}
-	key, err := snapshot.ParsePrivateKey(text)
+	key, err := backupformat.ParsePrivateKey(text)
 	if err != nil {
-		return nil, snapshot.BadKey.Errorf("%w. Put it under private-key in the Secret that signing.secretName names", err)
+		return nil, backupformat.BadKey.Errorf("%w. Put it under private-key in the Secret that signing.secretName names", err)
 	}
 	return key, nil
 }
@@ -65,7 +65,7 @@ func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities
 
 // badAgeKey says where a person finds the key: the Job does not know the Secret's name.
 func badAgeKey(key string, err error) error {
-	return snapshot.BadKey.Errorf("%w. Fix the key %s in the Secret that encryption.secretName names", err, key)
+	return backupformat.BadKey.Errorf("%w. Fix the key %s in the Secret that encryption.secretName names", err, key)
 }
 
 // target says how etcd is spoken to.

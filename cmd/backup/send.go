@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/memberclient"
-	"github.com/quorate/quorate/internal/snapshot"
-	"github.com/quorate/quorate/internal/snapshot/job"
-	"github.com/quorate/quorate/internal/snapshot/store"
-	"github.com/quorate/quorate/internal/snapshot/stream"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/memberclient"
 )
 
 // askTimeout bounds what is asked of an agent beside the snapshot itself.
@@ -30,15 +30,15 @@ type volume struct {
 func (v volume) Name() string { return v.host }
 
 // Put implements job.Target.
-func (v volume) Put(ctx context.Context, plain snapshot.Content, body io.Reader) error {
+func (v volume) Put(ctx context.Context, plain backupformat.Content, body io.Reader) error {
 	_, err := v.client.PutSnapshot(ctx, memberapi.SnapshotRequest{VolumeID: v.id, Size: plain.Size, SHA256: plain.SHA256}, body)
 	return err
 }
 
-func send(ctx context.Context, o *options, result *snapshot.Result) error {
+func send(ctx context.Context, o *options, result *backupformat.Result) error {
 	config, err := controlTLS(o.controlTLS)
 	if err != nil {
-		return snapshot.BadRequest.Errorf("%w", err)
+		return backupformat.BadRequest.Errorf("%w", err)
 	}
 	var targets []job.Target
 	for _, t := range o.volumes {

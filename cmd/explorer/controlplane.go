@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/explorer"
-	"github.com/quorate/quorate/internal/keyspace"
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/pki"
 )
 
 // etcd is that of a control plane, and the certificate with which its API server speaks to it.

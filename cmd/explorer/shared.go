@@ -20,10 +20,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/explorer"
 	shareddoor "github.com/quorate/quorate/internal/explorer/shared"
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/pki"
 )
 
 // inPod is how the explorer for many people is reached.

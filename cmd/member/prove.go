@@ -13,9 +13,9 @@ import (
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/member"
 	"github.com/quorate/quorate/internal/member/restore"
-	"github.com/quorate/quorate/internal/snapshot"
 )
 
 // What prove ends with. What it dies of otherwise proves nothing either.
@@ -97,7 +97,7 @@ func expect(config *restore.Prove, path string) error {
 	if err != nil {
 		return fmt.Errorf("read the manifest: %w", err)
 	}
-	m, err := snapshot.Decode(text)
+	m, err := backupformat.Decode(text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}

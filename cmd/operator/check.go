@@ -8,7 +8,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/version"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 // checkWithin is how long an operator that has just been installed may take to begin.

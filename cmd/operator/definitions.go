@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/config/crd"
-	"github.com/quorate/quorate/internal/version"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 // definitionsInterval is how often the operator looks whether a newer release has replaced the definitions.

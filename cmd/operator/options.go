@@ -11,7 +11,7 @@ import (
 	"go.uber.org/zap/zapcore"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 
-	"github.com/quorate/quorate/internal/version"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 // options are the operator's flags.

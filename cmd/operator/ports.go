@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/quorate/quorate/internal/bounds"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // noPort is the address that turns a port off.

@@ -16,14 +16,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
-	"github.com/quorate/quorate/internal/act"
-	"github.com/quorate/quorate/internal/bounds"
-	"github.com/quorate/quorate/internal/etcdclient"
-	"github.com/quorate/quorate/internal/fault"
-	"github.com/quorate/quorate/internal/memberclient"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/resource"
-	"github.com/quorate/quorate/internal/version"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/fault"
+	"github.com/quorate/quorate/internal/lib/version"
+	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 func run(ctx context.Context, o *options) error {

@@ -35,7 +35,7 @@ func TestReasonsAreDocumented(t *testing.T) {
 		listed = append(listed, s.files...)
 	}
 	declared := regexp.MustCompile(`(?m)^\t?(?:const )?(?:[Rr]eason|Condition)[A-Z]\w*(?: \w+)? += "`)
-	others := []string{"internal/member/", "internal/memberapi/", "internal/memberclient/", "internal/plugin/", "hack/", "test/"} // in messages, or to be read
+	others := []string{"internal/member/", "internal/member/memberapi/", "internal/member/memberclient/", "internal/plugin/", "hack/", "test/"} // in messages, or to be read
 	for file, source := range sources(t) {
 		foreign := slices.ContainsFunc(others, func(folder string) bool { return strings.HasPrefix(file, folder) })
 		if declared.MatchString(source) && !slices.Contains(listed, file) && !foreign {

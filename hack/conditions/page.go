@@ -25,18 +25,18 @@ var sections = []section{
 	{"EtcdCluster", "", []string{inCluster}, []string{"Condition"}},
 	{
 		"", "The reason of `Ready` is also in the column REASON of `kubectl get etcd`.",
-		[]string{"internal/plan/reason.go", "internal/status/conditions.go", "api/v1alpha1/reasons.go"}, reasons,
+		[]string{"internal/operator/plan/reason.go", "internal/operator/status/conditions.go", "api/v1alpha1/reasons.go"}, reasons,
 	},
 	{
 		"Why a member does not start", "These reasons are in the message of the condition, behind the name of the member.",
-		[]string{"internal/memberapi/report.go", "internal/memberapi/step.go"}, reasons,
+		[]string{"internal/member/memberapi/report.go", "internal/member/memberapi/step.go"}, reasons,
 	},
-	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"internal/plan/restore_status.go"}, reasons},
+	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"internal/operator/plan/restore_status.go"}, reasons},
 	{"EtcdBackup", "", []string{inBackup}, []string{"Condition"}},
-	{"", "", []string{"internal/backup/decision.go"}, reasons},
-	{"", "When the Job of a backup or a restore fails, it says why:", []string{"internal/snapshot/reason.go"}, []string{""}},
+	{"", "", []string{"internal/operator/backupplan/decision.go"}, reasons},
+	{"", "When the Job of a backup or a restore fails, it says why:", []string{"internal/backup/backupformat/reason.go"}, []string{""}},
 	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}},
-	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`.", []string{"internal/backup/series/decision.go", "internal/snapshot/schedule/decision.go", "internal/backup/drill/decision.go"}, reasons},
+	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`.", []string{"internal/operator/backupplan/series/decision.go", "internal/operator/backupplan/schedule/decision.go", "internal/operator/backupplan/drill/decision.go"}, reasons},
 }
 
 var reasons = []string{"Reason", "reason"}

@@ -180,12 +180,12 @@ soak-sweep: ## Disturb every write of the operator in turn: crash sweep, an hour
 # Deleted claims and wrong keys beside all else, in larger worlds than make test-all has time for.
 .PHONY: soak-explore
 soak-explore:
-	@go run ./internal/plan/sim/explore -minutes 20 -only together
+	@go run ./internal/operator/plan/sim/explore -minutes 20 -only together
 
 # Values as no API server would write them.
 .PHONY: soak-fuzz
 soak-fuzz:
-	@go test ./internal/kubevalue -run '^$$' -fuzz '^FuzzRead$$' -fuzztime 10m
+	@go test ./internal/explorer/kubevalue -run '^$$' -fuzz '^FuzzRead$$' -fuzztime 10m
 
 # A second Kubernetes in a state folder of its own, which knows no IPv4 at all: the demo is the test.
 .PHONY: soak-ipv6

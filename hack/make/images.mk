@@ -10,7 +10,7 @@ EXPLORER_IMAGE ?= ghcr.io/quorate/explorer:$(VERSION)
 images_dir := .images
 images_tars := $(images_dir)/operator.tar $(images_dir)/member.tar $(images_dir)/backup.tar $(images_dir)/explorer.tar
 images_user := 65532:65532
-images_ldflags = -s -w -X github.com/quorate/quorate/internal/version.Version=$(VERSION)
+images_ldflags = -s -w -X github.com/quorate/quorate/internal/lib/version.Version=$(VERSION)
 images_etcd = $$(go list -m -f '{{.Version}}' go.etcd.io/etcd/server/v3)
 
 # Stages run side by side, and may build the same file: each make has its own name for the new one.

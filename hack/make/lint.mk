@@ -18,7 +18,7 @@ lint-format:
 .PHONY: lint-go
 lint-go: $(golangci_lint)
 	@status=0; for module in $(lint_modules); do ([[ $$module == . || $$module == api ]] || export GOWORK=off; cd $$module && $(fewer_collections) "$(CURDIR)/$(golangci_lint)" run --config "$(CURDIR)/.golangci.yml") || status=1; done; exit $$status
-	@$(golangci_lint) run --build-tags faults ./internal/fault ./internal/act
+	@$(golangci_lint) run --build-tags faults ./internal/lib/fault ./internal/operator/act
 
 # `go mod tidy` and `go get` do not look at go.work, and ask the internet for the release of the api module that go.mod names.
 # So they are given a copy that says where it lies.

@@ -44,8 +44,8 @@ test-short: $(gotestsum) kubernetes-programs ## Run the unit and API tests with 
 
 .PHONY: test-unit
 test-unit: $(gotestsum) ## Run the unit tests at full length
-	@$(GOTEST) -timeout 20m $$(go list ./... ./api/... | grep -v /internal/plan/sim)
-	@$(GOTEST) -tags faults ./internal/fault
+	@$(GOTEST) -timeout 20m $$(go list ./... ./api/... | grep -v /internal/operator/plan/sim)
+	@$(GOTEST) -tags faults ./internal/lib/fault
 	@$(GOTEST) -tags gotestsum -count=1 ./hack/make
 	@cd hack/cluster && GOWORK=off $(GOTEST) ./cmd/... ./internal/...
 	@cd test/linearizability && GOWORK=off $(GOTEST) .
@@ -68,11 +68,11 @@ test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and
 
 .PHONY: test-simulator
 test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and catch planted bugs
-	@$(fewer_collections) $(GOTEST) -timeout 30m ./internal/plan/sim/...
+	@$(fewer_collections) $(GOTEST) -timeout 30m ./internal/operator/plan/sim/...
 
 .PHONY: test-simulator-short
 test-simulator-short: $(gotestsum)
-	@$(fewer_collections) $(GOTEST) -timeout 30m -skip Mutants ./internal/plan/sim/...
+	@$(fewer_collections) $(GOTEST) -timeout 30m -skip Mutants ./internal/operator/plan/sim/...
 
 .PHONY: test-manifests
 test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, and the alerts with Prometheus
@@ -80,7 +80,7 @@ test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, an
 
 .PHONY: test-stores
 test-stores: $(gotestsum) store-servers ## Run the stores' tests against real servers: S3, Google Cloud Storage, Azure
-	@$(GOTEST) -tags stores -timeout 15m ./internal/snapshot/store ./test/storeserver
+	@$(GOTEST) -tags stores -timeout 15m ./internal/backup/store ./test/storeserver
 
 # Last, one cluster goes through all lines: each member is a process of the line's own test binary.
 .PHONY: test-lines
@@ -91,7 +91,7 @@ test-lines: $(gotestsum) ## Run the member's tests on the other release lines of
 		go test -c -o dist/lines/$$line.test $(lines_flags) ./internal/member; \
 		go build -o dist/lines/$$line.etcd $(lines_flags) ./test/realetcd/server; \
 	done
-	@KEYSPACE_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/keyspace
+	@KEYSPACE_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/explorer/keyspace
 	@echo "from line to line"
 	@MEMBER_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member
 
@@ -118,5 +118,5 @@ SEED ?= 0
 
 .PHONY: explore
 explore: ## Explore the planner: every history of small worlds, then random ones: MINUTES=10 SEED=0 (by the clock)
-	@mkdir -p bin && go build -o bin/explore ./internal/plan/sim/explore
+	@mkdir -p bin && go build -o bin/explore ./internal/operator/plan/sim/explore
 	@bin/explore -minutes $(MINUTES) -seed $(SEED)

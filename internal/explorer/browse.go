@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/quorate/quorate/internal/bounds"
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // target tells how its members are.

@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // call is one request to a target.

@@ -1,6 +1,6 @@
 package explorer
 
-import "github.com/quorate/quorate/internal/keyspace"
+import "github.com/quorate/quorate/internal/explorer/keyspace"
 
 // remove deletes one key, as it was read.
 func (c *call) remove() error {

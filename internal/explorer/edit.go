@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/quorate/quorate/internal/bounds"
-	"github.com/quorate/quorate/internal/keyspace"
-	"github.com/quorate/quorate/internal/kubevalue"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // maxSeconds is how long etcd lets a lease last.

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/quorate/quorate/internal/bounds"
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // allocated counts for the whole process: its tests must not be parallel.

@@ -1,8 +1,8 @@
 package explorer
 
 import (
-	"github.com/quorate/quorate/internal/keyspace"
-	"github.com/quorate/quorate/internal/kubevalue"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
 func (c *call) copy() error {

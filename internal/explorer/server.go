@@ -16,8 +16,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/internal/bounds"
 	"github.com/quorate/quorate/internal/explorer/page"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // Server serves the page and its API behind a door.

@@ -10,9 +10,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/quorate/quorate/internal/bounds"
-	"github.com/quorate/quorate/internal/keyspace"
-	"github.com/quorate/quorate/internal/kubevalue"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // read has a value fetched and made readable, when there is memory for it.

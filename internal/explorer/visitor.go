@@ -3,7 +3,7 @@ package explorer
 import (
 	"context"
 
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // Place is one target of a door: Target as the page sees it, and how it is connected to, at the first

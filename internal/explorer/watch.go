@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // watch tells which keys below a prefix change, until the page is closed.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/memberclient"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/memberclient"
 )
 
 func TestOnlyTheOperatorIsServed(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // newCluster starts a set of pods that are bootstrapped together.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // copyOf is a pod elsewhere, of the same name and with the same certificates, on a copy of

@@ -20,9 +20,9 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/boot"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // etcd ends the process when it cannot go on, so these tests run the member in

@@ -8,8 +8,8 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"github.com/quorate/quorate/internal/member/control"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // settledAfter is how long etcd must have lived for a start to count as good.

@@ -13,9 +13,9 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // segmentSize is what etcd reserves at a time for a log, and each test reads and copies. It

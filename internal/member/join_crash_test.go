@@ -12,8 +12,8 @@ import (
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // record puts the member's authorization on p's volume, as it stands when the

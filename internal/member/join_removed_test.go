@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // learner adds a learner, that does not run yet, to a formed cluster of one.

@@ -5,7 +5,7 @@ package member
 import (
 	"testing"
 
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // A snapshot of one line begins a cluster of the same or of the next, and that goes

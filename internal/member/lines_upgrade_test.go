@@ -11,7 +11,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // linesVariable names a directory with this package's test binaries of the

@@ -14,11 +14,11 @@ import (
 	"github.com/google/uuid"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/bounds"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // Member is the lifecycle of one member.

@@ -8,9 +8,9 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // All that the log holds counts as committed afterwards, also behind a torn tail,

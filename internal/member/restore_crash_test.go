@@ -14,10 +14,10 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/boot"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 const restoreVariable = "MEMBER_TEST_RESTORE"

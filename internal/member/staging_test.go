@@ -18,9 +18,9 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/memberclient"
 )
 
 // snapshotOf is a snapshot as `etcdctl snapshot save` writes it.

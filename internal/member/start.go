@@ -11,10 +11,10 @@ import (
 
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/control"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // readingMessage is said until the first boot has decided what to do.

@@ -8,8 +8,8 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/control"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // stop is what SIGTERM leads to. It leaves the cluster in good order: leadership first,

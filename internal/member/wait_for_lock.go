@@ -8,8 +8,8 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/control"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // TestMemberOnFailedNodeComesLast: etcdctl asks the first endpoint alone.

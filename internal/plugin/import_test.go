@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/test/realetcd"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // fences are those of all imports that have stopped the writes of the old etcd.

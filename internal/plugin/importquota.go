@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/admission"
+	"github.com/quorate/quorate/internal/lib/admission"
 )
 
 // fitsQuotas is an error where the namespace has no room for the new cluster and its copy. It counts only what the

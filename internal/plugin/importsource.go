@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // source is an etcd that a StatefulSet runs, and that is not ours.

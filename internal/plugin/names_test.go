@@ -7,9 +7,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup"
-	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestNames: what the plugin says by itself, for it does not import the operator, is what the operator says.
@@ -34,8 +34,8 @@ func TestNames(t *testing.T) {
 		reasonApproval: string(plan.ReasonAwaitingApproval), reasonHibernated: string(plan.ReasonHibernated),
 		reasonPaused: string(plan.ReasonPaused), reasonQuorumLost: string(plan.ReasonQuorumLost), reasonDryRun: string(plan.ReasonDryRun),
 		reasonUnschedulable: string(plan.ReasonUnschedulable),
-		reasonNextUp:        string(plan.ReasonWaitingForOtherRestore), reasonRepeated: string(plan.ReasonRepeated), reasonMembersVolume: string(backup.ReasonMembersVolume),
-		v1alpha1.ReasonSecretInvalid: string(backup.ReasonSecretInvalid),
+		reasonNextUp:        string(plan.ReasonWaitingForOtherRestore), reasonRepeated: string(plan.ReasonRepeated), reasonMembersVolume: string(backupplan.ReasonMembersVolume),
+		v1alpha1.ReasonSecretInvalid: string(backupplan.ReasonSecretInvalid),
 		peersService("demo"):         resource.PeersService("demo"), clientService("demo"): resource.ClientService("demo"),
 	} {
 		if got != want {

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/admission"
+	"github.com/quorate/quorate/internal/lib/admission"
 )
 
 // podCannotStart are the reasons of Stalled that mean that a new pod may not start. A PVC that does not bind is not one

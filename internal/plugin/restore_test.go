@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 func restoreOf(name, reason string, is metav1.ConditionStatus) *v1alpha1.EtcdRestore {

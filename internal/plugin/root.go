@@ -13,7 +13,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/klog/v2"
 
-	"github.com/quorate/quorate/internal/version"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 // Run does what the arguments say, and returns the exit code.

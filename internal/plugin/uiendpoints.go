@@ -15,7 +15,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/quorate/quorate/internal/explorer"
-	"github.com/quorate/quorate/internal/keyspace"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // endpointOptions name an etcd of which a person has the addresses and the certificate. A password is never an argument:

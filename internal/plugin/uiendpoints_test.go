@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/keyspace"
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/test/realetcd"
 )
 

@@ -14,7 +14,7 @@ import (
 // acts on them.
 func TestOlderOperator(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "operator")
-	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags", "-w -X github.com/quorate/quorate/internal/version.Version=v0.1.3", "-o", program, "./cmd/operator")
+	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags", "-w -X github.com/quorate/quorate/internal/lib/version.Version=v0.1.3", "-o", program, "./cmd/operator")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

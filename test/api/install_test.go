@@ -58,7 +58,7 @@ func operatorRights(t *testing.T) {
 		"get secrets":                             "yes",
 		"create pods --subresource=exec":          "no",
 		"create pods --subresource=eviction":      "yes",
-		"delete etcdclusters":                     "yes", // a drill's; internal/act/drill.go refuses any other
+		"delete etcdclusters":                     "yes", // a drill's; internal/operator/act/drill.go refuses any other
 		"deletecollection etcdclusters":           "no",
 		"patch etcdclusters --subresource=status": "yes",
 		"delete persistentvolumes":                "no",

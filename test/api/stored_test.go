@@ -14,7 +14,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/client-go/kubernetes/scheme"
 
-	"github.com/quorate/quorate/internal/kubevalue"
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
 // TestStoredObjects: what this kube-apiserver has stored can be read, and an edit that changes nothing gives back the same value.

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 const mebibyte = 1 << 20
@@ -27,7 +27,7 @@ const settling = 5 * time.Second
 
 // saved is what one EtcdBackup came to, by its Job's own words.
 type saved struct {
-	snapshot.Manifest
+	backupformat.Manifest
 	peak int64 // bytes
 }
 
@@ -86,7 +86,7 @@ func (d *database) told(ctx context.Context, name string) (saved, error) {
 			if c.State.Terminated == nil || c.State.Terminated.ExitCode != 0 {
 				continue
 			}
-			result, err := snapshot.DecodeResult([]byte(c.State.Terminated.Message))
+			result, err := backupformat.DecodeResult([]byte(c.State.Terminated.Message))
 			if err != nil {
 				return saved{}, err
 			}

@@ -4,15 +4,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/snapshot"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // TestSaved: rates are of the database's size over the part that they speak of,
 // and the parts of a backup follow each other without a hole.
 func TestSaved(t *testing.T) {
-	s := saved{Manifest: snapshot.Manifest{
+	s := saved{Manifest: backupformat.Manifest{
 		CreatedAt: time.Unix(100, 0), DurationMillis: 10_000, SavedMillis: 4000, ReadBackMillis: 5000,
-		Plain: snapshot.Content{Size: 20 * mebibyte},
+		Plain: backupformat.Content{Size: 20 * mebibyte},
 	}}
 	if s.rate() != 5 || s.whole() != 2 {
 		t.Errorf("%v MiB/s, %v MiB/s as a whole; want 5 and 2", s.rate(), s.whole())

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/quorate/quorate/internal/plan/sim"
+	"github.com/quorate/quorate/internal/operator/plan/sim"
 )
 
 // measureSimulator explores the planner in the scenarios of its own test.

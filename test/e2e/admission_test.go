@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/quorate/quorate/internal/admission"
+	"github.com/quorate/quorate/internal/lib/admission"
 )
 
 // A replacement has two old pods that request 256Mi each, then rules, then two new pods. All is YAML.

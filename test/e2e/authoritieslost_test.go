@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestAuthoritiesLost: somebody deletes all Secrets of a cluster. Its members serve

@@ -42,7 +42,7 @@ func (d disturbance) String() string { return d.scenario.name + "/" + d.mode + "
 
 // modes are what becomes of a write, and how the log of writes tells it: not
 // sent; sent and its reply lost; sent, and the operator dies at once. See
-// internal/fault.
+// internal/lib/fault.
 var modes = map[string]string{"fail": "not sent", "lose": ", lost", "die": ", died"}
 
 // TestCrashSweep: whichever write of the operator fails, loses its reply or is

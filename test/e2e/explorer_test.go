@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/explorer"
-	"github.com/quorate/quorate/internal/kubevalue"
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
 	"github.com/quorate/quorate/test/chromium"
 )
 

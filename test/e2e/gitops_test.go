@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestStatusForGitOps: Flux and Helm wait until an object is Current, and give up when it has

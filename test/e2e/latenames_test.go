@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestRestoreBeforeNamesResolve: the operator reaches a new member by its IP address, so the Job

@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/bounds"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // metricsPort is where the operator serves its metrics, over TLS.

@@ -15,7 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/lib/pki"
 )
 
 // TestMoveFromBitnami: who follows docs/moving/bitnami.md loses no acknowledged write, whoever writes meanwhile. Users,

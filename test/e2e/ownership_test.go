@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/promise"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/access"
-	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/keyspace"
-	"github.com/quorate/quorate/internal/resource"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/access"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // endpoints are those of the members that the cluster has, or is about to form.

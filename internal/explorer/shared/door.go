@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/access"
 	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/lib/access"
 )
 
 // Door lets in whom Kubernetes knows.

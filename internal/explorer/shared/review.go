@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/cache"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/access"
 	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/lib/access"
 )
 
 // fresh is how long an answer of the API server is good for: a right that is taken away ends within ten seconds.

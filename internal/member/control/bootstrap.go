@@ -9,10 +9,10 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/boot"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // Bootstrap makes an authorization durable and then starts a founding member. It boots

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/member/boot"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // join makes an authorization durable and then starts etcd as a learner. It asks

@@ -3,7 +3,7 @@ package control
 import (
 	"fmt"
 
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // Unready says why this member should get no clients; empty when it should.

@@ -7,14 +7,14 @@ import (
 
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // maxRequest bounds what is read of one request.
 const maxRequest = 1 << 20
 
-// HTTP serves the protocol of internal/memberapi.
+// HTTP serves the protocol of internal/member/memberapi.
 func (h *Handler) HTTP() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+memberapi.PathReport, func(w http.ResponseWriter, _ *http.Request) {

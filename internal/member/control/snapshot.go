@@ -12,8 +12,8 @@ import (
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/restore"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // silence is how long a snapshot that arrives may pause.

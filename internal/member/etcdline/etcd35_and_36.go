@@ -5,7 +5,7 @@ package etcdline
 import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // What etcd 3.5 and 3.6 have in common and 3.7 has not: their messages are gogo's, values without getters.

@@ -23,7 +23,7 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // What etcd 3.6 and 3.7 have in common and 3.5 has not.

@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // etcd 3.7, the line of the root's go.mod. Its messages are those of Google's

@@ -1,6 +1,6 @@
 package restore
 
-import "github.com/quorate/quorate/internal/memberapi"
+import "github.com/quorate/quorate/internal/member/memberapi"
 
 // Expected is what HashKV said of the cluster before the snapshot was taken. A
 // Revision of zero: nobody has asked, and only the sums and the start count.

@@ -17,9 +17,9 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // Prove restores a snapshot into a directory of its own below Dir, starts etcd on

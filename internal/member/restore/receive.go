@@ -9,8 +9,8 @@ import (
 	"io"
 	"os"
 
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/writeback"
+	"github.com/quorate/quorate/internal/lib/writeback"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // Receive writes the snapshot under its temporary name, syncs it, and judges it.

@@ -3,7 +3,7 @@ package restore
 import (
 	"math"
 
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // maxBump keeps revisions away from where their numbers end.

@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // snapshotFacts is what a snapshot file says of itself.

@@ -10,8 +10,8 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
-	"github.com/quorate/quorate/internal/memberapi"
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // A renewed certificate needs no restart: etcd and the control port read their own from

@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.etcd.io/etcd/pkg/v3/runtime"
 
-	"github.com/quorate/quorate/internal/bounds"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // clientPort is where clients reach etcd, by gRPC and by HTTP. Etcd itself listens for

@@ -3,7 +3,7 @@ package server
 import (
 	"testing"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 

@@ -9,8 +9,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/quorate/quorate/internal/lib/writeback"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/writeback"
 )
 
 // saveBeforeUpgrade writes a snapshot of the database beside the data, as `etcdctl

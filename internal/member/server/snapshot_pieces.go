@@ -5,7 +5,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // fullPiece leaves room for one more of etcd's messages.

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 

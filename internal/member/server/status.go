@@ -6,9 +6,9 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // Status is what etcd says of itself, without asking anybody. A learner that

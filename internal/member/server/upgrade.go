@@ -9,8 +9,8 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/internal/memberapi"
 )
 
 // lookAgainAfter is how soon a member looks again for what is in the way of an

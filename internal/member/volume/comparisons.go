@@ -10,8 +10,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // MaxHashes is how many hashes of a kind are remembered: as many as etcd does of compactions.

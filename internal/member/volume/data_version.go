@@ -1,6 +1,6 @@
 package volume
 
-import "github.com/quorate/quorate/internal/etcd"
+import "github.com/quorate/quorate/internal/lib/etcd"
 
 // TooNew reports whether a newer release line than this binary's wrote the database.
 // Within one, data moves freely.

@@ -10,7 +10,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // WriteFounder writes the data of a founding member: the log and the database that

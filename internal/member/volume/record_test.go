@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/quorate/quorate/internal/memberapi"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // A volume's record is believed only where it can be one: with both IDs, and

@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/test/freeport"
 )
 

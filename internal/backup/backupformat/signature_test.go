@@ -1,0 +1,89 @@
+package backupformat
+
+import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
+	"testing"
+	"time"
+)
+
+// Nothing that a restore goes by can be changed without the private key, and a signature lasts
+// through the store.
+func TestSignature(t *testing.T) {
+	t.Parallel()
+	public, private, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	other, _, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	m := manifest()
+	if m.SignedBy(public) {
+		t.Error("signed by nobody")
+	}
+	m.Sign(private)
+	text, err := Encode(m)
+	must(t, err)
+	if m, err = Decode(text); err != nil || !m.SignedBy(public) || m.SignedBy(other) || m.SignedBy(nil) {
+		t.Errorf("read back: %v, signed: %t, by another: %t", err, m.SignedBy(public), m.SignedBy(other))
+	}
+	for what, change := range map[string]func(*Manifest){
+		"name":     func(m *Manifest) { m.Name += "x" },
+		"cluster":  func(m *Manifest) { m.Cluster.UID = "another" },
+		"time":     func(m *Manifest) { m.CreatedAt = m.CreatedAt.Add(time.Second) },
+		"content":  func(m *Manifest) { m.Plain.SHA256 = m.Stored.SHA256[1:] + "0" },
+		"revision": func(m *Manifest) { m.Revision++ },
+
+		"etcd version": func(m *Manifest) { m.EtcdVersion = "3.5.1" },
+		"verification": func(m *Manifest) { m.Verification = VerificationNone },
+		"confirmation": func(m *Manifest) { m.ConfirmedBy += "x" },
+		"hash of keys": func(m *Manifest) { m.HashKV.Hash++ },
+		"compaction":   func(m *Manifest) { m.HashKV.CompactRevision++ },
+	} {
+		forged := m
+		change(&forged)
+		if forged.SignedBy(public) {
+			t.Errorf("%s is not signed", what)
+		}
+	}
+}
+
+// What an earlier build has signed can still be restored.
+func TestEarlierSignature(t *testing.T) {
+	t.Parallel()
+	public, private, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	m := Manifest{Name: "n", Cluster: Cluster{"prod", "demo", "u", "c1"}, CreatedAt: time.Unix(0, 0), Plain: Content{7, "abc"}, Revision: 5, EtcdVersion: "3.7.3"}
+	m.Signature = ed25519.Sign(private, []byte("quorate backup 1\n\"n\"\n\"prod\" \"demo\" \"u\" \"c1\"\n1970-01-01T00:00:00Z\nabc 7\nrevision 5\n"))
+	if !m.SignedBy(public) {
+		t.Error("it is refused")
+	}
+	if m.Revision++; m.SignedBy(public) {
+		t.Error("it is accepted with another revision")
+	}
+}
+
+func TestKeysOfOpenSSL(t *testing.T) {
+	t.Parallel()
+	public, private, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	secret, err := x509.MarshalPKCS8PrivateKey(private)
+	must(t, err)
+	told, err := x509.MarshalPKIXPublicKey(public)
+	must(t, err)
+	privateText := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})
+	publicText := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: told})
+	if got, err := ParsePrivateKey(privateText); err != nil || !got.Equal(private) {
+		t.Errorf("private key: %v", err)
+	}
+	if got, err := ParsePublicKey(publicText); err != nil || !got.Equal(public) {
+		t.Errorf("public key: %v", err)
+	}
+	for _, bad := range [][]byte{nil, []byte("AGE-SECRET-KEY-1"), publicText} {
+		if _, err := ParsePrivateKey(bad); err == nil {
+			t.Errorf("%q is a private key", bad)
+		}
+	}
+	if _, err := ParsePublicKey(privateText); err == nil {
+		t.Error("a private key is a public one")
+	}
+}

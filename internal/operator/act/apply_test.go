@@ -1,0 +1,44 @@
+package act
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// TestRefusedObjectKeepsNoOther: the Service may not be created; the NetworkPolicy after it is.
+func TestRefusedObjectKeepsNoOther(t *testing.T) {
+	server := fake.NewClientBuilder().WithInterceptorFuncs(interceptor.Funcs{
+		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
+			if _, service := o.(*corev1.Service); service {
+				return apierrors.NewForbidden(schema.GroupResource{Resource: "services"}, o.GetName(), nil)
+			}
+			return c.Create(ctx, o, opts...)
+		},
+	}).Build()
+	named := metav1.ObjectMeta{Namespace: "prod", Name: "demo"}
+	policy := &networkingv1.NetworkPolicy{TypeMeta: metav1.TypeMeta{Kind: "NetworkPolicy"}, ObjectMeta: named}
+	s := &Situation{Cluster: &v1alpha1.EtcdCluster{ObjectMeta: named}, Wanted: []client.Object{
+		&corev1.Service{TypeMeta: metav1.TypeMeta{Kind: "Service"}, ObjectMeta: named}, policy,
+	}}
+	a := &Actor{Client: server, Live: server}
+	err := a.apply(t.Context(), s, plan.Apply{Objects: []string{"Service/demo", "NetworkPolicy/demo"}})
+	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), "apply Service/demo: ") {
+		t.Errorf("it says %v", err)
+	}
+	if err := server.Get(t.Context(), client.ObjectKeyFromObject(policy), &networkingv1.NetworkPolicy{}); err != nil {
+		t.Errorf("the NetworkPolicy: %v", err)
+	}
+}

@@ -1,0 +1,95 @@
+package act
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// stages are pki's, by the planner's names.
+var stages = map[plan.RotationStage]pki.Stage{
+	plan.RotationNotBegun: pki.NotBegun, plan.RotationAnnounced: pki.Announced, plan.RotationRetiring: pki.Retiring,
+}
+
+// rotateAuthorities takes each authority one stage further, from what its Secret holds at
+// this moment. One that has come further already stays.
+func (a *Actor) rotateAuthorities(ctx context.Context, s *Situation, action plan.RotateAuthorities) error {
+	from, ok := stages[action.From]
+	if !ok {
+		return fmt.Errorf("no CA rotation step follows %s", action.From)
+	}
+	contents, live, err := a.readSecrets(ctx, s)
+	if err != nil {
+		return err
+	}
+	if now := s.PKI.Stage(contents, action.Name); now != from {
+		return fmt.Errorf("%w: the rotation has come to %s", ErrNotYet, now)
+	}
+	for _, kind := range s.PKI.CAs() {
+		turned, err := pki.Turn(s.PKI, kind, from, action.Name, contents, a.Now())
+		if err != nil {
+			return err
+		}
+		if maps.EqualFunc(turned, contents[kind], bytes.Equal) {
+			continue
+		}
+		if err := a.writeSecret(ctx, s.Cluster, kind, turned, live[kind]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// replaceAuthorities makes the whole PKI anew. The authorities that are lost are
+// written last: cut short before, the same is done again.
+func (a *Actor) replaceAuthorities(ctx context.Context, s *Situation, action plan.ReplaceAuthorities) error {
+	pods, err := a.pods(ctx, s.Cluster)
+	if err != nil {
+		return err
+	}
+	if len(pods) > 0 || !s.Cluster.Spec.Hibernated {
+		return fmt.Errorf("%w: %d members run, and trust the old authorities", ErrNotYet, len(pods))
+	}
+	contents, live, err := a.readSecrets(ctx, s)
+	if err != nil {
+		return err
+	}
+	lost := map[pki.Kind]bool{}
+	for _, kind := range s.PKI.CAs() {
+		lost[kind] = !pki.Assess(s.PKI, contents, a.Now()).Of(kind).Usable
+		if contents[kind], err = pki.NewCA(s.PKI, kind, a.Now()); err != nil {
+			return err
+		}
+		contents[kind][pki.KeyRotation] = []byte(action.Name)
+	}
+	kinds := s.PKI.Kinds()
+	slices.SortStableFunc(kinds, func(x, y pki.Kind) int { return order(x, lost) - order(y, lost) })
+	for _, kind := range kinds {
+		if !kind.IsCA() {
+			delete(contents, kind)
+			if contents[kind], err = pki.Issue(s.PKI, kind, contents, a.Now()); err != nil {
+				return fmt.Errorf("issue %s: %w", kind.SecretName(s.Cluster.Name), err)
+			}
+		}
+		if err := a.writeSecret(ctx, s.Cluster, kind, contents[kind], live[kind]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func order(kind pki.Kind, lost map[pki.Kind]bool) int {
+	switch {
+	case !kind.IsCA():
+		return 0
+	case !lost[kind]:
+		return 1
+	default:
+		return 2
+	}
+}

@@ -1,0 +1,89 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// BackupSituation is what was observed of the backup that is acted on.
+type BackupSituation struct {
+	Backup  *v1alpha1.EtcdBackup
+	Cluster *v1alpha1.EtcdCluster
+	Saving  *batchv1.Job
+	Images  resource.BackupImages
+}
+
+// Backup performs one action on an EtcdBackup. Each does nothing
+// the second time: Jobs have fixed names, and the object is written only as it was
+// observed.
+func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backupplan.Action) error {
+	b := s.Backup
+	switch action {
+	case backupplan.Unhold:
+		was := b.DeepCopy()
+		controllerutil.RemoveFinalizer(b, v1alpha1.FinalizerBackupData)
+		return client.IgnoreNotFound(a.patch(ctx, was, b))
+	case backupplan.Start:
+		// A backup of a cluster that was made anew under the same name meanwhile would be
+		// one of somebody else.
+		live := &v1alpha1.EtcdCluster{}
+		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(s.Cluster), live); err != nil {
+			return fmt.Errorf("read EtcdCluster %q: %w", s.Cluster.Name, err)
+		}
+		if live.UID != s.Cluster.UID {
+			return fmt.Errorf("%w: EtcdCluster %q is another one by now", ErrNotYet, live.Name)
+		}
+		return a.startBackup(ctx, b, resource.SaveJob(b, live, s.Images))
+	case backupplan.Stop:
+		if s.Saving == nil {
+			return nil
+		}
+		preconditions := client.Preconditions{UID: &s.Saving.UID}
+		err := a.Client.Delete(ctx, s.Saving, preconditions, client.PropagationPolicy(metav1.DeletePropagationForeground))
+		return client.IgnoreNotFound(err)
+	case backupplan.Erase:
+		live := &v1alpha1.EtcdBackup{}
+		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(b), live); err != nil {
+			return client.IgnoreNotFound(err)
+		}
+		if live.UID != b.UID || live.DeletionTimestamp != nil || live.Annotations[v1alpha1.AnnotationDeleteData] != backupplan.Asked {
+			return fmt.Errorf("%w: nobody asks any more for the data of EtcdBackup %q to be deleted", ErrNotYet, b.Name)
+		}
+		if live.Spec.Job.ServiceAccountName != b.Spec.Job.ServiceAccountName {
+			return fmt.Errorf("%w: EtcdBackup %q names another ServiceAccount than the one that was checked", ErrNotYet, b.Name)
+		}
+		return a.createJob(ctx, resource.EraseJob(live, s.Images))
+	case backupplan.Remove:
+		return client.IgnoreNotFound(a.Client.Delete(ctx, b, asRead(b)))
+	default:
+		return fmt.Errorf("unsupported action")
+	}
+}
+
+// startBackup records the start before the first Job exists: a Job may write data and be deleted before anybody sees it.
+// The dry run keeps a backup whose Job is refused from counting as started.
+func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, job *batchv1.Job) error {
+	if b.Status.StartedAt != nil {
+		metav1.SetMetaDataAnnotation(&job.ObjectMeta, resource.AnnotationRepeated, "true")
+		return a.createJob(ctx, job)
+	}
+	if err := a.createJob(ctx, job.DeepCopy(), client.DryRunAll); err != nil {
+		return err
+	}
+	started := b.DeepCopy()
+	started.Status.StartedAt = new(metav1.NewTime(a.Now()))
+	if err := a.patchStatus(ctx, b, started); err != nil {
+		return fmt.Errorf("record the start: %w", err)
+	}
+	b.Status = started.Status
+	return a.createJob(ctx, job)
+}

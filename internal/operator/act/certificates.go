@@ -1,0 +1,143 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// issueCertificates creates or renews Secrets from what they hold at this moment.
+func (a *Actor) issueCertificates(ctx context.Context, s *Situation, action plan.IssueCertificates) error {
+	contents, live, err := a.readSecrets(ctx, s)
+	if err != nil {
+		return err
+	}
+	for _, kind := range s.PKI.Kinds() {
+		if !slices.Contains(action.Secrets, kind.SecretName(s.Cluster.Name)) {
+			continue
+		}
+		content, err := a.content(ctx, s, kind, contents)
+		if err != nil {
+			return err
+		}
+		if err := a.writeSecret(ctx, s.Cluster, kind, content, live[kind]); err != nil {
+			return err
+		}
+		contents[kind] = content
+	}
+	return nil
+}
+
+// readSecrets reads all Secrets of the cluster from the API server.
+func (a *Actor) readSecrets(ctx context.Context, s *Situation) (map[pki.Kind]pki.Content, map[pki.Kind]*corev1.Secret, error) {
+	contents, live := map[pki.Kind]pki.Content{}, map[pki.Kind]*corev1.Secret{}
+	for _, kind := range s.PKI.Kinds() {
+		secret, err := a.readSecret(ctx, s, kind.SecretName(s.Cluster.Name))
+		if err != nil {
+			return nil, nil, err
+		}
+		if secret != nil {
+			contents[kind], live[kind] = secret.Data, secret
+		}
+	}
+	if err := a.readSources(ctx, s, contents); err != nil {
+		return nil, nil, err
+	}
+	return contents, live, nil
+}
+
+// readSecret reads one; nil when there is none.
+func (a *Actor) readSecret(ctx context.Context, s *Situation, name string) (*corev1.Secret, error) {
+	key, secret := types.NamespacedName{Namespace: s.Cluster.Namespace, Name: name}, &corev1.Secret{}
+	a.Forget(key) // whatever becomes of this action, the next decision shall rest on what is there
+	switch err := a.Live.Get(ctx, key, secret); {
+	case apierrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("read Secret %q: %w", key, err)
+	}
+	return secret, nil
+}
+
+// content makes one Secret's content. An authority is created only while
+// nothing, the claims included, remembers a formed cluster.
+func (a *Actor) content(ctx context.Context, s *Situation, kind pki.Kind, contents map[pki.Kind]pki.Content) (pki.Content, error) {
+	if !kind.IsCA() {
+		content, err := pki.Issue(s.PKI, kind, contents, a.Now())
+		if err != nil {
+			return nil, fmt.Errorf("issue %s: %w", kind.SecretName(s.Cluster.Name), err)
+		}
+		return content, nil
+	}
+	if pki.Assess(s.PKI, contents, a.Now()).Of(kind).Usable {
+		return contents[kind], nil // fixed meanwhile
+	}
+	if err := a.neverFormed(ctx, s.Cluster); err != nil {
+		return nil, fmt.Errorf("create the authority %s: %w", kind.SecretName(s.Cluster.Name), err)
+	}
+	content, err := pki.NewCA(s.PKI, kind, a.Now())
+	if err != nil {
+		return nil, fmt.Errorf("create the authority %s: %w", kind.SecretName(s.Cluster.Name), err)
+	}
+	return content, nil
+}
+
+// writeSecret creates the Secret, or replaces the content of one that is ours
+// under the resourceVersion that was read.
+func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content, live *corev1.Secret) error {
+	want := resource.Secret(c, kind, content)
+	defer a.Forget(client.ObjectKeyFromObject(want))
+	if live == nil {
+		if err := a.Client.Create(ctx, want, client.FieldOwner(FieldManager)); err != nil {
+			return fmt.Errorf("create Secret %q: %w", want.Name, err)
+		}
+		return nil
+	}
+	retained := kind.IsCA() && metav1.GetControllerOf(live) == nil && resource.HasLabels(live, resource.Labels(c.Name))
+	if !retained && !metav1.IsControlledBy(live, c) {
+		return fmt.Errorf("write Secret %q: it is not this cluster's", want.Name)
+	}
+	want.ResourceVersion, want.UID = live.ResourceVersion, live.UID
+	if err := a.Client.Update(ctx, want, client.FieldOwner(FieldManager)); err != nil {
+		if ptr.Deref(live.Immutable, false) && !kind.IsCA() {
+			err = fmt.Errorf("%w. Delete this Secret, so that it can be issued again", err)
+		}
+		return fmt.Errorf("update Secret %q: %w", want.Name, err)
+	}
+	return nil
+}
+
+// readSources reads the Secrets that certificates are copied from, and asks
+// once more whether anybody runs who has loaded the authorities in use.
+func (a *Actor) readSources(ctx context.Context, s *Situation, contents map[pki.Kind]pki.Content) error {
+	for _, kind := range s.PKI.Sources.Kinds() {
+		secret, err := a.readSecret(ctx, s, s.PKI.Sources[kind])
+		if err != nil {
+			return err
+		}
+		if secret != nil {
+			contents[kind] = secret.Data
+		}
+	}
+	if len(s.PKI.Sources) == 0 || s.PKI.Bound || a.neverFormed(ctx, s.Cluster) == nil {
+		return nil
+	}
+	pods, err := a.pods(ctx, s.Cluster)
+	if err != nil {
+		return err
+	}
+	s.PKI.Bound = len(pods) > 0
+	return nil
+}

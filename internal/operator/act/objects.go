@@ -1,0 +1,107 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// adoptOrphans makes objects of a former EtcdCluster of this name those of this one. Each is read
+// again first, and written only as it was read.
+func (a *Actor) adoptOrphans(ctx context.Context, s *Situation, action plan.Adopt) error {
+	for _, o := range s.ownable() {
+		name := kindAndName(o)
+		if !slices.Contains(action.Objects, name) {
+			continue
+		}
+		live := resource.EmptyLike(o)
+		if found, err := a.found(ctx, client.ObjectKeyFromObject(o), live); err != nil || !found {
+			return err
+		}
+		if !resource.Orphan(live, s.Cluster) {
+			return fmt.Errorf("%s has an owner by now", name)
+		}
+		base := live.DeepCopyObject().(client.Object)
+		live.SetOwnerReferences(append(live.GetOwnerReferences(), resource.Owners(s.Cluster)...))
+		if err := a.patch(ctx, base, live); err != nil {
+			return fmt.Errorf("adopt %s: %w", name, err)
+		}
+		if secret, ok := live.(*corev1.Secret); ok {
+			a.Forget(client.ObjectKeyFromObject(secret))
+		}
+	}
+	return nil
+}
+
+// ownable are the objects of a cluster that have it as their owner.
+func (s *Situation) ownable() []client.Object {
+	all := slices.Clone(s.Wanted)
+	for _, kind := range s.PKI.Kinds() {
+		all = append(all, &corev1.Secret{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+			ObjectMeta: metav1.ObjectMeta{Namespace: s.Cluster.Namespace, Name: kind.SecretName(s.Cluster.Name)},
+		})
+	}
+	return all
+}
+
+// deleteObjects deletes objects that are this cluster's and that it shall not have.
+func (a *Actor) deleteObjects(ctx context.Context, s *Situation, action plan.DeleteObjects) error {
+	for _, object := range action.Objects {
+		if slices.ContainsFunc(s.Wanted, func(o client.Object) bool { return kindAndName(o) == object }) {
+			return fmt.Errorf("the cluster shall have %s", object)
+		}
+		if err := a.pruneOne(ctx, s, object); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *Actor) pruneOne(ctx context.Context, s *Situation, object string) error {
+	kind, name, _ := strings.Cut(object, "/")
+	live := prunable(kind)
+	if live == nil {
+		return fmt.Errorf("no %s is ever pruned", kind)
+	}
+	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}, live)
+	if err != nil || !found || live.GetDeletionTimestamp() != nil {
+		return err
+	}
+	// The controller of a member's pod is the StatefulSet.
+	if !metav1.IsControlledBy(live, s.Cluster) {
+		return fmt.Errorf("%s is not this cluster's any more", object)
+	}
+	return a.deleteAsRead(ctx, live)
+}
+
+// prunable holds no kind that keeps data, and no pod of a member.
+func prunable(kind string) client.Object {
+	switch kind {
+	case "Pod":
+		return &corev1.Pod{}
+	case "PodDisruptionBudget":
+		return &policyv1.PodDisruptionBudget{}
+	case "NetworkPolicy":
+		return &networkingv1.NetworkPolicy{}
+	case "Service":
+		return &corev1.Service{}
+	case resource.CertificateKind.Kind:
+		certificate := &unstructured.Unstructured{}
+		certificate.SetGroupVersionKind(resource.CertificateKind)
+		return certificate
+	default:
+		return nil
+	}
+}

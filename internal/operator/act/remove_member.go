@@ -1,0 +1,80 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// removeMember takes a member off the list, for ever. Never the last voter, and
+// not the leader: an election costs clients more than a second, so leadership
+// moves first.
+func (a *Actor) removeMember(ctx context.Context, s *Situation, action plan.RemoveMember) error {
+	m, members, err := a.listed(ctx, s, action.Name, action.ID)
+	if err != nil {
+		return err
+	}
+	if !m.IsLearner {
+		if len(members.Voters()) == 1 {
+			return fmt.Errorf("%s is the last voter", action.ID)
+		}
+		if a.leads(ctx, s, action.Name, action.ID) {
+			return fmt.Errorf("%w: %s leads again, and leadership moves first", ErrNotYet, action.Name)
+		}
+		if err := a.holdEvictions(ctx, s, action.Name, len(members.Voters())-1); err != nil {
+			return err
+		}
+	}
+	if err := a.markForeign(ctx, s, action.Name); err != nil {
+		return err
+	}
+	if err := s.Etcd.Remove(ctx, action.ID); err != nil {
+		return retryable(err)
+	}
+	a.dismiss(ctx, s, action)
+	return nil
+}
+
+// markForeign notes on a claim that its volume is another pod's, while its agent says so: once the member is
+// removed nothing else would keep it.
+func (a *Actor) markForeign(ctx context.Context, s *Situation, name etcd.MemberName) error {
+	report, err := a.report(ctx, s, name)
+	if err != nil || report.State != memberapi.StateRefused || report.Reason != memberapi.ReasonCopiedVolume {
+		return nil //nolint:nilerr // who says nothing has not said that
+	}
+	return a.annotateClaimOf(ctx, s, name, v1alpha1.AnnotationForeign, "true")
+}
+
+// dismissal bounds what a member that is gone may hold up.
+const dismissal = 500 * time.Millisecond
+
+// dismiss tells a member that it was removed, so that its clients go elsewhere
+// at once. One that does not hear it finds out by itself.
+func (a *Actor) dismiss(ctx context.Context, s *Situation, action plan.RemoveMember) {
+	agent, reachable := s.Agents[action.Name]
+	if !reachable {
+		return
+	}
+	request := memberapi.LeaveRequest{MemberID: action.ID}
+	if err := request.ClusterID.UnmarshalText([]byte(s.Cluster.Status.ClusterID)); err != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, dismissal)
+	defer cancel()
+	if _, err := a.Agents.Client(agent).Leave(ctx, request); err != nil {
+		log.FromContext(ctx).V(1).Info("a removed member was not told", "member", action.Name, "cause", err.Error())
+	}
+}
+
+// leads asks a member whether it leads. One that does not answer does not tell.
+func (a *Actor) leads(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.MemberID) bool {
+	report, err := a.report(ctx, s, name)
+	return err == nil && report.Etcd != nil && report.Etcd.MemberID == id && report.Etcd.Leader == id
+}

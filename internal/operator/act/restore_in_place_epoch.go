@@ -1,0 +1,93 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// givesUp reports whether the data of a cluster is being given up for other data.
+func givesUp(c *v1alpha1.EtcdCluster) bool {
+	r := restoreUnderWay(c)
+	return r != nil && r.Source == v1alpha1.RestoreFromBackup && resource.Epoch(c) < int(r.Epoch)
+}
+
+// supersedeVolumes marks the claims that others come in the place of.
+func (a *Actor) supersedeVolumes(ctx context.Context, s *Situation, action plan.SupersedeVolumes) error {
+	if r := s.Cluster.Status.Restore; !givesUp(s.Cluster) || r.UID != action.By || int(r.Epoch) != action.Epoch {
+		return fmt.Errorf("no restore supersedes the volumes")
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Claims)) {
+		claim, err := a.liveClaim(ctx, s, name)
+		if err != nil {
+			return err
+		}
+		if claim == nil || !slices.Contains(action.Claims, claim.Name) {
+			continue
+		}
+		err = a.annotate(ctx, claim, func(annotations map[string]string) {
+			annotations[v1alpha1.AnnotationSuperseded] = strconv.Itoa(action.Epoch)
+			annotations[v1alpha1.AnnotationSupersededBy] = action.By
+			delete(annotations, v1alpha1.AnnotationKeptUntil) // what stood there was not said by this restore
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// switchEpoch gives the cluster up that lived on the old volumes. No pod of it runs.
+func (a *Actor) switchEpoch(ctx context.Context, s *Situation, action plan.SwitchEpoch) error {
+	if !givesUp(s.Cluster) || resource.Epoch(s.Cluster) != action.From || int(s.Cluster.Status.Restore.Epoch) != action.To {
+		return fmt.Errorf("no restore raises the epoch")
+	}
+	if err := a.noPods(ctx, s); err != nil {
+		return err
+	}
+	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) {
+		status.Epoch = int32(action.To)              //nolint:gosec // one more with each restore
+		status.ClusterID, status.Bootstrap = "", nil // Joining stays: taken back, its ID must not go to a second volume
+	})
+}
+
+// noPods fails while a pod of the cluster is there.
+func (a *Actor) noPods(ctx context.Context, s *Situation) error {
+	pods, err := a.pods(ctx, s.Cluster)
+	if err != nil {
+		return err
+	}
+	if len(pods) > 0 {
+		return fmt.Errorf("%w: pod %q is still there", ErrNotYet, pods[0].Name)
+	}
+	return nil
+}
+
+// recordEpoch records what volumes remember.
+func (a *Actor) recordEpoch(ctx context.Context, s *Situation, action plan.RecordEpoch) error {
+	if s.Cluster.Status.ClusterID != "" || resource.Epoch(s.Cluster) >= action.Epoch {
+		return fmt.Errorf("cluster %q at epoch %d is recorded", s.Cluster.Status.ClusterID, resource.Epoch(s.Cluster))
+	}
+	claims, err := a.epochClaims(ctx, s)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool {
+		used := c.Annotations[v1alpha1.AnnotationFormed] != "" || c.Spec.VolumeName != ""
+		return used && resource.EpochOf(s.Cluster.Name, c.Name) == action.Epoch || c.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(action.Epoch)
+	}) {
+		return fmt.Errorf("no volume remembers epoch %d any more", action.Epoch)
+	}
+	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) {
+		status.Epoch = int32(action.Epoch) //nolint:gosec // one more with each restore
+		status.Bootstrap, status.Joining = nil, nil
+	})
+}

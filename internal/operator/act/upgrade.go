@@ -1,0 +1,52 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// prepareMember has a member prepare for another release line.
+func (a *Actor) prepareMember(ctx context.Context, s *Situation, action plan.PrepareMember) error {
+	return a.sendPrepare(ctx, s, action.Name, action.To)
+}
+
+// endPreparation has a member end that.
+func (a *Actor) endPreparation(ctx context.Context, s *Situation, action plan.EndPreparation) error {
+	return a.sendPrepare(ctx, s, action.Name, "")
+}
+
+func (a *Actor) sendPrepare(ctx context.Context, s *Situation, name etcd.MemberName, to string) error {
+	report, err := a.reportAgain(ctx, s, name)
+	if err != nil {
+		return err
+	}
+	if report.Etcd == nil {
+		return fmt.Errorf("%w: %s does not run etcd", ErrNotYet, name)
+	}
+	request := memberapi.PrepareRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, To: to}
+	if _, err := a.Agents.Client(s.Agents[name]).Prepare(ctx, request); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// downgrade tells etcd that the cluster goes back to a release line. etcd itself
+// looks whether it can.
+func (a *Actor) downgrade(ctx context.Context, s *Situation, action plan.Downgrade) error {
+	if _, err := a.memberList(ctx, s); err != nil {
+		return err
+	}
+	return retryable(s.Etcd.Downgrade(ctx, action.To))
+}
+
+// cancelDowngrade tells etcd that it does not.
+func (a *Actor) cancelDowngrade(ctx context.Context, s *Situation, _ plan.CancelDowngrade) error {
+	if _, err := a.memberList(ctx, s); err != nil {
+		return err
+	}
+	return retryable(s.Etcd.CancelDowngrade(ctx))
+}

@@ -1,0 +1,194 @@
+package backupplan
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
+// Asked is the only value of the annotation that has the data deleted.
+const Asked = "true"
+
+// Next decides. It is pure: equal arguments, equal decision.
+func Next(o Observation) Decision {
+	switch {
+	case o.Held:
+		return Decision{Action: Unhold, Reason: ReasonDataRetained, Message: "Removing the finalizer of an earlier release: deleting this object no longer deletes its data."}
+	case o.Deleting:
+		return Decision{}
+	case o.DeleteData == Asked || o.Erasing.State != JobAbsent: // what has begun may have deleted a part
+		return o.erase()
+	case o.Touched:
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonPartlyDeleted, Message: fmt.Sprintf("The data at %s was being deleted when the annotation etcd.quorate.dev/delete-data was removed. Some of it may be gone, so it is no longer a backup. Set the annotation again to delete the rest, or delete this object.", o.Location)}
+	case o.Outcome == "":
+		return o.make()
+	case o.DeleteData != "":
+		return waiting(ReasonBadAnnotation, "The annotation etcd.quorate.dev/delete-data has the unknown value %q, so nothing is deleted. Set it to %q to delete the data and then this object, or remove it.", o.DeleteData, Asked)
+	}
+	return Decision{}
+}
+
+// make brings the backup into the store.
+func (o Observation) make() Decision {
+	switch o.Writing.State {
+	case JobSucceeded:
+		return o.ended()
+	case JobFailed:
+		return o.failed()
+	case JobRunning:
+		return o.running()
+	}
+	c := o.Cluster
+	switch {
+	case !c.Found:
+		return waiting(ReasonClusterNotFound, "There is no EtcdCluster %q in this namespace. Create it: the backup is then made. Or delete this EtcdBackup.", c.Name)
+	case o.Replaced != "":
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonDataReplaced, Message: fmt.Sprintf("Nothing was saved: EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.", o.Replaced, c.Name)}
+	case c.Hibernated:
+		return waiting(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
+	case !c.Formed:
+		return waiting(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
+	case c.QuorumUnknown && !o.WithoutQuorum:
+		return waiting(ReasonClusterNotReady, "It is not known whether EtcdCluster %q has a quorum. %s Do what the conditions of the EtcdCluster say: the backup is then made.", c.Name, sentence(c.QuorumMessage))
+	case !c.HasQuorum && !o.WithoutQuorum:
+		return waiting(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.", c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
+	case o.Within != "":
+		return waiting(ReasonMembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. Delete this EtcdBackup, and make one with another PVC in spec.store.url.", o.Location, o.Within)
+	case o.Missing != "":
+		return waiting(ReasonSecretInvalid, "%s. The backup is made once that is fixed.", o.Missing)
+	}
+	return Decision{Action: Start, Reason: ReasonStarting, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", c.Name, o.Location)}
+}
+
+func (o Observation) running() Decision {
+	d := Decision{Reason: ReasonRunning, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", o.Cluster.Name, o.Location)}
+	switch {
+	case o.Writing.Trouble != "":
+		d.Reason, d.Warn = ReasonPodTrouble, true
+		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. If the spec is wrong, delete this EtcdBackup and apply a corrected one. For a scheduled backup, correct the EtcdBackupSchedule.", strings.TrimSuffix(o.Writing.Trouble, "."))
+	case o.Writing.Attempts > 0 && o.Writing.Result != nil && o.Writing.Result.Message != "":
+		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.Writing.Attempts, strings.TrimSuffix(o.Writing.Result.Message, "."))
+	}
+	return d
+}
+
+func (o Observation) ended() Decision {
+	r := o.Writing.Result
+	if r == nil || r.Manifest == nil {
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
+			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. Do not rely on it: make another EtcdBackup.", o.Location)}
+	}
+	return Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: ReasonComplete,
+		Message: fmt.Sprintf("%s has every write up to revision %d, verified by %s. %s The backup stays in the store when this object is deleted.", o.Location, r.Manifest.Revision, proof(string(r.Manifest.Verification)), confirmation(r.Manifest.ConfirmedBy))}
+}
+
+func proof(verification string) string {
+	if verification == "Restore" {
+		return "restoring it and comparing the hash of its keys"
+	}
+	return "reading it back from the store"
+}
+
+// confirmation says who else has the keys that were read: etcd does not notice a byte
+// that changes on a disk.
+func confirmation(by string) string {
+	if by == "" {
+		return "No other member could confirm the keys."
+	}
+	return fmt.Sprintf("Member %s has the same keys.", by)
+}
+
+// failed tells the Job's own words where it had any.
+func (o Observation) failed() Decision {
+	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: "The Job failed without a message. See the logs of its pods."}
+	if o.Writing.Trouble != "" {
+		d.Reason, d.Message = ReasonPodTrouble, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.Writing.Trouble, "."))
+	}
+	if r := o.Writing.Result; r != nil && r.Message != "" {
+		d.Reason, d.Message = Reason(cmp.Or(string(r.Reason), string(ReasonFailed))), sentence(r.Message)
+	}
+	if o.Writing.Cause == string(ReasonDeadline) {
+		d.Message = "spec.deadline is over. " + d.Message
+		if d.Reason == ReasonFailed {
+			d.Reason = ReasonDeadline // nothing says more
+		}
+	}
+	d.Message += " Fix the cause, then make another EtcdBackup."
+	return d
+}
+
+// erase deletes the data first and the object after, so that no finalizer is needed.
+func (o Observation) erase() Decision {
+	switch {
+	case !o.Begun:
+		return Decision{Action: Remove, Reason: ReasonDeletingData, Message: "Nothing was written yet. Deleting the object."}
+	case o.Writing.Ending:
+		return Decision{Reason: ReasonDeletingData, Message: "Waiting for the backup's Job to stop. Then its data is deleted."}
+	case o.Writing.State == JobRunning:
+		return Decision{Action: Stop, Reason: ReasonDeletingData, Message: "Stopping the backup's Job. Then its data is deleted."}
+	}
+	switch o.Erasing.State {
+	case JobSucceeded:
+		return Decision{Action: Remove, Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is deleted. Deleting the object.", o.Location)}
+	case JobRunning:
+		return Decision{Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, trouble(o.Erasing))}
+	case JobFailed:
+		why := "its Job failed without a message"
+		if r := o.Erasing.Result; r != nil && r.Message != "" {
+			why = strings.TrimSuffix(r.Message, ".")
+		}
+		return waiting(ReasonErasing, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why, o.Erasing.Name)
+	}
+	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.Touched {
+		return waiting(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
+	}
+	if o.Missing != "" {
+		return o.cannotErase(o.Missing)
+	}
+	return Decision{Action: Erase, Reason: ReasonErasing, Message: fmt.Sprintf("A Job deletes the data at %s.", o.Location)}
+}
+
+// EraseRefused is what to show when Kubernetes refuses the Job that deletes the data.
+func (o Observation) EraseRefused(why string) Decision {
+	return o.cannotErase("Kubernetes refuses the Job: " + why)
+}
+
+// cannotErase keeps the reason that says whether a part of the data may be gone.
+func (o Observation) cannotErase(why string) Decision {
+	reason := ReasonDeletingData
+	if o.Touched {
+		reason = ReasonErasing
+	}
+	return waiting(reason, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", why, o.Location)
+}
+
+// Refused is what to show of a Job that Kubernetes does not take: for good, or for now.
+func Refused(why string, forGood bool) Decision {
+	if forGood {
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: fmt.Sprintf("Kubernetes refuses the Job: %s. Correct spec.job, here or in the EtcdBackupSchedule, and make another EtcdBackup.", why)}
+	}
+	return waiting(ReasonPodTrouble, "Kubernetes refuses the Job for now: %s. Quorate tries again.", why)
+}
+
+func trouble(j Job) string {
+	if j.Trouble == "" {
+		return ""
+	}
+	return fmt.Sprintf(" The Job's pod does not run: %s.", strings.TrimSuffix(j.Trouble, "."))
+}
+
+func waiting(reason Reason, format string, args ...any) Decision {
+	return Decision{Reason: reason, Message: fmt.Sprintf(format, args...), Warn: true}
+}
+
+// sentence keeps the case of a URL or a file name at the start.
+func sentence(s string) string {
+	s = strings.TrimSuffix(strings.TrimSpace(s), ".")
+	if s == "" {
+		return s
+	}
+	if first, _, _ := strings.Cut(s, " "); strings.ContainsAny(first, "./") {
+		return s + "."
+	}
+	return strings.ToUpper(s[:1]) + s[1:] + "."
+}

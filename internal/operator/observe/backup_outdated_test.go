@@ -1,0 +1,114 @@
+package observe
+
+import (
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// TestOutdatedBackup: only a backup that has written nothing, and waits because of a template that was corrected, may go.
+func TestOutdatedBackup(t *testing.T) {
+	for _, c := range []struct {
+		name, secret string // that the schedule names by now
+		reason       backupplan.Reason
+		begun, want  bool
+	}{
+		{name: "the name of the Secret was corrected", secret: "right", reason: backupplan.ReasonSecretInvalid, want: true},
+		{name: "the Secret is still to come", secret: "wrong", reason: backupplan.ReasonSecretInvalid},
+		{name: "it waits for a quorum", secret: "right", reason: backupplan.ReasonQuorumLost},
+		{name: "it has begun, and its Job is gone", secret: "right", reason: backupplan.ReasonPodTrouble, begun: true},
+	} {
+		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
+		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.SecretName = "demo", "0 3 * * *", "wrong"
+		b := resource.ScheduledBackup(s, "nightly-202601010300")
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(c.reason)}}
+		if c.begun {
+			b.Status.StartedAt = new(metav1.NewTime(now))
+		}
+		s.Spec.Template.Store.SecretName = c.secret
+		sight, err := observer(nil, b).Schedule(t.Context(), s)
+		must(t, err)
+		if got := sight.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
+			t.Errorf("%s: the backups are %+v, want one with Outdated %t", c.name, got, c.want)
+		}
+	}
+}
+
+func TestWaitingBackup(t *testing.T) {
+	for reason, want := range map[backupplan.Reason]string{
+		backupplan.ReasonStarting: "", backupplan.ReasonRunning: "", backupplan.ReasonPodTrouble: "PodNotStarting", backupplan.ReasonQuorumLost: "QuorumLost",
+	} {
+		b := &v1alpha1.EtcdBackup{}
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason)}}
+		if got := oneOf(b, now).Waiting; got != want {
+			t.Errorf("%s: it waits for %q, want %q", reason, got, want)
+		}
+	}
+}
+
+// A backup whose Job is there may go only if no pod of it was ever on a node.
+func TestOutdatedBackupWithAJob(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*batchv1.Job, *corev1.Pod)
+		want   bool
+	}{
+		"it cannot be scheduleds pod": {func(*batchv1.Job, *corev1.Pod) {}, true},
+		"its pod is refused":          {func(_ *batchv1.Job, p *corev1.Pod) { p.Labels = nil }, true},
+		"its pod is on a node":        {change: func(_ *batchv1.Job, p *corev1.Pod) { p.Spec.NodeName = "node-1" }},
+		"an earlier pod failed":       {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Failed = 1 }},
+		"an earlier pod is done":      {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Succeeded = 1 }},
+		"one is not counted yet": {change: func(j *batchv1.Job, _ *corev1.Pod) {
+			j.Status.UncountedTerminatedPods = &batchv1.UncountedTerminatedPods{Failed: []types.UID{"pod"}}
+		}},
+		"it is the second Job": {change: func(j *batchv1.Job, _ *corev1.Pod) { j.UID = "second" }},
+	} {
+		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
+		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.URL = "demo", "0 3 * * *", "volume://bakcups"
+		b := resource.ScheduledBackup(s, "nightly-202601010300")
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(backupplan.ReasonPodTrouble)}}
+		b.Status.StartedAt, b.Status.JobUID = new(metav1.NewTime(now)), "first"
+		job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SaveJobName(b.Name), UID: "first"}}
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
+		c.change(job, pod)
+		s.Spec.Template.Store.URL = "volume://backups"
+		sight, err := observer(nil, b, job, pod).Schedule(t.Context(), s)
+		must(t, err)
+		if got := sight.Observation.Backups[0].Outdated; got != c.want {
+			t.Errorf("%s: Outdated is %t", name, got)
+		}
+	}
+}
+
+// A restore waits only for an earlier backup of its own cluster that makes progress.
+func TestRunningBackup(t *testing.T) {
+	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", CreationTimestamp: metav1.NewTime(now)}}
+	r.Spec.ClusterName = "demo"
+	for _, tc := range []struct {
+		cluster string
+		reason  backupplan.Reason
+		later   time.Duration
+		want    string
+	}{
+		{"demo", backupplan.ReasonRunning, 0, "safety"},
+		{"demo", backupplan.ReasonStarting, -time.Minute, "safety"},
+		{"demo", backupplan.ReasonRunning, time.Minute, ""},
+		{"demo", backupplan.ReasonPodTrouble, 0, ""},
+		{"demo", backupplan.ReasonComplete, 0, ""},
+		{"other", backupplan.ReasonRunning, 0, ""},
+	} {
+		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "safety", CreationTimestamp: metav1.NewTime(now.Add(tc.later))}}
+		b.Spec.ClusterName = tc.cluster
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Reason: string(tc.reason)}}
+		if got, err := observer(nil, b).runningBackup(t.Context(), r); err != nil || got != tc.want {
+			t.Errorf("%+v: %q, %v", tc, got, err)
+		}
+	}
+}

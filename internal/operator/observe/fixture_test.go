@@ -1,0 +1,176 @@
+package observe
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	quantity "k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+var now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+
+// observer observes these objects; it may not read what is forbidden, by the
+// plural names of resources.
+func observer(forbidden []string, objects ...client.Object) *Observer {
+	scheme := runtime.NewScheme()
+	utilruntime.Must(clientgoscheme.AddToScheme(scheme))
+	utilruntime.Must(v1alpha1.AddToScheme(scheme))
+	refuse := func(o runtime.Object) error {
+		kinds, _, _ := scheme.ObjectKinds(o)
+		for _, f := range forbidden {
+			if kinds[0].Kind == f || kinds[0].Kind == f+"List" {
+				return apierrors.NewForbidden(schema.GroupResource{Resource: f}, "", nil)
+			}
+		}
+		return nil
+	}
+	// Events are listed by fields, which the fake server must know.
+	index := func(field func(*corev1.Event) string) client.IndexerFunc {
+		return func(o client.Object) []string { return []string{field(o.(*corev1.Event))} }
+	}
+	server := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
+		WithIndex(&corev1.Event{}, "involvedObject.kind", index(func(e *corev1.Event) string { return e.InvolvedObject.Kind })).
+		WithIndex(&corev1.Event{}, "involvedObject.name", index(func(e *corev1.Event) string { return e.InvolvedObject.Name })).
+		WithInterceptorFuncs(interceptor.Funcs{
+			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+				if err := refuse(o); err != nil {
+					return err
+				}
+				return c.Get(ctx, key, o, opts...)
+			},
+			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+				if err := refuse(list); err != nil {
+					return err
+				}
+				return c.List(ctx, list, opts...)
+			},
+		}).Build()
+	return &Observer{
+		Cached: server, Live: server, Secrets: NewSecrets(server, time.Hour), Agents: memberclient.NewPool(), Etcd: etcdclient.NewPool(),
+		Renderer: resource.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system"},
+		Self:     "system/a", Now: func() time.Time { return now },
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// changed returns an object after these changes.
+func changed[T any](o T, change []func(T)) T {
+	for _, f := range change {
+		f(o)
+	}
+	return o
+}
+
+func cluster(change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
+	c := &v1alpha1.EtcdCluster{
+		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"},
+		Spec: v1alpha1.EtcdClusterSpec{
+			Replicas: 3, Version: "3.7.3",
+			Storage: v1alpha1.Storage{Size: new(quantity.MustParse("2Gi"))},
+		},
+	}
+	return changed(c, change)
+}
+
+func recordFormed(c *v1alpha1.EtcdCluster) { c.Status.ClusterID = "abc" }
+
+// owned makes an object the live one of an owner, with our labels.
+func owned[T client.Object](o T, owner types.UID) T {
+	o.SetNamespace("prod")
+	o.SetLabels(resource.Labels("demo"))
+	if owner != "" {
+		o.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "Owner", Name: "demo", UID: owner, Controller: new(true)}})
+	}
+	return o
+}
+
+func statefulSet(replicas int32) *appsv1.StatefulSet {
+	return owned(&appsv1.StatefulSet{
+		ObjectMeta: metav1.ObjectMeta{Name: "demo", UID: "set", CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))},
+		Spec:       appsv1.StatefulSetSpec{Replicas: new(replicas)},
+	}, "cluster")
+}
+
+func pod(name string, owner types.UID, change ...func(*corev1.Pod)) *corev1.Pod {
+	p := owned(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("uid-" + name), CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))}}, owner)
+	p.Labels[v1alpha1.LabelServing] = "true"
+	return changed(p, change)
+}
+
+func claimOf(name string, change ...func(*corev1.PersistentVolumeClaim)) *corev1.PersistentVolumeClaim {
+	c := owned(&corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"}},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			VolumeName:       "pv",
+			StorageClassName: new("fast"),
+			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: quantity.MustParse("2Gi")}},
+		},
+		Status: corev1.PersistentVolumeClaimStatus{
+			Phase: corev1.ClaimBound, Capacity: corev1.ResourceList{corev1.ResourceStorage: quantity.MustParse("2Gi")},
+		},
+	}, "")
+	return changed(c, change)
+}
+
+// secretWith is a Secret that has these keys.
+func secretWith(name string, keys ...string) *corev1.Secret {
+	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{}}
+	for _, key := range keys {
+		s.Data[key] = []byte("x")
+	}
+	return s
+}
+
+// missed is a sight of one member that a formed cluster waits for.
+func missed(p *corev1.Pod, c *corev1.PersistentVolumeClaim) *Sight {
+	s := &Sight{
+		Pods: map[etcd.MemberName]*corev1.Pod{}, Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{},
+		Observation: plan.Observation{Record: plan.Record{ClusterID: 0xabc}, Members: []plan.Member{{Name: "demo-0", Pod: plan.PodAbsent}}},
+	}
+	if p != nil {
+		s.Pods["demo-0"], s.Observation.Members[0].Pod = p, podState(p)
+	}
+	if c != nil {
+		s.Claims["demo-0"] = c
+	}
+	return s
+}
+
+func authorized(id etcd.ClusterID, member etcd.MemberID) *memberapi.Report {
+	return &memberapi.Report{Volume: memberapi.Volume{Authorization: &memberapi.Authorization{ClusterID: id, MemberID: member}}}
+}
+
+func observed(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Sight {
+	t.Helper()
+	c.Status.Operator = "system/a"
+	s, err := o.Observe(t.Context(), c)
+	must(t, err)
+	return s
+}

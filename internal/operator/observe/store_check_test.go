@@ -1,0 +1,32 @@
+package observe
+
+import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
+)
+
+// A Job whose Secret has no credentials for its store uses the cloud identity of the ServiceAccount default. So naming
+// just any Secret must not start the Job that checks the store.
+func TestStoreCheckNeedsCredentials(t *testing.T) {
+	for name, c := range map[string]struct {
+		keys   []string
+		starts bool
+	}{
+		"credentials":                  {[]string{"access-key-id", "secret-access-key"}, true},
+		"a Secret for something else":  {[]string{"tls.crt", "tls.key"}, false},
+		"credentials of another cloud": {[]string{"service-account.json"}, false},
+	} {
+		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "yearly", CreationTimestamp: metav1.NewTime(now.AddDate(0, 0, -8))}}
+		s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 0 1 6 *"
+		s.Spec.Template.Store = v1alpha1.BackupStore{URL: "s3://bucket", SecretName: "any"}
+		sight, err := observer(nil, cluster(recordFormed), secretWith("any", c.keys...)).Schedule(t.Context(), s)
+		must(t, err)
+		if starts := series.Next(sight.Observation, now).Action == series.CheckStore; starts != c.starts {
+			t.Errorf("%s: the Job starts: %v, want %v", name, starts, c.starts)
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
+
+// version starts nothing that cannot be run. Once formed, the members run what
+// they run: see versionRefused. Only a StatefulSet or a pod says what that is.
+func version(w *world) *Decision {
+	if w.WasFormed() && (w.Pods != NoStatefulSet || len(w.withPods()) > 0) {
+		return nil
+	}
+	if _, ok := w.supportedVersion(); ok {
+		return nil
+	}
+	return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version))
+}
+
+// versionRefused says why running members do not change to spec.version; nil when they may.
+func (w *world) versionRefused() *Decision {
+	to, ok := w.supportedVersion()
+	if !ok {
+		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version)+" "+membersKeepRunning)
+	}
+	for _, from := range w.versions() {
+		if err := etcd.Step(from, to); err != nil && !w.releaseCannotRead() {
+			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunning))
+		}
+	}
+	return nil
+}
+
+// versions are the releases that members run, or would be started with.
+func (w *world) versions() []etcd.Version {
+	texts := []string{w.Template.Version}
+	for _, m := range w.Members {
+		if m.Agent != nil {
+			texts = append(texts, m.Agent.Binary)
+		}
+	}
+	var found []etcd.Version
+	for _, text := range texts {
+		if v, err := etcd.ParseVersion(text); err == nil && !slices.Contains(found, v) {
+			found = append(found, v)
+		}
+	}
+	return found
+}
+
+func unsupportedVersion(version string) string {
+	return fmt.Sprintf("This release of Quorate does not support spec.version %q. Set it to a release of etcd that it supports (%s), such as 3.7.3.",
+		version, strings.Join(etcd.SupportedLines(), ", "))
+}

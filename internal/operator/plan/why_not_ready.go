@@ -1,0 +1,66 @@
+package plan
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
+
+// Why says in one clause what is known of a member that is not as it should
+// be, the nearest cause first.
+func (m Member) Why() string {
+	switch {
+	case m.Trouble != nil:
+		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Trouble.Message, "."))
+	case m.Pod == PodAbsent && m.Claim != nil && m.Claim.Deleting:
+		return fmt.Sprintf("%s: its old PVC %q must be deleted first", m.Name, m.Claim.Name)
+	case m.Pod == PodAbsent:
+		return fmt.Sprintf("%s: its pod does not exist yet", m.Name)
+	case m.Pod == PodTerminating:
+		return fmt.Sprintf("%s: its pod is being deleted", m.Name)
+	case m.Pod == PodPending:
+		return fmt.Sprintf("%s: its pod is starting", m.Name)
+	case m.Agent == nil:
+		return fmt.Sprintf("%s: its pod does not answer the operator: %s", m.Name, m.AgentError)
+	case m.saysGone() && !m.dataGone():
+		said := strings.TrimSuffix(strings.TrimSuffix(m.Agent.Message, " Replace this member."), ".")
+		return fmt.Sprintf("%s: %s. Its pod runs an older release of Quorate, which may be wrong about this. Delete the pod to check again", m.Name, said)
+	case m.seemsEmptied():
+		return fmt.Sprintf("%s: its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute", m.Name)
+	case m.diskHangs():
+		return fmt.Sprintf("%s: its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.Name, m.onClaim())
+	case m.Agent.Message != "":
+		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Agent.Message, "."))
+	}
+	return fmt.Sprintf("%s: %s", m.Name, m.stateClause())
+}
+
+// onClaim names the PVC of a member's volume, if there is one.
+func (m Member) onClaim() string {
+	if m.Claim == nil {
+		return ""
+	}
+	return fmt.Sprintf(" (PVC %q)", m.Claim.Name)
+}
+
+// stateClause says what the state of an agent without a message means.
+func (m Member) stateClause() string {
+	switch m.Agent.State {
+	case memberapi.StateWaiting:
+		return "its volume is empty, and it waits to join"
+	case memberapi.StateStarting:
+		return "etcd has started, but has not joined its cluster yet"
+	case memberapi.StateRunning:
+		if m.Agent.Etcd != nil && m.Agent.Etcd.Defragmenting {
+			return "its database is being defragmented"
+		}
+		return "etcd runs, but is not Ready yet"
+	case memberapi.StateStopping:
+		return "it is stopping"
+	case memberapi.StateRemoved:
+		return "the cluster has removed it"
+	default:
+		return fmt.Sprintf("it is %s (%s)", m.Agent.State, m.Agent.Reason)
+	}
+}

@@ -1,0 +1,48 @@
+//go:build record
+
+package resource_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// TestRecord writes testdata/live: what a real API server makes of our
+// objects. Run it with KUBEBUILDER_ASSETS set, when the builders change:
+//
+//	go test -tags record -run TestRecord ./internal/operator/resource
+func TestRecord(t *testing.T) {
+	env := &envtest.Environment{}
+	config, err := env.Start()
+	must(t, err)
+	defer func() { _ = env.Stop() }()
+	server, err := client.New(config, client.Options{})
+	must(t, err)
+	for name, in := range stories() {
+		in.Cluster.Namespace = "live-" + name
+		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: in.Cluster.Namespace}}
+		must(t, server.Create(t.Context(), namespace))
+		record(t, server, name, resource.Objects(in))
+	}
+}
+
+func record(t *testing.T, server client.Client, name string, objects []client.Object) {
+	t.Helper()
+	var live []client.Object
+	for _, obj := range objects {
+		must(t, server.Create(t.Context(), obj.DeepCopyObject().(client.Object)))
+		got := resource.EmptyLike(obj)
+		must(t, server.Get(t.Context(), client.ObjectKeyFromObject(obj), got))
+		got.SetManagedFields(nil)
+		live = append(live, got)
+	}
+	must(t, os.WriteFile(filepath.Join("testdata", "live", name+".yaml"), documents(t, live), 0o644))
+}

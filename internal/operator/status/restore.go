@@ -1,0 +1,44 @@
+package status
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// Restore returns the status of an EtcdRestore; cluster is nil when there is none.
+func Restore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
+	out := *r.Status.DeepCopy()
+	out.ObservedGeneration = r.Generation
+	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: statusOf(s.Complete), Reason: string(s.Reason), Message: s.Message}
+	wait := v1alpha1.ConditionReconciling
+	switch {
+	case s.Complete, s.Reason == plan.ReasonDryRun: // a dry run has said all that it was asked for
+		wait = ""
+	case s.Blocked:
+		wait = v1alpha1.ConditionStalled
+	}
+	setCondition(&out.Conditions, complete, r.Generation, now)
+	out.Conditions = forWaiters(out.Conditions, wait, v1alpha1.ConditionComplete, now)
+	if cluster == nil || cluster.Status.Restore == nil || cluster.Status.Restore.UID != string(r.UID) {
+		return out
+	}
+	record := cluster.Status.Restore
+	out.StartedAt, out.CompletedAt = record.StartedAt, record.CompletedAt
+	out.FormerClusterID, out.LastRevision = record.FormerClusterID, record.LastRevision
+	if s.Complete {
+		out.ClusterID = cluster.Status.ClusterID
+		if record.CompletedAt != nil && record.Source == v1alpha1.RestoreFromBackup {
+			out.KeptUntil = new(metav1.NewTime(record.CompletedAt.Add(keptOld(r))))
+		}
+	}
+	return out
+}
+
+func keptOld(r *v1alpha1.EtcdRestore) time.Duration {
+	return ptr.Deref(r.Spec.KeepOldFor, metav1.Duration{Duration: v1alpha1.DefaultKeepOldFor}).Duration
+}

@@ -1,0 +1,117 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// TestStories reads views as YAML and prints what a user would see. Successive
+// commands of one file share the conditions, as successive passes do.
+// `go test ./internal/operator/status -rewrite` writes the expectations anew.
+func TestStories(t *testing.T) {
+	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		clock := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+		var conditions []metav1.Condition
+		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			var v View
+			if err := yaml.UnmarshalStrict([]byte(d.Input), &v); err != nil {
+				d.Fatalf(t, "read the view: %v", err)
+			}
+			clock = clock.Add(time.Minute)
+			s := Of(v, conditions, metav1.NewTime(clock))
+			conditions = s.Conditions
+			return show(s)
+		})
+	})
+}
+
+func show(s v1alpha1.EtcdClusterStatus) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "quorum=%s leader=%q version=%q replicas=%d ready=%d generation=%d\n", s.Quorum, s.Leader, s.Version, s.Replicas, s.ReadyReplicas, s.ObservedGeneration)
+	for _, m := range s.Members {
+		fmt.Fprintf(&b, "%s id=%s role=%s version=%q ready=%v %s\n", m.Name, m.ID, m.Role, m.Version, m.Ready, m.Message)
+	}
+	for _, c := range s.Conditions {
+		fmt.Fprintf(&b, "%s %s=%s %s: %s\n", c.LastTransitionTime.Format("15:04"), c.Type, c.Status, c.Reason, c.Message)
+	}
+	return b.String()
+}
+
+// Without a quorum the status goes on saying whom a majority has named.
+func TestOutvotedAreRemembered(t *testing.T) {
+	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1, Outvoted: []etcd.MemberID{0xa1}}}}
+	if got := Of(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
+		t.Errorf("got %v", got)
+	}
+}
+
+// Two of three PVCs are new. The member that is left still lists three voters.
+func TestQuorumCountsVotersOnNewClaims(t *testing.T) {
+	left := &memberapi.Report{Listed: etcd.Members{{ID: 0xa0}, {ID: 0xa1}, {ID: 0xa2}, {ID: 0xa3, IsLearner: true}}}
+	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+		{Name: "demo-0", Claim: &plan.Claim{}},
+		{Name: "demo-1", Claim: &plan.Claim{Formed: 0xc1}, Agent: left},
+		{Name: "demo-2", Claim: &plan.Claim{}},
+	}}}
+	if got := Of(v, nil, metav1.Time{}).Quorum; got != "0/3" {
+		t.Errorf("the quorum is %s, want 0/3", got)
+	}
+}
+
+// A lost authority needs a person, paused or not.
+func TestPauseHidesNoLostAuthority(t *testing.T) {
+	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: plan.ReasonPaused}, Observation: plan.Observation{
+		Record:       plan.Record{ClusterID: 0xc1},
+		Etcd:         plan.EtcdView{Reached: true, ClusterID: 0xc1},
+		Certificates: plan.Certificates{LostAuthorities: []string{"demo-peer-ca"}},
+	}}
+	if c := stalled(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
+		t.Errorf("Stalled is %s: %s", c.Status, c.Message)
+	}
+	if c := ready(v); !strings.Contains(c.Message, `"demo-peer-ca" is missing or unusable. Restore it`) {
+		t.Errorf("Ready says: %s", c.Message)
+	}
+}
+
+// A learner never stands for election, so it goes on naming a leader that has lost its quorum.
+func TestLeaderThatSteppedDown(t *testing.T) {
+	follows := func(self, leader etcd.MemberID) *memberapi.Report {
+		return &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: self, Leader: leader, Term: 2}}
+	}
+	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+		{Name: "demo-0", Agent: follows(0xa0, 0)}, {Name: "demo-1"}, {Name: "demo-2", Agent: follows(0xa2, 0xa0)},
+	}}}
+	if got := Of(v, nil, metav1.Time{}).Leader; got != "" {
+		t.Errorf("the leader is %s, want none", got)
+	}
+}
+
+// etcd may refuse the removal for some seconds. Who waits for Ready after the annotation waits for the new member.
+func TestNotServedWhileAMemberIsToBeReplaced(t *testing.T) {
+	const url = "https://demo-0:2380"
+	v := View{Desired: plan.Desired{Replicas: 1}, Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+		{Name: "demo-0", PeerURL: url, Ready: true, Agent: &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: 0xa0, Ready: true}}},
+	}}}
+	v.Observation.Etcd.Reached, v.Observation.Etcd.ClusterID, v.Observation.Etcd.Members = true, 0xc1, etcd.Members{{ID: 0xa0, PeerURLs: []string{url}}}
+	for replace, want := range map[etcd.MemberID]bool{0: true, 0xa0: false, 0xb0: true} {
+		if v.Desired.Replace = replace; v.Served() != want {
+			t.Errorf("with the annotation %s it is served: %v", replace, !want)
+		}
+	}
+	v.Desired.Replace = 0
+	v.Observation.Members[0].Pod, v.Observation.Members[0].Claim = plan.PodRunning, &plan.Claim{Member: 0xa0, Deleting: true}
+	if v.Served() {
+		t.Error("it is served on a PVC that is being deleted")
+	}
+}
