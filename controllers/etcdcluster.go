@@ -101,11 +101,11 @@ func underWay(d plan.Decision, failure error) string {
 }
 
 // act performs the decided action, if there is one, and says so once.
-func (r *EtcdClusterReconciler) act(ctx context.Context, cluster *v1alpha1.EtcdCluster, sight *observe.Sight, decision plan.Decision) error {
+func (r *EtcdClusterReconciler) act(ctx context.Context, cluster *v1alpha1.EtcdCluster, sight *observe.Result, decision plan.Decision) error {
 	if decision.Outcome != plan.OutcomeAct {
 		return nil
 	}
-	situation := &act.Situation{
+	situation := &act.Scope{
 		Cluster: cluster, Agents: sight.Agents, Pods: sight.Pods, Claims: sight.Claims,
 		Wanted: sight.Wanted, Next: sight.Next, PKI: sight.PKI, Etcd: sight.Etcd, From: sight.From, Restore: sight.Restore, Restored: sight.Restored,
 	}
@@ -148,7 +148,7 @@ const (
 )
 
 // again says when to look next, should Kubernetes not change before.
-func again(d plan.Decision, sight *observe.Sight, now time.Time) time.Duration {
+func again(d plan.Decision, sight *observe.Result, now time.Time) time.Duration {
 	next := pollSteady
 	switch d.Outcome {
 	case plan.OutcomeAct:
@@ -177,7 +177,7 @@ func again(d plan.Decision, sight *observe.Sight, now time.Time) time.Duration {
 
 // forming reports whether a pod with an address has yet to become a healthy
 // member: then a fraction of a second counts.
-func forming(sight *observe.Sight) bool {
+func forming(sight *observe.Result) bool {
 	for _, m := range sight.Observation.Members {
 		if _, reachable := sight.Agents[m.Name]; reachable && m.Trouble == nil && !m.Healthy() {
 			return true
@@ -188,6 +188,6 @@ func forming(sight *observe.Sight) bool {
 
 // leaving reports whether clients are being sent away from a member: they are
 // meant to notice nothing, and somebody waits for them.
-func leaving(sight *observe.Sight) bool {
+func leaving(sight *observe.Result) bool {
 	return slices.ContainsFunc(sight.Observation.Members, func(m plan.Member) bool { return m.Clients == plan.ClientsLeaving })
 }

@@ -90,13 +90,13 @@ func (r *EtcdRestoreReconciler) progress(ctx context.Context, restore *v1alpha1.
 	return progress, pollProgress, nil
 }
 
-func progressOf(sight *observe.Sight) plan.RestoreStatus {
+func progressOf(sight *observe.Result) plan.RestoreStatus {
 	return plan.RestoreStatusOf(sight.Desired, sight.Observation, plan.Next(sight.Desired, sight.Observation))
 }
 
 // waitsFor tells which EtcdRestore goes first, and the way out where that one cannot begin. It never gives
 // way by itself: it would begin later, and replace what was restored meanwhile.
-func waitsFor(sight *observe.Sight, cluster *v1alpha1.EtcdCluster) plan.RestoreStatus {
+func waitsFor(sight *observe.Result, cluster *v1alpha1.EtcdCluster) plan.RestoreStatus {
 	first := "Another EtcdRestore"
 	switch {
 	case sight.Restore != nil:

@@ -160,7 +160,7 @@ func (f *formed) pod(n int) *corev1.Pod {
 }
 
 // look observes through an operator, as a reconcile does.
-func (f *formed) look() (*v1alpha1.EtcdCluster, *observe.Sight) {
+func (f *formed) look() (*v1alpha1.EtcdCluster, *observe.Result) {
 	f.t.Helper()
 	c := fresh(f.t, f.c)
 	sight, err := f.Observer.Observe(f.t.Context(), c)
@@ -178,7 +178,7 @@ func (f *formed) do(action plan.Action) error {
 }
 
 // doOn performs an action on what was observed earlier.
-func (f *formed) doOn(c *v1alpha1.EtcdCluster, sight *observe.Sight, action plan.Action) error {
+func (f *formed) doOn(c *v1alpha1.EtcdCluster, sight *observe.Result, action plan.Action) error {
 	f.t.Helper()
 	return f.act(f.t.Context(), c, sight, plan.Decision{Outcome: plan.OutcomeAct, Action: action, Reason: "Test", Message: "A test."})
 }
@@ -191,7 +191,7 @@ func (f *formed) refuses(action plan.Action, reason string) {
 	f.refusesOn(c, sight, action, reason)
 }
 
-func (f *formed) refusesOn(c *v1alpha1.EtcdCluster, sight *observe.Sight, action plan.Action, reason string) {
+func (f *formed) refusesOn(c *v1alpha1.EtcdCluster, sight *observe.Result, action plan.Action, reason string) {
 	f.t.Helper()
 	before := len(f.etcd.Calls())
 	if err := f.doOn(c, sight, action); err == nil || !strings.Contains(err.Error(), reason) {

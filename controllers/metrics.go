@@ -51,7 +51,7 @@ func Metrics() []prometheus.Collector {
 }
 
 // setMetrics publishes what was just observed.
-func setMetrics(c *v1alpha1.EtcdCluster, sight *observe.Sight, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
+func setMetrics(c *v1alpha1.EtcdCluster, sight *observe.Result, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
 	at := []string{c.Namespace, c.Name}
 	if c.Spec.Hibernated {
 		metricReady.DeleteLabelValues(at...)

@@ -15,7 +15,7 @@ import (
 // look is what was seen of a cluster, and decided upon it.
 type look struct {
 	cluster  *v1alpha1.EtcdCluster
-	sight    *observe.Sight
+	sight    *observe.Result
 	decision plan.Decision
 }
 

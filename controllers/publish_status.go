@@ -26,7 +26,7 @@ import (
 const statusManager = "quorate-status"
 
 // publish applies the status when it differs from the one that is there.
-func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.EtcdCluster, sight *observe.Sight, decision plan.Decision, failure error) error {
+func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.EtcdCluster, sight *observe.Result, decision plan.Decision, failure error) error {
 	view := status.View{
 		Generation: cluster.Generation, Desired: sight.Desired, Observation: sight.Observation, Decision: decision, Backups: sight.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
@@ -84,7 +84,7 @@ func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 }
 
 // formedID is the cluster ID as recorded by now: the action may just have done it.
-func formedID(cluster *v1alpha1.EtcdCluster, sight *observe.Sight) (id etcd.ClusterID) {
+func formedID(cluster *v1alpha1.EtcdCluster, sight *observe.Result) (id etcd.ClusterID) {
 	if err := id.UnmarshalText([]byte(cluster.Status.ClusterID)); err != nil {
 		return sight.Observation.Record.ClusterID
 	}
@@ -93,7 +93,7 @@ func formedID(cluster *v1alpha1.EtcdCluster, sight *observe.Sight) (id etcd.Clus
 
 // announce tells each change that a person cares for as one Event: Ready
 // reached or left, and each new cause of standing still. A change of the spec is no cause for a Warning.
-func (r *EtcdClusterReconciler) announce(cluster *v1alpha1.EtcdCluster, sight *observe.Sight, want v1alpha1.EtcdClusterStatus) {
+func (r *EtcdClusterReconciler) announce(cluster *v1alpha1.EtcdCluster, sight *observe.Result, want v1alpha1.EtcdClusterStatus) {
 	before := cluster.Status.Conditions
 	ready := meta.FindStatusCondition(want.Conditions, v1alpha1.ConditionReady)
 	switch is, was := ready.Status == metav1.ConditionTrue, meta.IsStatusConditionTrue(before, v1alpha1.ConditionReady); {
@@ -128,7 +128,7 @@ func (r *EtcdClusterReconciler) standBack(cluster *v1alpha1.EtcdCluster, decisio
 }
 
 // related is the pod that an action is about, when it is about one.
-func related(sight *observe.Sight, decision plan.Decision) runtime.Object {
+func related(sight *observe.Result, decision plan.Decision) runtime.Object {
 	names := plan.MembersOf(decision.Action)
 	if len(names) != 1 || sight.Pods[names[0]] == nil {
 		return nil
@@ -137,7 +137,7 @@ func related(sight *observe.Sight, decision plan.Decision) runtime.Object {
 }
 
 // troubled is the pod of the first member that does not serve.
-func troubled(sight *observe.Sight) runtime.Object {
+func troubled(sight *observe.Result) runtime.Object {
 	for _, m := range sight.Observation.Members {
 		if pod := sight.Pods[m.Name]; pod != nil && !m.Healthy() {
 			return pod

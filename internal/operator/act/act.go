@@ -40,8 +40,8 @@ type Actor struct {
 	Now  func() time.Time
 }
 
-// Situation is what was observed of the cluster that is acted on.
-type Situation struct {
+// Scope is what was observed of the cluster that is acted on.
+type Scope struct {
 	// Cluster is updated in place by what is recorded on it.
 	Cluster *v1alpha1.EtcdCluster
 	Agents  map[etcd.MemberName]memberclient.Agent
@@ -67,7 +67,7 @@ var ErrNotYet = errors.New("not yet")
 
 // Do performs one action. A conflict means that the world has moved since it
 // was observed: observe again.
-func (a *Actor) Do(ctx context.Context, s *Situation, action plan.Action) error {
+func (a *Actor) Do(ctx context.Context, s *Scope, action plan.Action) error {
 	name := plan.Name(action)
 	fault("before", name)
 	err := a.do(ctx, s, action)
@@ -78,7 +78,7 @@ func (a *Actor) Do(ctx context.Context, s *Situation, action plan.Action) error 
 }
 
 // do fences all that is not itself a record: of two operators with the same view only one goes on.
-func (a *Actor) do(ctx context.Context, s *Situation, action plan.Action) error {
+func (a *Actor) do(ctx context.Context, s *Scope, action plan.Action) error {
 	i := slices.IndexFunc(performers, func(p performer) bool { return p.of == reflect.TypeOf(action) })
 	if i < 0 {
 		return fmt.Errorf("unknown action %T", action)

@@ -12,7 +12,7 @@ import (
 
 // addLearner adds a member for an empty volume that waits. One learner at a
 // time, and never a second member at one peer URL.
-func (a *Actor) addLearner(ctx context.Context, s *Situation, action plan.AddLearner) error {
+func (a *Actor) addLearner(ctx context.Context, s *Scope, action plan.AddLearner) error {
 	if want := peerURL(s, action.Name); action.PeerURL != want {
 		return fmt.Errorf("the peer URL of %s is %s, not %s", action.Name, want, action.PeerURL)
 	}
@@ -46,7 +46,7 @@ func waitsOnEmptyVolume(report *memberapi.Report, name etcd.MemberName, volume s
 // authorizeLearner authorizes an empty volume as a learner that was added and never started.
 // Which volume gets the ID is recorded before the agent hears of it: the same
 // ID on a second volume would be a member that forgot what it acknowledged.
-func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.AuthorizeLearner) error {
+func (a *Actor) authorizeLearner(ctx context.Context, s *Scope, action plan.AuthorizeLearner) error {
 	if last := s.Cluster.Status.Joining; last != nil && last.ID == action.ID.String() && last.VolumeID != action.VolumeID {
 		return fmt.Errorf("%s was given to volume %s of %s already", action.ID, last.VolumeID, last.Name)
 	}
@@ -83,7 +83,7 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Situation, action plan.
 // joinable asks the agent once more whether its volume may bear the member: the
 // empty one that was seen, or the same one that has heard of it already and was
 // cut short. One that has begun needs nothing.
-func (a *Actor) joinable(ctx context.Context, s *Situation, action plan.AuthorizeLearner) (begun bool, err error) {
+func (a *Actor) joinable(ctx context.Context, s *Scope, action plan.AuthorizeLearner) (begun bool, err error) {
 	report, err := a.reportAgain(ctx, s, action.Name)
 	if err != nil {
 		return false, err
@@ -119,7 +119,7 @@ func peers(members etcd.Members, joins plan.AuthorizeLearner) []memberapi.Peer {
 
 // promote makes a learner a voter. Whether it has caught up is for the leader
 // to say.
-func (a *Actor) promote(ctx context.Context, s *Situation, action plan.Promote) error {
+func (a *Actor) promote(ctx context.Context, s *Scope, action plan.Promote) error {
 	m, _, err := a.listed(ctx, s, action.Name, action.ID)
 	if err != nil || !m.IsLearner {
 		return err // a voter already: there is nothing to do

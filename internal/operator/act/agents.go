@@ -12,7 +12,7 @@ import (
 )
 
 // each calls the agents of members at once.
-func (a *Actor) each(s *Situation, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName) error) error {
+func (a *Actor) each(s *Scope, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName) error) error {
 	errs := make([]error, len(names))
 	var wg sync.WaitGroup
 	for i, name := range names {
@@ -32,7 +32,7 @@ func (a *Actor) each(s *Situation, names []etcd.MemberName, call func(*membercli
 }
 
 // eachReport is each, with what the agent reports at this moment.
-func (a *Actor) eachReport(ctx context.Context, s *Situation, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName, memberapi.Report) error) error {
+func (a *Actor) eachReport(ctx context.Context, s *Scope, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName, memberapi.Report) error) error {
 	return a.each(s, names, func(c *memberclient.Client, name etcd.MemberName) error {
 		report, err := c.Report(ctx)
 		if err != nil {
@@ -43,7 +43,7 @@ func (a *Actor) eachReport(ctx context.Context, s *Situation, names []etcd.Membe
 }
 
 // report asks one agent again. It fails for one that has no address.
-func (a *Actor) report(ctx context.Context, s *Situation, name etcd.MemberName) (*memberapi.Report, error) {
+func (a *Actor) report(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
 	agent, ok := s.Agents[name]
 	if !ok {
 		return nil, fmt.Errorf("%s has no address", name)
@@ -56,7 +56,7 @@ func (a *Actor) report(ctx context.Context, s *Situation, name etcd.MemberName) 
 }
 
 // reportAgain is report of an agent that answered a moment ago: its silence is no failure yet.
-func (a *Actor) reportAgain(ctx context.Context, s *Situation, name etcd.MemberName) (*memberapi.Report, error) {
+func (a *Actor) reportAgain(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
 	report, err := a.report(ctx, s, name)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotYet, err)

@@ -25,7 +25,7 @@ import (
 
 // apply creates what is missing by POST and applies what drifted, each only
 // while its controller is this very EtcdCluster. One that is refused keeps no other from it.
-func (a *Actor) apply(ctx context.Context, s *Situation, action plan.Apply) error {
+func (a *Actor) apply(ctx context.Context, s *Scope, action plan.Apply) error {
 	var failures []error
 	for _, want := range s.Wanted {
 		name := kindAndName(want)

@@ -30,7 +30,7 @@ func TestRefusedObjectKeepsNoOther(t *testing.T) {
 	}).Build()
 	named := metav1.ObjectMeta{Namespace: "prod", Name: "demo"}
 	policy := &networkingv1.NetworkPolicy{TypeMeta: metav1.TypeMeta{Kind: "NetworkPolicy"}, ObjectMeta: named}
-	s := &Situation{Cluster: &v1alpha1.EtcdCluster{ObjectMeta: named}, Wanted: []client.Object{
+	s := &Scope{Cluster: &v1alpha1.EtcdCluster{ObjectMeta: named}, Wanted: []client.Object{
 		&corev1.Service{TypeMeta: metav1.TypeMeta{Kind: "Service"}, ObjectMeta: named}, policy,
 	}}
 	a := &Actor{Client: server, Live: server}

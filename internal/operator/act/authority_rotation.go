@@ -18,7 +18,7 @@ var stages = map[plan.RotationStage]pki.Stage{
 
 // rotateAuthorities takes each authority one stage further, from what its Secret holds at
 // this moment. One that has come further already stays.
-func (a *Actor) rotateAuthorities(ctx context.Context, s *Situation, action plan.RotateAuthorities) error {
+func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, action plan.RotateAuthorities) error {
 	from, ok := stages[action.From]
 	if !ok {
 		return fmt.Errorf("no CA rotation step follows %s", action.From)
@@ -47,7 +47,7 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Situation, action plan
 
 // replaceAuthorities makes the whole PKI anew. The authorities that are lost are
 // written last: cut short before, the same is done again.
-func (a *Actor) replaceAuthorities(ctx context.Context, s *Situation, action plan.ReplaceAuthorities) error {
+func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, action plan.ReplaceAuthorities) error {
 	pods, err := a.pods(ctx, s.Cluster)
 	if err != nil {
 		return err

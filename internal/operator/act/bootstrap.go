@@ -16,7 +16,7 @@ import (
 )
 
 // beginBootstrap records a fresh token for volumes that, asked once more, are empty.
-func (a *Actor) beginBootstrap(ctx context.Context, s *Situation, action plan.BeginBootstrap) error {
+func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, action plan.BeginBootstrap) error {
 	if err := a.neverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (a *Actor) beginBootstrap(ctx context.Context, s *Situation, action plan.Be
 }
 
 // resumeBootstrap records a bootstrap that all its volumes remember.
-func (a *Actor) resumeBootstrap(ctx context.Context, s *Situation, action plan.ResumeBootstrap) error {
+func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, action plan.ResumeBootstrap) error {
 	var restore *memberapi.Restore
 	for _, m := range action.Members {
 		report, err := a.report(ctx, s, m.Name)
@@ -55,7 +55,7 @@ func (a *Actor) resumeBootstrap(ctx context.Context, s *Situation, action plan.R
 }
 
 // failBootstrap records that a bootstrap has failed.
-func (a *Actor) failBootstrap(ctx context.Context, s *Situation, action plan.FailBootstrap) error {
+func (a *Actor) failBootstrap(ctx context.Context, s *Scope, action plan.FailBootstrap) error {
 	if err := a.neverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (a *Actor) failBootstrap(ctx context.Context, s *Situation, action plan.Fai
 	return a.recordBootstrap(ctx, s, action, bootstrap)
 }
 
-func (a *Actor) recordBootstrap(ctx context.Context, s *Situation, action plan.Action, bootstrap *v1alpha1.BootstrapRecord) error {
+func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, action plan.Action, bootstrap *v1alpha1.BootstrapRecord) error {
 	if s.Cluster.Status.ClusterID != "" {
 		return errors.New("the cluster is formed")
 	}
@@ -83,7 +83,7 @@ func bootstrapOf(token string, members []plan.BootstrapMember, restore *memberap
 }
 
 // forgetBootstrap clears the record of a failed bootstrap.
-func (a *Actor) forgetBootstrap(ctx context.Context, s *Situation, action plan.ForgetBootstrap) error {
+func (a *Actor) forgetBootstrap(ctx context.Context, s *Scope, action plan.ForgetBootstrap) error {
 	if b := s.Cluster.Status.Bootstrap; b == nil || !b.Discarding {
 		return errors.New("no failed bootstrap is recorded")
 	}
@@ -93,7 +93,7 @@ func (a *Actor) forgetBootstrap(ctx context.Context, s *Situation, action plan.F
 // authorizeVolumes hands the recorded grant to agents. The intent's resourceVersion has
 // just verified that the record is the live one; the agent refuses any volume
 // but the granted one.
-func (a *Actor) authorizeVolumes(ctx context.Context, s *Situation, action plan.AuthorizeVolumes) error {
+func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, action plan.AuthorizeVolumes) error {
 	bootstrap := s.Cluster.Status.Bootstrap
 	if bootstrap == nil || bootstrap.Discarding {
 		return errors.New("no bootstrap is granted")
@@ -118,7 +118,7 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Situation, action plan.
 }
 
 // confirmFormed tells agents that their cluster is formed.
-func (a *Actor) confirmFormed(ctx context.Context, s *Situation, action plan.ConfirmFormed) error {
+func (a *Actor) confirmFormed(ctx context.Context, s *Scope, action plan.ConfirmFormed) error {
 	if s.Cluster.Status.ClusterID != action.ClusterID.String() {
 		return fmt.Errorf("the cluster is not recorded as %s", action.ClusterID)
 	}
@@ -130,7 +130,7 @@ func (a *Actor) confirmFormed(ctx context.Context, s *Situation, action plan.Con
 
 // discardBootstrap wipes a failed bootstrap. The agent itself refuses once its volume was
 // formed or any key was written.
-func (a *Actor) discardBootstrap(ctx context.Context, s *Situation, action plan.DiscardBootstrap) error {
+func (a *Actor) discardBootstrap(ctx context.Context, s *Scope, action plan.DiscardBootstrap) error {
 	bootstrap := s.Cluster.Status.Bootstrap
 	if bootstrap == nil || !bootstrap.Discarding || bootstrap.Token != action.Token || s.Cluster.Status.ClusterID != "" {
 		return errors.New("no such failed bootstrap is recorded")
@@ -142,7 +142,7 @@ func (a *Actor) discardBootstrap(ctx context.Context, s *Situation, action plan.
 }
 
 // recordFormed records the cluster's ID, for ever, on fresh evidence.
-func (a *Actor) recordFormed(ctx context.Context, s *Situation, action plan.RecordFormed) error {
+func (a *Actor) recordFormed(ctx context.Context, s *Scope, action plan.RecordFormed) error {
 	if id := s.Cluster.Status.ClusterID; id != "" && id != action.ClusterID.String() {
 		return fmt.Errorf("the cluster is recorded as %s", id)
 	}
@@ -154,7 +154,7 @@ func (a *Actor) recordFormed(ctx context.Context, s *Situation, action plan.Reco
 
 // evidence asks again: a quorum, or a claim or volume that was marked when
 // there was one.
-func (a *Actor) evidence(ctx context.Context, s *Situation, id etcd.ClusterID) error {
+func (a *Actor) evidence(ctx context.Context, s *Scope, id etcd.ClusterID) error {
 	if s.Etcd != nil {
 		if list, err := s.Etcd.MemberList(ctx); err == nil && list.ClusterID == id {
 			return nil

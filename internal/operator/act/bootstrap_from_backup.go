@@ -14,7 +14,7 @@ import (
 )
 
 // sendSnapshot starts the Job that brings the snapshot to volumes that are empty.
-func (a *Actor) sendSnapshot(ctx context.Context, s *Situation, action plan.SendSnapshot) error {
+func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, action plan.SendSnapshot) error {
 	if s.From == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
@@ -29,7 +29,7 @@ func (a *Actor) sendSnapshot(ctx context.Context, s *Situation, action plan.Send
 }
 
 // deleteSendJob deletes that Job, so that another one can be made.
-func (a *Actor) deleteSendJob(ctx context.Context, s *Situation, _ plan.DeleteSendJob) error {
+func (a *Actor) deleteSendJob(ctx context.Context, s *Scope, _ plan.DeleteSendJob) error {
 	job := &batchv1.Job{}
 	job.Namespace, job.Name = s.Cluster.Namespace, resource.SendJobName(s.restorer())
 	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(job), job); err != nil {
@@ -43,7 +43,7 @@ func (a *Actor) deleteSendJob(ctx context.Context, s *Situation, _ plan.DeleteSe
 
 // restorer is who restores: the EtcdRestore that is carried out, or the cluster that begins
 // with a backup.
-func (s *Situation) restorer() client.Object {
+func (s *Scope) restorer() client.Object {
 	if r := restoreUnderWay(s.Cluster); r != nil && s.Restore != nil && string(s.Restore.UID) == r.UID {
 		return s.Restore
 	}

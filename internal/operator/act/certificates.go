@@ -19,7 +19,7 @@ import (
 )
 
 // issueCertificates creates or renews Secrets from what they hold at this moment.
-func (a *Actor) issueCertificates(ctx context.Context, s *Situation, action plan.IssueCertificates) error {
+func (a *Actor) issueCertificates(ctx context.Context, s *Scope, action plan.IssueCertificates) error {
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func (a *Actor) issueCertificates(ctx context.Context, s *Situation, action plan
 }
 
 // readSecrets reads all Secrets of the cluster from the API server.
-func (a *Actor) readSecrets(ctx context.Context, s *Situation) (map[pki.Kind]pki.Content, map[pki.Kind]*corev1.Secret, error) {
+func (a *Actor) readSecrets(ctx context.Context, s *Scope) (map[pki.Kind]pki.Content, map[pki.Kind]*corev1.Secret, error) {
 	contents, live := map[pki.Kind]pki.Content{}, map[pki.Kind]*corev1.Secret{}
 	for _, kind := range s.PKI.Kinds() {
 		secret, err := a.readSecret(ctx, s, kind.SecretName(s.Cluster.Name))
@@ -59,7 +59,7 @@ func (a *Actor) readSecrets(ctx context.Context, s *Situation) (map[pki.Kind]pki
 }
 
 // readSecret reads one; nil when there is none.
-func (a *Actor) readSecret(ctx context.Context, s *Situation, name string) (*corev1.Secret, error) {
+func (a *Actor) readSecret(ctx context.Context, s *Scope, name string) (*corev1.Secret, error) {
 	key, secret := types.NamespacedName{Namespace: s.Cluster.Namespace, Name: name}, &corev1.Secret{}
 	a.Forget(key) // whatever becomes of this action, the next decision shall rest on what is there
 	switch err := a.Live.Get(ctx, key, secret); {
@@ -73,7 +73,7 @@ func (a *Actor) readSecret(ctx context.Context, s *Situation, name string) (*cor
 
 // content makes one Secret's content. An authority is created only while
 // nothing, the claims included, remembers a formed cluster.
-func (a *Actor) content(ctx context.Context, s *Situation, kind pki.Kind, contents map[pki.Kind]pki.Content) (pki.Content, error) {
+func (a *Actor) content(ctx context.Context, s *Scope, kind pki.Kind, contents map[pki.Kind]pki.Content) (pki.Content, error) {
 	if !kind.IsCA() {
 		content, err := pki.Issue(s.PKI, kind, contents, a.Now())
 		if err != nil {
@@ -121,7 +121,7 @@ func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind p
 
 // readSources reads the Secrets that certificates are copied from, and asks
 // once more whether anybody runs who has loaded the authorities in use.
-func (a *Actor) readSources(ctx context.Context, s *Situation, contents map[pki.Kind]pki.Content) error {
+func (a *Actor) readSources(ctx context.Context, s *Scope, contents map[pki.Kind]pki.Content) error {
 	for _, kind := range s.PKI.Sources.Kinds() {
 		secret, err := a.readSecret(ctx, s, s.PKI.Sources[kind])
 		if err != nil {

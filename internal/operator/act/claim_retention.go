@@ -16,7 +16,7 @@ import (
 
 // retain takes the EtcdCluster off what is to outlive it. It may be deleted once that is recorded,
 // so all of them are read live, not only those that were observed.
-func (a *Actor) retain(ctx context.Context, s *Situation, action plan.Retain) error {
+func (a *Actor) retain(ctx context.Context, s *Scope, action plan.Retain) error {
 	if len(resource.RetainedOwners(s.Cluster)) > 0 {
 		return fmt.Errorf("spec.storage.whenDeleted is not Retain any more")
 	}
@@ -44,7 +44,7 @@ func (a *Actor) retain(ctx context.Context, s *Situation, action plan.Retain) er
 	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.VolumesOwned = false })
 }
 
-func (a *Actor) disown(ctx context.Context, s *Situation, live client.Object, name string) error {
+func (a *Actor) disown(ctx context.Context, s *Scope, live client.Object, name string) error {
 	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}
 	defer a.Forget(key)
 	found, err := a.found(ctx, key, live)
@@ -61,7 +61,7 @@ func (a *Actor) disown(ctx context.Context, s *Situation, live client.Object, na
 }
 
 // ownOldVolumes has claims from before a restore go with the EtcdCluster, each as it is read now.
-func (a *Actor) ownOldVolumes(ctx context.Context, s *Situation, action plan.OwnOldVolumes) error {
+func (a *Actor) ownOldVolumes(ctx context.Context, s *Scope, action plan.OwnOldVolumes) error {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 
 // deleteStaleClaim deletes the claim of a member that the cluster, asked once more, does
 // not count, and then its pod: the claim is gone once nobody uses it.
-func (a *Actor) deleteStaleClaim(ctx context.Context, s *Situation, action plan.DeleteStaleClaim) error {
+func (a *Actor) deleteStaleClaim(ctx context.Context, s *Scope, action plan.DeleteStaleClaim) error {
 	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func (a *Actor) deleteClaimAndPod(ctx context.Context, claim *corev1.PersistentV
 
 // uncounted fails when the claim, or the agent that has the volume before it,
 // names a member that the list shows, or a volume of another cluster.
-func (a *Actor) uncounted(ctx context.Context, s *Situation, name etcd.MemberName, claim *corev1.PersistentVolumeClaim, members etcd.Members) error {
+func (a *Actor) uncounted(ctx context.Context, s *Scope, name etcd.MemberName, claim *corev1.PersistentVolumeClaim, members etcd.Members) error {
 	if claim != nil {
 		if claim.Annotations[v1alpha1.AnnotationForeign] != "" {
 			return fmt.Errorf("the volume of claim %s belongs to another pod", claim.Name)
@@ -91,7 +91,7 @@ func (a *Actor) uncounted(ctx context.Context, s *Situation, name etcd.MemberNam
 
 // deleteEmptyClaim deletes a claim and its pod without a member list. Claim and agent must both say again
 // that no member was ever there. A claim is annotated before its volume joins, so a late deletion fails.
-func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Situation, action plan.DeleteEmptyClaim) error {
+func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Scope, action plan.DeleteEmptyClaim) error {
 	claim, err := a.liveClaim(ctx, s, action.Name)
 	if err != nil || claim == nil {
 		return err

@@ -15,7 +15,7 @@ import (
 
 // deleteOldVolumes deletes claims of other epochs: each as it is read now, and only where
 // its time has passed.
-func (a *Actor) deleteOldVolumes(ctx context.Context, s *Situation, action plan.DeleteOldVolumes) error {
+func (a *Actor) deleteOldVolumes(ctx context.Context, s *Scope, action plan.DeleteOldVolumes) error {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 
 // recreatePods deletes pods that hold no voter. Each is read again first: one that
 // has started meanwhile in a formed cluster stays.
-func (a *Actor) recreatePods(ctx context.Context, s *Situation, action plan.RecreatePods) error {
+func (a *Actor) recreatePods(ctx context.Context, s *Scope, action plan.RecreatePods) error {
 	for _, name := range action.Members {
 		seen := s.Pods[name]
 		if seen == nil {
@@ -39,7 +39,7 @@ func (a *Actor) recreatePods(ctx context.Context, s *Situation, action plan.Recr
 
 // etcdNotStarted reports whether the agent that runs in a pod has not started etcd, by its own
 // word: it refuses to, or its volume is empty.
-func (a *Actor) etcdNotStarted(ctx context.Context, s *Situation, name etcd.MemberName) bool {
+func (a *Actor) etcdNotStarted(ctx context.Context, s *Scope, name etcd.MemberName) bool {
 	report, err := a.report(ctx, s, name)
 	return err == nil && (report.State == memberapi.StateRefused || report.State == memberapi.StateWaiting)
 }
@@ -50,7 +50,7 @@ func running(pod *corev1.Pod) bool {
 
 // forceDeletePod deletes a pod by force, once a live read says that its node does not
 // exist: nobody is left to stop it.
-func (a *Actor) forceDeletePod(ctx context.Context, s *Situation, action plan.ForceDeletePod) error {
+func (a *Actor) forceDeletePod(ctx context.Context, s *Scope, action plan.ForceDeletePod) error {
 	pod, err := a.livePod(ctx, s, action.Name)
 	if err != nil || pod == nil {
 		return err

@@ -17,7 +17,7 @@ import (
 )
 
 // leaveService takes pods out of the client Service, and notes since when.
-func (a *Actor) leaveService(ctx context.Context, s *Situation, action plan.LeaveService) error {
+func (a *Actor) leaveService(ctx context.Context, s *Scope, action plan.LeaveService) error {
 	return a.serving(ctx, s, action.Members, func(pod *corev1.Pod) {
 		if pod.Labels[v1alpha1.LabelServing] == "false" && pod.Annotations[v1alpha1.AnnotationWithdrawn] != "" {
 			return
@@ -28,7 +28,7 @@ func (a *Actor) leaveService(ctx context.Context, s *Situation, action plan.Leav
 }
 
 // joinService puts pods back into the client Service.
-func (a *Actor) joinService(ctx context.Context, s *Situation, action plan.JoinService) error {
+func (a *Actor) joinService(ctx context.Context, s *Scope, action plan.JoinService) error {
 	return a.serving(ctx, s, action.Members, func(pod *corev1.Pod) {
 		metav1.SetMetaDataLabel(&pod.ObjectMeta, v1alpha1.LabelServing, "true")
 		delete(pod.Annotations, v1alpha1.AnnotationWithdrawn)
@@ -36,7 +36,7 @@ func (a *Actor) joinService(ctx context.Context, s *Situation, action plan.JoinS
 }
 
 // serving changes the very pods that were seen; one that is gone serves nobody.
-func (a *Actor) serving(ctx context.Context, s *Situation, names []etcd.MemberName, change func(*corev1.Pod)) error {
+func (a *Actor) serving(ctx context.Context, s *Scope, names []etcd.MemberName, change func(*corev1.Pod)) error {
 	var errs []error
 	for _, name := range names {
 		pod, err := a.livePod(ctx, s, name)
@@ -55,7 +55,7 @@ func (a *Actor) serving(ctx context.Context, s *Situation, names []etcd.MemberNa
 
 // disconnectClients tells a member to send its clients elsewhere, for the withdrawal that
 // its pod bears: one that is back in the client Service keeps them.
-func (a *Actor) disconnectClients(ctx context.Context, s *Situation, action plan.DisconnectClients) error {
+func (a *Actor) disconnectClients(ctx context.Context, s *Scope, action plan.DisconnectClients) error {
 	pod, err := a.livePod(ctx, s, action.Name)
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 
 // holdEvictions keeps a drain from taking the quorum that remains when a ready voter is removed. The budget counts
 // that voter's pod until it is not ready, so one more must stay. The observer asks for the same after the removal.
-func (a *Actor) holdEvictions(ctx context.Context, s *Situation, leaving etcd.MemberName, remaining int) error {
+func (a *Actor) holdEvictions(ctx context.Context, s *Scope, leaving etcd.MemberName, remaining int) error {
 	raised := resource.BudgetForRemoval(s.Wanted, remaining)
 	if raised == nil || !resource.Available(s.Pods[leaving]) {
 		return nil

@@ -30,7 +30,7 @@ func (a *Actor) found(ctx context.Context, key client.ObjectKey, into client.Obj
 
 // livePod returns the very pod that was seen of a member; nil when there is
 // none. Another one of its name may hold another member.
-func (a *Actor) livePod(ctx context.Context, s *Situation, name etcd.MemberName) (*corev1.Pod, error) {
+func (a *Actor) livePod(ctx context.Context, s *Scope, name etcd.MemberName) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
 	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: string(name)}, pod)
 	if err != nil || !found {
@@ -44,7 +44,7 @@ func (a *Actor) livePod(ctx context.Context, s *Situation, name etcd.MemberName)
 
 // liveClaim returns the very claim that was seen of a member; nil when there
 // is none. Another one of its name has another volume below it.
-func (a *Actor) liveClaim(ctx context.Context, s *Situation, name etcd.MemberName) (*corev1.PersistentVolumeClaim, error) {
+func (a *Actor) liveClaim(ctx context.Context, s *Scope, name etcd.MemberName) (*corev1.PersistentVolumeClaim, error) {
 	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: resource.ClaimName(resource.Epoch(s.Cluster), etcd.PodName(name))}
 	claim := &corev1.PersistentVolumeClaim{}
 	found, err := a.found(ctx, key, claim)
@@ -58,7 +58,7 @@ func (a *Actor) liveClaim(ctx context.Context, s *Situation, name etcd.MemberNam
 }
 
 // liveSet returns this cluster's StatefulSet.
-func (a *Actor) liveSet(ctx context.Context, s *Situation) (*appsv1.StatefulSet, error) {
+func (a *Actor) liveSet(ctx context.Context, s *Scope) (*appsv1.StatefulSet, error) {
 	set := &appsv1.StatefulSet{}
 	found, err := a.found(ctx, client.ObjectKeyFromObject(s.Cluster), set)
 	if err != nil {
@@ -78,7 +78,7 @@ func (a *Actor) claims(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.P
 }
 
 // epochClaims are the claims that a StatefulSet of the cluster has made, of all epochs.
-func (a *Actor) epochClaims(ctx context.Context, s *Situation) ([]corev1.PersistentVolumeClaim, error) {
+func (a *Actor) epochClaims(ctx context.Context, s *Scope) ([]corev1.PersistentVolumeClaim, error) {
 	claims, err := a.claims(ctx, s.Cluster)
 	return slices.DeleteFunc(claims, func(c corev1.PersistentVolumeClaim) bool { return resource.EpochOf(s.Cluster.Name, c.Name) == 0 }), err
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // compact drops history, of the cluster that is recorded.
-func (a *Actor) compact(ctx context.Context, s *Situation, action plan.Compact) error {
+func (a *Actor) compact(ctx context.Context, s *Scope, action plan.Compact) error {
 	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
@@ -20,7 +20,7 @@ func (a *Actor) compact(ctx context.Context, s *Situation, action plan.Compact) 
 
 // defragment has a member copy its database: the very one that was seen, as a
 // voter that does not lead any more, unless it is the only one.
-func (a *Actor) defragment(ctx context.Context, s *Situation, action plan.Defragment) error {
+func (a *Actor) defragment(ctx context.Context, s *Scope, action plan.Defragment) error {
 	_, members, err := a.listed(ctx, s, action.Name, action.ID)
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func (a *Actor) defragment(ctx context.Context, s *Situation, action plan.Defrag
 
 // disarmNoSpace ends NOSPACE alarms. Where a database is full after all, the next
 // write raises it again.
-func (a *Actor) disarmNoSpace(ctx context.Context, s *Situation, action plan.DisarmNoSpace) error {
+func (a *Actor) disarmNoSpace(ctx context.Context, s *Scope, action plan.DisarmNoSpace) error {
 	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (a *Actor) disarmNoSpace(ctx context.Context, s *Situation, action plan.Dis
 }
 
 // disarmCorrupt ends the CORRUPT alarm of a member that is not on the list any more.
-func (a *Actor) disarmCorrupt(ctx context.Context, s *Situation, action plan.DisarmCorrupt) error {
+func (a *Actor) disarmCorrupt(ctx context.Context, s *Scope, action plan.DisarmCorrupt) error {
 	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (a *Actor) disarmCorrupt(ctx context.Context, s *Situation, action plan.Dis
 }
 
 // compareKeys has members begin to hash their keys, all at the same revision.
-func (a *Actor) compareKeys(ctx context.Context, s *Situation, action plan.CompareKeys) error {
+func (a *Actor) compareKeys(ctx context.Context, s *Scope, action plan.CompareKeys) error {
 	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
 		if report.Etcd == nil || report.State == memberapi.StateStopping { // one that stops answers no request before it has ended
 			return fmt.Errorf("%w: etcd does not run", ErrNotYet)
@@ -85,7 +85,7 @@ func (a *Actor) compareKeys(ctx context.Context, s *Situation, action plan.Compa
 }
 
 // writeNoOp has the cluster that is recorded commit an entry that changes nothing.
-func (a *Actor) writeNoOp(ctx context.Context, s *Situation, _ plan.WriteNoOp) error {
+func (a *Actor) writeNoOp(ctx context.Context, s *Scope, _ plan.WriteNoOp) error {
 	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ import (
 
 // markVolumes writes on claims which cluster and which member live on them,
 // and makes them go with the EtcdCluster where the user asked for that.
-func (a *Actor) markVolumes(ctx context.Context, s *Situation, action plan.MarkVolumes) error {
+func (a *Actor) markVolumes(ctx context.Context, s *Scope, action plan.MarkVolumes) error {
 	if s.Cluster.Status.ClusterID != action.ClusterID.String() {
 		return fmt.Errorf("the cluster is not recorded as %s", action.ClusterID)
 	}
@@ -33,7 +33,7 @@ func (a *Actor) markVolumes(ctx context.Context, s *Situation, action plan.MarkV
 
 // markVolume marks the very claim that was seen: one of its name that was made
 // meanwhile has another volume below it.
-func (a *Actor) markVolume(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.ClusterID) error {
+func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.ClusterID) error {
 	claim, err := a.liveClaim(ctx, s, name)
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func (a *Actor) markVolume(ctx context.Context, s *Situation, name etcd.MemberNa
 }
 
 // authorizationOf is what the agent of a volume knows of its member, if that is one of this cluster; nil if nothing.
-func (a *Actor) authorizationOf(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.ClusterID) *memberapi.Authorization {
+func (a *Actor) authorizationOf(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.ClusterID) *memberapi.Authorization {
 	report, err := a.report(ctx, s, name)
 	if err != nil || report.Member != name || report.Volume.Authorization == nil || report.Volume.Authorization.ClusterID != id {
 		return nil
@@ -78,7 +78,7 @@ func (a *Actor) authorizationOf(ctx context.Context, s *Situation, name etcd.Mem
 // mark that is there when the agent does not answer. A mark keeps its claim
 // from being deleted while the member list shows that member, so it gives way
 // only once the list shows the agent's member instead.
-func (a *Actor) memberOn(ctx context.Context, s *Situation, name etcd.MemberName, claim *corev1.PersistentVolumeClaim, id etcd.ClusterID) (string, error) {
+func (a *Actor) memberOn(ctx context.Context, s *Scope, name etcd.MemberName, claim *corev1.PersistentVolumeClaim, id etcd.ClusterID) (string, error) {
 	mark := claim.Annotations[v1alpha1.AnnotationMember]
 	authorized := a.authorizationOf(ctx, s, name, id)
 	if authorized == nil {

@@ -13,7 +13,7 @@ import (
 
 // memberList asks the recorded cluster for its members once more: what was observed
 // is older than the intent.
-func (a *Actor) memberList(ctx context.Context, s *Situation) (etcd.Members, error) {
+func (a *Actor) memberList(ctx context.Context, s *Scope) (etcd.Members, error) {
 	if s.Etcd == nil {
 		return nil, errors.New("no member was there to answer")
 	}
@@ -36,7 +36,7 @@ func retryable(err error) error {
 }
 
 // listed is memberList, with the entry that a member must have in it.
-func (a *Actor) listed(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.MemberID) (etcd.Member, etcd.Members, error) {
+func (a *Actor) listed(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.MemberID) (etcd.Member, etcd.Members, error) {
 	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return etcd.Member{}, nil, err
@@ -47,7 +47,7 @@ func (a *Actor) listed(ctx context.Context, s *Situation, name etcd.MemberName, 
 
 // entryOf returns the member of that ID, which must be that of the pod: by its
 // peer URL, or by its name where the list has one from elsewhere.
-func entryOf(s *Situation, members etcd.Members, name etcd.MemberName, id etcd.MemberID) (etcd.Member, error) {
+func entryOf(s *Scope, members etcd.Members, name etcd.MemberName, id etcd.MemberID) (etcd.Member, error) {
 	m, ok := members.ByID(id)
 	if !ok {
 		return m, fmt.Errorf("the member list does not show %s", id)
@@ -58,6 +58,6 @@ func entryOf(s *Situation, members etcd.Members, name etcd.MemberName, id etcd.M
 	return m, nil
 }
 
-func peerURL(s *Situation, name etcd.MemberName) string {
+func peerURL(s *Scope, name etcd.MemberName) string {
 	return resource.PeerURL(s.Cluster, etcd.PodName(name))
 }

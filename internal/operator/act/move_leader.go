@@ -8,7 +8,7 @@ import (
 )
 
 // moveLeader hands leadership to another voter that runs.
-func (a *Actor) moveLeader(ctx context.Context, s *Situation, action plan.MoveLeader) error {
+func (a *Actor) moveLeader(ctx context.Context, s *Scope, action plan.MoveLeader) error {
 	_, members, err := a.listed(ctx, s, action.From, action.FromID)
 	if err != nil {
 		return err

@@ -19,7 +19,7 @@ import (
 
 // adoptOrphans makes objects of a former EtcdCluster of this name those of this one. Each is read
 // again first, and written only as it was read.
-func (a *Actor) adoptOrphans(ctx context.Context, s *Situation, action plan.Adopt) error {
+func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, action plan.Adopt) error {
 	for _, o := range s.ownable() {
 		name := kindAndName(o)
 		if !slices.Contains(action.Objects, name) {
@@ -45,7 +45,7 @@ func (a *Actor) adoptOrphans(ctx context.Context, s *Situation, action plan.Adop
 }
 
 // ownable are the objects of a cluster that have it as their owner.
-func (s *Situation) ownable() []client.Object {
+func (s *Scope) ownable() []client.Object {
 	all := slices.Clone(s.Wanted)
 	for _, kind := range s.PKI.Kinds() {
 		all = append(all, &corev1.Secret{
@@ -57,7 +57,7 @@ func (s *Situation) ownable() []client.Object {
 }
 
 // deleteObjects deletes objects that are this cluster's and that it shall not have.
-func (a *Actor) deleteObjects(ctx context.Context, s *Situation, action plan.DeleteObjects) error {
+func (a *Actor) deleteObjects(ctx context.Context, s *Scope, action plan.DeleteObjects) error {
 	for _, object := range action.Objects {
 		if slices.ContainsFunc(s.Wanted, func(o client.Object) bool { return kindAndName(o) == object }) {
 			return fmt.Errorf("the cluster shall have %s", object)
@@ -69,7 +69,7 @@ func (a *Actor) deleteObjects(ctx context.Context, s *Situation, action plan.Del
 	return nil
 }
 
-func (a *Actor) pruneOne(ctx context.Context, s *Situation, object string) error {
+func (a *Actor) pruneOne(ctx context.Context, s *Scope, object string) error {
 	kind, name, _ := strings.Cut(object, "/")
 	live := prunable(kind)
 	if live == nil {

@@ -12,7 +12,7 @@ type performer struct {
 	of reflect.Type
 	// records: what is done is a record on the EtcdCluster, written together with its intent.
 	records bool
-	do      func(*Actor, context.Context, *Situation, plan.Action) error
+	do      func(*Actor, context.Context, *Scope, plan.Action) error
 }
 
 // performers has one for each type of action that the planner decides.
@@ -82,13 +82,13 @@ var performers = []performer{
 	records((*Actor).cancelRestore),
 }
 
-func performs[T plan.Action](do func(*Actor, context.Context, *Situation, T) error) performer {
-	return performer{of: reflect.TypeFor[T](), do: func(a *Actor, ctx context.Context, s *Situation, action plan.Action) error {
+func performs[T plan.Action](do func(*Actor, context.Context, *Scope, T) error) performer {
+	return performer{of: reflect.TypeFor[T](), do: func(a *Actor, ctx context.Context, s *Scope, action plan.Action) error {
 		return do(a, ctx, s, action.(T))
 	}}
 }
 
-func records[T plan.Action](do func(*Actor, context.Context, *Situation, T) error) performer {
+func records[T plan.Action](do func(*Actor, context.Context, *Scope, T) error) performer {
 	p := performs(do)
 	p.records = true
 	return p

@@ -18,14 +18,14 @@ var errNotOwner = errors.New("another operator manages this cluster")
 
 // record writes an intent together with what it changes in the record itself. The write carries the
 // observed resourceVersion, so of two operators with the same view only one goes on.
-func (a *Actor) record(ctx context.Context, s *Situation, action plan.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
+func (a *Actor) record(ctx context.Context, s *Scope, action plan.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
 	if s.Cluster.Status.Operator != a.Self {
 		return errNotOwner
 	}
 	return a.write(ctx, s, action, change)
 }
 
-func (a *Actor) write(ctx context.Context, s *Situation, action plan.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
+func (a *Actor) write(ctx context.Context, s *Scope, action plan.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
 	base := s.Cluster.DeepCopy()
 	next := s.Cluster.DeepCopy()
 	change(&next.Status)
@@ -50,6 +50,6 @@ func target(action plan.Action) string {
 }
 
 // acquireOwnership records this operator on the cluster.
-func (a *Actor) acquireOwnership(ctx context.Context, s *Situation, action plan.AcquireOwnership) error {
+func (a *Actor) acquireOwnership(ctx context.Context, s *Scope, action plan.AcquireOwnership) error {
 	return a.write(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Operator = a.Self })
 }

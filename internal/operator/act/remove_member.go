@@ -16,7 +16,7 @@ import (
 // removeMember takes a member off the list, for ever. Never the last voter, and
 // not the leader: an election costs clients more than a second, so leadership
 // moves first.
-func (a *Actor) removeMember(ctx context.Context, s *Situation, action plan.RemoveMember) error {
+func (a *Actor) removeMember(ctx context.Context, s *Scope, action plan.RemoveMember) error {
 	m, members, err := a.listed(ctx, s, action.Name, action.ID)
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func (a *Actor) removeMember(ctx context.Context, s *Situation, action plan.Remo
 
 // markForeign notes on a claim that its volume is another pod's, while its agent says so: once the member is
 // removed nothing else would keep it.
-func (a *Actor) markForeign(ctx context.Context, s *Situation, name etcd.MemberName) error {
+func (a *Actor) markForeign(ctx context.Context, s *Scope, name etcd.MemberName) error {
 	report, err := a.report(ctx, s, name)
 	if err != nil || report.State != memberapi.StateRefused || report.Reason != memberapi.ReasonCopiedVolume {
 		return nil //nolint:nilerr // who says nothing has not said that
@@ -57,7 +57,7 @@ const dismissal = 500 * time.Millisecond
 
 // dismiss tells a member that it was removed, so that its clients go elsewhere
 // at once. One that does not hear it finds out by itself.
-func (a *Actor) dismiss(ctx context.Context, s *Situation, action plan.RemoveMember) {
+func (a *Actor) dismiss(ctx context.Context, s *Scope, action plan.RemoveMember) {
 	agent, reachable := s.Agents[action.Name]
 	if !reachable {
 		return
@@ -74,7 +74,7 @@ func (a *Actor) dismiss(ctx context.Context, s *Situation, action plan.RemoveMem
 }
 
 // leads asks a member whether it leads. One that does not answer does not tell.
-func (a *Actor) leads(ctx context.Context, s *Situation, name etcd.MemberName, id etcd.MemberID) bool {
+func (a *Actor) leads(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.MemberID) bool {
 	report, err := a.report(ctx, s, name)
 	return err == nil && report.Etcd != nil && report.Etcd.MemberID == id && report.Etcd.Leader == id
 }

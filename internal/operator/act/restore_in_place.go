@@ -17,7 +17,7 @@ import (
 )
 
 // beginRestore records the EtcdRestore, with the last revision that anybody has now.
-func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.BeginRestore) error {
+func (a *Actor) beginRestore(ctx context.Context, s *Scope, action plan.BeginRestore) error {
 	asked := &v1alpha1.EtcdRestore{}
 	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: action.Name}, asked)
 	if err != nil {
@@ -52,7 +52,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Situation, action plan.Begi
 
 // supersededClaim is a claim that was superseded by an epoch, in a restore that was not completed; nil when none was.
 // A rollback returns to no data from before a complete restore.
-func (a *Actor) supersededClaim(ctx context.Context, s *Situation, by int) (*corev1.PersistentVolumeClaim, error) {
+func (a *Actor) supersededClaim(ctx context.Context, s *Scope, by int) (*corev1.PersistentVolumeClaim, error) {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (a *Actor) supersededClaim(ctx context.Context, s *Situation, by int) (*cor
 
 // completeRestore records that the cluster serves, and until when its former volumes
 // are kept.
-func (a *Actor) completeRestore(ctx context.Context, s *Situation, action plan.CompleteRestore) error {
+func (a *Actor) completeRestore(ctx context.Context, s *Scope, action plan.CompleteRestore) error {
 	r := restoreUnderWay(s.Cluster)
 	if r == nil || r.Name != action.Name || s.Cluster.Status.ClusterID == "" {
 		return fmt.Errorf("EtcdRestore %q is not under way", action.Name)
@@ -118,7 +118,7 @@ func leftBehind(r *v1alpha1.RestoreRecord, claim *corev1.PersistentVolumeClaim) 
 
 // restored are the keys of the EtcdRestores whose data the cluster's volumes have had, that of the one
 // that is carried out among them.
-func (s *Situation) restored() []string {
+func (s *Scope) restored() []string {
 	r := restoreUnderWay(s.Cluster)
 	if r != nil && r.Source == v1alpha1.RestoreFromBackup && int(r.Epoch) == resource.Epoch(s.Cluster) {
 		return resource.Remember(s.Restored, restoreKey(s, r))
@@ -128,7 +128,7 @@ func (s *Situation) restored() []string {
 
 // restoreKey names what was carried out. Of an EtcdRestore that is gone by now only
 // the name is known.
-func restoreKey(s *Situation, r *v1alpha1.RestoreRecord) string {
+func restoreKey(s *Scope, r *v1alpha1.RestoreRecord) string {
 	if s.Restore == nil || string(s.Restore.UID) != r.UID {
 		return r.Name + "/"
 	}
@@ -136,7 +136,7 @@ func restoreKey(s *Situation, r *v1alpha1.RestoreRecord) string {
 }
 
 // verifyBackup starts the Job that reads the backup through.
-func (a *Actor) verifyBackup(ctx context.Context, s *Situation, _ plan.VerifyBackup) error {
+func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ plan.VerifyBackup) error {
 	if s.From == nil || s.Restore == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}

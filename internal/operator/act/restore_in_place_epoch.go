@@ -21,7 +21,7 @@ func givesUp(c *v1alpha1.EtcdCluster) bool {
 }
 
 // supersedeVolumes marks the claims that others come in the place of.
-func (a *Actor) supersedeVolumes(ctx context.Context, s *Situation, action plan.SupersedeVolumes) error {
+func (a *Actor) supersedeVolumes(ctx context.Context, s *Scope, action plan.SupersedeVolumes) error {
 	if r := s.Cluster.Status.Restore; !givesUp(s.Cluster) || r.UID != action.By || int(r.Epoch) != action.Epoch {
 		return fmt.Errorf("no restore supersedes the volumes")
 	}
@@ -46,7 +46,7 @@ func (a *Actor) supersedeVolumes(ctx context.Context, s *Situation, action plan.
 }
 
 // switchEpoch gives the cluster up that lived on the old volumes. No pod of it runs.
-func (a *Actor) switchEpoch(ctx context.Context, s *Situation, action plan.SwitchEpoch) error {
+func (a *Actor) switchEpoch(ctx context.Context, s *Scope, action plan.SwitchEpoch) error {
 	if !givesUp(s.Cluster) || resource.Epoch(s.Cluster) != action.From || int(s.Cluster.Status.Restore.Epoch) != action.To {
 		return fmt.Errorf("no restore raises the epoch")
 	}
@@ -60,7 +60,7 @@ func (a *Actor) switchEpoch(ctx context.Context, s *Situation, action plan.Switc
 }
 
 // noPods fails while a pod of the cluster is there.
-func (a *Actor) noPods(ctx context.Context, s *Situation) error {
+func (a *Actor) noPods(ctx context.Context, s *Scope) error {
 	pods, err := a.pods(ctx, s.Cluster)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (a *Actor) noPods(ctx context.Context, s *Situation) error {
 }
 
 // recordEpoch records what volumes remember.
-func (a *Actor) recordEpoch(ctx context.Context, s *Situation, action plan.RecordEpoch) error {
+func (a *Actor) recordEpoch(ctx context.Context, s *Scope, action plan.RecordEpoch) error {
 	if s.Cluster.Status.ClusterID != "" || resource.Epoch(s.Cluster) >= action.Epoch {
 		return fmt.Errorf("cluster %q at epoch %d is recorded", s.Cluster.Status.ClusterID, resource.Epoch(s.Cluster))
 	}

@@ -15,7 +15,7 @@ import (
 
 // rollBackRestore goes back to the volumes that were given up, while nothing was formed in
 // their place.
-func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.RollBackRestore) error {
+func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, action plan.RollBackRestore) error {
 	r := restoreUnderWay(s.Cluster)
 	if r == nil || int(r.FormerEpoch) != action.To {
 		return fmt.Errorf("there is no restore to roll back")
@@ -58,7 +58,7 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Situation, action plan.R
 }
 
 // expire lets the claims of the present epoch be deleted. The time of their creation has passed by the API server's clock too.
-func (a *Actor) expire(ctx context.Context, s *Situation, claims []corev1.PersistentVolumeClaim) error {
+func (a *Actor) expire(ctx context.Context, s *Scope, claims []corev1.PersistentVolumeClaim) error {
 	for i := range claims {
 		if resource.EpochOf(s.Cluster.Name, claims[i].Name) != resource.Epoch(s.Cluster) {
 			continue
@@ -82,7 +82,7 @@ func forgetRestore(status *v1alpha1.EtcdClusterStatus) {
 
 // neverServed fails unless the present epoch has neither a pod nor a cluster: agents
 // serve only once the claims of a quorum are marked.
-func (a *Actor) neverServed(ctx context.Context, s *Situation, claims []corev1.PersistentVolumeClaim) error {
+func (a *Actor) neverServed(ctx context.Context, s *Scope, claims []corev1.PersistentVolumeClaim) error {
 	if s.Cluster.Status.ClusterID != "" {
 		return fmt.Errorf("there is no restore to roll back: the restored cluster has already formed")
 	}

@@ -20,7 +20,7 @@ func recordedRevision(status v1alpha1.EtcdClusterStatus) int64 {
 
 // lastRevision asks all agents. One that does not answer is asked in vain: the bump
 // of the restore is far larger than what one member has that others have not.
-func (a *Actor) lastRevision(ctx context.Context, s *Situation) int64 {
+func (a *Actor) lastRevision(ctx context.Context, s *Scope) int64 {
 	last := int64(0)
 	for name := range s.Agents {
 		if report, err := a.report(ctx, s, name); err == nil && report.Etcd != nil {

@@ -22,7 +22,7 @@ import (
 )
 
 // validateSpec starts the pod that asks the image to come. Where it is refused, one that is more like a member may pass.
-func (a *Actor) validateSpec(ctx context.Context, s *Situation, action plan.ValidateSpec) error {
+func (a *Actor) validateSpec(ctx context.Context, s *Scope, action plan.ValidateSpec) error {
 	if s.Next == nil {
 		return fmt.Errorf("nothing has changed")
 	}
@@ -43,7 +43,7 @@ func (a *Actor) validateSpec(ctx context.Context, s *Situation, action plan.Vali
 
 // updateTemplate makes the StatefulSet's template what the spec asks for, upon the
 // very one that was read, with as many pods as that runs.
-func (a *Actor) updateTemplate(ctx context.Context, s *Situation, _ plan.UpdateTemplate) error {
+func (a *Actor) updateTemplate(ctx context.Context, s *Scope, _ plan.UpdateTemplate) error {
 	if s.Next == nil {
 		return fmt.Errorf("nothing has changed")
 	}
@@ -57,7 +57,7 @@ func (a *Actor) updateTemplate(ctx context.Context, s *Situation, _ plan.UpdateT
 // restartMember evicts the very pod that was seen, once the cluster itself has
 // answered that its member is still the one: the budget arbitrates between us
 // and whoever drains nodes.
-func (a *Actor) restartMember(ctx context.Context, s *Situation, action plan.RestartMember) error {
+func (a *Actor) restartMember(ctx context.Context, s *Scope, action plan.RestartMember) error {
 	if _, _, err := a.listed(ctx, s, action.Name, action.ID); err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (a *Actor) restartMember(ctx context.Context, s *Situation, action plan.Res
 // updatePod changes resources first, then labels and annotations, among them the
 // one that says what the pod has: cut short in between, it is done again. Where
 // the API server refuses the resources the pod is told so, and restarts for them.
-func (a *Actor) updatePod(ctx context.Context, s *Situation, action plan.UpdatePod) error {
+func (a *Actor) updatePod(ctx context.Context, s *Scope, action plan.UpdatePod) error {
 	pod, err := a.livePod(ctx, s, action.Name)
 	if err != nil || pod == nil {
 		return err

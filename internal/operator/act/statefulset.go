@@ -16,7 +16,7 @@ import (
 
 // scaleStatefulSet changes how many pods the StatefulSet runs, from the very number that
 // was seen.
-func (a *Actor) scaleStatefulSet(ctx context.Context, s *Situation, action plan.ScaleStatefulSet) error {
+func (a *Actor) scaleStatefulSet(ctx context.Context, s *Scope, action plan.ScaleStatefulSet) error {
 	var want *appsv1.StatefulSet
 	for _, o := range s.Wanted {
 		if set, ok := o.(*appsv1.StatefulSet); ok {
@@ -41,7 +41,7 @@ func (a *Actor) scaleStatefulSet(ctx context.Context, s *Situation, action plan.
 
 // mayEnd fails when a pod that would end is a member's, as the cluster itself
 // says. Only all of them end together, when the user asks for that.
-func (a *Actor) mayEnd(ctx context.Context, s *Situation, action plan.ScaleStatefulSet) error {
+func (a *Actor) mayEnd(ctx context.Context, s *Scope, action plan.ScaleStatefulSet) error {
 	if action.To >= action.From || s.Cluster.Status.ClusterID == "" {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (a *Actor) mayEnd(ctx context.Context, s *Situation, action plan.ScaleState
 
 // recreateStatefulSet deletes the StatefulSet and leaves its pods running. The rule for
 // objects makes it anew, and it adopts them.
-func (a *Actor) recreateStatefulSet(ctx context.Context, s *Situation, _ plan.RecreateStatefulSet) error {
+func (a *Actor) recreateStatefulSet(ctx context.Context, s *Scope, _ plan.RecreateStatefulSet) error {
 	live, err := a.liveSet(ctx, s)
 	if err != nil {
 		return err

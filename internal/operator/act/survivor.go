@@ -17,7 +17,7 @@ import (
 
 // haltEtcd stops etcd on members of a cluster without a quorum, or lets it start again.
 // The agent refuses where it knows a leader itself.
-func (a *Actor) haltEtcd(ctx context.Context, s *Situation, action plan.HaltEtcd) error {
+func (a *Actor) haltEtcd(ctx context.Context, s *Scope, action plan.HaltEtcd) error {
 	if action.Grant != "" {
 		if err := a.recovering(ctx, s, action.Grant); err != nil {
 			return err
@@ -38,7 +38,7 @@ func (a *Actor) haltEtcd(ctx context.Context, s *Situation, action plan.HaltEtcd
 
 // recovering fails unless the restore from a survivor is recorded and not complete,
 // and no quorum answers at this moment.
-func (a *Actor) recovering(ctx context.Context, s *Situation, grant string) error {
+func (a *Actor) recovering(ctx context.Context, s *Scope, grant string) error {
 	r := restoreUnderWay(s.Cluster)
 	if r == nil || r.Source != v1alpha1.RestoreFromSurvivor || r.UID != grant {
 		return errors.New("no such restore from a survivor is recorded")
@@ -53,7 +53,7 @@ func (a *Actor) recovering(ctx context.Context, s *Situation, grant string) erro
 }
 
 // markUniqueWrites marks the claims of members that are lost and whose databases hold what nobody else has.
-func (a *Actor) markUniqueWrites(ctx context.Context, s *Situation, action plan.MarkUniqueWrites) error {
+func (a *Actor) markUniqueWrites(ctx context.Context, s *Scope, action plan.MarkUniqueWrites) error {
 	var errs []error
 	for _, name := range action.Members {
 		errs = append(errs, a.annotateClaimOf(ctx, s, name, v1alpha1.AnnotationUniqueWrites, "true"))
@@ -64,7 +64,7 @@ func (a *Actor) markUniqueWrites(ctx context.Context, s *Situation, action plan.
 // deleteLostMember deletes the claim and the pod of a member that counts as lost. There is no
 // member list to ask: a member that answers, and holds data, stays. The pod ends in
 // its own time: by force it would be gone from Kubernetes alone.
-func (a *Actor) deleteLostMember(ctx context.Context, s *Situation, action plan.DeleteLostMember) error {
+func (a *Actor) deleteLostMember(ctx context.Context, s *Scope, action plan.DeleteLostMember) error {
 	if r := s.Cluster.Status.Restore; r == nil {
 		return errors.New("no restore from a survivor is recorded")
 	} else if err := a.recovering(ctx, s, r.UID); err != nil {
@@ -86,7 +86,7 @@ func (a *Actor) deleteLostMember(ctx context.Context, s *Situation, action plan.
 
 // holdsNothing fails when a member answers and holds data, when the claim is of another cluster, or when
 // nobody answers for a claim that had writes which no other member has.
-func (a *Actor) holdsNothing(ctx context.Context, s *Situation, name etcd.MemberName, claim *corev1.PersistentVolumeClaim) error {
+func (a *Actor) holdsNothing(ctx context.Context, s *Scope, name etcd.MemberName, claim *corev1.PersistentVolumeClaim) error {
 	if claim != nil {
 		if formed := claim.Annotations[v1alpha1.AnnotationFormed]; formed != "" && formed != s.Cluster.Status.ClusterID {
 			return fmt.Errorf("claim %s belongs to cluster %s", claim.Name, formed)
@@ -106,7 +106,7 @@ func (a *Actor) holdsNothing(ctx context.Context, s *Situation, name etcd.Member
 // forceNewCluster tells one member to become a cluster of its own. Who it is is recorded
 // before it hears of it: from then on the restore is not taken back. The agent
 // refuses when it is not halted under this grant, or its log ends elsewhere.
-func (a *Actor) forceNewCluster(ctx context.Context, s *Situation, action plan.ForceNewCluster) error {
+func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, action plan.ForceNewCluster) error {
 	if err := a.recovering(ctx, s, action.Grant); err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Situation, action plan.F
 }
 
 // cancelRestore forgets a restore from a survivor.
-func (a *Actor) cancelRestore(ctx context.Context, s *Situation, action plan.CancelRestore) error {
+func (a *Actor) cancelRestore(ctx context.Context, s *Scope, action plan.CancelRestore) error {
 	r := restoreUnderWay(s.Cluster)
 	if r == nil || r.Name != action.Name || r.Source != v1alpha1.RestoreFromSurvivor {
 		return errors.New("there is no restore from a survivor to forget")
@@ -141,7 +141,7 @@ func (a *Actor) cancelRestore(ctx context.Context, s *Situation, action plan.Can
 
 // createRestore makes the EtcdRestore of spec.quorumLoss. Its name tells the one loss
 // of quorum from the next: made again it is the same.
-func (a *Actor) createRestore(ctx context.Context, s *Situation, _ plan.CreateRestore) error {
+func (a *Actor) createRestore(ctx context.Context, s *Scope, _ plan.CreateRestore) error {
 	if s.Cluster.Spec.QuorumLoss != v1alpha1.QuorumLossSurvivor {
 		return errors.New("spec.quorumLoss is not Survivor")
 	}

@@ -10,16 +10,16 @@ import (
 )
 
 // prepareMember has a member prepare for another release line.
-func (a *Actor) prepareMember(ctx context.Context, s *Situation, action plan.PrepareMember) error {
+func (a *Actor) prepareMember(ctx context.Context, s *Scope, action plan.PrepareMember) error {
 	return a.sendPrepare(ctx, s, action.Name, action.To)
 }
 
 // endPreparation has a member end that.
-func (a *Actor) endPreparation(ctx context.Context, s *Situation, action plan.EndPreparation) error {
+func (a *Actor) endPreparation(ctx context.Context, s *Scope, action plan.EndPreparation) error {
 	return a.sendPrepare(ctx, s, action.Name, "")
 }
 
-func (a *Actor) sendPrepare(ctx context.Context, s *Situation, name etcd.MemberName, to string) error {
+func (a *Actor) sendPrepare(ctx context.Context, s *Scope, name etcd.MemberName, to string) error {
 	report, err := a.reportAgain(ctx, s, name)
 	if err != nil {
 		return err
@@ -36,7 +36,7 @@ func (a *Actor) sendPrepare(ctx context.Context, s *Situation, name etcd.MemberN
 
 // downgrade tells etcd that the cluster goes back to a release line. etcd itself
 // looks whether it can.
-func (a *Actor) downgrade(ctx context.Context, s *Situation, action plan.Downgrade) error {
+func (a *Actor) downgrade(ctx context.Context, s *Scope, action plan.Downgrade) error {
 	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (a *Actor) downgrade(ctx context.Context, s *Situation, action plan.Downgra
 }
 
 // cancelDowngrade tells etcd that it does not.
-func (a *Actor) cancelDowngrade(ctx context.Context, s *Situation, _ plan.CancelDowngrade) error {
+func (a *Actor) cancelDowngrade(ctx context.Context, s *Scope, _ plan.CancelDowngrade) error {
 	if _, err := a.memberList(ctx, s); err != nil {
 		return err
 	}

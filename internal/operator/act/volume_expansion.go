@@ -14,7 +14,7 @@ import (
 )
 
 // expandVolumes asks for larger volumes. None is ever asked to shrink.
-func (a *Actor) expandVolumes(ctx context.Context, s *Situation, action plan.ExpandVolumes) error {
+func (a *Actor) expandVolumes(ctx context.Context, s *Scope, action plan.ExpandVolumes) error {
 	size := *resource.NewQuantity(action.Size, resource.BinarySI)
 	var errs []error
 	for name, seen := range s.Claims {
@@ -25,7 +25,7 @@ func (a *Actor) expandVolumes(ctx context.Context, s *Situation, action plan.Exp
 	return errors.Join(errs...)
 }
 
-func (a *Actor) growClaim(ctx context.Context, s *Situation, name etcd.MemberName, size resource.Quantity) error {
+func (a *Actor) growClaim(ctx context.Context, s *Scope, name etcd.MemberName, size resource.Quantity) error {
 	claim, err := a.liveClaim(ctx, s, name)
 	if err != nil || claim == nil || claim.DeletionTimestamp != nil {
 		return err

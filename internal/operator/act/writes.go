@@ -47,7 +47,7 @@ func (a *Actor) annotate(ctx context.Context, claim *corev1.PersistentVolumeClai
 }
 
 // annotateClaimOf sets one annotation on the very claim that was seen of a member, if there is one.
-func (a *Actor) annotateClaimOf(ctx context.Context, s *Situation, name etcd.MemberName, key, value string) error {
+func (a *Actor) annotateClaimOf(ctx context.Context, s *Scope, name etcd.MemberName, key, value string) error {
 	claim, err := a.liveClaim(ctx, s, name)
 	if err != nil || claim == nil {
 		return err

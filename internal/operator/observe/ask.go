@@ -25,7 +25,7 @@ const noAddress = "its pod has no address"
 
 // ask polls every agent at once, then the cluster itself. Who does not answer is part of the
 // observation, and no error.
-func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	s.Agents = map[etcd.MemberName]memberclient.Agent{}
 	operator := s.Secrets[pki.OperatorTLS]
 	config, err := pki.ControlTLS(operator)
@@ -77,7 +77,7 @@ func finished(pod *corev1.Pod) bool {
 }
 
 // etcd asks for the linearizable member list, once a member is there to answer.
-func (o *Observer) etcd(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) plan.EtcdView {
+func (o *Observer) etcd(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) plan.EtcdView {
 	target, version, err := o.target(c, s)
 	if err != nil {
 		return plan.EtcdView{Error: err.Error()}
@@ -100,7 +100,7 @@ func (o *Observer) etcd(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) 
 }
 
 // target lists the members whose etcd serves clients.
-func (o *Observer) target(c *v1alpha1.EtcdCluster, s *Sight) (etcdclient.Target, string, error) {
+func (o *Observer) target(c *v1alpha1.EtcdCluster, s *Result) (etcdclient.Target, string, error) {
 	scheme, version := "https", string(s.Secrets[pki.OperatorTLS]["client.crt"])
 	var target etcdclient.Target
 	if c.Spec.TLS.Disabled {

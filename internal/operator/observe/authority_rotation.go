@@ -13,7 +13,7 @@ import (
 
 // rotation finds the replacement of authorities that is under way, or wanted: by
 // a person, or because one of them becomes old.
-func (o *Observer) rotation(c *v1alpha1.EtcdCluster, s *Sight, a pki.Assessment) {
+func (o *Observer) rotation(c *v1alpha1.EtcdCluster, s *Result, a pki.Assessment) {
 	asked := strings.TrimSpace(c.Annotations[v1alpha1.AnnotationRotateCA])
 	s.recordRotation(asked)
 	name := rotationName(s, asked, a)
@@ -37,7 +37,7 @@ func (o *Observer) rotation(c *v1alpha1.EtcdCluster, s *Sight, a pki.Assessment)
 const maxRotationName = 253
 
 // recordRotation keeps that the annotation was obeyed, for as long as it stays: the Secrets that say so can be lost.
-func (s *Sight) recordRotation(asked string) {
+func (s *Result) recordRotation(asked string) {
 	switch done, word := &s.Observation.Record.CompletedRotation, bounds.Cut(asked, maxRotationName); {
 	case s.PKI.Begun(s.Secrets) == "" && s.PKI.Obeyed(s.Secrets, asked):
 		*done = word
@@ -49,7 +49,7 @@ func (s *Sight) recordRotation(asked string) {
 // rotationName is the rotation to go on with or to begin, or else the last that
 // was asked for; empty when there is none. One that has begun comes first, whatever has
 // become of the annotation. An annotation that stays is obeyed once.
-func rotationName(s *Sight, asked string, a pki.Assessment) string {
+func rotationName(s *Result, asked string, a pki.Assessment) string {
 	if begun := s.PKI.Begun(s.Secrets); begun != "" {
 		return begun
 	}
@@ -66,7 +66,7 @@ func rotationName(s *Sight, asked string, a pki.Assessment) string {
 }
 
 // trusts compares whom each member trusts with what its Secret says.
-func (s *Sight) trusts() {
+func (s *Result) trusts() {
 	secret := s.Secrets[pki.MemberTLS]
 	etcd := memberapi.TrustDigest(secret["peer-ca.crt"], secret["client-ca.crt"])
 	port := memberapi.TrustDigest(secret["control-ca.crt"])

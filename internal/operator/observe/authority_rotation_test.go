@@ -41,7 +41,7 @@ func TestRotationName(t *testing.T) {
 		{"an authority becomes old", ca("", false), "", due, " before 2026-01-01"},
 		{"another word", ca("leaked", false), "again", pki.Assessment{}, "again"},
 	} {
-		if got := rotationName(&Sight{PKI: p, Secrets: c.secrets}, c.asked, c.found); got != c.want {
+		if got := rotationName(&Result{PKI: p, Secrets: c.secrets}, c.asked, c.found); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -73,7 +73,7 @@ func TestTrusts(t *testing.T) {
 		"nor the new certificates":   {with(func(t *memberapi.Trust) { t.Leaves = "old" }), plan.TrustAwaited, false},
 		"it does not run: reads all": {with(func(t *memberapi.Trust) { t.Loaded = "" }), plan.TrustLoaded, false},
 	} {
-		s := &Sight{Secrets: map[pki.Kind]pki.Content{pki.MemberTLS: secret}}
+		s := &Result{Secrets: map[pki.Kind]pki.Content{pki.MemberTLS: secret}}
 		s.Observation.Members = []plan.Member{{Name: "demo-0", Agent: &memberapi.Report{Trust: c.told}}, {Name: "demo-1"}}
 		s.trusts()
 		m := s.Observation.Members[0]
@@ -97,7 +97,7 @@ func TestUntil(t *testing.T) {
 		must(t, err)
 	}
 	for after, until := range map[time.Duration]string{23 * time.Hour: "2026-01-02T12:00:00Z", 25 * time.Hour: ""} {
-		o, s := &Observer{Now: func() time.Time { return now.Add(after) }}, &Sight{PKI: p, Secrets: secrets}
+		o, s := &Observer{Now: func() time.Time { return now.Add(after) }}, &Result{PKI: p, Secrets: secrets}
 		o.rotation(cluster(), s, pki.Assessment{})
 		r := s.Observation.Certificates.Rotation
 		if r == nil || r.Stage != plan.RotationAnnounced || r.Until != until || s.NextCheck.IsZero() != (until == "") {

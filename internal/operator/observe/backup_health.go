@@ -17,7 +17,7 @@ import (
 
 // backupHealth says how healthy the backups of a cluster are. Nothing is destroyed by
 // that word: it comes from the cache even where the rest is confirmed.
-func (o *Observer) backupHealth(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) backupHealth(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	all := &v1alpha1.EtcdBackupList{}
 	if err := o.comparing().List(ctx, all, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Errorf("list EtcdBackups: %w", err)

@@ -18,7 +18,7 @@ import (
 
 // origin finds the backup that a cluster begins with, and how far it has come to the
 // members. A cluster that was formed has begun.
-func (o *Observer) origin(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) origin(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	if !resource.Restores(c) || c.Status.ClusterID != "" {
 		return nil
 	}

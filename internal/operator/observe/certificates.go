@@ -18,7 +18,7 @@ import (
 )
 
 // certificates reads the cluster's Secrets by name and assesses them.
-func (o *Observer) certificates(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) certificates(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	s.PKI = resource.PKIPlan(c, o.Domains)
 	s.Secrets = map[pki.Kind]pki.Content{}
 	foreign := false

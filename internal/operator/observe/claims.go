@@ -18,7 +18,7 @@ import (
 )
 
 // claims says what is known of each member's claim.
-func (o *Observer) claims(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) claims(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	growable := map[string]bool{}
 	for i := range s.Observation.Members {
 		m := &s.Observation.Members[i]

@@ -22,7 +22,7 @@ const leave = 500 * time.Millisecond
 
 // clients finds out to which members clients are still sent. The endpoints
 // are read only where a member has left the Service.
-func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	var sent *discoveryv1.EndpointSliceList
 	for i := range s.Observation.Members {
 		m := &s.Observation.Members[i]

@@ -7,7 +7,7 @@ import (
 )
 
 // cordons finds the members whose node takes no new pods: a drain may follow.
-func (o *Observer) cordons(ctx context.Context, s *Sight) error {
+func (o *Observer) cordons(ctx context.Context, s *Result) error {
 	if o.Cordoned == nil {
 		return nil
 	}

@@ -18,7 +18,7 @@ import (
 // back. All of it is read from the API server itself. A cluster at rest, and
 // one without a member to lose, cost no request; a node that is not ready, or
 // a time that passes, proves nothing.
-func (o *Observer) evidence(ctx context.Context, s *Sight) error {
+func (o *Observer) evidence(ctx context.Context, s *Result) error {
 	if !s.Observation.WasFormed() || s.hibernates() {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (o *Observer) evidence(ctx context.Context, s *Sight) error {
 	return nil
 }
 
-func (o *Observer) evidenceOn(ctx context.Context, s *Sight, m *plan.Member) error {
+func (o *Observer) evidenceOn(ctx context.Context, s *Result, m *plan.Member) error {
 	pod, claim := s.Pods[m.Name], s.Claims[m.Name]
 	if pod != nil && pod.DeletionTimestamp == nil && o.Now().Sub(pod.CreationTimestamp.Time) < patience {
 		return nil // it is only just starting

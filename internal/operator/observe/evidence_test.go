@@ -92,14 +92,14 @@ func TestVolumeLoss(t *testing.T) {
 // Evidence is for members of a formed cluster that do not answer, and costs
 // nothing otherwise: here any read is refused and would show.
 func TestEvidenceIsOnlySoughtWhereItCounts(t *testing.T) {
-	for name, change := range map[string]func(*Sight){
-		"the agent answers":       func(s *Sight) { s.Observation.Members[0].Agent = &memberapi.Report{} },
-		"nothing was ever formed": func(s *Sight) { s.Observation.Record.ClusterID = 0 },
-		"hibernated":              func(s *Sight) { s.Desired.Hibernated = true },
-		"the pod was just made": func(s *Sight) {
+	for name, change := range map[string]func(*Result){
+		"the agent answers":       func(s *Result) { s.Observation.Members[0].Agent = &memberapi.Report{} },
+		"nothing was ever formed": func(s *Result) { s.Observation.Record.ClusterID = 0 },
+		"hibernated":              func(s *Result) { s.Desired.Hibernated = true },
+		"the pod was just made": func(s *Result) {
 			s.Pods["demo-0"] = pod("demo-0", "set", func(p *corev1.Pod) { p.Spec.NodeName, p.CreationTimestamp = "a", metav1.NewTime(now) })
 		},
-		"no volume, no pod": func(s *Sight) { delete(s.Claims, "demo-0") },
+		"no volume, no pod": func(s *Result) { delete(s.Claims, "demo-0") },
 	} {
 		s := missed(nil, claimOf("data-demo-0"))
 		change(s)

@@ -15,7 +15,7 @@ import (
 // sources reads the Secrets that certificates come from, whoever owns them. One
 // that is not in order is read anew at each look, so that its fixing is seen
 // at once.
-func (o *Observer) sources(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) sources(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	if len(s.PKI.Sources) == 0 {
 		return nil
 	}
@@ -39,10 +39,10 @@ func (o *Observer) sources(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 
 // bound reports whether any process may have loaded the authorities in use. A
 // pod that has not started may at any moment.
-func bound(s *Sight) bool { return s.Observation.WasFormed() && len(s.Pods) > 0 }
+func bound(s *Result) bool { return s.Observation.WasFormed() && len(s.Pods) > 0 }
 
 // sourceTroubles says what is wrong with the sources, and forgets these.
-func (o *Observer) sourceTroubles(c *v1alpha1.EtcdCluster, s *Sight, a pki.Assessment) {
+func (o *Observer) sourceTroubles(c *v1alpha1.EtcdCluster, s *Result, a pki.Assessment) {
 	certs := &s.Observation.Certificates
 	certs.Elsewhere = c.Spec.TLS.SecretRefs != nil
 	for _, kind := range s.PKI.Sources.Kinds() {

@@ -149,8 +149,8 @@ func secretWith(name string, keys ...string) *corev1.Secret {
 }
 
 // missed is a sight of one member that a formed cluster waits for.
-func missed(p *corev1.Pod, c *corev1.PersistentVolumeClaim) *Sight {
-	s := &Sight{
+func missed(p *corev1.Pod, c *corev1.PersistentVolumeClaim) *Result {
+	s := &Result{
 		Pods: map[etcd.MemberName]*corev1.Pod{}, Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{},
 		Observation: plan.Observation{Record: plan.Record{ClusterID: 0xabc}, Members: []plan.Member{{Name: "demo-0", Pod: plan.PodAbsent}}},
 	}
@@ -167,7 +167,7 @@ func authorized(id etcd.ClusterID, member etcd.MemberID) *memberapi.Report {
 	return &memberapi.Report{Volume: memberapi.Volume{Authorization: &memberapi.Authorization{ClusterID: id, MemberID: member}}}
 }
 
-func observed(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Sight {
+func observed(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Result {
 	t.Helper()
 	c.Status.Operator = "system/a"
 	s, err := o.Observe(t.Context(), c)

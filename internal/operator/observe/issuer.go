@@ -52,7 +52,7 @@ func (i *Issued) remember(want client.Object, good bool) {
 // issued compares the Certificate that cert-manager is asked for with the live
 // one, and says why it has not filled its Secret. One that is not needed any more is
 // surplus.
-func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	want := resource.IssuedCertificate(c, s.PKI)
 	if want == nil {
 		return o.formerCertificate(ctx, c, s)
@@ -84,7 +84,7 @@ func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight
 }
 
 // formerCertificate finds what cert-manager was asked for while there was an issuer.
-func (o *Observer) formerCertificate(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) formerCertificate(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	if !pki.HadIssuer(s.Secrets) {
 		return nil
 	}

@@ -24,7 +24,7 @@ import (
 const maxOrdinal = 31
 
 // members reads pods and claims by label and joins them by ordinal.
-func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	live := s.live(c)
 	selector := []client.ListOption{client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))}
 	pods, claims := &corev1.PodList{}, &corev1.PersistentVolumeClaimList{}
@@ -75,7 +75,7 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 
 // belongings notes which restores a claim remembers, and whether it would go with an
 // EtcdCluster that it is to outlive.
-func (s *Sight) belongings(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) {
+func (s *Result) belongings(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) {
 	for _, key := range resource.RestoredOn(claim.Annotations) {
 		if !slices.Contains(s.Restored, key) {
 			s.Restored = resource.Remember(s.Restored, key)
@@ -90,7 +90,7 @@ func (s *Sight) belongings(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolu
 // unlabelledClaims reads by name the claims that the list by label does not
 // show: a pod uses its claim whatever labels that bears, so a claim counts as
 // gone only when there is none of its name.
-func (o *Observer) unlabelledClaims(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) unlabelledClaims(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	for n := range memberCount(c, s) {
 		name := memberName(c, n)
 		if s.Claims[name] != nil {
@@ -112,7 +112,7 @@ func (o *Observer) unlabelledClaims(ctx context.Context, c *v1alpha1.EtcdCluster
 
 // unlabelledPods reads by name the pods of a formed cluster that the list by label does not
 // show. One without its labels runs on, and keeps its name from any other.
-func (o *Observer) unlabelledPods(ctx context.Context, c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, s *Sight) error {
+func (o *Observer) unlabelledPods(ctx context.Context, c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, s *Result) error {
 	if c.Status.ClusterID == "" || live == nil {
 		return nil
 	}
@@ -143,7 +143,7 @@ func replicasOf(set *appsv1.StatefulSet) int { return int(ptr.Deref(set.Spec.Rep
 // memberCount is how many ordinals exist or shall exist: those of the
 // StatefulSet, of the bootstrap, of any pod or claim and, unless the cluster was
 // bootstrapped with another size and is not formed yet, of the spec.
-func memberCount(c *v1alpha1.EtcdCluster, s *Sight) int {
+func memberCount(c *v1alpha1.EtcdCluster, s *Result) int {
 	count := max(0, s.Observation.Pods)
 	if bootstrap := c.Status.Bootstrap; bootstrap != nil {
 		for _, m := range bootstrap.Members {
@@ -172,7 +172,7 @@ func after(name, prefix string) int {
 }
 
 // addListed adds the members that only the member list knows.
-func (s *Sight) addListed(c *v1alpha1.EtcdCluster) {
+func (s *Result) addListed(c *v1alpha1.EtcdCluster) {
 	for n := len(s.Observation.Members); n < listed(c, s.Observation.Etcd.Members); n++ {
 		m := member(c, nil, n, s)
 		m.AgentError = noAddress
@@ -205,7 +205,7 @@ func ordinal(name, prefix string) (int, bool) {
 	return n, err == nil && n >= 0 && n <= maxOrdinal
 }
 
-func member(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, n int, s *Sight) plan.Member {
+func member(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, n int, s *Result) plan.Member {
 	name := memberName(c, n)
 	m := plan.Member{Name: name, Pod: plan.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
 	if pod := s.Pods[name]; pod != nil {

@@ -98,7 +98,7 @@ func TestEveryOrdinal(t *testing.T) {
 // before it.
 func TestListedOrdinals(t *testing.T) {
 	c := cluster(recordFormed)
-	s := &Sight{}
+	s := &Result{}
 	for n := range 3 {
 		s.Observation.Members = append(s.Observation.Members, member(c, nil, n, s))
 	}

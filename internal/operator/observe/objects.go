@@ -18,7 +18,7 @@ import (
 )
 
 // objects compares each object that the cluster shall have with the live one.
-func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	present := s.present(s.live(c))
 	present.Nodes = o.nodes(ctx, c)
 	rendered := o.Renderer.Render(c, present)
@@ -50,7 +50,7 @@ func (o *Observer) comparing() client.Reader {
 // surplus reports objects of the cluster that shall not be there. The cache
 // shows all that bear our labels: what it does not show is not asked for at
 // each pass.
-func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus []client.Object, s *Sight) error {
+func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus []client.Object, s *Result) error {
 	for _, unwanted := range surplus {
 		have := resource.EmptyLike(unwanted)
 		if err := o.comparing().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
@@ -66,7 +66,7 @@ func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus
 }
 
 // present is what there is of the cluster already, for the renderer.
-func (s *Sight) present(live *appsv1.StatefulSet) resource.Present {
+func (s *Result) present(live *appsv1.StatefulSet) resource.Present {
 	p := resource.Present{
 		StatefulSet: live,
 		FormerPods:  slices.Collect(maps.Keys(s.formerPods)),
@@ -85,7 +85,7 @@ func (s *Sight) present(live *appsv1.StatefulSet) resource.Present {
 }
 
 // differ notes how each of the present pods differs from the spec, in their order.
-func (s *Sight) differ(found []resource.PodDifference) {
+func (s *Result) differ(found []resource.PodDifference) {
 	for i := range s.Observation.Members {
 		if m := &s.Observation.Members[i]; s.Pods[m.Name] != nil {
 			m.Stale, m.Adjust, m.Adjusting = found[0].Stale, found[0].Adjust, found[0].Adjusting
@@ -95,7 +95,7 @@ func (s *Sight) differ(found []resource.PodDifference) {
 }
 
 // smallestVolume returns the smallest capacity and the smallest request among the PVCs that hold a member.
-func (s *Sight) smallestVolume() (capacity, request *quantity.Quantity) {
+func (s *Result) smallestVolume() (capacity, request *quantity.Quantity) {
 	for _, m := range s.Observation.Members {
 		if m.Claim != nil && m.Claim.Formed != 0 {
 			live := s.Claims[m.Name]
@@ -113,14 +113,14 @@ func minStorage(least *quantity.Quantity, resources corev1.ResourceList) *quanti
 }
 
 // hibernates reports whether all pods may stop. Until then the cluster is looked after as ever.
-func (s *Sight) hibernates() bool {
+func (s *Result) hibernates() bool {
 	return s.Desired.Hibernated && !s.Observation.KeepsDeletedClaims()
 }
 
 // pods is how many pods a StatefulSet shall run that is made anew. A formed
 // cluster has those that hold a member, whatever the spec says: the planner
 // changes their number, one by one.
-func (s *Sight) pods() int {
+func (s *Result) pods() int {
 	if s.hibernates() {
 		return 0
 	}
@@ -143,7 +143,7 @@ func (s *Sight) pods() int {
 // voters is how many voters the cluster has, or is about to have: by its own word, otherwise as
 // many as there are volumes of members, or pods. A learner that runs counts, so that the budget rises
 // before it votes.
-func (s *Sight) voters() int {
+func (s *Result) voters() int {
 	if all := s.Observation.Etcd; all.Reached {
 		coming := slices.ContainsFunc(s.Observation.Members, func(m plan.Member) bool {
 			entry, listed := all.Members.ByPeerURL(m.PeerURL)
@@ -161,7 +161,7 @@ func (s *Sight) voters() int {
 }
 
 // removed counts the pods that are ready and whose members the cluster does not list.
-func (s *Sight) removed() (n int) {
+func (s *Result) removed() (n int) {
 	for _, m := range s.Observation.Members {
 		if _, listed := s.Observation.Etcd.Members.ByPeerURL(m.PeerURL); s.Observation.Etcd.Reached && m.Ready && !listed {
 			n++
@@ -170,7 +170,7 @@ func (s *Sight) removed() (n int) {
 	return n
 }
 
-func (o *Observer) object(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, s *Sight) (plan.Object, error) {
+func (o *Observer) object(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, s *Result) (plan.Object, error) {
 	have, err := o.counterpart(ctx, want, s)
 	if err != nil {
 		return plan.Object{}, err
@@ -224,7 +224,7 @@ func (o *Observer) foreign(ctx context.Context, have, want *appsv1.StatefulSet) 
 }
 
 // counterpart is the live object of the same name, or nil.
-func (o *Observer) counterpart(ctx context.Context, want client.Object, s *Sight) (client.Object, error) {
+func (o *Observer) counterpart(ctx context.Context, want client.Object, s *Result) (client.Object, error) {
 	if _, ok := want.(*appsv1.StatefulSet); ok {
 		if s.set == nil {
 			return nil, nil

@@ -77,8 +77,8 @@ func (o *Observer) Forget(cluster types.NamespacedName) {
 	o.Secrets.forgetAll(cluster.Namespace)
 }
 
-// Sight is one observation and what acting on it needs.
-type Sight struct {
+// Result is one observation and what acting on it needs.
+type Result struct {
 	Desired     plan.Desired
 	Observation plan.Observation
 	// Agents says how each member's agent is reached.
@@ -120,8 +120,8 @@ type Sight struct {
 
 // Observe reads one cluster. An error means that Kubernetes could not be read;
 // members that cannot be reached are part of the observation.
-func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*Sight, error) {
-	s := &Sight{
+func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*Result, error) {
+	s := &Result{
 		Desired: desired(cluster, o.Now()),
 		Observation: plan.Observation{
 			Deleting: cluster.DeletionTimestamp != nil,
@@ -134,7 +134,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 		return s, nil // none of our business: nothing more is read
 	}
 	// Each step may use what those before it have found.
-	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Sight) error{
+	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Result) error{
 		o.backupHealth, o.statefulSet, o.members, o.certificates, o.ask, o.clients, o.claims,
 		o.objects, o.issued, o.request, o.unlabelledEpochs, o.origin, o.skippedRestore,
 	} {
@@ -216,7 +216,7 @@ func clusterID(s string) etcd.ClusterID {
 // statefulSet reads the StatefulSet of the cluster's name, once for the whole
 // observation: one that is made anew must not be there for one part of it and
 // missing for another.
-func (o *Observer) statefulSet(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) statefulSet(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	set := &appsv1.StatefulSet{}
 	found, err := o.get(ctx, client.ObjectKeyFromObject(c), set)
 	if found {
@@ -227,7 +227,7 @@ func (o *Observer) statefulSet(ctx context.Context, c *v1alpha1.EtcdCluster, s *
 
 // live is the cluster's own StatefulSet, or nil. One of another owner counts
 // as none: it is reported among the objects.
-func (s *Sight) live(c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
+func (s *Result) live(c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
 	if s.set == nil || !metav1.IsControlledBy(s.set, c) {
 		return nil
 	}

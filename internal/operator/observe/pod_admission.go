@@ -14,7 +14,7 @@ import (
 )
 
 // admission finds out whether the API server would refuse a member's next pod. It asks only while members may have to stop.
-func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	seen := &s.Observation
 	changes := slices.ContainsFunc(seen.Members, func(m plan.Member) bool { return m.Stale != "" || m.Adjust != "" })
 	r := seen.Request
@@ -44,7 +44,7 @@ func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Si
 
 // replacementAdmission adds what a replaced member needs: a new PVC, and a pod from the template as it is now.
 // It may come back before the template follows the spec.
-func (o *Observer) replacementAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight, old *corev1.PersistentVolumeClaim, forecast *admission.Forecast) error {
+func (o *Observer) replacementAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result, old *corev1.PersistentVolumeClaim, forecast *admission.Forecast) error {
 	if size := s.volumeSize; size != nil && old != nil {
 		noteVerdict(&s.Observation.Template, forecast.CheckClaim(old, *size, cmp.Or(c.Spec.Storage.StorageClassName, old.Spec.StorageClassName)))
 	}
@@ -60,7 +60,7 @@ func (o *Observer) checker() admission.Checker {
 }
 
 // forecast checks pods from the set's template, and notes what would refuse them.
-func (o *Observer) forecast(ctx context.Context, set *appsv1.StatefulSet, s *Sight) (admission.Forecast, error) {
+func (o *Observer) forecast(ctx context.Context, set *appsv1.StatefulSet, s *Result) (admission.Forecast, error) {
 	var old []*corev1.Pod
 	for _, m := range s.Observation.Members {
 		if pod := s.Pods[m.Name]; pod != nil {
@@ -98,7 +98,7 @@ func noteVerdict(t *plan.Template, v admission.Verdict) {
 }
 
 // nextSet is the StatefulSet as the spec asks for it.
-func (s *Sight) nextSet() *appsv1.StatefulSet {
+func (s *Result) nextSet() *appsv1.StatefulSet {
 	next := s.Next
 	for _, want := range s.Wanted {
 		if set, ok := want.(*appsv1.StatefulSet); ok && next == nil {

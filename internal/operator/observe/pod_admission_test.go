@@ -63,7 +63,7 @@ func TestReplacementChecksBothTemplates(t *testing.T) {
 		},
 	}).Build()
 	for _, set := range []*appsv1.StatefulSet{live, next} {
-		s := &Sight{Desired: plan.Desired{Replace: 7}, Wanted: []client.Object{set}, set: set, Next: next}
+		s := &Result{Desired: plan.Desired{Replace: 7}, Wanted: []client.Object{set}, set: set, Next: next}
 		s.Observation.Members = []plan.Member{{PeerURL: "https://demo-0", Agent: &memberapi.Report{State: memberapi.StateRunning}}}
 		s.Observation.Etcd.Members = etcd.Members{{ID: 7, PeerURLs: []string{"https://demo-0"}}}
 		if err := o.admission(t.Context(), cluster(), s); err != nil || (s.Observation.Template.PodInDoubt != nil) != (set == live) {

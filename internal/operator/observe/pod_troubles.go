@@ -21,7 +21,7 @@ import (
 const patience = 3 * time.Second
 
 // troubles finds out why members do not come up, as far as Kubernetes says.
-func (o *Observer) troubles(ctx context.Context, live *appsv1.StatefulSet, s *Sight) error {
+func (o *Observer) troubles(ctx context.Context, live *appsv1.StatefulSet, s *Result) error {
 	for i := range s.Observation.Members {
 		m := &s.Observation.Members[i]
 		if m.Agent != nil {
@@ -36,7 +36,7 @@ func (o *Observer) troubles(ctx context.Context, live *appsv1.StatefulSet, s *Si
 	return nil
 }
 
-func (o *Observer) trouble(ctx context.Context, live *appsv1.StatefulSet, s *Sight, m *plan.Member) (*plan.Trouble, error) {
+func (o *Observer) trouble(ctx context.Context, live *appsv1.StatefulSet, s *Result, m *plan.Member) (*plan.Trouble, error) {
 	pod, claim := s.Pods[m.Name], s.Claims[m.Name]
 	switch {
 	case pod == nil && !expected(live, m):

@@ -158,7 +158,7 @@ func TestFormerPodKeepsTheName(t *testing.T) {
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}, Spec: appsv1.StatefulSetSpec{Replicas: new(int32(1))}}
 	for overdue, told := range map[time.Duration]bool{time.Second: false, 2 * time.Minute: true} {
 		old := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-0", DeletionTimestamp: new(metav1.NewTime(now.Add(-overdue)))}}
-		s := &Sight{formerPods: map[string]*corev1.Pod{old.Name: old}}
+		s := &Result{formerPods: map[string]*corev1.Pod{old.Name: old}}
 		trouble, err := observer(nil).trouble(t.Context(), set, s, &plan.Member{Name: "demo-0"})
 		if err != nil || (trouble != nil) != told || told && trouble.Passing {
 			t.Errorf("%v after it should have ended: %+v, %v", overdue, trouble, err)

@@ -18,7 +18,7 @@ import (
 )
 
 // request finds the EtcdRestore that is carried out or, where none is, the next one.
-func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	slices.SortFunc(s.Observation.Former, func(a, b plan.Volume) int { return cmp.Compare(a.Claim, b.Claim) })
 	slices.Sort(s.Observation.Unowned)
 	list := &v1alpha1.EtcdRestoreList{}
@@ -47,7 +47,7 @@ func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sigh
 
 // Repeats reports whether an EtcdRestore was carried out before under its name, and asked for the
 // same. The one that is recorded does not repeat itself.
-func (s *Sight) Repeats(c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (repeats, same bool) {
+func (s *Result) Repeats(c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (repeats, same bool) {
 	if c.Status.Restore != nil && c.Status.Restore.UID == string(r.UID) {
 		return false, false
 	}
@@ -97,7 +97,7 @@ func next(all []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.
 }
 
 // Preview adds to an observation what it would have if an EtcdRestore with spec.dryRun were next.
-func (o *Observer) Preview(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, s *Sight) (err error) {
+func (o *Observer) Preview(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, s *Result) (err error) {
 	s.Restore = r
 	if s.Observation.Request, s.From, err = o.Request(ctx, c, r); err != nil {
 		return err
@@ -131,7 +131,7 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 }
 
 // former notes a claim of another epoch.
-func (s *Sight) former(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim, now time.Time) {
+func (s *Result) former(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim, now time.Time) {
 	epoch := resource.EpochOf(c.Name, claim.Name)
 	if epoch == 0 || epoch == resource.Epoch(c) {
 		return

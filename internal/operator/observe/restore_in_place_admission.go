@@ -17,7 +17,7 @@ import (
 
 // restoreAdmission checks what a restore needs once the members have stopped: it annotates their PVCs, creates new
 // ones beside them, and runs a Job beside the new pods.
-func (o *Observer) restoreAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight, forecast *admission.Forecast) error {
+func (o *Observer) restoreAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result, forecast *admission.Forecast) error {
 	r := s.Observation.Request
 	verified := r.Verification.State == plan.JobSucceeded
 	if size := c.Spec.Storage.Size; size != nil {

@@ -63,7 +63,7 @@ func TestShortage(t *testing.T) {
 // shortage is what the observer finds for a restore whose backup is verified.
 func shortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) string {
 	t.Helper()
-	s := &Sight{Desired: desired(c, now), Wanted: []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}}}
+	s := &Result{Desired: desired(c, now), Wanted: []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}}}
 	s.Observation.Request = &plan.Request{}
 	s.Observation.Request.Verification.State = plan.JobSucceeded
 	o.DryRun = fake.NewClientBuilder().Build()

@@ -16,7 +16,7 @@ import (
 )
 
 // choosesEpoch reports whether pods may soon start on the claims of a later epoch.
-func (s *Sight) choosesEpoch(c *v1alpha1.EtcdCluster) bool {
+func (s *Result) choosesEpoch(c *v1alpha1.EtcdCluster) bool {
 	if c.Status.ClusterID == "" {
 		return s.live(c) == nil || s.Observation.StaleEpoch
 	}
@@ -31,7 +31,7 @@ func (s *Sight) choosesEpoch(c *v1alpha1.EtcdCluster) bool {
 }
 
 // unlabelledEpochs finds by their names the claims that the cache does not show, if one of them is of a later epoch.
-func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	if !s.choosesEpoch(c) {
 		return nil
 	}

@@ -39,7 +39,7 @@ func TestBackupAfterSurvivor(t *testing.T) {
 		o := observer(nil,
 			restore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
 			restore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
-		s := &Sight{Restored: c.restored}
+		s := &Result{Restored: c.restored}
 		must(t, o.request(t.Context(), cluster(recordFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), s))
 		if got := s.Observation.Request; got == nil || got.Name != c.want || got.Instead != c.instead {
 			t.Errorf("%s: the request is %+v, want %q, with %q instead", c.name, got, c.want, c.instead)
@@ -68,7 +68,7 @@ func TestUnlabelledEpochs(t *testing.T) {
 		"after an earlier restore's end":  {formed: true, asked: verified, record: &plan.RestoreRecord{UID: "earlier", Epoch: 1}, want: 1},
 	} {
 		o := observer(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
-		s, e := &Sight{}, cluster()
+		s, e := &Result{}, cluster()
 		if c.formed {
 			recordFormed(e)
 		}

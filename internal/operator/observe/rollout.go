@@ -24,7 +24,7 @@ const (
 
 // validation finds the pod that validates what is wanted, and those that nobody
 // waits for any more.
-func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	pods := &corev1.PodList{}
 	if err := o.Cached.List(ctx, pods, client.InNamespace(c.Namespace), client.MatchingLabels(resource.ValidatorSelector(c.Name))); err != nil {
 		return fmt.Errorf("list the validating pods of %s: %w", c.Name, err)

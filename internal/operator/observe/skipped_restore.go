@@ -17,7 +17,7 @@ func madeNoData(c *v1alpha1.EtcdCluster) bool {
 }
 
 // skippedRestore finds a cluster that was to begin with a backup, and has not.
-func (o *Observer) skippedRestore(ctx context.Context, c *v1alpha1.EtcdCluster, s *Sight) error {
+func (o *Observer) skippedRestore(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	if !beginsWithBackup(c) || !madeNoData(c) {
 		return nil
 	}

@@ -14,7 +14,7 @@ import (
 // have no volume yet, and those without a mark that were made after the restore from a
 // survivor had begun. Both clocks have to say so, the operator's and, by the
 // EtcdRestore, the API server's.
-func (s *Sight) unused(c *v1alpha1.EtcdCluster) {
+func (s *Result) unused(c *v1alpha1.EtcdCluster) {
 	var begun time.Time
 	if r := c.Status.Restore; r != nil && r.CompletedAt == nil && r.Source == v1alpha1.RestoreFromSurvivor && r.StartedAt != nil {
 		begun = r.StartedAt.Time
@@ -36,7 +36,7 @@ func (s *Sight) unused(c *v1alpha1.EtcdCluster) {
 const wakePatience = 2 * time.Minute
 
 // waking notes whether the condition has said until now that the cluster was hibernated, or wakes.
-func (s *Sight) waking(c *v1alpha1.EtcdCluster, now time.Time) {
+func (s *Result) waking(c *v1alpha1.EtcdCluster, now time.Time) {
 	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 	if quorum == nil || quorum.Status != metav1.ConditionFalse {
 		return
@@ -50,7 +50,7 @@ func (s *Sight) waking(c *v1alpha1.EtcdCluster, now time.Time) {
 }
 
 // lostLong notes whether the condition has said for long enough that quorum is lost.
-func (s *Sight) lostLong(c *v1alpha1.EtcdCluster, now time.Time) {
+func (s *Result) lostLong(c *v1alpha1.EtcdCluster, now time.Time) {
 	lost := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 	if lost == nil || lost.Status != metav1.ConditionFalse || lost.Reason != string(plan.ReasonQuorumLost) {
 		return

@@ -46,7 +46,7 @@ func TestUnused(t *testing.T) {
 		}
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.created}}
 		claim.Spec.VolumeName = c.volume
-		s := &Sight{Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{"demo-0": claim}}
+		s := &Result{Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{"demo-0": claim}}
 		if !c.restore.IsZero() {
 			s.Restore = &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.restore}}
 		}
@@ -75,7 +75,7 @@ func TestWaking(t *testing.T) {
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionQuorumAvailable, Status: c.status, Reason: string(c.reason), LastTransitionTime: metav1.NewTime(since)}}
-		s := &Sight{}
+		s := &Result{}
 		s.waking(cluster, since.Add(c.passed))
 		if s.Observation.Waking != c.want {
 			t.Errorf("%s: %t", name, s.Observation.Waking)
@@ -106,7 +106,7 @@ func TestLostLong(t *testing.T) {
 		if c.after != 0 {
 			cluster.Spec.QuorumLossAfter = &metav1.Duration{Duration: c.after}
 		}
-		s := &Sight{}
+		s := &Result{}
 		s.lostLong(cluster, since.Add(c.passed))
 		if s.Observation.LostLong != c.want {
 			t.Errorf("%s: %t", name, s.Observation.LostLong)

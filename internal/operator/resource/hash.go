@@ -70,8 +70,8 @@ func ContentHash(obj Object) string {
 // secretValues is the field of a Secret that holds its content.
 const secretValues = "data"
 
-// seal records on an object what was built.
-func seal[T Object](obj T) T {
+// setAppliedHash records on an object what was built.
+func setAppliedHash[T Object](obj T) T {
 	obj.SetAnnotations(with(obj.GetAnnotations(), map[string]string{v1alpha1.AnnotationAppliedHash: ContentHash(obj)}))
 	return obj
 }

@@ -62,7 +62,7 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 	certificate.SetNamespace(cluster.Namespace)
 	certificate.SetLabels(Labels(cluster.Name))
 	certificate.SetOwnerReferences(Owners(cluster))
-	return seal(certificate)
+	return setAppliedHash(certificate)
 }
 
 func setList(spec map[string]any, field string, values []string) {

@@ -39,7 +39,7 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 		own := &metav1.LabelSelector{MatchLabels: map[string]string{ManagedByLabel: ManagedByValue}}
 		clients = []networkingv1.NetworkPolicyPeer{operator, {PodSelector: own}}
 	}
-	return seal(&networkingv1.NetworkPolicy{
+	return setAppliedHash(&networkingv1.NetworkPolicy{
 		TypeMeta:   typeMeta("networking.k8s.io/v1", "NetworkPolicy"),
 		ObjectMeta: meta(in.Cluster, in.Cluster.Name),
 		Spec: networkingv1.NetworkPolicySpec{

@@ -21,7 +21,7 @@ func PodDisruptionBudget(in Inputs) *policyv1.PodDisruptionBudget {
 	if in.Voters <= 1 && in.Cluster.Spec.Storage.Ephemeral == nil {
 		return nil
 	}
-	return seal(&policyv1.PodDisruptionBudget{
+	return setAppliedHash(&policyv1.PodDisruptionBudget{
 		TypeMeta:   typeMeta("policy/v1", "PodDisruptionBudget"),
 		ObjectMeta: meta(in.Cluster, in.Cluster.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
@@ -48,7 +48,7 @@ func BudgetForRemoval(objects []Object, remaining int) *policyv1.PodDisruptionBu
 			budget = budget.DeepCopy()
 			budget.Spec.MinAvailable = new(intstr.FromInt(max(budget.Spec.MinAvailable.IntValue(), etcd.Quorum(remaining)+1)))
 			budget.Annotations = nil
-			return seal(budget)
+			return setAppliedHash(budget)
 		}
 	}
 	return nil

@@ -117,7 +117,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 	if p.Formed {
 		r.hold(want, in, asked, p, &out)
 	}
-	out.Objects[i] = seal(want)
+	out.Objects[i] = setAppliedHash(want)
 	return out
 }
 
@@ -131,7 +131,7 @@ func (r Renderer) hold(want *appsv1.StatefulSet, in Inputs, asked restartInputs,
 	if held == nil || held.follows(asked, spec) {
 		return
 	}
-	out.Changes, out.Next, out.Version = changes(*held, asked), seal(want.DeepCopy()), held.Version
+	out.Changes, out.Next, out.Version = changes(*held, asked), setAppliedHash(want.DeepCopy()), held.Version
 	in.Cluster, in.MemberImage = held.restore(in.Cluster), r.Image(held.Version)
 	want.Spec.Template = podTemplate(in)
 }

@@ -50,7 +50,7 @@ func Secret(cluster *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content) *
 	if kind.IsCA() {
 		secret.OwnerReferences = RetainedOwners(cluster)
 	}
-	return seal(secret)
+	return setAppliedHash(secret)
 }
 
 func duration(d *metav1.Duration) time.Duration {

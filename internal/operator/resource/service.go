@@ -9,7 +9,7 @@ import (
 // members that are not ready: a cluster forms, and finds back together, among
 // members of which none is.
 func PeersServiceObject(in Inputs) *corev1.Service {
-	return seal(&corev1.Service{
+	return setAppliedHash(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
 		ObjectMeta: meta(in.Cluster, PeersService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
@@ -29,7 +29,7 @@ func PeersServiceObject(in Inputs) *corev1.Service {
 // ClientServiceObject builds the Service for clients: members that are ready
 // and that nobody is about to restart.
 func ClientServiceObject(in Inputs) *corev1.Service {
-	return seal(&corev1.Service{
+	return setAppliedHash(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
 		ObjectMeta: meta(in.Cluster, ClientService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{

@@ -18,7 +18,7 @@ const revisionHistory = 3
 // never restarts one by itself: which pod restarts when is the planner's.
 func StatefulSet(in Inputs) *appsv1.StatefulSet {
 	name := in.Cluster.Name
-	return seal(&appsv1.StatefulSet{
+	return setAppliedHash(&appsv1.StatefulSet{
 		TypeMeta:   typeMeta("apps/v1", "StatefulSet"),
 		ObjectMeta: meta(in.Cluster, name),
 		Spec: appsv1.StatefulSetSpec{
@@ -46,7 +46,7 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 func WithReplicas(set *appsv1.StatefulSet, replicas int32) *appsv1.StatefulSet {
 	resized := set.DeepCopy()
 	resized.Spec.Replicas = &replicas
-	return seal(resized)
+	return setAppliedHash(resized)
 }
 
 // noteFormerPods makes a StatefulSet change when one of these pods has gone, which wakes its controller. That fails to
