@@ -25,7 +25,7 @@ const (
 	reviewsPerSecond = 50
 )
 
-// collectors asks Kubernetes who may read the metrics. See docs/decisions/0048-ports-that-anybody-reaches.md.
+// collectors asks Kubernetes who may read the metrics. See docs/decisions/0048-limits-on-unauthenticated-connections.md.
 type collectors struct {
 	tokens authentication.TokenReviewInterface
 	rights authorization.SubjectAccessReviewInterface
