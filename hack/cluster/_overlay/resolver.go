@@ -6,8 +6,9 @@ import (
 	"os"
 )
 
-// A pod of the embedded Kubernetes has no /etc/resolv.conf of its own, so `go build -overlay` adds this file to its program.
-// Released programs do not contain it. The source address tells the DNS server which namespace short names are relative to.
+// A pod of the embedded Kubernetes has no /etc/resolv.conf of its own, so `go build -overlay` adds this file to its
+// binary. Released binaries do not contain it. The DNS server derives the namespace for short names from the source
+// address.
 func init() {
 	dialer := net.Dialer{LocalAddr: &net.UDPAddr{IP: net.ParseIP(os.Getenv("EMBEDDED_POD_IP"))}}
 	net.DefaultResolver.PreferGo = true

@@ -1,5 +1,7 @@
-// Command kubernetes is all of Kubernetes in one binary: it becomes the component whose name it is called by.
+// Command kubernetes is a multi-call binary with all Kubernetes components. The name by which it is invoked selects
+// the component.
 //
-// One link instead of six saves about five minutes and half a gigabyte. The directory is a module of its own because
-// k8s.io/kubernetes wants every staging repository replaced, which nothing else in Quorate should be bound to.
+// Linking one binary instead of six saves about five minutes and half a gigabyte. The directory is a separate module
+// because k8s.io/kubernetes requires a replace directive for every staging repository, which must not affect the rest
+// of Quorate.
 package main

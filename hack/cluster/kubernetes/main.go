@@ -24,7 +24,7 @@ import (
 	"k8s.io/kubernetes/pkg/controller/job"
 )
 
-// components maps the name a binary is called by to the command it becomes.
+// components maps each name of the binary to the constructor of its command.
 var components = map[string]func() *cobra.Command{
 	"kube-apiserver":          apiserver.NewAPIServerCommand,
 	"kube-controller-manager": controllers.NewControllerManagerCommand,
@@ -41,20 +41,20 @@ func main() {
 		}
 		return
 	}
-	build, ok := components[name]
+	newCommand, ok := components[name]
 	if !ok {
-		fmt.Fprintf(os.Stderr, "call this binary by one of its names (symbolic links): kubectl, %s\n", strings.Join(names(), ", "))
+		fmt.Fprintf(os.Stderr, "call this binary by one of its names (symbolic links): kubectl, %s\n", strings.Join(componentNames(), ", "))
 		os.Exit(2)
 	}
-	job.DefaultJobPodFailureBackOff = 2 * time.Second // instead of 10. It has no flag, and a test should not wait for a timer
-	os.Exit(cli.Run(build()))
+	job.DefaultJobPodFailureBackOff = 2 * time.Second // The default of 10 s slows tests down, and no flag changes it.
+	os.Exit(cli.Run(newCommand()))
 }
 
-func names() []string {
-	all := make([]string, 0, len(components))
+func componentNames() []string {
+	names := make([]string, 0, len(components))
 	for name := range components {
-		all = append(all, name)
+		names = append(names, name)
 	}
-	sort.Strings(all)
-	return all
+	sort.Strings(names)
+	return names
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// rig is a cluster of the test's own.
-type rig struct {
+// testRig runs commands against a cluster that belongs to one test.
+type testRig struct {
 	*testing.T
 	layout state.Layout
 }
 
-// newRig makes a state folder whose binaries are the built ones. The cluster is taken down at the end in any case.
-func newRig(t *testing.T) *rig {
+// newTestRig creates a state directory that links to the built binaries. The test's cleanup stops the cluster.
+func newTestRig(t *testing.T) *testRig {
 	t.Helper()
 	bin := os.Getenv("QUORATE_CLUSTER_BIN")
 	if bin == "" {
@@ -34,42 +34,42 @@ func newRig(t *testing.T) *rig {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &rig{T: t, layout: l}
-	t.Cleanup(func() { r.cluster("down") })
+	r := &testRig{T: t, layout: l}
+	t.Cleanup(func() { r.runCLI("down") })
 	return r
 }
 
-// cluster runs quorate-cluster on the rig's state folder.
-func (r *rig) cluster(args ...string) string {
+// runCLI runs quorate-cluster on the rig's state directory.
+func (r *testRig) runCLI(args ...string) string {
 	r.Helper()
-	return r.run("quorate-cluster", append([]string{"--state", r.layout.Root}, args...)...)
+	return r.runBinary("quorate-cluster", append([]string{"--state", r.layout.Root}, args...)...)
 }
 
-func (r *rig) kubectl(args ...string) string {
+func (r *testRig) kubectl(args ...string) string {
 	r.Helper()
-	return r.run("kubectl", append([]string{"--kubeconfig", r.layout.Kubeconfig()}, args...)...)
+	return r.runBinary("kubectl", append([]string{"--kubeconfig", r.layout.Kubeconfig()}, args...)...)
 }
 
-func (r *rig) run(name string, args ...string) string {
+func (r *testRig) runBinary(name string, args ...string) string {
 	r.Helper()
-	began := time.Now()
+	start := time.Now()
 	out, err := exec.Command(r.layout.Bin(name), args...).CombinedOutput()
 	if err != nil {
 		r.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, out)
 	}
-	r.Logf("%6.2f s  %s %s", time.Since(began).Seconds(), name, strings.Join(args, " "))
+	r.Logf("%6.2f s  %s %s", time.Since(start).Seconds(), name, strings.Join(args, " "))
 	return strings.TrimSpace(string(out))
 }
 
-// eventually repeats a kubectl query until it prints want.
-func (r *rig) eventually(want string, args ...string) {
+// waitForOutput repeats a kubectl command until it prints want.
+func (r *testRig) waitForOutput(want string, args ...string) {
 	r.Helper()
-	began := time.Now()
+	start := time.Now()
 	var got []byte
-	for time.Since(began) < 2*time.Minute {
+	for time.Since(start) < 2*time.Minute {
 		got, _ = exec.Command(r.layout.Bin("kubectl"), append([]string{"--kubeconfig", r.layout.Kubeconfig()}, args...)...).CombinedOutput()
 		if strings.TrimSpace(string(got)) == want {
-			r.Logf("%6.2f s  until %q", time.Since(began).Seconds(), want)
+			r.Logf("%6.2f s  until %q", time.Since(start).Seconds(), want)
 			return
 		}
 		time.Sleep(100 * time.Millisecond)
@@ -77,38 +77,38 @@ func (r *rig) eventually(want string, args ...string) {
 	r.Fatalf("kubectl %s: want %q, last got %q", strings.Join(args, " "), want, got)
 }
 
-// workload is a one-member etcd on a volume, under restricted Pod Security.
-func (r *rig) workload() {
+// deployEtcd deploys a one-member etcd with a volume, under restricted Pod Security, and waits until it is ready.
+func (r *testRig) deployEtcd() {
 	r.Helper()
 	tar := filepath.Join(r.layout.Root, "etcd.tar")
-	r.run("quorate-cluster", "image", "--name", "quorate.test/etcd:1", "--binary", r.layout.Bin("etcd"),
+	r.runBinary("quorate-cluster", "image", "--name", "quorate.test/etcd:1", "--binary", r.layout.Bin("etcd"),
 		"--binary", r.layout.Bin("etcdctl")+":/etcdctl", "--entrypoint", "/etcd", "--out", tar)
-	r.cluster("load", tar)
+	r.runCLI("load", tar)
 	r.kubectl("label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted")
 	r.kubectl("apply", "-f", "testdata/etcd.yaml")
-	r.eventually("1", "get", "statefulset", "etcd", "-o", "jsonpath={.status.readyReplicas}")
+	r.waitForOutput("1", "get", "statefulset", "etcd", "-o", "jsonpath={.status.readyReplicas}")
 }
 
-func (r *rig) etcdctl(args ...string) string {
+func (r *testRig) etcdctl(args ...string) string {
 	r.Helper()
 	return r.kubectl(append([]string{"exec", "etcd-0", "--", "/etcdctl", "--endpoints=http://etcd:2379"}, args...)...)
 }
 
 func TestDownLeavesNothing(t *testing.T) {
-	r := newRig(t)
-	network := HostNetwork()
-	r.cluster("up", "--nodes", "2")
-	r.workload()
-	if len(Traces(r.layout)) == 0 {
-		t.Fatal("a running cluster left no trace: the test looks in the wrong places")
+	r := newTestRig(t)
+	networkBefore := ListHostNetwork()
+	r.runCLI("up", "--nodes", "2")
+	r.deployEtcd()
+	if len(ListHostResources(r.layout)) == 0 {
+		t.Fatal("found no host resources of a running cluster, so the test cannot detect leaks")
 	}
-	r.cluster("stop-node", "node-2")
-	r.cluster("down")
-	if left := Traces(r.layout); len(left) > 0 {
-		t.Errorf("down left:\n%s", strings.Join(left, "\n"))
+	r.runCLI("stop-node", "node-2")
+	r.runCLI("down")
+	if leftovers := ListHostResources(r.layout); len(leftovers) > 0 {
+		t.Errorf("down left:\n%s", strings.Join(leftovers, "\n"))
 	}
-	if now := HostNetwork(); !slices.Equal(now, network) {
-		t.Errorf("the host's network changed:\nbefore %v\nafter  %v", network, now)
+	if networkAfter := ListHostNetwork(); !slices.Equal(networkAfter, networkBefore) {
+		t.Errorf("the host's network changed:\nbefore %v\nafter  %v", networkBefore, networkAfter)
 	}
 	entries, _ := os.ReadDir(r.layout.Root)
 	for _, e := range entries {
@@ -119,62 +119,64 @@ func TestDownLeavesNothing(t *testing.T) {
 }
 
 func TestVolumesOutliveAPowerCutAndGrow(t *testing.T) {
-	r := newRig(t)
-	r.cluster("up", "--nodes", "1")
-	r.workload()
+	r := newTestRig(t)
+	r.runCLI("up", "--nodes", "1")
+	r.deployEtcd()
 	r.etcdctl("put", "k", "kept")
-	r.cluster("stop-node", "node-1")
-	r.cluster("start-node", "node-1")
-	r.eventually("1", "get", "statefulset", "etcd", "-o", "jsonpath={.status.readyReplicas}")
-	r.eventually("kept", "exec", "etcd-0", "--", "/etcdctl", "--endpoints=http://etcd:2379", "get", "k", "--print-value-only")
+	r.runCLI("stop-node", "node-1")
+	r.runCLI("start-node", "node-1")
+	r.waitForOutput("1", "get", "statefulset", "etcd", "-o", "jsonpath={.status.readyReplicas}")
+	r.waitForOutput("kept", "exec", "etcd-0", "--", "/etcdctl", "--endpoints=http://etcd:2379", "get", "k", "--print-value-only")
 	r.kubectl("patch", "pvc", "data-etcd-0", "-p", `{"spec":{"resources":{"requests":{"storage":"600Mi"}}}}`)
-	r.eventually("600Mi", "get", "pvc", "data-etcd-0", "-o", "jsonpath={.status.capacity.storage}")
+	r.waitForOutput("600Mi", "get", "pvc", "data-etcd-0", "-o", "jsonpath={.status.capacity.storage}")
 	r.kubectl("delete", "statefulset", "etcd")
 	r.kubectl("delete", "pvc", "data-etcd-0")
-	r.eventually("", "get", "pv", "-o", "name")
-	if left := loops(r.layout); len(left) > 0 {
-		t.Errorf("a deleted volume left %v", left)
+	r.waitForOutput("", "get", "pv", "-o", "name")
+	if leftovers := listLoopDevices(r.layout); len(leftovers) > 0 {
+		t.Errorf("a deleted volume left %v", leftovers)
 	}
 }
 
 func TestRemovedNodeIsReplaced(t *testing.T) {
-	r := newRig(t)
-	r.cluster("up", "--nodes", "2")
-	r.cluster("cut", "node-2")
-	r.eventually("Unknown", "get", "node", "node-2", "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].status}`)
-	r.cluster("heal", "node-2")
-	r.eventually("True", "get", "node", "node-2", "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].status}`)
-	r.cluster("remove-node", "node-2", "--delete-object")
-	r.cluster("up", "--nodes", "2")
-	r.eventually("node-1 node-3", "get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")
+	r := newTestRig(t)
+	r.runCLI("up", "--nodes", "2")
+	r.runCLI("cut", "node-2")
+	r.waitForOutput("Unknown", "get", "node", "node-2", "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].status}`)
+	r.runCLI("heal", "node-2")
+	r.waitForOutput("True", "get", "node", "node-2", "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].status}`)
+	r.runCLI("remove-node", "node-2", "--delete-object")
+	r.runCLI("up", "--nodes", "2")
+	r.waitForOutput("node-1 node-3", "get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")
 }
 
-// Every family carries a pod's question to DNS and to a Service, from the node of the server and from another.
+// TestFamilies verifies that, with IPv6 and dual stack, a pod reaches DNS and a Service both from the server's node
+// and from another node.
 func TestFamilies(t *testing.T) {
 	for _, family := range []string{"ipv6", "dual"} {
 		t.Run(family, func(t *testing.T) {
-			r := newRig(t)
-			r.cluster("up", "--nodes", "2", "--family", family, "--cluster-domain", "lab.test")
-			r.workload()
+			r := newTestRig(t)
+			r.runCLI("up", "--nodes", "2", "--family", family, "--cluster-domain", "lab.test")
+			r.deployEtcd()
 			for _, node := range []string{"node-1", "node-2"} {
 				pod := "ask-" + node
-				r.kubectl("apply", "-f", asker(r, pod, node))
-				r.eventually("Succeeded", "get", "pod", pod, "-o", "jsonpath={.status.phase}")
+				r.kubectl("apply", "-f", writeClientPodManifest(r, pod, node))
+				r.waitForOutput("Succeeded", "get", "pod", pod, "-o", "jsonpath={.status.phase}")
 			}
 		})
 	}
 }
 
-// asker writes the manifest of a pod on the given node that asks etcd by its Service's full name.
-func asker(r *rig, pod, node string) string {
+// writeClientPodManifest writes the manifest of a pod on the given node that queries etcd by the FQDN of its Service.
+// It returns the path.
+func writeClientPodManifest(r *testRig, pod, node string) string {
 	r.Helper()
-	text, err := os.ReadFile("testdata/asker.yaml")
+	text, err := os.ReadFile("testdata/client.yaml")
 	if err != nil {
 		r.Fatal(err)
 	}
 	path := filepath.Join(r.layout.Root, pod+".yaml")
-	filled := strings.NewReplacer("POD", pod, "NODE", node).Replace(string(text))
-	if err := os.WriteFile(path, []byte(filled), 0o600); err != nil {
+	manifest := strings.NewReplacer("POD", pod, "NODE", node).Replace(string(text))
+	if err := os.WriteFile(path, []byte(manifest), 0o600); err != nil {
 		r.Fatal(fmt.Errorf("write manifest: %w", err))
 	}
 	return path

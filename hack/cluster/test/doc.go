@@ -1,3 +1,3 @@
-// Package test runs whole clusters of its own and looks at what they do to the machine. It needs root and the built
-// binaries: make cluster-test says where they are; without that the tests are skipped.
+// Package test starts dedicated clusters and verifies their behavior and their effects on the host. The tests need
+// root and the built binaries. They are skipped unless $QUORATE_CLUSTER_BIN is set, as `make cluster-test` does.
 package test

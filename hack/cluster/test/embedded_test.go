@@ -19,10 +19,10 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// TestEmbedded takes an embedded cluster with Quorate through its life. The steps build on each other.
+// TestEmbedded verifies the life cycle of an embedded cluster that runs Quorate. Each step depends on the previous ones.
 func TestEmbedded(t *testing.T) {
-	r := newRig(t)
-	r.cluster("up", "--embedded")
+	r := newTestRig(t)
+	r.runCLI("up", "--embedded")
 	r.kubectl("apply", "-k", "../../../config/default")
 	r.kubectl("wait", "crd", "--all", "--for=condition=Established")
 	r.kubectl("apply", "-f", "../../../config/samples/etcdcluster.yaml")
@@ -31,52 +31,52 @@ func TestEmbedded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	step := func(name string, run func(*rig, *state.Cluster)) {
-		t.Run(name, func(t *testing.T) { run(&rig{T: t, layout: r.layout}, c) })
+	runStep := func(name string, run func(*testRig, *state.Cluster)) {
+		t.Run(name, func(t *testing.T) { run(&testRig{T: t, layout: r.layout}, c) })
 	}
-	step("listens on loopback only", checkListeners)
-	step("authenticates clients", checkAuthentication)
-	step("explains what it cannot do", checkUnsupported)
-	step("follows probes and ConfigMaps", checkLivenessAndConfigMap)
-	step("runs beside another cluster, which ends with its folder", func(r *rig, _ *state.Cluster) {
-		other := newRig(r.T)
-		other.cluster("up", "--embedded")
-		if err := os.RemoveAll(other.layout.Records()); err != nil {
+	runStep("listens on loopback only", checkListeners)
+	runStep("authenticates clients", checkAuthentication)
+	runStep("explains what it cannot do", checkUnsupported)
+	runStep("follows probes and ConfigMaps", checkLivenessAndConfigMap)
+	runStep("coexists with a second cluster, which stops when its state is deleted", func(r *testRig, _ *state.Cluster) {
+		otherRig := newTestRig(r.T)
+		otherRig.runCLI("up", "--embedded")
+		if err := os.RemoveAll(otherRig.layout.DaemonsDir()); err != nil {
 			r.Fatal(err)
 		}
-		r.waitFor("the other cluster to end", func() bool { return len(other.embeddedProcesses()) == 0 })
-		r.cluster("status")
+		r.waitFor("the other cluster to end", func() bool { return len(otherRig.embeddedProcesses()) == 0 })
+		r.runCLI("status")
 	})
-	step("recovers after a kill and a port conflict", checkRecovery)
+	runStep("recovers after a kill and a port conflict", checkRecovery)
 
-	r.cluster("down")
-	if left := r.embeddedProcesses(); len(left) > 0 {
-		t.Errorf("processes are left: %v", left)
+	r.runCLI("down")
+	if leftovers := r.embeddedProcesses(); len(leftovers) > 0 {
+		t.Errorf("processes are left: %v", leftovers)
 	}
 }
 
-// embeddedProcesses returns the /proc folders of the processes whose program is in the state folder.
-func (r *rig) embeddedProcesses() (found []string) {
+// embeddedProcesses returns the /proc directories of the processes whose binary is in the state directory.
+func (r *testRig) embeddedProcesses() (procDirs []string) {
 	dirs, _ := filepath.Glob("/proc/[0-9]*")
 	for _, dir := range dirs {
 		if line, _ := os.ReadFile(dir + "/cmdline"); strings.HasPrefix(string(line), r.layout.Root+"/") {
-			found = append(found, dir)
+			procDirs = append(procDirs, dir)
 		}
 	}
-	return found
+	return procDirs
 }
 
-func (r *rig) waitFor(what string, done func() bool) {
+func (r *testRig) waitFor(description string, done func() bool) {
 	r.Helper()
 	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			r.Fatalf("timed out waiting for %s", what)
+			r.Fatalf("timed out waiting for %s", description)
 		}
 	}
 }
 
-// wantFailure runs a program of the cluster, and expects it to fail with one line that contains want.
-func (r *rig) wantFailure(want, name string, args ...string) {
+// assertFailure runs a binary of the cluster, and expects it to fail with one line that contains want.
+func (r *testRig) assertFailure(want, name string, args ...string) {
 	r.Helper()
 	out, err := exec.Command(r.layout.Bin(name), args...).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), want) || strings.Count(string(out), "\n") != 1 {
@@ -84,13 +84,13 @@ func (r *rig) wantFailure(want, name string, args ...string) {
 	}
 }
 
-func checkListeners(r *rig, _ *state.Cluster) {
-	owned := map[string]bool{}
+func checkListeners(r *testRig, _ *state.Cluster) {
+	openFiles := map[string]bool{}
 	for _, dir := range r.embeddedProcesses() {
 		descriptors, _ := filepath.Glob(dir + "/fd/*")
 		for _, descriptor := range descriptors {
 			target, _ := os.Readlink(descriptor)
-			owned[target] = true
+			openFiles[target] = true
 		}
 	}
 	count := 0
@@ -98,20 +98,20 @@ func checkListeners(r *rig, _ *state.Cluster) {
 		text, _ := os.ReadFile("/proc/net/" + table)
 		for line := range strings.Lines(string(text)) {
 			// A listener has no remote port. Addresses are little-endian hexadecimal, so 127.x.x.x ends in 7F.
-			if fields := strings.Fields(line); owned["socket:["+fields[9]+"]"] && strings.HasSuffix(fields[2], ":0000") {
+			if fields := strings.Fields(line); openFiles["socket:["+fields[9]+"]"] && strings.HasSuffix(fields[2], ":0000") {
 				if count++; !strings.Contains(fields[1], "7F:") {
 					r.Errorf("a %s socket listens on %s", table, fields[1])
 				}
 			}
 		}
 	}
-	if members := 3 * len(embedded.MemberPorts); count <= members {
-		r.Errorf("found %d listeners, and the members alone have %d", count, members)
+	if memberListeners := 3 * len(embedded.MemberPorts); count <= memberListeners {
+		r.Errorf("found %d listeners, and the members alone have %d", count, memberListeners)
 	}
 }
 
-func checkAuthentication(r *rig, c *state.Cluster) {
-	succeeds := func(port uint16, path, certificate string) bool {
+func checkAuthentication(r *testRig, c *state.Cluster) {
+	canGet := func(port uint16, path, certificate string) bool {
 		config := &tls.Config{InsecureSkipVerify: true}
 		if certificate != "" {
 			config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
@@ -133,7 +133,7 @@ func checkAuthentication(r *rig, c *state.Cluster) {
 		{network.LoopbackKubeletPort, "/containerLogs/default/demo-0/member", "apiserver-kubelet", "scheduler"},
 	} {
 		for certificate, want := range map[string]bool{endpoint.allowed: true, endpoint.denied: false, "": false} {
-			if got := succeeds(endpoint.port, endpoint.path, certificate); got != want {
+			if got := canGet(endpoint.port, endpoint.path, certificate); got != want {
 				r.Errorf("port %d with certificate %q: success is %t, want %t", endpoint.port, certificate, got, want)
 			}
 		}
@@ -143,15 +143,15 @@ func checkAuthentication(r *rig, c *state.Cluster) {
 	}
 }
 
-func checkUnsupported(r *rig, _ *state.Cluster) {
-	r.wantFailure("CLUSTER=kind", "kubectl", "--kubeconfig", r.layout.Kubeconfig(), "exec", "demo-0", "--", "sh")
-	r.wantFailure("CLUSTER=local", "quorate-cluster", "--state", r.layout.Root, "stop-node", "node-1")
+func checkUnsupported(r *testRig, _ *state.Cluster) {
+	r.assertFailure("CLUSTER=kind", "kubectl", "--kubeconfig", r.layout.Kubeconfig(), "exec", "demo-0", "--", "sh")
+	r.assertFailure("CLUSTER=local", "quorate-cluster", "--state", r.layout.Root, "stop-node", "node-1")
 	r.kubectl("run", "web", "--image=nginx")
 	r.kubectl("wait", "pod/web", "--for=jsonpath={.status.containerStatuses[0].state.waiting.reason}=ErrImagePull")
 	r.kubectl("delete", "pod/web", "--timeout=30s")
 }
 
-func checkLivenessAndConfigMap(r *rig, _ *state.Cluster) {
+func checkLivenessAndConfigMap(r *testRig, _ *state.Cluster) {
 	image := r.layout.Bin("images/shell:test")
 	if err := os.Symlink("/bin/sh", image); err != nil && !os.IsExist(err) {
 		r.Fatal(err)
@@ -165,31 +165,31 @@ func checkLivenessAndConfigMap(r *rig, _ *state.Cluster) {
 	r.kubectl("delete", "pod/unhealthy", "--timeout=30s")
 }
 
-func checkRecovery(r *rig, c *state.Cluster) {
+func checkRecovery(r *testRig, c *state.Cluster) {
 	memberIDs := func() string { return r.kubectl("get", "etcd/demo", "-o", "jsonpath={.status.members[*].id}") }
-	before, set := memberIDs(), daemon.Set{Dir: r.layout.Records()}
-	for _, name := range set.Names() {
-		if pid := set.PID(name); pid == 0 || syscall.Kill(pid, syscall.SIGKILL) != nil {
+	idsBefore, daemons := memberIDs(), daemon.Set{Dir: r.layout.DaemonsDir()}
+	for _, name := range daemons.Names() {
+		if pid := daemons.PID(name); pid == 0 || syscall.Kill(pid, syscall.SIGKILL) != nil {
 			r.Fatalf("%s is not running", name)
 		}
 	}
 	r.waitFor("the pods to die with their daemon", func() bool {
-		return len(r.embeddedProcesses()) == 0 && network.CheckPortsFree(c.Plan().ControlPlane()[0], network.LoopbackEtcdPort) == nil
+		return len(r.embeddedProcesses()) == 0 && network.CheckPortsFree(c.Plan().ControlPlaneIPs()[0], network.LoopbackEtcdPort) == nil
 	})
 	for _, port := range []uint16{embedded.MemberPorts[0], network.LoopbackEtcdPort} {
 		listener, err := net.Listen("tcp", c.ControlPlaneAddress(port).String())
 		if err != nil {
 			r.Fatal(err)
 		}
-		r.wantFailure(fmt.Sprintf("port %d is in use", port), "quorate-cluster", "--state", r.layout.Root, "up", "--embedded")
+		r.assertFailure(fmt.Sprintf("port %d is in use", port), "quorate-cluster", "--state", r.layout.Root, "up", "--embedded")
 		_ = listener.Close()
 	}
-	r.cluster("up", "--embedded")
+	r.runCLI("up", "--embedded")
 	for _, condition := range []string{"jsonpath={.status.containerStatuses[0].restartCount}=1", "condition=Ready"} {
 		r.kubectl("wait", "pods", "--all", "--all-namespaces", "--for="+condition, "--timeout=2m")
 	}
 	r.kubectl("wait", "etcd/demo", "--for=condition=Ready", "--timeout=2m")
-	if after := memberIDs(); after != before {
-		r.Errorf("the members are %s, and were %s", after, before)
+	if idsAfter := memberIDs(); idsAfter != idsBefore {
+		r.Errorf("the members are %s, and were %s", idsAfter, idsBefore)
 	}
 }

@@ -1,5 +1,6 @@
-// Command coredns is CoreDNS with only the plugins the test cluster's DNS needs, and etcd, which the tests of clients start by itself.
+// Command coredns is CoreDNS with only the plugins that the test cluster's DNS needs, plus the etcd plugin for the
+// client tests, which run CoreDNS standalone.
 //
-// The template plugin stands in for an upstream resolver: there is no way out of the machine, so every name outside
-// the cluster is answered with NXDOMAIN, as an upstream would.
+// The template plugin replaces an upstream resolver. The cluster has no route out of the host, so the plugin answers
+// every name outside the cluster with NXDOMAIN.
 package main

@@ -1,9 +1,10 @@
-// Command install-kubernetes puts the programs of a Kubernetes control plane, and kubectl, into a folder.
-// Run it in the root of the repository:
+// Command install-kubernetes installs the binaries of a Kubernetes control plane, and kubectl, into a directory. Run
+// it in the root of the repository:
 //
 //	install-kubernetes default|oldest DIR
 //
-// $KUBEBUILDER_ASSETS names programs that are already there, and $KUBERNETES_RELEASE_URL a mirror of the official binaries.
+// $KUBEBUILDER_ASSETS names a directory that already has the binaries. $KUBERNETES_RELEASE_URL names a mirror of the
+// official binaries.
 package main
 
 import (

@@ -1,11 +1,11 @@
-// Command machine says, before anything is built, what keeps this machine from building and running the local Kubernetes, and
-// installs the Debian packages that are missing. It imports next to nothing, so that it answers within seconds.
+// Command machine checks the prerequisites for building and running the local Kubernetes, and installs missing Debian
+// packages. It runs before any other build and has few imports, so that it reports problems within seconds.
 //
-//	machine STATE       the cluster's state folder
-//	machine -browser    only installs Chromium, which nothing but the tests of the explorer's page needs
-//	machine -node       only installs Node.js and npm, which nothing but that page needs
-//	machine -prometheus only installs Prometheus, which nothing but the tests of alerts and dashboard needs
-//	machine -patroni    only installs PostgreSQL, Patroni and a Python client of etcd, which nothing but the tests of clients needs
+//	machine STATE        check the host for a cluster in this state directory
+//	machine -browser     only install Chromium, for the tests of the explorer's page
+//	machine -node        only install Node.js and npm, for building that page
+//	machine -prometheus  only install Prometheus, for the tests of the alerts and the dashboard
+//	machine -patroni     only install PostgreSQL, Patroni and a Python client of etcd, for the client tests
 package main
 
 import (
@@ -28,8 +28,8 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, state string) error {
-	switch state {
+func run(ctx context.Context, arg string) error {
+	switch arg {
 	case "-browser":
 		return host.InstallBrowser(ctx, os.Stdout)
 	case "-node":
@@ -42,8 +42,8 @@ func run(ctx context.Context, state string) error {
 	if err := host.Check(); err != nil {
 		return err
 	}
-	if err := host.CheckRoom(state); err != nil {
+	if err := host.CheckResources(arg); err != nil {
 		return err
 	}
-	return host.Install(ctx, os.Stdout)
+	return host.InstallRequiredPackages(ctx, os.Stdout)
 }

@@ -1,4 +1,4 @@
-// Command pause holds a pod's namespaces open: it reaps orphans and waits to be told to stop.
+// Command pause holds a pod's namespaces open. It reaps orphaned processes until it receives SIGINT or SIGTERM.
 package main
 
 import (
@@ -14,12 +14,12 @@ func main() {
 		if s != syscall.SIGCHLD {
 			return
 		}
-		reap()
+		reapChildren()
 	}
 }
 
-// reap collects every child that has ended; a SIGCHLD may stand for several.
-func reap() {
+// reapChildren reaps all children that have exited, because several exits can result in a single SIGCHLD.
+func reapChildren() {
 	for {
 		pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil)
 		if pid <= 0 || err != nil {

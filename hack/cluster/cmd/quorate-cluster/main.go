@@ -1,4 +1,4 @@
-// Command quorate-cluster runs a real Kubernetes on this machine, to test and show Quorate on.
+// Command quorate-cluster runs a real Kubernetes on this host, for Quorate's tests and demo.
 package main
 
 import (

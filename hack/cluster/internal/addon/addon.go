@@ -10,21 +10,21 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// DNSImage is the image of the cluster's DNS server; every node has it.
+// DNSImage is the image of the cluster's DNS server. It is preloaded on every node.
 const DNSImage = "quorate.local/coredns:1.15.0"
 
 //go:embed manifests.yaml
-var text string
+var manifestsYAML string
 
-var manifests = template.Must(template.New("manifests").Option("missingkey=error").Parse(text))
+var manifestsTemplate = template.Must(template.New("manifests").Option("missingkey=error").Parse(manifestsYAML))
 
-// Manifests renders everything that is applied to a new cluster.
-func Manifests(c *state.Cluster) (string, error) {
+// RenderManifests returns the add-ons of a new cluster as multi-document YAML.
+func RenderManifests(c *state.Cluster) (string, error) {
 	plan := c.Plan()
 	var out strings.Builder
-	err := manifests.Execute(&out, map[string]any{
+	err := manifestsTemplate.Execute(&out, map[string]any{
 		"Domain": c.Domain, "Image": DNSImage, "Provisioner": provision.Name,
-		"ClusterIPs": plan.DNSService(), "Dual": c.Family == network.Dual,
+		"ClusterIPs": plan.DNSServiceIPs(), "Dual": c.Family == network.Dual,
 	})
 	return out.String(), err
 }

@@ -14,7 +14,7 @@ func TestManifestsParse(t *testing.T) {
 	for family, address := range map[network.Family]string{
 		network.IPv4: `["10.96.0.10"]`, network.IPv6: `["fd00:96::a"]`, network.Dual: `["10.96.0.10", "fd00:96::a"]`,
 	} {
-		text, err := Manifests(&state.Cluster{Family: family, Domain: "lab.test"})
+		text, err := RenderManifests(&state.Cluster{Family: family, Domain: "lab.test"})
 		if err != nil {
 			t.Fatal(err)
 		}

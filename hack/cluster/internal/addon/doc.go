@@ -1,2 +1,2 @@
-// Package addon is what a new cluster gets at once: its DNS and its default StorageClass.
+// Package addon renders the add-ons that every new cluster gets: DNS and the default StorageClass.
 package addon

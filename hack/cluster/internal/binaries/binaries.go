@@ -1,5 +1,5 @@
-// Package binaries installs the programs of a Kubernetes control plane, and kubectl, from the first source that has them.
-// It imports only the standard library, so that the download starts within seconds on empty build caches.
+// Package binaries installs the binaries of a Kubernetes control plane, and kubectl, from the first source that has
+// them. It imports only the standard library, so that the download starts within seconds on empty build caches.
 package binaries
 
 import (
@@ -14,8 +14,8 @@ import (
 	"strings"
 )
 
-// Programs are the programs that Install provides.
-var Programs = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl"}
+// Names lists the binaries that Install provides.
+var Names = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl"}
 
 // Release pins one Kubernetes version for each source.
 type Release struct {
@@ -33,7 +33,7 @@ var Releases = map[string]Release{
 // Installer installs a Release.
 type Installer struct {
 	Release Release
-	// Dir is the absolute path of the folder that gets a link for each of Programs.
+	// Dir is the absolute path of the directory that gets a link to each binary.
 	Dir string
 	// Assets is the value of $KUBEBUILDER_ASSETS.
 	Assets string
@@ -45,7 +45,7 @@ type Installer struct {
 	Out io.Writer
 }
 
-// source fills prefix/bin with Programs.
+// source is one way to install the binaries into prefix/bin.
 type source struct {
 	description string
 	prefix      string
@@ -55,16 +55,16 @@ type source struct {
 // completeMarker is written last, so that an interrupted installation is never used.
 const completeMarker = ".complete"
 
-// Install links Programs into Dir. An earlier installation is reused without network access. If a source fails, the next one is tried,
-// except after ErrChecksum.
+// Install links the binaries into Dir. An earlier installation is reused without network access. If a source fails,
+// the next one is tried, except after ErrChecksum.
 func (i Installer) Install(ctx context.Context) error {
-	if i.Release.AnyVersion && i.Assets != "" && hasPrograms(i.Assets) {
-		return i.link(i.Assets)
+	if i.Release.AnyVersion && i.Assets != "" && hasBinaries(i.Assets) {
+		return i.linkBinaries(i.Assets)
 	}
 	sources := i.sources()
 	for _, s := range sources {
-		if _, err := os.Stat(filepath.Join(s.prefix, completeMarker)); err == nil && hasPrograms(filepath.Join(s.prefix, "bin")) {
-			return i.link(filepath.Join(s.prefix, "bin"))
+		if _, err := os.Stat(filepath.Join(s.prefix, completeMarker)); err == nil && hasBinaries(filepath.Join(s.prefix, "bin")) {
+			return i.linkBinaries(filepath.Join(s.prefix, "bin"))
 		}
 	}
 	for _, s := range sources {
@@ -76,7 +76,7 @@ func (i Installer) Install(ctx context.Context) error {
 	}
 	advice := "Check the network and run the command again"
 	if i.Release.AnyVersion {
-		advice += ", or set KUBEBUILDER_ASSETS to a folder with " + strings.Join(Programs, ", ")
+		advice += ", or set KUBEBUILDER_ASSETS to a folder with " + strings.Join(Names, ", ")
 	}
 	return fmt.Errorf("no source of Kubernetes' programs is reachable. %s", advice)
 }
@@ -99,7 +99,7 @@ func (i Installer) installFrom(ctx context.Context, s source) error {
 	if err := s.install(ctx, s.prefix); err != nil {
 		return err
 	}
-	if err := i.link(filepath.Join(s.prefix, "bin")); err != nil {
+	if err := i.linkBinaries(filepath.Join(s.prefix, "bin")); err != nil {
 		return err
 	}
 	fmt.Fprintln(i.Out, "installed", s.description)
@@ -125,29 +125,29 @@ func (i Installer) compile(ctx context.Context, prefix string) error {
 	return cmd.Run()
 }
 
-func hasPrograms(dir string) bool {
-	return !slices.ContainsFunc(Programs, func(name string) bool {
+func hasBinaries(dir string) bool {
+	return !slices.ContainsFunc(Names, func(name string) bool {
 		stat, err := os.Stat(filepath.Join(dir, name))
 		return err != nil || stat.Mode()&0o111 == 0
 	})
 }
 
-// link points the links in Dir at the programs in from, which may be Dir itself.
-func (i Installer) link(from string) error {
-	from, err := filepath.Abs(from)
+// linkBinaries points the links in Dir at the binaries in sourceDir, which may be Dir itself.
+func (i Installer) linkBinaries(sourceDir string) error {
+	sourceDir, err := filepath.Abs(sourceDir)
 	if err != nil {
 		return err
 	}
-	for _, name := range Programs {
-		program, link := filepath.Join(from, name), filepath.Join(i.Dir, name)
-		want, err := os.Stat(program)
+	for _, name := range Names {
+		binary, link := filepath.Join(sourceDir, name), filepath.Join(i.Dir, name)
+		want, err := os.Stat(binary)
 		if err != nil {
 			return err
 		}
-		if have, err := os.Stat(link); err == nil && os.SameFile(have, want) {
+		if current, err := os.Stat(link); err == nil && os.SameFile(current, want) {
 			continue
 		}
-		if err := errors.Join(os.MkdirAll(i.Dir, 0o755), os.RemoveAll(link), os.Symlink(program, link)); err != nil {
+		if err := errors.Join(os.MkdirAll(i.Dir, 0o755), os.RemoveAll(link), os.Symlink(binary, link)); err != nil {
 			return err
 		}
 	}

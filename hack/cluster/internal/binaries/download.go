@@ -25,19 +25,19 @@ func (i Installer) downloadRelease(ctx context.Context, prefix string) error {
 	if err := os.MkdirAll(filepath.Join(prefix, "bin"), 0o755); err != nil {
 		return err
 	}
-	for _, name := range Programs {
+	for _, name := range Names {
 		url := fmt.Sprintf("%s/v%s/bin/%s/%s/%s", strings.TrimSuffix(i.ReleaseURL, "/"), i.Release.Official, runtime.GOOS, runtime.GOARCH, name)
-		if err := i.downloadProgram(ctx, url, filepath.Join(prefix, "bin", name)); err != nil {
+		if err := i.downloadBinary(ctx, url, filepath.Join(prefix, "bin", name)); err != nil {
 			return errors.Join(err, os.RemoveAll(prefix))
 		}
 	}
 	return nil
 }
 
-// downloadProgram makes the file executable only after it has matched the checksum at url.sha256.
-func (i Installer) downloadProgram(ctx context.Context, url, path string) error {
-	var published strings.Builder
-	if err := download(ctx, url+".sha256", &published, 2*sha256.Size, 30*time.Second); err != nil {
+// downloadBinary makes the file executable only after it has matched the checksum at url.sha256.
+func (i Installer) downloadBinary(ctx context.Context, url, path string) error {
+	var wantChecksum strings.Builder
+	if err := download(ctx, url+".sha256", &wantChecksum, 2*sha256.Size, 30*time.Second); err != nil {
 		return err
 	}
 	fmt.Fprintln(i.Out, "downloading", url)
@@ -49,14 +49,14 @@ func (i Installer) downloadProgram(ctx context.Context, url, path string) error 
 	if err := errors.Join(download(ctx, url, io.MultiWriter(file, hash), 1<<30, 15*time.Minute), file.Close()); err != nil {
 		return err
 	}
-	if hex.EncodeToString(hash.Sum(nil)) != published.String() {
+	if hex.EncodeToString(hash.Sum(nil)) != wantChecksum.String() {
 		return fmt.Errorf("%w for %s, so it was deleted. Run the command again, or set KUBERNETES_RELEASE_URL to another mirror", ErrChecksum, url)
 	}
 	return os.Chmod(path, 0o755)
 }
 
-// download copies at most limit bytes of url to out.
-func download(ctx context.Context, url string, out io.Writer, limit int64, timeout time.Duration) error {
+// download copies at most maxBytes of url to out.
+func download(ctx context.Context, url string, out io.Writer, maxBytes int64, timeout time.Duration) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err
@@ -69,6 +69,6 @@ func download(ctx context.Context, url string, out io.Writer, limit int64, timeo
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("GET %s: %s", url, response.Status)
 	}
-	_, err = io.Copy(out, io.LimitReader(response.Body, limit))
+	_, err = io.Copy(out, io.LimitReader(response.Body, maxBytes))
 	return err
 }

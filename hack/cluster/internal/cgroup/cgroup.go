@@ -9,21 +9,21 @@ import (
 	"strings"
 )
 
-// Make creates a group, such as "a/b/c", with its parents, in every hierarchy.
-func Make(group string) error {
-	all, err := hierarchies()
+// Create creates a cgroup, such as "a/b/c", and its parents in every hierarchy.
+func Create(group string) error {
+	trees, err := activeHierarchies()
 	if err != nil {
 		return err
 	}
-	for _, h := range all {
-		if err := h.make(group); err != nil {
+	for _, h := range trees {
+		if err := h.createGroup(group); err != nil {
 			return fmt.Errorf("make cgroup %s: %w", h.path(group), err)
 		}
 	}
 	return nil
 }
 
-func (h hierarchy) make(group string) error {
+func (h hierarchy) createGroup(group string) error {
 	parent := h.root
 	for _, part := range strings.Split(group, "/") {
 		if h.v2 {
@@ -35,8 +35,8 @@ func (h hierarchy) make(group string) error {
 		if err := os.MkdirAll(child, 0o755); err != nil {
 			return err
 		}
-		if h.has("cpuset") {
-			if err := inherit(parent, child, "cpuset.cpus", "cpuset.mems"); err != nil {
+		if h.hasController("cpuset") {
+			if err := copyFromParent(parent, child, "cpuset.cpus", "cpuset.mems"); err != nil {
 				return err
 			}
 		}
@@ -45,8 +45,9 @@ func (h hierarchy) make(group string) error {
 	return nil
 }
 
-// inherit copies files that a new version 1 group starts without and cannot be used without.
-func inherit(parent, child string, files ...string) error {
+// copyFromParent copies control files that are empty in a new version 1 cgroup, and must be set before the cgroup can
+// be used.
+func copyFromParent(parent, child string, files ...string) error {
 	for _, f := range files {
 		text, err := os.ReadFile(filepath.Join(parent, f))
 		if err != nil {
@@ -59,17 +60,17 @@ func inherit(parent, child string, files ...string) error {
 	return nil
 }
 
-// Remove removes a group with all below it. It must hold no process.
+// Remove removes a cgroup and its descendants. They must contain no processes.
 func Remove(group string) error {
-	all, err := mounted()
+	trees, err := mountedHierarchies()
 	if err != nil {
 		return err
 	}
-	var failed []error
-	for _, h := range all {
-		failed = append(failed, removeTree(h.path(group)))
+	var errs []error
+	for _, h := range trees {
+		errs = append(errs, removeTree(h.path(group)))
 	}
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }
 
 func removeTree(dir string) error {

@@ -46,8 +46,8 @@ func saveControllers(root, file string) error {
 	return os.WriteFile(file, enabled, 0o644)
 }
 
-// RestoreControllers disables the controllers that Make or runc has enabled in the root since SaveControllers.
-// A controller stays enabled while another group passes it on to its children: the kernel answers EBUSY.
+// RestoreControllers disables the controllers that Create or runc has enabled in the root since SaveControllers. A
+// controller stays enabled while another cgroup enables it for its children, because the kernel returns EBUSY.
 func RestoreControllers(file string) error { return restoreControllers(mountpoint, file) }
 
 func restoreControllers(root, file string) error {
@@ -55,8 +55,8 @@ func restoreControllers(root, file string) error {
 	if err != nil {
 		return ignoreNotExist(err)
 	}
-	control := filepath.Join(root, subtreeControl)
-	enabled, err := os.ReadFile(control)
+	controlFile := filepath.Join(root, subtreeControl)
+	enabled, err := os.ReadFile(controlFile)
 	if err != nil {
 		return ignoreNotExist(err)
 	}
@@ -64,7 +64,7 @@ func restoreControllers(root, file string) error {
 		if slices.Contains(strings.Fields(string(saved)), name) {
 			continue
 		}
-		if err := os.WriteFile(control, []byte("-"+name), 0o644); err != nil && !errors.Is(err, syscall.EBUSY) {
+		if err := os.WriteFile(controlFile, []byte("-"+name), 0o644); err != nil && !errors.Is(err, syscall.EBUSY) {
 			return fmt.Errorf("disable cgroup controller %s: %w", name, err)
 		}
 	}

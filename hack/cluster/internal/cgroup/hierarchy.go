@@ -21,21 +21,24 @@ type hierarchy struct {
 
 func (h hierarchy) path(group string) string { return filepath.Join(h.root, group) }
 
-func (h hierarchy) has(controller string) bool { return slices.Contains(h.options, controller) }
+func (h hierarchy) hasController(controller string) bool {
+	return slices.Contains(h.options, controller)
+}
 
-// hierarchies lists the trees that groups are made in: one of version 2, or at least one of version 1.
-func hierarchies() ([]hierarchy, error) {
-	all, err := mounted()
+// activeHierarchies returns the trees in which cgroups are created: one of version 2, or at least one of version 1.
+func activeHierarchies() ([]hierarchy, error) {
+	trees, err := mountedHierarchies()
 	if err != nil {
 		return nil, err
 	}
-	return selectHierarchies(all)
+	return selectHierarchies(trees)
 }
 
-// selectHierarchies chooses the version as the kubelet does: 2 if it is mounted at /sys/fs/cgroup, whatever is mounted elsewhere.
-func selectHierarchies(all []hierarchy) ([]hierarchy, error) {
+// selectHierarchies chooses the cgroup version as the kubelet does: version 2 if it is mounted at /sys/fs/cgroup,
+// regardless of other mounts.
+func selectHierarchies(trees []hierarchy) ([]hierarchy, error) {
 	var v1 []hierarchy
-	for _, h := range all {
+	for _, h := range trees {
 		switch {
 		case h.v2 && h.root == mountpoint:
 			return []hierarchy{h}, nil
@@ -49,17 +52,17 @@ func selectHierarchies(all []hierarchy) ([]hierarchy, error) {
 	return v1, nil
 }
 
-// mounted lists every cgroup mount. Container runtimes make groups in all of them.
-func mounted() ([]hierarchy, error) {
+// mountedHierarchies returns every cgroup mount. Container runtimes create cgroups in all of them.
+func mountedHierarchies() ([]hierarchy, error) {
 	mounts, err := mountinfo.GetMounts(nil)
 	return cgroupMounts(mounts), err
 }
 
-func cgroupMounts(mounts []*mountinfo.Info) (all []hierarchy) {
+func cgroupMounts(mounts []*mountinfo.Info) (trees []hierarchy) {
 	for _, m := range mounts {
 		if m.FSType == "cgroup" || m.FSType == "cgroup2" {
-			all = append(all, hierarchy{root: m.Mountpoint, v2: m.FSType == "cgroup2", options: strings.Split(m.VFSOptions, ",")})
+			trees = append(trees, hierarchy{root: m.Mountpoint, v2: m.FSType == "cgroup2", options: strings.Split(m.VFSOptions, ",")})
 		}
 	}
-	return all
+	return trees
 }

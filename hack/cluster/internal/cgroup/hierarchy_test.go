@@ -37,12 +37,12 @@ func TestSelectHierarchies(t *testing.T) {
 	}
 }
 
-func TestInherit(t *testing.T) {
+func TestCopyFromParent(t *testing.T) {
 	parent, child := t.TempDir(), t.TempDir()
 	if err := os.WriteFile(filepath.Join(parent, "cpuset.cpus"), []byte("0-1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := inherit(parent, child, "cpuset.cpus"); err != nil {
+	if err := copyFromParent(parent, child, "cpuset.cpus"); err != nil {
 		t.Fatal(err)
 	}
 	if got, _ := os.ReadFile(filepath.Join(child, "cpuset.cpus")); string(got) != "0-1\n" {

@@ -9,62 +9,62 @@ import (
 	"time"
 )
 
-// Kill ends every process in a group and below it, all at one moment, as a power cut would: nothing runs between the
-// first death and the last. It returns when the group is empty.
+// Kill kills every process in a cgroup and its descendants, and returns when they are empty. To simulate a power
+// failure it freezes the cgroup first, so that no process can react to the death of another.
 func Kill(ctx context.Context, group string) error {
-	all, err := hierarchies()
+	trees, err := activeHierarchies()
 	if err != nil {
 		return err
 	}
-	for _, h := range all {
-		freeze(h, group, true)
+	for _, h := range trees {
+		setFrozen(h, group, true)
 	}
 	defer func() {
-		for _, h := range all {
-			freeze(h, group, false)
+		for _, h := range trees {
+			setFrozen(h, group, false)
 		}
 	}()
 	deadline := time.Now().Add(20 * time.Second)
 	for {
-		left := 0
-		for _, h := range all {
-			left += killOnce(h, group)
+		remaining := 0
+		for _, h := range trees {
+			remaining += killProcesses(h, group)
 		}
-		if left == 0 {
+		if remaining == 0 {
 			return nil
 		}
-		for _, h := range all {
-			freeze(h, group, false) // a frozen version 1 process dies only when thawed
+		for _, h := range trees {
+			setFrozen(h, group, false) // a frozen version 1 process dies only when thawed
 		}
 		if time.Now().After(deadline) || ctx.Err() != nil {
-			return fmt.Errorf("%d processes of %s do not end", left, group)
+			return fmt.Errorf("%d processes of %s do not end", remaining, group)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 }
 
-// freeze stops or resumes a group. A group that does not exist is no error: there is nothing to stop.
-func freeze(h hierarchy, group string, on bool) {
+// setFrozen freezes or thaws a cgroup. It ignores errors, because the cgroup may not exist.
+func setFrozen(h hierarchy, group string, frozen bool) {
 	file, text := filepath.Join(h.path(group), "freezer.state"), "THAWED"
-	if on {
+	if frozen {
 		text = "FROZEN"
 	}
 	if h.v2 {
 		file, text = filepath.Join(h.path(group), "cgroup.freeze"), "0"
-		if on {
+		if frozen {
 			text = "1"
 		}
 	}
-	if h.v2 || h.has("freezer") {
+	if h.v2 || h.hasController("freezer") {
 		_ = os.WriteFile(file, []byte(text), 0o644)
 	}
 }
 
-// killOnce signals whoever is in the group now and says how many there were.
-func killOnce(h hierarchy, group string) int {
-	found := h.listed(group, "cgroup.procs")
-	for _, pid := range found {
+// killProcesses sends SIGKILL to the processes that are in the cgroup now, and returns their number.
+func killProcesses(h hierarchy, group string) int {
+	pids := h.readIDs(group, "cgroup.procs")
+	for _, pid := range pids {
 		_ = syscall.Kill(pid, syscall.SIGKILL)
 	}
-	return len(found)
+	return len(pids)
 }

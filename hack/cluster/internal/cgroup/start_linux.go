@@ -15,17 +15,17 @@ func Start(cmd *exec.Cmd, group string) error {
 	if group == "" {
 		return cmd.Start()
 	}
-	all, err := hierarchies()
+	trees, err := activeHierarchies()
 	if err != nil {
 		return err
 	}
-	if all[0].v2 {
-		return startInside(cmd, all[0].path(group))
+	if trees[0].v2 {
+		return startInCgroupV2(cmd, trees[0].path(group))
 	}
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	for _, h := range all {
+	for _, h := range trees {
 		if err := os.WriteFile(filepath.Join(h.path(group), "cgroup.procs"), []byte(strconv.Itoa(cmd.Process.Pid)), 0o644); err != nil {
 			_ = cmd.Process.Kill()
 			_ = cmd.Wait()
@@ -35,7 +35,7 @@ func Start(cmd *exec.Cmd, group string) error {
 	return nil
 }
 
-func startInside(cmd *exec.Cmd, dir string) error {
+func startInCgroupV2(cmd *exec.Cmd, dir string) error {
 	group, err := os.Open(dir)
 	if err != nil {
 		return fmt.Errorf("join cgroup: %w", err)

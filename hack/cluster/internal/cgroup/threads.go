@@ -9,23 +9,24 @@ import (
 	"strings"
 )
 
-// Threads lists the threads in a group and below it.
-func Threads(group string) ([]int, error) {
-	all, err := hierarchies()
+// ListThreads returns the sorted IDs of the threads in a cgroup and its descendants.
+func ListThreads(group string) ([]int, error) {
+	trees, err := activeHierarchies()
 	var threads []int
-	for _, h := range all {
+	for _, h := range trees {
 		file := "tasks"
 		if h.v2 {
 			file = "cgroup.threads"
 		}
-		threads = append(threads, h.listed(group, file)...)
+		threads = append(threads, h.readIDs(group, file)...)
 	}
 	slices.Sort(threads)
 	return slices.Compact(threads), err
 }
 
-// listed are the IDs in that file of a group, and of all below it. Groups come and go meanwhile.
-func (h hierarchy) listed(group, file string) (ids []int) {
+// readIDs returns the process or thread IDs in the given file of a cgroup and its descendants, except for init and the
+// calling process. It ignores errors, because cgroups are created and removed concurrently.
+func (h hierarchy) readIDs(group, file string) (ids []int) {
 	_ = filepath.WalkDir(h.path(group), func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.IsDir() {
 			return nil

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/network"
 )
 
-func newUp(o *options) *cobra.Command {
+func newUpCommand(o *options) *cobra.Command {
 	var nodes int
 	var family, domain string
 	var controlPlane, embedded bool
@@ -20,36 +20,37 @@ func newUp(o *options) *cobra.Command {
 		Short: "Start the cluster, or mend and grow the one there is",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			w := cluster.Wish{Domain: domain, ControlPlane: controlPlane, Embedded: embedded}
+			opts := cluster.UpOptions{Domain: domain, ControlPlane: controlPlane, Embedded: embedded}
 			if cmd.Flags().Changed("nodes") {
 				if nodes < 1 {
 					return fmt.Errorf("--nodes %d: a cluster has at least one node", nodes)
 				}
-				w.Nodes = nodes
+				opts.Nodes = nodes
 			}
 			if family != "" {
 				f, err := network.ParseFamily(family)
 				if err != nil {
 					return err
 				}
-				w.Family = f
+				opts.Family = f
 			}
 			l, err := o.layout()
 			if err != nil {
 				return err
 			}
-			return cluster.Up(cmd.Context(), l, w, cmd.OutOrStdout())
+			return cluster.Up(cmd.Context(), l, opts, cmd.OutOrStdout())
 		},
 	}
 	cmd.Flags().BoolVar(&embedded, "embedded", false, "run pods as plain processes on loopback addresses; needs no root")
 	cmd.Flags().IntVar(&nodes, "nodes", 3, "how many nodes; more than there are adds some")
 	cmd.Flags().StringVar(&family, "family", "", "ipv4, ipv6 or dual (default ipv4)")
-	cmd.Flags().BoolVar(&controlPlane, "control-plane", false, "add node-0, which stands for the control plane's machine: its etcd answers there, and ordinary pods stay away")
+	cmd.Flags().BoolVar(&controlPlane, "control-plane", false,
+		"add node-0, which stands for the control plane's machine: its etcd answers there, and ordinary pods stay away")
 	cmd.Flags().StringVar(&domain, "cluster-domain", "", "DNS domain of the cluster (default cluster.local)")
 	return cmd
 }
 
-func newDown(o *options) *cobra.Command {
+func newDownCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use:   "down",
 		Short: "End the cluster and leave nothing of it on the machine",
@@ -64,7 +65,7 @@ func newDown(o *options) *cobra.Command {
 	}
 }
 
-func newStatus(o *options) *cobra.Command {
+func newStatusCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
 		Short: "Say what runs; the exit code says whether all is well",
@@ -74,12 +75,12 @@ func newStatus(o *options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cluster.Status(cmd.Context(), l, cmd.OutOrStdout())
+			return cluster.PrintStatus(cmd.Context(), l, cmd.OutOrStdout())
 		},
 	}
 }
 
-func newLoad(o *options) *cobra.Command {
+func newLoadCommand(o *options) *cobra.Command {
 	var controlPlane bool
 	cmd := &cobra.Command{
 		Use:   "load IMAGE.tar...",
@@ -90,14 +91,14 @@ func newLoad(o *options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cluster.Load(cmd.Context(), l, paths, controlPlane, cmd.OutOrStdout())
+			return cluster.LoadImages(cmd.Context(), l, paths, controlPlane, cmd.OutOrStdout())
 		},
 	}
 	cmd.Flags().BoolVar(&controlPlane, "control-plane", false, "into the control plane's node, too")
 	return cmd
 }
 
-func newTune(o *options) *cobra.Command {
+func newTuneCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use:       "tune throughput|latency",
 		Short:     "Share the processors for many tests at once, or as Linux does by default",

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/provision"
 )
 
-// newForward is started by up, never by a person.
-func newForward() *cobra.Command {
+// newForwardCommand returns the hidden command that `up` runs as the API server's port forwarder.
+func newForwardCommand() *cobra.Command {
 	var target string
 	cmd := &cobra.Command{
 		Use: "forward", Hidden: true, Args: cobra.NoArgs,
@@ -19,8 +19,8 @@ func newForward() *cobra.Command {
 	return cmd
 }
 
-// newEmbeddedNodes is started by up, never by a person.
-func newEmbeddedNodes(o *options) *cobra.Command {
+// newEmbeddedNodesCommand returns the hidden command that `up` runs as the daemon of the embedded nodes.
+func newEmbeddedNodesCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use: embedded.Daemon, Hidden: true, Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -33,8 +33,8 @@ func newEmbeddedNodes(o *options) *cobra.Command {
 	}
 }
 
-// newProvision is started by up, never by a person.
-func newProvision() *cobra.Command {
+// newProvisionCommand returns the hidden command that `up` runs as the volume provisioner.
+func newProvisionCommand() *cobra.Command {
 	var kubeconfig, root string
 	cmd := &cobra.Command{
 		Use: "provision", Hidden: true, Args: cobra.NoArgs,

@@ -1,2 +1,2 @@
-// Package cli is the command line of quorate-cluster: flags in, calls into package cluster, friendly errors out.
+// Package cli implements the command line of quorate-cluster. It parses flags, calls package cluster, and prints errors.
 package cli

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/image"
 )
 
-func newImage() *cobra.Command {
+func newImageCommand() *cobra.Command {
 	var name, user, out string
 	var binaries, entrypoint []string
 	cmd := &cobra.Command{

@@ -17,7 +17,7 @@ import (
 func Main() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	err := newRoot().ExecuteContext(ctx)
+	err := newRootCommand().ExecuteContext(ctx)
 	if err == nil {
 		return 0
 	}
@@ -30,11 +30,11 @@ func Main() int {
 }
 
 // options are the flags that every command has.
-type options struct{ state string }
+type options struct{ stateDir string }
 
-func (o *options) layout() (state.Layout, error) { return state.NewLayout(o.state) }
+func (o *options) layout() (state.Layout, error) { return state.NewLayout(o.stateDir) }
 
-func newRoot() *cobra.Command {
+func newRootCommand() *cobra.Command {
 	o := &options{}
 	root := &cobra.Command{
 		Use:   "quorate-cluster",
@@ -44,11 +44,11 @@ func newRoot() *cobra.Command {
 			"Several clusters may run side by side, one per state folder.",
 		SilenceUsage: true, SilenceErrors: true,
 	}
-	root.PersistentFlags().StringVar(&o.state, "state", ".cluster", "the folder that holds the cluster; its bin/ has the binaries")
+	root.PersistentFlags().StringVar(&o.stateDir, "state", ".cluster", "the folder that holds the cluster; its bin/ has the binaries")
 	root.AddCommand(
-		newUp(o), newDown(o), newStatus(o), newLoad(o), newImage(), newTune(o),
-		newStopNode(o), newStartNode(o), newCut(o), newHeal(o), newRemoveNode(o),
-		newForward(), newProvision(), newEmbeddedNodes(o),
+		newUpCommand(o), newDownCommand(o), newStatusCommand(o), newLoadCommand(o), newImageCommand(), newTuneCommand(o),
+		newStopNodeCommand(o), newStartNodeCommand(o), newCutCommand(o), newHealCommand(o), newRemoveNodeCommand(o),
+		newForwardCommand(), newProvisionCommand(), newEmbeddedNodesCommand(o),
 	)
 	return root
 }

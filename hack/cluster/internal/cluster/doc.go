@@ -1,2 +1,3 @@
-// Package cluster composes the parts into what a person asks for: up, down, status, and trouble for one node.
+// Package cluster implements the commands of quorate-cluster: starting, stopping and inspecting a cluster, and
+// injecting node faults.
 package cluster

@@ -20,14 +20,15 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/storage"
 )
 
-// keep is what down leaves in the state folder: what was built, and the logs.
-var keep = map[string]bool{"bin": true, "logs": true, "lock": true}
+// preservedEntries are the entries of the state directory that Down does not delete.
+var preservedEntries = map[string]bool{"bin": true, "logs": true, "lock": true}
 
-// Down ends the cluster and leaves nothing of it on the machine. It needs no intact record of the cluster.
+// Down stops the cluster and removes it from the host, except for binaries and logs. It works even if cluster.json is
+// missing or corrupt.
 func Down(ctx context.Context, l state.Layout, out io.Writer) error {
-	say := newTeller(out)
+	progress := newProgressLogger(out)
 	if !hasKubelets(l) {
-		return downEmbedded(ctx, l, say)
+		return downEmbedded(ctx, l, progress)
 	}
 	if err := host.Check(); err != nil {
 		return err
@@ -40,35 +41,35 @@ func Down(ctx context.Context, l state.Layout, out io.Writer) error {
 	if err := cgroup.Kill(ctx, l.Cgroup()); err != nil {
 		return err
 	}
-	set := daemon.Set{Dir: l.Records()}
-	for _, name := range set.Names() {
-		if err := set.Stop(ctx, name, 0); err != nil {
+	daemons := daemon.Set{Dir: l.DaemonsDir()}
+	for _, name := range daemons.Names() {
+		if err := daemons.Stop(ctx, name, 0); err != nil {
 			return err
 		}
 	}
-	say.step("everything has ended")
+	progress.logf("everything has ended")
 	if err := removeNodes(ctx, l); err != nil {
 		return err
 	}
-	if err := removeRest(ctx, l); err != nil {
+	if err := cleanUpHost(ctx, l); err != nil {
 		return err
 	}
-	say.step("nothing is left but %s", l.Bin(""))
+	progress.logf("nothing is left but %s", l.Bin(""))
 	return nil
 }
 
-// removeNodes destroys whatever nodes have left a folder.
+// removeNodes destroys every node that has a directory.
 func removeNodes(ctx context.Context, l state.Layout) error {
 	group, ctx := errgroup.WithContext(ctx)
-	for _, n := range nodesOnDisk(l) {
-		group.Go(func() error { return node.Destroy(ctx, l.Of(n)) })
+	for _, n := range findNodesOnDisk(l) {
+		group.Go(func() error { return node.Destroy(ctx, l.ForNode(n)) })
 	}
 	return group.Wait()
 }
 
-// nodesOnDisk finds nodes by their folders, so that down works without the record too.
-func nodesOnDisk(l state.Layout) []state.Node {
-	var all []state.Node
+// findNodesOnDisk finds nodes by their directories, so that Down does not depend on cluster.json.
+func findNodesOnDisk(l state.Layout) []state.Node {
+	var nodes []state.Node
 	seen := map[int]bool{}
 	for _, parent := range []string{"nodes", "volumes"} {
 		entries, _ := os.ReadDir(filepath.Join(l.Root, parent))
@@ -76,46 +77,46 @@ func nodesOnDisk(l state.Layout) []state.Node {
 			var index int
 			if _, err := fmt.Sscanf(e.Name(), "node-%d", &index); err == nil && !seen[index] {
 				seen[index] = true
-				all = append(all, state.NewNode(index))
+				nodes = append(nodes, state.NewNode(index))
 			}
 		}
 	}
-	return all
+	return nodes
 }
 
-func removeRest(ctx context.Context, l state.Layout) error {
-	failed := []error{storage.UnmountBelow(l.Root), storage.UnmountBelow(l.Run()), os.RemoveAll(l.Run())}
+func cleanUpHost(ctx context.Context, l state.Layout) error {
+	errs := []error{storage.UnmountBelow(l.Root), storage.UnmountBelow(l.RunDir()), os.RemoveAll(l.RunDir())}
 	namespaces, _ := filepath.Glob(network.Path("q" + l.ID + "-*"))
 	for _, ns := range namespaces {
-		failed = append(failed, network.Remove(ctx, filepath.Base(ns)))
+		errs = append(errs, network.Remove(ctx, filepath.Base(ns)))
 	}
-	network.RemoveFolder()
-	failed = append(failed, cgroup.Remove(l.Cgroup()), host.Restore(l.Settings()))
-	if err := errors.Join(failed...); err != nil {
+	network.RemoveNetnsDir()
+	errs = append(errs, cgroup.Remove(l.Cgroup()), host.RestoreSettings(l.KernelSettingsFile()))
+	if err := errors.Join(errs...); err != nil {
 		return err
 	}
 	return removeState(l)
 }
 
-// hasKubelets reports whether the state folder may belong to a cluster with kubelets, even if its record is damaged.
+// hasKubelets reports whether the state directory may belong to a cluster with kubelets, even if cluster.json is corrupt.
 func hasKubelets(l state.Layout) bool {
-	return slices.ContainsFunc([]string{l.Run(), l.Settings(), filepath.Join(l.Root, "nodes")}, func(path string) bool {
+	return slices.ContainsFunc([]string{l.RunDir(), l.KernelSettingsFile(), filepath.Join(l.Root, "nodes")}, func(path string) bool {
 		_, err := os.Stat(path)
 		return err == nil
 	})
 }
 
-// removeState empties the state folder, except for programs and logs.
+// removeState empties the state directory, except for preservedEntries.
 func removeState(l state.Layout) error {
-	var failed []error
+	var errs []error
 	entries, err := os.ReadDir(l.Root)
 	if err != nil {
 		return err
 	}
 	for _, e := range entries {
-		if !keep[e.Name()] {
-			failed = append(failed, os.RemoveAll(filepath.Join(l.Root, e.Name())))
+		if !preservedEntries[e.Name()] {
+			errs = append(errs, os.RemoveAll(filepath.Join(l.Root, e.Name())))
 		}
 	}
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }

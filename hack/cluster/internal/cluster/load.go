@@ -14,9 +14,9 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// Load imports image tarballs into every running node that does not have them. The control plane's node gets few: only
-// what is meant for it runs there.
-func Load(ctx context.Context, l state.Layout, paths []string, controlPlane bool, out io.Writer) error {
+// LoadImages imports image tarballs into every running node that does not have them. It skips the control-plane node
+// unless includeControlPlane is set, because ordinary pods do not run there.
+func LoadImages(ctx context.Context, l state.Layout, paths []string, includeControlPlane bool, out io.Writer) error {
 	c, err := loadWithKubelets(l)
 	if err != nil {
 		return err
@@ -29,19 +29,19 @@ func Load(ctx context.Context, l state.Layout, paths []string, controlPlane bool
 		}
 		archives = append(archives, a)
 	}
-	nodes := running(c)
-	if !controlPlane {
+	nodes := runningNodes(c)
+	if !includeControlPlane {
 		nodes = slices.DeleteFunc(nodes, state.Node.IsControlPlane)
 	}
-	say := newTeller(out)
+	progress := newProgressLogger(out)
 	var mu sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	for _, n := range nodes {
 		group.Go(func() error {
-			return node.Load(ctx, l.Of(n), archives, func(name string) {
+			return node.LoadImages(ctx, l.ForNode(n), archives, func(name string) {
 				mu.Lock()
 				defer mu.Unlock()
-				say.step("%s has %s", n.Name, name)
+				progress.logf("%s has %s", n.Name, name)
 			})
 		})
 	}

@@ -15,21 +15,21 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// ErrUnwell says that status found something wrong; what, it has printed.
-var ErrUnwell = errors.New("the cluster is not healthy; repair it with make cluster-up, and the same CLUSTER")
+// ErrUnhealthy means that PrintStatus has found and printed a problem.
+var ErrUnhealthy = errors.New("the cluster is not healthy; repair it with make cluster-up, and the same CLUSTER")
 
-// Status prints what runs.
-func Status(ctx context.Context, l state.Layout, out io.Writer) error {
+// PrintStatus prints the state of the cluster's daemons and nodes. It returns ErrUnhealthy if one of them has failed.
+func PrintStatus(ctx context.Context, l state.Layout, out io.Writer) error {
 	c, err := l.Load()
 	if err != nil {
 		return err
 	}
-	if c.Embedded() {
-		return statusEmbedded(ctx, l, c, out)
+	if c.IsEmbedded() {
+		return printEmbeddedStatus(ctx, l, c, out)
 	}
 	ready, apiErr := readyNodes(ctx, l)
-	set := daemon.Set{Dir: l.Records()}
-	well := apiErr == nil
+	daemons := daemon.Set{Dir: l.DaemonsDir()}
+	healthy := apiErr == nil
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	fmt.Fprintf(w, "state\t%s\nkubeconfig\t%s\nfamily\t%s, domain %s\n", l.Root, l.Kubeconfig(), c.Family, c.Domain)
 	server := c.ServerURL()
@@ -37,70 +37,70 @@ func Status(ctx context.Context, l state.Layout, out io.Writer) error {
 		server += " does not answer: " + apiErr.Error()
 	}
 	fmt.Fprintf(w, "API server\t%s\n", server)
-	dead := ended(set, controlplane.Daemons)
-	well = well && dead == ""
-	fmt.Fprintf(w, "control plane\t%s\n", orRunning(dead))
+	exitedNames := listExitedDaemons(daemons, controlplane.Daemons)
+	healthy = healthy && exitedNames == ""
+	fmt.Fprintf(w, "control plane\t%s\n", formatDaemonStatus(exitedNames))
 	if c.HasControlPlane() {
 		fmt.Fprintf(w, "etcd\t%s, with %s, %s and .key\n", etcdURL(c), l.PKI("etcd/ca.crt"), l.PKI("apiserver-etcd-client.crt"))
 	}
 	for _, n := range c.Nodes {
-		text, ok := describe(l.Of(n), set, ready[n.Name])
-		well = well && ok
-		address := network.Join(c.Plan().Node(n.Index))
-		fmt.Fprintf(w, "%s\t%s\t%s\tnsenter --net=%s\n", n.Name, text, address, network.Path(l.Of(n).Netns()))
+		text, ok := describeNode(l.ForNode(n), daemons, ready[n.Name])
+		healthy = healthy && ok
+		address := network.Join(c.Plan().NodeIPs(n.Index))
+		fmt.Fprintf(w, "%s\t%s\t%s\tnsenter --net=%s\n", n.Name, text, address, network.Path(l.ForNode(n).Netns()))
 	}
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	if !well {
-		return ErrUnwell
+	if !healthy {
+		return ErrUnhealthy
 	}
 	return nil
 }
 
 func readyNodes(ctx context.Context, l state.Layout) (map[string]bool, error) {
-	k, err := client(l)
+	clientset, err := newAdminClient(l)
 	if err != nil {
 		return nil, err
 	}
-	return readiness(ctx, k, l)
+	return getNodeReadiness(ctx, clientset, l)
 }
 
-// describe puts a node's state into words; ok is false when it is not as it was left.
-func describe(l state.NodeLayout, set daemon.Set, ready bool) (text string, ok bool) {
+// describeNode returns a node's state as text. A node that was stopped or partitioned on purpose counts as healthy.
+func describeNode(l state.NodeLayout, daemons daemon.Set, ready bool) (text string, healthy bool) {
 	if l.Node.Stopped {
 		return "off", true
 	}
 	names := make([]string, len(node.Daemons))
 	for i, d := range node.Daemons {
-		names[i] = l.Daemon(d)
+		names[i] = l.DaemonName(d)
 	}
-	dead := ended(set, names)
-	text = orRunning(dead)
+	exitedNames := listExitedDaemons(daemons, names)
+	text = formatDaemonStatus(exitedNames)
 	switch {
-	case l.Node.Cut:
-		return text + ", cut off", dead == ""
+	case l.Node.Partitioned:
+		return text + ", cut off", exitedNames == ""
 	case ready:
-		return text + ", Ready", dead == ""
+		return text + ", Ready", exitedNames == ""
 	default:
 		return text + ", not Ready", false
 	}
 }
 
-// ended lists the daemons that do not run.
-func ended(set daemon.Set, names []string) string {
-	var dead []string
+// listExitedDaemons returns the comma-separated names of the daemons that are not running.
+func listExitedDaemons(daemons daemon.Set, names []string) string {
+	var exitedNames []string
 	for _, name := range names {
-		if !set.Alive(name) {
-			dead = append(dead, name)
+		if !daemons.IsRunning(name) {
+			exitedNames = append(exitedNames, name)
 		}
 	}
-	return strings.Join(dead, ", ")
+	return strings.Join(exitedNames, ", ")
 }
 
-func orRunning(dead string) string {
-	if dead == "" {
+func formatDaemonStatus(exitedNames string) string {
+	if exitedNames == "" {
 		return "running"
 	}
-	return "ended: " + dead
+	return "ended: " + exitedNames
 }

@@ -11,42 +11,44 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// Tuning is how the programs of a cluster share the processors.
+// Tuning is a set of CPU scheduling parameters for the processes of a cluster.
 type Tuning struct {
-	// slack is how late a timer may fire.
-	slack  time.Duration
-	policy uint32
-	// daemons is the weight of Kubernetes' own programs. Pods that wait for these retry meanwhile, which takes time too.
-	daemons int
+	// timerSlack is the time by which the kernel may delay a timer.
+	timerSlack  time.Duration
+	schedPolicy uint32
+	// daemonWeight is the CPU weight of the Kubernetes daemons, as a multiple of the default. Pods retry while they
+	// wait for a slow daemon, which costs even more CPU time.
+	daemonWeight int
 }
 
-// Tunings has Linux's defaults, for measuring, and what lets many tests end sooner. A busy Go program sleeps for 20 µs
-// again and again: with a hundred of them, that makes most of the machine's interrupts.
+// Tunings are the available profiles. "latency" has Linux's defaults, for benchmarks. "throughput" lets many parallel
+// tests finish sooner: a busy Go process repeatedly sleeps for 20 µs, and a hundred such processes cause most of the
+// host's interrupts.
 var Tunings = map[string]Tuning{
-	"latency":    {slack: 50 * time.Microsecond, policy: unix.SCHED_NORMAL, daemons: 1},
-	"throughput": {slack: 2 * time.Millisecond, policy: unix.SCHED_BATCH, daemons: 2},
+	"latency":    {timerSlack: 50 * time.Microsecond, schedPolicy: unix.SCHED_NORMAL, daemonWeight: 1},
+	"throughput": {timerSlack: 2 * time.Millisecond, schedPolicy: unix.SCHED_BATCH, daemonWeight: 2},
 }
 
-// Tune changes all that runs in the cluster. New pods inherit it.
+// Tune applies t to all threads of the cluster. New pods inherit the settings.
 func Tune(l state.Layout, t Tuning) error {
 	c, err := loadWithKubelets(l)
 	if err != nil {
 		return err
 	}
 	groups := []string{l.ControlPlaneCgroup()}
-	for _, n := range running(c) {
-		groups = append(groups, l.Of(n).SystemCgroup())
+	for _, n := range runningNodes(c) {
+		groups = append(groups, l.ForNode(n).SystemCgroup())
 	}
 	for _, group := range groups {
-		if err := cgroup.Prefer(group, t.daemons); err != nil {
+		if err := cgroup.SetCPUWeight(group, t.daemonWeight); err != nil {
 			return err
 		}
 	}
-	threads, err := cgroup.Threads(l.Cgroup())
+	threads, err := cgroup.ListThreads(l.Cgroup())
 	for _, thread := range threads {
-		// A thread may have ended, and one that cannot be changed works as before.
-		_ = unix.SchedSetAttr(thread, &unix.SchedAttr{Policy: t.policy}, 0)
-		_ = os.WriteFile(fmt.Sprintf("/proc/%d/timerslack_ns", thread), fmt.Append(nil, t.slack.Nanoseconds()), 0o644)
+		// Errors are ignored: the thread may have exited, and an untuned thread still works.
+		_ = unix.SchedSetAttr(thread, &unix.SchedAttr{Policy: t.schedPolicy}, 0)
+		_ = os.WriteFile(fmt.Sprintf("/proc/%d/timerslack_ns", thread), fmt.Append(nil, t.timerSlack.Nanoseconds()), 0o644)
 	}
 	return err
 }

@@ -19,27 +19,28 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// Wish is what a person wants of a new cluster. Zero fields mean: as it is, or the default.
-type Wish struct {
+// UpOptions describes the requested cluster. A zero field keeps the value of an existing cluster, or selects the
+// default for a new one.
+type UpOptions struct {
 	Nodes  int
 	Family network.Family
 	Domain string
-	// ControlPlane adds a node that stands for the control plane's machine.
+	// ControlPlane adds a node that represents the control plane's machine.
 	ControlPlane bool
 	// Embedded selects nodes that run pods as plain processes.
 	Embedded bool
 }
 
-// Up makes the cluster be as wished and waits until it works. Called again it mends what is missing.
-func Up(ctx context.Context, l state.Layout, w Wish, out io.Writer) error {
-	say := newTeller(out)
-	if w.Embedded {
-		return upEmbedded(ctx, l, w, say)
+// Up starts the cluster and waits until it is ready. For an existing cluster it starts only the missing parts.
+func Up(ctx context.Context, l state.Layout, opts UpOptions, out io.Writer) error {
+	progress := newProgressLogger(out)
+	if opts.Embedded {
+		return upEmbedded(ctx, l, opts, progress)
 	}
 	if err := host.Check(); err != nil {
 		return err
 	}
-	if err := host.Install(ctx, out); err != nil {
+	if err := host.InstallRequiredPackages(ctx, out); err != nil {
 		return err
 	}
 	if err := checkBinaries(l); err != nil {
@@ -50,127 +51,129 @@ func Up(ctx context.Context, l state.Layout, w Wish, out io.Writer) error {
 		return err
 	}
 	defer unlock()
-	c, err := prepare(ctx, l, w)
+	c, err := prepareCluster(ctx, l, opts)
 	if err != nil {
 		return err
 	}
-	say.step("%d nodes, %s, state in %s", len(c.Nodes), c.Family, l.Root)
-	return startAll(ctx, l, c, say)
+	progress.logf("%d nodes, %s, state in %s", len(c.Nodes), c.Family, l.Root)
+	return startAll(ctx, l, c, progress)
 }
 
-// prepare remembers the wish and makes everything that needs no running program.
-func prepare(ctx context.Context, l state.Layout, w Wish) (*state.Cluster, error) {
-	c, err := merge(l, w)
+// prepareCluster saves the cluster's state and sets up its directories, sysctls, certificates, cgroup and
+// control-plane network. It starts no daemon.
+func prepareCluster(ctx context.Context, l state.Layout, opts UpOptions) (*state.Cluster, error) {
+	c, err := mergeOptions(l, opts)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.MakeFolders(l.Images(), l.Run()); err != nil {
+	if err := l.CreateDirs(l.ImagesDir(), l.RunDir()); err != nil {
 		return nil, err
 	}
 	if err := l.Save(c); err != nil {
 		return nil, err
 	}
-	if err := host.Remember(l.Settings()); err != nil {
+	if err := host.SaveSettings(l.KernelSettingsFile()); err != nil {
 		return nil, err
 	}
-	if err := host.AllowWatchers(); err != nil {
+	if err := host.RaiseInotifyLimit(); err != nil {
 		return nil, err
 	}
-	if err := controlplane.MakePKI(l, c); err != nil {
+	if err := controlplane.EnsurePKI(l, c); err != nil {
 		return nil, err
 	}
-	if err := cgroup.Make(l.Cgroup()); err != nil {
+	if err := cgroup.Create(l.Cgroup()); err != nil {
 		return nil, err
 	}
-	// By default a whole cluster would weigh as much as a single thread of a compiler, and a build on the same machine would
-	// make its leases expire. Much more it must not weigh: the kernel's own threads run beside it, also those that do the disks'
-	// work, and at 64 times a probe among them waited up to 234 ms for its turn.
-	if err := cgroup.Prefer(l.Cgroup(), 2); err != nil {
+	// By default the entire cluster has the CPU weight of one compiler thread, so a build on the same host would make
+	// its leases expire. The weight must not be much higher either, because the cluster competes with kernel threads,
+	// including those for disk I/O. With a factor of 64, a probe that ran next to those threads waited up to 234 ms
+	// for the CPU.
+	if err := cgroup.SetCPUWeight(l.Cgroup(), 2); err != nil {
 		return nil, err
 	}
-	return c, network.MakeControlPlane(ctx, c.Plan(), l.ControlPlaneNetns())
+	return c, network.EnsureControlPlane(ctx, c.Plan(), l.ControlPlaneNetns())
 }
 
-// startAll starts the control plane and the nodes side by side; what needs the API server follows.
-func startAll(ctx context.Context, l state.Layout, c *state.Cluster, say *teller) error {
-	images, err := ownImages(l)
+// startAll starts the control plane and boots the nodes concurrently. It then runs the steps that need the API server.
+func startAll(ctx context.Context, l state.Layout, c *state.Cluster, progress *progressLogger) error {
+	images, err := buildSystemImages(l)
 	if err != nil {
 		return err
 	}
 	group, groupCtx := errgroup.WithContext(ctx)
-	group.Go(func() error { return startControlPlane(groupCtx, l, c, say) })
-	for _, n := range running(c) {
-		group.Go(func() error { return node.Boot(groupCtx, l.Of(n), c, images) })
+	group.Go(func() error { return startControlPlane(groupCtx, l, c, progress) })
+	for _, n := range runningNodes(c) {
+		group.Go(func() error { return node.Boot(groupCtx, l.ForNode(n), c, images) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if err := network.RoutePods(ctx, c.Plan(), l.ControlPlaneNetns(), machines(l, c)); err != nil {
+	if err := network.RoutePods(ctx, c.Plan(), l.ControlPlaneNetns(), networkMachines(l, c)); err != nil {
 		return err
 	}
-	for _, n := range running(c) {
-		if err := node.Join(l.Of(n), c); err != nil {
+	for _, n := range runningNodes(c) {
+		if err := node.Join(l.ForNode(n), c); err != nil {
 			return err
 		}
 	}
-	say.step("nodes booted")
-	if err := waitForNodes(ctx, l, c, running(c)); err != nil {
+	progress.logf("nodes booted")
+	if err := waitForNodes(ctx, l, c, runningNodes(c)); err != nil {
 		return err
 	}
 	if err := labelControlPlane(ctx, l, c); err != nil {
 		return err
 	}
-	say.step("nodes Ready")
+	progress.logf("nodes Ready")
 	if err := waitForDNS(ctx, l); err != nil {
 		return err
 	}
-	say.step("DNS answers")
+	progress.logf("DNS answers")
 	return nil
 }
 
-func startControlPlane(ctx context.Context, l state.Layout, c *state.Cluster, say *teller) error {
+func startControlPlane(ctx context.Context, l state.Layout, c *state.Cluster, progress *progressLogger) error {
 	if err := controlplane.StartServer(ctx, l, c); err != nil {
 		return err
 	}
-	if err := waitForServer(ctx, l); err != nil {
+	if err := waitForAPIServer(ctx, l); err != nil {
 		return err
 	}
-	say.step("API server ready on %s", c.ServerURL())
+	progress.logf("API server ready on %s", c.ServerURL())
 	if err := controlplane.StartClients(l, c); err != nil {
 		return err
 	}
 	return applyAddons(ctx, l, c)
 }
 
-// merge combines the wish with the remembered cluster. What cannot change later is refused.
-func merge(l state.Layout, w Wish) (*state.Cluster, error) {
+// mergeOptions applies opts to the saved cluster, or to a new one. It rejects changes to immutable settings.
+func mergeOptions(l state.Layout, opts UpOptions) (*state.Cluster, error) {
 	c, err := loadOrNew(l)
 	if err != nil {
 		return nil, err
 	}
-	if err := mergeNodeKind(l, c, w); err != nil {
+	if err := mergeNodeKind(l, c, opts); err != nil {
 		return nil, err
 	}
-	if w.Family != "" && w.Family != c.Family && len(c.Nodes) > 0 {
-		return nil, fmt.Errorf("this cluster is %s and stays so; for %s take it down first, or use another --state", c.Family, w.Family)
+	if opts.Family != "" && opts.Family != c.Family && len(c.Nodes) > 0 {
+		return nil, fmt.Errorf("this cluster is %s and stays so; for %s take it down first, or use another --state", c.Family, opts.Family)
 	}
-	if w.Domain != "" && w.Domain != c.Domain && len(c.Nodes) > 0 {
-		return nil, fmt.Errorf("this cluster's domain is %s and stays so; for %s take it down first, or use another --state", c.Domain, w.Domain)
+	if opts.Domain != "" && opts.Domain != c.Domain && len(c.Nodes) > 0 {
+		return nil, fmt.Errorf("this cluster's domain is %s and stays so; for %s take it down first, or use another --state", c.Domain, opts.Domain)
 	}
-	if w.Family != "" {
-		c.Family = w.Family
+	if opts.Family != "" {
+		c.Family = opts.Family
 	}
-	if w.Domain != "" {
-		c.Domain = w.Domain
+	if opts.Domain != "" {
+		c.Domain = opts.Domain
 	}
-	if w.Nodes == 0 && c.Ordinary() == 0 {
-		w.Nodes = 3
+	if opts.Nodes == 0 && c.WorkerCount() == 0 {
+		opts.Nodes = 3
 	}
-	if w.Nodes > 0 && w.Nodes < c.Ordinary() {
-		return nil, fmt.Errorf("there are %d nodes; to have %d, remove some with: quorate-cluster remove-node NAME", c.Ordinary(), w.Nodes)
+	if opts.Nodes > 0 && opts.Nodes < c.WorkerCount() {
+		return nil, fmt.Errorf("there are %d nodes; to have %d, remove some with: quorate-cluster remove-node NAME", c.WorkerCount(), opts.Nodes)
 	}
-	c.Grow(w.Nodes)
-	if w.ControlPlane && !c.HasControlPlane() {
+	c.EnsureWorkers(opts.Nodes)
+	if opts.ControlPlane && !c.HasControlPlane() {
 		c.Nodes = append(c.Nodes, state.ControlPlaneNode())
 	}
 	if c.NextIndex > network.MaxNodes {
@@ -179,7 +182,7 @@ func merge(l state.Layout, w Wish) (*state.Cluster, error) {
 	return c, nil
 }
 
-// checkBinaries names what has not been built.
+// checkBinaries returns an error that names the first binary that has not been built.
 func checkBinaries(l state.Layout) error {
 	for _, name := range []string{
 		"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl",
@@ -193,31 +196,33 @@ func checkBinaries(l state.Layout) error {
 	return nil
 }
 
-// teller prints what has been reached, and when.
-type teller struct {
+// progressLogger prints each completed step with the elapsed time.
+type progressLogger struct {
 	out   io.Writer
 	start time.Time
 }
 
-func newTeller(out io.Writer) *teller { return &teller{out: out, start: time.Now()} }
-
-func (t *teller) step(format string, args ...any) {
-	fmt.Fprintf(t.out, "%5.1f s  %s\n", time.Since(t.start).Seconds(), fmt.Sprintf(format, args...))
+func newProgressLogger(out io.Writer) *progressLogger {
+	return &progressLogger{out: out, start: time.Now()}
 }
 
-// ownImages makes the images every node needs.
-func ownImages(l state.Layout) ([]image.Archive, error) {
-	var all []image.Archive
-	for _, own := range ownSpecs(l) {
-		out := filepath.Join(l.Images(), own.file)
-		if err := image.Build(own.spec, out); err != nil {
+func (p *progressLogger) logf(format string, args ...any) {
+	fmt.Fprintf(p.out, "%5.1f s  %s\n", time.Since(p.start).Seconds(), fmt.Sprintf(format, args...))
+}
+
+// buildSystemImages builds the image tarballs that every node needs.
+func buildSystemImages(l state.Layout) ([]image.Archive, error) {
+	var archives []image.Archive
+	for _, img := range systemImages(l) {
+		out := filepath.Join(l.ImagesDir(), img.file)
+		if err := image.Build(img.spec, out); err != nil {
 			return nil, err
 		}
 		archive, err := image.Open(out)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, archive)
+		archives = append(archives, archive)
 	}
-	return all, nil
+	return archives, nil
 }

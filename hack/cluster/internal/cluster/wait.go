@@ -17,10 +17,10 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-const patience = 2 * time.Minute
+const pollTimeout = 2 * time.Minute
 
-// client talks to the API server as the administrator.
-func client(l state.Layout) (kubernetes.Interface, error) {
+// newAdminClient returns a Kubernetes client with the administrator's credentials.
+func newAdminClient(l state.Layout) (kubernetes.Interface, error) {
 	cfg, err := clientcmd.BuildConfigFromFlags("", l.Kubeconfig())
 	if err != nil {
 		return nil, fmt.Errorf("read kubeconfig: %w", err)
@@ -29,28 +29,28 @@ func client(l state.Layout) (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(cfg)
 }
 
-// errExited ends a poll at once: the program that it waits for is no longer running.
+// errExited means that a daemon is no longer running. It stops poll immediately.
 var errExited = errors.New("exited")
 
-// poll repeats check until it has nothing to object to. What it objected to last becomes the error.
-func poll(ctx context.Context, what string, check func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// poll repeats check until it returns nil or errExited. After pollTimeout it returns the last error of check.
+func poll(ctx context.Context, description string, check func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	for {
-		objection := check(ctx)
-		if objection == nil || errors.Is(objection, errExited) {
-			return objection
+		err := check(ctx)
+		if err == nil || errors.Is(err, errExited) {
+			return err
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%s: gave up waiting: %w", what, objection)
+			return fmt.Errorf("%s: gave up waiting: %w", description, err)
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
 
-func waitForServer(ctx context.Context, l state.Layout) error {
-	k, err := client(l)
+func waitForAPIServer(ctx context.Context, l state.Layout) error {
+	clientset, err := newAdminClient(l)
 	if err != nil {
 		return err
 	}
@@ -59,93 +59,93 @@ func waitForServer(ctx context.Context, l state.Layout) error {
 		if err := checkAlive(l, "etcd", name); err != nil {
 			return err
 		}
-		return k.Discovery().RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
+		return clientset.Discovery().RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
 	})
 }
 
 // checkAlive returns errExited for the first of the daemons that is not running.
 func checkAlive(l state.Layout, names ...string) error {
 	for _, name := range names {
-		if !(daemon.Set{Dir: l.Records()}).Alive(name) {
+		if !(daemon.Set{Dir: l.DaemonsDir()}).IsRunning(name) {
 			return fmt.Errorf("%s %w; the cause is at the end of %s. To start anew, run make cluster-down first", name, errExited, l.Log(name))
 		}
 	}
 	return nil
 }
 
-// restarts is how often a kubelet is started again that ends while its node is waited for. All kubelets of this machine
-// make their socket for device plugins in one folder, and one that does so at the same moment as another ends.
-const restarts = 3
+// maxKubeletRestarts limits how often waitForNodes restarts a kubelet that has exited. All kubelets on the host create
+// their device plugin socket in the same directory, and a kubelet exits if it races with another one there.
+const maxKubeletRestarts = 3
 
 // waitForNodes waits until these nodes are Ready.
 func waitForNodes(ctx context.Context, l state.Layout, c *state.Cluster, nodes []state.Node) error {
-	k, err := client(l)
+	clientset, err := newAdminClient(l)
 	if err != nil {
 		return err
 	}
-	again, set := map[string]int{}, daemon.Set{Dir: l.Records()}
+	restartCounts, daemons := map[string]int{}, daemon.Set{Dir: l.DaemonsDir()}
 	return poll(ctx, "nodes (logs in "+l.Log("*.kubelet")+")", func(ctx context.Context) error {
-		ready, err := readiness(ctx, k, l)
+		ready, err := getNodeReadiness(ctx, clientset, l)
 		if err != nil {
 			return err
 		}
-		var late []string
+		var notReady []string
 		for _, n := range nodes {
-			if ready[n.Name] || n.Cut {
+			if ready[n.Name] || n.Partitioned {
 				continue
 			}
-			late = append(late, n.Name+why(l, n))
-			if again[n.Name] < restarts && !set.Alive(l.Of(n).Daemon("kubelet")) {
-				again[n.Name]++
-				if err := node.Join(l.Of(n), c); err != nil {
+			notReady = append(notReady, n.Name+kubeletExitHint(l, n))
+			if restartCounts[n.Name] < maxKubeletRestarts && !daemons.IsRunning(l.ForNode(n).DaemonName("kubelet")) {
+				restartCounts[n.Name]++
+				if err := node.Join(l.ForNode(n), c); err != nil {
 					return err
 				}
 			}
 		}
-		if len(late) > 0 {
-			return fmt.Errorf("not Ready: %s", strings.Join(late, ", "))
+		if len(notReady) > 0 {
+			return fmt.Errorf("not Ready: %s", strings.Join(notReady, ", "))
 		}
 		return nil
 	})
 }
 
-// why adds which of a node's daemons has ended.
-func why(l state.Layout, n state.Node) string {
-	set := daemon.Set{Dir: l.Records()}
-	if name := l.Of(n).Daemon("kubelet"); !set.Alive(name) {
+// kubeletExitHint returns a suffix for an error message if the node's kubelet has exited, and "" otherwise.
+func kubeletExitHint(l state.Layout, n state.Node) string {
+	daemons := daemon.Set{Dir: l.DaemonsDir()}
+	if name := l.ForNode(n).DaemonName("kubelet"); !daemons.IsRunning(name) {
 		return " (its kubelet has ended; see " + l.Log(name) + ")"
 	}
 	return ""
 }
 
-// readiness maps each node to whether it is Ready by the word of the kubelet that runs now: after a power cut the
-// API server repeats what the last one said.
-func readiness(ctx context.Context, k kubernetes.Interface, l state.Layout) (map[string]bool, error) {
-	nodes, err := k.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
+// getNodeReadiness maps each node name to whether its current kubelet has reported Ready. It ignores older heartbeats,
+// because after a power failure the Node still has the status that the previous kubelet wrote.
+func getNodeReadiness(ctx context.Context, clientset kubernetes.Interface, l state.Layout) (map[string]bool, error) {
+	nodes, err := clientset.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return nil, err
 	}
-	set := daemon.Set{Dir: l.Records()}
-	out := map[string]bool{}
+	daemons := daemon.Set{Dir: l.DaemonsDir()}
+	ready := map[string]bool{}
 	for _, n := range nodes.Items {
-		started := set.Since(n.Name + ".kubelet").Truncate(time.Second)
+		kubeletStartTime := daemons.StartTime(n.Name + ".kubelet").Truncate(time.Second)
 		for _, cond := range n.Status.Conditions {
 			if cond.Type == corev1.NodeReady {
-				out[n.Name] = cond.Status == corev1.ConditionTrue && !cond.LastHeartbeatTime.Time.Before(started)
+				ready[n.Name] = cond.Status == corev1.ConditionTrue && !cond.LastHeartbeatTime.Time.Before(kubeletStartTime)
 			}
 		}
 	}
-	return out, nil
+	return ready, nil
 }
 
-// waitForDNS waits until a DNS server serves.
+// waitForDNS waits until a CoreDNS pod is available.
 func waitForDNS(ctx context.Context, l state.Layout) error {
-	k, err := client(l)
+	clientset, err := newAdminClient(l)
 	if err != nil {
 		return err
 	}
 	return poll(ctx, "DNS (see: kubectl -n kube-system get pods)", func(ctx context.Context) error {
-		d, err := k.AppsV1().DaemonSets("kube-system").Get(ctx, "coredns", metav1.GetOptions{})
+		d, err := clientset.AppsV1().DaemonSets("kube-system").Get(ctx, "coredns", metav1.GetOptions{})
 		if err != nil {
 			return err
 		}

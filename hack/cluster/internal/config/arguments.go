@@ -12,24 +12,24 @@ import (
 // SecurePort is where the API server listens in the control plane's namespace.
 const SecurePort = 6443
 
-// Endpoint is the API server's address inside the cluster.
-func Endpoint(c *state.Cluster) netip.AddrPort {
-	if c.Embedded() {
+// APIServerEndpoint returns the API server's address inside the cluster.
+func APIServerEndpoint(c *state.Cluster) netip.AddrPort {
+	if c.IsEmbedded() {
 		return c.ControlPlaneAddress(network.LoopbackAPIServerPort)
 	}
 	return c.ControlPlaneAddress(SecurePort)
 }
 
-// Etcd is the command line of the control plane's etcd. It does not wait for the disk: this data may be lost. Whoever is not
-// in the control plane's namespace needs a client certificate.
-func Etcd(l state.Layout, c *state.Cluster) []string {
-	var outside []string
-	for _, address := range c.Plan().ControlPlane() {
-		outside = append(outside, "https://"+netip.AddrPortFrom(address, network.EtcdPort).String())
+// EtcdArgs returns the command line of the control plane's etcd. It disables fsync, because this data is disposable.
+// Clients outside the control plane's network namespace need a certificate.
+func EtcdArgs(l state.Layout, c *state.Cluster) []string {
+	var externalURLs []string
+	for _, address := range c.Plan().ControlPlaneIPs() {
+		externalURLs = append(externalURLs, "https://"+netip.AddrPortFrom(address, network.EtcdPort).String())
 	}
 	return []string{
 		l.Bin("etcd"), "--name=control-plane", "--data-dir=" + l.EtcdDir(), "--unsafe-no-fsync",
-		"--listen-client-urls=http://127.0.0.1:2379," + strings.Join(outside, ","), "--advertise-client-urls=" + strings.Join(outside, ","),
+		"--listen-client-urls=http://127.0.0.1:2379," + strings.Join(externalURLs, ","), "--advertise-client-urls=" + strings.Join(externalURLs, ","),
 		"--client-cert-auth", "--trusted-ca-file=" + l.PKI("etcd/ca.crt"), "--cert-file=" + l.PKI("etcd/server.crt"), "--key-file=" + l.PKI("etcd/server.key"),
 		"--listen-peer-urls=http://127.0.0.1:2380", "--initial-advertise-peer-urls=http://127.0.0.1:2380",
 		"--initial-cluster=control-plane=http://127.0.0.1:2380", "--quota-backend-bytes=4294967296",
@@ -39,22 +39,22 @@ func Etcd(l state.Layout, c *state.Cluster) []string {
 
 // etcdURL is where the API server reaches etcd.
 func etcdURL(c *state.Cluster) string {
-	if c.Embedded() {
+	if c.IsEmbedded() {
 		return "https://" + c.ControlPlaneAddress(network.LoopbackEtcdPort).String()
 	}
 	return "http://127.0.0.1:2379"
 }
 
-// APIServer is the command line of the API server.
-func APIServer(l state.Layout, c *state.Cluster) []string {
+// APIServerArgs returns the command line of the API server.
+func APIServerArgs(l state.Layout, c *state.Cluster) []string {
 	plan := c.Plan()
 	return []string{
 		l.Bin("kube-apiserver"),
 		"--etcd-servers=" + etcdURL(c),
-		"--advertise-address=" + plan.ControlPlane()[0].String(),
-		"--bind-address=" + plan.Any(),
-		fmt.Sprintf("--secure-port=%d", Endpoint(c).Port()),
-		"--service-cluster-ip-range=" + network.Join(plan.Services()),
+		"--advertise-address=" + plan.ControlPlaneIPs()[0].String(),
+		"--bind-address=" + plan.BindAddress(),
+		fmt.Sprintf("--secure-port=%d", APIServerEndpoint(c).Port()),
+		"--service-cluster-ip-range=" + network.Join(plan.ServiceCIDRs()),
 		"--authorization-mode=Node,RBAC",
 		"--enable-admission-plugins=NodeRestriction",
 		"--allow-privileged=true",
@@ -80,8 +80,9 @@ func APIServer(l state.Layout, c *state.Cluster) []string {
 	}
 }
 
-// Controllers is the command line of kube-controller-manager. Pod ranges are the nodes' own, so it allocates none.
-func Controllers(l state.Layout, c *state.Cluster) []string {
+// ControllerManagerArgs returns the command line of kube-controller-manager. It allocates no pod CIDRs, because each
+// node has a fixed one.
+func ControllerManagerArgs(l state.Layout, c *state.Cluster) []string {
 	plan := c.Plan()
 	return []string{
 		l.Bin("kube-controller-manager"),
@@ -96,8 +97,8 @@ func Controllers(l state.Layout, c *state.Cluster) []string {
 		"--cluster-signing-cert-file=" + l.PKI("ca.crt"),
 		"--cluster-signing-key-file=" + l.PKI("ca.key"),
 		"--requestheader-client-ca-file=" + l.PKI("front-proxy-ca.crt"),
-		"--service-cluster-ip-range=" + network.Join(plan.Services()),
-		"--cluster-cidr=" + network.Join(plan.Pods()),
+		"--service-cluster-ip-range=" + network.Join(plan.ServiceCIDRs()),
+		"--cluster-cidr=" + network.Join(plan.PodCIDRs()),
 		"--allocate-node-cidrs=false",
 		"--node-monitor-period=2s",
 		"--node-monitor-grace-period=20s",
@@ -106,8 +107,8 @@ func Controllers(l state.Layout, c *state.Cluster) []string {
 	}
 }
 
-// Scheduler is the command line of kube-scheduler.
-func Scheduler(l state.Layout) []string {
+// SchedulerArgs returns the command line of kube-scheduler.
+func SchedulerArgs(l state.Layout) []string {
 	return []string{
 		l.Bin("kube-scheduler"),
 		"--kubeconfig=" + l.PKI("scheduler.kubeconfig"),
@@ -120,8 +121,8 @@ func Scheduler(l state.Layout) []string {
 	}
 }
 
-// Kubelet is the command line of a node's kubelet.
-func Kubelet(l state.NodeLayout, c *state.Cluster) []string {
+// KubeletArgs returns the command line of a node's kubelet.
+func KubeletArgs(l state.NodeLayout, c *state.Cluster) []string {
 	return []string{
 		l.Bin("kubelet"),
 		"--config=" + l.Path("kubelet.yaml"),
@@ -129,14 +130,14 @@ func Kubelet(l state.NodeLayout, c *state.Cluster) []string {
 		"--root-dir=" + l.Path("kubelet"),
 		"--cert-dir=" + l.Path("kubelet", "pki"),
 		"--hostname-override=" + l.Node.Name,
-		"--node-ip=" + network.Join(c.Plan().Node(l.Node.Index)),
+		"--node-ip=" + network.Join(c.Plan().NodeIPs(l.Node.Index)),
 		"--node-labels=topology.kubernetes.io/zone=" + l.Node.Zone() + ",topology.kubernetes.io/region=quorate",
-		"--housekeeping-interval=1m", // of the containers' statistics, which nobody reads here
+		"--housekeeping-interval=1m", // container statistics are unused, so they are collected rarely
 		"--v=1",
 	}
 }
 
-// KubeProxy is the command line of a node's kube-proxy.
-func KubeProxy(l state.NodeLayout) []string {
+// KubeProxyArgs returns the command line of a node's kube-proxy.
+func KubeProxyArgs(l state.NodeLayout) []string {
 	return []string{l.Bin("kube-proxy"), "--config=" + l.Path("kube-proxy.yaml")}
 }

@@ -15,33 +15,34 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
-func sample(f network.Family) (state.NodeLayout, *state.Cluster) {
+func newTestCluster(f network.Family) (state.NodeLayout, *state.Cluster) {
 	c := &state.Cluster{Family: f, Domain: "cluster.local", Port: 7443}
-	c.Grow(2)
-	return state.Layout{Root: "/state", ID: "0123abcd"}.Of(c.Nodes[1]), c
+	c.EnsureWorkers(2)
+	return state.Layout{Root: "/state", ID: "0123abcd"}.ForNode(c.Nodes[1]), c
 }
 
 func TestNodeFilesGolden(t *testing.T) {
 	for _, family := range []network.Family{network.IPv4, network.IPv6, network.Dual} {
-		l, c := sample(family)
-		files, err := NodeFiles(l, c)
+		l, c := newTestCluster(family)
+		files, err := RenderNodeFiles(l, c)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for path, text := range files {
-			golden(t, string(family)+"-"+filepath.Base(path), text)
+			assertGolden(t, string(family)+"-"+filepath.Base(path), text)
 		}
 	}
 }
 
-// Ordinary pods must not come to the control plane's node, not even in its first moment.
+// TestControlPlaneNodeIsTainted verifies that the control-plane node registers with its taint, so that ordinary pods
+// are never scheduled on it.
 func TestControlPlaneNodeIsTainted(t *testing.T) {
-	l, c := sample(network.IPv4)
+	l, c := newTestCluster(network.IPv4)
 	for node, tainted := range map[state.Node]bool{state.ControlPlaneNode(): true, l.Node: false} {
-		l := l.Of(node)
-		files, err := NodeFiles(l, c)
+		l := l.ForNode(node)
+		files, err := RenderNodeFiles(l, c)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -59,32 +60,32 @@ func TestControlPlaneNodeIsTainted(t *testing.T) {
 }
 
 func TestArgumentsGolden(t *testing.T) {
-	l, c := sample(network.Dual)
+	l, c := newTestCluster(network.Dual)
 	for name, argv := range map[string][]string{
-		"etcd":                    Etcd(l.Layout, c),
-		"kube-apiserver":          APIServer(l.Layout, c),
-		"kube-controller-manager": Controllers(l.Layout, c),
-		"kube-scheduler":          Scheduler(l.Layout),
-		"kubelet":                 Kubelet(l, c),
-		"kube-proxy":              KubeProxy(l),
+		"etcd":                    EtcdArgs(l.Layout, c),
+		"kube-apiserver":          APIServerArgs(l.Layout, c),
+		"kube-controller-manager": ControllerManagerArgs(l.Layout, c),
+		"kube-scheduler":          SchedulerArgs(l.Layout),
+		"kubelet":                 KubeletArgs(l, c),
+		"kube-proxy":              KubeProxyArgs(l),
 	} {
-		golden(t, "dual-"+name+".args", strings.Join(argv, "\n")+"\n")
+		assertGolden(t, "dual-"+name+".args", strings.Join(argv, "\n")+"\n")
 	}
 }
 
 func TestFilesParse(t *testing.T) {
-	l, c := sample(network.Dual)
-	files, err := NodeFiles(l, c)
+	l, c := newTestCluster(network.Dual)
+	files, err := RenderNodeFiles(l, c)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for path, text := range files {
-		var into map[string]any
+		var parsed map[string]any
 		switch filepath.Ext(path) {
 		case ".yaml":
-			err = yaml.UnmarshalStrict([]byte(text), &into)
+			err = yaml.UnmarshalStrict([]byte(text), &parsed)
 		case ".conflist":
-			err = json.Unmarshal([]byte(text), &into)
+			err = json.Unmarshal([]byte(text), &parsed)
 		}
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
@@ -92,28 +93,28 @@ func TestFilesParse(t *testing.T) {
 	}
 }
 
-// Two clusters on one machine, and two nodes of a cluster, must not share a file outside the state folder, a cgroup or
-// a network name.
+// TestNodesShareNothing verifies that nodes of the same cluster, or of two clusters on one host, share no path, cgroup
+// or network namespace.
 func TestNodesShareNothing(t *testing.T) {
-	_, c := sample(network.IPv4)
-	here := state.Layout{Root: "/state", ID: "0123abcd"}
-	there := state.Layout{Root: "/other", ID: "89efcdab"}
-	a, b, d := here.Of(c.Nodes[0]), here.Of(c.Nodes[1]), there.Of(c.Nodes[0])
-	for what, names := range map[string][]string{
+	_, c := newTestCluster(network.IPv4)
+	layout := state.Layout{Root: "/state", ID: "0123abcd"}
+	otherLayout := state.Layout{Root: "/other", ID: "89efcdab"}
+	a, b, d := layout.ForNode(c.Nodes[0]), layout.ForNode(c.Nodes[1]), otherLayout.ForNode(c.Nodes[0])
+	for kind, names := range map[string][]string{
 		"socket": {a.Socket(), b.Socket(), d.Socket()},
-		"netns":  {a.Netns(), b.Netns(), d.Netns(), here.ControlPlaneNetns(), there.ControlPlaneNetns()},
-		"cgroup": {a.Cgroup(), b.Cgroup(), d.Cgroup(), here.ControlPlaneCgroup(), there.ControlPlaneCgroup()},
+		"netns":  {a.Netns(), b.Netns(), d.Netns(), layout.ControlPlaneNetns(), otherLayout.ControlPlaneNetns()},
+		"cgroup": {a.Cgroup(), b.Cgroup(), d.Cgroup(), layout.ControlPlaneCgroup(), otherLayout.ControlPlaneCgroup()},
 		"folder": {a.Dir(), b.Dir(), d.Dir()},
 		"run":    {a.RunPath(), b.RunPath(), d.RunPath()},
 	} {
 		slices.Sort(names)
 		if len(slices.Compact(slices.Clone(names))) != len(names) {
-			t.Errorf("%s is shared: %v", what, names)
+			t.Errorf("%s is shared: %v", kind, names)
 		}
 	}
 }
 
-func golden(t *testing.T, name, text string) {
+func assertGolden(t *testing.T, name, text string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
 	if *update {

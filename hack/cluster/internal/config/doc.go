@@ -1,3 +1,3 @@
-// Package config renders the configuration files and command lines of everything the cluster runs. It is pure: the
-// same cluster gives the same text.
+// Package config renders the configuration files and command lines of the cluster's daemons. Its functions are pure:
+// the same cluster always yields the same text.
 package config

@@ -8,9 +8,9 @@ import (
 // KubeletClientName is the common name of the certificate with which the API server calls nodes.
 const KubeletClientName = "kube-apiserver-kubelet-client"
 
-// EmbeddedEtcd is the command line of an embedded cluster's etcd. Every user of the machine can reach loopback addresses, so both ports
-// require a client certificate.
-func EmbeddedEtcd(l state.Layout, c *state.Cluster) []string {
+// EmbeddedEtcdArgs returns the command line of an embedded cluster's etcd. Every user of the host can reach loopback
+// addresses, so both ports require a client certificate.
+func EmbeddedEtcdArgs(l state.Layout, c *state.Cluster) []string {
 	peerURL := "https://" + c.ControlPlaneAddress(network.LoopbackEtcdPeerPort).String()
 	argv := []string{
 		l.Bin("etcd"), "--name=control-plane", "--data-dir=" + l.EtcdDir(), "--log-level=warn",
@@ -24,9 +24,9 @@ func EmbeddedEtcd(l state.Layout, c *state.Cluster) []string {
 	return argv
 }
 
-// EmbeddedAPIServer is the command line of an embedded cluster's API server.
-func EmbeddedAPIServer(l state.Layout, c *state.Cluster) []string {
-	return append(APIServer(l, c),
+// EmbeddedAPIServerArgs returns the command line of an embedded cluster's API server.
+func EmbeddedAPIServerArgs(l state.Layout, c *state.Cluster) []string {
+	return append(APIServerArgs(l, c),
 		"--etcd-cafile="+l.PKI("etcd/ca.crt"),
 		"--etcd-certfile="+l.PKI("apiserver-etcd-client.crt"),
 		"--etcd-keyfile="+l.PKI("apiserver-etcd-client.key"),
@@ -36,15 +36,19 @@ func EmbeddedAPIServer(l state.Layout, c *state.Cluster) []string {
 	)
 }
 
-// EmbeddedControllers is the command line of an embedded cluster's controller manager. It runs no controller for endpoints, which must
-// not contain loopback addresses, and none for the node lifecycle, because embedded nodes send no heartbeats.
-func EmbeddedControllers(l state.Layout, c *state.Cluster) []string {
-	return append(Controllers(l, c), "--secure-port=0",
-		// Volumes are neither attached nor expanded. Those controllers would create a plugin folder, and recreate it when it is deleted.
+// EmbeddedControllerManagerArgs returns the command line of an embedded cluster's controller manager. It disables the
+// endpoint controllers, because endpoints must not contain loopback addresses, and the node lifecycle controller,
+// because embedded nodes send no heartbeats.
+func EmbeddedControllerManagerArgs(l state.Layout, c *state.Cluster) []string {
+	return append(ControllerManagerArgs(l, c), "--secure-port=0",
+		// Volumes are neither attached nor expanded. Those controllers would create a plugin directory, and recreate
+		// it when it is deleted.
 		"--controllers=-persistentvolume-attach-detach-controller,-persistentvolume-expander-controller",
 		"--controllers=*,-endpoints-controller,-endpointslice-controller,-endpointslice-mirroring-controller,-node-lifecycle-controller",
 	)
 }
 
-// EmbeddedScheduler is the command line of an embedded cluster's scheduler.
-func EmbeddedScheduler(l state.Layout) []string { return append(Scheduler(l), "--secure-port=0") }
+// EmbeddedSchedulerArgs returns the command line of an embedded cluster's scheduler.
+func EmbeddedSchedulerArgs(l state.Layout) []string {
+	return append(SchedulerArgs(l), "--secure-port=0")
+}

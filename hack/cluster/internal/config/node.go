@@ -8,28 +8,28 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// PauseImage is the image that holds a pod's namespaces; every node has it.
+// PauseImage is the sandbox image, which holds a pod's namespaces. It is preloaded on every node.
 const PauseImage = "quorate.local/pause:1"
 
-// NodeFiles renders the configuration files of one node, by their path.
-func NodeFiles(l state.NodeLayout, c *state.Cluster) (map[string]string, error) {
+// RenderNodeFiles returns the contents of a node's configuration files, keyed by path.
+func RenderNodeFiles(l state.NodeLayout, c *state.Cluster) (map[string]string, error) {
 	plan := c.Plan()
-	in := nodeInput{
-		NodeLayout: l, Domain: c.Domain, Any: plan.Any(), PauseImage: PauseImage,
-		DNS: plan.DNSService()[0].String(), AllPods: network.Join(plan.Pods()),
+	values := nodeTemplateValues{
+		NodeLayout: l, Domain: c.Domain, BindAddress: plan.BindAddress(), PauseImage: PauseImage,
+		DNS: plan.DNSServiceIPs()[0].String(), ClusterCIDR: network.Join(plan.PodCIDRs()),
 	}
-	for _, p := range plan.NodePods(l.Node.Index) {
-		in.Pods = append(in.Pods, podRange{Subnet: p.String(), V6: p.Addr().Is6()})
+	for _, p := range plan.NodePodCIDRs(l.Node.Index) {
+		values.PodRanges = append(values.PodRanges, podRange{Subnet: p.String(), V6: p.Addr().Is6()})
 	}
 	files := map[string]string{}
 	for path, t := range map[string]*template.Template{
-		l.Path("containerd.toml"):         containerd,
-		l.Path("kubelet.yaml"):            kubelet,
-		l.Path("kube-proxy.yaml"):         kubeProxy,
-		l.Path("cni", "quorate.conflist"): cni,
+		l.Path("containerd.toml"):         containerdTemplate,
+		l.Path("kubelet.yaml"):            kubeletTemplate,
+		l.Path("kube-proxy.yaml"):         kubeProxyTemplate,
+		l.Path("cni", "quorate.conflist"): cniTemplate,
 	} {
 		var text strings.Builder
-		if err := t.Execute(&text, in); err != nil {
+		if err := t.Execute(&text, values); err != nil {
 			return nil, err
 		}
 		files[path] = text.String()
@@ -37,11 +37,11 @@ func NodeFiles(l state.NodeLayout, c *state.Cluster) (map[string]string, error) 
 	return files, nil
 }
 
-// nodeInput is what the templates of a node may use.
-type nodeInput struct {
+// nodeTemplateValues is the input of the templates below.
+type nodeTemplateValues struct {
 	state.NodeLayout
-	Domain, Any, DNS, AllPods, PauseImage string
-	Pods                                  []podRange
+	Domain, BindAddress, DNS, ClusterCIDR, PauseImage string
+	PodRanges                                         []podRange
 }
 
 type podRange struct {
@@ -49,12 +49,12 @@ type podRange struct {
 	V6     bool
 }
 
-func parse(name, text string) *template.Template {
+func mustParseTemplate(name, text string) *template.Template {
 	return template.Must(template.New(name).Option("missingkey=error").Parse(text))
 }
 
-// restrict_oom_score_adj: without CAP_SYS_RESOURCE every sandbox would fail otherwise.
-var containerd = parse("containerd", `version = 2
+// containerdTemplate sets restrict_oom_score_adj, because otherwise every sandbox fails on a host without CAP_SYS_RESOURCE.
+var containerdTemplate = mustParseTemplate("containerd", `version = 2
 root = "{{.Path "containerd"}}"
 state = "{{.RunPath "containerd"}}"
 disabled_plugins = [
@@ -96,9 +96,9 @@ disabled_plugins = [
         SystemdCgroup = false
 `)
 
-var kubelet = parse("kubelet", `apiVersion: kubelet.config.k8s.io/v1beta1
+var kubeletTemplate = mustParseTemplate("kubelet", `apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-address: "{{.Any}}"
+address: "{{.BindAddress}}"
 authentication:
   anonymous: {enabled: false}
   webhook: {enabled: true}
@@ -137,20 +137,20 @@ kubeAPIBurst: 200
 eventRecordQPS: 0
 `)
 
-var kubeProxy = parse("kube-proxy", `apiVersion: kubeproxy.config.k8s.io/v1alpha1
+var kubeProxyTemplate = mustParseTemplate("kube-proxy", `apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: nftables
-bindAddress: "{{.Any}}"
-healthzBindAddress: "{{if eq .Any "::"}}[::]{{else}}{{.Any}}{{end}}:10256"
+bindAddress: "{{.BindAddress}}"
+healthzBindAddress: "{{if eq .BindAddress "::"}}[::]{{else}}{{.BindAddress}}{{end}}:10256"
 metricsBindAddress: ""
-clusterCIDR: "{{.AllPods}}"
+clusterCIDR: "{{.ClusterCIDR}}"
 clientConnection: {kubeconfig: "{{.PKI "kube-proxy.kubeconfig"}}"}
 hostnameOverride: "{{.Node.Name}}"
 conntrack: {maxPerCore: 0, min: 0}
 nftables: {minSyncPeriod: 0s, syncPeriod: 30s}
 `)
 
-var cni = parse("cni", `{
+var cniTemplate = mustParseTemplate("cni", `{
   "cniVersion": "1.0.0",
   "name": "quorate-{{.ID}}-{{.Node.Name}}",
   "plugins": [
@@ -158,8 +158,8 @@ var cni = parse("cni", `{
       "type": "bridge", "bridge": "cni0", "isGateway": true, "hairpinMode": true, "ipMasq": false,
       "ipam": {
         "type": "host-local", "dataDir": "{{.RunPath "ipam"}}",
-        "ranges": [{{range $i, $p := .Pods}}{{if $i}}, {{end}}[{"subnet": "{{$p.Subnet}}"}]{{end}}],
-        "routes": [{{range $i, $p := .Pods}}{{if $i}}, {{end}}{"dst": "{{if $p.V6}}::/0{{else}}0.0.0.0/0{{end}}"}{{end}}]
+        "ranges": [{{range $i, $p := .PodRanges}}{{if $i}}, {{end}}[{"subnet": "{{$p.Subnet}}"}]{{end}}],
+        "routes": [{{range $i, $p := .PodRanges}}{{if $i}}, {{end}}{"dst": "{{if $p.V6}}::/0{{else}}0.0.0.0/0{{end}}"}{{end}}]
       }
     },
     {"type": "portmap", "capabilities": {"portMappings": true}, "backend": "nftables", "snat": true}

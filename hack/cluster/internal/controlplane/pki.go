@@ -9,82 +9,83 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-const admins = "system:masters"
+const adminGroup = "system:masters"
 
-// clients are the programs that get a kubeconfig for use inside the cluster.
+// clients are the components that get a kubeconfig for use inside the cluster.
 var clients = []struct{ name, user, group string }{
 	{"controllers", "system:kube-controller-manager", ""},
 	{"scheduler", "system:kube-scheduler", ""},
 	{"kube-proxy", "system:kube-proxy", ""},
-	{"provisioner", "provisioner", admins},
+	{"provisioner", "provisioner", adminGroup},
 }
 
-// MakePKI makes whatever certificates, keys and kubeconfigs do not exist yet.
-func MakePKI(l state.Layout, c *state.Cluster) error {
-	ca, err := pki.OpenAuthority(l.PKI("ca"), "quorate-cluster")
+// EnsurePKI creates the missing certificates and keys, and writes the kubeconfigs.
+func EnsurePKI(l state.Layout, c *state.Cluster) error {
+	ca, err := pki.LoadOrCreateCA(l.PKI("ca"), "quorate-cluster")
 	if err != nil {
 		return err
 	}
-	if err := makeServing(l, c, ca); err != nil {
+	if err := ensureAPIServerCerts(l, c, ca); err != nil {
 		return err
 	}
-	if err := makeEtcd(l, c); err != nil {
+	if err := ensureEtcdCerts(l, c); err != nil {
 		return err
 	}
-	for _, who := range clients {
-		if err := makeClient(l, c, ca, who.name, who.user, who.group); err != nil {
+	for _, client := range clients {
+		if err := ensureClientCredentials(l, c, ca, client.name, client.user, client.group); err != nil {
 			return err
 		}
 	}
 	for _, n := range c.Nodes {
-		if err := makeNode(l, c, ca, n); err != nil {
+		if err := ensureKubeletCredentials(l, c, ca, n); err != nil {
 			return err
 		}
 	}
-	if err := ca.Issue(l.PKI("admin"), pki.Request{CommonName: "admin", Groups: []string{admins}}); err != nil {
+	if err := ca.Issue(l.PKI("admin"), pki.Request{CommonName: "admin", Groups: []string{adminGroup}}); err != nil {
 		return err
 	}
 	return ca.WriteKubeconfig(l.Kubeconfig(), c.ServerURL(), "admin", l.PKI("admin"))
 }
 
-func makeServing(l state.Layout, c *state.Cluster, ca *pki.Authority) error {
-	if err := pki.ServiceAccountKey(l.PKI("service-account")); err != nil {
+func ensureAPIServerCerts(l state.Layout, c *state.Cluster, ca *pki.CA) error {
+	if err := pki.EnsureServiceAccountKey(l.PKI("service-account")); err != nil {
 		return err
 	}
-	front, err := pki.OpenAuthority(l.PKI("front-proxy-ca"), "quorate-cluster-front-proxy")
+	frontProxyCA, err := pki.LoadOrCreateCA(l.PKI("front-proxy-ca"), "quorate-cluster-front-proxy")
 	if err != nil {
 		return err
 	}
-	if err := front.Issue(l.PKI("front-proxy-client"), pki.Request{CommonName: "front-proxy-client"}); err != nil {
+	if err := frontProxyCA.Issue(l.PKI("front-proxy-client"), pki.Request{CommonName: "front-proxy-client"}); err != nil {
 		return err
 	}
 	plan := c.Plan()
 	addresses := []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.IPv6Loopback()}
-	addresses = append(append(addresses, plan.ControlPlane()...), plan.APIService()...)
+	addresses = append(append(addresses, plan.ControlPlaneIPs()...), plan.APIServiceIPs()...)
 	server := pki.Request{CommonName: "kube-apiserver", Addresses: addresses, DNSNames: []string{
 		"localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc." + c.Domain,
 	}}
 	if err := ca.Issue(l.PKI("apiserver"), server); err != nil {
 		return err
 	}
-	return ca.Issue(l.PKI("apiserver-kubelet"), pki.Request{CommonName: config.KubeletClientName, Groups: []string{admins}})
+	return ca.Issue(l.PKI("apiserver-kubelet"), pki.Request{CommonName: config.KubeletClientName, Groups: []string{adminGroup}})
 }
 
-// makeEtcd makes what etcd's clients outside the control plane need. The files are called as kubeadm calls them.
-func makeEtcd(l state.Layout, c *state.Cluster) error {
-	ca, err := pki.OpenAuthority(l.PKI("etcd/ca"), "quorate-cluster-etcd")
+// ensureEtcdCerts creates the certificates for access to etcd from outside the control plane. The file names match
+// kubeadm's.
+func ensureEtcdCerts(l state.Layout, c *state.Cluster) error {
+	ca, err := pki.LoadOrCreateCA(l.PKI("etcd/ca"), "quorate-cluster-etcd")
 	if err != nil {
 		return err
 	}
 	plan := c.Plan()
-	server := pki.Request{CommonName: "control-plane", Addresses: append(plan.ControlPlane(), plan.Node(network.ControlPlaneNode)...)}
+	server := pki.Request{CommonName: "control-plane", Addresses: append(plan.ControlPlaneIPs(), plan.NodeIPs(network.ControlPlaneNode)...)}
 	if err := ca.Issue(l.PKI("etcd/server"), server); err != nil {
 		return err
 	}
 	return ca.Issue(l.PKI("apiserver-etcd-client"), pki.Request{CommonName: "kube-apiserver-etcd-client"})
 }
 
-func makeClient(l state.Layout, c *state.Cluster, ca *pki.Authority, name, user, group string) error {
+func ensureClientCredentials(l state.Layout, c *state.Cluster, ca *pki.CA, name, user, group string) error {
 	r := pki.Request{CommonName: user}
 	if group != "" {
 		r.Groups = []string{group}
@@ -92,20 +93,21 @@ func makeClient(l state.Layout, c *state.Cluster, ca *pki.Authority, name, user,
 	if err := ca.Issue(l.PKI(name), r); err != nil {
 		return err
 	}
-	return ca.WriteKubeconfig(l.PKI(name+".kubeconfig"), insideURL(c), user, l.PKI(name))
+	return ca.WriteKubeconfig(l.PKI(name+".kubeconfig"), inClusterURL(c), user, l.PKI(name))
 }
 
-// makeNode makes one pair for a kubelet: its client certificate is its serving certificate too.
-func makeNode(l state.Layout, c *state.Cluster, ca *pki.Authority, n state.Node) error {
+// ensureKubeletCredentials creates a kubelet's kubeconfig and key pair. The certificate is both its client and its
+// serving certificate.
+func ensureKubeletCredentials(l state.Layout, c *state.Cluster, ca *pki.CA, n state.Node) error {
 	user := "system:node:" + n.Name
 	r := pki.Request{
 		CommonName: user, Groups: []string{"system:nodes"}, DNSNames: []string{n.Name},
-		Addresses: c.Plan().Node(n.Index),
+		Addresses: c.Plan().NodeIPs(n.Index),
 	}
 	if err := ca.Issue(l.PKI(n.Name), r); err != nil {
 		return err
 	}
-	return ca.WriteKubeconfig(l.PKI(n.Name+".kubeconfig"), insideURL(c), user, l.PKI(n.Name))
+	return ca.WriteKubeconfig(l.PKI(n.Name+".kubeconfig"), inClusterURL(c), user, l.PKI(n.Name))
 }
 
-func insideURL(c *state.Cluster) string { return "https://" + config.Endpoint(c).String() }
+func inClusterURL(c *state.Cluster) string { return "https://" + config.APIServerEndpoint(c).String() }

@@ -1,7 +1,6 @@
 package controlplane
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -24,69 +23,58 @@ const (
 // Daemons lists the control plane's daemons in the order they start.
 var Daemons = []string{etcd, apiServer, forwarder, "kube-controller-manager", "kube-scheduler", "provisioner"}
 
-// StartServer starts etcd, the API server and the forwarder. The API server may need seconds more to be ready.
+// StartServer starts etcd, the API server and the forwarder. It does not wait until the API server is ready.
 func StartServer(ctx context.Context, l state.Layout, c *state.Cluster) error {
-	if err := cgroup.Make(l.ControlPlaneCgroup()); err != nil {
+	if err := cgroup.Create(l.ControlPlaneCgroup()); err != nil {
 		return err
 	}
-	set := daemon.Set{Dir: l.Records()}
-	// That of an older build listens to the API server only, which waits for the new one.
-	if pid := set.PID(etcd); pid != 0 && c.HasControlPlane() && !isOpen(pid) {
-		if err := set.Stop(ctx, etcd, 10*time.Second); err != nil {
-			return err
-		}
-	}
-	if err := set.Start(inside(l, etcd, config.Etcd(l, c))); err != nil {
+	daemons := daemon.Set{Dir: l.DaemonsDir()}
+	if err := daemons.Start(newDaemonSpec(l, etcd, config.EtcdArgs(l, c))); err != nil {
 		return err
 	}
-	if err := waitForEtcd(ctx, set, l); err != nil {
+	if err := waitForEtcd(ctx, daemons, l); err != nil {
 		return err
 	}
-	if err := set.Start(inside(l, apiServer, config.APIServer(l, c))); err != nil {
+	if err := daemons.Start(newDaemonSpec(l, apiServer, config.APIServerArgs(l, c))); err != nil {
 		return err
 	}
-	return startForwarder(set, l, c)
+	return startForwarder(daemons, l, c)
 }
 
-// StartClients starts what works through the API server.
+// StartClients starts the daemons that are clients of the API server: the controller manager, the scheduler and the
+// provisioner.
 func StartClients(l state.Layout, c *state.Cluster) error {
-	set := daemon.Set{Dir: l.Records()}
+	daemons := daemon.Set{Dir: l.DaemonsDir()}
 	provisioner := []string{
 		l.Bin("quorate-cluster"), "provision", "--kubeconfig=" + l.PKI("provisioner.kubeconfig"),
 		"--root=" + l.VolumeRoot(),
 	}
 	for _, spec := range []daemon.Spec{
-		inside(l, "kube-controller-manager", config.Controllers(l, c)),
-		inside(l, "kube-scheduler", config.Scheduler(l)),
-		inside(l, "provisioner", provisioner),
+		newDaemonSpec(l, "kube-controller-manager", config.ControllerManagerArgs(l, c)),
+		newDaemonSpec(l, "kube-scheduler", config.SchedulerArgs(l)),
+		newDaemonSpec(l, "provisioner", provisioner),
 	} {
-		if err := set.Start(spec); err != nil {
+		if err := daemons.Start(spec); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func inside(l state.Layout, name string, argv []string) daemon.Spec {
+func newDaemonSpec(l state.Layout, name string, argv []string) daemon.Spec {
 	return daemon.Spec{
 		Name: name, Argv: argv, Log: l.Log(name), Netns: network.Path(l.ControlPlaneNetns()),
 		Cgroup: l.ControlPlaneCgroup(),
 	}
 }
 
-// isOpen reports whether that etcd listens to others than the API server.
-func isOpen(pid int) bool {
-	line, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
-	return bytes.Contains(line, []byte("https://"))
-}
-
-func waitForEtcd(ctx context.Context, set daemon.Set, l state.Layout) error {
+func waitForEtcd(ctx context.Context, daemons daemon.Set, l state.Layout) error {
 	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		pid := set.PID(etcd)
+		pid := daemons.PID(etcd)
 		switch {
 		case pid == 0:
 			return fmt.Errorf("the control plane's etcd ended; its log is %s", l.Log(etcd))
-		case network.Listening(pid, network.EtcdPort):
+		case network.IsListening(pid, network.EtcdPort):
 			return nil
 		case time.Now().After(deadline) || ctx.Err() != nil:
 			return fmt.Errorf("the control plane's etcd does not listen; its log is %s", l.Log(etcd))
@@ -94,14 +82,16 @@ func waitForEtcd(ctx context.Context, set daemon.Set, l state.Layout) error {
 	}
 }
 
-// startForwarder opens the listener here, in the host's namespace, and hands it to a program in the other one.
-func startForwarder(set daemon.Set, l state.Layout, c *state.Cluster) error {
-	if set.Alive(forwarder) {
+// startForwarder opens the listener in the host's network namespace and passes it to the forwarder, which runs in the
+// control plane's.
+func startForwarder(daemons daemon.Set, l state.Layout, c *state.Cluster) error {
+	if daemons.IsRunning(forwarder) {
 		return nil
 	}
 	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: c.Port})
 	if err != nil {
-		return fmt.Errorf("port %d, where this cluster's API server answers, is taken by another program. End that, or make a new cluster: make cluster-down cluster-up CLUSTER=local: %w", c.Port, err)
+		return fmt.Errorf("port %d, where this cluster's API server answers, is taken by another program. "+
+			"End that, or make a new cluster: make cluster-down cluster-up CLUSTER=local: %w", c.Port, err)
 	}
 	defer listener.Close()
 	file, err := listener.File()
@@ -109,13 +99,13 @@ func startForwarder(set daemon.Set, l state.Layout, c *state.Cluster) error {
 		return err
 	}
 	defer file.Close()
-	spec := inside(l, forwarder, []string{l.Bin("quorate-cluster"), "forward", "--target=" + config.Endpoint(c).String()})
+	spec := newDaemonSpec(l, forwarder, []string{l.Bin("quorate-cluster"), "forward", "--target=" + config.APIServerEndpoint(c).String()})
 	spec.Files = []*os.File{file}
-	return set.Start(spec)
+	return daemons.Start(spec)
 }
 
-// FreePort finds a port of 127.0.0.1 that nobody listens on.
-func FreePort() (int, error) {
+// FindFreePort returns an unused TCP port on 127.0.0.1.
+func FindFreePort() (int, error) {
 	l, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return 0, fmt.Errorf("find a free port: %w", err)

@@ -14,14 +14,14 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/cgroup"
 )
 
-// Spec is a program to start.
+// Spec describes a daemon to start.
 type Spec struct {
 	Name string
 	Argv []string
 	Env  []string
 	// Netns is the file of the network namespace to run in; empty means the host's.
 	Netns string
-	// Log receives both outputs, appended.
+	// Log is the file to which stdout and stderr are appended.
 	Log string
 	// Files become descriptors 3 and up.
 	Files []*os.File
@@ -29,16 +29,16 @@ type Spec struct {
 	Cgroup string
 }
 
-// Set is the daemons whose records are kept in one folder.
+// Set is a group of daemons whose records are stored in one directory.
 type Set struct{ Dir string }
 
-// fewerCollections spares the processors: a garbage collection of the API server takes 0.3 s of one, and while it does
-// every etcd on this machine waits for its turn. It costs some hundred megabytes.
-const fewerCollections = "GOGC=400"
+// gcPercentEnv saves CPU time at the cost of a few hundred megabytes. One garbage collection of the API server takes
+// 0.3 s of a core, and delays every etcd on the host.
+const gcPercentEnv = "GOGC=400"
 
-// Start starts the program unless it already runs.
+// Start starts the daemon unless it is already running.
 func (s Set) Start(spec Spec) error {
-	if s.Alive(spec.Name) {
+	if s.IsRunning(spec.Name) {
 		return nil
 	}
 	log, err := os.OpenFile(spec.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
@@ -52,46 +52,47 @@ func (s Set) Start(spec Spec) error {
 	}
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles, cmd.Dir = log, log, spec.Files, "/"
-	cmd.Env = append(append(os.Environ(), fewerCollections), spec.Env...)
+	cmd.Env = append(append(os.Environ(), gcPercentEnv), spec.Env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cgroup.Start(cmd, spec.Cgroup); err != nil {
 		return fmt.Errorf("start %s: %w", spec.Name, err)
 	}
 	go func() { _ = cmd.Wait() }()
-	return s.record(spec.Name, cmd.Process.Pid)
+	return s.saveRecord(spec.Name, cmd.Process.Pid)
 }
 
-// Alive reports whether the recorded program still runs.
-func (s Set) Alive(name string) bool {
-	r, err := s.load(name)
-	return err == nil && r.alive()
+// IsRunning reports whether the named daemon is running.
+func (s Set) IsRunning(name string) bool {
+	r, err := s.loadRecord(name)
+	return err == nil && r.isRunning()
 }
 
-// Names lists the recorded programs, running or not.
+// Names lists the daemons that have a record, whether or not they are running.
 func (s Set) Names() []string {
-	found, _ := filepath.Glob(filepath.Join(s.Dir, "*.json"))
-	for i := range found {
-		found[i] = strings.TrimSuffix(filepath.Base(found[i]), ".json")
+	names, _ := filepath.Glob(filepath.Join(s.Dir, "*.json"))
+	for i := range names {
+		names[i] = strings.TrimSuffix(filepath.Base(names[i]), ".json")
 	}
-	return found
+	return names
 }
 
-// Stop asks the program to end, kills it after grace, and forgets it.
-func (s Set) Stop(ctx context.Context, name string, grace time.Duration) error {
-	r, err := s.load(name)
+// Stop sends SIGTERM to the daemon, kills it after gracePeriod, and deletes its record. A zero gracePeriod kills it
+// immediately.
+func (s Set) Stop(ctx context.Context, name string, gracePeriod time.Duration) error {
+	r, err := s.loadRecord(name)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if grace > 0 {
+	if gracePeriod > 0 {
 		r.signal(syscall.SIGTERM)
-		r.wait(ctx, grace)
+		r.waitForExit(ctx, gracePeriod)
 	}
 	r.signal(syscall.SIGKILL)
-	if !r.wait(ctx, 10*time.Second) {
+	if !r.waitForExit(ctx, 10*time.Second) {
 		return fmt.Errorf("%s (pid %d) does not end", name, r.PID)
 	}
-	return os.Remove(s.file(name))
+	return os.Remove(s.recordPath(name))
 }

@@ -9,61 +9,61 @@ import (
 	"time"
 )
 
-func sleeper(t *testing.T, s Set) Spec {
+func newSleepSpec(t *testing.T, s Set) Spec {
 	t.Helper()
 	return Spec{Name: "sleeper", Argv: []string{"sleep", "60"}, Log: filepath.Join(s.Dir, "sleeper.log")}
 }
 
 func TestStartIsIdempotentAndStopEnds(t *testing.T) {
 	s := Set{Dir: t.TempDir()}
-	if err := s.Start(sleeper(t, s)); err != nil {
+	if err := s.Start(newSleepSpec(t, s)); err != nil {
 		t.Fatal(err)
 	}
 	pid := s.PID("sleeper")
-	if err := s.Start(sleeper(t, s)); err != nil || s.PID("sleeper") != pid || pid == 0 {
+	if err := s.Start(newSleepSpec(t, s)); err != nil || s.PID("sleeper") != pid || pid == 0 {
 		t.Fatalf("started again: %d, then %d, %v", pid, s.PID("sleeper"), err)
 	}
 	if err := s.Stop(context.Background(), "sleeper", time.Second); err != nil {
 		t.Fatal(err)
 	}
-	if s.Alive("sleeper") || len(s.Names()) != 0 {
+	if s.IsRunning("sleeper") || len(s.Names()) != 0 {
 		t.Fatal("it still runs or is still recorded")
 	}
 }
 
-// A pid that was given to another program since must not be touched.
-func TestAnotherProgramsPidIsLeftAlone(t *testing.T) {
+// TestStopIgnoresReusedPID verifies that Stop does not signal a process that has reused the PID of a stale record.
+func TestStopIgnoresReusedPID(t *testing.T) {
 	s := Set{Dir: t.TempDir()}
-	if err := s.Start(sleeper(t, s)); err != nil {
+	if err := s.Start(newSleepSpec(t, s)); err != nil {
 		t.Fatal(err)
 	}
-	victim, err := s.load("sleeper")
+	unrelatedProcess, err := s.loadRecord("sleeper")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer victim.wait(context.Background(), time.Second)
+	defer unrelatedProcess.waitForExit(context.Background(), time.Second)
 	defer func() { _ = s.Stop(context.Background(), "sleeper", 0) }()
-	stale := victim
-	stale.Started--
+	stale := unrelatedProcess
+	stale.StartTicks--
 	text, _ := json.Marshal(stale)
-	if err := os.WriteFile(s.file("stale"), text, 0o600); err != nil {
+	if err := os.WriteFile(s.recordPath("stale"), text, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Stop(context.Background(), "stale", 0); err != nil {
 		t.Fatal(err)
 	}
-	if !victim.alive() {
-		t.Fatal("a program that another record does not name was ended")
+	if !unrelatedProcess.isRunning() {
+		t.Fatal("Stop killed an unrelated process with the same PID")
 	}
 }
 
 func TestParseStat(t *testing.T) {
 	line := "42 (a (b) c) S 1 42 42 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 123456 1 1"
-	if started, zombie, err := parseStat([]byte(line)); started != 123456 || zombie || err != nil {
-		t.Errorf("%d, %t, %v", started, zombie, err)
+	if startTicks, zombie, err := parseStat([]byte(line)); startTicks != 123456 || zombie || err != nil {
+		t.Errorf("%d, %t, %v", startTicks, zombie, err)
 	}
 	if _, zombie, _ := parseStat([]byte("42 (a) Z 1 42 42 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 7 1 1")); !zombie {
-		t.Error("a zombie was taken for alive")
+		t.Error("a zombie was reported as running")
 	}
 	if _, _, err := parseStat([]byte("42 (a) S 1")); err == nil {
 		t.Error("a short line was accepted")

@@ -1,5 +1,5 @@
-// Package daemon starts long-lived programs that outlive the command, and ends only those it started.
+// Package daemon starts processes that outlive the command, and stops only processes that it has started.
 //
-// Each has a record with its pid and the time it started. A pid that has since been given to another program has
-// another start time, and is left alone.
+// Each daemon has a record with its PID and start time. A process that reuses the PID has a different start time, and
+// is never signaled.
 package daemon

@@ -9,14 +9,15 @@ import (
 	"time"
 )
 
-// KillIfOrphaned watches the set until ctx ends. If the record of a running daemon disappears, as when the state folder is deleted,
-// no command could stop that daemon any more. Then it kills all daemons except the calling process, and returns an error.
+// KillIfOrphaned watches the set until ctx is done. If the record of a running daemon disappears, as when the state
+// directory is deleted, no command can stop that daemon any more. KillIfOrphaned then kills all daemons except the
+// calling process, and returns an error.
 func (s Set) KillIfOrphaned(ctx context.Context) error {
-	known := map[string]record{}
-	for !s.hasOrphan(known) {
+	records := map[string]record{}
+	for !s.hasOrphan(records) {
 		for _, name := range s.Names() {
-			if r, err := s.load(name); err == nil {
-				known[name] = r
+			if r, err := s.loadRecord(name); err == nil {
+				records[name] = r
 			}
 		}
 		select {
@@ -25,7 +26,7 @@ func (s Set) KillIfOrphaned(ctx context.Context) error {
 		case <-time.After(500 * time.Millisecond):
 		}
 	}
-	for _, r := range known {
+	for _, r := range records {
 		if r.PID != os.Getpid() {
 			r.signal(syscall.SIGKILL)
 		}
@@ -33,9 +34,9 @@ func (s Set) KillIfOrphaned(ctx context.Context) error {
 	return errors.New("the records in " + s.Dir + " were deleted")
 }
 
-func (s Set) hasOrphan(known map[string]record) bool {
-	for name, r := range known {
-		if _, err := os.Stat(s.file(name)); errors.Is(err, fs.ErrNotExist) && r.alive() {
+func (s Set) hasOrphan(records map[string]record) bool {
+	for name, r := range records {
+		if _, err := os.Stat(s.recordPath(name)); errors.Is(err, fs.ErrNotExist) && r.isRunning() {
 			return true
 		}
 	}

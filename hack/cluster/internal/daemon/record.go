@@ -12,31 +12,31 @@ import (
 	"time"
 )
 
-// record identifies a started program for as long as the machine is up.
+// record uniquely identifies a daemon's process, even if its PID is reused.
 type record struct {
 	PID int `json:"pid"`
-	// Started is the kernel's start time of the pid, in clock ticks since boot.
-	Started uint64 `json:"started"`
-	// Boot is the machine's boot ID: after a reboot no record is alive.
-	Boot string `json:"boot"`
+	// StartTicks is the start time of the process, in clock ticks since boot.
+	StartTicks uint64 `json:"started"`
+	// BootID is the kernel's boot ID. It invalidates the record after a reboot.
+	BootID string `json:"boot"`
 }
 
-func (s Set) file(name string) string { return filepath.Join(s.Dir, name+".json") }
+func (s Set) recordPath(name string) string { return filepath.Join(s.Dir, name+".json") }
 
-func (s Set) record(name string, pid int) error {
-	started, _, err := stat(pid)
+func (s Set) saveRecord(name string, pid int) error {
+	startTicks, _, err := readProcStat(pid)
 	if err != nil {
 		return fmt.Errorf("%s ended as soon as it started; see its log", name)
 	}
-	text, err := json.Marshal(record{PID: pid, Started: started, Boot: bootID()})
+	text, err := json.Marshal(record{PID: pid, StartTicks: startTicks, BootID: bootID()})
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(s.file(name), text, 0o644)
+	return os.WriteFile(s.recordPath(name), text, 0o644)
 }
 
-func (s Set) load(name string) (record, error) {
-	text, err := os.ReadFile(s.file(name))
+func (s Set) loadRecord(name string) (record, error) {
+	text, err := os.ReadFile(s.recordPath(name))
 	if err != nil {
 		return record{}, err
 	}
@@ -47,21 +47,21 @@ func (s Set) load(name string) (record, error) {
 	return r, nil
 }
 
-func (r record) alive() bool {
-	started, zombie, err := stat(r.PID)
-	return err == nil && !zombie && started == r.Started && r.Boot == bootID()
+func (r record) isRunning() bool {
+	startTicks, zombie, err := readProcStat(r.PID)
+	return err == nil && !zombie && startTicks == r.StartTicks && r.BootID == bootID()
 }
 
 func (r record) signal(sig syscall.Signal) {
-	if r.alive() {
+	if r.isRunning() {
 		_ = syscall.Kill(r.PID, sig)
 	}
 }
 
-// wait reports whether the program ended within the time.
-func (r record) wait(ctx context.Context, limit time.Duration) bool {
-	deadline := time.Now().Add(limit)
-	for r.alive() {
+// waitForExit reports whether the process exited within the timeout.
+func (r record) waitForExit(ctx context.Context, timeout time.Duration) bool {
+	deadline := time.Now().Add(timeout)
+	for r.isRunning() {
 		if time.Now().After(deadline) || ctx.Err() != nil {
 			return false
 		}
@@ -70,8 +70,8 @@ func (r record) wait(ctx context.Context, limit time.Duration) bool {
 	return true
 }
 
-// stat reads the start time of a pid, and whether it has ended but not been reaped.
-func stat(pid int) (started uint64, zombie bool, err error) {
+// readProcStat returns the start time of a process, and whether it has exited without being reaped.
+func readProcStat(pid int) (startTicks uint64, zombie bool, err error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0, false, err
@@ -79,14 +79,15 @@ func stat(pid int) (started uint64, zombie bool, err error) {
 	return parseStat(text)
 }
 
-// parseStat reads fields 3 and 22; the name in field 2 may hold spaces and parentheses.
-func parseStat(text []byte) (started uint64, zombie bool, err error) {
+// parseStat reads fields 3 (state) and 22 (start time) of /proc/PID/stat. The name in field 2 may contain spaces and
+// parentheses.
+func parseStat(text []byte) (startTicks uint64, zombie bool, err error) {
 	fields := bytes.Fields(text[bytes.LastIndexByte(text, ')')+1:])
 	if len(fields) < 20 {
 		return 0, false, fmt.Errorf("unexpected /proc stat: %q", text)
 	}
-	started, err = strconv.ParseUint(string(fields[19]), 10, 64)
-	return started, fields[0][0] == 'Z' || fields[0][0] == 'X', err
+	startTicks, err = strconv.ParseUint(string(fields[19]), 10, 64)
+	return startTicks, fields[0][0] == 'Z' || fields[0][0] == 'X', err
 }
 
 func bootID() string {
@@ -94,24 +95,24 @@ func bootID() string {
 	return string(bytes.TrimSpace(id))
 }
 
-// PID is the recorded program's pid, or 0 when it does not run.
+// PID returns the daemon's process ID, or 0 if it is not running.
 func (s Set) PID(name string) int {
-	if r, err := s.load(name); err == nil && r.alive() {
+	if r, err := s.loadRecord(name); err == nil && r.isRunning() {
 		return r.PID
 	}
 	return 0
 }
 
-// Forget drops the record of a program that has been ended by other means.
-func (s Set) Forget(name string) {
-	if !s.Alive(name) {
-		_ = os.Remove(s.file(name))
+// RemoveStaleRecord deletes the record of a daemon that is no longer running.
+func (s Set) RemoveStaleRecord(name string) {
+	if !s.IsRunning(name) {
+		_ = os.Remove(s.recordPath(name))
 	}
 }
 
-// Since is when the recorded program was started.
-func (s Set) Since(name string) time.Time {
-	st, err := os.Stat(s.file(name))
+// StartTime returns when the daemon was started, or the zero time if it has no record.
+func (s Set) StartTime(name string) time.Time {
+	st, err := os.Stat(s.recordPath(name))
 	if err != nil {
 		return time.Time{}
 	}

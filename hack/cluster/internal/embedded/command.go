@@ -22,11 +22,11 @@ import (
 
 var errNoImage = errors.New("the embedded Kubernetes cannot pull images")
 
-// command returns the process that stands for a container. It is killed when ctx ends.
-func (w *podWorker) command(ctx context.Context, c *corev1.Container) (*exec.Cmd, error) {
+// buildCommand returns the process that runs in place of a container. The process is killed when ctx is done.
+func (w *podWorker) buildCommand(ctx context.Context, c *corev1.Container) (*exec.Cmd, error) {
 	image := path.Base(c.Image)
-	program := w.nodes.layout.Bin(filepath.Join("images", image))
-	if _, err := os.Stat(program); err != nil {
+	binary := w.nodes.layout.Bin(filepath.Join("images", image))
+	if _, err := os.Stat(binary); err != nil {
 		if _, version, ok := strings.Cut(image, "-etcd"); ok && strings.HasPrefix(image, "member:") {
 			return nil, fmt.Errorf("%w; build this one with: make embedded-member ETCD_VERSION=%s", errNoImage, version)
 		}
@@ -43,7 +43,7 @@ func (w *podWorker) command(ctx context.Context, c *corev1.Container) (*exec.Cmd
 	for _, m := range c.VolumeMounts {
 		mounts[path.Clean(m.MountPath)] = filepath.Join(w.volumePath(m.Name), m.SubPath)
 	}
-	cmd := exec.CommandContext(ctx, program)
+	cmd := exec.CommandContext(ctx, binary)
 	cmd.Dir = w.dir
 	for _, arg := range w.withDefaultFlags(image, slices.Concat(c.Command[min(1, len(c.Command)):], c.Args)) {
 		cmd.Args = append(cmd.Args, rewriteArgument(expandVariables(arg, env), w.ip, mounts))
@@ -54,7 +54,7 @@ func (w *podWorker) command(ctx context.Context, c *corev1.Container) (*exec.Cmd
 	return cmd, nil
 }
 
-// withDefaultFlags makes those defaults of a program explicit that assume a container, so that they can be rewritten.
+// withDefaultFlags adds the flags whose default values assume a container, so that rewriteArgument can translate them.
 func (w *podWorker) withDefaultFlags(image string, args []string) []string {
 	switch name, _, _ := strings.Cut(image, ":"); {
 	case name == "operator":
@@ -149,7 +149,7 @@ func (w *podWorker) resolveVariable(source *corev1.EnvVarSource) (string, error)
 
 // podField evaluates a field path of the downward API.
 func (w *podWorker) podField(fieldPath string) string {
-	pod, hostIP := w.pod(), w.nodes.cluster.Plan().ControlPlane()[0].String()
+	pod, hostIP := w.pod(), w.nodes.cluster.Plan().ControlPlaneIPs()[0].String()
 	field, key, _ := strings.Cut(strings.TrimSuffix(fieldPath, "']"), "['")
 	return map[string]string{
 		"metadata.name": pod.Name, "metadata.namespace": pod.Namespace, "metadata.uid": string(pod.UID),

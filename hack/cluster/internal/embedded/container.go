@@ -21,16 +21,17 @@ const (
 	minGracePeriod = 2 * time.Second
 	// maxBackOff bounds the delay before a restart. A kubelet's is five minutes.
 	maxBackOff = 10 * time.Second
-	// maxTerminationMessage is the kubelet's limit, in bytes.
-	maxTerminationMessage = 4096
+	// maxTerminationMessageBytes matches the kubelet's limit.
+	maxTerminationMessageBytes = 4096
 )
 
-// superviseContainer runs a container as often as the policy asks, and reports whether its last run succeeded.
+// superviseContainer runs and restarts a container according to the restart policy, and reports whether its last run
+// succeeded.
 func (w *podWorker) superviseContainer(ctx context.Context, c *corev1.Container, policy corev1.RestartPolicy) bool {
 	for attempt := 0; ; attempt++ {
 		exit := w.containerStatus(c.Name).State.Terminated
 		succeeded := exit != nil && exit.ExitCode == 0
-		if w.active.Err() != nil || exit != nil && policy == corev1.RestartPolicyNever || succeeded && policy == corev1.RestartPolicyOnFailure {
+		if w.activeCtx.Err() != nil || exit != nil && policy == corev1.RestartPolicyNever || succeeded && policy == corev1.RestartPolicyOnFailure {
 			return succeeded
 		}
 		// The first restart is immediate, as with a kubelet.
@@ -39,7 +40,7 @@ func (w *podWorker) superviseContainer(ctx context.Context, c *corev1.Container,
 				w.setWaiting(c.Name, "CrashLoopBackOff", fmt.Sprintf("back-off %s restarting failed container", backOff))
 			}
 			select {
-			case <-w.active.Done():
+			case <-w.activeCtx.Done():
 				return false
 			case <-time.After(backOff):
 			}
@@ -54,7 +55,7 @@ func (w *podWorker) superviseContainer(ctx context.Context, c *corev1.Container,
 
 // runContainer runs a container's process once. It returns an error only if the process could not be started.
 func (w *podWorker) runContainer(ctx context.Context, c *corev1.Container) error {
-	cmd, err := w.command(ctx, c)
+	cmd, err := w.buildCommand(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -69,7 +70,7 @@ func (w *podWorker) runContainer(ctx context.Context, c *corev1.Container) error
 	defer log.Close()
 	cmd.Stdout = &timestampWriter{out: log}
 	cmd.Stderr = cmd.Stdout
-	// No process survives a daemon that is killed.
+	// The kernel kills the container's process if the daemon dies.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		return err
@@ -95,7 +96,7 @@ func (w *podWorker) waitForExit(ctx context.Context, c *corev1.Container, cmd *e
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		time.AfterFunc(max(time.Duration(seconds)*time.Second, minGracePeriod), func() { _ = cmd.Process.Kill() })
 	}
-	defer context.AfterFunc(w.active, stop)()
+	defer context.AfterFunc(w.activeCtx, stop)()
 	ctx, stopProbes := context.WithCancel(ctx)
 	var probes sync.WaitGroup
 	probes.Go(func() {
@@ -124,7 +125,7 @@ func (w *podWorker) describeExit(c *corev1.Container, state *os.ProcessState) *c
 		log, _ := os.ReadFile(w.logFile(c.Name, false))
 		message = selectLines(log, &corev1.PodLogOptions{TailLines: new(int64(80))})
 	}
-	exit.Message = strings.ToValidUTF8(string(message[max(0, len(message)-maxTerminationMessage):]), "")
+	exit.Message = strings.ToValidUTF8(string(message[max(0, len(message)-maxTerminationMessageBytes):]), "")
 	return exit
 }
 

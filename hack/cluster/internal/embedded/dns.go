@@ -13,7 +13,7 @@ import (
 )
 
 // serveDNS answers pods' queries for IPv4 addresses until ctx ends.
-func (n *nodes) serveDNS(ctx context.Context) error {
+func (n *nodeRuntime) serveDNS(ctx context.Context) error {
 	conn, err := net.ListenPacket("udp", n.cluster.ControlPlaneAddress(network.LoopbackDNSPort).String())
 	if err != nil {
 		return err
@@ -29,7 +29,7 @@ func (n *nodes) serveDNS(ctx context.Context) error {
 	return err
 }
 
-func (n *nodes) answerQuery(ctx context.Context, query *dns.Msg, namespace string) *dns.Msg {
+func (n *nodeRuntime) answerQuery(ctx context.Context, query *dns.Msg, namespace string) *dns.Msg {
 	reply := new(dns.Msg).SetReply(query)
 	reply.RecursionAvailable, reply.Compress = true, true
 	if len(query.Question) != 1 || query.Question[0].Qtype != dns.TypeA {
@@ -37,7 +37,7 @@ func (n *nodes) answerQuery(ctx context.Context, query *dns.Msg, namespace strin
 	}
 	name := query.Question[0].Name
 	addresses, inCluster := n.resolveName(strings.ToLower(name), namespace)
-	if !inCluster { // such as a backup store
+	if !inCluster { // The host resolves external names, such as that of a backup store.
 		ctx, cancel := context.WithTimeout(ctx, 4*time.Second)
 		defer cancel()
 		addresses, _ = net.DefaultResolver.LookupIP(ctx, "ip4", name)
@@ -53,7 +53,7 @@ func (n *nodes) answerQuery(ctx context.Context, query *dns.Msg, namespace strin
 
 // resolveName resolves [HOSTNAME.]SERVICE[.NAMESPACE[.svc[.DOMAIN]]]. for a pod in the given namespace.
 // It ignores DOMAIN, because pods append the search domains of the host. inCluster is false for all other names.
-func (n *nodes) resolveName(name, namespace string) (addresses []net.IP, inCluster bool) {
+func (n *nodeRuntime) resolveName(name, namespace string) (addresses []net.IP, inCluster bool) {
 	name, _, qualified := strings.Cut(name, ".svc.")
 	name = strings.TrimSuffix(name, ".")
 	if !qualified {
@@ -66,7 +66,7 @@ func (n *nodes) resolveName(name, namespace string) (addresses []net.IP, inClust
 }
 
 // resolveService resolves [HOSTNAME.]SERVICE.NAMESPACE.
-func (n *nodes) resolveService(name string) []net.IP {
+func (n *nodeRuntime) resolveService(name string) []net.IP {
 	parts, hostname := strings.Split(name, "."), ""
 	if len(parts) == 3 {
 		hostname, parts = parts[0], parts[1:]

@@ -2,9 +2,9 @@
 //
 // One daemon stands in for the kubelets, kube-proxy, CoreDNS and the volume provisioner of all nodes. There are no containers:
 //
-//   - An image is the program bin/images/NAME:TAG in the state folder.
-//   - Mount paths and listen addresses are rewritten in the program's arguments.
-//   - The program finds the DNS server through hack/cluster/_overlay, and the API server through $KUBECONFIG.
+//   - An image is the binary bin/images/NAME:TAG in the state directory.
+//   - Mount paths and listen addresses are rewritten in the binary's arguments.
+//   - The binary finds the DNS server through hack/cluster/_overlay, and the API server through $KUBECONFIG.
 //
 // Pods are not isolated from each other or from the user's files.
 package embedded

@@ -60,7 +60,7 @@ func TestLogOptions(t *testing.T) {
 }
 
 func TestResolveName(t *testing.T) {
-	index := func(objects ...any) cache.Indexer {
+	newIndexer := func(objects ...any) cache.Indexer {
 		indexer := cache.NewIndexer(cache.MetaNamespaceKeyFunc, cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc})
 		if err := indexer.Replace(objects, ""); err != nil {
 			t.Fatal(err)
@@ -71,13 +71,13 @@ func TestResolveName(t *testing.T) {
 	meta := func(name string) metav1.ObjectMeta {
 		return metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: labels}
 	}
-	n := &nodes{
-		services: listers.NewServiceLister(index(
+	n := &nodeRuntime{
+		services: listers.NewServiceLister(newIndexer(
 			&corev1.Service{ObjectMeta: meta("client"), Spec: corev1.ServiceSpec{ClusterIP: "127.64.4.2", Selector: labels}},
 			&corev1.Service{ObjectMeta: meta("ready"), Spec: corev1.ServiceSpec{ClusterIP: "None", Selector: labels}},
 			&corev1.Service{ObjectMeta: meta("peers"), Spec: corev1.ServiceSpec{ClusterIP: "None", Selector: labels, PublishNotReadyAddresses: true}},
 		)),
-		pods: listers.NewPodLister(index(
+		pods: listers.NewPodLister(newIndexer(
 			&corev1.Pod{ObjectMeta: meta("m-0"), Spec: corev1.PodSpec{Hostname: "m-0", Subdomain: "peers"}, Status: corev1.PodStatus{PodIP: "127.64.8.1"}},
 		)),
 	}

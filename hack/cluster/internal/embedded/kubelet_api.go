@@ -19,7 +19,7 @@ import (
 )
 
 // serveKubeletAPI serves logs and port forwarding until ctx ends. It accepts only the API server, which has authorized the user.
-func (n *nodes) serveKubeletAPI(ctx context.Context) error {
+func (n *nodeRuntime) serveKubeletAPI(ctx context.Context) error {
 	clientCAs, err := cert.NewPool(n.layout.PKI("ca.crt"))
 	if err != nil {
 		return err
@@ -56,7 +56,7 @@ func rejectUnsupported(out http.ResponseWriter, _ *http.Request) {
 	_ = json.NewEncoder(out).Encode(status)
 }
 
-func (n *nodes) podHandler(serve func(*podWorker, http.ResponseWriter, *http.Request)) http.HandlerFunc {
+func (n *nodeRuntime) podHandler(serve func(*podWorker, http.ResponseWriter, *http.Request)) http.HandlerFunc {
 	return func(out http.ResponseWriter, request *http.Request) {
 		worker := n.findWorker(request.PathValue("namespace"), request.PathValue("pod"))
 		if worker == nil || worker.ip == "" {

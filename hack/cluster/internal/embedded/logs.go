@@ -68,7 +68,7 @@ func selectLines(log []byte, options *corev1.PodLogOptions) []byte {
 
 // parseLogOptions reads a query that the API server has validated. It converts sinceSeconds to SinceTime.
 func parseLogOptions(query url.Values) *corev1.PodLogOptions {
-	number := func(name string) *int64 {
+	parseInt := func(name string) *int64 {
 		if n, err := strconv.ParseUint(query.Get(name), 10, 63); err == nil {
 			return new(int64(n))
 		}
@@ -76,11 +76,11 @@ func parseLogOptions(query url.Values) *corev1.PodLogOptions {
 	}
 	options := &corev1.PodLogOptions{
 		Follow: query.Get("follow") == "true", Previous: query.Get("previous") == "true", Timestamps: query.Get("timestamps") == "true",
-		TailLines: number("tailLines"), LimitBytes: number("limitBytes"),
+		TailLines: parseInt("tailLines"), LimitBytes: parseInt("limitBytes"),
 	}
 	if since, err := time.Parse(time.RFC3339, query.Get("sinceTime")); err == nil {
 		options.SinceTime = &metav1.Time{Time: since}
-	} else if seconds := number("sinceSeconds"); seconds != nil {
+	} else if seconds := parseInt("sinceSeconds"); seconds != nil {
 		options.SinceTime = &metav1.Time{Time: time.Now().Add(-time.Duration(*seconds) * time.Second)}
 	}
 	return options
@@ -101,11 +101,11 @@ func (w *podWorker) serveLogs(out http.ResponseWriter, request *http.Request) {
 		current := w.containerStatus(status.Name)
 		follow := options.Follow && !options.Previous && current.State.Running != nil && current.ContainerID == status.ContainerID
 		_, _ = pending.ReadFrom(file)
-		complete := pending.Len()
+		completeBytes := pending.Len()
 		if follow {
-			complete = bytes.LastIndexByte(pending.Bytes(), '\n') + 1
+			completeBytes = bytes.LastIndexByte(pending.Bytes(), '\n') + 1
 		}
-		written, _ := io.CopyN(out, bytes.NewReader(selectLines(pending.Next(complete), options)), limit)
+		written, _ := io.CopyN(out, bytes.NewReader(selectLines(pending.Next(completeBytes), options)), limit)
 		if limit -= written; !follow || http.NewResponseController(out).Flush() != nil {
 			return
 		}

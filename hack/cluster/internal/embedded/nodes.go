@@ -36,7 +36,7 @@ const Daemon = "embedded-nodes"
 // Register creates the cluster's Node objects and its default StorageClass, unless they exist.
 func Register(ctx context.Context, client kubernetes.Interface, l state.Layout, c *state.Cluster) error {
 	for _, n := range c.Nodes {
-		if err := os.MkdirAll(l.Of(n).Volumes(), 0o700); err != nil {
+		if err := os.MkdirAll(l.ForNode(n).VolumesDir(), 0o700); err != nil {
 			return err
 		}
 		if _, err := client.CoreV1().Nodes().Create(ctx, nodeObject(c, n), metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
@@ -66,15 +66,15 @@ func nodeObject(c *state.Cluster, n state.Node) *corev1.Node {
 				corev1.ResourceEphemeralStorage: resource.MustParse("100Gi"), corev1.ResourcePods: resource.MustParse("110"),
 			},
 			Conditions:      []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}},
-			Addresses:       []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: c.Plan().ControlPlane()[0].String()}},
+			Addresses:       []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: c.Plan().ControlPlaneIPs()[0].String()}},
 			DaemonEndpoints: corev1.NodeDaemonEndpoints{KubeletEndpoint: corev1.DaemonEndpoint{Port: network.LoopbackKubeletPort}},
 			NodeInfo:        corev1.NodeSystemInfo{KubeletVersion: "embedded", OperatingSystem: runtime.GOOS, Architecture: runtime.GOARCH},
 		},
 	}
 }
 
-// nodes runs the pods of all nodes of one cluster.
-type nodes struct {
+// nodeRuntime runs the pods of all nodes of one cluster.
+type nodeRuntime struct {
 	layout  state.Layout
 	cluster *state.Cluster
 	client  kubernetes.Interface
@@ -84,7 +84,7 @@ type nodes struct {
 	secrets    listers.SecretLister
 	configMaps listers.ConfigMapLister
 
-	running sync.WaitGroup
+	workerGroup sync.WaitGroup
 
 	mu      sync.Mutex
 	workers map[types.UID]*podWorker
@@ -108,12 +108,12 @@ func Run(ctx context.Context, l state.Layout) error {
 	}
 	factory := informers.NewSharedInformerFactory(client, 0)
 	core := factory.Core().V1()
-	n := &nodes{
+	n := &nodeRuntime{
 		layout: l, cluster: c, client: client, workers: map[types.UID]*podWorker{},
 		pods: core.Pods().Lister(), services: core.Services().Lister(), secrets: core.Secrets().Lister(), configMaps: core.ConfigMaps().Lister(),
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return daemon.Set{Dir: l.Records()}.KillIfOrphaned(ctx) })
+	group.Go(func() error { return daemon.Set{Dir: l.DaemonsDir()}.KillIfOrphaned(ctx) })
 	factory.Start(ctx.Done())
 	factory.WaitForCacheSync(ctx.Done())
 	if err := errors.Join(
@@ -123,7 +123,7 @@ func Run(ctx context.Context, l state.Layout) error {
 		return err
 	}
 	go func() { // the provisioner's library does not return when ctx ends
-		if err := provision.Run(ctx, l.Kubeconfig(), l.VolumeRoot(), provision.Folders); err != nil {
+		if err := provision.Run(ctx, l.Kubeconfig(), l.VolumeRoot(), provision.Directories); err != nil {
 			klog.Fatal(err)
 		}
 	}()
@@ -131,7 +131,7 @@ func Run(ctx context.Context, l state.Layout) error {
 	group.Go(func() error { return n.serveKubeletAPI(ctx) })
 	err = group.Wait()
 	factory.Shutdown()
-	n.running.Wait()
+	n.workerGroup.Wait()
 	return err
 }
 
@@ -157,7 +157,7 @@ func onChange[T any](ctx context.Context, informer cache.SharedIndexInformer, ha
 }
 
 // syncPod passes the newest version of a scheduled pod to its worker, and starts the worker if there is none.
-func (n *nodes) syncPod(ctx context.Context, pod *corev1.Pod, deleted bool) {
+func (n *nodeRuntime) syncPod(ctx context.Context, pod *corev1.Pod, deleted bool) {
 	if pod.Spec.NodeName == "" {
 		return
 	}
@@ -170,7 +170,7 @@ func (n *nodes) syncPod(ctx context.Context, pod *corev1.Pod, deleted bool) {
 	worker := newPodWorker(ctx, n, pod, n.allocateIP(pod))
 	worker.update(pod, deleted)
 	n.workers[pod.UID] = worker
-	n.running.Go(func() {
+	n.workerGroup.Go(func() {
 		worker.run(ctx)
 		n.mu.Lock()
 		defer n.mu.Unlock()
@@ -178,9 +178,9 @@ func (n *nodes) syncPod(ctx context.Context, pod *corev1.Pod, deleted bool) {
 	})
 }
 
-// allocateIP returns the pod's address. It goes round the pod range, so that an address is reused as late as possible.
-// The result is empty if the range is exhausted. The caller holds n.mu.
-func (n *nodes) allocateIP(pod *corev1.Pod) string {
+// allocateIP returns the pod's address. It cycles through the pod range, so that an address is reused as late as
+// possible. The result is empty if the range is exhausted. The caller holds n.mu.
+func (n *nodeRuntime) allocateIP(pod *corev1.Pod) string {
 	if pod.Status.PodIP != "" {
 		return pod.Status.PodIP
 	}
@@ -192,7 +192,7 @@ func (n *nodes) allocateIP(pod *corev1.Pod) string {
 	for _, worker := range n.workers {
 		used[worker.ip] = true
 	}
-	subnet := n.cluster.Plan().Pods()[0]
+	subnet := n.cluster.Plan().PodCIDRs()[0]
 	for range len(used) + 1 {
 		if n.lastIP = n.lastIP.Next(); !subnet.Contains(n.lastIP) {
 			n.lastIP = subnet.Addr().Next()
@@ -205,7 +205,7 @@ func (n *nodes) allocateIP(pod *corev1.Pod) string {
 }
 
 // findWorker returns the worker of the named pod, or nil.
-func (n *nodes) findWorker(namespace, name string) *podWorker {
+func (n *nodeRuntime) findWorker(namespace, name string) *podWorker {
 	pod, err := n.pods.Pods(namespace).Get(name)
 	if err != nil {
 		return nil
@@ -216,7 +216,7 @@ func (n *nodes) findWorker(namespace, name string) *podWorker {
 }
 
 // namespaceOf returns the namespace of the pod with the given address, or "".
-func (n *nodes) namespaceOf(ip string) string {
+func (n *nodeRuntime) namespaceOf(ip string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, worker := range n.workers {

@@ -22,14 +22,14 @@ const syncPeriod = time.Second
 
 // podWorker runs one pod and reports its status.
 type podWorker struct {
-	nodes *nodes
+	nodes *nodeRuntime
 	ip    string
 	dir   string
 
-	latest  atomic.Pointer[corev1.Pod]
-	deleted atomic.Bool
-	// active ends when the pod starts to terminate, or the daemon stops.
-	active    context.Context
+	latestPod atomic.Pointer[corev1.Pod]
+	deleted   atomic.Bool
+	// activeCtx is canceled when the pod starts to terminate, or the daemon stops.
+	activeCtx context.Context
 	terminate context.CancelFunc
 	// changed wakes the loop in run.
 	changed chan struct{}
@@ -39,19 +39,19 @@ type podWorker struct {
 	containers map[string]corev1.ContainerStatus
 }
 
-func newPodWorker(ctx context.Context, n *nodes, pod *corev1.Pod, ip string) *podWorker {
+func newPodWorker(ctx context.Context, n *nodeRuntime, pod *corev1.Pod, ip string) *podWorker {
 	w := &podWorker{
-		nodes: n, ip: ip, dir: filepath.Join(n.layout.Pods(), string(pod.UID)),
+		nodes: n, ip: ip, dir: filepath.Join(n.layout.PodsDir(), string(pod.UID)),
 		changed: make(chan struct{}, 1), phase: pod.Status.Phase, containers: initialStatuses(pod),
 	}
-	w.active, w.terminate = context.WithCancel(ctx)
+	w.activeCtx, w.terminate = context.WithCancel(ctx)
 	return w
 }
 
-func (w *podWorker) pod() *corev1.Pod { return w.latest.Load() }
+func (w *podWorker) pod() *corev1.Pod { return w.latestPod.Load() }
 
 func (w *podWorker) update(pod *corev1.Pod, deleted bool) {
-	w.latest.Store(pod)
+	w.latestPod.Store(pod)
 	w.deleted.Store(deleted)
 	if deleted || pod.DeletionTimestamp != nil {
 		w.terminate()
@@ -109,10 +109,10 @@ func (w *podWorker) runContainers(ctx context.Context) corev1.PodPhase {
 	if err := w.waitForVolumes(); err != nil {
 		return corev1.PodFailed
 	}
-	refresh, stopRefresh := context.WithCancel(w.active)
+	refreshCtx, stopRefresh := context.WithCancel(w.activeCtx)
 	defer stopRefresh()
 	// If a Secret is deleted, the pod keeps its files.
-	go wait.UntilWithContext(refresh, func(ctx context.Context) { _ = w.mountVolumes(ctx) }, syncPeriod)
+	go wait.UntilWithContext(refreshCtx, func(ctx context.Context) { _ = w.mountVolumes(ctx) }, syncPeriod)
 
 	initPolicy := corev1.RestartPolicyOnFailure
 	if spec.RestartPolicy == corev1.RestartPolicyNever {
@@ -137,7 +137,7 @@ func (w *podWorker) runContainers(ctx context.Context) corev1.PodPhase {
 
 // waitForVolumes retries until all volumes are mounted or the pod terminates. Waiting containers show the cause.
 func (w *podWorker) waitForVolumes() error {
-	return wait.PollUntilContextCancel(w.active, syncPeriod/4, true, func(ctx context.Context) (bool, error) {
+	return wait.PollUntilContextCancel(w.activeCtx, syncPeriod/4, true, func(ctx context.Context) (bool, error) {
 		err := w.mountVolumes(ctx)
 		for _, c := range w.pod().Spec.Containers {
 			if err != nil && w.containerStatus(c.Name).State.Waiting != nil {

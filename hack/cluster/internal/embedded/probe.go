@@ -20,17 +20,17 @@ func (w *podWorker) runProbe(ctx context.Context, c *corev1.Container, probe *co
 		return
 	}
 	thresholds := map[bool]int32{true: probe.FailureThreshold, false: probe.SuccessThreshold}
-	var contradictions int32
+	var oppositeResults int32
 	for delay := probe.InitialDelaySeconds; ; delay = probe.PeriodSeconds {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(time.Duration(delay) * time.Second):
 		}
-		if contradictions++; w.probeOnce(ctx, c, probe) == healthy {
-			contradictions = 0
-		} else if contradictions >= thresholds[healthy] {
-			healthy, contradictions = !healthy, 0
+		if oppositeResults++; w.probeOnce(ctx, c, probe) == healthy {
+			oppositeResults = 0
+		} else if oppositeResults >= thresholds[healthy] {
+			healthy, oppositeResults = !healthy, 0
 			onChange(healthy)
 		}
 	}

@@ -19,8 +19,8 @@ import (
 // MemberPorts must be free on the host's wildcard address. Members and the operator dial them directly, so they cannot be moved.
 var MemberPorts = []uint16{2379, 2380, 2381, 2382}
 
-// podAddress returns the host's address for a port of a pod. Ports 8000 to 8999 move up by 20000, because development servers often
-// occupy them on the wildcard address. Probes, Services and port forwarding follow.
+// podAddress returns the host's address for a port of a pod. Ports 8000 to 8999 move up by 20000, because development
+// servers often occupy them on the wildcard address. Probes, Services and port forwarding use the same mapping.
 func podAddress(ip string, port int32) string {
 	if port/1000 == 8 {
 		port += 20000
@@ -41,7 +41,7 @@ func resolvePort(port intstr.IntOrString, containers ...corev1.Container) int32 
 }
 
 // endpoints returns the pods that would be the ready endpoints of a Service.
-func (n *nodes) endpoints(service *corev1.Service) []*corev1.Pod {
+func (n *nodeRuntime) endpoints(service *corev1.Service) []*corev1.Pod {
 	if len(service.Spec.Selector) == 0 {
 		return nil
 	}
@@ -54,11 +54,11 @@ func (n *nodes) endpoints(service *corev1.Service) []*corev1.Pod {
 
 // serviceProxy stands in for kube-proxy: it listens on each Service's cluster IP, and passes TCP connections to a random endpoint.
 type serviceProxy struct {
-	nodes     *nodes
+	nodes     *nodeRuntime
 	listeners map[types.UID][]net.Listener
 }
 
-func newServiceProxy(n *nodes) *serviceProxy {
+func newServiceProxy(n *nodeRuntime) *serviceProxy {
 	return &serviceProxy{nodes: n, listeners: map[types.UID][]net.Listener{}}
 }
 

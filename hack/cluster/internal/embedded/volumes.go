@@ -39,7 +39,7 @@ func (w *podWorker) mountVolumes(ctx context.Context) error {
 
 func (w *podWorker) mountVolume(ctx context.Context, v corev1.Volume) error {
 	target := w.volumePath(v.Name)
-	project := func(read func(string) (map[string][]byte, error), name string, items []corev1.KeyToPath, optional *bool) error {
+	projectFiles := func(read func(string) (map[string][]byte, error), name string, items []corev1.KeyToPath, optional *bool) error {
 		files, err := read(name)
 		if err == nil && len(items) > 0 {
 			files, err = selectItems(files, items)
@@ -51,15 +51,15 @@ func (w *podWorker) mountVolume(ctx context.Context, v corev1.Volume) error {
 	}
 	switch {
 	case v.Secret != nil:
-		return project(w.readSecret, v.Secret.SecretName, v.Secret.Items, v.Secret.Optional)
+		return projectFiles(w.readSecret, v.Secret.SecretName, v.Secret.Items, v.Secret.Optional)
 	case v.ConfigMap != nil:
-		return project(w.readConfigMap, v.ConfigMap.Name, v.ConfigMap.Items, v.ConfigMap.Optional)
+		return projectFiles(w.readConfigMap, v.ConfigMap.Name, v.ConfigMap.Items, v.ConfigMap.Optional)
 	case v.EmptyDir != nil:
 		return os.MkdirAll(target, 0o700)
 	case v.PersistentVolumeClaim != nil:
-		return w.linkClaim(ctx, target, v.PersistentVolumeClaim.ClaimName)
+		return w.linkPVC(ctx, target, v.PersistentVolumeClaim.ClaimName)
 	case v.Ephemeral != nil:
-		return w.linkClaim(ctx, target, w.pod().Name+"-"+v.Name)
+		return w.linkPVC(ctx, target, w.pod().Name+"-"+v.Name)
 	case v.Projected != nil && strings.HasPrefix(v.Name, "kube-api-access-"): // added by the ServiceAccount admission plugin
 		return w.writeKubeconfig(ctx)
 	}
@@ -100,7 +100,8 @@ func selectItems(values map[string][]byte, items []corev1.KeyToPath) (files map[
 	return files, err
 }
 
-// writeFiles points link at a folder with the files. All files change at once, so that a certificate always matches its key.
+// writeFiles points link at a directory with the files. All files change atomically, so that a certificate always
+// matches its key.
 func writeFiles(link string, files map[string][]byte) error {
 	dir := fmt.Sprintf("%s.%.8x", link, sha256.Sum256(fmt.Appendf(nil, "%x", files)))
 	if current, _ := os.Readlink(link); current == filepath.Base(dir) {
@@ -118,7 +119,8 @@ func writeFiles(link string, files map[string][]byte) error {
 	return replaceLink(link, dir)
 }
 
-// replaceLink atomically points link at dir. The link is relative, because os.Root, which the backup program uses, follows no other.
+// replaceLink atomically points link at dir. The link is relative, because the backup binary uses os.Root, which
+// rejects absolute links.
 func replaceLink(link, dir string) error {
 	relative, err := filepath.Rel(filepath.Dir(link), dir)
 	if err != nil {
@@ -131,18 +133,18 @@ func replaceLink(link, dir string) error {
 	return os.Rename(link+".next", link)
 }
 
-func (w *podWorker) linkClaim(ctx context.Context, link, name string) error {
+func (w *podWorker) linkPVC(ctx context.Context, link, name string) error {
 	if _, err := os.Lstat(link); err == nil {
 		return nil
 	}
-	claim, err := w.nodes.client.CoreV1().PersistentVolumeClaims(w.pod().Namespace).Get(ctx, name, metav1.GetOptions{})
+	pvc, err := w.nodes.client.CoreV1().PersistentVolumeClaims(w.pod().Namespace).Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return err
 	}
-	if claim.DeletionTimestamp != nil || claim.Spec.VolumeName == "" {
+	if pvc.DeletionTimestamp != nil || pvc.Spec.VolumeName == "" {
 		return fmt.Errorf("PVC %s is being deleted or is not bound", name)
 	}
-	volume, err := w.nodes.client.CoreV1().PersistentVolumes().Get(ctx, claim.Spec.VolumeName, metav1.GetOptions{})
+	volume, err := w.nodes.client.CoreV1().PersistentVolumes().Get(ctx, pvc.Spec.VolumeName, metav1.GetOptions{})
 	if err != nil {
 		return err
 	}

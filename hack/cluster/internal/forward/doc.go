@@ -1,5 +1,5 @@
-// Package forward carries connections from a port of the host to the API server in the control plane's namespace.
+// Package forward proxies connections from a port of the host to the API server in the control plane's network namespace.
 //
-// The listener is opened in the host's namespace by whoever starts the forwarder and inherited; the forwarder itself
-// runs in the other namespace, so that its dialling ends up there.
+// The parent process opens the listener in the host's namespace, and the forwarder inherits it. The forwarder runs in
+// the control plane's namespace, so its outgoing connections start there.
 package forward

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Serve forwards every connection that the listener at descriptor 3 gets, until the context ends.
+// Serve forwards every connection of the inherited listener (file descriptor 3) to target, until ctx is done.
 func Serve(ctx context.Context, target string) error {
 	file := os.NewFile(3, "listener")
 	if file == nil {

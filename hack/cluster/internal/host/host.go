@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/run"
 )
 
-// programs maps what the cluster calls to the Debian package that has it.
-var programs = []struct{ name, pkg string }{
+// requiredCommands lists the commands that the cluster runs, each with the Debian package that provides it.
+var requiredCommands = []struct{ name, pkg string }{
 	{"containerd", "containerd"},
 	{"containerd-shim-runc-v2", "containerd"},
 	{"ctr", "containerd"},
@@ -34,13 +34,13 @@ var programs = []struct{ name, pkg string }{
 	{"sysctl", "procps"},
 }
 
-// sudoCommand keeps Go in the PATH, which sudo resets, and adds the folders that the PATH of a Debian user lacks.
+// sudoCommand keeps Go in the PATH, which sudo resets, and adds the directories that the PATH of a Debian user lacks.
 const sudoCommand = `sudo env "PATH=$PATH:/usr/sbin:/sbin" make demo CLUSTER=local`
 
 // kernelModule is a module that the cluster needs. It is present when it is loaded or built in.
 type kernelModule struct {
 	name, purpose string
-	present       func() bool
+	isPresent     func() bool
 }
 
 var kernelModules = []kernelModule{
@@ -63,22 +63,22 @@ func Check() error {
 }
 
 func loadModules(modules []kernelModule) error {
-	var failed []error
+	var errs []error
 	for _, m := range modules {
-		if m.present() {
+		if m.isPresent() {
 			continue
 		}
 		out, err := exec.Command("modprobe", m.name).CombinedOutput()
-		if m.present() {
+		if m.isPresent() {
 			continue
 		}
 		cause := "it is loaded, but not visible here"
 		if err != nil {
 			cause = cmp.Or(strings.TrimSpace(string(out)), err.Error())
 		}
-		failed = append(failed, fmt.Errorf("the kernel module %s is needed for %s: %s. `make demo` runs without it", m.name, m.purpose, cause))
+		errs = append(errs, fmt.Errorf("the kernel module %s is needed for %s: %s. `make demo` runs without it", m.name, m.purpose, cause))
 	}
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }
 
 func exists(path string) bool {
@@ -91,12 +91,12 @@ func hasFilesystem(name string) bool {
 	return slices.Contains(strings.Fields(string(text)), name)
 }
 
-// Install installs the packages of the programs that are missing.
-func Install(ctx context.Context, out io.Writer) error {
-	return install(ctx, out, missingPackages())
+// InstallRequiredPackages installs the Debian packages of the required commands that are missing.
+func InstallRequiredPackages(ctx context.Context, out io.Writer) error {
+	return installPackages(ctx, out, missingPackages())
 }
 
-func install(ctx context.Context, out io.Writer, missing []string) error {
+func installPackages(ctx context.Context, out io.Writer, missing []string) error {
 	if len(missing) == 0 {
 		return nil
 	}
@@ -108,7 +108,7 @@ func install(ctx context.Context, out io.Writer, missing []string) error {
 	if err := run.Quiet(ctx, "apt-get", "-o", "DPkg::Lock::Timeout=300", "update"); err != nil {
 		return fmt.Errorf("refresh Debian's package lists: %w", err)
 	}
-	restore, err := keepServicesDown()
+	restore, err := disableServiceAutostart()
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func install(ctx context.Context, out io.Writer, missing []string) error {
 
 func missingPackages() []string {
 	var missing []string
-	for _, p := range programs {
+	for _, p := range requiredCommands {
 		if _, err := exec.LookPath(p.name); err != nil && !slices.Contains(missing, p.pkg) {
 			missing = append(missing, p.pkg)
 		}
@@ -130,9 +130,9 @@ func missingPackages() []string {
 	return missing
 }
 
-// keepServicesDown makes Debian start no service of what it installs (a containerd of the system's own), by the file
-// that Debian asks. One that is there already is left to decide.
-func keepServicesDown() (restore func(), err error) {
+// disableServiceAutostart writes policy-rc.d, so that Debian does not start the services of new packages, such as a
+// system-wide containerd. An existing policy-rc.d is left unchanged.
+func disableServiceAutostart() (restore func(), err error) {
 	const policy = "/usr/sbin/policy-rc.d"
 	if _, err := os.Stat(policy); err == nil {
 		return func() {}, nil

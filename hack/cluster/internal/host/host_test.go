@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// A script stands in for modprobe. It knows only br_netfilter.
+// TestLoadModules verifies that a missing module is loaded, and that a failure includes the output of modprobe. The
+// fake modprobe can load only br_netfilter.
 func TestLoadModules(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("PATH", dir)
@@ -16,7 +17,7 @@ func TestLoadModules(t *testing.T) {
 		t.Fatal(err)
 	}
 	load := func(name string) error {
-		return loadModules([]kernelModule{{name: name, present: func() bool { return exists(filepath.Join(dir, name)) }}})
+		return loadModules([]kernelModule{{name: name, isPresent: func() bool { return exists(filepath.Join(dir, name)) }}})
 	}
 	if err := load("br_netfilter"); err != nil {
 		t.Error(err)

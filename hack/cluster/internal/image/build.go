@@ -20,7 +20,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
-// Spec describes an image. The same spec over the same files gives the same bytes.
+// Spec describes an image. Builds are reproducible: the same spec and files yield the same bytes.
 type Spec struct {
 	// Name is REPOSITORY:TAG.
 	Name string
@@ -28,11 +28,11 @@ type Spec struct {
 	Files map[string]string
 	// Entrypoint defaults to the only file.
 	Entrypoint []string
-	// User is UID:GID in numbers, which runAsNonRoot needs.
+	// User is a numeric UID:GID, as runAsNonRoot requires.
 	User string
 }
 
-// ParseFile reads PATH or PATH:/DESTINATION.
+// ParseFile parses PATH or PATH:/DESTINATION. The default destination is the file's base name in the root directory.
 func ParseFile(arg string) (source, destination string, err error) {
 	source, destination, found := strings.Cut(arg, ":")
 	if !found {
@@ -56,7 +56,7 @@ func Build(s Spec, out string) error {
 	if !strings.Contains(path.Base(s.Name), ":") {
 		return fmt.Errorf("image name %s: want REPOSITORY:TAG", s.Name)
 	}
-	layer, err := layerOf(s.Files)
+	layer, err := buildLayer(s.Files)
 	if err != nil {
 		return err
 	}
@@ -64,18 +64,18 @@ func Build(s Spec, out string) error {
 	if err != nil {
 		return fmt.Errorf("assemble image: %w", err)
 	}
-	img, err = configure(img, s)
+	img, err = setImageConfig(img, s)
 	if err != nil {
 		return err
 	}
-	next := out + ".next"
-	if err := tarball.WriteToFile(next, tag, img); err != nil {
+	tmpPath := out + ".next"
+	if err := tarball.WriteToFile(tmpPath, tag, img); err != nil {
 		return fmt.Errorf("write image: %w", err)
 	}
-	return os.Rename(next, out)
+	return os.Rename(tmpPath, out)
 }
 
-func configure(img v1.Image, s Spec) (v1.Image, error) {
+func setImageConfig(img v1.Image, s Spec) (v1.Image, error) {
 	file, err := img.ConfigFile()
 	if err != nil {
 		return nil, err
@@ -99,8 +99,9 @@ func configure(img v1.Image, s Spec) (v1.Image, error) {
 	return mutate.ConfigFile(img, file)
 }
 
-// layerOf is not compressed: it never travels, and the bytes then do not depend on a compressor's version.
-func layerOf(files map[string]string) (v1.Layer, error) {
+// buildLayer returns an uncompressed layer. The image never leaves the host, and this keeps its bytes independent of
+// the compressor's version.
+func buildLayer(files map[string]string) (v1.Layer, error) {
 	var buf bytes.Buffer
 	if err := writeTar(&buf, files); err != nil {
 		return nil, err
@@ -109,16 +110,16 @@ func layerOf(files map[string]string) (v1.Layer, error) {
 	return tarball.LayerFromOpener(open, tarball.WithCompressionLevel(gzip.NoCompression))
 }
 
-// writeTar writes the files in order of their paths, after the folders they need, with no owner and no time.
+// writeTar writes the files sorted by path, each after its parent directories, without owners or timestamps.
 func writeTar(w io.Writer, files map[string]string) error {
 	tw := tar.NewWriter(w)
-	made := map[string]bool{"/": true}
+	writtenDirs := map[string]bool{"/": true}
 	for _, destination := range sortedKeys(files) {
-		for _, dir := range parents(destination) {
-			if made[dir] {
+		for _, dir := range parentDirs(destination) {
+			if writtenDirs[dir] {
 				continue
 			}
-			made[dir] = true
+			writtenDirs[dir] = true
 			header := &tar.Header{Typeflag: tar.TypeDir, Name: strings.TrimPrefix(dir, "/") + "/", Mode: 0o755}
 			if err := tw.WriteHeader(header); err != nil {
 				return err
@@ -149,14 +150,14 @@ func addFile(tw *tar.Writer, source, destination string) error {
 	return err
 }
 
-// parents lists the folders above a path, the outermost first.
-func parents(p string) []string {
-	var all []string
+// parentDirs returns the ancestor directories of a path, outermost first.
+func parentDirs(p string) []string {
+	var dirs []string
 	for dir := path.Dir(p); dir != "/" && dir != "."; dir = path.Dir(dir) {
-		all = append(all, dir)
+		dirs = append(dirs, dir)
 	}
-	slices.Reverse(all)
-	return all
+	slices.Reverse(dirs)
+	return dirs
 }
 
 func sortedKeys(m map[string]string) []string {

@@ -1,2 +1,2 @@
-// Package image makes container images out of static binaries and loads them into nodes, without a registry.
+// Package image builds container images from static binaries and loads them into nodes, without a registry.
 package image

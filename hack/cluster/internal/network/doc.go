@@ -1,6 +1,6 @@
-// Package network lays out the cluster's addresses and builds its network namespaces.
+// Package network assigns the cluster's addresses and creates its network namespaces.
 //
-// The control plane's namespace has a bridge; each node's namespace hangs on it by a veth and routes to the other
-// nodes' pods. None of it touches the host's namespace, so addresses may repeat between clusters, and there is no
-// route out of the machine.
+// The control plane's namespace has a bridge. Each node's namespace is attached to it by a veth pair and has routes to
+// the pods of the other nodes. The host's namespace is not changed, so several clusters can use the same addresses,
+// and there is no route out of the host.
 package network

@@ -7,35 +7,37 @@ import (
 	"strings"
 )
 
-// ControlPlaneNode is the index of the node that stands for the control plane's machine.
+// ControlPlaneNode is the index of the node that represents the control plane's machine.
 const ControlPlaneNode = 0
 
 // EtcdPort is where the control plane's etcd listens.
 const EtcdPort = 2379
 
-// leadToEtcd makes the control plane's node answer where its etcd would, were it on that machine.
-func leadToEtcd(ctx context.Context, p Plan, netns string) error {
+// forwardEtcdPort forwards EtcdPort of the control-plane node to the control plane's etcd, so that etcd appears to run
+// on that node.
+func forwardEtcdPort(ctx context.Context, p Plan, netns string) error {
 	cmd := exec.CommandContext(ctx, "nsenter", "--net="+Path(netns), "nft", "-f", "-")
-	cmd.Stdin = strings.NewReader(etcdRules(p))
+	cmd.Stdin = strings.NewReader(etcdNATRules(p))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("lead %s to etcd: %w: %s", netns, err, strings.TrimSpace(string(out)))
 	}
 	return nil
 }
 
-// etcdRules also translate the sender: the answer has to come back this way, whoever asked.
-func etcdRules(p Plan) string {
-	var there, back strings.Builder
-	for i, node := range p.Node(ControlPlaneNode) {
-		family, etcd := "ip", p.ControlPlane()[i]
+// etcdNATRules returns the nftables rules for forwardEtcdPort. They also masquerade the source address, because
+// replies to any client must return through this node.
+func etcdNATRules(p Plan) string {
+	var dnatRules, masqueradeRules strings.Builder
+	for i, node := range p.NodeIPs(ControlPlaneNode) {
+		family, etcd := "ip", p.ControlPlaneIPs()[i]
 		if node.Is6() {
 			family = "ip6"
 		}
-		fmt.Fprintf(&there, "    %s daddr %s tcp dport %d dnat %s to %s\n", family, node, EtcdPort, family, etcd)
-		fmt.Fprintf(&back, "    %s daddr %s tcp dport %d masquerade\n", family, etcd, EtcdPort)
+		fmt.Fprintf(&dnatRules, "    %s daddr %s tcp dport %d dnat %s to %s\n", family, node, EtcdPort, family, etcd)
+		fmt.Fprintf(&masqueradeRules, "    %s daddr %s tcp dport %d masquerade\n", family, etcd, EtcdPort)
 	}
 	return "table inet quorate-etcd {\n" +
-		"  chain prerouting {\n    type nat hook prerouting priority -100\n" + there.String() + "  }\n" +
-		"  chain output {\n    type nat hook output priority -100\n" + there.String() + "  }\n" +
-		"  chain postrouting {\n    type nat hook postrouting priority 100\n" + back.String() + "  }\n}\n"
+		"  chain prerouting {\n    type nat hook prerouting priority -100\n" + dnatRules.String() + "  }\n" +
+		"  chain output {\n    type nat hook output priority -100\n" + dnatRules.String() + "  }\n" +
+		"  chain postrouting {\n    type nat hook postrouting priority 100\n" + masqueradeRules.String() + "  }\n}\n"
 }

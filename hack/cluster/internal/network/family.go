@@ -2,7 +2,7 @@ package network
 
 import "fmt"
 
-// Family says which IP versions the cluster speaks.
+// Family selects the IP versions of a cluster.
 type Family string
 
 // The families a cluster can have.
@@ -12,7 +12,7 @@ const (
 	Dual Family = "dual"
 )
 
-// ParseFamily checks a family given by a person.
+// ParseFamily returns an error unless s is "ipv4", "ipv6" or "dual".
 func ParseFamily(s string) (Family, error) {
 	switch f := Family(s); f {
 	case IPv4, IPv6, Dual:

@@ -6,19 +6,19 @@ import (
 	"strings"
 )
 
-// Listening reports whether anything listens on the TCP port in the network namespace of a pid.
-func Listening(pid int, port uint16) bool {
+// IsListening reports whether a socket listens on the TCP port in the network namespace of the given process.
+func IsListening(pid int, port uint16) bool {
 	for _, table := range []string{"tcp", "tcp6"} {
 		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/%s", pid, table))
-		if err == nil && listens(string(text), port) {
+		if err == nil && hasListener(string(text), port) {
 			return true
 		}
 	}
 	return false
 }
 
-// listens looks for a line whose local address ends in the port and whose state is LISTEN (0A).
-func listens(table string, port uint16) bool {
+// hasListener reports whether a table in the format of /proc/net/tcp has a socket on the port in state LISTEN (0A).
+func hasListener(table string, port uint16) bool {
 	suffix := fmt.Sprintf(":%04X", port)
 	for line := range strings.Lines(table) {
 		fields := strings.Fields(line)

@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// Ports of an embedded cluster's control plane. They avoid the standard ports, because a program that listens on a wildcard address
-// occupies its port on every loopback address, and they lie below Linux's ephemeral range.
+// Ports of an embedded cluster's control plane. They avoid the standard ports, because a process that listens on a
+// wildcard address occupies its port on every loopback address. They are below Linux's ephemeral range.
 const (
 	LoopbackAPIServerPort = 26443
 	LoopbackEtcdPort      = 26479
@@ -26,12 +26,12 @@ func LoopbackSubnet(n uint32) netip.Prefix {
 
 // loopbackStack divides a subnet of LoopbackSubnet into ranges for machines, Services and pods.
 func loopbackStack(subnet netip.Prefix) stack {
-	part := func(offset byte, bits int) netip.Prefix {
+	subrange := func(offset byte, bits int) netip.Prefix {
 		raw := subnet.Addr().As4()
 		raw[2] += offset
 		return netip.PrefixFrom(netip.AddrFrom4(raw), bits)
 	}
-	return stack{machines: part(0, 24), services: part(4, 22), pods: part(8, 21), any: nth(subnet.Addr(), 1).String()}
+	return stack{machines: subrange(0, 24), services: subrange(4, 22), pods: subrange(8, 21), bindAddress: nthAddr(subnet.Addr(), 1).String()}
 }
 
 // CheckPortsFree returns an error that names the first TCP port that cannot be bound on address.

@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	folder = "/run/netns"
-	bridge = "quorate0"
-	uplink = "eth0"
+	netnsDir = "/run/netns"
+	bridge   = "quorate0"
+	uplink   = "eth0"
 )
 
-// Path is the file by which a network namespace is entered.
-func Path(netns string) string { return filepath.Join(folder, netns) }
+// Path returns the file of a named network namespace, as nsenter takes it.
+func Path(netns string) string { return filepath.Join(netnsDir, netns) }
 
 // Exists reports whether there is a namespace of that name.
 func Exists(netns string) bool {
@@ -29,107 +29,107 @@ func Exists(netns string) bool {
 	return unix.Statfs(Path(netns), &st) == nil && st.Type == nsfs
 }
 
-// MakeControlPlane builds the namespace with the bridge. It does nothing to one that exists.
-func MakeControlPlane(ctx context.Context, p Plan, netns string) error {
+// EnsureControlPlane creates the control plane's namespace with its bridge, unless the namespace exists.
+func EnsureControlPlane(ctx context.Context, p Plan, netns string) error {
 	if Exists(netns) {
 		return nil
 	}
-	lines := []string{"link set lo up", "link add " + bridge + " type bridge", "link set " + bridge + " up"}
-	for _, a := range p.ControlPlane() {
-		lines = append(lines, fmt.Sprintf("addr add %s/%d dev %s nodad", a, p.machineBits(a), bridge))
+	commands := []string{"link set lo up", "link add " + bridge + " type bridge", "link set " + bridge + " up"}
+	for _, a := range p.ControlPlaneIPs() {
+		commands = append(commands, fmt.Sprintf("addr add %s/%d dev %s nodad", a, p.machinePrefixLen(a), bridge))
 	}
-	return orNothing(ctx, netns, build(ctx, netns, lines))
+	return removeOnError(ctx, netns, createNamespace(ctx, netns, commands))
 }
 
-// orNothing removes a namespace that was only half built, so that the next try starts afresh.
-func orNothing(ctx context.Context, netns string, err error) error {
+// removeOnError deletes a partially configured namespace if err is not nil, so that the next attempt recreates it.
+func removeOnError(ctx context.Context, netns string, err error) error {
 	if err == nil {
 		return nil
 	}
 	return errors.Join(err, Remove(context.WithoutCancel(ctx), netns))
 }
 
-// Machine is a node as the network sees it.
+// Machine is the network identity of a node: the index that determines its addresses, and its namespace.
 type Machine struct {
 	Index int
 	Netns string
 }
 
-// port is the name of a node's end on the bridge.
-func (m Machine) port() string { return fmt.Sprintf("node%d", m.Index) }
+// bridgePort returns the name of the node's veth interface on the bridge.
+func (m Machine) bridgePort() string { return fmt.Sprintf("node%d", m.Index) }
 
-// MakeNode builds a node's namespace and hangs it on the bridge. It does nothing to one that exists.
-func MakeNode(ctx context.Context, p Plan, m Machine, controlPlane string) error {
+// EnsureNode creates a node's namespace and attaches it to the bridge, unless the namespace exists.
+func EnsureNode(ctx context.Context, p Plan, m Machine, controlPlaneNetns string) error {
 	if Exists(m.Netns) {
 		return nil
 	}
-	return orNothing(ctx, m.Netns, makeNode(ctx, p, m, controlPlane))
+	return removeOnError(ctx, m.Netns, createNode(ctx, p, m, controlPlaneNetns))
 }
 
-func makeNode(ctx context.Context, p Plan, m Machine, controlPlane string) error {
-	if err := build(ctx, m.Netns, []string{"link set lo up"}); err != nil {
+func createNode(ctx context.Context, p Plan, m Machine, controlPlaneNetns string) error {
+	if err := createNamespace(ctx, m.Netns, []string{"link set lo up"}); err != nil {
 		return err
 	}
-	link := []string{
-		fmt.Sprintf("link add %s type veth peer name %s netns %s", m.port(), uplink, m.Netns),
-		fmt.Sprintf("link set %s master %s up", m.port(), bridge),
+	vethCommands := []string{
+		fmt.Sprintf("link add %s type veth peer name %s netns %s", m.bridgePort(), uplink, m.Netns),
+		fmt.Sprintf("link set %s master %s up", m.bridgePort(), bridge),
 	}
-	if err := batch(ctx, controlPlane, link); err != nil {
+	if err := runIPBatch(ctx, controlPlaneNetns, vethCommands); err != nil {
 		return err
 	}
-	lines := []string{"link set " + uplink + " up"}
-	for _, a := range p.Node(m.Index) {
-		lines = append(lines, fmt.Sprintf("addr add %s/%d dev %s nodad", a, p.machineBits(a), uplink))
+	commands := []string{"link set " + uplink + " up"}
+	for _, a := range p.NodeIPs(m.Index) {
+		commands = append(commands, fmt.Sprintf("addr add %s/%d dev %s nodad", a, p.machinePrefixLen(a), uplink))
 	}
-	// The default route makes Service addresses routable before they are translated; it ends at the bridge.
-	for _, gw := range p.ControlPlane() {
-		lines = append(lines, fmt.Sprintf("route add default via %s", gw))
+	// The default route makes Service addresses routable before DNAT. It leads no further than the bridge.
+	for _, gw := range p.ControlPlaneIPs() {
+		commands = append(commands, fmt.Sprintf("route add default via %s", gw))
 	}
-	if err := batch(ctx, m.Netns, lines); err != nil || m.Index != ControlPlaneNode {
+	if err := runIPBatch(ctx, m.Netns, commands); err != nil || m.Index != ControlPlaneNode {
 		return err
 	}
-	return leadToEtcd(ctx, p, m.Netns)
+	return forwardEtcdPort(ctx, p, m.Netns)
 }
 
-// RoutePods teaches every namespace the way to every node's pods.
-func RoutePods(ctx context.Context, p Plan, controlPlane string, machines []Machine) error {
-	if err := batch(ctx, controlPlane, podRoutes(p, machines, none)); err != nil {
+// RoutePods adds routes to the pods of all nodes in every namespace of the cluster.
+func RoutePods(ctx context.Context, p Plan, controlPlaneNetns string, machines []Machine) error {
+	if err := runIPBatch(ctx, controlPlaneNetns, podRoutes(p, machines, noNodeIndex)); err != nil {
 		return err
 	}
 	for _, m := range machines {
 		if !Exists(m.Netns) {
 			continue
 		}
-		if err := batch(ctx, m.Netns, podRoutes(p, machines, m.Index)); err != nil {
+		if err := runIPBatch(ctx, m.Netns, podRoutes(p, machines, m.Index)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-const none = -1
+const noNodeIndex = -1
 
-// podRoutes are the routes to all nodes' pods but those of the node of that index.
-func podRoutes(p Plan, machines []Machine, except int) []string {
-	var lines []string
+// podRoutes returns the `ip` commands that add routes to the pods of all nodes except the one with skipIndex.
+func podRoutes(p Plan, machines []Machine, skipIndex int) []string {
+	var commands []string
 	for _, m := range machines {
-		if m.Index == except {
+		if m.Index == skipIndex {
 			continue
 		}
-		for i, pods := range p.NodePods(m.Index) {
-			lines = append(lines, fmt.Sprintf("route replace %s via %s", pods, p.Node(m.Index)[i]))
+		for i, pods := range p.NodePodCIDRs(m.Index) {
+			commands = append(commands, fmt.Sprintf("route replace %s via %s", pods, p.NodeIPs(m.Index)[i]))
 		}
 	}
-	return lines
+	return commands
 }
 
-// Cut takes a node off the bridge, or puts it back.
-func Cut(ctx context.Context, m Machine, controlPlane string, off bool) error {
-	way := "up"
-	if off {
-		way = "down"
+// SetPartitioned disconnects a node from the bridge, or reconnects it.
+func SetPartitioned(ctx context.Context, m Machine, controlPlaneNetns string, partitioned bool) error {
+	linkState := "up"
+	if partitioned {
+		linkState = "down"
 	}
-	return batch(ctx, controlPlane, []string{"link set " + m.port() + " " + way})
+	return runIPBatch(ctx, controlPlaneNetns, []string{"link set " + m.bridgePort() + " " + linkState})
 }
 
 // Remove deletes a namespace, and with it its links and nftables.
@@ -143,31 +143,30 @@ func Remove(ctx context.Context, netns string) error {
 	return nil
 }
 
-// RemoveFolder takes back the mount and folder that the first `ip netns add` made, once nobody uses it.
-func RemoveFolder() {
-	if left, err := os.ReadDir(folder); err != nil || len(left) > 0 {
+// RemoveNetnsDir unmounts and removes /run/netns, which the first `ip netns add` creates, if it is empty.
+func RemoveNetnsDir() {
+	if entries, err := os.ReadDir(netnsDir); err != nil || len(entries) > 0 {
 		return
 	}
-	_ = unix.Unmount(folder, unix.MNT_DETACH)
-	_ = os.Remove(folder)
+	_ = unix.Unmount(netnsDir, unix.MNT_DETACH)
+	_ = os.Remove(netnsDir)
 }
 
-// build makes a namespace, sets its switches and runs lines in it.
-func build(ctx context.Context, netns string, lines []string) error {
+// createNamespace creates a network namespace, sets its sysctls, and runs the `ip` commands in it.
+func createNamespace(ctx context.Context, netns string, commands []string) error {
 	if out, err := exec.CommandContext(ctx, "ip", "netns", "add", netns).CombinedOutput(); err != nil {
 		return fmt.Errorf("add network namespace %s: %w: %s", netns, err, strings.TrimSpace(string(out)))
 	}
-	args := append([]string{"--net=" + Path(netns), "sysctl", "-q", "-e", "-w"}, switches...)
+	args := append([]string{"--net=" + Path(netns), "sysctl", "-q", "-e", "-w"}, namespaceSysctls...)
 	if out, err := exec.CommandContext(ctx, "nsenter", args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("set up network namespace %s: %w: %s", netns, err, strings.TrimSpace(string(out)))
 	}
-	return batch(ctx, netns, lines)
+	return runIPBatch(ctx, netns, commands)
 }
 
-// switches: forwarding for pods; bridged packets pass nftables, so that a Service's answer from a pod on the same node
-// is translated back;
-// no waiting for duplicate addresses.
-var switches = []string{
+// namespaceSysctls enable forwarding for pods and disable the wait for duplicate address detection. They also pass
+// bridged packets through nftables, so that a Service's DNAT is reversed for replies from a pod on the same node.
+var namespaceSysctls = []string{
 	"net.ipv4.ip_forward=1",
 	"net.ipv6.conf.all.forwarding=1",
 	"net.ipv6.conf.default.accept_dad=0",
@@ -176,13 +175,13 @@ var switches = []string{
 	"net.bridge.bridge-nf-call-ip6tables=1",
 }
 
-// batch runs `ip` lines inside a namespace, in one go.
-func batch(ctx context.Context, netns string, lines []string) error {
-	if len(lines) == 0 {
+// runIPBatch runs the commands in a namespace with a single `ip -batch`.
+func runIPBatch(ctx context.Context, netns string, commands []string) error {
+	if len(commands) == 0 {
 		return nil
 	}
 	cmd := exec.CommandContext(ctx, "nsenter", "--net="+Path(netns), "ip", "-batch", "-")
-	cmd.Stdin = strings.NewReader(strings.Join(lines, "\n") + "\n")
+	cmd.Stdin = strings.NewReader(strings.Join(commands, "\n") + "\n")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("configure network namespace %s: %w: %s", netns, err, strings.TrimSpace(string(out)))
 	}

@@ -6,36 +6,37 @@ import (
 	"strings"
 )
 
-// MaxNodes is how many node indexes the addresses allow.
+// MaxNodes is the highest node index that the address plan supports.
 const MaxNodes = 200
 
 // stack is the address layout of one IP version.
 type stack struct {
-	machines netip.Prefix // control plane and nodes
-	pods     netip.Prefix // all pods
-	services netip.Prefix
-	podBits  int // prefix length of one node's pods
-	any      string
+	machines    netip.Prefix // control plane and nodes
+	pods        netip.Prefix // all pods
+	services    netip.Prefix
+	podBits     int // prefix length of one node's pods
+	bindAddress string
 }
 
 var (
 	v4 = stack{
-		machines: netip.MustParsePrefix("10.89.0.0/24"),
-		pods:     netip.MustParsePrefix("10.244.0.0/16"),
-		services: netip.MustParsePrefix("10.96.0.0/16"),
-		podBits:  24,
-		any:      "0.0.0.0",
+		machines:    netip.MustParsePrefix("10.89.0.0/24"),
+		pods:        netip.MustParsePrefix("10.244.0.0/16"),
+		services:    netip.MustParsePrefix("10.96.0.0/16"),
+		podBits:     24,
+		bindAddress: "0.0.0.0",
 	}
 	v6 = stack{
-		machines: netip.MustParsePrefix("fd00:89::/64"),
-		pods:     netip.MustParsePrefix("fd00:244::/48"),
-		services: netip.MustParsePrefix("fd00:96::/112"),
-		podBits:  64,
-		any:      "::",
+		machines:    netip.MustParsePrefix("fd00:89::/64"),
+		pods:        netip.MustParsePrefix("fd00:244::/48"),
+		services:    netip.MustParsePrefix("fd00:96::/112"),
+		podBits:     64,
+		bindAddress: "::",
 	}
 )
 
-// Plan gives every part of a cluster its addresses. The first of several is the preferred family's.
+// Plan assigns addresses to the parts of a cluster. Methods that return a slice return one entry per IP version, the
+// preferred version first.
 type Plan struct {
 	Family Family
 	// Loopback, if valid, is the subnet that holds all addresses of an embedded cluster.
@@ -49,51 +50,54 @@ func (p Plan) stacks() []stack {
 	return p.Family.stacks()
 }
 
-// ControlPlane is the API server's address on the bridge, and the nodes' gateway.
-func (p Plan) ControlPlane() []netip.Addr {
-	return p.each(func(s stack) netip.Addr { return nth(s.machines.Addr(), 1) })
+// ControlPlaneIPs returns the API server's addresses on the bridge. They are also the nodes' gateways.
+func (p Plan) ControlPlaneIPs() []netip.Addr {
+	return p.collectAddrs(func(s stack) netip.Addr { return nthAddr(s.machines.Addr(), 1) })
 }
 
-// Node is the address of the node of that index.
-func (p Plan) Node(index int) []netip.Addr {
-	return p.each(func(s stack) netip.Addr { return nth(s.machines.Addr(), 10+index) })
+// NodeIPs returns the addresses of the node with the given index.
+func (p Plan) NodeIPs(index int) []netip.Addr {
+	return p.collectAddrs(func(s stack) netip.Addr { return nthAddr(s.machines.Addr(), 10+index) })
 }
 
-// APIService is the address of the Service kubernetes.default.
-func (p Plan) APIService() []netip.Addr {
-	return p.each(func(s stack) netip.Addr { return nth(s.services.Addr(), 1) })
+// APIServiceIPs returns the cluster IPs of the Service kubernetes.default.
+func (p Plan) APIServiceIPs() []netip.Addr {
+	return p.collectAddrs(func(s stack) netip.Addr { return nthAddr(s.services.Addr(), 1) })
 }
 
-// DNSService is the address of the cluster's DNS Service.
-func (p Plan) DNSService() []netip.Addr {
-	return p.each(func(s stack) netip.Addr { return nth(s.services.Addr(), 10) })
+// DNSServiceIPs returns the cluster IPs of the DNS Service.
+func (p Plan) DNSServiceIPs() []netip.Addr {
+	return p.collectAddrs(func(s stack) netip.Addr { return nthAddr(s.services.Addr(), 10) })
 }
 
-// Services lists the prefixes of Service addresses.
-func (p Plan) Services() []netip.Prefix {
-	return p.prefixes(func(s stack) netip.Prefix { return s.services })
+// ServiceCIDRs returns the address ranges of Services.
+func (p Plan) ServiceCIDRs() []netip.Prefix {
+	return p.collectPrefixes(func(s stack) netip.Prefix { return s.services })
 }
 
-// Pods lists the prefixes of all pods' addresses.
-func (p Plan) Pods() []netip.Prefix { return p.prefixes(func(s stack) netip.Prefix { return s.pods }) }
-
-// NodePods lists the prefixes of the pods on the node of that index.
-func (p Plan) NodePods(index int) []netip.Prefix {
-	return p.prefixes(func(s stack) netip.Prefix { return s.nodePods(index) })
+// PodCIDRs returns the address ranges of all pods.
+func (p Plan) PodCIDRs() []netip.Prefix {
+	return p.collectPrefixes(func(s stack) netip.Prefix { return s.pods })
 }
 
-// Any is the address that the API server binds to: the unspecified address of the preferred family, or its own one on loopback.
-func (p Plan) Any() string { return p.stacks()[0].any }
+// NodePodCIDRs returns the address ranges of the pods on the node with the given index.
+func (p Plan) NodePodCIDRs(index int) []netip.Prefix {
+	return p.collectPrefixes(func(s stack) netip.Prefix { return s.nodePodCIDR(index) })
+}
 
-// machineBits is the prefix length with which an address of the machines' network is configured.
-func (p Plan) machineBits(a netip.Addr) int {
+// BindAddress returns the address that the API server binds to: the unspecified address of the preferred IP version
+// or, in an embedded cluster, the control plane's loopback address.
+func (p Plan) BindAddress() string { return p.stacks()[0].bindAddress }
+
+// machinePrefixLen returns the prefix length of the node network for the IP version of a.
+func (p Plan) machinePrefixLen(a netip.Addr) int {
 	if a.Is4() {
 		return v4.machines.Bits()
 	}
 	return v6.machines.Bits()
 }
 
-func (p Plan) each(pick func(stack) netip.Addr) []netip.Addr {
+func (p Plan) collectAddrs(pick func(stack) netip.Addr) []netip.Addr {
 	var out []netip.Addr
 	for _, s := range p.stacks() {
 		out = append(out, pick(s))
@@ -101,7 +105,7 @@ func (p Plan) each(pick func(stack) netip.Addr) []netip.Addr {
 	return out
 }
 
-func (p Plan) prefixes(pick func(stack) netip.Prefix) []netip.Prefix {
+func (p Plan) collectPrefixes(pick func(stack) netip.Prefix) []netip.Prefix {
 	var out []netip.Prefix
 	for _, s := range p.stacks() {
 		out = append(out, pick(s))
@@ -109,25 +113,25 @@ func (p Plan) prefixes(pick func(stack) netip.Prefix) []netip.Prefix {
 	return out
 }
 
-// nodePods numbers the node in the last byte above the node's own bits.
-func (s stack) nodePods(index int) netip.Prefix {
+// nodePodCIDR returns a node's pod range. The last byte of its prefix is the node's index.
+func (s stack) nodePodCIDR(index int) netip.Prefix {
 	raw := s.pods.Addr().AsSlice()
 	raw[s.podBits/8-1] = byte(index)
 	a, _ := netip.AddrFromSlice(raw)
 	return netip.PrefixFrom(a, s.podBits)
 }
 
-func nth(base netip.Addr, n int) netip.Addr {
+func nthAddr(base netip.Addr, n int) netip.Addr {
 	raw := base.AsSlice()
 	raw[len(raw)-1] += byte(n)
 	a, _ := netip.AddrFromSlice(raw)
 	return a
 }
 
-// Join writes addresses or prefixes as one comma-separated flag value.
-func Join[T fmt.Stringer](all []T) string {
-	out := make([]string, len(all))
-	for i, a := range all {
+// Join formats addresses or prefixes as one comma-separated flag value.
+func Join[T fmt.Stringer](values []T) string {
+	out := make([]string, len(values))
+	for i, a := range values {
 		out[i] = a.String()
 	}
 	return strings.Join(out, ",")

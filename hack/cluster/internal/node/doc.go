@@ -1,2 +1,2 @@
-// Package node boots a node, powers it off as a power cut would, and removes it with its disks.
+// Package node boots a node, simulates a power failure on it, and removes it with its volumes.
 package node

@@ -15,15 +15,15 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/storage"
 )
 
-// PowerOff ends everything on the node at one moment and takes its network away, so that nobody answers for it. The
-// disks stay.
+// PowerOff kills all processes of the node at once and deletes its network namespace, so that its addresses become
+// unreachable. The node's volumes and persistent files are kept.
 func PowerOff(ctx context.Context, l state.NodeLayout) error {
 	if err := cgroup.Kill(ctx, l.Cgroup()); err != nil {
 		return err
 	}
-	set := daemon.Set{Dir: l.Records()}
+	daemons := daemon.Set{Dir: l.DaemonsDir()}
 	for _, name := range Daemons {
-		set.Forget(l.Daemon(name))
+		daemons.RemoveStaleRecord(l.DaemonName(name))
 	}
 	removeShimSockets(l)
 	for _, dir := range []string{l.RunPath(), l.Dir()} {
@@ -34,7 +34,7 @@ func PowerOff(ctx context.Context, l state.NodeLayout) error {
 	if err := os.RemoveAll(l.RunPath()); err != nil {
 		return fmt.Errorf("clear what a reboot clears: %w", err)
 	}
-	removeTraces(l)
+	removeHostFiles(l)
 	return errors.Join(network.Remove(ctx, l.Netns()), cgroup.Remove(l.Cgroup()))
 }
 
@@ -43,7 +43,7 @@ func Destroy(ctx context.Context, l state.NodeLayout) error {
 	if err := PowerOff(ctx, l); err != nil {
 		return err
 	}
-	if err := storage.Destroy(ctx, l.Volumes()); err != nil {
+	if err := storage.Destroy(ctx, l.VolumesDir()); err != nil {
 		return err
 	}
 	if err := os.RemoveAll(l.Dir()); err != nil {
@@ -55,7 +55,7 @@ func Destroy(ctx context.Context, l state.NodeLayout) error {
 	return nil
 }
 
-// removeShimSockets removes the sockets that containerd's shims keep outside the node's folders.
+// removeShimSockets removes the sockets that containerd's shims create outside the node's directories.
 func removeShimSockets(l state.NodeLayout) {
 	addresses, _ := filepath.Glob(l.RunPath("containerd", "io.containerd.runtime.v2.task", "*", "*", "address"))
 	for _, file := range addresses {
@@ -67,9 +67,9 @@ func removeShimSockets(l state.NodeLayout) {
 	}
 }
 
-// removeTraces removes what the kubelet and the CNI plugins leave in folders of the machine: links to pod logs, and
-// the cached results of each sandbox.
-func removeTraces(l state.NodeLayout) {
+// removeHostFiles removes the files that the kubelet and the CNI plugins leave in host-wide directories: links to pod
+// logs, and the cached CNI results of each sandbox.
+func removeHostFiles(l state.NodeLayout) {
 	links, _ := filepath.Glob("/var/log/containers/*")
 	for _, link := range links {
 		if target, err := os.Readlink(link); err == nil && strings.HasPrefix(target, l.Dir()+"/") {
@@ -78,8 +78,8 @@ func removeTraces(l state.NodeLayout) {
 	}
 	sandboxes, _ := os.ReadDir(l.Path("containerd", "io.containerd.grpc.v1.cri", "sandboxes"))
 	for _, sandbox := range sandboxes {
-		cached, _ := filepath.Glob("/var/lib/cni/results/*-" + sandbox.Name() + "-*")
-		for _, file := range cached {
+		cacheFiles, _ := filepath.Glob("/var/lib/cni/results/*-" + sandbox.Name() + "-*")
+		for _, file := range cacheFiles {
 			_ = os.Remove(file)
 		}
 	}

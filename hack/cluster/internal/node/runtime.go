@@ -9,9 +9,9 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 )
 
-// servesPods asks containerd as the kubelet does at its start, and only there: containerd answers other questions
-// before its pods are known to it, and a kubelet that is turned away ends. An empty message is a valid request.
-func servesPods(ctx context.Context, socket string) error {
+// checkCRI sends the CRI Version request that a kubelet sends at startup. containerd serves its other APIs before CRI
+// has loaded its pods, and a kubelet exits if this request fails. An empty message is a valid request.
+func checkCRI(ctx context.Context, socket string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	connection, err := grpc.NewClient("unix://"+socket, grpc.WithTransportCredentials(insecure.NewCredentials()))

@@ -1,2 +1,3 @@
-// Package pki makes the cluster's certificates, service account key and kubeconfigs. What exists is kept.
+// Package pki creates the cluster's certificates, service account key and kubeconfigs. Existing certificates and keys
+// are kept.
 package pki

@@ -11,12 +11,12 @@ import (
 
 var errNoPEM = errors.New("no PEM block")
 
-func encode(kind string, der []byte) []byte {
+func encodePEM(kind string, der []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
 }
 
-// writePair writes the key first: whoever sees the certificate finds its key.
-func writePair(path string, certPEM []byte, key *ecdsa.PrivateKey) error {
+// writeKeyPair writes the key first, so that the certificate never exists without its key.
+func writeKeyPair(path string, certPEM []byte, key *ecdsa.PrivateKey) error {
 	if err := writeKey(path+".key", key); err != nil {
 		return err
 	}
@@ -31,7 +31,7 @@ func writeKey(path string, key *ecdsa.PrivateKey) error {
 	if err != nil {
 		return fmt.Errorf("encode a key: %w", err)
 	}
-	if err := os.WriteFile(path, encode("PRIVATE KEY", der), 0o600); err != nil {
+	if err := os.WriteFile(path, encodePEM("PRIVATE KEY", der), 0o600); err != nil {
 		return fmt.Errorf("write a key: %w", err)
 	}
 	return nil
@@ -65,8 +65,8 @@ func parseCertificate(text []byte) (*x509.Certificate, error) {
 	return x509.ParseCertificate(block.Bytes)
 }
 
-// ServiceAccountKey makes the key pair that signs service account tokens: path.key and path.pub.
-func ServiceAccountKey(path string) error {
+// EnsureServiceAccountKey creates path.key and path.pub, the key pair that signs service account tokens, unless it exists.
+func EnsureServiceAccountKey(path string) error {
 	if _, err := os.Stat(path + ".pub"); err == nil {
 		return nil
 	}
@@ -81,5 +81,5 @@ func ServiceAccountKey(path string) error {
 	if err != nil {
 		return fmt.Errorf("encode a public key: %w", err)
 	}
-	return os.WriteFile(path+".pub", encode("PUBLIC KEY", der), 0o644)
+	return os.WriteFile(path+".pub", encodePEM("PUBLIC KEY", der), 0o644)
 }

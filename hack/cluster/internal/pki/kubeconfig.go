@@ -8,9 +8,9 @@ import (
 	"k8s.io/client-go/tools/clientcmd/api"
 )
 
-// WriteKubeconfig writes to path how the holder of certPath's pair reaches the API server at url. Everything is
-// embedded, so that the file can be copied.
-func (a *Authority) WriteKubeconfig(path, url, user, certPath string) error {
+// WriteKubeconfig writes a kubeconfig for the API server at url that authenticates with certPath.crt and certPath.key.
+// The certificates and the key are embedded, so that the file can be copied.
+func (a *CA) WriteKubeconfig(path, url, user, certPath string) error {
 	cert, err := os.ReadFile(certPath + ".crt")
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 
 func TestIssuedCertificatesVerify(t *testing.T) {
 	dir := t.TempDir()
-	ca, err := OpenAuthority(filepath.Join(dir, "ca"), "test")
+	ca, err := LoadOrCreateCA(filepath.Join(dir, "ca"), "test")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,32 +39,32 @@ func TestIssuedCertificatesVerify(t *testing.T) {
 	}
 }
 
-func TestWhatExistsIsKept(t *testing.T) {
+func TestExistingFilesAreKept(t *testing.T) {
 	dir := t.TempDir()
 	for range 2 {
-		ca, err := OpenAuthority(filepath.Join(dir, "ca"), "test")
+		ca, err := LoadOrCreateCA(filepath.Join(dir, "ca"), "test")
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := ca.Issue(filepath.Join(dir, "leaf"), Request{CommonName: "leaf"}); err != nil {
 			t.Fatal(err)
 		}
-		if err := ServiceAccountKey(filepath.Join(dir, "sa")); err != nil {
+		if err := EnsureServiceAccountKey(filepath.Join(dir, "sa")); err != nil {
 			t.Fatal(err)
 		}
-		copyOnce(t, dir)
+		saveOriginals(t, dir)
 	}
 	for _, name := range []string{"ca.crt", "ca.key", "leaf.crt", "leaf.key", "sa.key", "sa.pub"} {
-		now, _ := os.ReadFile(filepath.Join(dir, name))
-		first, _ := os.ReadFile(filepath.Join(dir, name+".first"))
-		if len(now) == 0 || string(now) != string(first) {
-			t.Errorf("%s was made again", name)
+		current, _ := os.ReadFile(filepath.Join(dir, name))
+		original, _ := os.ReadFile(filepath.Join(dir, name+".first"))
+		if len(current) == 0 || string(current) != string(original) {
+			t.Errorf("%s was recreated", name)
 		}
 	}
 }
 
-// copyOnce keeps what was made the first time.
-func copyOnce(t *testing.T, dir string) {
+// saveOriginals copies each certificate and key to NAME.first, unless that copy exists.
+func saveOriginals(t *testing.T, dir string) {
 	t.Helper()
 	for _, pattern := range []string{"*.crt", "*.key", "*.pub"} {
 		files, _ := filepath.Glob(filepath.Join(dir, pattern))
@@ -85,7 +85,7 @@ func copyOnce(t *testing.T, dir string) {
 
 func TestKubeconfigLoads(t *testing.T) {
 	dir := t.TempDir()
-	ca, err := OpenAuthority(filepath.Join(dir, "ca"), "test")
+	ca, err := LoadOrCreateCA(filepath.Join(dir, "ca"), "test")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,6 @@
-// Package provision is the cluster's storage provisioner: it answers PersistentVolumeClaims of the default class with
-// local volumes on the node the scheduler chose, grows them, and deletes them.
+// Package provision is the cluster's storage provisioner. For PVCs of the default StorageClass it creates local
+// volumes on the node that the scheduler chose. It also expands and deletes them.
 //
-// It is one program on the machine rather than a pod, because all nodes' volumes live in the machine's mount namespace.
+// It runs as one process on the host rather than as a pod, because the volumes of all nodes are in the host's mount
+// namespace.
 package provision

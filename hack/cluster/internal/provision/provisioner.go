@@ -17,7 +17,7 @@ import (
 // Name is the provisioner's name in a StorageClass.
 const Name = "cluster.quorate.dev/local"
 
-// provisioner makes volumes below Root, one folder per node.
+// provisioner creates volumes below root, which has one directory per node.
 type provisioner struct {
 	root    string
 	backend Backend
@@ -34,8 +34,8 @@ type Backend struct {
 var (
 	// LoopDevices gives each volume a filesystem of the requested size. It needs root.
 	LoopDevices = Backend{create: storage.Volume.Create, delete: storage.Volume.Delete, resizable: true}
-	// Folders gives each volume a plain folder, whose size is not enforced.
-	Folders = Backend{
+	// Directories gives each volume a plain directory, whose size is not enforced.
+	Directories = Backend{
 		create: func(v storage.Volume, _ context.Context, _ int64) error { return os.MkdirAll(v.Mountpoint(), 0o700) },
 		delete: func(v storage.Volume, _ context.Context) error { return os.RemoveAll(v.Mountpoint()) },
 	}
@@ -43,12 +43,12 @@ var (
 
 var errNoNode = errors.New("no node was selected: the StorageClass must have volumeBindingMode WaitForFirstConsumer")
 
-// Provision makes a volume on the selected node. The work is short and safe to repeat.
+// Provision creates a volume on the selected node. It is fast and idempotent.
 func (p provisioner) Provision(ctx context.Context, o controller.ProvisionOptions) (*corev1.PersistentVolume, controller.ProvisioningState, error) {
 	if o.SelectedNodeName == "" {
 		return nil, controller.ProvisioningFinished, errNoNode
 	}
-	if err := checkClaim(o.PVC); err != nil {
+	if err := validatePVC(o.PVC); err != nil {
 		return nil, controller.ProvisioningFinished, err
 	}
 	dir := filepath.Join(p.root, o.SelectedNodeName)
@@ -61,10 +61,10 @@ func (p provisioner) Provision(ctx context.Context, o controller.ProvisionOption
 	if err := p.backend.create(v, ctx, request.Value()); err != nil {
 		return nil, controller.ProvisioningInBackground, err
 	}
-	return persistentVolume(o, v), controller.ProvisioningFinished, nil
+	return newPersistentVolume(o, v), controller.ProvisioningFinished, nil
 }
 
-// Delete removes the volume. One whose node has been removed is gone already.
+// Delete removes the volume. It succeeds if the volume has already been removed together with its node.
 func (p provisioner) Delete(ctx context.Context, pv *corev1.PersistentVolume) error {
 	if pv.Spec.Local == nil {
 		return &controller.IgnoredError{Reason: "it is not a local volume"}
@@ -76,11 +76,11 @@ func (p provisioner) Delete(ctx context.Context, pv *corev1.PersistentVolume) er
 	return p.backend.delete(storage.Volume{Dir: filepath.Clean(dir), Name: name}, ctx)
 }
 
-func checkClaim(c *corev1.PersistentVolumeClaim) error {
-	if m := c.Spec.VolumeMode; m != nil && *m == corev1.PersistentVolumeBlock {
+func validatePVC(pvc *corev1.PersistentVolumeClaim) error {
+	if m := pvc.Spec.VolumeMode; m != nil && *m == corev1.PersistentVolumeBlock {
 		return errors.New("block volumes are not supported; use volumeMode Filesystem")
 	}
-	for _, m := range c.Spec.AccessModes {
+	for _, m := range pvc.Spec.AccessModes {
 		if m != corev1.ReadWriteOnce && m != corev1.ReadWriteOncePod {
 			return fmt.Errorf("access mode %s is not supported: a volume lives on one node", m)
 		}
@@ -88,8 +88,8 @@ func checkClaim(c *corev1.PersistentVolumeClaim) error {
 	return nil
 }
 
-// persistentVolume is of type local, not hostPath: the kubelet applies fsGroup only to the former.
-func persistentVolume(o controller.ProvisionOptions, v storage.Volume) *corev1.PersistentVolume {
+// newPersistentVolume returns a PV of type local, because the kubelet does not apply fsGroup to hostPath volumes.
+func newPersistentVolume(o controller.ProvisionOptions, v storage.Volume) *corev1.PersistentVolume {
 	hostname := corev1.NodeSelectorRequirement{
 		Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{o.SelectedNodeName},
 	}

@@ -18,46 +18,46 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/storage"
 )
 
-const provisionedBy = "pv.kubernetes.io/provisioned-by"
+const provisionedByAnnotation = "pv.kubernetes.io/provisioned-by"
 
-// resizer grows the volume of a claim that asks for more than its volume has.
+// resizer expands the volume of a PVC whose request exceeds its capacity.
 type resizer struct {
 	client kubernetes.Interface
 	queue  workqueue.TypedRateLimitingInterface[cache.ObjectName]
 }
 
-func newResizer(client kubernetes.Interface, claims cache.SharedInformer) (*resizer, error) {
+func newResizer(client kubernetes.Interface, pvcInformer cache.SharedInformer) (*resizer, error) {
 	limiter := workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](200*time.Millisecond, 10*time.Second)
 	r := &resizer{client: client, queue: workqueue.NewTypedRateLimitingQueue(limiter)}
 	enqueue := func(o any) {
-		if c, ok := o.(*corev1.PersistentVolumeClaim); ok && wantsMore(c) {
+		if c, ok := o.(*corev1.PersistentVolumeClaim); ok && needsExpansion(c) {
 			r.queue.Add(cache.MetaObjectToName(c))
 		}
 	}
-	_, err := claims.AddEventHandler(cache.ResourceEventHandlerFuncs{
+	_, err := pvcInformer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc: enqueue, UpdateFunc: func(_, o any) { enqueue(o) },
 	})
 	return r, err
 }
 
-// wantsMore is a cheap filter: whether the claim is bound and asks for more than it has.
-func wantsMore(c *corev1.PersistentVolumeClaim) bool {
-	have := c.Status.Capacity[corev1.ResourceStorage]
-	return c.Status.Phase == corev1.ClaimBound && have.Cmp(c.Spec.Resources.Requests[corev1.ResourceStorage]) < 0
+// needsExpansion reports whether the PVC is bound and requests more than its capacity.
+func needsExpansion(pvc *corev1.PersistentVolumeClaim) bool {
+	capacity := pvc.Status.Capacity[corev1.ResourceStorage]
+	return pvc.Status.Phase == corev1.ClaimBound && capacity.Cmp(pvc.Spec.Resources.Requests[corev1.ResourceStorage]) < 0
 }
 
-// run works until the context ends.
+// run processes the queue until ctx is done.
 func (r *resizer) run(ctx context.Context) {
 	go func() {
 		<-ctx.Done()
 		r.queue.ShutDown()
 	}()
 	for {
-		key, stop := r.queue.Get()
-		if stop {
+		key, shutdown := r.queue.Get()
+		if shutdown {
 			return
 		}
-		if err := r.grow(ctx, key); err != nil {
+		if err := r.expandVolume(ctx, key); err != nil {
 			klog.ErrorS(err, "Growing a volume failed; it is tried again", "claim", key)
 			r.queue.AddRateLimited(key)
 		} else {
@@ -67,36 +67,36 @@ func (r *resizer) run(ctx context.Context) {
 	}
 }
 
-// grow enlarges file, device and filesystem, then tells Kubernetes; the kubelet concludes by raising the claim's
-// capacity.
-func (r *resizer) grow(ctx context.Context, key cache.ObjectName) error {
-	claim, err := r.client.CoreV1().PersistentVolumeClaims(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
+// expandVolume enlarges the backing file, loop device and filesystem, and then updates the PV and the PVC. The kubelet
+// completes the resize by updating the PVC's capacity.
+func (r *resizer) expandVolume(ctx context.Context, key cache.ObjectName) error {
+	pvc, err := r.client.CoreV1().PersistentVolumeClaims(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	pv, err := r.client.CoreV1().PersistentVolumes().Get(ctx, claim.Spec.VolumeName, metav1.GetOptions{})
+	pv, err := r.client.CoreV1().PersistentVolumes().Get(ctx, pvc.Spec.VolumeName, metav1.GetOptions{})
 	if err != nil {
 		return err
 	}
-	if !wantsMore(claim) || pv.Spec.Local == nil || pv.Annotations[provisionedBy] != Name {
+	if !needsExpansion(pvc) || pv.Spec.Local == nil || pv.Annotations[provisionedByAnnotation] != Name {
 		return nil
 	}
-	want := claim.Spec.Resources.Requests[corev1.ResourceStorage]
+	want := pvc.Spec.Resources.Requests[corev1.ResourceStorage]
 	dir, name := filepath.Split(pv.Spec.Local.Path)
-	if err := (storage.Volume{Dir: filepath.Clean(dir), Name: name}).Grow(ctx, want.Value()); err != nil {
+	if err := (storage.Volume{Dir: filepath.Clean(dir), Name: name}).Expand(ctx, want.Value()); err != nil {
 		return err
 	}
-	if err := r.raiseVolume(ctx, pv, want); err != nil {
+	if err := r.updatePVCapacity(ctx, pv, want); err != nil {
 		return err
 	}
-	return r.announce(ctx, claim)
+	return r.markResizePending(ctx, pvc)
 }
 
-func (r *resizer) raiseVolume(ctx context.Context, pv *corev1.PersistentVolume, want resource.Quantity) error {
-	if have := pv.Spec.Capacity[corev1.ResourceStorage]; have.Cmp(want) >= 0 {
+func (r *resizer) updatePVCapacity(ctx context.Context, pv *corev1.PersistentVolume, want resource.Quantity) error {
+	if capacity := pv.Spec.Capacity[corev1.ResourceStorage]; capacity.Cmp(want) >= 0 {
 		return nil
 	}
 	pv = pv.DeepCopy()
@@ -107,22 +107,22 @@ func (r *resizer) raiseVolume(ctx context.Context, pv *corev1.PersistentVolume, 
 	return nil
 }
 
-// announce sets the condition that the kubelet waits for.
-func (r *resizer) announce(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+// markResizePending sets the PVC condition FileSystemResizePending, which the kubelet waits for.
+func (r *resizer) markResizePending(ctx context.Context, pvc *corev1.PersistentVolumeClaim) error {
 	const pending = corev1.PersistentVolumeClaimFileSystemResizePending
-	for _, c := range claim.Status.Conditions {
+	for _, c := range pvc.Status.Conditions {
 		if c.Type == pending && c.Status == corev1.ConditionTrue {
 			return nil
 		}
 	}
-	claim = claim.DeepCopy()
-	claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
+	pvc = pvc.DeepCopy()
+	pvc.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
 		Type: pending, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(),
 		Message: "Waiting for the kubelet to conclude the resize of the volume on its node.",
 	}}
-	_, err := r.client.CoreV1().PersistentVolumeClaims(claim.Namespace).UpdateStatus(ctx, claim, metav1.UpdateOptions{})
+	_, err := r.client.CoreV1().PersistentVolumeClaims(pvc.Namespace).UpdateStatus(ctx, pvc, metav1.UpdateOptions{})
 	if err != nil {
-		return fmt.Errorf("announce the resize of %s: %w", claim.Name, err)
+		return fmt.Errorf("announce the resize of %s: %w", pvc.Name, err)
 	}
 	return nil
 }

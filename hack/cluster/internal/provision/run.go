@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
 )
 
-// Run provisions below root, for the cluster of the kubeconfig, until the context ends.
+// Run provisions volumes below the directory root for the cluster that kubeconfig points to, until ctx is done.
 func Run(ctx context.Context, kubeconfig, root string, backend Backend) error {
 	cfg, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
@@ -24,18 +24,18 @@ func Run(ctx context.Context, kubeconfig, root string, backend Backend) error {
 		return fmt.Errorf("make a client: %w", err)
 	}
 	factory := informers.NewSharedInformerFactory(client, 0)
-	claims := factory.Core().V1().PersistentVolumeClaims().Informer()
+	pvcInformer := factory.Core().V1().PersistentVolumeClaims().Informer()
 	if backend.resizable {
-		grow, err := newResizer(client, claims)
+		volumeResizer, err := newResizer(client, pvcInformer)
 		if err != nil {
 			return err
 		}
-		go grow.run(ctx)
+		go volumeResizer.run(ctx)
 	}
 	c := controller.NewProvisionController(ctx, client, Name, provisioner{root: root, backend: backend},
 		controller.LeaderElection(false),
 		controller.Threadiness(16),
-		controller.ClaimsInformer(claims),
+		controller.ClaimsInformer(pvcInformer),
 		controller.FailedProvisionThreshold(0),
 		controller.FailedDeleteThreshold(0),
 		controller.RateLimiter(workqueue.NewTypedItemExponentialFailureRateLimiter[string](200*time.Millisecond, 10*time.Second)),

@@ -1,2 +1,2 @@
-// Package run calls short-lived programs and puts what they said into the error.
+// Package run runs short-lived commands. If a command fails, the error includes its output.
 package run

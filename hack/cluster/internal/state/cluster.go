@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/network"
 )
 
-// Cluster is what is remembered about a cluster between two calls of the command.
+// Cluster is the state of a cluster that persists between commands. It is stored in cluster.json.
 type Cluster struct {
 	Family network.Family `json:"family"`
 	Domain string         `json:"domain"`
@@ -25,31 +25,32 @@ type Cluster struct {
 	Nodes     []Node `json:"nodes"`
 }
 
-// Embedded reports whether the cluster's pods are plain processes on loopback addresses, rather than containers of kubelets.
-func (c *Cluster) Embedded() bool { return c.Loopback.IsValid() }
+// IsEmbedded reports whether the cluster's pods are plain processes on loopback addresses, rather than containers of
+// kubelets.
+func (c *Cluster) IsEmbedded() bool { return c.Loopback.IsValid() }
 
 // Plan returns the cluster's address plan.
 func (c *Cluster) Plan() network.Plan { return network.Plan{Family: c.Family, Loopback: c.Loopback} }
 
 // ControlPlaneAddress returns a port on the control plane's address inside the cluster.
 func (c *Cluster) ControlPlaneAddress(port uint16) netip.AddrPort {
-	return netip.AddrPortFrom(c.Plan().ControlPlane()[0], port)
+	return netip.AddrPortFrom(c.Plan().ControlPlaneIPs()[0], port)
 }
 
 // ServerURL is the URL at which the host reaches the API server.
 func (c *Cluster) ServerURL() string {
-	if c.Embedded() {
+	if c.IsEmbedded() {
 		return "https://" + c.ControlPlaneAddress(uint16(c.Port)).String()
 	}
 	return fmt.Sprintf("https://127.0.0.1:%d", c.Port)
 }
 
-// ErrNoCluster says that the state folder holds no cluster.
+// ErrNoCluster means that the state directory contains no cluster.
 var ErrNoCluster = errors.New("there is no cluster here; start one with: make cluster-up")
 
 func (l Layout) clusterFile() string { return filepath.Join(l.Root, "cluster.json") }
 
-// Load reads the remembered cluster, or ErrNoCluster.
+// Load reads cluster.json. It returns ErrNoCluster if the file does not exist.
 func (l Layout) Load() (*Cluster, error) {
 	text, err := os.ReadFile(l.clusterFile())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -65,21 +66,21 @@ func (l Layout) Load() (*Cluster, error) {
 	return c, nil
 }
 
-// Save remembers the cluster. The file is replaced whole, so that a crash leaves the old one or the new one.
+// Save replaces cluster.json atomically, so that a crash leaves either the old or the new file.
 func (l Layout) Save(c *Cluster) error {
 	text, err := json.MarshalIndent(c, "", "  ")
 	if err != nil {
 		return err
 	}
-	next := l.clusterFile() + ".next"
-	if err := os.WriteFile(next, append(text, '\n'), 0o644); err != nil {
+	tmpPath := l.clusterFile() + ".next"
+	if err := os.WriteFile(tmpPath, append(text, '\n'), 0o644); err != nil {
 		return fmt.Errorf("remember the cluster: %w", err)
 	}
-	return os.Rename(next, l.clusterFile())
+	return os.Rename(tmpPath, l.clusterFile())
 }
 
-// Ordinary counts the nodes that any pod may run on.
-func (c *Cluster) Ordinary() int {
+// WorkerCount returns the number of nodes, not counting the control-plane node.
+func (c *Cluster) WorkerCount() int {
 	if c.HasControlPlane() {
 		return len(c.Nodes) - 1
 	}
@@ -89,16 +90,16 @@ func (c *Cluster) Ordinary() int {
 // HasControlPlane reports whether the control plane has a node of its own.
 func (c *Cluster) HasControlPlane() bool { return slices.ContainsFunc(c.Nodes, Node.IsControlPlane) }
 
-// Grow adds ordinary nodes until there are want. It never removes one.
-func (c *Cluster) Grow(want int) {
-	for c.Ordinary() < want {
+// EnsureWorkers adds worker nodes until there are at least count.
+func (c *Cluster) EnsureWorkers(count int) {
+	for c.WorkerCount() < count {
 		c.NextIndex++
 		c.Nodes = append(c.Nodes, NewNode(c.NextIndex))
 	}
 }
 
-// Find returns the node of that name, or an error that lists the nodes there are.
-func (c *Cluster) Find(name string) (*Node, error) {
+// FindNode returns the named node, or an error that lists the existing nodes.
+func (c *Cluster) FindNode(name string) (*Node, error) {
 	for i := range c.Nodes {
 		if c.Nodes[i].Name == name {
 			return &c.Nodes[i], nil
@@ -111,7 +112,7 @@ func (c *Cluster) Find(name string) (*Node, error) {
 	return nil, fmt.Errorf("there is no node %s; there are %v", name, names)
 }
 
-// Forget removes the node of that name from the list.
-func (c *Cluster) Forget(name string) {
+// RemoveNode removes the named node from Nodes.
+func (c *Cluster) RemoveNode(name string) {
 	c.Nodes = slices.DeleteFunc(c.Nodes, func(n Node) bool { return n.Name == name })
 }

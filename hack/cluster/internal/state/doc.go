@@ -1,5 +1,5 @@
-// Package state knows where everything of a local cluster is kept and what it is called on the machine.
+// Package state stores the state of a local cluster, and defines the paths and names of its resources on the host.
 //
-// Whatever is visible outside the state folder (network namespaces, cgroups, a folder below /run) carries an
-// identifier made from the folder's path, so that two clusters on one machine never meet.
+// The name of each resource outside the state directory (network namespaces, cgroups, a directory below /run) contains
+// an ID that is derived from the state directory's path, so that two clusters on one host never conflict.
 package state

@@ -10,7 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Lock waits until no other command changes this cluster. The returned function releases the lock.
+// Lock acquires the cluster's exclusive lock, and waits while another command holds it. The returned function releases
+// the lock.
 func (l Layout) Lock(ctx context.Context) (func(), error) {
 	if err := os.MkdirAll(l.Root, 0o755); err != nil {
 		return nil, fmt.Errorf("create the state folder: %w", err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestIdentifierFollowsThePath(t *testing.T) {
+func TestIDIsDerivedFromPath(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Symlink(dir, filepath.Join(dir, "link")); err != nil {
 		t.Fatal(err)
@@ -22,20 +22,20 @@ func TestIdentifierFollowsThePath(t *testing.T) {
 
 func TestIndexesAreNeverUsedAgain(t *testing.T) {
 	c := &Cluster{}
-	c.Grow(3)
-	c.Forget("node-3")
-	c.Grow(3)
+	c.EnsureWorkers(3)
+	c.RemoveNode("node-3")
+	c.EnsureWorkers(3)
 	if got := c.Nodes[2].Name; got != "node-4" {
 		t.Errorf("the new node is %s", got)
 	}
-	if _, err := c.Find("node-3"); err == nil {
+	if _, err := c.FindNode("node-3"); err == nil {
 		t.Error("the removed node is found")
 	}
 }
 
 func TestZones(t *testing.T) {
 	c := &Cluster{}
-	c.Grow(4)
+	c.EnsureWorkers(4)
 	for i, want := range []string{"z1", "z2", "z3", "z1"} {
 		if got := c.Nodes[i].Zone(); got != want {
 			t.Errorf("%s: %s", c.Nodes[i].Name, got)
@@ -52,7 +52,7 @@ func TestSaveAndLoad(t *testing.T) {
 		t.Fatalf("got %v", err)
 	}
 	c := &Cluster{Family: "dual", Domain: "d", Port: 1}
-	c.Grow(2)
+	c.EnsureWorkers(2)
 	if err := l.Save(c); err != nil {
 		t.Fatal(err)
 	}

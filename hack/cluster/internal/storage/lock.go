@@ -11,9 +11,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// locked does something while nobody else mounts, unmounts or deletes this volume: the provisioner and a command are two
-// processes. The lock is that of the volume's file itself; where that is not there, or not any more, nothing is done.
-func (v Volume) locked(ctx context.Context, do func() error) error {
+// withLock calls fn while it holds an flock on the volume's file, because the provisioner and a command may mount,
+// unmount or delete the volume concurrently. If the file does not exist, or is deleted during the wait, it returns nil
+// without calling fn.
+func (v Volume) withLock(ctx context.Context, fn func() error) error {
 	f, err := os.Open(v.File())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -35,5 +36,5 @@ func (v Volume) locked(ctx context.Context, do func() error) error {
 	if _, err := os.Stat(v.File()); errors.Is(err, fs.ErrNotExist) {
 		return nil // deleted while we waited
 	}
-	return do()
+	return fn()
 }

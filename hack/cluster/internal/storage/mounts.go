@@ -14,26 +14,26 @@ import (
 // mountpoints lists every mountpoint of the machine, in the order of mounting.
 func mountpoints() ([]string, error) {
 	mounts, err := mountinfo.GetMounts(nil)
-	var all []string
+	var paths []string
 	for _, m := range mounts {
-		all = append(all, m.Mountpoint)
+		paths = append(paths, m.Mountpoint)
 	}
-	return all, err
+	return paths, err
 }
 
 func isMounted(path string) (bool, error) {
-	all, err := mountpoints()
-	return slices.Contains(all, path), err
+	paths, err := mountpoints()
+	return slices.Contains(paths, path), err
 }
 
-// UnmountBelow unmounts path and everything below it, the last mounted first. Mounts still in use are detached.
+// UnmountBelow unmounts path and all mounts below it, in reverse order of mounting. Busy mounts are unmounted lazily.
 func UnmountBelow(path string) error {
-	all, err := mountpoints()
+	paths, err := mountpoints()
 	if err != nil {
 		return err
 	}
-	var failed []error
-	for _, m := range slices.Backward(all) {
+	var errs []error
+	for _, m := range slices.Backward(paths) {
 		if m != path && !strings.HasPrefix(m, path+string(filepath.Separator)) {
 			continue
 		}
@@ -41,8 +41,8 @@ func UnmountBelow(path string) error {
 			continue
 		}
 		if err := unix.Unmount(m, unix.MNT_DETACH); err != nil && !errors.Is(err, unix.EINVAL) {
-			failed = append(failed, fmt.Errorf("unmount %s: %w", m, err))
+			errs = append(errs, fmt.Errorf("unmount %s: %w", m, err))
 		}
 	}
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }

@@ -14,7 +14,7 @@ import (
 // AttachAll mounts every volume of a node that is not mounted, as after a reboot of the machine.
 func AttachAll(ctx context.Context, dir string) error {
 	group, ctx := errgroup.WithContext(ctx)
-	for _, v := range volumes(dir) {
+	for _, v := range listVolumes(dir) {
 		group.Go(func() error { return v.Attach(ctx) })
 	}
 	return group.Wait()
@@ -22,14 +22,14 @@ func AttachAll(ctx context.Context, dir string) error {
 
 // DetachAll unmounts every volume of a node and frees its devices.
 func DetachAll(ctx context.Context, dir string) error {
-	var failed []error
-	for _, v := range volumes(dir) {
-		failed = append(failed, v.Detach(ctx))
+	var errs []error
+	for _, v := range listVolumes(dir) {
+		errs = append(errs, v.Detach(ctx))
 	}
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }
 
-// Destroy removes a node's volumes for good.
+// Destroy unmounts and deletes all volumes of a node.
 func Destroy(ctx context.Context, dir string) error {
 	if err := DetachAll(ctx, dir); err != nil {
 		return err
@@ -40,11 +40,11 @@ func Destroy(ctx context.Context, dir string) error {
 	return nil
 }
 
-func volumes(dir string) []Volume {
+func listVolumes(dir string) []Volume {
 	files, _ := filepath.Glob(filepath.Join(dir, "*.img"))
-	all := make([]Volume, len(files))
+	result := make([]Volume, len(files))
 	for i, f := range files {
-		all[i] = Volume{Dir: dir, Name: strings.TrimSuffix(filepath.Base(f), ".img")}
+		result[i] = Volume{Dir: dir, Name: strings.TrimSuffix(filepath.Base(f), ".img")}
 	}
-	return all
+	return result
 }

@@ -10,14 +10,14 @@ import (
 
 func TestSize(t *testing.T) {
 	for request, want := range map[int64]int64{
-		1:             Smallest,
-		64 << 20:      Smallest,
-		Smallest:      Smallest,
+		1:             MinSizeBytes,
+		64 << 20:      MinSizeBytes,
+		MinSizeBytes:  MinSizeBytes,
 		1 << 30:       1 << 30,
 		1<<30 + 1:     1<<30 + 4096,
 		5_000_000_000: 5_000_003_584,
 	} {
-		if got := size(request); got != want {
+		if got := roundUpSize(request); got != want {
 			t.Errorf("%d: got %d, want %d", request, got, want)
 		}
 	}
@@ -32,31 +32,32 @@ func TestRootIsMounted(t *testing.T) {
 	}
 }
 
-// A command that mends the cluster meets a volume that the provisioner is just deleting: there is nothing to mount.
-func TestDeletedMeanwhile(t *testing.T) {
+// TestLockSkipsDeletedVolume verifies that withLock skips a volume that is deleted during the wait. This happens when
+// `up` repairs the cluster while the provisioner deletes a volume.
+func TestLockSkipsDeletedVolume(t *testing.T) {
 	v := Volume{Dir: t.TempDir(), Name: "pvc-1"}
 	if err := os.WriteFile(v.File(), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	second := make(chan error)
-	err := v.locked(t.Context(), func() error {
+	waiterResult := make(chan error)
+	err := v.withLock(t.Context(), func() error {
 		go func() {
-			second <- v.locked(context.Background(), func() error { return errors.New("it is gone, and was done all the same") })
+			waiterResult <- v.withLock(context.Background(), func() error { return errors.New("the callback ran for a deleted volume") })
 		}()
 		select {
-		case err := <-second:
-			t.Errorf("done beside another: %v", err)
-		case <-time.After(50 * time.Millisecond): // it had its chance to be wrong
+		case err := <-waiterResult:
+			t.Errorf("the second caller did not wait for the lock: %v", err)
+		case <-time.After(50 * time.Millisecond): // the second caller is still blocked, as expected
 		}
 		return os.Remove(v.File())
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := <-second; err != nil {
+	if err := <-waiterResult; err != nil {
 		t.Error(err)
 	}
-	if err := v.locked(t.Context(), func() error { return errors.New("never there, and done all the same") }); err != nil {
+	if err := v.withLock(t.Context(), func() error { return errors.New("the callback ran for a missing volume") }); err != nil {
 		t.Error(err)
 	}
 }

@@ -13,60 +13,62 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/run"
 )
 
-// Smallest is the least size mkfs.xfs accepts. A smaller volume is asked for in vain: it gets this.
-const Smallest = 300 << 20
+// MinSizeBytes is the smallest size that mkfs.xfs accepts. Smaller requests are rounded up to it.
+const MinSizeBytes = 300 << 20
 
-// search serialises the search for a free loop device: two at once would race for the same one.
-var search sync.Mutex
+// loopDeviceMu serializes the search for a free loop device, because concurrent searches would race for the same device.
+var loopDeviceMu sync.Mutex
 
-// Volume is one volume below a node's folder.
+// Volume is one volume in a node's volume directory.
 type Volume struct {
 	Dir  string
 	Name string
 }
 
-// File is the sparse file behind the volume.
+// File returns the path of the volume's sparse backing file.
 func (v Volume) File() string { return filepath.Join(v.Dir, v.Name+".img") }
 
-// Mountpoint is where its filesystem is mounted.
+// Mountpoint returns the path at which the volume's filesystem is mounted.
 func (v Volume) Mountpoint() string { return filepath.Join(v.Dir, v.Name) }
 
-// size is what the file gets for a request: whole filesystem blocks, and no less than XFS needs.
-func size(request int64) int64 {
-	const block = 4096
-	return max((request+block-1)/block*block, Smallest)
+// roundUpSize rounds a request in bytes up to a multiple of the block size, and to at least MinSizeBytes.
+func roundUpSize(requestBytes int64) int64 {
+	const blockSize = 4096
+	return max((requestBytes+blockSize-1)/blockSize*blockSize, MinSizeBytes)
 }
 
-// Create makes, formats and mounts the volume. Called again after a failure it goes on where it stopped.
-func (v Volume) Create(ctx context.Context, request int64) error {
-	if err := v.format(ctx, size(request)); err != nil {
+// Create creates, formats and mounts the volume. After a failure, another call resumes at the step that failed.
+func (v Volume) Create(ctx context.Context, requestBytes int64) error {
+	if err := v.createFile(ctx, roundUpSize(requestBytes)); err != nil {
 		return err
 	}
 	return v.Attach(ctx)
 }
 
-// format makes the file under another name first, so that an interrupted copy is never taken for a volume.
-func (v Volume) format(ctx context.Context, bytes int64) error {
+// createFile creates the formatted backing file. It writes to a temporary name first, so that an interrupted copy is
+// never mistaken for a volume.
+func (v Volume) createFile(ctx context.Context, bytes int64) error {
 	if _, err := os.Stat(v.File()); err == nil {
 		return nil
 	}
-	blank, err := v.blank(ctx, bytes)
+	template, err := v.ensureTemplate(ctx, bytes)
 	if err != nil {
 		return err
 	}
-	raw := v.File() + ".new"
-	if err := run.Quiet(ctx, "cp", "--sparse=always", blank, raw); err != nil {
+	tmpPath := v.File() + ".new"
+	if err := run.Quiet(ctx, "cp", "--sparse=always", template, tmpPath); err != nil {
 		return err
 	}
-	return os.Rename(raw, v.File())
+	return os.Rename(tmpPath, v.File())
 }
 
-// blank is a formatted file of that size, which is copied. mkfs.xfs writes 64 MiB of zeros where a journal will be, and
-// those are as well not there: beside the volumes that are in use they cost time and disk.
-func (v Volume) blank(ctx context.Context, bytes int64) (string, error) {
-	blank := filepath.Join(filepath.Dir(v.Dir), fmt.Sprintf("blank-%d.xfs", bytes))
-	if _, err := os.Stat(blank); err == nil {
-		return blank, nil
+// ensureTemplate returns the path of an empty XFS image of the given size, from which volumes are copied. mkfs.xfs
+// writes 64 MiB of zeros for the journal. Copying a sparse template avoids these writes, which take I/O time and disk
+// space from the volumes in use.
+func (v Volume) ensureTemplate(ctx context.Context, bytes int64) (string, error) {
+	template := filepath.Join(filepath.Dir(v.Dir), fmt.Sprintf("blank-%d.xfs", bytes))
+	if _, err := os.Stat(template); err == nil {
+		return template, nil
 	}
 	dir, err := os.MkdirTemp(filepath.Dir(v.Dir), "blank-")
 	if err != nil {
@@ -86,12 +88,12 @@ func (v Volume) blank(ctx context.Context, bytes int64) (string, error) {
 	if err := run.Quiet(ctx, "cp", "--sparse=always", full, sparse); err != nil {
 		return "", err
 	}
-	return blank, os.Rename(sparse, blank)
+	return template, os.Rename(sparse, template)
 }
 
-// Attach mounts a volume that exists, as after a reboot. One that is deleted meanwhile is none to mount.
+// Attach mounts an existing volume, for example after a reboot. It does nothing if the volume has been deleted.
 func (v Volume) Attach(ctx context.Context) error {
-	return v.locked(ctx, func() error { return v.attach(ctx) })
+	return v.withLock(ctx, func() error { return v.attach(ctx) })
 }
 
 func (v Volume) attach(ctx context.Context) error {
@@ -101,27 +103,27 @@ func (v Volume) attach(ctx context.Context) error {
 	if err := os.MkdirAll(v.Mountpoint(), 0o755); err != nil {
 		return fmt.Errorf("create mountpoint: %w", err)
 	}
-	device, err := v.device(ctx)
+	device, err := v.findLoopDevice(ctx)
 	if err != nil {
 		return err
 	}
 	if device == "" {
-		if device, err = v.connect(ctx); err != nil {
+		if device, err = v.attachLoopDevice(ctx); err != nil {
 			return err
 		}
 	}
 	return run.Quiet(ctx, "mount", "-t", "xfs", "-o", "nouuid,noatime", device, v.Mountpoint())
 }
 
-func (v Volume) connect(ctx context.Context) (string, error) {
-	search.Lock()
-	defer search.Unlock()
+func (v Volume) attachLoopDevice(ctx context.Context) (string, error) {
+	loopDeviceMu.Lock()
+	defer loopDeviceMu.Unlock()
 	out, err := run.Output(ctx, "losetup", "--find", "--show", v.File())
 	return strings.TrimSpace(out), err
 }
 
-// device is the loop device of the volume, or empty.
-func (v Volume) device(ctx context.Context) (string, error) {
+// findLoopDevice returns the volume's loop device, or "" if it has none.
+func (v Volume) findLoopDevice(ctx context.Context) (string, error) {
 	if _, err := os.Stat(v.File()); errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
@@ -133,19 +135,19 @@ func (v Volume) device(ctx context.Context) (string, error) {
 	return strings.TrimSpace(first), nil
 }
 
-// Grow makes a mounted volume larger while it is in use.
-func (v Volume) Grow(ctx context.Context, request int64) error {
-	want := size(request)
-	have, err := os.Stat(v.File())
+// Expand enlarges a mounted volume while it is in use.
+func (v Volume) Expand(ctx context.Context, requestBytes int64) error {
+	want := roundUpSize(requestBytes)
+	stat, err := os.Stat(v.File())
 	if err != nil {
 		return err
 	}
-	if have.Size() < want {
+	if stat.Size() < want {
 		if err := os.Truncate(v.File(), want); err != nil {
 			return fmt.Errorf("grow volume file: %w", err)
 		}
 	}
-	device, err := v.device(ctx)
+	device, err := v.findLoopDevice(ctx)
 	if err != nil {
 		return err
 	}
@@ -158,12 +160,13 @@ func (v Volume) Grow(ctx context.Context, request int64) error {
 	return run.Quiet(ctx, "xfs_growfs", v.Mountpoint())
 }
 
-// Delete unmounts the volume and removes its device and file, the file last: while it is there the volume is.
+// Delete unmounts the volume and removes its loop device and file. The file is removed last, because it marks the
+// volume as existing.
 func (v Volume) Delete(ctx context.Context) error {
 	if err := os.Remove(v.File() + ".new"); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove volume: %w", err)
 	}
-	return v.locked(ctx, func() error {
+	return v.withLock(ctx, func() error {
 		if err := v.detach(ctx); err != nil {
 			return err
 		}
@@ -178,14 +181,14 @@ func (v Volume) Delete(ctx context.Context) error {
 
 // Detach unmounts the volume and frees its device; the file stays.
 func (v Volume) Detach(ctx context.Context) error {
-	return v.locked(ctx, func() error { return v.detach(ctx) })
+	return v.withLock(ctx, func() error { return v.detach(ctx) })
 }
 
 func (v Volume) detach(ctx context.Context) error {
 	if err := UnmountBelow(v.Mountpoint()); err != nil {
 		return err
 	}
-	device, err := v.device(ctx)
+	device, err := v.findLoopDevice(ctx)
 	if err != nil || device == "" {
 		return err
 	}

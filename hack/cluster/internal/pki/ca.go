@@ -16,14 +16,14 @@ import (
 
 const validity = 10 * 365 * 24 * time.Hour
 
-// Authority signs certificates.
-type Authority struct {
+// CA is a self-signed certificate authority.
+type CA struct {
 	CertPEM []byte
 	cert    *x509.Certificate
 	key     *ecdsa.PrivateKey
 }
 
-// Request says what a certificate is for.
+// Request holds the subject and the alternative names of a certificate.
 type Request struct {
 	CommonName string
 	Groups     []string
@@ -31,17 +31,18 @@ type Request struct {
 	Addresses  []netip.Addr
 }
 
-// OpenAuthority loads the authority kept at path.crt and path.key, or makes it.
-func OpenAuthority(path, name string) (*Authority, error) {
+// LoadOrCreateCA loads the CA from path.crt and path.key. If path.crt cannot be read, it creates a CA with the given
+// common name.
+func LoadOrCreateCA(path, name string) (*CA, error) {
 	if certPEM, err := os.ReadFile(path + ".crt"); err == nil {
-		return loadAuthority(path, certPEM)
+		return loadCA(path, certPEM)
 	}
 	key, err := newKey()
 	if err != nil {
 		return nil, err
 	}
 	template := &x509.Certificate{
-		SerialNumber: serial(), Subject: pkix.Name{CommonName: name},
+		SerialNumber: newSerialNumber(), Subject: pkix.Name{CommonName: name},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(validity),
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature | x509.KeyUsageCRLSign, IsCA: true, BasicConstraintsValid: true,
 	}
@@ -49,14 +50,14 @@ func OpenAuthority(path, name string) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make authority %s: %w", name, err)
 	}
-	certPEM := encode("CERTIFICATE", der)
-	if err := writePair(path, certPEM, key); err != nil {
+	certPEM := encodePEM("CERTIFICATE", der)
+	if err := writeKeyPair(path, certPEM, key); err != nil {
 		return nil, err
 	}
-	return loadAuthority(path, certPEM)
+	return loadCA(path, certPEM)
 }
 
-func loadAuthority(path string, certPEM []byte) (*Authority, error) {
+func loadCA(path string, certPEM []byte) (*CA, error) {
 	cert, err := parseCertificate(certPEM)
 	if err != nil {
 		return nil, fmt.Errorf("%s.crt: %w", path, err)
@@ -65,11 +66,12 @@ func loadAuthority(path string, certPEM []byte) (*Authority, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Authority{CertPEM: certPEM, cert: cert, key: key}, nil
+	return &CA{CertPEM: certPEM, cert: cert, key: key}, nil
 }
 
-// Issue makes path.crt and path.key, valid for both ends of a connection, unless they exist.
-func (a *Authority) Issue(path string, r Request) error {
+// Issue creates path.crt and path.key, unless the certificate exists. The certificate is valid for client and server
+// authentication.
+func (a *CA) Issue(path string, r Request) error {
 	if _, err := os.Stat(path + ".crt"); err == nil {
 		return nil
 	}
@@ -78,17 +80,17 @@ func (a *Authority) Issue(path string, r Request) error {
 		return err
 	}
 	template := &x509.Certificate{
-		SerialNumber: serial(), Subject: pkix.Name{CommonName: r.CommonName, Organization: r.Groups},
+		SerialNumber: newSerialNumber(), Subject: pkix.Name{CommonName: r.CommonName, Organization: r.Groups},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(validity - 24*time.Hour),
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
-		DNSNames:    r.DNSNames, IPAddresses: ips(r.Addresses),
+		DNSNames:    r.DNSNames, IPAddresses: toNetIPs(r.Addresses),
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
 		return fmt.Errorf("issue a certificate for %s: %w", r.CommonName, err)
 	}
-	return writePair(path, encode("CERTIFICATE", der), key)
+	return writeKeyPair(path, encodePEM("CERTIFICATE", der), key)
 }
 
 func newKey() (*ecdsa.PrivateKey, error) {
@@ -99,9 +101,9 @@ func newKey() (*ecdsa.PrivateKey, error) {
 	return key, nil
 }
 
-func serial() *big.Int { return new(big.Int).SetBytes([]byte(rand.Text())[:16]) }
+func newSerialNumber() *big.Int { return new(big.Int).SetBytes([]byte(rand.Text())[:16]) }
 
-func ips(addrs []netip.Addr) []net.IP {
+func toNetIPs(addrs []netip.Addr) []net.IP {
 	out := make([]net.IP, len(addrs))
 	for i, a := range addrs {
 		out[i] = a.AsSlice()

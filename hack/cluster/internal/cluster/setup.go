@@ -16,47 +16,47 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// loadOrNew returns the remembered cluster, or one with the defaults and no node yet.
+// loadOrNew returns the saved cluster or, if there is none, a cluster with default settings and no nodes.
 func loadOrNew(l state.Layout) (*state.Cluster, error) {
 	c, err := l.Load()
 	if !errors.Is(err, state.ErrNoCluster) {
 		return c, err
 	}
-	port, err := controlplane.FreePort()
+	port, err := controlplane.FindFreePort()
 	if err != nil {
 		return nil, err
 	}
 	return &state.Cluster{Family: network.IPv4, Domain: "cluster.local", Port: port}, nil
 }
 
-// running lists the nodes that have not been stopped by hand.
-func running(c *state.Cluster) []state.Node {
-	var all []state.Node
+// runningNodes returns the nodes that have not been stopped with stop-node.
+func runningNodes(c *state.Cluster) []state.Node {
+	var nodes []state.Node
 	for _, n := range c.Nodes {
 		if !n.Stopped {
-			all = append(all, n)
+			nodes = append(nodes, n)
 		}
 	}
-	return all
+	return nodes
 }
 
-// machines lists every node as the network sees it.
-func machines(l state.Layout, c *state.Cluster) []network.Machine {
-	all := make([]network.Machine, len(c.Nodes))
+// networkMachines returns the network identity of every node.
+func networkMachines(l state.Layout, c *state.Cluster) []network.Machine {
+	result := make([]network.Machine, len(c.Nodes))
 	for i, n := range c.Nodes {
-		all[i] = node.Machine(l.Of(n))
+		result[i] = node.Machine(l.ForNode(n))
 	}
-	return all
+	return result
 }
 
-type ownSpec struct {
+type systemImage struct {
 	file string
 	spec image.Spec
 }
 
-// ownSpecs describes the images that are made of the binaries built here.
-func ownSpecs(l state.Layout) []ownSpec {
-	return []ownSpec{
+// systemImages describes the images that every node needs. They contain the binaries that build.sh has built.
+func systemImages(l state.Layout) []systemImage {
+	return []systemImage{
 		{"pause.tar", image.Spec{
 			Name: config.PauseImage, User: "65535:65535", Files: map[string]string{"/pause": l.Bin("pause")},
 		}},
@@ -66,9 +66,9 @@ func ownSpecs(l state.Layout) []ownSpec {
 	}
 }
 
-// applyAddons applies what every new cluster gets.
+// applyAddons installs DNS and the default StorageClass.
 func applyAddons(ctx context.Context, l state.Layout, c *state.Cluster) error {
-	text, err := addon.Manifests(c)
+	text, err := addon.RenderManifests(c)
 	if err != nil {
 		return fmt.Errorf("render add-ons: %w", err)
 	}

@@ -13,14 +13,15 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/state"
 )
 
-// StopNode powers a node off: all on it ends at once, nobody answers for it, its disks stay.
+// StopNode simulates a power failure: all processes of the node are killed at once, and the node becomes unreachable.
+// Its volumes are kept.
 func StopNode(ctx context.Context, l state.Layout, name string, out io.Writer) error {
 	return withNode(ctx, l, name, func(c *state.Cluster, n *state.Node) error {
-		n.Stopped, n.Cut = true, false
+		n.Stopped, n.Partitioned = true, false
 		if err := l.Save(c); err != nil {
 			return err
 		}
-		if err := node.PowerOff(ctx, l.Of(*n)); err != nil {
+		if err := node.PowerOff(ctx, l.ForNode(*n)); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "%s is off\n", name)
@@ -31,80 +32,81 @@ func StopNode(ctx context.Context, l state.Layout, name string, out io.Writer) e
 // StartNode boots a stopped node and waits until it is Ready.
 func StartNode(ctx context.Context, l state.Layout, name string, out io.Writer) error {
 	return withNode(ctx, l, name, func(c *state.Cluster, n *state.Node) error {
-		say := newTeller(out)
-		images, err := ownImages(l)
+		progress := newProgressLogger(out)
+		images, err := buildSystemImages(l)
 		if err != nil {
 			return err
 		}
-		if err := node.Boot(ctx, l.Of(*n), c, images); err != nil {
+		if err := node.Boot(ctx, l.ForNode(*n), c, images); err != nil {
 			return err
 		}
 		n.Stopped = false
 		if err := l.Save(c); err != nil {
 			return err
 		}
-		if err := network.RoutePods(ctx, c.Plan(), l.ControlPlaneNetns(), machines(l, c)); err != nil {
+		if err := network.RoutePods(ctx, c.Plan(), l.ControlPlaneNetns(), networkMachines(l, c)); err != nil {
 			return err
 		}
-		if err := node.Join(l.Of(*n), c); err != nil {
+		if err := node.Join(l.ForNode(*n), c); err != nil {
 			return err
 		}
 		if err := waitForNodes(ctx, l, c, []state.Node{*n}); err != nil {
 			return err
 		}
-		say.step("%s is Ready", name)
+		progress.logf("%s is Ready", name)
 		return nil
 	})
 }
 
-// Cut partitions a node from all others and the control plane, or heals that.
-func Cut(ctx context.Context, l state.Layout, name string, off bool, out io.Writer) error {
+// SetPartitioned disconnects a node from the other nodes and the control plane, or reconnects it.
+func SetPartitioned(ctx context.Context, l state.Layout, name string, partitioned bool, out io.Writer) error {
 	return withNode(ctx, l, name, func(c *state.Cluster, n *state.Node) error {
 		if n.Stopped {
 			return fmt.Errorf("%s is off; start it first with: quorate-cluster start-node %s", name, name)
 		}
-		if err := network.Cut(ctx, node.Machine(l.Of(*n)), l.ControlPlaneNetns(), off); err != nil {
+		if err := network.SetPartitioned(ctx, node.Machine(l.ForNode(*n)), l.ControlPlaneNetns(), partitioned); err != nil {
 			return err
 		}
-		n.Cut = off
-		state := map[bool]string{true: "cut off", false: "connected"}[off]
+		n.Partitioned = partitioned
+		state := map[bool]string{true: "cut off", false: "connected"}[partitioned]
 		fmt.Fprintf(out, "%s is %s\n", name, state)
 		return l.Save(c)
 	})
 }
 
-// RemoveNode removes a node for good, disks and all. The Node object stays, as after a real loss, unless asked.
-func RemoveNode(ctx context.Context, l state.Layout, name string, object bool, out io.Writer) error {
+// RemoveNode permanently removes a node and its volumes. Unless deleteNodeObject is set, the Node object remains, as it
+// does when a real machine is lost.
+func RemoveNode(ctx context.Context, l state.Layout, name string, deleteObject bool, out io.Writer) error {
 	return withNode(ctx, l, name, func(c *state.Cluster, n *state.Node) error {
-		gone := *n
-		if err := node.Destroy(ctx, l.Of(gone)); err != nil {
+		removedNode := *n
+		if err := node.Destroy(ctx, l.ForNode(removedNode)); err != nil {
 			return err
 		}
-		c.Forget(name)
+		c.RemoveNode(name)
 		if err := l.Save(c); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "%s is gone, and its volumes with it\n", name)
-		if !object {
+		if !deleteObject {
 			return nil
 		}
-		return deleteObject(ctx, l, name)
+		return deleteNodeObject(ctx, l, name)
 	})
 }
 
-func deleteObject(ctx context.Context, l state.Layout, name string) error {
-	k, err := client(l)
+func deleteNodeObject(ctx context.Context, l state.Layout, name string) error {
+	clientset, err := newAdminClient(l)
 	if err != nil {
 		return err
 	}
-	if err := k.CoreV1().Nodes().Delete(ctx, name, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
+	if err := clientset.CoreV1().Nodes().Delete(ctx, name, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("delete the Node object: %w", err)
 	}
 	return nil
 }
 
-// withNode does something to one node of the cluster while no other command changes it.
-func withNode(ctx context.Context, l state.Layout, name string, do func(*state.Cluster, *state.Node) error) error {
+// withNode calls fn for the named node while it holds the cluster's lock.
+func withNode(ctx context.Context, l state.Layout, name string, fn func(*state.Cluster, *state.Node) error) error {
 	if _, err := loadWithKubelets(l); err != nil {
 		return err
 	}
@@ -117,12 +119,12 @@ func withNode(ctx context.Context, l state.Layout, name string, do func(*state.C
 	if err != nil {
 		return err
 	}
-	n, err := c.Find(name)
+	n, err := c.FindNode(name)
 	if err != nil {
 		return err
 	}
 	if !network.Exists(l.ControlPlaneNetns()) {
 		return fmt.Errorf("the cluster does not run (has the machine been restarted?); start it with: quorate-cluster up")
 	}
-	return do(c, n)
+	return fn(c, n)
 }

@@ -9,17 +9,17 @@ import (
 	"testing"
 )
 
-func TestFullDiskIsNamed(t *testing.T) {
-	folder := filepath.Join(t.TempDir(), "not", "there", "yet")
-	if err := checkDisk(1, folder); err != nil {
+func TestCheckDisk(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "not", "there", "yet")
+	if err := checkDisk(1, dir); err != nil {
 		t.Error(err)
 	}
-	if err := checkDisk(math.MaxUint64, folder); err == nil || !strings.Contains(err.Error(), folder) {
-		t.Errorf("got %v, want a complaint about %s", err, folder)
+	if err := checkDisk(math.MaxUint64, dir); err == nil || !strings.Contains(err.Error(), dir) {
+		t.Errorf("got %v, want an error that names %s", err, dir)
 	}
 }
 
-func TestSmallMemoryIsNamed(t *testing.T) {
+func TestCheckMemory(t *testing.T) {
 	for text, want := range map[string]string{
 		"MemTotal:       25165824 kB\nMemFree: 1 kB\n": "",
 		"MemTotal:        2097152 kB\nMemFree: 1 kB\n": "2.0 GiB",
