@@ -1,8 +1,8 @@
-// Command chart writes the manifests that charts/quorate installs: what kustomize makes of config, one file
-// for each folder. So no manifest is written twice.
+// Command chart writes the manifests that charts/quorate installs. It runs kustomize on the directories of config and
+// writes one file for each, so that no manifest is maintained twice.
 //
-//	chart [-out FOLDER]             those of the chart
-//	chart -folder NAME -out FOLDER  those of one folder of config
+//	chart [-out DIR]             write the chart's manifests
+//	chart -folder NAME -out DIR  write the manifests of one directory of config
 package main
 
 import (
@@ -15,32 +15,32 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// folders are those of config that the chart installs.
-var folders = []string{"operator", "rbac", "monitoring", "crd/policy"}
+// configDirs are the directories of config that the chart installs.
+var configDirs = []string{"operator", "rbac", "monitoring", "crd/policy"}
 
 func main() {
 	out := flag.String("out", "charts/quorate/files", "folder to write to")
-	only := flag.String("folder", "", "the only folder of config to write")
+	onlyDir := flag.String("folder", "", "the only folder of config to write")
 	flag.Parse()
-	if *only != "" {
-		folders = []string{*only}
+	if *onlyDir != "" {
+		configDirs = []string{*onlyDir}
 	}
-	for _, folder := range folders {
-		if err := write(filepath.Join("config", folder), filepath.Join(*out, filepath.Base(folder)+".yaml")); err != nil {
+	for _, dir := range configDirs {
+		if err := writeManifests(filepath.Join("config", dir), filepath.Join(*out, filepath.Base(dir)+".yaml")); err != nil {
 			fmt.Fprintln(os.Stderr, "chart:", err)
 			os.Exit(1)
 		}
 	}
 }
 
-func write(folder, file string) error {
-	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), folder)
+func writeManifests(dir, file string) error {
+	resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), dir)
 	if err != nil {
-		return fmt.Errorf("%s: %w", folder, err)
+		return fmt.Errorf("%s: %w", dir, err)
 	}
-	text, err := built.AsYaml()
+	text, err := resources.AsYaml()
 	if err != nil {
-		return fmt.Errorf("%s: %w", folder, err)
+		return fmt.Errorf("%s: %w", dir, err)
 	}
 	return os.WriteFile(file, text, 0o644)
 }

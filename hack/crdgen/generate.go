@@ -9,11 +9,11 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// maxCRDBytes is what `kubectl apply` can note in an annotation.
+// maxCRDBytes is the size limit of annotations. `kubectl apply` stores the entire CRD in one.
 const maxCRDBytes = 262144
 
-// generate runs controller-gen in the api module, tightens every CRD that it
-// wrote, and refuses one that plain `kubectl apply` could not carry.
+// generate runs controller-gen in the api module and tightens every generated CRD. It fails if a CRD is too large for
+// client-side `kubectl apply`.
 func generate(crdDir, apiDir string) error {
 	if err := runControllerGen(crdDir, apiDir); err != nil {
 		return err
@@ -35,23 +35,24 @@ func runControllerGen(crdDir, apiDir string) error {
 	if err != nil {
 		return err
 	}
-	// Where the apply configurations go is written in the package's doc.go. Those of types that are gone would stay.
+	// controller-gen does not delete the apply configurations of removed types. The output directory is set in the API
+	// package's doc.go.
 	if err := os.RemoveAll(filepath.Join(apiDir, "applyconfiguration")); err != nil {
 		return err
 	}
-	return tool(apiDir, "controller-gen", "paths=./v1alpha1",
+	return runTool(apiDir, "controller-gen", "paths=./v1alpha1",
 		"object:headerFile=/dev/null", "output:object:dir=v1alpha1",
 		"applyconfiguration:omitToolVersion=true",
 		"crd", "output:crd:dir="+crdDir)
 }
 
-// tool runs one that hack/tools names, in the api module or in a copy of it.
-func tool(apiDir, name string, args ...string) error {
-	versions, err := filepath.Abs("hack/tools/go.mod")
+// runTool runs a tool that hack/tools/go.mod pins. apiDir is the api module or a copy of it.
+func runTool(apiDir, name string, args ...string) error {
+	modFile, err := filepath.Abs("hack/tools/go.mod")
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command("go", append([]string{"tool", "-modfile=" + versions, name}, args...)...)
+	cmd := exec.Command("go", append([]string{"tool", "-modfile=" + modFile, name}, args...)...)
 	cmd.Dir, cmd.Env = apiDir, append(os.Environ(), "GOWORK=off")
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	return cmd.Run()
@@ -66,7 +67,7 @@ func tightenFile(file string) error {
 	if err := yaml.Unmarshal(raw, &crd); err != nil {
 		return err
 	}
-	if err := tighten(crd); err != nil {
+	if err := tightenCRD(crd); err != nil {
 		return err
 	}
 	out, err := yaml.Marshal(crd)

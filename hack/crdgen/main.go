@@ -13,7 +13,7 @@ func main() {
 	flag.Parse()
 	err := generate(*crdDir, *apiDir)
 	if err == nil {
-		err = reference(*apiDir, *page)
+		err = generateReference(*apiDir, *page)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "crdgen:", err)

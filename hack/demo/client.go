@@ -74,7 +74,7 @@ func (d *demo) runClient(ctx context.Context, args ...string) error {
 // startClient starts test/load as an application would run: with the client Secret, through the client Service.
 func (d *demo) startClient(ctx context.Context, pod string, args ...string) error {
 	endpoint := fmt.Sprintf("--endpoints=https://%s.%s.svc:2379", d.cluster.Status.ServiceName, d.cluster.Metadata.Namespace)
-	manifest, err := clientPod(pod, os.Getenv("LOAD_IMAGE"), append([]string{endpoint}, args...))
+	manifest, err := clientPodManifest(pod, os.Getenv("LOAD_IMAGE"), append([]string{endpoint}, args...))
 	if err != nil {
 		return err
 	}
@@ -114,8 +114,8 @@ func (d *demo) clientSucceeded(ctx context.Context, pod string) (bool, error) {
 
 type object = map[string]any
 
-// clientPod is a pod that the restricted Pod Security level authorizes.
-func clientPod(pod, image string, args []string) (string, error) {
+// clientPodManifest returns the JSON of a pod that satisfies the restricted Pod Security level.
+func clientPodManifest(pod, image string, args []string) (string, error) {
 	manifest, err := json.Marshal(object{
 		"apiVersion": "v1",
 		"kind":       "Pod",

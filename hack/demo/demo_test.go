@@ -13,15 +13,15 @@ import (
 	"github.com/quorate/quorate/internal/plugin"
 )
 
-func wantOneLine(t *testing.T, err error, want string) {
+func assertOneLineError(t *testing.T, err error, want string) {
 	t.Helper()
 	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 		t.Errorf("got %v, want one line with %q", err, want)
 	}
 }
 
-// fakeProgram puts a shell script at the front of $PATH.
-func fakeProgram(t *testing.T, name, script string) {
+// installFakeCommand puts a shell script at the front of $PATH.
+func installFakeCommand(t *testing.T, name, script string) {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script), 0o755); err != nil {
@@ -32,9 +32,9 @@ func fakeProgram(t *testing.T, name, script string) {
 
 func TestUnsupportedCluster(t *testing.T) {
 	_, err := newProvider("embedded", "state", "darwin")
-	wantOneLine(t, err, "make demo CLUSTER=kind")
+	assertOneLineError(t, err, "make demo CLUSTER=kind")
 	_, err = newProvider("k3s", "state", "linux")
-	wantOneLine(t, err, "minikube")
+	assertOneLineError(t, err, "minikube")
 	if _, err := newProvider("kind", "state", "darwin"); err != nil {
 		t.Errorf("kind on macOS: %v", err)
 	}
@@ -43,17 +43,17 @@ func TestUnsupportedCluster(t *testing.T) {
 func TestKindWithoutDocker(t *testing.T) {
 	t.Chdir("../..")
 	t.Setenv("MAKEFLAGS", "")
-	fakeProgram(t, "docker", `test "$1" = buildx`)
-	wantOneLine(t, run(t.Context(), "kind", ""), "The Docker daemon does not answer. Start it")
+	installFakeCommand(t, "docker", `test "$1" = buildx`)
+	assertOneLineError(t, run(t.Context(), "kind", ""), "The Docker daemon does not answer. Start it")
 }
 
 func TestCurrentContextSparesTheUsersCluster(t *testing.T) {
-	fakeProgram(t, "kubectl", `case $2 in current-context) echo prod ;; etcd) echo "$LABELLED" ;; *) echo "$EXISTING" ;; esac`)
+	installFakeCommand(t, "kubectl", `case $2 in current-context) echo prod ;; etcd) echo "$LABELLED" ;; *) echo "$EXISTING" ;; esac`)
 	if err := checkCurrentContext(t.Context()); err != nil {
 		t.Errorf("an empty namespace: %v", err)
 	}
 	t.Setenv("EXISTING", "persistentvolumeclaim/data-demo-0")
-	wantOneLine(t, checkCurrentContext(t.Context()), "another namespace")
+	assertOneLineError(t, checkCurrentContext(t.Context()), "another namespace")
 	t.Setenv("LABELLED", "etcdcluster/demo")
 	if err := checkCurrentContext(t.Context()); err != nil {
 		t.Errorf("a second run: %v", err)
@@ -65,9 +65,9 @@ func TestParseAudit(t *testing.T) {
 		t.Errorf("got %+v, %v", result, err)
 	}
 	_, err := parseAudit(`{"acknowledged":7,"lost":1}`)
-	wantOneLine(t, err, "1 of 7")
+	assertOneLineError(t, err, "1 of 7")
 	_, err = parseAudit("writing")
-	wantOneLine(t, err, "no acknowledged writes")
+	assertOneLineError(t, err, "no acknowledged writes")
 }
 
 func TestNextCommands(t *testing.T) {
@@ -81,11 +81,11 @@ func TestNextCommands(t *testing.T) {
 	if err != nil || !strings.HasPrefix(string(out), state+"/kubeconfig "+state+"/bin:") {
 		t.Errorf("the exports give %q, %v", out, err)
 	}
-	_, typed, _ := strings.Cut(commands[len(commands)-1], "bin/kubectl-quorate ")
+	_, pluginArgs, _ := strings.Cut(commands[len(commands)-1], "bin/kubectl-quorate ")
 	buffer := &bytes.Buffer{}
 	streams := genericiooptions.IOStreams{In: buffer, Out: buffer, ErrOut: buffer}
-	if code := plugin.Run(t.Context(), append(strings.Fields(typed), "--help"), streams); code != 0 || typed != "ui demo" {
-		t.Errorf("the plugin exits with %d for %q: %s", code, typed, buffer)
+	if code := plugin.Run(t.Context(), append(strings.Fields(pluginArgs), "--help"), streams); code != 0 || pluginArgs != "ui demo" {
+		t.Errorf("the plugin exits with %d for %q: %s", code, pluginArgs, buffer)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestMakeTargetsFollowCluster(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		out, err := output(t.Context(), "", "make", "-C", "../..", "--dry-run", "env", "cluster-down", "CLUSTER="+cluster)
+		out, err := captureOutput(t.Context(), "", "make", "-C", "../..", "--dry-run", "env", "cluster-down", "CLUSTER="+cluster)
 		if err != nil || !strings.Contains(out, want) || !strings.Contains(out, "/"+p.kubectl.kubeconfig) || strings.Contains(out, ".embedded") {
 			t.Errorf("CLUSTER=%s: got %v and:\n%s", cluster, err, out)
 		}
@@ -105,7 +105,7 @@ func TestMakeTargetsFollowCluster(t *testing.T) {
 
 func TestSecondRunWakesTheCluster(t *testing.T) {
 	t.Chdir(t.TempDir())
-	fakeProgram(t, "kubectl", `case "$*" in
+	installFakeCommand(t, "kubectl", `case "$*" in
 		patch*'"hibernated":null'*) touch awake ;;
 		"get etcd"*) test -f awake && echo '{"status": {"conditions": [{"type": "Ready", "status": "True"}]}}' ;;
 	esac`)

@@ -25,18 +25,18 @@ func (k kubectl) runWithInput(ctx context.Context, stdin string, args ...string)
 	if k.kubeconfig != "" {
 		args = append([]string{"--kubeconfig", k.kubeconfig}, args...)
 	}
-	return output(ctx, stdin, filepath.Join(k.dir, "kubectl"), args...)
+	return captureOutput(ctx, stdin, filepath.Join(k.dir, "kubectl"), args...)
 }
 
-// show prints a command as a user would type it, and runs it.
-func (k kubectl) show(ctx context.Context, args ...string) error {
-	typed := slices.Clone(args)
-	for i, arg := range typed {
+// printAndRun prints a command as a user would type it, and runs it.
+func (k kubectl) printAndRun(ctx context.Context, args ...string) error {
+	quotedArgs := slices.Clone(args)
+	for i, arg := range quotedArgs {
 		if strings.Contains(arg, `"`) {
-			typed[i] = "'" + arg + "'"
+			quotedArgs[i] = "'" + arg + "'"
 		}
 	}
-	printIndented("$ kubectl " + strings.Join(typed, " "))
+	printIndented("$ kubectl " + strings.Join(quotedArgs, " "))
 	_, err := k.run(ctx, args...)
 	return err
 }
@@ -47,13 +47,13 @@ func (d *demo) install(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	runningID, notInstalled := d.kubectl.run(ctx, operatorNamespace, "get", operatorDeployment,
+	runningID, getErr := d.kubectl.run(ctx, operatorNamespace, "get", operatorDeployment,
 		"-o", `jsonpath={.metadata.annotations.etcd\.quorate\.dev/demo-image}`)
-	if err := d.kubectl.show(ctx, "apply", "-k", "config/default"); err != nil {
+	if err := d.kubectl.printAndRun(ctx, "apply", "-k", "config/default"); err != nil {
 		return err
 	}
-	if notInstalled == nil && runningID != id {
-		if err := d.kubectl.show(ctx, operatorNamespace, "rollout", "restart", operatorDeployment); err != nil {
+	if getErr == nil && runningID != id {
+		if err := d.kubectl.printAndRun(ctx, operatorNamespace, "rollout", "restart", operatorDeployment); err != nil {
 			return err
 		}
 	}
@@ -69,8 +69,8 @@ func (d *demo) install(ctx context.Context) error {
 }
 
 // checkImages fails if one of the selected pods waits for an image that its node cannot pull.
-func (d *demo) checkImages(ctx context.Context, selection string) error {
-	images, _ := d.kubectl.run(ctx, "get", "pods", selection,
+func (d *demo) checkImages(ctx context.Context, selectorFlag string) error {
+	images, _ := d.kubectl.run(ctx, "get", "pods", selectorFlag,
 		"-o", `jsonpath={.items[*].status.containerStatuses[?(@.state.waiting.reason=="ImagePullBackOff")].image}`)
 	if images != "" {
 		return fmt.Errorf("the nodes cannot pull %s. Build the images with make docker-images docker-load-image, and load them as docs/install.md shows", images)
@@ -78,8 +78,8 @@ func (d *demo) checkImages(ctx context.Context, selection string) error {
 	return nil
 }
 
-// diagnosed returns a step that prints the cluster's state if run fails.
-func (d *demo) diagnosed(run func(context.Context) error) func(context.Context) error {
+// withDiagnostics wraps run, so that a failure prints the cluster's state.
+func (d *demo) withDiagnostics(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		err := run(ctx)
 		if err != nil && ctx.Err() == nil {

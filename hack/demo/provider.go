@@ -14,49 +14,49 @@ import (
 // provider is a Kubernetes to run the demo on.
 type provider struct {
 	description string
-	// prepare ends when the API server answers and the nodes have the images.
-	prepare []step
-	kubectl kubectl
+	// setupSteps run first. After them, the API server is reachable and the nodes have the images.
+	setupSteps []step
+	kubectl    kubectl
 	// operatorID identifies the operator's build, whose tag stays the same while the code changes.
 	operatorID func(context.Context) (string, error)
-	// cleanUp is the shell command that removes what the demo has created.
-	cleanUp string
+	// cleanupCommand is the shell command that removes the demo's resources.
+	cleanupCommand string
 }
 
-func newProvider(cluster, state, goos string) (*provider, error) {
+func newProvider(cluster, stateDir, goos string) (*provider, error) {
 	if goos != "linux" && (cluster == "embedded" || cluster == "local") {
 		return nil, fmt.Errorf("the %s Kubernetes needs Linux, and this is %s. With Docker and kind, run: make demo CLUSTER=kind", cluster, goos)
 	}
 	switch cluster {
 	case "embedded":
-		return ownProvider("an embedded Kubernetes, whose pods are plain processes", state, filepath.Join(state, "bin/images/operator"),
-			step{"Get Kubernetes and build etcd" + slowFirstTime, makeTarget("-j2", "embedded-binaries", "download-modules")},
+		return newBuiltinProvider("an embedded Kubernetes, whose pods are plain processes", stateDir, filepath.Join(stateDir, "bin/images/operator"),
+			step{"Get Kubernetes and build etcd" + slowFirstRunNote, makeTarget("-j2", "embedded-binaries", "download-modules")},
 			step{"Start Kubernetes", makeTarget("embedded-up")},
-			step{"Build Quorate" + slowFirstTime, makeTarget("embedded-images")},
+			step{"Build Quorate" + slowFirstRunNote, makeTarget("embedded-images")},
 		), nil
 	case "local":
-		return ownProvider("a local Kubernetes with real kubelets", state, ".images/operator.tar",
+		return newBuiltinProvider("a local Kubernetes with real kubelets", stateDir, ".images/operator.tar",
 			step{"Check the machine, and install missing Debian packages", makeTarget("local-machine")},
-			step{"Build and start Kubernetes" + slowFirstTime, makeTarget("local-up")},
-			step{"Build and load Quorate's images" + slowFirstTime, makeTarget("images-load", "load-image-load")},
+			step{"Build and start Kubernetes" + slowFirstRunNote, makeTarget("local-up")},
+			step{"Build and load Quorate's images" + slowFirstRunNote, makeTarget("images-load", "load-image-load")},
 		), nil
 	case "kind":
-		return kindProvider(), nil
+		return newKindProvider(), nil
 	case "minikube":
-		return minikubeProvider(), nil
+		return newMinikubeProvider(), nil
 	case "current":
-		return currentProvider(), nil
+		return newCurrentContextProvider(), nil
 	}
 	return nil, fmt.Errorf("CLUSTER=%s is unknown. Use embedded (the default), local, kind, minikube or current", cluster)
 }
 
-const slowFirstTime = " (minutes the first time)"
+const slowFirstRunNote = " (minutes the first time)"
 
-// ownProvider is a Kubernetes of hack/cluster.
-func ownProvider(description, state, operatorFile string, prepare ...step) *provider {
+// newBuiltinProvider returns a Kubernetes that hack/cluster runs, with embedded or local nodes.
+func newBuiltinProvider(description, stateDir, operatorFile string, setupSteps ...step) *provider {
 	return &provider{
-		description: description, prepare: prepare, cleanUp: "make cluster-down",
-		kubectl: kubectl{dir: filepath.Join(state, "bin"), kubeconfig: filepath.Join(state, "kubeconfig")},
+		description: description, setupSteps: setupSteps, cleanupCommand: "make cluster-down",
+		kubectl: kubectl{dir: filepath.Join(stateDir, "bin"), kubeconfig: filepath.Join(stateDir, "kubeconfig")},
 		operatorID: func(context.Context) (string, error) {
 			content, err := os.ReadFile(operatorFile)
 			return fmt.Sprintf("%x", sha256.Sum256(content)), err
@@ -64,19 +64,19 @@ func ownProvider(description, state, operatorFile string, prepare ...step) *prov
 	}
 }
 
-// currentProvider is the current context of kubectl, whose nodes must be able to get the images.
-func currentProvider() *provider {
+// newCurrentContextProvider returns the cluster of kubectl's current context. Its nodes must be able to get the images.
+func newCurrentContextProvider() *provider {
 	return &provider{
-		description: "the current context of kubectl",
-		prepare:     []step{{"Check the context", checkCurrentContext}},
-		operatorID:  func(context.Context) (string, error) { return "", nil },
-		cleanUp:     "kubectl delete etcd " + clusterName + " && kubectl delete -k config/uninstall",
+		description:    "the current context of kubectl",
+		setupSteps:     []step{{"Check the context", checkCurrentContext}},
+		operatorID:     func(context.Context) (string, error) { return "", nil },
+		cleanupCommand: "kubectl delete etcd " + clusterName + " && kubectl delete -k config/uninstall",
 	}
 }
 
-// checkCurrentContext refuses a namespace in which the demo would destroy a volume of the user's own cluster.
+// checkCurrentContext rejects a namespace in which the demo would destroy a volume of the user's own cluster.
 func checkCurrentContext(ctx context.Context) error {
-	if err := requirePrograms("kubectl"); err != nil {
+	if err := requireCommands("kubectl"); err != nil {
 		return err
 	}
 	var k kubectl
@@ -89,7 +89,7 @@ func checkCurrentContext(ctx context.Context) error {
 	if err != nil || existing == "" {
 		return err
 	}
-	if own, _ := k.run(ctx, "get", "etcd", "--selector", demoLabel, "-o", "name"); own == "" {
+	if demoClusters, _ := k.run(ctx, "get", "etcd", "--selector", demoLabel, "-o", "name"); demoClusters == "" {
 		return errors.New("this namespace has data of a cluster named " + clusterName + ", and the demo would destroy one of its volumes. " +
 			"Switch to another namespace: kubectl config set-context --current --namespace NAME")
 	}
@@ -102,7 +102,7 @@ var installGuides = map[string]string{
 	"minikube": "https://minikube.sigs.k8s.io/docs/start",
 }
 
-func requirePrograms(names ...string) error {
+func requireCommands(names ...string) error {
 	for _, name := range names {
 		if _, err := exec.LookPath(name); err != nil {
 			return fmt.Errorf("%s is missing. See %s to install it", name, installGuides[name])

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	sample      = "config/samples/etcdcluster.yaml"
-	clusterName = "demo" // as in the sample
+	sampleManifest = "config/samples/etcdcluster.yaml"
+	clusterName    = "demo" // as in the sample
 	// demoLabel marks an EtcdCluster that the demo may disturb.
 	demoLabel = "etcd.quorate.dev/demo=true"
 )
@@ -39,9 +39,9 @@ type condition struct {
 
 // readyCondition returns the Ready condition of the current generation, or the zero value.
 func (c etcdCluster) readyCondition() condition {
-	for _, found := range c.Status.Conditions {
-		if found.Type == "Ready" && found.ObservedGeneration == c.Metadata.Generation {
-			return found
+	for _, cond := range c.Status.Conditions {
+		if cond.Type == "Ready" && cond.ObservedGeneration == c.Metadata.Generation {
+			return cond
 		}
 	}
 	return condition{}
@@ -50,8 +50,9 @@ func (c etcdCluster) readyCondition() condition {
 // milestones are the actions of the operator whose Events the demo shows.
 var milestones = []string{"BeginBootstrap", "RecordFormed", "RemoveMember", "AddLearner", "Promote", "ValidateSpec", "MoveLeader", "RestartMember"}
 
-// newMilestones returns the messages of the milestone Events that no earlier call has returned. After an error, the next call has them.
-func (d *demo) newMilestones(ctx context.Context) (messages []string) {
+// fetchNewMilestones returns the messages of the milestone Events that no earlier call has returned. It ignores
+// errors, because the next call returns the missed messages.
+func (d *demo) fetchNewMilestones(ctx context.Context) (messages []string) {
 	out, _ := d.kubectl.run(ctx, "get", "events", "--field-selector=involvedObject.kind=EtcdCluster,involvedObject.name="+clusterName,
 		"-o", `jsonpath={range .items[*]}{.metadata.uid} {.action} {.message}{"\n"}{end}`)
 	for line := range strings.SplitSeq(out, "\n") {
@@ -62,8 +63,9 @@ func (d *demo) newMilestones(ctx context.Context) (messages []string) {
 	return messages
 }
 
-// waitUntilReady prints the operator's progress until the cluster is Ready and no longer has the member without.
-func (d *demo) waitUntilReady(ctx context.Context, without member) error {
+// waitUntilReady prints the operator's progress until the cluster is Ready and no longer lists removedMember, which
+// may be the zero value.
+func (d *demo) waitUntilReady(ctx context.Context, removedMember member) error {
 	lastProgress, lastMessage := time.Now(), ""
 	return poll(ctx, "the cluster to become Ready", func() (bool, error) {
 		out, err := d.kubectl.run(ctx, "get", "etcd", clusterName, "-o", "json")
@@ -75,27 +77,27 @@ func (d *demo) waitUntilReady(ctx context.Context, without member) error {
 			return false, err
 		}
 		ready := d.cluster.readyCondition()
-		messages := d.newMilestones(ctx)
-		if time.Since(lastProgress) > 15*time.Second && ready.Message != lastMessage { // the condition says what takes so long
+		messages := d.fetchNewMilestones(ctx)
+		if time.Since(lastProgress) > 15*time.Second && ready.Message != lastMessage { // the condition explains the delay
 			messages, lastMessage = append(messages, ready.Message), ready.Message
 		}
 		for _, message := range messages {
 			printIndented("  " + message)
 			lastProgress = time.Now()
 		}
-		return ready.Status == "True" && !slices.Contains(d.cluster.Status.Members, without), nil
+		return ready.Status == "True" && !slices.Contains(d.cluster.Status.Members, removedMember), nil
 	})
 }
 
 func (d *demo) createCluster(ctx context.Context) error {
-	d.newMilestones(ctx) // skip those of earlier runs
-	if err := d.kubectl.show(ctx, "apply", "-f", sample); err != nil {
+	d.fetchNewMilestones(ctx) // skip the Events of earlier runs
+	if err := d.kubectl.printAndRun(ctx, "apply", "-f", sampleManifest); err != nil {
 		return err
 	}
 	if _, err := d.kubectl.run(ctx, "label", "--overwrite", "etcd", clusterName, demoLabel); err != nil {
 		return err
 	}
-	// kubectl apply keeps these fields if the user has set them since the last run, and each would hold the demo up.
+	// kubectl apply keeps these fields if the user has set them since the last run, and each of them would block the demo.
 	if _, err := d.kubectl.run(ctx, "patch", "etcd", clusterName, "--type=merge", "-p", `{"spec":{"hibernated":null,"paused":null,"update":null}}`); err != nil {
 		return err
 	}
@@ -112,11 +114,11 @@ func (d *demo) destroyVolume(ctx context.Context) error {
 	if victim.Name == d.cluster.Status.Leader {
 		victim = d.cluster.Status.Members[1]
 	}
-	claim, err := d.kubectl.run(ctx, "get", "pod", victim.Name, "-o", "jsonpath={.spec.volumes[*].persistentVolumeClaim.claimName}")
+	pvc, err := d.kubectl.run(ctx, "get", "pod", victim.Name, "-o", "jsonpath={.spec.volumes[*].persistentVolumeClaim.claimName}")
 	if err != nil {
 		return err
 	}
-	if err := d.kubectl.show(ctx, "delete", "pvc/"+claim, "pod/"+victim.Name, "--wait=false"); err != nil {
+	if err := d.kubectl.printAndRun(ctx, "delete", "pvc/"+pvc, "pod/"+victim.Name, "--wait=false"); err != nil {
 		return err
 	}
 	if err := d.waitUntilReady(ctx, victim); err != nil {
@@ -142,7 +144,7 @@ func (d *demo) rollOut(ctx context.Context) error {
 		snapshotCount = 6000
 	}
 	patch := fmt.Sprintf(`{"spec":{"etcd":{"snapshotCount":%d}}}`, snapshotCount)
-	if err := d.kubectl.show(ctx, "patch", "etcd", clusterName, "--type=merge", "-p", patch); err != nil {
+	if err := d.kubectl.printAndRun(ctx, "patch", "etcd", clusterName, "--type=merge", "-p", patch); err != nil {
 		return err
 	}
 	if err := d.waitUntilReady(ctx, member{}); err != nil {
@@ -153,11 +155,12 @@ func (d *demo) rollOut(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// An overloaded machine can cause an election during the rollout, so another order is reported, but is no failure.
-	verdict := "the leader last"
+	// An overloaded machine can cause an election during the rollout, so a different restart order is reported but
+	// does not fail the demo.
+	orderNote := "the leader last"
 	if !strings.HasSuffix(names, leader) {
-		verdict = leader + " was not the last. If it lost an election meanwhile, its peers' logs show that"
+		orderNote = leader + " was not the last. If it lost an election meanwhile, its peers' logs show that"
 	}
-	printIndented(fmt.Sprintf("Quorate has restarted %s: %s.", strings.ReplaceAll(names, " ", ", then "), verdict))
+	printIndented(fmt.Sprintf("Quorate has restarted %s: %s.", strings.ReplaceAll(names, " ", ", then "), orderNote))
 	return nil
 }

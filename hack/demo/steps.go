@@ -59,18 +59,19 @@ func poll(ctx context.Context, waitingFor string, check func() (done bool, err e
 
 func makeTarget(args ...string) func(context.Context) error {
 	args = append([]string{"--no-print-directory"}, args...) // make 4.3 would otherwise end its output with "Leaving directory"
-	return func(ctx context.Context) error { return stream(ctx, "make", args...) }
+	return func(ctx context.Context) error { return streamCommand(ctx, "make", args...) }
 }
 
 var (
 	// exitNotice matches the lines with which make and go run only repeat that a command has failed.
 	exitNotice = regexp.MustCompile(`^make(\[\d+\])?: \*\*\* (\[|Waiting)|^exit status \d+$|^\s*$`)
-	// errorDecoration matches what make and hack/cluster put around an error message.
+	// errorDecoration matches the prefixes and suffixes that make and hack/cluster add to an error message.
 	errorDecoration = regexp.MustCompile(`^\S+ \*\*\* |\.  Stop\.$|^cluster: `)
 )
 
-// stream runs a command and shows its output. The error is the advice for a known cause, or else the command's last line.
-func stream(ctx context.Context, name string, args ...string) error {
+// streamCommand runs a command and shows its output. The error is the advice for a known cause, or else the command's
+// last line.
+func streamCommand(ctx context.Context, name string, args ...string) error {
 	reader, writer := io.Pipe()
 	lastLine := make(chan string)
 	go func() { lastLine <- printProgress(reader) }()
@@ -86,7 +87,7 @@ func stream(ctx context.Context, name string, args ...string) error {
 	return nil
 }
 
-// printProgress prints a command's output, fills long silences, and returns the last line.
+// printProgress prints a command's output, with a notice after each maxSilence without output, and returns the last line.
 func printProgress(out io.Reader) (lastLine string) {
 	lines, start := make(chan string), time.Now()
 	go func() {
@@ -112,8 +113,8 @@ func printProgress(out io.Reader) (lastLine string) {
 	}
 }
 
-// output runs a command and returns its trimmed standard output. The error holds its standard error.
-func output(ctx context.Context, stdin, name string, args ...string) (string, error) {
+// captureOutput runs a command and returns its trimmed standard output. The error holds its standard error.
+func captureOutput(ctx context.Context, stdin, name string, args ...string) (string, error) {
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), &stderr

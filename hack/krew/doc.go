@@ -1,5 +1,6 @@
-// Command krew packs the plugin `kubectl quorate` as Krew installs it: an archive for each platform, and the manifest
-// that names them with their sums. It builds nothing: the binaries lie in a folder, named kubectl-quorate-OS-ARCH.
+// Command krew packages the plugin `kubectl quorate` for Krew: one archive for each platform, and a manifest with
+// their URLs and checksums. It does not compile the plugin, but expects a directory with binaries named
+// kubectl-quorate-OS-ARCH.
 //
-// The folder tool has Krew itself, for the test.
+// The subdirectory tool pins Krew itself, for the test.
 package main

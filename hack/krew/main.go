@@ -7,8 +7,8 @@ import (
 )
 
 func main() {
-	var p pack
-	flag.StringVar(&p.folder, "folder", "dist/krew", "folder with the binaries, into which archives and manifest go")
+	var p packager
+	flag.StringVar(&p.dir, "folder", "dist/krew", "folder with the binaries, into which archives and manifest go")
 	flag.StringVar(&p.version, "version", "", "version of the release, such as v0.1.0")
 	flag.StringVar(&p.license, "license", "LICENSE", "license to put into each archive")
 	flag.Parse()

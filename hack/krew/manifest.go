@@ -1,6 +1,6 @@
 package main
 
-// manifest is what Krew reads: https://krew.sigs.k8s.io/docs/developer-guide/plugin-manifest.
+// manifest is a Krew plugin manifest: https://krew.sigs.k8s.io/docs/developer-guide/plugin-manifest.
 type manifest struct {
 	APIVersion string            `json:"apiVersion"`
 	Kind       string            `json:"kind"`
@@ -48,8 +48,8 @@ etcdctl, and creates and restores backups. It can also show the etcd of Kubernet
 	}
 }
 
-func platformOf(system, processor, uri, sum, program string) platform {
-	p := platform{URI: uri, SHA256: sum, Bin: program, Files: []file{{program, "."}, {"LICENSE", "."}}}
-	p.Selector.MatchLabels = map[string]string{"os": system, "arch": processor}
+func newPlatform(goos, goarch, uri, sum, binaryName string) platform {
+	p := platform{URI: uri, SHA256: sum, Bin: binaryName, Files: []file{{binaryName, "."}, {"LICENSE", "."}}}
+	p.Selector.MatchLabels = map[string]string{"os": goos, "arch": goarch}
 	return p
 }

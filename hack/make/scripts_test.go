@@ -16,13 +16,13 @@ import (
 // runGotest runs testdata/failing through gotest.sh, in a process group of its own.
 func runGotest(t *testing.T, env ...string) (output string, attempts int, err error) {
 	t.Helper()
-	counter := filepath.Join(t.TempDir(), "attempts")
+	counterFile := filepath.Join(t.TempDir(), "attempts")
 	cmd := exec.CommandContext(t.Context(), "./gotest.sh", "./testdata/failing", "-count=1", "-run", "Failure")
-	cmd.Env = append(append(os.Environ(), "ATTEMPTS="+counter), env...)
+	cmd.Env = append(append(os.Environ(), "ATTEMPTS="+counterFile), env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	out, err := cmd.CombinedOutput()
-	marks, _ := os.ReadFile(counter)
-	return string(out), len(marks), err
+	attemptMarks, _ := os.ReadFile(counterFile)
+	return string(out), len(attemptMarks), err
 }
 
 func TestRetryPolicy(t *testing.T) {
@@ -44,9 +44,9 @@ func TestRetryPolicy(t *testing.T) {
 
 func TestInterruptLeavesNoServer(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "pid")
-	output, _, interrupted := runGotest(t, "FAILURE=orphan", "ORPHAN_PID="+file)
+	output, _, runErr := runGotest(t, "FAILURE=orphan", "ORPHAN_PID="+file)
 	pid, err := os.ReadFile(file)
-	if err != nil || interrupted == nil {
+	if err != nil || runErr == nil {
 		t.Fatalf("the run was not interrupted: %v\n%s", err, output)
 	}
 	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {

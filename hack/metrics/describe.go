@@ -8,36 +8,36 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metric is what one is called, and what it says.
+// metric holds the name, type, help text and label names of one metric.
 type metric struct {
 	name, kind, help string
 	labels           []string
 }
 
-// describe asks collectors for their metrics, and returns them by name.
-func describe(collectors []prometheus.Collector) ([]metric, error) {
-	var all []metric
+// describeMetrics returns the metrics of the collectors, sorted by name.
+func describeMetrics(collectors []prometheus.Collector) ([]metric, error) {
+	var metrics []metric
 	for _, c := range collectors {
 		descriptions := make(chan *prometheus.Desc, 100)
 		c.Describe(descriptions)
 		close(descriptions)
 		for d := range descriptions {
-			m, err := parse(d)
+			m, err := parseDesc(d)
 			if err != nil {
 				return nil, err
 			}
-			if m.kind, err = kind(c); err != nil {
+			if m.kind, err = metricType(c); err != nil {
 				return nil, fmt.Errorf("%s: %w", m.name, err)
 			}
-			all = append(all, m)
+			metrics = append(metrics, m)
 		}
 	}
-	slices.SortFunc(all, func(a, b metric) int { return strings.Compare(a.name, b.name) })
-	return all, nil
+	slices.SortFunc(metrics, func(a, b metric) int { return strings.Compare(a.name, b.name) })
+	return metrics, nil
 }
 
-// parse reads a description. Its text is all that it shows.
-func parse(d *prometheus.Desc) (m metric, err error) {
+// parseDesc parses the string form of a Desc, because a Desc has no accessors.
+func parseDesc(d *prometheus.Desc) (m metric, err error) {
 	if _, err := fmt.Sscanf(d.String(), "Desc{fqName: %q, help: %q,", &m.name, &m.help); err != nil {
 		return m, fmt.Errorf("read %s: %w", d, err)
 	}
@@ -49,7 +49,7 @@ func parse(d *prometheus.Desc) (m metric, err error) {
 	return m, nil
 }
 
-func kind(c prometheus.Collector) (string, error) {
+func metricType(c prometheus.Collector) (string, error) {
 	switch c.(type) {
 	case *prometheus.GaugeVec:
 		return "gauge", nil
@@ -64,9 +64,9 @@ func kind(c prometheus.Collector) (string, error) {
 	if err := r.Register(c); err != nil {
 		return "", err
 	}
-	found, err := r.Gather()
-	if err != nil || len(found) != 1 {
-		return "", fmt.Errorf("it has %d series: %w", len(found), err)
+	families, err := r.Gather()
+	if err != nil || len(families) != 1 {
+		return "", fmt.Errorf("it has %d series: %w", len(families), err)
 	}
-	return strings.ToLower(found[0].GetType().String()), nil
+	return strings.ToLower(families[0].GetType().String()), nil
 }

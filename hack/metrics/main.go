@@ -19,19 +19,21 @@ import (
 	"github.com/quorate/quorate/hack/metrics/recorder"
 )
 
-const head = "<!-- Written by `make generate`. Change the code that declares the metrics. -->\n" + `# Metrics
+const operatorSection = "<!-- Written by `make generate`. Change the code that declares the metrics. -->\n" + `# Metrics
 
 [Observing a cluster](observe.md#metrics) tells how to collect them, and what alerts and which dashboard there are.
 
 ## Operator
 
-The operator serves these on port 8443, path ` + "`/metrics`" + `, over TLS, to whom the ClusterRole ` + "`quorate-metrics-reader`" + ` is given. Those that begin with
-` + "`quorate_cluster`" + ` tell of an EtcdCluster, those that begin with ` + "`quorate_schedule`" + ` of an EtcdBackupSchedule: ` + "`namespace`" + ` and ` + "`name`" + ` are its own.
+The operator serves these on port 8443, path ` + "`/metrics`" + `, over TLS, to whom the ClusterRole ` +
+	"`quorate-metrics-reader`" + ` is given. Those that begin with
+` + "`quorate_cluster`" + ` tell of an EtcdCluster, those that begin with ` + "`quorate_schedule`" + ` of an EtcdBackupSchedule: ` +
+	"`namespace`" + ` and ` + "`name`" + ` are its own.
 Beside them are those [of controller-runtime](https://book.kubebuilder.io/reference/metrics-reference).
 
 `
 
-const members = `
+const membersSection = `
 ## Members
 
 Each member serves etcd's own metrics on port 2381, path ` + "`/metrics`" + `, over HTTP, to everyone who reaches its pod. These are etcd %s's; older lines lack
@@ -49,32 +51,32 @@ func main() {
 }
 
 func run(out string) error {
-	own, err := describe(controllers.Metrics())
+	operatorMetrics, err := describeMetrics(controllers.Metrics())
 	if err != nil {
 		return err
 	}
-	etcd, err := describe(slices.DeleteFunc(recorder.Collectors, foreign))
+	etcdMetrics, err := describeMetrics(slices.DeleteFunc(recorder.Collectors, isExcluded))
 	if err != nil {
 		return err
 	}
-	if len(etcd) == 0 {
+	if len(etcdMetrics) == 0 {
 		return errors.New("etcd has registered no metrics where hack/metrics/recorder sees it")
 	}
-	return os.WriteFile(out, []byte(head+table(own)+fmt.Sprintf(members, version.Version)+table(etcd)), 0o644)
+	return os.WriteFile(out, []byte(operatorSection+renderTable(operatorMetrics)+fmt.Sprintf(membersSection, version.Version)+renderTable(etcdMetrics)), 0o644)
 }
 
-// foreign reports whether a collector is none of etcd's stable metrics.
-func foreign(c prometheus.Collector) bool {
+// isExcluded reports whether a collector is not one of etcd's stable metrics.
+func isExcluded(c prometheus.Collector) bool {
 	descriptions := make(chan *prometheus.Desc, 100)
 	c.Describe(descriptions)
-	m, err := parse(<-descriptions)
+	m, err := parseDesc(<-descriptions)
 	return err == nil && (!strings.HasPrefix(m.name, "etcd_") || strings.HasPrefix(m.name, "etcd_debugging_"))
 }
 
-func table(all []metric) string {
+func renderTable(metrics []metric) string {
 	var text strings.Builder
 	text.WriteString("| Metric | Type | Labels | Meaning |\n| --- | --- | --- | --- |\n")
-	for _, m := range all {
+	for _, m := range metrics {
 		labels := ""
 		if len(m.labels) > 0 {
 			labels = "`" + strings.Join(m.labels, "`, `") + "`"

@@ -1,9 +1,8 @@
-// Command modules compares the versions that go.mod files ask for. A package
-// is compiled once for each version, so modules that are built side by side
-// ask for the same: the highest that one of them needs.
+// Command modules compares the dependency versions that go.mod files require. A package is compiled once for each
+// version, so modules that share a build cache should all require the highest version that one of them needs.
 //
-//	modules FILE...          names what differs, and exits with 1
-//	modules -align FILE...   brings all to the highest version
+//	modules FILE...          print the differences, and exit with 1 if there are any
+//	modules -align FILE...   upgrade all files to the highest versions
 //
-// Each FILE is a go.mod, or a copy of the current folder's under another name.
+// Each FILE is a go.mod, or a copy of the current directory's go.mod under another name.
 package main

@@ -16,64 +16,66 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// rounds bounds the alignment: raising one module may raise what it needs in turn.
-const rounds = 5
+// maxAlignRounds limits the rounds of `go get`. Several may be needed, because upgrading a module can upgrade its
+// dependencies.
+const maxAlignRounds = 5
 
 func main() {
-	raise := flag.Bool("align", false, "bring all modules to the highest version that one of them asks for")
+	align := flag.Bool("align", false, "bring all modules to the highest version that one of them asks for")
 	flag.Parse()
-	if err := run(os.Stdout, *raise, flag.Args()); err != nil {
+	if err := run(os.Stdout, *align, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func run(out io.Writer, raise bool, files []string) error {
-	for range rounds {
-		asked, err := read(files)
+func run(out io.Writer, align bool, files []string) error {
+	for range maxAlignRounds {
+		requirements, err := readRequirements(files)
 		if err != nil {
 			return err
 		}
-		behind := asked.behind()
-		if len(behind) == 0 {
+		upgrades := requirements.neededUpgrades()
+		if len(upgrades) == 0 {
 			return nil
 		}
-		if !raise {
-			fmt.Fprint(out, asked.describe())
+		if !align {
+			fmt.Fprint(out, requirements.describeMismatches())
 			return errors.New("these modules are compiled once for each version; run: make align")
 		}
-		for _, file := range slices.Sorted(maps.Keys(behind)) {
-			get, err := goGet(file, behind[file])
+		for _, file := range slices.Sorted(maps.Keys(upgrades)) {
+			cmd, err := newGoGetCommand(file, upgrades[file])
 			if err != nil {
 				return err
 			}
-			if text, err := get.CombinedOutput(); err != nil {
+			if text, err := cmd.CombinedOutput(); err != nil {
 				return fmt.Errorf("%s: %w\n%s", file, err, text)
 			}
 		}
 	}
-	return fmt.Errorf("the modules still differ after %d rounds of go get", rounds)
+	return fmt.Errorf("the modules still differ after %d rounds of go get", maxAlignRounds)
 }
 
-// goGet changes what a file asks for. A file that is not called go.mod stands for that of the current folder.
-func goGet(file string, modules []string) (*exec.Cmd, error) {
+// newGoGetCommand returns the command that updates the requirements in file. A file that is not named go.mod belongs
+// to the module in the current directory.
+func newGoGetCommand(file string, modules []string) (*exec.Cmd, error) {
 	path, err := filepath.Abs(file)
 	if err != nil {
 		return nil, err
 	}
-	get := exec.Command("go", append([]string{"get", "-modfile=" + path}, modules...)...)
-	get.Env = append(os.Environ(), "GOWORK=off")
+	cmd := exec.Command("go", append([]string{"get", "-modfile=" + path}, modules...)...)
+	cmd.Env = append(os.Environ(), "GOWORK=off")
 	if filepath.Base(file) == "go.mod" {
-		get.Dir = filepath.Dir(file)
+		cmd.Dir = filepath.Dir(file)
 	}
-	return get, nil
+	return cmd, nil
 }
 
-// versions tells for each module which version each file asks for.
-type versions map[string]map[string]string
+// requiredVersions maps a module path, and then a file name, to the version that the file requires.
+type requiredVersions map[string]map[string]string
 
-func read(files []string) (versions, error) {
-	asked := versions{}
+func readRequirements(files []string) (requiredVersions, error) {
+	requirements := requiredVersions{}
 	for _, name := range files {
 		text, err := os.ReadFile(name)
 		if err != nil {
@@ -89,40 +91,40 @@ func read(files []string) (versions, error) {
 		}
 		for _, r := range file.Require {
 			if replaced[r.Mod.Path] {
-				continue // what is built is not what is asked for
+				continue // the replacement is built, not the required version
 			}
-			if asked[r.Mod.Path] == nil {
-				asked[r.Mod.Path] = map[string]string{}
+			if requirements[r.Mod.Path] == nil {
+				requirements[r.Mod.Path] = map[string]string{}
 			}
-			asked[r.Mod.Path][name] = r.Mod.Version
+			requirements[r.Mod.Path][name] = r.Mod.Version
 		}
 	}
-	return asked, nil
+	return requirements, nil
 }
 
-func (v versions) highest(module string) string {
+func (v requiredVersions) highestVersion(module string) string {
 	return slices.MaxFunc(slices.Collect(maps.Values(v[module])), semver.Compare)
 }
 
-// behind tells for each file what `go get` must be told.
-func (v versions) behind() map[string][]string {
-	behind := map[string][]string{}
+// neededUpgrades maps each outdated file to its arguments for `go get`, in the form MODULE@VERSION.
+func (v requiredVersions) neededUpgrades() map[string][]string {
+	upgrades := map[string][]string{}
 	for module, files := range v {
-		highest := v.highest(module)
+		highest := v.highestVersion(module)
 		for file, version := range files {
 			if version != highest {
-				behind[file] = append(behind[file], module+"@"+highest)
+				upgrades[file] = append(upgrades[file], module+"@"+highest)
 			}
 		}
 	}
-	return behind
+	return upgrades
 }
 
-// describe has a line for each module that differs.
-func (v versions) describe() string {
+// describeMismatches returns one line for each requirement that is below the highest version.
+func (v requiredVersions) describeMismatches() string {
 	var lines strings.Builder
 	for _, module := range slices.Sorted(maps.Keys(v)) {
-		highest := v.highest(module)
+		highest := v.highestVersion(module)
 		for _, file := range slices.Sorted(maps.Keys(v[module])) {
 			if version := v[module][file]; version != highest {
 				fmt.Fprintf(&lines, "%s asks for %s %s, another module for %s\n", file, module, version, highest)

@@ -1,3 +1,3 @@
-// Command picture makes the terminal in README.md, docs/quorate.svg and a narrow one for phones, from a run on the local
-// Kubernetes: real commands, their real output, and the time at which each began. `make picture` runs it.
+// Command picture generates the terminal image in README.md: docs/quorate.svg, and a narrow variant for phones. It
+// runs real commands on the embedded or local Kubernetes, and records their output and start times. `make picture` runs it.
 package main

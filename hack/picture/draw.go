@@ -7,21 +7,21 @@ import (
 	"strings"
 )
 
-// Sizes in the picture's own units. A character of a monospaced font is 0.6 times as wide as the font is high.
+// Sizes are in SVG user units. The width of a monospaced character is 0.6 times the font size.
 const (
 	fontSize   = 15
 	charWidth  = 0.6 * fontSize
 	lineHeight = 20
-	gap        = 7 // before a command
+	commandGap = 7 // vertical space before a command
 	margin     = 12
 
-	wide = 80
-	// narrow is for phones, where letters would be too small otherwise.
-	narrow = 54
+	wideColumns = 80
+	// narrowColumns is for phones, where the text of the wide image would be too small.
+	narrowColumns = 54
 )
 
-// The terminal brings its own colours, so that light and dark pages show it alike. It stands still: whoever looks sees all of it
-// at once, and the time beside each command tells how long things took.
+// style sets all colors, so that the image is the same on light and dark pages. The image is not animated, so that the
+// reader sees the entire session at once. The time next to each command shows how long the steps took.
 const style = `<style>
 text { font: %dpx ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", "Liberation Mono", monospace; fill: #c9d1d9 }
 .command { fill: #fff; font-weight: bold }
@@ -29,30 +29,30 @@ text { font: %dpx ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 </style>
 `
 
-// draw returns the terminal as an SVG, of at most so many columns.
-func draw(lines []line, columns int) []byte {
-	longest := 0
+// renderSVG returns the terminal as an SVG. Tables are truncated to the given number of characters per line.
+func renderSVG(lines []line, columns int) []byte {
+	maxLength := 0
 	for _, l := range lines {
-		length := len(l.fit(columns))
-		if l.command {
+		length := len(l.fitToWidth(columns))
+		if l.isCommand {
 			length += len("  100 s")
 		}
-		longest = max(longest, length)
+		maxLength = max(maxLength, length)
 	}
-	width := 2*margin + int(float64(longest)*charWidth)
+	width := 2*margin + int(float64(maxLength)*charWidth)
 
 	var text bytes.Buffer
 	y := margin
 	for i, l := range lines {
 		class := ""
-		if l.command {
+		if l.isCommand {
 			class = ` class="command"`
 			if i > 0 {
-				y += gap
+				y += commandGap
 			}
-			fmt.Fprintf(&text, `<text class="time" x="%d" y="%d">%.0f s</text>`+"\n", width-margin, y+fontSize, l.at.Seconds())
+			fmt.Fprintf(&text, `<text class="time" x="%d" y="%d">%.0f s</text>`+"\n", width-margin, y+fontSize, l.elapsed.Seconds())
 		}
-		fmt.Fprintf(&text, `<text%s x="%d" y="%d" xml:space="preserve">%s</text>`+"\n", class, margin, y+fontSize, html.EscapeString(l.fit(columns)))
+		fmt.Fprintf(&text, `<text%s x="%d" y="%d" xml:space="preserve">%s</text>`+"\n", class, margin, y+fontSize, html.EscapeString(l.fitToWidth(columns)))
 		y += lineHeight
 	}
 	height := y + margin
@@ -66,13 +66,13 @@ func draw(lines []line, columns int) []byte {
 	return svg.Bytes()
 }
 
-// fit leaves out the last columns of a table that is too wide.
-func (l line) fit(columns int) string {
+// fitToWidth drops trailing cells of a table row until the row has at most the given number of characters.
+func (l line) fitToWidth(columns int) string {
 	text := l.String()
 	for len(text) > columns {
 		end := strings.LastIndex(text, "  ")
 		if end < 0 {
-			return text // no table
+			return text // the line is not a table row
 		}
 		text = strings.TrimRight(text[:end], " ")
 	}

@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// TestDraw: the picture is valid XML and has every line as it was, with the time of each command.
-func TestDraw(t *testing.T) {
-	svg := draw([]line{
+// TestRenderSVG verifies that the image is valid XML, and contains every line unchanged and the time of each command.
+func TestRenderSVG(t *testing.T) {
+	svg := renderSVG([]line{
 		{"kubectl get etcd", true, 0},
 		{"NAME   READY   LEADER", false, time.Second},
 		{`demo   False   <none> & "more"`, false, time.Second},
 		{"etcdctl get greeting", true, 2600 * time.Millisecond},
-	}, wide)
+	}, wideColumns)
 	var picture struct {
 		Text []string `xml:"text"`
 	}
@@ -30,52 +30,52 @@ func TestDraw(t *testing.T) {
 	}
 }
 
-// TestFit: a table that is too wide loses whole columns, and nothing else is cut.
-func TestFit(t *testing.T) {
+// TestFitToWidth verifies that a wide table row loses complete cells, and that other lines are not truncated.
+func TestFitToWidth(t *testing.T) {
 	for text, want := range map[string]string{
 		"NAME   READY   LEADER":    "NAME   READY",
 		"demo   True    demo-1":    "demo   True",
 		"a sentence stays a whole": "a sentence stays a whole",
 		"short":                    "short",
 	} {
-		if got := (line{text: text}).fit(15); got != want {
+		if got := (line{text: text}).fitToWidth(15); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}
 	}
 }
 
-// TestTerminal: it shows what commands print, errors too, and stops at the first that fails.
+// TestTerminal verifies that the terminal records stdout and stderr, and stops at the first failed command.
 func TestTerminal(t *testing.T) {
 	terminal := &terminal{}
-	err := terminal.enter(t.Context(), "echo hello", "ls /does/not/exist", "echo never")
+	err := terminal.runCommands(t.Context(), "echo hello", "ls /does/not/exist", "echo never")
 	if err == nil {
 		t.Error("a command that failed was not noticed")
 	}
-	var shown []string
+	var got []string
 	for _, l := range terminal.lines {
-		shown = append(shown, l.String())
+		got = append(got, l.String())
 	}
-	if len(shown) != 4 || shown[0] != "$ echo hello" || shown[1] != "hello" || shown[2] != "$ ls /does/not/exist" {
-		t.Errorf("shown: %q", shown)
+	if len(got) != 4 || got[0] != "$ echo hello" || got[1] != "hello" || got[2] != "$ ls /does/not/exist" {
+		t.Errorf("recorded lines: %q", got)
 	}
-	if pause := terminal.lines[2].at - terminal.lines[1].at; pause < reading {
-		t.Errorf("the second command came %v after the first one's output, not %v", pause, reading)
+	if pause := terminal.lines[2].elapsed - terminal.lines[1].elapsed; pause < readingPause {
+		t.Errorf("the second command came %v after the first one's output, not %v", pause, readingPause)
 	}
 }
 
-// TestTold: a run in which the member was back before anyone looked makes no picture.
-func TestTold(t *testing.T) {
-	run := func(quorums ...string) []line {
+// TestValidateRecording verifies that a recording is rejected if it misses the loss or the recovery of the member.
+func TestValidateRecording(t *testing.T) {
+	newRecording := func(quorums ...string) []line {
 		var lines []line
 		for _, quorum := range quorums {
 			lines = append(lines, line{text: "demo   True   " + quorum + "   demo-1"})
 		}
 		return append(lines, line{text: "greeting"}, line{text: "hello"})
 	}
-	if err := told(run("3/3", "2/3", "3/3")); err != nil {
+	if err := validateRecording(newRecording("3/3", "2/3", "3/3")); err != nil {
 		t.Error(err)
 	}
-	if told(run("3/3", "3/3", "3/3")) == nil || told(run("3/3", "2/3", "2/3")) == nil {
-		t.Error("a run that shows no loss, or no return, was taken")
+	if validateRecording(newRecording("3/3", "3/3", "3/3")) == nil || validateRecording(newRecording("3/3", "2/3", "2/3")) == nil {
+		t.Error("a recording without the loss or the recovery was accepted")
 	}
 }

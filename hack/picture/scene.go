@@ -15,30 +15,31 @@ import (
 
 const namespace = "quorate-demo"
 
-// play shows a cluster that is made, used, and loses a volume.
-func play(ctx context.Context, state string) ([]line, error) {
-	folder, err := os.MkdirTemp("", "quorate-picture-")
+// recordScene creates a cluster, writes a key, deletes a member's volume and reads the key again. It returns the
+// recorded lines.
+func recordScene(ctx context.Context, stateDir string) ([]line, error) {
+	tmpDir, err := os.MkdirTemp("", "quorate-picture-")
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(folder)
+	defer os.RemoveAll(tmpDir)
 	t := &terminal{}
-	if err := t.prepare(ctx, state, folder); err != nil {
+	if err := t.setUpNamespace(ctx, stateDir, tmpDir); err != nil {
 		return nil, err
 	}
-	defer t.clean()
-	if err := t.enter(ctx,
+	defer t.deleteNamespace()
+	if err := t.runCommands(ctx,
 		"kubectl apply -f config/samples/etcdcluster.yaml",
 		"kubectl wait etcd/demo --for=condition=Ready",
 		"kubectl get etcd"); err != nil {
 		return nil, err
 	}
-	disconnect, err := t.connect(ctx, folder)
+	disconnect, err := t.connectEtcdctl(ctx, tmpDir)
 	if err != nil {
 		return nil, err
 	}
 	defer disconnect()
-	if err := t.enter(ctx,
+	if err := t.runCommands(ctx,
 		"etcdctl put greeting hello",
 		"kubectl delete pvc/data-demo-0 pod/demo-0 --wait=false",
 		"kubectl get etcd",
@@ -47,11 +48,12 @@ func play(ctx context.Context, state string) ([]line, error) {
 		"etcdctl get greeting"); err != nil {
 		return nil, err
 	}
-	return t.lines, told(t.lines)
+	return t.lines, validateRecording(t.lines)
 }
 
-// told says whether the picture shows what it is for. Times differ from run to run.
-func told(lines []line) error {
+// validateRecording returns an error unless the recording shows the loss of a member, its recovery and the key. Timing
+// varies, so a run can miss one of these states.
+func validateRecording(lines []line) error {
 	var text strings.Builder
 	for _, l := range lines {
 		text.WriteString(l.text + "\n")
@@ -63,41 +65,41 @@ func told(lines []line) error {
 	return nil
 }
 
-// prepare makes the namespace, and a kubeconfig that leads to it.
-func (t *terminal) prepare(ctx context.Context, state, folder string) error {
-	config, err := os.ReadFile(filepath.Join(state, "kubeconfig"))
+// setUpNamespace creates the namespace, and a kubeconfig that selects it.
+func (t *terminal) setUpNamespace(ctx context.Context, stateDir, tmpDir string) error {
+	config, err := os.ReadFile(filepath.Join(stateDir, "kubeconfig"))
 	if err != nil {
 		return fmt.Errorf("there is no Kubernetes: %w\nType: make demo", err)
 	}
-	own := filepath.Join(folder, "kubeconfig")
-	if err := os.WriteFile(own, config, 0o600); err != nil {
+	kubeconfig := filepath.Join(tmpDir, "kubeconfig")
+	if err := os.WriteFile(kubeconfig, config, 0o600); err != nil {
 		return err
 	}
-	t.env = []string{"KUBECONFIG=" + own, "PATH=" + filepath.Join(state, "bin") + ":" + os.Getenv("PATH")}
+	t.env = []string{"KUBECONFIG=" + kubeconfig, "PATH=" + filepath.Join(stateDir, "bin") + ":" + os.Getenv("PATH")}
 	for _, args := range [][]string{
-		{"delete", "namespace", namespace, "--ignore-not-found"}, // of a run that was killed
+		{"delete", "namespace", namespace, "--ignore-not-found"}, // a killed run may have left it
 		{"create", "namespace", namespace},
 		{"config", "set-context", "--current", "--namespace", namespace},
 	} {
-		if out, err := t.command(ctx, "kubectl", args...).CombinedOutput(); err != nil {
+		if out, err := t.newCommand(ctx, "kubectl", args...).CombinedOutput(); err != nil {
 			return fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, out)
 		}
 	}
 	return nil
 }
 
-func (t *terminal) clean() {
+func (t *terminal) deleteNamespace() {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
-	if out, err := t.command(ctx, "kubectl", "delete", "namespace", namespace).CombinedOutput(); err != nil {
+	if out, err := t.newCommand(ctx, "kubectl", "delete", "namespace", namespace).CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "picture: the namespace %s is left behind: %v: %s\n", namespace, err, out)
 	}
 }
 
-// connect lets etcdctl reach the cluster, by its environment: the certificate
-// for applications, and a way to a member that goes on running.
-func (t *terminal) connect(ctx context.Context, folder string) (disconnect func(), err error) {
-	out, err := t.command(ctx, "kubectl", "get", "secret", "demo-client-tls", "-o", "json").Output()
+// connectEtcdctl sets the environment of etcdctl: the client certificate, and a port forward to a member that the
+// scene does not delete.
+func (t *terminal) connectEtcdctl(ctx context.Context, tmpDir string) (disconnect func(), err error) {
+	out, err := t.newCommand(ctx, "kubectl", "get", "secret", "demo-client-tls", "-o", "json").Output()
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate: %w", err)
 	}
@@ -106,20 +108,20 @@ func (t *terminal) connect(ctx context.Context, folder string) (disconnect func(
 		return nil, err
 	}
 	for name, content := range secret.Data {
-		if err := os.WriteFile(filepath.Join(folder, name), content, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(tmpDir, name), content, 0o600); err != nil {
 			return nil, err
 		}
 	}
-	address, disconnect, err := t.forward(ctx)
-	t.env = append(t.env, "ETCDCTL_ENDPOINTS="+address, "ETCDCTL_CACERT="+filepath.Join(folder, "ca.crt"),
-		"ETCDCTL_CERT="+filepath.Join(folder, "tls.crt"), "ETCDCTL_KEY="+filepath.Join(folder, "tls.key"))
+	address, disconnect, err := t.startPortForward(ctx)
+	t.env = append(t.env, "ETCDCTL_ENDPOINTS="+address, "ETCDCTL_CACERT="+filepath.Join(tmpDir, "ca.crt"),
+		"ETCDCTL_CERT="+filepath.Join(tmpDir, "tls.crt"), "ETCDCTL_KEY="+filepath.Join(tmpDir, "tls.key"))
 	return disconnect, err
 }
 
-// forward returns the local address that leads to a member.
-func (t *terminal) forward(ctx context.Context) (address string, end func(), err error) {
+// startPortForward forwards a local port to a member, and returns its URL.
+func (t *terminal) startPortForward(ctx context.Context) (address string, stop func(), err error) {
 	ctx, cancel := context.WithCancel(ctx)
-	cmd := t.command(ctx, "kubectl", "port-forward", "pod/demo-2", ":2379")
+	cmd := t.newCommand(ctx, "kubectl", "port-forward", "pod/demo-2", ":2379")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		cancel()
@@ -129,13 +131,13 @@ func (t *terminal) forward(ctx context.Context) (address string, end func(), err
 		cancel()
 		return "", nil, err
 	}
-	end = func() { cancel(); _ = cmd.Wait() }
-	// Forwarding from 127.0.0.1:40123 -> 2379
-	first, _ := bufio.NewReader(out).ReadString('\n')
-	words := strings.Fields(first)
+	stop = func() { cancel(); _ = cmd.Wait() }
+	// kubectl first prints a line such as "Forwarding from 127.0.0.1:40123 -> 2379".
+	firstLine, _ := bufio.NewReader(out).ReadString('\n')
+	words := strings.Fields(firstLine)
 	if len(words) < 3 {
-		end()
-		return "", nil, errors.New("kubectl port-forward does not say where it listens: " + first)
+		stop()
+		return "", nil, errors.New("kubectl port-forward does not say where it listens: " + firstLine)
 	}
-	return "https://" + words[2], end, nil
+	return "https://" + words[2], stop, nil
 }

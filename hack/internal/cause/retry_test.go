@@ -16,8 +16,8 @@ func TestRun(t *testing.T) {
 		advice             string
 	}{
 		"the network comes back": {timeout, 2, 3, ""},
-		"there is no network":    {timeout, 9, 4, downloadFailed},
-		"a test failed too":      {timeout + "\n--- FAIL: TestScale (1.00s)", 1, 1, downloadFailed},
+		"there is no network":    {timeout, 9, 4, downloadAdvice},
+		"a test failed too":      {timeout + "\n--- FAIL: TestScale (1.00s)", 1, 1, downloadAdvice},
 		"the code is wrong":      {"./main.go:3:1: syntax error", 1, 1, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {

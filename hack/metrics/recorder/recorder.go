@@ -1,7 +1,8 @@
-// Package recorder remembers the metrics that other packages register as they are initialized, such as etcd's.
+// Package recorder records the metrics that other packages, such as etcd's, register during initialization.
 //
-// Go initializes packages in the order of their import paths, as far as their imports allow: this one comes after Prometheus'
-// client and before go.etcd.io. Where that should ever change, hack/metrics finds no metrics of etcd and fails.
+// Go initializes packages in the order of their import paths, as far as their dependencies allow, so this package is
+// initialized after the Prometheus client and before go.etcd.io. If that order changes, hack/metrics finds no etcd
+// metrics and fails.
 package recorder
 
 import "github.com/prometheus/client_golang/prometheus"
@@ -18,7 +19,7 @@ func (r recorder) Register(c prometheus.Collector) error {
 	return r.Registerer.Register(c)
 }
 
-func (r recorder) MustRegister(all ...prometheus.Collector) {
-	Collectors = append(Collectors, all...)
-	r.Registerer.MustRegister(all...)
+func (r recorder) MustRegister(collectors ...prometheus.Collector) {
+	Collectors = append(Collectors, collectors...)
+	r.Registerer.MustRegister(collectors...)
 }

@@ -13,58 +13,59 @@ import (
 )
 
 const (
-	name    = "quorate"
-	group   = "etcd.quorate.dev"
-	channel = "candidate"
+	packageName = "quorate"
+	apiGroup    = "etcd.quorate.dev"
+	channel     = "candidate"
 )
 
-// bundle is what one is made of.
+// bundle holds the inputs of an OLM bundle.
 type bundle struct {
 	objects  []*unstructured.Unstructured
-	chart    chart
+	chart    chartMetadata
 	icon     []byte
 	images   []operators.RelatedImage
 	examples string
 }
 
-// chart is what the Helm chart says of itself.
-type chart struct {
+// chartMetadata holds the fields of Chart.yaml that the bundle uses.
+type chartMetadata struct {
 	AppVersion, Description, Home, KubeVersion string
 	Keywords                                   []string
 	Maintainers                                []struct{ Name, URL string }
 	Annotations                                map[string]string
 }
 
-// facts tell OLM's tools what the folders are. They stand in metadata, and as labels in the Dockerfile.
-var facts = map[string]string{
+// bundleAnnotations describe the bundle's layout, package and channel to OLM's tools. They are written to
+// metadata/annotations.yaml, and as labels to the Dockerfile.
+var bundleAnnotations = map[string]string{
 	"operators.operatorframework.io.bundle.mediatype.v1":       "registry+v1",
 	"operators.operatorframework.io.bundle.manifests.v1":       "manifests/",
 	"operators.operatorframework.io.bundle.metadata.v1":        "metadata/",
-	"operators.operatorframework.io.bundle.package.v1":         name,
+	"operators.operatorframework.io.bundle.package.v1":         packageName,
 	"operators.operatorframework.io.bundle.channels.v1":        channel,
 	"operators.operatorframework.io.bundle.channel.default.v1": channel,
 }
 
-// byItself are the kinds that OLM makes from the ClusterServiceVersion.
-var byItself = []string{"Namespace", "Deployment", "ServiceAccount", "ClusterRoleBinding", "RoleBinding"}
+// olmManagedKinds are the kinds that OLM creates from the ClusterServiceVersion.
+var olmManagedKinds = []string{"Namespace", "Deployment", "ServiceAccount", "ClusterRoleBinding", "RoleBinding"}
 
-// unsupported are the kinds that OLM does not install from a bundle.
-var unsupported = []string{"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"}
+// unsupportedKinds are the kinds that OLM does not install from a bundle.
+var unsupportedKinds = []string{"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"}
 
 func (b *bundle) write(out string) error {
 	if err := os.RemoveAll(out); err != nil {
 		return err
 	}
-	version, permitted, err := b.clusterServiceVersion()
+	csv, inlinedRoles, err := b.buildClusterServiceVersion()
 	if err != nil {
 		return err
 	}
 	files := map[string]any{
-		"manifests/" + name + ".clusterserviceversion.yaml": version,
-		"metadata/annotations.yaml":                         map[string]any{"annotations": facts},
+		"manifests/" + packageName + ".clusterserviceversion.yaml": csv,
+		"metadata/annotations.yaml":                                map[string]any{"annotations": bundleAnnotations},
 	}
 	for _, o := range b.objects {
-		if slices.Contains(slices.Concat(byItself, unsupported), o.GetKind()) || slices.Contains(permitted, o.GetKind()+"/"+o.GetName()) {
+		if slices.Contains(slices.Concat(olmManagedKinds, unsupportedKinds), o.GetKind()) || slices.Contains(inlinedRoles, o.GetKind()+"/"+o.GetName()) {
 			continue
 		}
 		o.SetNamespace("") // OLM installs into a namespace of the user's choice
@@ -75,23 +76,23 @@ func (b *bundle) write(out string) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
-		if err := write(filepath.Join(out, file), text); err != nil {
+		if err := writeFile(filepath.Join(out, file), text); err != nil {
 			return err
 		}
 	}
-	return write(filepath.Join(out, "Dockerfile"), dockerfile())
+	return writeFile(filepath.Join(out, "Dockerfile"), renderDockerfile())
 }
 
-func dockerfile() []byte {
+func renderDockerfile() []byte {
 	lines := []string{"FROM scratch"}
-	for key, value := range facts {
+	for key, value := range bundleAnnotations {
 		lines = append(lines, "LABEL "+key+"="+value)
 	}
 	slices.Sort(lines[1:])
 	return []byte(strings.Join(append(lines, "COPY manifests /manifests/", "COPY metadata /metadata/"), "\n") + "\n")
 }
 
-func write(file string, text []byte) error {
+func writeFile(file string, text []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}

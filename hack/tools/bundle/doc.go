@@ -1,4 +1,4 @@
-// Command bundle writes the bundle by which the Operator Lifecycle Manager (OLM) installs Quorate. It takes everything from what
-// there is already: the manifests from dist/install.yaml, the words from the chart, the examples from config/samples. What
-// OLM's own library finds wrong with a bundle is an error.
+// Command bundle writes the bundle with which the Operator Lifecycle Manager (OLM) installs Quorate. It uses only
+// existing files: the manifests in dist/install.yaml, the chart's metadata, and the examples in config/samples. It
+// fails if OLM's validation library reports an error or a warning.
 package main

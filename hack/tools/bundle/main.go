@@ -29,5 +29,5 @@ func run(s sources, out string) error {
 	if err := b.write(out); err != nil {
 		return err
 	}
-	return validate(out)
+	return validateBundle(out)
 }

@@ -19,11 +19,11 @@ import (
 // sources are the files that a bundle is made from.
 type sources struct{ manifests, chart, samples, icon, images string }
 
-// examples has one file of config/samples for each kind, the simplest.
-var examples = []string{"etcdcluster.yaml", "backup.yaml", "backup-schedule.yaml", "restore-in-place.yaml"}
+// exampleFiles lists the simplest file of config/samples for each kind.
+var exampleFiles = []string{"etcdcluster.yaml", "backup.yaml", "backup-schedule.yaml", "restore-in-place.yaml"}
 
 func (s sources) read() (*bundle, error) {
-	objects, err := objectsOf(s.manifests)
+	objects, err := readObjects(s.manifests)
 	if err != nil {
 		return nil, err
 	}
@@ -38,15 +38,15 @@ func (s sources) read() (*bundle, error) {
 	if err := sigsyaml.Unmarshal(text, &b.chart); err != nil {
 		return nil, fmt.Errorf("%s: %w", s.chart, err)
 	}
-	if b.images, err = s.relatedImages(); err != nil {
+	if b.images, err = s.readRelatedImages(); err != nil {
 		return nil, err
 	}
-	b.examples, err = s.examples()
+	b.examples, err = s.readExamples()
 	return b, err
 }
 
-// relatedImages are those that OLM's tools copy for clusters without internet.
-func (s sources) relatedImages() ([]operators.RelatedImage, error) {
+// readRelatedImages returns the images that OLM's tools mirror for air-gapped clusters.
+func (s sources) readRelatedImages() ([]operators.RelatedImage, error) {
 	if s.images == "" {
 		return nil, nil
 	}
@@ -54,48 +54,48 @@ func (s sources) relatedImages() ([]operators.RelatedImage, error) {
 	if err != nil {
 		return nil, err
 	}
-	var all []operators.RelatedImage
+	var images []operators.RelatedImage
 	for _, image := range strings.Fields(string(text)) {
 		name, _, _ := strings.Cut(image[strings.LastIndex(image, "/")+1:], "@")
-		all = append(all, operators.RelatedImage{Name: strings.NewReplacer(":", "-").Replace(name), Image: image})
+		images = append(images, operators.RelatedImage{Name: strings.NewReplacer(":", "-").Replace(name), Image: image})
 	}
-	return all, nil
+	return images, nil
 }
 
-// examples is what OLM's consoles fill their forms with.
-func (s sources) examples() (string, error) {
-	var all []map[string]any
-	for _, name := range examples {
-		objects, err := objectsOf(filepath.Join(s.samples, name))
+// readExamples returns the JSON of the annotation alm-examples, from which OLM's consoles prefill their forms.
+func (s sources) readExamples() (string, error) {
+	var samples []map[string]any
+	for _, name := range exampleFiles {
+		objects, err := readObjects(filepath.Join(s.samples, name))
 		if err != nil {
 			return "", err
 		}
 		for _, o := range objects {
-			if strings.HasSuffix(o.GroupVersionKind().Group, group) {
-				all = append(all, o.Object)
+			if strings.HasSuffix(o.GroupVersionKind().Group, apiGroup) {
+				samples = append(samples, o.Object)
 			}
 		}
 	}
-	text, err := json.MarshalIndent(all, "", "  ")
+	text, err := json.MarshalIndent(samples, "", "  ")
 	return string(text), err
 }
 
-func objectsOf(file string) ([]*unstructured.Unstructured, error) {
+func readObjects(file string) ([]*unstructured.Unstructured, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	var all []*unstructured.Unstructured
+	var objects []*unstructured.Unstructured
 	decoder := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(text), 4096)
 	for {
 		o := &unstructured.Unstructured{}
 		switch err := decoder.Decode(o); {
 		case errors.Is(err, io.EOF):
-			return all, nil
+			return objects, nil
 		case err != nil:
 			return nil, fmt.Errorf("%s: %w", file, err)
 		case o.Object != nil:
-			all = append(all, o)
+			objects = append(objects, o)
 		}
 	}
 }

@@ -7,24 +7,24 @@ import (
 	"github.com/operator-framework/api/pkg/validation"
 )
 
-// validators are those of OLM's library, with what operatorhub.io asks for. One is left out: it pulls the images, and a release
-// pushes them later.
+// validators are OLM's default validators plus those that operatorhub.io requires. The one that pulls the images is
+// omitted, because a release pushes them only later.
 var validators = validation.DefaultBundleValidators.WithValidators(
 	validation.OperatorHubV2Validator, validation.StandardCategoriesValidator, validation.StandardCapabilitiesValidator,
 	validation.ObjectValidator, validation.AlphaDeprecatedAPIsValidator, validation.GoodPracticesValidator,
 )
 
-// validate takes warnings for errors.
-func validate(folder string) error {
-	b, err := manifests.GetBundleFromDir(folder)
+// validateBundle validates the bundle in dir, and treats warnings as errors.
+func validateBundle(dir string) error {
+	b, err := manifests.GetBundleFromDir(dir)
 	if err != nil {
 		return err
 	}
-	var wrong []error
+	var errs []error
 	for _, result := range validators.Validate(b.ObjectsToValidate()...) {
 		for _, problem := range append(result.Errors, result.Warnings...) {
-			wrong = append(wrong, problem)
+			errs = append(errs, problem)
 		}
 	}
-	return errors.Join(wrong...)
+	return errors.Join(errs...)
 }

@@ -1,7 +1,9 @@
-// Command certmanager runs cert-manager's own controllers, for the end-to-end tests: its own main is in a module that
-// cannot be had through the Go module proxy. What it leaves out is what the tests do not need: ACME, Vault, Venafi, the
-// ingress and gateway shims, certificate signing requests of Kubernetes, and the webhook, without which the API server
-// validates Certificates by their CRD alone.
+// Command certmanager runs cert-manager's controllers for the end-to-end tests. The upstream main package is in a
+// module that the Go module proxy does not serve.
+//
+// It omits the parts that the tests do not need: ACME, Vault, Venafi, the ingress and gateway shims, Kubernetes
+// certificate signing requests, and the webhook. Without the webhook, the API server validates Certificates only
+// against their CRD.
 package main
 
 import (
@@ -52,7 +54,7 @@ func run(ctx context.Context) error {
 			ClusterResourceNamespace: cmp.Or(os.Getenv("POD_NAMESPACE"), "cert-manager"),
 		},
 		CertificateOptions: controller.CertificateOptions{
-			// An issuer that appears late is asked again soon: a test is not to wait an hour for it.
+			// The backoff is short, so that a test does not wait for an hour if an issuer is created late.
 			CertificateRequestMinimumBackoffDuration: 10 * time.Second,
 			CertificateRequestMaximumBackoffDuration: time.Minute,
 		},
@@ -60,30 +62,30 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for name, construct := range controller.Known() {
-		if slices.Contains(unwanted, name) {
+	for name, newController := range controller.Known() {
+		if slices.Contains(disabledControllers, name) {
 			continue
 		}
-		loop, err := construct(factory)
+		c, err := newController(factory)
 		if err != nil {
 			return fmt.Errorf("make controller %s: %w", name, err)
 		}
 		group.Go(func() error {
-			if err := loop.Run(2, ctx); err != nil {
+			if err := c.Run(2, ctx); err != nil {
 				return fmt.Errorf("controller %s: %w", name, err)
 			}
 			return nil
 		})
 	}
-	shared, err := factory.Build()
+	controllerContext, err := factory.Build()
 	if err != nil {
 		return err
 	}
-	shared.SharedInformerFactory.Start(ctx.Done())
-	shared.KubeSharedInformerFactory.Start(ctx.Done())
+	controllerContext.SharedInformerFactory.Start(ctx.Done())
+	controllerContext.KubeSharedInformerFactory.Start(ctx.Done())
 	fmt.Println("cert-manager runs")
 	return group.Wait()
 }
 
-// unwanted are controllers that other packages register on their way.
-var unwanted = []string{"orders", "challenges"}
+// disabledControllers are registered as a side effect of imports, but are not needed.
+var disabledControllers = []string{"orders", "challenges"}

@@ -9,14 +9,15 @@ import (
 	"strings"
 )
 
-// licenses writes those of all packages in a bundle: they ask for it in every copy.
-func licenses(account, out string) error {
-	var bundled struct{ Inputs map[string]any }
-	if err := json.Unmarshal([]byte(account), &bundled); err != nil {
+// writeLicenses writes the licenses of all npm packages in esbuild's metafile to out. The licenses must accompany
+// every copy of the bundle.
+func writeLicenses(metafile, out string) error {
+	var meta struct{ Inputs map[string]any }
+	if err := json.Unmarshal([]byte(metafile), &meta); err != nil {
 		return err
 	}
-	folders := map[string]string{}
-	for file := range bundled.Inputs {
+	packageDirs := map[string]string{}
+	for file := range meta.Inputs {
 		before, after, found := strings.Cut(file, "node_modules/")
 		if !found {
 			continue
@@ -26,11 +27,11 @@ func licenses(account, out string) error {
 		if strings.HasPrefix(name, "@") {
 			name += "/" + parts[1]
 		}
-		folders[name] = filepath.Join(before, "node_modules", name)
+		packageDirs[name] = filepath.Join(before, "node_modules", name)
 	}
 	var text strings.Builder
-	for _, name := range slices.Sorted(maps.Keys(folders)) {
-		license, err := os.ReadFile(filepath.Join(folders[name], "LICENSE"))
+	for _, name := range slices.Sorted(maps.Keys(packageDirs)) {
+		license, err := os.ReadFile(filepath.Join(packageDirs[name], "LICENSE"))
 		if err != nil {
 			return err
 		}

@@ -1,7 +1,7 @@
-// Command page bundles the explorer's page. Node is asked for nothing but its packages and the types.
+// Command page bundles the explorer's page with esbuild. Node.js is needed only to install packages and to check types.
 //
-//	page SOURCE OUT         main.tsx, main.css and index.html in SOURCE; what a browser loads, and its licenses, in OUT
-//	page -test FILE OUT    a test that Node can run alone
+//	page SOURCE OUT       bundle main.tsx, main.css and index.html from SOURCE, and write the assets and their licenses to OUT
+//	page -test FILE OUT   bundle a test into a standalone file for Node.js
 package main
 
 import (
@@ -21,9 +21,9 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: page [-test] SOURCE OUT")
 		os.Exit(2)
 	}
-	build := page
+	build := bundlePage
 	if *isTest {
-		build = test
+		build = bundleTest
 	}
 	if err := build(flag.Arg(0), flag.Arg(1)); err != nil {
 		fmt.Fprintln(os.Stderr, "page:", err)
@@ -31,9 +31,9 @@ func main() {
 	}
 }
 
-// bundle returns esbuild's account of what went into it.
-func bundle(out string, minify bool, entries ...string) (string, error) {
-	// Nothing here may depend on the machine: the bundle is compared with the committed one.
+// runEsbuild bundles the entry points into out. It returns esbuild's metafile, which lists the inputs.
+func runEsbuild(out string, minify bool, entries ...string) (string, error) {
+	// No option may depend on the host, because the bundle is compared with the committed one.
 	result := api.Build(api.BuildOptions{
 		EntryPoints: entries, Outdir: out, Bundle: true, Write: true,
 		MinifyWhitespace: minify, MinifyIdentifiers: minify, MinifySyntax: minify,
@@ -47,17 +47,17 @@ func bundle(out string, minify bool, entries ...string) (string, error) {
 	return result.Metafile, nil
 }
 
-func test(file, out string) error {
-	_, err := bundle(out, false, file)
+func bundleTest(file, out string) error {
+	_, err := runEsbuild(out, false, file)
 	return err
 }
 
-func page(source, out string) error {
-	account, err := bundle(out, true, filepath.Join(source, "main.tsx"), filepath.Join(source, "main.css"))
+func bundlePage(source, out string) error {
+	metafile, err := runEsbuild(out, true, filepath.Join(source, "main.tsx"), filepath.Join(source, "main.css"))
 	if err != nil {
 		return err
 	}
-	if err := licenses(account, filepath.Join(out, "licenses.txt")); err != nil {
+	if err := writeLicenses(metafile, filepath.Join(out, "licenses.txt")); err != nil {
 		return err
 	}
 	for _, name := range []string{"index.html", "icon.svg"} {

@@ -1,5 +1,5 @@
-// Command prometheus does what the Prometheus operator does with the monitors and rules of config/monitoring: it
-// writes the configuration of a Prometheus, through that operator's own code. So the tests see what its users get.
+// Command prometheus converts the monitors and rules of config/monitoring into a Prometheus configuration. It uses the
+// code of the Prometheus operator, so that the tests run the same configuration as the users of that operator.
 //
 //	prometheus OUT <MANIFESTS    writes OUT/prometheus.yaml and OUT/rules.yaml
 package main
@@ -23,11 +23,11 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// version is that of the Prometheus that make brings: bin/prometheus.
-const version = "2.34.0"
+// prometheusVersion is the version of bin/prometheus, which make installs.
+const prometheusVersion = "2.34.0"
 
-// rules is the ConfigMap with the rules: the Prometheus looks for them in /etc/prometheus/rules/rules.
-const rules = "rules"
+// rulesConfigMap names the ConfigMap with the rules. Prometheus reads them from /etc/prometheus/rules/rules.
+const rulesConfigMap = "rules"
 
 func main() {
 	if err := run(os.Stdin, os.Args[1]); err != nil {
@@ -37,74 +37,74 @@ func main() {
 }
 
 func run(in io.Reader, out string) error {
-	found, err := read(in)
+	objects, err := readManifests(in)
 	if err != nil {
 		return err
 	}
 	p := &monitoringv1.Prometheus{ObjectMeta: metav1.ObjectMeta{Name: "test", Namespace: "monitoring"}}
-	p.Spec.Version, p.Spec.ScrapeInterval, p.Spec.EvaluationInterval = version, "5s", "5s"
+	p.Spec.Version, p.Spec.ScrapeInterval, p.Spec.EvaluationInterval = prometheusVersion, "5s", "5s"
 	p.Spec.RuleSelector = &metav1.LabelSelector{}
 	generator, err := prometheus.NewConfigGenerator(nil, p)
 	if err != nil {
 		return err
 	}
-	// The monitors name no Secret or ConfigMap: the store is asked for none.
-	config, err := generator.GenerateServerConfiguration(p, found.services, found.pods, nil, nil,
-		assets.NewStoreBuilder(nil, nil), nil, nil, nil, []string{rules})
+	// The store needs no clients, because the monitors reference no Secret or ConfigMap.
+	config, err := generator.GenerateServerConfiguration(p, objects.serviceMonitors, objects.podMonitors, nil, nil,
+		assets.NewStoreBuilder(nil, nil), nil, nil, nil, []string{rulesConfigMap})
 	if err != nil {
 		return err
 	}
-	// In a pod the operator's config-reloader fills these in.
-	filled := strings.NewReplacer("$(SHARD)", "0", "$(POD_NAME)", "prometheus-test-0").Replace(string(config))
-	if err := os.WriteFile(filepath.Join(out, "prometheus.yaml"), []byte(filled), 0o644); err != nil {
+	// In a pod, the Prometheus operator's config-reloader would substitute these variables.
+	expandedConfig := strings.NewReplacer("$(SHARD)", "0", "$(POD_NAME)", "prometheus-test-0").Replace(string(config))
+	if err := os.WriteFile(filepath.Join(out, "prometheus.yaml"), []byte(expandedConfig), 0o644); err != nil {
 		return err
 	}
-	text, err := yaml.Marshal(found.rules)
+	text, err := yaml.Marshal(objects.rules)
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(filepath.Join(out, "rules.yaml"), text, 0o644)
 }
 
-// monitoring is what the manifests ask of a Prometheus.
-type monitoring struct {
-	services map[string]*monitoringv1.ServiceMonitor
-	pods     map[string]*monitoringv1.PodMonitor
-	rules    monitoringv1.PrometheusRuleSpec
+// monitoringObjects holds the monitors and rules of the manifests. The maps are keyed by NAMESPACE/NAME.
+type monitoringObjects struct {
+	serviceMonitors map[string]*monitoringv1.ServiceMonitor
+	podMonitors     map[string]*monitoringv1.PodMonitor
+	rules           monitoringv1.PrometheusRuleSpec
 }
 
-func read(in io.Reader) (*monitoring, error) {
+func readManifests(in io.Reader) (*monitoringObjects, error) {
 	text, err := io.ReadAll(in)
 	if err != nil {
 		return nil, err
 	}
-	found := &monitoring{services: map[string]*monitoringv1.ServiceMonitor{}, pods: map[string]*monitoringv1.PodMonitor{}}
+	objects := &monitoringObjects{serviceMonitors: map[string]*monitoringv1.ServiceMonitor{}, podMonitors: map[string]*monitoringv1.PodMonitor{}}
 	for _, document := range bytes.Split(text, []byte("\n---\n")) {
-		if err := found.add(document); err != nil {
+		if err := objects.addDocument(document); err != nil {
 			return nil, err
 		}
 	}
-	if len(found.services) == 0 || len(found.pods) == 0 || len(found.rules.Groups) == 0 {
+	if len(objects.serviceMonitors) == 0 || len(objects.podMonitors) == 0 || len(objects.rules.Groups) == 0 {
 		return nil, errors.New("the manifests lack a ServiceMonitor, a PodMonitor or a PrometheusRule")
 	}
-	return found, nil
+	return objects, nil
 }
 
-// add takes one object in. An unknown field is an error, as it is for an API server.
-func (m *monitoring) add(document []byte) error {
-	var kind metav1.PartialObjectMetadata
-	if err := yaml.Unmarshal(document, &kind); err != nil {
+// addDocument decodes one YAML document. It rejects unknown fields, as the API server does.
+func (m *monitoringObjects) addDocument(document []byte) error {
+	var meta metav1.PartialObjectMetadata
+	if err := yaml.Unmarshal(document, &meta); err != nil {
 		return err
 	}
-	key := kind.Namespace + "/" + kind.Name
+	key := meta.Namespace + "/" + meta.Name
 	var err error
-	switch kind.Kind {
+	switch meta.Kind {
 	case monitoringv1.ServiceMonitorsKind:
-		m.services[key] = &monitoringv1.ServiceMonitor{}
-		err = yaml.UnmarshalStrict(document, m.services[key])
+		m.serviceMonitors[key] = &monitoringv1.ServiceMonitor{}
+		err = yaml.UnmarshalStrict(document, m.serviceMonitors[key])
 	case monitoringv1.PodMonitorsKind:
-		m.pods[key] = &monitoringv1.PodMonitor{}
-		err = yaml.UnmarshalStrict(document, m.pods[key])
+		m.podMonitors[key] = &monitoringv1.PodMonitor{}
+		err = yaml.UnmarshalStrict(document, m.podMonitors[key])
 	case monitoringv1.PrometheusRuleKind:
 		var rule monitoringv1.PrometheusRule
 		err = yaml.UnmarshalStrict(document, &rule)
@@ -112,7 +112,7 @@ func (m *monitoring) add(document []byte) error {
 		m.rules.Groups = append(m.rules.Groups, rule.Spec.Groups...)
 	}
 	if err != nil {
-		return fmt.Errorf("%s %s: %w", kind.Kind, key, err)
+		return fmt.Errorf("%s %s: %w", meta.Kind, key, err)
 	}
 	return nil
 }

@@ -15,74 +15,74 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 )
 
-// images writes an archive for each program, and the list of them.
-func (r release) images() error {
-	found, err := filepath.Glob(filepath.Join(r.programs, "linux-*", "*"))
+// writeImages writes an OCI archive for each binary, and lists their digests in images.txt and digests.yaml.
+func (r release) writeImages() error {
+	paths, err := filepath.Glob(filepath.Join(r.binariesDir, "linux-*", "*"))
 	if err != nil {
 		return err
 	}
-	platforms := map[string][]program{}
-	for _, path := range found {
-		p := newProgram(path)
-		if err := p.check(); err != nil {
+	binariesByName := map[string][]binary{}
+	for _, path := range paths {
+		b := newBinary(path)
+		if err := b.checkArchitecture(); err != nil {
 			return err
 		}
-		platforms[filepath.Base(path)] = append(platforms[filepath.Base(path)], p)
+		binariesByName[filepath.Base(path)] = append(binariesByName[filepath.Base(path)], b)
 	}
-	if len(platforms) == 0 {
-		return fmt.Errorf("no program is in %s", r.programs)
+	if len(binariesByName) == 0 {
+		return fmt.Errorf("no program is in %s", r.binariesDir)
 	}
-	var list, members strings.Builder
+	var imageList, memberDigests strings.Builder
 	digests := "image:\n  digests:\n"
-	for _, file := range slices.Sorted(maps.Keys(platforms)) {
-		digest, err := r.archive(file, platforms[file])
+	for _, file := range slices.Sorted(maps.Keys(binariesByName)) {
+		digest, err := r.writeArchive(file, binariesByName[file])
 		if err != nil {
 			return err
 		}
-		p := platforms[file][0]
-		fmt.Fprintf(&list, "%s@%s\n", r.reference(p), digest)
+		b := binariesByName[file][0]
+		fmt.Fprintf(&imageList, "%s@%s\n", r.imageReference(b), digest)
 		switch {
-		case p.etcd != "":
-			fmt.Fprintf(&members, "      %q: %s\n", p.etcd, digest)
-		case p.name != "explorer": // the chart does not install it
-			digests += fmt.Sprintf("    %s: %s\n", p.name, digest)
+		case b.etcdVersion != "":
+			fmt.Fprintf(&memberDigests, "      %q: %s\n", b.etcdVersion, digest)
+		case b.name != "explorer": // the chart does not install it
+			digests += fmt.Sprintf("    %s: %s\n", b.name, digest)
 		}
 	}
-	if err := os.WriteFile(filepath.Join(r.out, "images.txt"), []byte(list.String()), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(r.outDir, "images.txt"), []byte(imageList.String()), 0o644); err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(r.out, "digests.yaml"), []byte(digests+"    member:\n"+members.String()), 0o644)
+	return os.WriteFile(filepath.Join(r.outDir, "digests.yaml"), []byte(digests+"    member:\n"+memberDigests.String()), 0o644)
 }
 
-func (r release) reference(p program) string {
-	return r.registry + "/" + p.name + ":" + p.tag(r.version)
+func (r release) imageReference(b binary) string {
+	return r.registry + "/" + b.name + ":" + b.imageTag(r.version)
 }
 
-// archive writes one index with an image for each platform, and returns its digest.
-func (r release) archive(file string, platforms []program) (v1.Hash, error) {
-	if len(platforms) != len(machines) {
-		return v1.Hash{}, fmt.Errorf("%s is there for %d platforms, want %d", file, len(platforms), len(machines))
+// writeArchive writes an image index with one image for each platform, and returns its digest.
+func (r release) writeArchive(file string, binaries []binary) (v1.Hash, error) {
+	if len(binaries) != len(elfMachines) {
+		return v1.Hash{}, fmt.Errorf("%s is there for %d platforms, want %d", file, len(binaries), len(elfMachines))
 	}
 	var index v1.ImageIndex = empty.Index
-	for _, p := range platforms {
-		image, err := r.image(p)
+	for _, b := range binaries {
+		image, err := r.buildImage(b)
 		if err != nil {
 			return v1.Hash{}, err
 		}
-		if err := r.sbom(image, file+"-"+p.architecture); err != nil {
+		if err := r.writeSBOM(image, file+"-"+b.architecture); err != nil {
 			return v1.Hash{}, err
 		}
-		platform := v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: p.architecture}}
+		platform := v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: b.architecture}}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: platform})
 	}
-	p := platforms[0]
-	// The tag is for skopeo and podman, the whole name for containerd.
-	names := map[string]string{"org.opencontainers.image.ref.name": p.tag(r.version), "io.containerd.image.name": r.reference(p)}
-	err := r.withLayout(func(path layout.Path) error {
-		if err := path.AppendIndex(index, layout.WithAnnotations(names)); err != nil {
+	b := binaries[0]
+	// skopeo and podman read the tag annotation, and containerd reads the one with the full name.
+	annotations := map[string]string{"org.opencontainers.image.ref.name": b.imageTag(r.version), "io.containerd.image.name": r.imageReference(b)}
+	err := r.withTempLayout(func(path layout.Path) error {
+		if err := path.AppendIndex(index, layout.WithAnnotations(annotations)); err != nil {
 			return err
 		}
-		return run("tar", "--create", "--file="+filepath.Join(r.out, "image-"+file+".tar"), "--directory="+string(path), "--sort=name",
+		return runCommand("tar", "--create", "--file="+filepath.Join(r.outDir, "image-"+file+".tar"), "--directory="+string(path), "--sort=name",
 			"--mtime=@0", "--owner=0", "--group=0", "--numeric-owner", "blobs", "index.json", "oci-layout")
 	})
 	if err != nil {
@@ -91,36 +91,36 @@ func (r release) archive(file string, platforms []program) (v1.Hash, error) {
 	return index.Digest()
 }
 
-// sbom lists what one image is made of.
-func (r release) sbom(image v1.Image, name string) error {
-	return r.withLayout(func(path layout.Path) error {
+// writeSBOM runs syft to write the SPDX software bill of materials of one image.
+func (r release) writeSBOM(image v1.Image, name string) error {
+	return r.withTempLayout(func(path layout.Path) error {
 		if err := path.AppendImage(image); err != nil {
 			return err
 		}
-		return run(r.syft, "scan", "--quiet", "--source-name=quorate-"+name, "--source-version="+r.version, "oci-dir:"+string(path),
-			"--output=spdx-json="+filepath.Join(r.out, "sbom-"+name+".json"))
+		return runCommand(r.syftPath, "scan", "--quiet", "--source-name=quorate-"+name, "--source-version="+r.version, "oci-dir:"+string(path),
+			"--output=spdx-json="+filepath.Join(r.outDir, "sbom-"+name+".json"))
 	})
 }
 
-// withLayout gives a folder in OCI's layout for as long as use takes.
-func (r release) withLayout(use func(layout.Path) error) error {
-	folder, err := os.MkdirTemp(r.out, ".layout-")
+// withTempLayout calls fn with an empty OCI image layout, and deletes the layout afterwards.
+func (r release) withTempLayout(fn func(layout.Path) error) error {
+	dir, err := os.MkdirTemp(r.outDir, ".layout-")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(folder)
-	path, err := layout.Write(folder, empty.Index)
+	defer os.RemoveAll(dir)
+	path, err := layout.Write(dir, empty.Index)
 	if err != nil {
 		return err
 	}
-	return use(path)
+	return fn(path)
 }
 
-func run(program string, args ...string) error {
-	cmd := exec.Command(program, args...)
+func runCommand(command string, args ...string) error {
+	cmd := exec.Command(command, args...)
 	cmd.Env = append(os.Environ(), "SYFT_CHECK_FOR_APP_UPDATE=false")
 	if text, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w\n%s", filepath.Base(program), err, text)
+		return fmt.Errorf("%s: %w\n%s", filepath.Base(command), err, text)
 	}
 	return nil
 }

@@ -17,27 +17,27 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// user is numeric: runAsNonRoot cannot check a name.
-const user = "65532:65532"
+// imageUser is numeric, because runAsNonRoot cannot verify a user name.
+const imageUser = "65532:65532"
 
-// image has the program, and the licenses of what it is made of, upon the base. The same files give the same image.
-func (r release) image(p program) (v1.Image, error) {
-	base, err := r.baseFor(p.architecture)
+// buildImage adds the binary and the licenses of its dependencies to the base image. The result is reproducible.
+func (r release) buildImage(b binary) (v1.Image, error) {
+	base, err := r.getBaseImage(b.architecture)
 	if err != nil {
 		return nil, err
 	}
-	root, err := os.MkdirTemp(r.out, ".root-")
+	root, err := os.MkdirTemp(r.outDir, ".root-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(root)
-	if err := copyFile(p.path, filepath.Join(root, p.name)); err != nil {
+	if err := copyFile(b.path, filepath.Join(root, b.name)); err != nil {
 		return nil, err
 	}
-	if err := licenses(p.path, filepath.Join(root, "licenses")); err != nil {
+	if err := copyLicenses(b.path, filepath.Join(root, "licenses")); err != nil {
 		return nil, err
 	}
-	layer, err := layerOf(root)
+	layer, err := buildLayer(root)
 	if err != nil {
 		return nil, err
 	}
@@ -50,26 +50,26 @@ func (r release) image(p program) (v1.Image, error) {
 		return nil, err
 	}
 	config = config.DeepCopy()
-	config.OS, config.Architecture = "linux", p.architecture
-	config.Config.User, config.Config.Entrypoint, config.Config.Cmd = user, []string{"/" + p.name}, nil
-	config.Config.Labels = r.annotations(p)
+	config.OS, config.Architecture = "linux", b.architecture
+	config.Config.User, config.Config.Entrypoint, config.Config.Cmd = imageUser, []string{"/" + b.name}, nil
+	config.Config.Labels = r.imageLabels(b)
 	return mutate.ConfigFile(image, config)
 }
 
-// annotations are those that registries and scanners show.
-func (r release) annotations(p program) map[string]string {
+// imageLabels returns the standard OCI labels, which registries and scanners display.
+func (r release) imageLabels(b binary) map[string]string {
 	const prefix = "org.opencontainers.image."
 	return map[string]string{
-		prefix + "title": "quorate " + p.name, prefix + "version": p.tag(r.version), prefix + "revision": r.revision,
-		prefix + "source": "https://github.com/quorate/quorate", prefix + "licenses": "Apache-2.0", prefix + "base.name": r.base,
+		prefix + "title": "quorate " + b.name, prefix + "version": b.imageTag(r.version), prefix + "revision": r.revision,
+		prefix + "source": "https://github.com/quorate/quorate", prefix + "licenses": "Apache-2.0", prefix + "base.name": r.baseImage,
 	}
 }
 
-func (r release) baseFor(architecture string) (v1.Image, error) {
-	if r.base == "" {
-		return standIn(r.out)
+func (r release) getBaseImage(architecture string) (v1.Image, error) {
+	if r.baseImage == "" {
+		return buildLocalBaseImage(r.outDir)
 	}
-	reference, err := name.ParseReference(r.base)
+	reference, err := name.ParseReference(r.baseImage)
 	if err != nil {
 		return nil, err
 	}
@@ -80,18 +80,19 @@ func (r release) baseFor(architecture string) (v1.Image, error) {
 	return image, nil
 }
 
-// standIn has what the programs use of distroless' static image: certificate authorities, for stores in the cloud.
-func standIn(folder string) (v1.Image, error) {
-	const authorities = "/etc/ssl/certs/ca-certificates.crt"
-	root, err := os.MkdirTemp(folder, ".base-")
+// buildLocalBaseImage returns a substitute for the distroless static image. It has the only part that the binaries
+// use: the CA bundle, for cloud stores.
+func buildLocalBaseImage(dir string) (v1.Image, error) {
+	const caBundlePath = "/etc/ssl/certs/ca-certificates.crt"
+	root, err := os.MkdirTemp(dir, ".base-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(root)
-	if err := copyFile(authorities, filepath.Join(root, authorities)); err != nil {
+	if err := copyFile(caBundlePath, filepath.Join(root, caBundlePath)); err != nil {
 		return nil, fmt.Errorf("the local base image: %w; install ca-certificates", err)
 	}
-	layer, err := layerOf(root)
+	layer, err := buildLayer(root)
 	if err != nil {
 		return nil, err
 	}
@@ -99,28 +100,28 @@ func standIn(folder string) (v1.Image, error) {
 	return mutate.AppendLayers(image, layer)
 }
 
-// layerOf packs a folder without the owners, times and modes that it has on this machine.
-func layerOf(root string) (v1.Layer, error) {
-	packed, err := exec.Command("tar", "--create", "--directory="+root, "--sort=name", "--format=gnu", "--mtime=@0", "--owner=0", "--group=0",
+// buildLayer packs a directory with normalized owners, timestamps and modes.
+func buildLayer(root string) (v1.Layer, error) {
+	tarBytes, err := exec.Command("tar", "--create", "--directory="+root, "--sort=name", "--format=gnu", "--mtime=@0", "--owner=0", "--group=0",
 		"--numeric-owner", "--mode=u=rwX,go=rX", ".").Output()
 	if err != nil {
 		return nil, fmt.Errorf("tar %s: %w", root, err)
 	}
-	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(packed)), nil }
+	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(tarBytes)), nil }
 	return tarball.LayerFromOpener(open, tarball.WithCompressedCaching, tarball.WithMediaType(types.OCILayer))
 }
 
-func copyFile(from, to string) error {
-	content, err := os.ReadFile(from)
+func copyFile(src, dst string) error {
+	content, err := os.ReadFile(src)
 	if err != nil {
 		return err
 	}
-	info, err := os.Stat(from)
+	info, err := os.Stat(src)
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(dst), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(to, content, info.Mode().Perm()|0o200)
+	return os.WriteFile(dst, content, info.Mode().Perm()|0o200)
 }

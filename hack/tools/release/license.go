@@ -14,55 +14,57 @@ import (
 	"golang.org/x/mod/module"
 )
 
-var license = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|patents)([-._].*)?$`)
+var licenseFilePattern = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|patents)([-._].*)?$`)
 
-// own is what the repository's own license is for: its module, and the others that lie in it.
-const own = "github.com/quorate/quorate"
+// rootModule is this repository's module. It and its nested modules are covered by the repository's license.
+const rootModule = "github.com/quorate/quorate"
 
-// licenses copies those of Go and of each module that the program names as its part, from where go build had them. A module's folders can have their own.
-func licenses(program, to string) error {
-	info, err := buildinfo.ReadFile(program)
+// copyLicenses copies the licenses of Go and of each module in the binary's build information from GOROOT and the
+// module cache. It includes the licenses in a module's subdirectories.
+func copyLicenses(binaryPath, destDir string) error {
+	info, err := buildinfo.ReadFile(binaryPath)
 	if err != nil {
-		return fmt.Errorf("%s does not say what it is made of: %w", program, err)
+		return fmt.Errorf("%s does not say what it is made of: %w", binaryPath, err)
 	}
-	places, err := exec.Command("go", "env", "GOROOT", "GOMODCACHE").Output()
+	goEnv, err := exec.Command("go", "env", "GOROOT", "GOMODCACHE").Output()
 	if err != nil {
 		return fmt.Errorf("go env: %w", err)
 	}
-	goroot, cache, _ := strings.Cut(strings.TrimSpace(string(places)), "\n")
-	if err := copyFile(filepath.Join(goroot, "LICENSE"), filepath.Join(to, "go", "LICENSE")); err != nil {
+	goroot, cache, _ := strings.Cut(strings.TrimSpace(string(goEnv)), "\n")
+	if err := copyFile(filepath.Join(goroot, "LICENSE"), filepath.Join(destDir, "go", "LICENSE")); err != nil {
 		return err
 	}
 	for _, m := range info.Deps {
-		if m.Path == own || strings.HasPrefix(m.Path, own+"/") {
+		if m.Path == rootModule || strings.HasPrefix(m.Path, rootModule+"/") {
 			continue
 		}
 		if m.Replace != nil {
 			m = m.Replace
 		}
-		if err := licensesOf(m, cache, filepath.Join(to, filepath.FromSlash(m.Path))); err != nil {
+		if err := copyModuleLicenses(m, cache, filepath.Join(destDir, filepath.FromSlash(m.Path))); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// pluginLicenses packs those of the plugin, whose archives have no room for them: Krew would install them as its files.
-func (r release) pluginLicenses() error {
-	root, err := os.MkdirTemp(r.out, ".licenses-")
+// writePluginLicenses writes the licenses of the plugin's dependencies to licenses.tar.gz. They are not in the
+// plugin's archives, because Krew would install them as files of the plugin.
+func (r release) writePluginLicenses() error {
+	root, err := os.MkdirTemp(r.outDir, ".licenses-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(root)
-	if err := licenses(r.plugin, root); err != nil {
+	if err := copyLicenses(r.pluginPath, root); err != nil {
 		return err
 	}
-	return run("tar", "--create", "--gzip", "--file="+filepath.Join(r.out, "licenses.tar.gz"), "--directory="+root, "--sort=name", "--mtime=@0",
+	return runCommand("tar", "--create", "--gzip", "--file="+filepath.Join(r.outDir, "licenses.tar.gz"), "--directory="+root, "--sort=name", "--mtime=@0",
 		"--owner=0", "--group=0", "--numeric-owner", ".")
 }
 
-func licensesOf(m *debug.Module, cache, to string) error {
-	escaped, err := module.EscapePath(m.Path)
+func copyModuleLicenses(m *debug.Module, cache, destDir string) error {
+	escapedPath, err := module.EscapePath(m.Path)
 	if err != nil {
 		return err
 	}
@@ -70,12 +72,12 @@ func licensesOf(m *debug.Module, cache, to string) error {
 	if err != nil {
 		return err
 	}
-	root, found := filepath.Join(cache, escaped+"@"+version), false
+	root, found := filepath.Join(cache, escapedPath+"@"+version), false
 	err = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() || !license.MatchString(entry.Name()) || filepath.Ext(path) == ".go" {
+		if entry.IsDir() || !licenseFilePattern.MatchString(entry.Name()) || filepath.Ext(path) == ".go" {
 			return nil
 		}
 		found = true
@@ -83,7 +85,7 @@ func licensesOf(m *debug.Module, cache, to string) error {
 		if err != nil {
 			return err
 		}
-		return copyFile(path, filepath.Join(to, relative))
+		return copyFile(path, filepath.Join(destDir, relative))
 	})
 	if err == nil && !found {
 		err = fmt.Errorf("module %s has no license", m.Path)

@@ -1,11 +1,11 @@
-// Command release makes the images of a release out of programs that are built. Everything else of a release is made by
-// tools: hack/make/release.mk. It writes
+// Command release builds the images of a release from compiled binaries. hack/make/release.mk creates the other
+// artifacts with standard tools. The command writes:
 //
-//	image-*.tar      an OCI archive for each program, with an image for each platform
-//	sbom-*.json      what each image is made of
-//	images.txt       names and digests of the images
-//	digests.yaml     the same, as values of the chart
-//	provenance.json  the predicate of SLSA's provenance, for cosign to sign
+//	image-*.tar       an OCI archive for each binary, with an image for each platform
+//	sbom-*.json       the software bill of materials of each image
+//	images.txt        the names and digests of the images
+//	digests.yaml      the digests, as values for the chart
+//	provenance.json   the SLSA provenance predicate, for cosign to sign
 package main
 
 import (
@@ -15,37 +15,37 @@ import (
 	"os"
 )
 
-// release is what all images of one have in common.
+// release holds the settings that apply to all images of a release.
 type release struct {
 	version  string
 	registry string
-	// base is the reference of the image below the programs; a local stand-in if empty.
-	base     string
-	revision string
-	// programs has a folder for each platform, such as linux-arm64, with one file for each image.
-	programs string
-	out      string
-	syft     string
-	// plugin is a program whose licenses are packed, and nothing else is done.
-	plugin string
+	// baseImage is the reference of the base image. If it is empty, a substitute is built locally.
+	baseImage string
+	revision  string
+	// binariesDir has a directory for each platform, such as linux-arm64, with one binary for each image.
+	binariesDir string
+	outDir      string
+	syftPath    string
+	// pluginPath is the plugin's binary. If it is set, the command writes only the plugin's licenses.
+	pluginPath string
 }
 
 func main() {
 	var r release
 	flag.StringVar(&r.version, "version", "", "version of the release, such as v0.2.0")
 	flag.StringVar(&r.registry, "registry", "ghcr.io/quorate", "registry and path that the images are named with")
-	flag.StringVar(&r.base, "base", "", "base image; empty for one with this machine's certificate authorities")
+	flag.StringVar(&r.baseImage, "base", "", "base image; empty for one with this machine's certificate authorities")
 	flag.StringVar(&r.revision, "revision", "", "commit that the programs were built from")
-	flag.StringVar(&r.programs, "programs", "", "folder with the programs, as OS-ARCHITECTURE/NAME")
-	flag.StringVar(&r.out, "out", "", "folder to write to")
-	flag.StringVar(&r.syft, "syft", "syft", "the program syft")
-	flag.StringVar(&r.plugin, "plugin", "", "write only licenses.tar.gz, of what this program is made of")
+	flag.StringVar(&r.binariesDir, "programs", "", "folder with the programs, as OS-ARCHITECTURE/NAME")
+	flag.StringVar(&r.outDir, "out", "", "folder to write to")
+	flag.StringVar(&r.syftPath, "syft", "syft", "the program syft")
+	flag.StringVar(&r.pluginPath, "plugin", "", "write only licenses.tar.gz, of what this program is made of")
 	flag.Parse()
-	do := func() error { return errors.Join(r.images(), r.provenance()) }
-	if r.plugin != "" {
-		do = r.pluginLicenses
+	writeArtifacts := func() error { return errors.Join(r.writeImages(), r.writeProvenance()) }
+	if r.pluginPath != "" {
+		writeArtifacts = r.writePluginLicenses
 	}
-	if err := do(); err != nil {
+	if err := writeArtifacts(); err != nil {
 		fmt.Fprintln(os.Stderr, "release:", err)
 		os.Exit(1)
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestFailure fails as FAILURE says, and appends a byte to the file ATTEMPTS. Only "persistent" fails a second time.
+// TestFailure fails in the way that $FAILURE selects, and appends a byte to the file $ATTEMPTS. Only "persistent"
+// fails a second time.
 func TestFailure(t *testing.T) {
 	attempts, _ := os.ReadFile(os.Getenv("ATTEMPTS"))
 	if err := os.WriteFile(os.Getenv("ATTEMPTS"), append(attempts, '.'), 0o600); err != nil {
@@ -27,7 +28,7 @@ func TestFailure(t *testing.T) {
 	case "promise":
 		t.Run("subtest", func(t *testing.T) { promise.Broken(t, "a write is lost") })
 	case "race":
-		t.Error("WARNING: DATA RACE") // the race detector's message: the detector itself needs cgo
+		t.Error("WARNING: DATA RACE") // imitates the race detector, which would need cgo
 	case "panic":
 		panic("in a test")
 	case "exit":

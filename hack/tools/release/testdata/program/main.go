@@ -1,5 +1,5 @@
-// Command program stands in for a program of Quorate's in the test of a release. It needs one module, whose license must
-// come with it.
+// Command program is a stub for Quorate's binaries in the release test. It depends on one module, whose license the
+// release must include.
 package main
 
 import "golang.org/x/mod/semver"

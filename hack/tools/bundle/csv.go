@@ -18,10 +18,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// clusterServiceVersion describes the release to OLM. It also returns the roles whose rules it has taken in.
-func (b *bundle) clusterServiceVersion() (*operators.ClusterServiceVersion, []string, error) {
+// buildClusterServiceVersion describes the release to OLM. It also returns the roles whose rules it has inlined, as
+// KIND/NAME.
+func (b *bundle) buildClusterServiceVersion() (*operators.ClusterServiceVersion, []string, error) {
 	deployment := &appsv1.Deployment{}
-	if err := b.one("Deployment", deployment); err != nil {
+	if err := b.getFirstOfKind("Deployment", deployment); err != nil {
 		return nil, nil, err
 	}
 	container := &deployment.Spec.Template.Spec.Containers[0]
@@ -30,18 +31,18 @@ func (b *bundle) clusterServiceVersion() (*operators.ClusterServiceVersion, []st
 	if err != nil {
 		return nil, nil, fmt.Errorf("image %s of the operator: %w", container.Image, err)
 	}
-	b.pin(container)
-	install, permitted, err := b.install(deployment)
+	b.pinImageDigests(container)
+	strategy, inlinedRoles, err := b.buildInstallStrategy(deployment)
 	if err != nil {
 		return nil, nil, err
 	}
-	kinds, err := b.kinds()
+	ownedCRDs, err := b.describeCRDs()
 	if err != nil {
 		return nil, nil, err
 	}
 	return &operators.ClusterServiceVersion{
 		TypeMeta: metav1.TypeMeta{APIVersion: operators.ClusterServiceVersionAPIVersion, Kind: operators.ClusterServiceVersionKind},
-		ObjectMeta: metav1.ObjectMeta{Name: name + ".v" + release.String(), Annotations: map[string]string{
+		ObjectMeta: metav1.ObjectMeta{Name: packageName + ".v" + release.String(), Annotations: map[string]string{
 			"alm-examples":   b.examples,
 			"capabilities":   b.chart.Annotations["artifacthub.io/operatorCapabilities"],
 			"categories":     "Database",
@@ -49,7 +50,7 @@ func (b *bundle) clusterServiceVersion() (*operators.ClusterServiceVersion, []st
 			"description":    b.chart.Description,
 			"repository":     b.chart.Home,
 			"support":        b.chart.Maintainers[0].Name,
-			// Every older release can be upgraded to this one.
+			// OLM may upgrade directly from any lower version.
 			"olm.skipRange": "<" + release.String(),
 			"operatorframework.io/suggested-namespace": deployment.Namespace,
 		}, Labels: map[string]string{
@@ -67,18 +68,19 @@ func (b *bundle) clusterServiceVersion() (*operators.ClusterServiceVersion, []st
 				{Type: operators.InstallModeTypeOwnNamespace}, {Type: operators.InstallModeTypeSingleNamespace},
 				{Type: operators.InstallModeTypeMultiNamespace}, {Type: operators.InstallModeTypeAllNamespaces, Supported: true},
 			},
-			InstallStrategy:           install,
-			CustomResourceDefinitions: operators.CustomResourceDefinitions{Owned: kinds},
+			InstallStrategy:           strategy,
+			CustomResourceDefinitions: operators.CustomResourceDefinitions{Owned: ownedCRDs},
 			RelatedImages:             b.images,
 		},
-	}, permitted, nil
+	}, inlinedRoles, nil
 }
 
-// pin has all images pulled by the digests in relatedImages: a mirror that was filled from them has no tags.
-func (b *bundle) pin(operator *corev1.Container) {
+// pinImageDigests references all images by their digests in readRelatedImages, because a mirror that was filled from that
+// list has no tags.
+func (b *bundle) pinImageDigests(operator *corev1.Container) {
 	for _, image := range b.images {
 		_, digest, _ := strings.Cut(image.Image, "@")
-		switch program, tag, _ := strings.Cut(image.Name, "-"); program {
+		switch component, tag, _ := strings.Cut(image.Name, "-"); component {
 		case "operator":
 			operator.Image += "@" + digest
 		case "backup":
@@ -88,15 +90,16 @@ func (b *bundle) pin(operator *corev1.Container) {
 				}
 			}
 		case "member":
-			_, etcd, _ := strings.Cut(tag, "-etcd")
-			operator.Args = append(operator.Args, "--member-digest="+etcd+"="+digest)
+			_, etcdVersion, _ := strings.Cut(tag, "-etcd")
+			operator.Args = append(operator.Args, "--member-digest="+etcdVersion+"="+digest)
 		}
 	}
 }
 
-// install has the Deployment, and the rules of all roles that are bound to its ServiceAccount.
-func (b *bundle) install(deployment *appsv1.Deployment) (operators.NamedInstallStrategy, []string, error) {
-	account, permitted := deployment.Spec.Template.Spec.ServiceAccountName, []string{}
+// buildInstallStrategy returns a strategy with the Deployment and the rules of all roles that are bound to its
+// ServiceAccount. It also returns those roles, as KIND/NAME.
+func (b *bundle) buildInstallStrategy(deployment *appsv1.Deployment) (operators.NamedInstallStrategy, []string, error) {
+	serviceAccount, inlinedRoles := deployment.Spec.Template.Spec.ServiceAccountName, []string{}
 	details := operators.StrategyDetailsDeployment{DeploymentSpecs: []operators.StrategyDeploymentSpec{
 		{Name: deployment.Name, Spec: deployment.Spec, Label: deployment.Labels},
 	}}
@@ -105,58 +108,59 @@ func (b *bundle) install(deployment *appsv1.Deployment) (operators.NamedInstallS
 			continue
 		}
 		binding, role := &rbacv1.ClusterRoleBinding{}, &rbacv1.ClusterRole{} // a RoleBinding has the same fields
-		if err := into(o, binding); err != nil {
+		if err := fromUnstructured(o, binding); err != nil {
 			return operators.NamedInstallStrategy{}, nil, err
 		}
-		if len(binding.Subjects) != 1 || binding.Subjects[0].Name != account {
-			return operators.NamedInstallStrategy{}, nil, fmt.Errorf("%s %s is not for ServiceAccount %s alone, and OLM can bind no other", o.GetKind(), o.GetName(), account)
+		if len(binding.Subjects) != 1 || binding.Subjects[0].Name != serviceAccount {
+			return operators.NamedInstallStrategy{}, nil, fmt.Errorf("%s %s is not for ServiceAccount %s alone, and OLM can bind no other",
+				o.GetKind(), o.GetName(), serviceAccount)
 		}
-		if err := b.named(binding.RoleRef.Kind, binding.RoleRef.Name, role); err != nil {
+		if err := b.getObject(binding.RoleRef.Kind, binding.RoleRef.Name, role); err != nil {
 			return operators.NamedInstallStrategy{}, nil, err
 		}
 		permissions := &details.ClusterPermissions
 		if o.GetKind() == "RoleBinding" {
 			permissions = &details.Permissions
 		}
-		*permissions = append(*permissions, operators.StrategyDeploymentPermissions{ServiceAccountName: account, Rules: role.Rules})
-		permitted = append(permitted, binding.RoleRef.Kind+"/"+binding.RoleRef.Name)
+		*permissions = append(*permissions, operators.StrategyDeploymentPermissions{ServiceAccountName: serviceAccount, Rules: role.Rules})
+		inlinedRoles = append(inlinedRoles, binding.RoleRef.Kind+"/"+binding.RoleRef.Name)
 	}
-	return operators.NamedInstallStrategy{StrategyName: operators.InstallStrategyNameDeployment, StrategySpec: details}, permitted, nil
+	return operators.NamedInstallStrategy{StrategyName: operators.InstallStrategyNameDeployment, StrategySpec: details}, inlinedRoles, nil
 }
 
-// kinds describes each as its definition does.
-func (b *bundle) kinds() ([]operators.CRDDescription, error) {
-	var all []operators.CRDDescription
+// describeCRDs returns an entry for each version of each CRD, with the description from its schema.
+func (b *bundle) describeCRDs() ([]operators.CRDDescription, error) {
+	var descriptions []operators.CRDDescription
 	for _, o := range b.objects {
 		if o.GetKind() != "CustomResourceDefinition" {
 			continue
 		}
 		crd := &apiextensions.CustomResourceDefinition{}
-		if err := into(o, crd); err != nil {
+		if err := fromUnstructured(o, crd); err != nil {
 			return nil, err
 		}
 		for _, v := range crd.Spec.Versions {
-			all = append(all, operators.CRDDescription{
+			descriptions = append(descriptions, operators.CRDDescription{
 				Name: crd.Name, Version: v.Name, Kind: crd.Spec.Names.Kind, DisplayName: crd.Spec.Names.Kind,
 				Description: strings.ReplaceAll(v.Schema.OpenAPIV3Schema.Description, "\n", " "),
 			})
 		}
 	}
-	return all, nil
+	return descriptions, nil
 }
 
-func (b *bundle) one(kind string, to any) error { return b.named(kind, "", to) }
+func (b *bundle) getFirstOfKind(kind string, out any) error { return b.getObject(kind, "", out) }
 
-// named reads the object of a kind; an empty name is any.
-func (b *bundle) named(kind, name string, to any) error {
+// getObject decodes the object with the given kind and name into out. An empty name matches any object of the kind.
+func (b *bundle) getObject(kind, name string, out any) error {
 	for _, o := range b.objects {
 		if o.GetKind() == kind && (name == "" || o.GetName() == name) {
-			return into(o, to)
+			return fromUnstructured(o, out)
 		}
 	}
 	return fmt.Errorf("the manifests have no %s %s", kind, name)
 }
 
-func into(o *unstructured.Unstructured, to any) error {
-	return runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, to)
+func fromUnstructured(o *unstructured.Unstructured, out any) error {
+	return runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, out)
 }
