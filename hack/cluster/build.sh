@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds everything the local cluster runs, from Go modules, into BIN. What has not changed is not built again:
-# each component carries a stamp, the hash of its sources and go.sum.
+# Builds the binaries of the local cluster from Go modules into BIN. Unchanged components are not rebuilt: each has a stamp, which
+# is the hash of its sources and go.sum.
 #
-#   build.sh BIN            build what is out of date
+#   build.sh BIN            build all outdated components
 #   build.sh BIN tool       only the named components: kubernetes etcd coredns cni tool installer
 set -euo pipefail
 
@@ -34,8 +34,9 @@ version_flags() {
   done
 }
 
-# No build tags, not even upstream's: notest changes apimachinery and grpcnotrace changes gRPC, so that client-go and all else
-# above them would be compiled a second time. Kubernetes' own packages are in no other program, and compile faster without inlining.
+# Upstream's build tags are omitted: notest changes apimachinery and grpcnotrace changes gRPC, so client-go and all their other
+# dependents would be compiled twice. No other binary uses Kubernetes' own packages, so inlining is disabled to compile them
+# faster.
 build_kubernetes() {
   (cd "$here/kubernetes" && go build -gcflags=k8s.io/{kubernetes,kubectl}/...='-dwarf=false -l' -ldflags "-s -w $(version_flags)" -o "$bin/kubernetes" .) || return
   local name
@@ -69,7 +70,7 @@ build_installer() {
   build_packages "$bin" ./cmd/install-kubernetes
 }
 
-# sources lists the files that a component is made of, relative to this folder.
+# sources lists a component's source files, relative to this directory.
 sources() {
   case $1 in
     kubernetes) find kubernetes -type f ;;
@@ -79,7 +80,7 @@ sources() {
   esac
 }
 
-# stamp_of also covers the Go release and this script: either may change what comes out.
+# stamp_of also hashes the Go version and this script, because both can change the binaries.
 stamp_of() {
   {
     go env GOVERSION
@@ -88,7 +89,7 @@ stamp_of() {
   } | sha256sum | cut -d' ' -f1
 }
 
-# fetch downloads the modules of components that were never built, while another one compiles. Their builds report what fails.
+# fetch downloads the modules of components that were never built, while another one compiles. It ignores errors, because their builds report them.
 fetch() {
   local component
   for component; do

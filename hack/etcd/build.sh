@@ -3,15 +3,15 @@
 #
 #   build.sh VERSION OUTPUT [FLAG...]     e.g. build.sh 3.6.16 bin/member -trimpath
 #
-# The release that a line's go.mod names is built from just that. For another one of the line a go.mod is derived
-# below dist/, in which all of etcd's own modules are of that release and everything else is what it asks for, at least.
+# Each etcd minor version has a go.mod, which is used unchanged if it requires VERSION. For another patch version, a go.mod is
+# derived below dist/. It requires VERSION of all etcd modules, and at least the versions of other modules that they need.
 set -euo pipefail
 
 [[ $# -ge 2 ]] || { echo "usage: build.sh VERSION OUTPUT [FLAG...]" >&2; exit 2; }
 version=$1 output=$(realpath -m "$2")
 shift 2
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-export GOWORK=off # a workspace takes no -modfile
+export GOWORK=off # -modfile is not allowed in workspace mode
 
 die() { echo "member: $*" >&2; exit 1; }
 
@@ -20,7 +20,7 @@ line=${version%.*}
 server=go.etcd.io/etcd/server/v3
 embedded() { go list -m "${@:2}" -modfile="$1" -f '{{.Version}}' $server; }
 
-# The root's go.mod is that of the newest line, which has no tag.
+# The root go.mod has the newest etcd minor version, which needs no build tag.
 newest=$(embedded go.mod | sed -E 's/^v([0-9]+\.[0-9]+)\..*/\1/')
 if [[ $line == "$newest" ]]; then
   modfile=go.mod tags=()
@@ -36,12 +36,12 @@ if [[ $(embedded $modfile) != "v$version" ]]; then
   mkdir -p "$(dirname "$derived")"
   cp "$modfile" "$derived"
   cp "${modfile%.mod}.sum" "${derived%.mod}.sum"
-  # The client of the second API, which only 3.5 has, counts its releases on its own.
+  # The v2 client module, which only etcd 3.5 has, uses its own version numbers.
   requires=$(go mod edit -json "$derived" | sed -n 's/.*"Path": "\(go\.etcd\.io\/etcd\/.*\)",/\1/p' | while read -r module; do
     [[ $module == */client/v2 ]] && echo "-require=$module@v2.30$(cut -d. -f2 <<<"$version").${version##*.}" || echo "-require=$module@v$version"
   done)
-  # The member needs nothing of the api module, whose release may not be out yet.
-  # shellcheck disable=SC2086 # one flag a word
+  # The member does not import the api module, whose required version may not be published yet.
+  # shellcheck disable=SC2086 # the variable must be split into flags
   go mod edit $requires -droprequire=github.com/quorate/quorate/api "$derived"
   modfile=$derived
   set -- -mod=mod "$@"

@@ -1,6 +1,6 @@
 # The Kubernetes of the demo and the tests, run by hack/cluster. It is either embedded (pods are processes; no root) or local (real kubelets).
 
-# Not `?=`: only the command line, never the environment, may point the demo at a cluster that it did not create.
+# This is not `?=`, so that an environment variable cannot point the demo at a cluster that the demo did not create.
 CLUSTER = embedded
 NODES ?= 3
 FAMILY ?= ipv4
@@ -51,7 +51,7 @@ cluster-status: ## Show which parts of the Kubernetes are running: CLUSTER=embed
 	@$(selected_state)/bin/quorate-cluster --state $(selected_state) status
 
 .PHONY: picture
-picture: ## Record the terminal in README.md again, on the Kubernetes that make demo has left
+picture: ## Record the terminal image of README.md on the Kubernetes that make demo has started
 	@mkdir -p bin && go build -o bin/picture ./hack/picture
 	@bin/picture --state "$(selected_state)"
 
@@ -81,7 +81,7 @@ kubernetes-oldest: linux-check
 embedded-binaries: kubernetes-programs
 	@hack/cluster/build.sh $(embedded_bin) tool
 
-# Downloads the modules of later builds while an earlier one compiles. Those builds report what fails.
+# Downloads the modules of later builds while an earlier one compiles. Errors are ignored, because those builds report them.
 .PHONY: download-modules
 download-modules:
 	@{ GOWORK=off go -C hack/cluster list -deps ./cmd/etcd ./cmd/quorate-cluster && go list -deps ./cmd/...; } &>/dev/null || true
@@ -91,7 +91,7 @@ embedded-up: embedded-binaries
 	@test -e $(EMBEDDED_STATE)/bin || { mkdir -p $(EMBEDDED_STATE) && ln -sfn "$(call absolute,$(embedded_bin))" $(EMBEDDED_STATE)/bin; }
 	@$(embedded_bin)/quorate-cluster --state $(EMBEDDED_STATE) up --embedded $(up_flags)
 
-# An image of the embedded Kubernetes is a program with the image's name and tag.
+# An image of the embedded Kubernetes is a binary whose file name is the image's name and tag.
 .PHONY: embedded-images
 embedded-images: images-etcd-version
 	@go build $(embedded_flags) -o $(embedded_images)/ $(embedded_packages)
@@ -106,9 +106,9 @@ embedded_tests := Create|PodDeleted|Scale|ReplaceLostVolume|ConfigChange|Restore
 embedded_test_state := dist/cluster-test
 embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_state) down
 
-# The Kubernetes is the tests' own, so that they leave the user's demo alone. The demo installs Quorate, and is the first test.
+# The tests use a separate Kubernetes, so that they do not disturb the user's demo. The demo installs Quorate, and is the first test.
 .PHONY: test-embedded
-test-embedded: $(gotestsum) embedded-binaries embedded-images ## Test the demo and whole clusters on an embedded Kubernetes; other tests: RUN=TestHibernate
+test-embedded: $(gotestsum) embedded-binaries embedded-images ## Run the demo and end-to-end tests on an embedded Kubernetes; to select tests: RUN=TestHibernate
 	@go build $(embedded_flags) -o $(embedded_images)/e2e-client:e2e ./test/e2e/client
 	@GOWORK=off go -C test/linearizability build -o /dev/null .
 	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; echo "running make demo; its output is in dist/demo.log"; \
@@ -135,7 +135,7 @@ local-up: local-machine local-binaries
 	@$(QUORATE_CLUSTER) up $(up_flags)
 
 .PHONY: cluster-test
-cluster-test: local-binaries ## Test the local Kubernetes itself, on clusters of the test's own
+cluster-test: local-binaries ## Test the local Kubernetes itself, on temporary clusters
 	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN="$(call absolute,$(CLUSTER_STATE))/bin" go test -count=1 -timeout 20m -skip '^TestEmbedded' ./test
 
 .PHONY: load-image

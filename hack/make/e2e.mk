@@ -9,22 +9,22 @@ e2e_gotest = $(throughput) $(e2e_env) GOTESTSUM_FORMAT=testname $(GOTEST) -tags 
 e2e_kubectl = $(CLUSTER_STATE)/bin/kubectl --kubeconfig $(CLUSTER_STATE)/kubeconfig
 e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(images_dir)/kube-apiserver.tar $(images_dir)/certmanager.tar \
 	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar
-# The releases of etcd that tests go through beside the usual one.
+# The etcd versions that the tests use in addition to the default one.
 e2e_releases := 3.5.35 3.6.16 3.7.2
 e2e_members := $(e2e_releases:%=$(images_dir)/member-%.tar)
-# Long tests of what others show too, or show in part: `make soak` and RUN=TestX run them.
+# Long tests that other tests cover fully or in part. They run only in `make soak` or with RUN=TestX.
 e2e_long := OlderLines|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release|UpgradeFromEarlierBuild
-# These need the Kubernetes for themselves, and mostly wait: `make test-all` runs them beside the tests that need none.
+# These tests need exclusive use of the Kubernetes, and mostly wait. `make test-all` runs them in parallel with the stages that do not use it.
 e2e_waiting := NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|WakeDisplaced|UninstallWithBackups
 e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
-# What TestCrashSweep found out: a test that passes prints nothing.
+# TestCrashSweep writes its results to this file, because the output of a passing test is not shown.
 e2e_sweep := $(images_dir)/crashsweep.json
 e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,' '= '; echo; }
 
 .PHONY: e2e-prepare
 e2e-prepare: bin/helm bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager
 
-# The seed of TestCrashSweep is drawn here, so that a second run of it disturbs the same writes.
+# The seed of TestCrashSweep is chosen here, so that a retry injects faults into the same writes.
 .PHONY: e2e
 e2e: $(gotestsum) e2e-prepare ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
 	@rm -f $(e2e_sweep)
@@ -51,7 +51,7 @@ e2e-serial: e2e_which = -run '^Test($(e2e_waiting))$$'
 e2e-parallel: e2e_which = -skip '^Test($(e2e_long)|$(e2e_waiting))$$'
 e2e-serial e2e-parallel: e2e
 
-# The control plane's own etcd is shown to TestExplorerControlPlane.
+# TestExplorerControlPlane needs the control-plane node, which exposes the control plane's etcd.
 .PHONY: e2e-images
 e2e-images: CONTROL_PLANE := 1
 e2e-images: local-up images $(e2e_tars) e2e-members
@@ -62,7 +62,7 @@ e2e-images: local-up images $(e2e_tars) e2e-members
 e2e-members:
 	@for release in $(e2e_releases); do $(MAKE) member-image ETCD_VERSION=$$release || exit 1; done
 
-# For TestUpgradeFromEarlierBuild: COMMIT is unpacked into the folder CHECKOUT, and becomes a release that is older than any other.
+# For TestUpgradeFromEarlierBuild: unpacks COMMIT into the directory CHECKOUT, and builds its images with a version below any release.
 .PHONY: e2e-earlier
 e2e-earlier: earlier = v0.0.0-g$(shell git rev-parse --short '$(COMMIT)')
 e2e-earlier: tars = $(filter-out %/explorer.tar,$(images_tars))
@@ -87,7 +87,7 @@ e2e-operator:
 		"{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"e2e.quorate.dev/binary\":\"$$sum\"}}}}}" >/dev/null
 	@$(e2e_kubectl) -n quorate-system rollout status deployment/quorate-operator --timeout 120s
 
-# cert-manager's own controllers, and its CRDs from the module that they are built from.
+# Installs cert-manager's controllers, and the CRDs from the same Go module.
 .PHONY: e2e-certmanager
 e2e-certmanager: e2e-images
 	@crds=$$(cd hack/tools/certmanager && export GOWORK=off && go mod download github.com/cert-manager/cert-manager && go list -m -f '{{.Dir}}/deploy/crds' github.com/cert-manager/cert-manager); \
@@ -104,7 +104,7 @@ $(images_dir)/bin/certmanager: FORCE
 $(images_dir)/certmanager.tar: $(images_dir)/bin/certmanager | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-certmanager:e2e --binary $<:/certmanager --entrypoint /certmanager --user $(images_user) --out $@
 
-# The operator as it is, but for the points at which tests let it die, and the writes that they disturb.
+# The operator with fault injection, which lets tests crash it at defined points and make its writes fail.
 $(images_dir)/bin/operator-faults: FORCE
 	$(call images_build,./cmd/operator,-tags faults)
 
@@ -117,13 +117,12 @@ $(images_dir)/operator-faults.tar: $(images_dir)/bin/operator-faults | images-to
 $(images_dir)/e2e-client.tar: $(images_dir)/bin/e2e-client | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-client:e2e --binary $<:/client --entrypoint /client --user $(images_user) --out $@
 
-# For TestMoveFromBitnami: etcd and etcdctl, as the local control plane has them, where images of etcd have them. One binary is
-# either, by the name that it is called.
+# For TestMoveFromBitnami: the local control plane's etcd and etcdctl, at the paths that etcd images use. Both are one multi-call binary.
 $(images_dir)/e2e-etcd.tar: $(CLUSTER_STATE)/bin/etcd | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-etcd:e2e --binary $<:/usr/local/bin/etcd --binary $<:/usr/local/bin/etcdctl \
 		--entrypoint /usr/local/bin/etcd --user $(images_user) --out $@
 
-# For TestRealAPIServer: the binary becomes what it is called.
+# For TestRealAPIServer. The multi-call binary runs as the API server because of its name in the image.
 $(images_dir)/kube-apiserver.tar: $(CLUSTER_STATE)/bin/kubernetes | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-kube-apiserver:e2e --binary $<:/kube-apiserver --entrypoint /kube-apiserver --user $(images_user) --out $@
 
@@ -137,13 +136,13 @@ $(images_dir)/versitygw.tar: dist/versitygw | images-tool
 	@mkdir -p $(@D)
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-versitygw:e2e --binary $<:/versitygw --entrypoint /versitygw --user $(images_user) --out $@
 
-# Longer runs: the local Kubernetes' own tests, the end-to-end tests again and again, every write disturbed, and IPv6.
+# Soak tests: the local Kubernetes' own tests, repeated end-to-end tests, a fault at every write, and IPv6.
 
 SOAK_ROUNDS ?= 5
 SOAK_IPV6_STATE ?= dist/cluster-ipv6
 
 .PHONY: soak
-soak: ## Run for hours: end-to-end again and again in random order, every write disturbed, IPv6; SOAK_ROUNDS=5
+soak: ## Run for hours: repeated end-to-end tests in random order, a fault at every write, IPv6; SOAK_ROUNDS=5
 	@$(call run_stages,cluster-test soak-race soak-explore soak-fuzz soak-restore e2e-prepare soak-e2e soak-forced soak-sweep soak-ipv6)
 
 .PHONY: soak-race
@@ -159,42 +158,42 @@ soak-e2e:
 			go test -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -shuffle=on -run "$(RUN)"; \
 	done
 
-# Pods are deleted by force while a client writes, ten times over.
+# Force-deletes pods while a client writes, ten times.
 .PHONY: soak-forced
 soak-forced:
 	@rm -f .images/forcedelete.jsonl
 	@$(e2e_env) go test -tags e2e ./test/e2e -count=10 -timeout 40m -run '^TestForceDeleted$$'
 
-# Each change that a restore or a survivor makes to a volume is its last.
+# Kills the member before each change that a restore, or a recovery from a survivor, makes to the volume.
 .PHONY: soak-restore
 soak-restore:
 	@QUORATE_MEMBER_SWEEP=all go test -count=1 -timeout 30m -run '^Test(Restore|Survive)KilledAtEachChange$$' ./internal/member
 
-# Each write of each scenario fails, loses its reply, and is the operator's last.
+# Injects three faults at each write of each scenario: the write fails, its response is lost, or the operator crashes after it.
 .PHONY: soak-sweep
-soak-sweep: ## Disturb every write of the operator in turn: crash sweep, an hour; part of soak
+soak-sweep: ## Inject faults at every write of the operator (crash sweep); takes an hour; part of soak
 	@QUORATE_SWEEP=all $(e2e_env) \
 		go test -tags e2e ./test/e2e -count=1 -timeout 4h -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
 	@$(e2e_tell_sweep)
 
-# Deleted claims and wrong keys beside all else, in larger worlds than make test-all has time for.
+# Simulates deleted PVCs and diverged keys together with other faults, in larger scenarios than make test-all has time for.
 .PHONY: soak-explore
 soak-explore:
 	@go run ./internal/operator/plan/sim/explore -minutes 20 -only together
 
-# Values as no API server would write them.
+# Fuzzes the explorer's decoder with malformed Kubernetes values.
 .PHONY: soak-fuzz
 soak-fuzz:
 	@go test ./internal/explorer/kubevalue -run '^$$' -fuzz '^FuzzRead$$' -fuzztime 10m
 
-# A second Kubernetes in a state folder of its own, which knows no IPv4 at all: the demo is the test.
+# Runs the demo as a test on a second, IPv6-only Kubernetes with its own state directory.
 .PHONY: soak-ipv6
 soak-ipv6: local-binaries
 	@mkdir -p $(SOAK_IPV6_STATE) && ln -sfn "$(call absolute,$(CLUSTER_STATE))/bin" $(SOAK_IPV6_STATE)/bin
 	@trap '$(SOAK_IPV6_STATE)/bin/quorate-cluster --state $(SOAK_IPV6_STATE) down' EXIT; \
 		$(MAKE) demo CLUSTER=local CLUSTER_STATE=$(SOAK_IPV6_STATE) FAMILY=ipv6
 
-# Figures, measured on the local Kubernetes beside a bare StatefulSet of plain etcd.
+# Benchmarks on the local Kubernetes. The baseline is upstream etcd in a plain StatefulSet.
 
 BENCH_ETCD_IMAGE := quorate.dev/bench-etcd:bench
 BENCH_PEER_IMAGE := quorate.dev/bench-peer:bench
@@ -202,16 +201,16 @@ BENCH_RUNS ?= 5
 BENCH_ROUNDS ?= 3
 BENCH_ONLY ?=
 
-# What tests of test/e2e find out, if it is asked for.
+# The result files of end-to-end tests that the selected benchmarks need.
 bench_told := $(foreach test,crashsweep.json forcedelete.jsonl,$(if $(BENCH_ONLY),$(if $(findstring $(basename $(test)),$(BENCH_ONLY)),$(test)),$(test)))
 
-# The explorer and the gateway are measured on an etcd of this machine.
+# The benchmarks of the explorer and the gateway use an etcd on the host, and need no images.
 ifeq ($(filter $(BENCH_ONLY),explorer gateway),)
 .PHONY: bench
 bench: bench-load
 endif
 
-bench: ## Measure creation, puts, silence, memory, changes of the size, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
+bench: ## Measure creation, puts, steady-state writes, memory, scaling, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
 	@mkdir -p bin && go build -o bin/bench ./test/bench
 	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
 		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
@@ -222,21 +221,21 @@ bench-load: bin/helm e2e-install load-image-load $(images_dir)/bench-etcd.tar $(
 	@$(QUORATE_CLUSTER) load $(images_dir)/bench-etcd.tar $(images_dir)/bench-peer.tar
 	@$(QUORATE_CLUSTER) tune latency
 
-# A sweep of this very operator, if only its short form. Where it finds
-# failures, its figures say so; where it does not end, there are none.
+# Runs the short crash sweep on the current operator build. Failures are counted in the result file. If the sweep does not finish,
+# there is no result file.
 $(images_dir)/crashsweep.json: $(images_dir)/bin/operator-faults | e2e-install
 	@rm -f $@
 	-@$(e2e_env) go test -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
 
-# Ten times four force deletions, a quarter of an hour.
+# Runs four force deletions ten times, which takes about 15 minutes.
 $(images_dir)/forcedelete.jsonl: FORCE | e2e-install
 	-@$(MAKE) soak-forced
 
-# Upstream's own main, as the control plane runs it. Made each time: the same binary gives the same image.
+# Upstream etcd, as the control plane runs it. The image is always rebuilt, which is harmless because the build is reproducible.
 $(images_dir)/bench-etcd.tar: FORCE | local-binaries
 	@$(QUORATE_CLUSTER) image --name $(BENCH_ETCD_IMAGE) --binary $(CLUSTER_STATE)/bin/etcd:/etcd --entrypoint /etcd --user $(images_user) --out $@
 
-# etcdctl as the local control plane has it: one binary with etcd, which becomes what it is called.
+# The image's etcdctl is the local control plane's multi-call etcd binary.
 $(images_dir)/bench-peer.tar: $(images_dir)/bin/bench-peer FORCE | local-binaries
 	@$(QUORATE_CLUSTER) image --name $(BENCH_PEER_IMAGE) --binary $<:/peer --binary $(CLUSTER_STATE)/bin/etcd:/etcdctl \
 		--entrypoint /peer --user $(images_user) --out $@

@@ -1,4 +1,4 @@
-# The images of operator, member, backup and explorer: with Docker, or without.
+# Builds the images of operator, member, backup and explorer without Docker. See docker.mk for builds with Docker.
 
 VERSION ?= v0.1.0
 ETCD_VERSION ?= 3.7.3
@@ -13,15 +13,15 @@ images_user := 65532:65532
 images_ldflags = -s -w -X github.com/quorate/quorate/internal/lib/version.Version=$(VERSION)
 images_etcd = $$(go list -m -f '{{.Version}}' go.etcd.io/etcd/server/v3)
 
-# Stages run side by side, and may build the same file: each make has its own name for the new one.
+# Concurrent stages may build the same file, so each make process uses its own temporary name.
 images_make := $(shell echo $$PPID)
 images_new = $@.new-$(images_make)
 
-# Keep the old file when the new one is the same: what depends on it then stays.
+# Keeps the old file if the new one is identical, so that dependent targets are not rebuilt.
 images_replace = if cmp -s $(images_new) $@; then rm $(images_new); else mv $(images_new) $@; fi
 
-# $(call images_build,PACKAGE,FLAGS,MODULE) builds a program for an image. go build decides what is to be compiled; the same
-# source gives the same file, so that no image is made or loaded again. It links nothing if it finds its output up to date.
+# $(call images_build,PACKAGE,FLAGS,MODULE) builds a binary for an image. Builds are reproducible, so an unchanged source does not
+# rebuild or reload the image. The old binary is copied first, because go build skips linking if its output is up to date.
 define images_build
 	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $(images_new); }
 	@cd $(or $(3),.) && $(if $(3),GOWORK=off )GOOS=linux go build $(2) -ldflags "$(images_ldflags)" -o "$(CURDIR)/$(images_new)" $(1)
@@ -38,7 +38,7 @@ images: $(images_tars) ## Build the four images into .images/, without Docker
 images-load: images ## Load the four images into the local cluster
 	@$(QUORATE_CLUSTER) load $(images_tars)
 
-# The member's tag promises an etcd release: refuse to build another one under it.
+# The member's image tag names an etcd version, which must match the version in go.mod.
 .PHONY: images-etcd-version
 images-etcd-version:
 	@test "v$(ETCD_VERSION)" = "$(images_etcd)" || { \
@@ -57,17 +57,17 @@ $(images_dir)/operator.ref $(images_dir)/member.ref $(images_dir)/backup.ref $(i
 	@echo "$(reference)" > $(images_new)
 	@$(images_replace)
 
-# Of the local Kubernetes only the tool is needed here.
+# Building images needs only quorate-cluster, not the rest of the local Kubernetes.
 .PHONY: images-tool
 images-tool:
 	@hack/cluster/build.sh $(CLUSTER_STATE)/bin tool
 
-# The tool is order-only: a new build of it makes no new image.
+# images-tool is an order-only prerequisite, so that rebuilding the tool does not rebuild the images.
 $(images_dir)/%.tar: $(images_dir)/bin/% $(images_dir)/%.ref | images-tool
 	@$(QUORATE_CLUSTER) image --name "$$(cat $(images_dir)/$*.ref)" --binary $(images_dir)/bin/$*:/$* \
 		--entrypoint /$* --user $(images_user) --out $@
 
-# One source of the member, three release lines of etcd: hack/etcd has a go.mod for each that is not the root's.
+# The member builds against three etcd minor versions (release lines). The root go.mod has the newest, and hack/etcd has the other two.
 
 lines := $(sort $(patsubst hack/etcd/%/go.mod,%,$(wildcard hack/etcd/*/go.mod)))
 lines_packages := ./internal/member/... ./cmd/member

@@ -1,10 +1,10 @@
-# All that a tag publishes, made in dist/release without a network, and then pushed: docs/releasing.md.
+# Builds all release artifacts into dist/release without network access, and then publishes them. See docs/releasing.md.
 
 RELEASE_ETCD ?= 3.5.35 3.6.16 $(ETCD_VERSION)
 RELEASE_PLUGINS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
-# The images' base. If empty, one with the certificate authorities of this machine.
+# The base image. If it is empty, a base image with the host's CA bundle is built.
 RELEASE_BASE ?=
-# What signs: a key, which is made if it is missing, or `keyless` for the identity of the workflow that runs this.
+# The signing key, which is generated if it is missing, or `keyless` to sign with the identity of the running workflow.
 RELEASE_KEY ?= dist/test-key/cosign.key
 REGISTRY ?= ghcr.io/quorate
 
@@ -13,7 +13,7 @@ release_programs := dist/release-programs
 release_tools := bin/.release/bin
 release_cosign := COSIGN_PASSWORD= $(release_tools)/cosign
 
-# A key needs neither a certificate nor a transparency log. Two files say so: cosign would ask the internet for them.
+# Signing with a key needs neither a certificate nor a transparency log. Two local files configure that; otherwise cosign would download them.
 ifeq ($(RELEASE_KEY),keyless)
 release_sign := --yes
 release_verify := --certificate-oidc-issuer=https://token.actions.githubusercontent.com \
@@ -24,7 +24,7 @@ release_verify := --key=$(RELEASE_KEY:.key=.pub) --insecure-ignore-tlog=true
 endif
 
 .PHONY: release
-release: ## Make all that a tag publishes into dist/release, signed and verified: VERSION=v0.2.0
+release: ## Build, sign and verify all release artifacts in dist/release: VERSION=v0.2.0
 	@[[ "$(VERSION)" =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9a-z.]+)?$$ ]] || { echo "VERSION=$(VERSION) is no release; want one such as v0.2.0" >&2; exit 1; }
 	@rm -rf $(release_dir) $(release_programs) && mkdir -p $(release_dir)
 	@$(MAKE) release-programs release-plugin release-files release-sign release-verify
@@ -75,7 +75,7 @@ release-publish: release-verify ## Push the images and the chart of dist/release
 	@TOOLS=$(release_tools) HELM=bin/helm SIGN="$(release_sign)" hack/tools/release/publish.sh $(release_dir) "$(REGISTRY)"
 
 .PHONY: test-release
-test-release: $(gotestsum) $(release_tools)/cosign bin/helm ## Test the way of a release with small programs: made, pushed to a registry, verified
+test-release: $(gotestsum) $(release_tools)/cosign bin/helm ## Test the release process with stub binaries: build, push to a registry, verify
 	@cd hack/tools/bundle && GOWORK=off $(GOTEST) -count=1 .
 	@cd hack/tools/release && GOWORK=off $(GOTEST) -count=1 -timeout 30m .
 
@@ -86,7 +86,7 @@ test-release: $(gotestsum) $(release_tools)/cosign bin/helm ## Test the way of a
 		"$(CURDIR)/$(release_tools)/cosign" signing-config create $$none --no-default-oidc --out services.json && \
 		"$(CURDIR)/$(release_tools)/cosign" trusted-root create $$none --no-default-ctfe --out root.json
 
-# Seconds where micromamba can bring them, else minutes.
+# Installing these tools with micromamba takes seconds. Compiling them takes minutes.
 $(release_tools)/cosign:
 	@mkdir -p bin/.install
 	@if command -v micromamba >/dev/null; then \
@@ -101,7 +101,7 @@ $(release_tools)/cosign:
 
 # The chart: charts/quorate. Its manifests come from config.
 
-# Tests that run side by side each name a file of their own.
+# Concurrent tests set this to separate files.
 INSTALL_YAML ?= dist/install.yaml
 
 .PHONY: chart
@@ -110,14 +110,14 @@ chart: bin/helm ## Pack the Helm chart of VERSION into dist/
 	@bin/helm package charts/quorate --version $(VERSION:v%=%) --app-version $(VERSION) --destination dist
 
 .PHONY: install-yaml
-install-yaml: ## Write all that config/default installs, with the images of VERSION, into dist/install.yaml
+install-yaml: ## Write the manifests of config/default, with the images of VERSION, to dist/install.yaml
 	@mkdir -p $(dir $(INSTALL_YAML)) && go run ./hack/chart -folder default -out $(dir $(INSTALL_YAML))
 	@sed "s/$$(awk '/quorate.dev\/release:/ { print $$2 }' config/crd/kustomization.yaml)/$(VERSION)/g" $(dir $(INSTALL_YAML))default.yaml >$(INSTALL_YAML)
 	@rm $(dir $(INSTALL_YAML))default.yaml
 
-# The bundle for the Operator Lifecycle Manager (OLM), made of what install-yaml writes.
+# The bundle for the Operator Lifecycle Manager (OLM), built from the output of install-yaml.
 
-# The images of a release with their digests, where they are known.
+# An optional file that lists the images of a release with their digests.
 BUNDLE_IMAGES ?=
 
 .PHONY: bundle

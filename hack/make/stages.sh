@@ -9,7 +9,7 @@ tier=$1
 shift
 rm -rf "$logs" && mkdir -p "$logs"
 
-# The messages of Go, apt, npm, micromamba and curl.
+# These patterns match the download errors of Go, apt, npm, micromamba and curl.
 module_url='https?://[^ ]+/(@|lookup/|tile/|sumdb/)[^ ]+'
 export download_error="(Get|read) \"$module_url\": |reading $module_url: (429|5..) "
 download_error+='|E: Failed to fetch|^npm error (network|code E(5..|CONN|TIMEDOUT))|Download error \(|^curl: \('
@@ -32,7 +32,8 @@ run_stages() {
   local stage started log result
   for stage; do
     started=$SECONDS log=$logs/$stage.log
-    # Go tries each download once, and a first build makes thousands. So a stage in which no test failed gets three attempts for them.
+    # Go tries each download only once, and a first build has thousands. After a download error, a stage gets up to three
+    # attempts, unless a test has failed.
     for _ in 1 2 3; do
       echo "== make $stage"
       result=passed
@@ -46,7 +47,7 @@ run_stages() {
 }
 export -f show_progress run_stages
 
-# Unlike background jobs, the children of xargs end on Ctrl-C.
+# Unlike background jobs, the children of xargs exit on Ctrl-C.
 for group; do
   tr '|' '\0' <<<"$group" | xargs -0 -n 1 -P 2 bash -o pipefail -c 'run_stages $0'
 done

@@ -4,25 +4,25 @@ api_packages := ./controllers/... ./test/api/...
 race_packages := ./internal/member/... ./cmd/member ./controllers/...
 envtest_assets = KUBEBUILDER_ASSETS="$(CURDIR)/.embedded/bin"
 
-# envtest's default of 20 seconds is too short beside a compiler.
+# envtest's default of 20 seconds is too short while a compiler is running.
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT ?= 2m
 
-# Where the member's sweeps begin: the same all day, so that a failed one repeats what it did, and results stay cached.
+# The start offset of the member's crash sweeps. It changes only daily, so that a failure is reproducible and test results stay cached.
 export QUORATE_MEMBER_SWEEP ?= $(shell date +%-j)
 
-# Before a command that starts busy servers: its timers may be 2 ms late, as after `quorate-cluster tune throughput`, and it
-# collects less garbage.
+# A prefix for commands that start busy servers. It sets a timer slack of 2 ms, like `quorate-cluster tune throughput`, and makes
+# garbage collection less frequent.
 throughput := { echo 2000000 >/proc/self/timerslack_ns; } 2>/dev/null || true; $(fewer_collections)
 
 # $(call run_stages,TARGETS) makes each target, continues after a failure, and lists the results.
 run_stages = MAKE="$(MAKE)" hack/make/stages.sh $@ $(1)
 
 .PHONY: test
-test: linux-check ## Run the short unit and API tests, and whole clusters on the embedded Kubernetes; needs no root
+test: linux-check ## Run the short unit and API tests, and end-to-end tests on the embedded Kubernetes; needs no root
 	@$(call run_stages,test-short test-embedded)
 
 .PHONY: test-ci
-test-ci: ## Run what CI adds to make test: linters, simulator, the page in a browser, the promises on real kubelets; needs root
+test-ci: ## Run CI's additional stages: linters, simulator, the page in a browser, the promises on real kubelets; needs root
 	@$(call run_stages,lint test-simulator-short test-page test-embedded-nodes e2e-promises)
 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
@@ -31,7 +31,7 @@ test-all: ## Run every stage at full length; needs root
 	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-page test-embedded test-embedded-nodes \
 		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-lines test-release" e2e-parallel)
 
-# Programs that concurrent stages would otherwise build or install twice.
+# Binaries that concurrent stages would otherwise build or install twice.
 .PHONY: test-programs
 test-programs: local-machine $(gotestsum) bin/helm prometheus chromium patroni local-binaries store-servers images
 
@@ -58,7 +58,7 @@ test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real 
 test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
 	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -timeout 25m $(api_packages)
 
-# Only the race detector needs cgo. With -exec, the programs that tests build reuse the packages that were compiled without it.
+# Only the race detector needs cgo. With -exec, the binaries that tests build reuse the packages that were compiled without it.
 # etcd's package embed is not instrumented: its AddFlags resets two global timeouts, which the other members of a test process read.
 # A pod runs only one member.
 .PHONY: test-race
@@ -67,7 +67,7 @@ test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and
 		-gcflags=go.etcd.io/etcd/server/v3/embed=-race=false $(race_packages)
 
 .PHONY: test-simulator
-test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and catch planted bugs
+test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and run the mutation tests
 	@$(fewer_collections) $(GOTEST) -timeout 30m ./internal/operator/plan/sim/...
 
 .PHONY: test-simulator-short
@@ -82,9 +82,9 @@ test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, an
 test-stores: $(gotestsum) store-servers ## Run the stores' tests against real servers: S3, Google Cloud Storage, Azure
 	@$(GOTEST) -tags stores -timeout 15m ./internal/backup/store ./test/storeserver
 
-# Last, one cluster goes through all lines: each member is a process of the line's own test binary.
+# The last step takes one cluster through all etcd minor versions. Each member runs as a process of that version's test binary.
 .PHONY: test-lines
-test-lines: $(gotestsum) ## Run the member's tests on the other release lines of etcd, and take clusters from one line to the next
+test-lines: $(gotestsum) ## Run the member's tests on the other etcd minor versions, and test upgrades between them
 	@export GOWORK=off; for line in $(lines); do \
 		echo "etcd $$line"; \
 		$(GOTEST) $(lines_flags) $(lines_packages); \
@@ -101,7 +101,7 @@ page-units: $(page_modules)
 	@GOWORK=off go -C hack/tools/page run . -test "$(CURDIR)/$(page)/src/units.test.ts" "$(CURDIR)/dist/page-units"
 	@node dist/page-units/units.test.js
 
-# Screenshots of each screen are in dist/explorer afterwards; those of the documentation, with PICTURES=1, in docs.
+# Writes a screenshot of each screen to dist/explorer. With PICTURES=1, it also updates the screenshots in docs.
 .PHONY: test-page
 test-page: $(gotestsum) $(page_modules) page-units chromium ## Test the explorer's page in Chromium, on a real etcd
 	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags page -count=1 -timeout 15m ./test/page
@@ -111,12 +111,12 @@ test-docs: $(gotestsum) local-up images-load load-image-load ## Run the commands
 	@$(QUORATE_CLUSTER) tune throughput
 	@CLUSTER_STATE="$(call absolute,$(CLUSTER_STATE))" $(GOTEST) -tags e2e -count=1 -timeout 20m ./test/docs/run
 
-# A longer search for histories in which the planner breaks a promise. The same seed walks the same ways.
+# A longer search for histories in which the planner breaks a promise. The same seed explores the same histories.
 
 MINUTES ?= 10
 SEED ?= 0
 
 .PHONY: explore
-explore: ## Explore the planner: every history of small worlds, then random ones: MINUTES=10 SEED=0 (by the clock)
+explore: ## Simulate the planner: all histories of small scenarios, then random ones: MINUTES=10 SEED=0 (0 uses the clock)
 	@mkdir -p bin && go build -o bin/explore ./internal/operator/plan/sim/explore
 	@bin/explore -minutes $(MINUTES) -seed $(SEED)

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs Go's compiler on one processor, for go build runs one for each processor already, and lets it collect garbage only when it
-# has much. What is built, and what the tests start, is not touched.
+# Limits Go's compiler to one CPU, because go build already runs one compiler per CPU, and disables its garbage collection below 1 GiB.
+# The built binaries, and the processes that tests start, are not affected.
 case $1 in
 */compile)
   for argument; do

@@ -1,4 +1,4 @@
-# Third-party programs that the tests and the linters use.
+# Third-party tools that the tests and the linters use.
 
 GOLANGCI_LINT_VERSION := v2.15.0
 GOTESTSUM_VERSION := v1.13.0
@@ -11,7 +11,7 @@ gotestsum := bin/gotestsum-$(GOTESTSUM_VERSION)
 # Takes the arguments of `go test`. A target that uses it depends on $(gotestsum).
 GOTEST := GOTESTSUM="$(CURDIR)/$(gotestsum)" "$(CURDIR)/hack/make/gotest.sh"
 
-# $(call go_install,PACKAGE,VERSION) builds a program as the target.
+# $(call go_install,PACKAGE,VERSION) builds a binary as the target.
 go_install = echo "building $(notdir $(1)) $(2)" && GOBIN="$(CURDIR)/bin/.install" go install $(1)@$(2) && mv bin/.install/$(notdir $(1)) $@
 
 $(golangci_lint):
@@ -20,7 +20,7 @@ $(golangci_lint):
 $(gotestsum):
 	@$(call go_install,gotest.tools/gotestsum,$(GOTESTSUM_VERSION))
 
-# A minute less where micromamba can bring it.
+# Installing Helm with micromamba is about a minute faster than compiling it.
 bin/helm:
 	@mkdir -p bin/.install
 	@if command -v micromamba >/dev/null && micromamba create -y -q -p "$(CURDIR)/bin/.helm" -c conda-forge kubernetes-helm=4 >bin/.install/helm.log 2>&1; then \
@@ -39,18 +39,18 @@ bin/.actionlint/bin/actionlint:
 	fi
 
 .PHONY: patroni
-patroni: ## Install Debian's PostgreSQL, Patroni and a Python client of etcd, unless they are there
+patroni: ## Install Debian's PostgreSQL, Patroni and a Python client of etcd, if they are missing
 	@GOWORK=off go -C hack/cluster run ./cmd/machine -patroni
 
 .PHONY: chromium
-chromium: ## Install Debian's Chromium, unless there is one
+chromium: ## Install Debian's Chromium, if it is missing
 	@GOWORK=off go -C hack/cluster run ./cmd/machine -browser
 
 .PHONY: prometheus
-prometheus: ## Install Debian's Prometheus and promtool, unless they are there
+prometheus: ## Install Debian's Prometheus and promtool, if they are missing
 	@GOWORK=off go -C hack/cluster run ./cmd/machine -prometheus
 
-# Debian's finds nothing in Kubernetes: it is built without that. Where there is no micromamba, its makers' own release is taken.
+# Debian's Prometheus is built without Kubernetes service discovery. Without micromamba, this downloads the upstream release.
 bin/prometheus:
 	@mkdir -p bin/.install
 	@if command -v micromamba >/dev/null && micromamba create -y -q -p "$(CURDIR)/bin/.prometheus" -c conda-forge prometheus=$(PROMETHEUS_VERSION) >bin/.install/prometheus.log 2>&1; then \
@@ -73,7 +73,7 @@ store-servers: dist/versitygw dist/fake-gcs-server dist/azurite/package-lock.jso
 dist/fake-gcs-server: FORCE
 	$(call images_build,github.com/fsouza/fake-gcs-server,,hack/tools)
 
-# The lock file is copied last: it stands for what npm has installed.
+# The lock file is the target, and is marked as up to date only after npm has installed the packages.
 dist/azurite/package-lock.json: hack/tools/azurite/package.json hack/tools/azurite/package-lock.json
 	@mkdir -p $(@D)
 	@cp hack/tools/azurite/package.json hack/tools/azurite/package-lock.json $(@D)/

@@ -19,7 +19,8 @@ docker image inspect standin/debian &>/dev/null ||
 build golang "$golang" --build-arg "GCFLAGS=$gcflags"
 build distroless "$distroless"
 
-# The images that kubeadm, the volume provisioners and minikube would pull. Each has a target of its name, or is a single program.
+# The images that kubeadm, the volume provisioners and minikube would pull. Each has a Dockerfile target of the same name, or
+# contains a single binary.
 images=$(
   kubeadm config images list --kubernetes-version "$KUBERNETES_VERSION" 2>/dev/null # it warns that there is no default route
   sed -n 's/^ *image: //p' /standin/programs/local-path-storage.yaml

@@ -43,11 +43,11 @@ GOWORK=off go -C "$here" build -ldflags '-s -w' -o "$cache/programs/bin/" tool
 provisioner=$(GOWORK=off go -C "$here" list -m -f '{{.Dir}}' github.com/rancher/local-path-provisioner)
 install -m 644 "$provisioner/deploy/local-path-storage.yaml" "$cache/programs/"
 
-# The sandbox has no network, so download now what the Dockerfile will ask for.
+# The sandbox has no network, so the Go modules that the Dockerfile needs are downloaded now.
 cp "$here"/../../go.{mod,sum} "$cache/"
 (cd "$cache" && export GOWORK=off && go mod edit -droprequire=github.com/quorate/quorate/api && go mod download)
 
-# The kernel ends all processes, mounts and links of the sandbox with its first process, also if this script is killed.
+# The kernel removes all processes, mounts and links of the sandbox when its first process exits, even if this script is killed.
 # The cgroup namespace protects the machine: outside of one, a node's systemd creates cgroup hierarchies for the whole kernel.
 remove_cgroups
 trap remove_cgroups EXIT

@@ -56,7 +56,7 @@ dockerd=$!
 trap 'kill $dockerd && wait $dockerd' EXIT
 timeout 120 sh -c 'until docker version; do sleep 1; done' &>/dev/null || { tail /var/log/dockerd.log >&2 && exit 1; }
 
-# Remove what earlier runs have left, except for tagged images and the newest build steps.
+# Remove the leftovers of earlier runs, except for tagged images and the newest build steps.
 {
   docker ps --all --quiet | xargs --no-run-if-empty docker rm --force
   docker volume prune --all --force

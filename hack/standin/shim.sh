@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs under the name of a program in the sandbox, and adapts the call before it runs the real program.
+# Wraps a command in the sandbox: it runs under that command's name, adapts the arguments, and executes the real binary.
 set -euo pipefail
 
 program=${0##*/}

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Stands in for minikube's provisioner. As there, a volume is a directory with mode 0777 on the first node, is named after
-# its claim, and has no node affinity. Unlike there, the directory is removed only when the next claim of that name arrives.
+# Replaces minikube's provisioner. As in minikube, a volume is a directory with mode 0777 on the first node, is named after its
+# PVC, and has no node affinity. Unlike in minikube, the directory is removed only when another PVC with that name is created.
 set -eu
 
 claim='{.status.phase} {.metadata.namespace} {.metadata.name} {.metadata.uid} {.spec.resources.requests.storage} {.spec.storageClassName}{"\n"}'

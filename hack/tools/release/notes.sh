@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints what CHANGELOG.md says of a release, or of the next one while its section is still called Unreleased.
+# Prints the section of CHANGELOG.md for a release. If there is none, it prints the section Unreleased.
 #
 #   notes.sh v0.2.0
 set -euo pipefail

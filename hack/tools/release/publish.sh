@@ -9,10 +9,10 @@ export COSIGN_PASSWORD=
 work=$(mktemp -d "$release.XXXX")
 trap 'rm -rf "$work"' EXIT
 
-# quietly COMMAND... prints what the command says only when it fails.
+# quietly COMMAND... prints the command's output only if it fails.
 quietly() { "$@" >"$work/log" 2>&1 || { cat "$work/log" >&2; exit 1; }; }
 
-# shellcheck disable=SC2086 # one flag a word
+# shellcheck disable=SC2086 # the variable must be split into flags
 sign() {
   quietly "$TOOLS/cosign" sign $SIGN "$1"
   quietly "$TOOLS/cosign" attest $SIGN --type=slsaprovenance1 --predicate="$release/provenance.json" "$1"
@@ -20,7 +20,7 @@ sign() {
 
 while IFS=@ read -r name digest; do
   name=${name##*/}
-  # member:v0.2.0-etcd3.7.3 lies in image-member-3.7.3.tar
+  # For example, member:v0.2.0-etcd3.7.3 is stored in image-member-3.7.3.tar.
   file=${name%%:*}
   [[ $name != *-etcd* ]] || file+=-${name##*-etcd}
   mkdir "$work/$file"
@@ -30,13 +30,13 @@ while IFS=@ read -r name digest; do
   reference=$registry/${name%%:*}@$digest
   sign "$reference"
   for sbom in "$release/sbom-$file"-{amd64,arm64}.json; do
-    # shellcheck disable=SC2086 # one flag a word
+    # shellcheck disable=SC2086 # the variable must be split into flags
     quietly "$TOOLS/cosign" attest $SIGN --type=spdxjson --predicate="$sbom" "$reference"
   done
   echo "$reference"
 done <"$release/images.txt"
 
-# A registry of this machine has no certificate.
+# A registry on localhost has no TLS certificate.
 [[ $registry != 127.0.0.1:* ]] || plain=--plain-http
 quietly "$HELM" push "$release"/quorate-*.tgz "oci://$registry/charts" ${plain:-}
 digest=$(sed -n 's/^Digest: //p' "$work/log")
