@@ -1,3 +1,2 @@
-// Package config holds no code: it is Quorate's kustomizations, and the tests
-// that render every one of them.
+// Package config contains Quorate's kustomizations and the tests that render them. It has no other Go code.
 package config

@@ -11,7 +11,7 @@ import (
 	"github.com/moby/patternmatcher/ignorefile"
 )
 
-// TestDockerfileSources checks that every path that the Dockerfile copies exists and is in the build context.
+// TestDockerfileSources verifies that every path that the Dockerfile copies exists and is in the build context.
 func TestDockerfileSources(t *testing.T) {
 	patterns, err := ignorefile.ReadAll(strings.NewReader(readRootFile(t, ".dockerignore")))
 	if err != nil {

@@ -9,58 +9,58 @@ import (
 	"testing"
 )
 
-// TestGenerated: the CRDs, the code in the api module and the reference are what the Go types say.
+// TestGenerated verifies that the CRDs, the generated code in the api module and the API reference match the Go types.
 func TestGenerated(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the generators; make lint runs it")
 	}
-	crds, api, page := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "reference.md")
-	if err := os.CopyFS(api, os.DirFS("../api")); err != nil {
+	crdDir, apiDir, referencePath := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "reference.md")
+	if err := os.CopyFS(apiDir, os.DirFS("../api")); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("go", "run", "./hack/crdgen", "-crd", crds, "-api", api, "-reference", page)
+	cmd := exec.Command("go", "run", "./hack/crdgen", "-crd", crdDir, "-api", apiDir, "-reference", referencePath)
 	cmd.Dir = ".."
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	for made, kept := range map[string]string{crds: "crd/bases", api: "../api", page: "../docs/reference.md"} {
-		if out, err := exec.Command("diff", "--recursive", "--brief", made, kept).CombinedOutput(); err != nil {
-			t.Errorf("%s is behind: run `make generate`\n%s", kept, out)
+	for generated, committed := range map[string]string{crdDir: "crd/bases", apiDir: "../api", referencePath: "../docs/reference.md"} {
+		if out, err := exec.Command("diff", "--recursive", "--brief", generated, committed).CombinedOutput(); err != nil {
+			t.Errorf("%s is out of date: run `make generate`\n%s", committed, out)
 		}
 	}
 }
 
-// TestChart: what the Helm chart installs is what kustomize makes of these folders.
+// TestChart verifies that the manifests in the Helm chart match the rendered kustomizations.
 func TestChart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the generators; make lint runs it")
 	}
-	made := t.TempDir()
-	cmd := exec.Command("go", "run", "./hack/chart", "-out", made)
+	outDir := t.TempDir()
+	cmd := exec.Command("go", "run", "./hack/chart", "-out", outDir)
 	cmd.Dir = ".."
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	compare(t, filepath.Join(made, "*.yaml"), "../charts/quorate/files")
+	checkUpToDate(t, filepath.Join(outDir, "*.yaml"), "../charts/quorate/files")
 }
 
-// TestMetricsPage: docs/metrics.md has the metrics that the code declares.
+// TestMetricsPage verifies that docs/metrics.md lists the metrics that the code declares.
 func TestMetricsPage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the generators; make lint runs it")
 	}
-	made := t.TempDir()
-	cmd := exec.Command("go", "run", "./hack/metrics", "-out", filepath.Join(made, "metrics.md"))
+	outDir := t.TempDir()
+	cmd := exec.Command("go", "run", "./hack/metrics", "-out", filepath.Join(outDir, "metrics.md"))
 	cmd.Dir = ".."
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	compare(t, filepath.Join(made, "*.md"), "../docs")
+	checkUpToDate(t, filepath.Join(outDir, "*.md"), "../docs")
 }
 
-// TestOneRelease: images, CustomResourceDefinitions and chart name one release of Quorate.
+// TestOneRelease verifies that the images, the CRDs and the chart all refer to the same Quorate version.
 func TestOneRelease(t *testing.T) {
-	want := regexp.MustCompile(`(?m)^VERSION \?= (v\S+)$`).FindSubmatch(read(t, "../hack/make/images.mk"))
+	want := regexp.MustCompile(`(?m)^VERSION \?= (v\S+)$`).FindSubmatch(readFile(t, "../hack/make/images.mk"))
 	if want == nil {
 		t.Fatal("hack/make/images.mk names no VERSION")
 	}
@@ -72,11 +72,11 @@ func TestOneRelease(t *testing.T) {
 		"../go.work":                   `quorate/quorate/api (\S+)`,
 		"../charts/quorate/Chart.yaml": `(?m)^appVersion: (\S+)$`,
 	} {
-		found := regexp.MustCompile(pattern).FindAllSubmatch(read(t, file), -1)
-		if len(found) == 0 {
+		matches := regexp.MustCompile(pattern).FindAllSubmatch(readFile(t, file), -1)
+		if len(matches) == 0 {
 			t.Errorf("%s names no release", file)
 		}
-		for _, release := range found {
+		for _, release := range matches {
 			if !bytes.Equal(release[1], want[1]) {
 				t.Errorf("%s names release %s, and hack/make/images.mk %s", file, release[1], want[1])
 			}
@@ -84,21 +84,21 @@ func TestOneRelease(t *testing.T) {
 	}
 }
 
-func compare(t *testing.T, pattern, folder string) {
+func checkUpToDate(t *testing.T, pattern, committedDir string) {
 	t.Helper()
-	for _, made := range files(t, pattern) {
-		kept := filepath.Join(folder, filepath.Base(made))
-		if !bytes.Equal(read(t, made), read(t, kept)) {
-			t.Errorf("%s is behind: run `make generate`", kept)
+	for _, generated := range mustGlob(t, pattern) {
+		committed := filepath.Join(committedDir, filepath.Base(generated))
+		if !bytes.Equal(readFile(t, generated), readFile(t, committed)) {
+			t.Errorf("%s is out of date: run `make generate`", committed)
 		}
 	}
 }
 
-func files(t *testing.T, pattern string) []string {
+func mustGlob(t *testing.T, pattern string) []string {
 	t.Helper()
-	found, err := filepath.Glob(pattern)
-	if err != nil || len(found) == 0 {
+	paths, err := filepath.Glob(pattern)
+	if err != nil || len(paths) == 0 {
 		t.Fatalf("nothing matches %s: %v", pattern, err)
 	}
-	return found
+	return paths
 }

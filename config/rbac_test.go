@@ -9,35 +9,35 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// rules returns the rules of all roles, by the role's name.
-func rules(t *testing.T, objects []unstructured.Unstructured) map[string][]rbacv1.PolicyRule {
+// rulesByRole returns the rules of all Roles and ClusterRoles, keyed by "Kind/name".
+func rulesByRole(t *testing.T, objects []unstructured.Unstructured) map[string][]rbacv1.PolicyRule {
 	t.Helper()
-	found := map[string][]rbacv1.PolicyRule{}
-	for _, o := range only(objects, "ClusterRole") {
-		found["ClusterRole/"+o.GetName()] = typed[rbacv1.ClusterRole](t, o).Rules
+	byRole := map[string][]rbacv1.PolicyRule{}
+	for _, o := range filterByKind(objects, "ClusterRole") {
+		byRole["ClusterRole/"+o.GetName()] = convertTo[rbacv1.ClusterRole](t, o).Rules
 	}
-	for _, o := range only(objects, "Role") {
-		found["Role/"+o.GetName()] = typed[rbacv1.Role](t, o).Rules
+	for _, o := range filterByKind(objects, "Role") {
+		byRole["Role/"+o.GetName()] = convertTo[rbacv1.Role](t, o).Rules
 	}
-	return found
+	return byRole
 }
 
-// TestNoWildcards: what a role allows is written out.
+// TestNoWildcards verifies that no role uses a wildcard.
 func TestNoWildcards(t *testing.T) {
-	for _, folder := range kustomizations(t) {
-		for role, list := range rules(t, render(t, folder)) {
-			for _, rule := range list {
-				words := slices.Concat(rule.APIGroups, rule.Resources, rule.Verbs, rule.NonResourceURLs)
-				if slices.Contains(words, "*") {
-					t.Errorf("%s: %s has a wildcard: %v", folder, role, rule)
+	for _, dir := range listKustomizations(t) {
+		for role, policyRules := range rulesByRole(t, render(t, dir)) {
+			for _, rule := range policyRules {
+				values := slices.Concat(rule.APIGroups, rule.Resources, rule.Verbs, rule.NonResourceURLs)
+				if slices.Contains(values, "*") {
+					t.Errorf("%s: %s has a wildcard: %v", dir, role, rule)
 				}
 			}
 		}
 	}
 }
 
-// TestSecretsByName: Secrets are never listed or watched, and nothing is
-// executed in a pod (promise 10).
+// TestSecretsByName verifies that no role allows listing or watching Secrets, executing commands in a pod, or
+// escalating privileges (promise 10).
 func TestSecretsByName(t *testing.T) {
 	forbidden := map[string][]string{
 		"secrets":             {"list", "watch", "deletecollection"},
@@ -50,13 +50,13 @@ func TestSecretsByName(t *testing.T) {
 		"rolebindings":        {"create", "update", "patch"},
 		"clusterrolebindings": {"create", "update", "patch"},
 	}
-	for _, folder := range kustomizations(t) {
-		for role, list := range rules(t, render(t, folder)) {
-			for _, rule := range list {
+	for _, dir := range listKustomizations(t) {
+		for role, policyRules := range rulesByRole(t, render(t, dir)) {
+			for _, rule := range policyRules {
 				for _, resource := range rule.Resources {
 					for _, verb := range forbidden[resource] {
 						if slices.Contains(rule.Verbs, verb) {
-							t.Errorf("%s: %s may %s %s", folder, role, verb, resource)
+							t.Errorf("%s: %s may %s %s", dir, role, verb, resource)
 						}
 					}
 				}
@@ -65,13 +65,13 @@ func TestSecretsByName(t *testing.T) {
 	}
 }
 
-// TestNamespacedRights: the namespaced installation writes nothing outside its
-// namespace, and reads no more than nodes, volumes and classes there.
-func TestNamespacedRights(t *testing.T) {
+// TestNamespacedPermissions verifies that the namespaced installation cannot write outside its namespace, and that it
+// can read only Nodes, PersistentVolumes, StorageClasses and CRDs there.
+func TestNamespacedPermissions(t *testing.T) {
 	allowed := []string{"persistentvolumes", "nodes", "storageclasses", "customresourcedefinitions"}
-	reviews := []string{"tokenreviews", "subjectaccessreviews"} // they are asked for and not kept
-	for role, list := range rules(t, only(render(t, "namespaced"), "ClusterRole")) {
-		for _, rule := range list {
+	reviews := []string{"tokenreviews", "subjectaccessreviews"} // Creating a review stores no object.
+	for role, policyRules := range rulesByRole(t, filterByKind(render(t, "namespaced"), "ClusterRole")) {
+		for _, rule := range policyRules {
 			if slices.Equal(rule.Verbs, []string{"create"}) && len(rule.Resources) == 1 && slices.Contains(reviews, rule.Resources[0]) {
 				continue
 			}
@@ -89,88 +89,89 @@ func TestNamespacedRights(t *testing.T) {
 	}
 }
 
-// TestNoSharedNames: an operator in one namespace and one for all can be beside each other, and be removed one by one.
+// TestNoSharedNames verifies that the namespaced and the cluster-wide installation share no ClusterRole or
+// ClusterRoleBinding, so that both can be installed together and removed independently.
 func TestNoSharedNames(t *testing.T) {
-	names := func(folder string) (all []string) {
-		for _, o := range only(render(t, folder), "ClusterRole", "ClusterRoleBinding") {
+	clusterRBACNames := func(dir string) (all []string) {
+		for _, o := range filterByKind(render(t, dir), "ClusterRole", "ClusterRoleBinding") {
 			all = append(all, o.GetKind()+"/"+o.GetName())
 		}
 		return all
 	}
-	everywhere := names("default")
-	for _, name := range names("namespaced") {
-		if slices.Contains(everywhere, name) {
+	clusterWide := clusterRBACNames("default")
+	for _, name := range clusterRBACNames("namespaced") {
+		if slices.Contains(clusterWide, name) {
 			t.Errorf("both have %s", name)
 		}
 	}
 }
 
-// TestChangesOfMembership: the operator may do what a changing membership asks
-// for, in either installation, and nothing to evidence but read it.
-func TestChangesOfMembership(t *testing.T) {
-	needs := []string{
-		"patch apps/statefulsets", "delete apps/statefulsets", "create apps/statefulsets", // resize, and make anew
-		"patch /pods", "delete /pods", // out of the Service; gone with its node
-		"patch /persistentvolumeclaims", "delete /persistentvolumeclaims", // mark and grow; clear
-		"delete policy/poddisruptionbudgets",    // a single member has none
-		"list discovery.k8s.io/endpointslices",  // until no client is sent there
-		"watch discovery.k8s.io/endpointslices", // and told at once
-		"get /persistentvolumes", "get /nodes",  // evidence of loss
+// TestMembershipChangePermissions verifies that both installations grant the permissions that membership changes need,
+// and only read access to the resources that the operator uses as evidence.
+func TestMembershipChangePermissions(t *testing.T) {
+	required := []string{
+		"patch apps/statefulsets", "delete apps/statefulsets", "create apps/statefulsets", // Scale or recreate the StatefulSet.
+		"patch /pods", "delete /pods", // Remove a pod from the Service, or delete the pod of a deleted node.
+		"patch /persistentvolumeclaims", "delete /persistentvolumeclaims", // Mark, expand or delete a PVC.
+		"delete policy/poddisruptionbudgets",    // A single-member cluster has no PodDisruptionBudget.
+		"list discovery.k8s.io/endpointslices",  // Wait until the Service no longer routes clients to a member.
+		"watch discovery.k8s.io/endpointslices", // Notice endpoint changes immediately.
+		"get /persistentvolumes", "get /nodes",  // Find evidence that a volume is lost.
 		"list /nodes", "get storage.k8s.io/storageclasses",
 	}
-	evidence := []string{"/persistentvolumes", "/nodes", "storage.k8s.io/storageclasses", "discovery.k8s.io/endpointslices"}
-	everywhere, namespaced := rules(t, render(t, "rbac")), rules(t, render(t, "namespaced"))
-	for name, have := range map[string]map[string]bool{
-		"everywhere": grants(slices.Concat(everywhere["ClusterRole/quorate-operator"], everywhere["ClusterRole/quorate-operator-read"])),
-		"namespaced": grants(slices.Concat(namespaced["Role/quorate-operator"], namespaced["ClusterRole/quorate-namespaced-read"])),
+	readOnlyResources := []string{"/persistentvolumes", "/nodes", "storage.k8s.io/storageclasses", "discovery.k8s.io/endpointslices"}
+	clusterWide, namespaced := rulesByRole(t, render(t, "rbac")), rulesByRole(t, render(t, "namespaced"))
+	for name, granted := range map[string]map[string]bool{
+		"cluster-wide": expandPermissions(slices.Concat(clusterWide["ClusterRole/quorate-operator"], clusterWide["ClusterRole/quorate-operator-read"])),
+		"namespaced":   expandPermissions(slices.Concat(namespaced["Role/quorate-operator"], namespaced["ClusterRole/quorate-namespaced-read"])),
 	} {
-		for _, grant := range needs {
-			if !have[grant] {
+		for _, grant := range required {
+			if !granted[grant] {
 				t.Errorf("%s: the operator may not %s", name, grant)
 			}
 		}
-		for grant := range have {
+		for grant := range granted {
 			verb, resource, _ := strings.Cut(grant, " ")
-			if slices.Contains(evidence, resource) && !slices.Contains([]string{"get", "list", "watch"}, verb) {
+			if slices.Contains(readOnlyResources, resource) && !slices.Contains([]string{"get", "list", "watch"}, verb) {
 				t.Errorf("%s: the operator may %s", name, grant)
 			}
 		}
 	}
 }
 
-func grants(list []rbacv1.PolicyRule) map[string]bool {
-	all := map[string]bool{}
-	for _, rule := range list {
+func expandPermissions(policyRules []rbacv1.PolicyRule) map[string]bool {
+	permissions := map[string]bool{}
+	for _, rule := range policyRules {
 		for _, group := range rule.APIGroups {
 			for _, resource := range rule.Resources {
 				for _, verb := range rule.Verbs {
-					all[verb+" "+group+"/"+resource] = true
+					permissions[verb+" "+group+"/"+resource] = true
 				}
 			}
 		}
 	}
-	return all
+	return permissions
 }
 
-// TestBindingsHit: every binding names a role and an account that the same
-// installation brings, or one that Kubernetes brings.
-func TestBindingsHit(t *testing.T) {
-	for _, folder := range []string{"default", "uninstall", "namespaced"} {
-		objects := render(t, folder)
-		roles := rules(t, objects)
+// TestBindingsResolve verifies that every binding refers to a role and a ServiceAccount of the same installation, or
+// to a built-in role.
+func TestBindingsResolve(t *testing.T) {
+	for _, dir := range []string{"default", "uninstall", "namespaced"} {
+		objects := render(t, dir)
+		roles := rulesByRole(t, objects)
 		accounts := map[string]bool{}
-		for _, o := range only(objects, "ServiceAccount") {
+		for _, o := range filterByKind(objects, "ServiceAccount") {
 			accounts[o.GetNamespace()+"/"+o.GetName()] = true
 		}
-		for _, o := range only(objects, "RoleBinding", "ClusterRoleBinding") {
-			binding := typed[rbacv1.ClusterRoleBinding](t, o)
+		for _, o := range filterByKind(objects, "RoleBinding", "ClusterRoleBinding") {
+			binding := convertTo[rbacv1.ClusterRoleBinding](t, o)
 			role := binding.RoleRef.Kind + "/" + binding.RoleRef.Name
 			if roles[role] == nil && role != "ClusterRole/system:auth-delegator" {
-				t.Errorf("%s: %s binds %s, which does not exist", folder, o.GetName(), role)
+				t.Errorf("%s: %s binds %s, which does not exist", dir, o.GetName(), role)
 			}
 			for _, s := range binding.Subjects {
 				if !accounts[s.Namespace+"/"+s.Name] {
-					t.Errorf("%s: %s binds the account %s/%s, which does not exist", folder, o.GetName(), s.Namespace, s.Name)
+					t.Errorf("%s: %s binds the account %s/%s, which does not exist", dir, o.GetName(), s.Namespace, s.Name)
 				}
 			}
 		}

@@ -13,62 +13,62 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// kustomizations lists every folder here that has one.
-func kustomizations(t *testing.T) []string {
+// listKustomizations returns the directories below config that contain a kustomization.yaml.
+func listKustomizations(t *testing.T) []string {
 	t.Helper()
-	var folders []string
-	for _, depth := range []string{"*", "*/*"} {
-		files, err := filepath.Glob(depth + "/kustomization.yaml")
+	var dirs []string
+	for _, pattern := range []string{"*", "*/*"} {
+		files, err := filepath.Glob(pattern + "/kustomization.yaml")
 		if err != nil || len(files) == 0 {
-			t.Fatalf("no kustomizations in %s: %v", depth, err)
+			t.Fatalf("no kustomizations in %s: %v", pattern, err)
 		}
 		for _, file := range files {
-			folders = append(folders, filepath.Dir(file))
+			dirs = append(dirs, filepath.Dir(file))
 		}
 	}
-	return folders
+	return dirs
 }
 
 // render builds one kustomization.
-func render(t *testing.T, folder string) []unstructured.Unstructured {
+func render(t *testing.T, dir string) []unstructured.Unstructured {
 	t.Helper()
-	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), folder)
+	resMap, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), dir)
 	if err != nil {
-		t.Fatalf("%s: %v", folder, err)
+		t.Fatalf("%s: %v", dir, err)
 	}
 	var objects []unstructured.Unstructured
-	for _, one := range built.Resources() {
-		raw, err := one.AsYAML()
+	for _, res := range resMap.Resources() {
+		raw, err := res.AsYAML()
 		if err != nil {
-			t.Fatalf("%s: %v", folder, err)
+			t.Fatalf("%s: %v", dir, err)
 		}
 		var object unstructured.Unstructured
 		if err := yaml.Unmarshal(raw, &object.Object); err != nil {
-			t.Fatalf("%s: %v", folder, err)
+			t.Fatalf("%s: %v", dir, err)
 		}
 		objects = append(objects, object)
 	}
 	return objects
 }
 
-// only returns the objects of these kinds.
-func only(objects []unstructured.Unstructured, kinds ...string) []unstructured.Unstructured {
+// filterByKind returns the objects of the given kinds.
+func filterByKind(objects []unstructured.Unstructured, kinds ...string) []unstructured.Unstructured {
 	return slices.DeleteFunc(slices.Clone(objects), func(o unstructured.Unstructured) bool {
 		return !slices.Contains(kinds, o.GetKind())
 	})
 }
 
-// typed converts an object into its Go type, and refuses fields that it lacks.
-func typed[T any](t *testing.T, object unstructured.Unstructured) T {
+// convertTo converts an object to type T. It fails the test if the object has a field that T does not have.
+func convertTo[T any](t *testing.T, object unstructured.Unstructured) T {
 	t.Helper()
-	var into T
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(object.Object, &into, true); err != nil {
+	var result T
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(object.Object, &result, true); err != nil {
 		t.Fatalf("%s %s: %v", object.GetKind(), object.GetName(), err)
 	}
-	return into
+	return result
 }
 
-func read(t *testing.T, file string) []byte {
+func readFile(t *testing.T, file string) []byte {
 	t.Helper()
 	raw, err := os.ReadFile(file)
 	if err != nil {

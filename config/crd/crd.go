@@ -1,4 +1,4 @@
-// Package crd is Quorate's CustomResourceDefinitions, for the operator that installs and checks them.
+// Package crd embeds Quorate's CustomResourceDefinitions, so that the operator can install and check them.
 package crd
 
 import (
@@ -9,30 +9,30 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// AnnotationRelease names the release of Quorate that a definition is from.
+// AnnotationRelease is the annotation that records which Quorate release a CRD belongs to.
 const AnnotationRelease = "etcd.quorate.dev/release"
 
 //go:embed bases/*.yaml
 var bases embed.FS
 
-// Definitions returns all of them, as those of a release.
+// Definitions returns all CRDs, each with AnnotationRelease set to release.
 func Definitions(release string) ([]*unstructured.Unstructured, error) {
 	entries, err := bases.ReadDir("bases")
 	if err != nil {
 		return nil, err
 	}
-	var all []*unstructured.Unstructured
+	var definitions []*unstructured.Unstructured
 	for _, e := range entries {
 		text, err := bases.ReadFile("bases/" + e.Name())
 		if err != nil {
 			return nil, err
 		}
-		one := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal(text, &one.Object); err != nil {
+		definition := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal(text, &definition.Object); err != nil {
 			return nil, fmt.Errorf("%s: %w", e.Name(), err)
 		}
-		one.SetAnnotations(map[string]string{AnnotationRelease: release})
-		all = append(all, one)
+		definition.SetAnnotations(map[string]string{AnnotationRelease: release})
+		definitions = append(definitions, definition)
 	}
-	return all, nil
+	return definitions, nil
 }

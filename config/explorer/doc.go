@@ -1,5 +1,5 @@
-// Package explorer has the pod that shows a control plane's etcd, for `kubectl quorate ui --control-plane`, which makes
-// the same one as the kustomizations beside it.
+// Package explorer embeds the manifest of the explorer pod for a control plane's etcd, so that `kubectl quorate ui
+// --control-plane` creates the same pod as the kustomizations in this directory.
 package explorer
 
 import _ "embed"
