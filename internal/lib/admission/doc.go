@@ -1,6 +1,6 @@
-// Package admission finds out whether the API server would accept the next pods of a StatefulSet, while
-// the old ones still run. The operator and `kubectl quorate restart` ask it before they stop a member.
+// Package admission predicts whether the API server would admit the next pods of a StatefulSet, while the old pods are
+// still running. The operator and `kubectl quorate restart` run this check before they stop a member.
 //
-// A dry run answers for everything but ResourceQuotas. It counts the new pod in addition to the old one,
-// and names only the first quota that is full. So quotas are calculated here (decision 0054).
+// A dry run covers everything except ResourceQuotas: it counts the new pod in addition to the old one, and reports
+// only the first exceeded quota. This package therefore calculates quota usage itself (decision 0054).
 package admission

@@ -18,96 +18,105 @@ import (
 )
 
 const (
-	// dryRunTimeout is longer than the API server waits for a webhook by default: only then is it known
-	// whether a webhook that hangs keeps pods out.
+	// dryRunTimeout is longer than the API server's default webhook timeout. Only after that timeout does the response
+	// show whether an unresponsive webhook blocks pods.
 	dryRunTimeout = 12 * time.Second
-	// maxWhy leaves room for the next step in a condition's message.
-	maxWhy = 400
+	// maxMessageBytes limits Verdict.Message, so that the advice after it still fits into a condition's message.
+	maxMessageBytes = 400
 )
 
-// The API server tells these refusals apart only by their texts.
+// These errors of the API server can be distinguished only by their messages.
 var (
-	// brokenLimit matches a minimum, a maximum or a ratio of a LimitRange, and a request above its default limit.
-	brokenLimit   = regexp.MustCompile(`(usage|ratio) per (Container|Pod)|\.resources\.requests: Invalid value: \S+ must be less`)
-	fullQuota     = regexp.MustCompile(`exceeded quota: (\S+), requested: (\S+), used: (\S*), limited: (\S+)`)
-	unsetResource = regexp.MustCompile(`^failed quota: (\S+): must specify (\S+)`)
-	failedWebhook = regexp.MustCompile(`failed calling webhook "[^"]+"`)
-	objectName    = regexp.MustCompile(`^\S+ "[^"]+" is (forbidden|invalid): `)
+	// limitRangePattern matches a violated minimum, maximum or ratio of a LimitRange, and a request above the default
+	// limit.
+	limitRangePattern    = regexp.MustCompile(`(usage|ratio) per (Container|Pod)|\.resources\.requests: Invalid value: \S+ must be less`)
+	quotaExceededPattern = regexp.MustCompile(`exceeded quota: (\S+), requested: (\S+), used: (\S*), limited: (\S+)`)
+	unsetResourcePattern = regexp.MustCompile(`^failed quota: (\S+): must specify (\S+)`)
+	failedWebhookPattern = regexp.MustCompile(`failed calling webhook "[^"]+"`)
+	objectPrefixPattern  = regexp.MustCompile(`^\S+ "[^"]+" is (forbidden|invalid): `)
 )
 
-// ByQuota reports whether a full ResourceQuota has refused a request.
-func ByQuota(err error) bool { return err != nil && fullQuota.MatchString(err.Error()) }
+// IsQuotaExceeded reports whether err means that a request exceeded a ResourceQuota.
+func ByQuota /*=>IsQuotaExceeded*/ (err error) bool {
+	return err != nil && quotaExceededPattern.MatchString(err.Error())
+}
 
-// ByLimitRange reports whether a LimitRange has refused a pod or its resize.
-func ByLimitRange(err error) bool { return err != nil && brokenLimit.MatchString(err.Error()) }
+// IsLimitRangeViolation reports whether err means that a LimitRange rejected a pod or its resize.
+func ByLimitRange /*=>IsLimitRangeViolation*/ (err error) bool {
+	return err != nil && limitRangePattern.MatchString(err.Error())
+}
 
-// ByPolicy reports whether anything else in admission has refused a pod.
-func ByPolicy(err error) bool { return err != nil && !ByQuota(err) && refusal(err).Outcome == Rejected }
+// IsPolicyRejection reports whether err means that admission rejected a pod for a reason other than a ResourceQuota or
+// a LimitRange.
+func ByPolicy /*=>IsPolicyRejection*/ (err error) bool {
+	return err != nil && !ByQuota(err) && classifyError(err).Outcome == Rejected
+}
 
-// answer is what a dry run has shown. A full quota is Accepted: quotas are the last step of admission,
-// and the old pod may make room.
-type answer struct {
+// dryRunResult is the result of a dry run. An exceeded quota counts as Accepted, because quotas are the last admission
+// step and deleting the old pod may free enough quota.
+type dryRunResult struct {
 	Verdict
-	// admitted: the pod now has all that admission adds.
+	// admitted is true if the API server returned the object, which then includes all mutations made by admission.
 	admitted bool
-	// quota is a full one, and requested what it has counted for the pod, of the resources that it lacks.
+	// quota is the exceeded quota, if any. requested is the pod's usage of the exceeded resources, as that quota
+	// counted it.
 	quota     corev1.ResourceQuota
 	requested corev1.ResourceList
 }
 
-func (c Checker) dryRun(ctx context.Context, o client.Object) answer {
+func (c Checker) dryRun(ctx context.Context, o client.Object) dryRunResult {
 	ctx, cancel := context.WithTimeout(ctx, dryRunTimeout)
 	defer cancel()
 	err := c.DryRun.Create(ctx, o, client.DryRunAll)
-	if err == nil || apierrors.IsAlreadyExists(err) { // names are checked after admission
-		return answer{Verdict: Verdict{Outcome: Accepted}, admitted: err == nil}
+	if err == nil || apierrors.IsAlreadyExists(err) { // The API server checks for name conflicts after admission.
+		return dryRunResult{Verdict: Verdict{Outcome: Accepted}, admitted: err == nil}
 	}
-	if full := fullQuota.FindStringSubmatch(err.Error()); full != nil {
+	if match := quotaExceededPattern.FindStringSubmatch(err.Error()); match != nil {
 		q := corev1.ResourceQuota{}
-		q.Name, q.Status.Used, q.Status.Hard = full[1], parseAmounts(full[3]), parseAmounts(full[4])
-		return answer{Verdict: Verdict{Outcome: Accepted}, quota: q, requested: parseAmounts(full[2])}
+		q.Name, q.Status.Used, q.Status.Hard = match[1], parseAmounts(match[3]), parseAmounts(match[4])
+		return dryRunResult{Verdict: Verdict{Outcome: Accepted}, quota: q, requested: parseAmounts(match[2])}
 	}
-	v := refusal(err)
-	v.Why = bounds.Cut(strings.Join(strings.Fields(v.Why), " "), maxWhy)
-	return answer{Verdict: v}
+	v := classifyError(err)
+	v.Why = bounds.Cut(strings.Join(strings.Fields(v.Why), " "), maxMessageBytes)
+	return dryRunResult{Verdict: v}
 }
 
-func refusal(err error) Verdict {
-	status, answered := errors.AsType[*apierrors.StatusError](err)
-	if !answered || apierrors.IsTimeout(err) {
+func classifyError(err error) Verdict {
+	status, isStatusError := errors.AsType[*apierrors.StatusError](err)
+	if !isStatusError || apierrors.IsTimeout(err) {
 		return Verdict{NoAnswer, "the request failed or timed out"}
 	}
-	why := strings.TrimSuffix(objectName.ReplaceAllString(status.Error(), ""), ".")
-	switch unset := unsetResource.FindStringSubmatch(why); {
+	message := strings.TrimSuffix(objectPrefixPattern.ReplaceAllString(status.Error(), ""), ".")
+	switch unset := unsetResourcePattern.FindStringSubmatch(message); {
 	case unset != nil:
 		return Verdict{ExceedsQuota, fmt.Sprintf("ResourceQuota %q requires each pod to set %s", unset[1], unset[2])}
-	case brokenLimit.MatchString(why):
-		return Verdict{BreaksLimitRange, why}
-	case strings.Contains(why, `cannot create resource "pods"`):
-		return Verdict{NotChecked, why}
-	case failedWebhook.MatchString(why): // the rest has addresses that change with each call
-		return Verdict{Rejected, failedWebhook.FindString(why)}
-	case strings.HasPrefix(why, "admission webhook"): // it chooses its own code
-		return Verdict{Rejected, why}
-	case status.Status().Code >= http.StatusTooManyRequests, strings.HasPrefix(why, "status unknown for quota"):
-		return Verdict{NoAnswer, why}
+	case limitRangePattern.MatchString(message):
+		return Verdict{BreaksLimitRange, message}
+	case strings.Contains(message, `cannot create resource "pods"`):
+		return Verdict{NotChecked, message}
+	case failedWebhookPattern.MatchString(message): // The rest of the message contains addresses that change with each call.
+		return Verdict{Rejected, failedWebhookPattern.FindString(message)}
+	case strings.HasPrefix(message, "admission webhook"): // A webhook can return any status code.
+		return Verdict{Rejected, message}
+	case status.Status().Code >= http.StatusTooManyRequests, strings.HasPrefix(message, "status unknown for quota"):
+		return Verdict{NoAnswer, message}
 	default:
-		return Verdict{Rejected, why}
+		return Verdict{Rejected, message}
 	}
 }
 
-// amount leaves out exponents: one with many digits takes very long to parse.
-var amount = regexp.MustCompile(`^([^=]+)=(\d{1,19}[a-zA-Z]{0,2})$`)
+// amountPattern does not match exponents, because a quantity with a long exponent is very slow to parse.
+var amountPattern = regexp.MustCompile(`^([^=]+)=(\d{1,19}[a-zA-Z]{0,2})$`)
 
-// parseAmounts reads "limits.memory=1Gi,pods=1".
+// parseAmounts parses a list such as "limits.memory=1Gi,pods=1". It skips invalid entries.
 func parseAmounts(text string) corev1.ResourceList {
-	all := corev1.ResourceList{}
-	for one := range strings.SplitSeq(text, ",") {
-		if found := amount.FindStringSubmatch(one); found != nil {
-			if q, err := resource.ParseQuantity(found[2]); err == nil {
-				all[corev1.ResourceName(found[1])] = q
+	amounts := corev1.ResourceList{}
+	for entry := range strings.SplitSeq(text, ",") {
+		if match := amountPattern.FindStringSubmatch(entry); match != nil {
+			if q, err := resource.ParseQuantity(match[2]); err == nil {
+				amounts[corev1.ResourceName(match[1])] = q
 			}
 		}
 	}
-	return all
+	return amounts
 }

@@ -15,93 +15,97 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// Checker asks the API server. It changes nothing.
+// Checker runs admission checks against the API server. It does not modify any object.
 type Checker struct {
-	Live client.Reader
-	// DryRun is only sent dry runs.
+	// APIReader lists ResourceQuotas and LimitRanges.
+	Live/*=>APIReader*/ client.Reader
+	// DryRun is the client for dry-run requests. It receives no other writes.
 	DryRun client.Writer
 }
 
-// Forecast is what is known about the next pods.
+// Forecast is the predicted admission result for the next pods of a StatefulSet.
 type Forecast struct {
-	// Verdict is for replacing the old pods one at a time, in any order.
+	// Verdict assumes that the old pods are replaced one at a time, in any order.
 	Verdict
-	// pod is the next pod after admission, and each what quotas count for it.
-	pod    *corev1.Pod
-	each   corev1.ResourceList
-	old    []*corev1.Pod
-	quotas []corev1.ResourceQuota
-	ranges []corev1.LimitRange
+	// pod is the next pod after admission, and podUsage is its quota usage.
+	pod         *corev1.Pod
+	podUsage    corev1.ResourceList
+	oldPods     []*corev1.Pod
+	quotas      []corev1.ResourceQuota
+	limitRanges []corev1.LimitRange
 }
 
-// Check finds out whether pods from the set's template can replace the old ones.
-func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, old []*corev1.Pod) (Forecast, error) {
-	pod, quotas, ranges := nextPod(set), &corev1.ResourceQuotaList{}, &corev1.LimitRangeList{}
-	noQuotas, noRanges := c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)
-	var answer answer
+// Check predicts whether pods from the StatefulSet's template can replace oldPods. It returns an error if
+// ResourceQuotas or LimitRanges cannot be listed. A missing permission or an oversized list is reported in the Verdict
+// instead.
+func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, oldPods []*corev1.Pod) (Forecast, error) {
+	pod, quotas, ranges := buildNextPod(set), &corev1.ResourceQuotaList{}, &corev1.LimitRangeList{}
+	quotasErr, rangesErr := c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)
+	var result dryRunResult
 	switch {
-	case bounds.TooLong(noRanges) || ranges.Continue != "": // a dry run would return all their defaults
-		answer.Verdict, ranges.Items = Verdict{TooManyRules, "LimitRanges"}, nil
-	case bounds.TooLong(noQuotas) || quotas.Continue != "":
-		answer.Verdict = Verdict{TooManyRules, "ResourceQuotas"}
+	case bounds.TooLong(rangesErr) || ranges.Continue != "": // The response to a dry run would contain the defaults of all LimitRanges.
+		result.Verdict, ranges.Items = Verdict{TooManyRules, "LimitRanges"}, nil
+	case bounds.TooLong(quotasErr) || quotas.Continue != "":
+		result.Verdict = Verdict{TooManyRules, "ResourceQuotas"}
 	default:
-		answer = c.dryRun(ctx, pod)
+		result = c.dryRun(ctx, pod)
 	}
 	capLimitRanges(ranges.Items)
-	for _, err := range []error{noQuotas, noRanges} {
+	for _, err := range []error{quotasErr, rangesErr} {
 		if err != nil && !bounds.TooLong(err) && !apierrors.IsForbidden(err) {
 			return Forecast{}, err
 		}
-		if err != nil && answer.Outcome == Accepted {
-			answer.Verdict = Verdict{NotChecked, err.Error()}
+		if err != nil && result.Outcome == Accepted {
+			result.Verdict = Verdict{NotChecked, err.Error()}
 		}
 	}
-	if !answer.admitted {
-		estimate(pod, ranges.Items, old)
+	if !result.admitted {
+		simulateAdmission(pod, ranges.Items, oldPods)
 	}
-	if i := slices.IndexFunc(quotas.Items, func(q corev1.ResourceQuota) bool { return q.Name == answer.quota.Name }); i < 0 {
-		quotas.Items = append(quotas.Items, answer.quota) // none, or one that cannot be listed here
-	} else if !inScope(quotas.Items[i], pod) {
-		pod.Spec.PriorityClassName = set.Spec.Template.Spec.PriorityClassName // the old pod's class was not the default
+	if i := slices.IndexFunc(quotas.Items, func(q corev1.ResourceQuota) bool { return q.Name == result.quota.Name }); i < 0 {
+		quotas.Items = append(quotas.Items, result.quota) // The quota is either empty or one that the list did not return.
+	} else if !isInScope(quotas.Items[i], pod) {
+		pod.Spec.PriorityClassName = set.Spec.Template.Spec.PriorityClassName // The old pod's PriorityClass was not the default.
 	}
-	f := Forecast{Verdict: answer.Verdict, pod: pod, each: usage(pod), old: old, quotas: quotas.Items, ranges: ranges.Items}
-	maps.Copy(f.each, answer.requested)
+	f := Forecast{Verdict: result.Verdict, pod: pod, podUsage: computePodUsage(pod), oldPods: oldPods, quotas: quotas.Items, limitRanges: ranges.Items}
+	maps.Copy(f.podUsage, result.requested)
 	f.checkQuotas()
 	return f, nil
 }
 
-// checkQuotas replaces any verdict that is less certain.
+// checkQuotas sets the verdict to ExceedsQuota if the calculated usage exceeds a quota. This overrides any less
+// certain verdict.
 func (f *Forecast) checkQuotas() {
 	if f.Outcome == ExceedsQuota || f.Outcome == BreaksLimitRange {
 		return
 	}
 	for _, q := range f.quotas {
-		if why := lacks(q, growth(q, f.each, f.old)); why != "" && inScope(q, f.pod) {
-			f.Verdict = Verdict{ExceedsQuota, why}
+		if message := checkQuota(q, peakUsageIncrease(q, f.podUsage, f.oldPods)); message != "" && isInScope(q, f.pod) {
+			f.Verdict = Verdict{ExceedsQuota, message}
 			return
 		}
 	}
 }
 
-// Requests are what a node must have for the next pod, with its sidecars and defaults.
+// Requests returns the total resource requests of the next pod, including sidecars and defaults.
 func (f *Forecast) Requests() corev1.ResourceList {
-	return podresources.PodRequests(capped(f.pod), podresources.PodResourcesOptions{})
+	return podresources.PodRequests(copyWithCappedAmounts(f.pod), podresources.PodResourcesOptions{})
 }
 
-// LargeEnough reports whether an empty node would have what a pod requests. It ignores selectors and taints,
-// which admission may change: a wrong no would stop all restarts.
-func LargeEnough(node *corev1.Node, requests corev1.ResourceList) bool {
+// CanFitOnNode reports whether the requests would fit on the node if it ran no other pods. It ignores selectors and
+// taints, because admission may change the pod's placement and a false negative would block all restarts.
+func LargeEnough /*=>CanFitOnNode*/ (node *corev1.Node, requests corev1.ResourceList) bool {
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		if has, known := node.Status.Allocatable[name]; known && has.Cmp(requests[name]) < 0 {
+		if allocatable, known := node.Status.Allocatable[name]; known && allocatable.Cmp(requests[name]) < 0 {
 			return false
 		}
 	}
 	return true
 }
 
-func (c Checker) list(ctx context.Context, namespace, what string, into client.ObjectList) error {
-	if err := c.Live.List(ctx, into, client.InNamespace(namespace), client.Limit(100)); err != nil {
-		return fmt.Errorf("list %s: %w", what, err)
+func (c Checker) list(ctx context.Context, namespace, kind string, result client.ObjectList) error {
+	if err := c.Live.List(ctx, result, client.InNamespace(namespace), client.Limit(100)); err != nil {
+		return fmt.Errorf("list %s: %w", kind, err)
 	}
 	return nil
 }

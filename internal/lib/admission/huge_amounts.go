@@ -8,14 +8,15 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// maxAmount is more than any cluster has of anything.
+// maxAmount is larger than any real amount of a resource.
 const maxAmount = 1e18
 
-// capAmounts comes before any arithmetic. A tenant may write 1e3000000, which takes seconds to compare or to print.
+// capAmounts limits each quantity to maxAmount, in place. Call it before any arithmetic: a tenant can specify
+// 1e3000000, which takes seconds to compare or print.
 func capAmounts(lists ...corev1.ResourceList) {
 	for _, list := range lists {
 		for name, amount := range list {
-			if amount.IsZero() { // 0e3000000 is as slow
+			if amount.IsZero() { // A zero written as 0e3000000 is equally slow.
 				list[name] = resource.Quantity{}
 			} else if math.Abs(amount.AsApproximateFloat64()) > maxAmount {
 				list[name] = *resource.NewQuantity(maxAmount, resource.DecimalSI)
@@ -32,19 +33,19 @@ func capLimitRanges(ranges []corev1.LimitRange) {
 	}
 }
 
-// capped returns a copy of a pod.
-func capped(pod *corev1.Pod) *corev1.Pod {
+// copyWithCappedAmounts returns a copy of the pod with capAmounts applied to all of its resource lists.
+func copyWithCappedAmounts(pod *corev1.Pod) *corev1.Pod {
 	pod = pod.DeepCopy()
 	capAmounts(pod.Spec.Overhead, pod.Status.AllocatedResources)
-	all := []*corev1.ResourceRequirements{pod.Spec.Resources, pod.Status.Resources}
+	requirements := []*corev1.ResourceRequirements{pod.Spec.Resources, pod.Status.Resources}
 	for _, c := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {
-		all = append(all, &c.Resources)
+		requirements = append(requirements, &c.Resources)
 	}
 	for _, s := range slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses) {
 		capAmounts(s.AllocatedResources)
-		all = append(all, s.Resources)
+		requirements = append(requirements, s.Resources)
 	}
-	for _, r := range all {
+	for _, r := range requirements {
 		if r != nil {
 			capAmounts(r.Requests, r.Limits)
 		}

@@ -6,55 +6,55 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// inScope reports whether a quota counts a pod.
-func inScope(q corev1.ResourceQuota, pod *corev1.Pod) bool {
-	return !slices.ContainsFunc(scopes(q), func(scope corev1.ScopedResourceSelectorRequirement) bool { return !matches(scope, pod.Spec) })
+// isInScope reports whether the quota applies to the pod.
+func isInScope(q corev1.ResourceQuota, pod *corev1.Pod) bool {
+	return !slices.ContainsFunc(scopeRequirements(q), func(scope corev1.ScopedResourceSelectorRequirement) bool { return !matchesPod(scope, pod.Spec) })
 }
 
-// countsClaims reports whether a quota counts the PVCs of members, which have no VolumeAttributesClass.
-func countsClaims(q corev1.ResourceQuota) bool {
-	return !slices.ContainsFunc(scopes(q), func(scope corev1.ScopedResourceSelectorRequirement) bool {
-		return scope.ScopeName != corev1.ResourceQuotaScopeVolumeAttributesClass || !selects(scope, "")
+// appliesToMemberPVCs reports whether the quota applies to member PVCs, which have no VolumeAttributesClass.
+func appliesToMemberPVCs(q corev1.ResourceQuota) bool {
+	return !slices.ContainsFunc(scopeRequirements(q), func(scope corev1.ScopedResourceSelectorRequirement) bool {
+		return scope.ScopeName != corev1.ResourceQuotaScopeVolumeAttributesClass || !matchesClass(scope, "")
 	})
 }
 
-func scopes(q corev1.ResourceQuota) (all []corev1.ScopedResourceSelectorRequirement) {
+func scopeRequirements(q corev1.ResourceQuota) (requirements []corev1.ScopedResourceSelectorRequirement) {
 	for _, scope := range q.Spec.Scopes {
-		all = append(all, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
+		requirements = append(requirements, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
 	}
 	if q.Spec.ScopeSelector != nil {
-		all = append(all, q.Spec.ScopeSelector.MatchExpressions...)
+		requirements = append(requirements, q.Spec.ScopeSelector.MatchExpressions...)
 	}
-	return all
+	return requirements
 }
 
-func matches(scope corev1.ScopedResourceSelectorRequirement, pod corev1.PodSpec) bool {
+func matchesPod(scope corev1.ScopedResourceSelectorRequirement, pod corev1.PodSpec) bool {
 	switch scope.ScopeName {
 	case corev1.ResourceQuotaScopeTerminating:
 		return pod.ActiveDeadlineSeconds != nil
 	case corev1.ResourceQuotaScopeNotTerminating:
 		return pod.ActiveDeadlineSeconds == nil
 	case corev1.ResourceQuotaScopeBestEffort:
-		return bestEffort(pod)
+		return isBestEffort(pod)
 	case corev1.ResourceQuotaScopeNotBestEffort:
-		return !bestEffort(pod)
+		return !isBestEffort(pod)
 	case corev1.ResourceQuotaScopePriorityClass:
-		return selects(scope, pod.PriorityClassName)
+		return matchesClass(scope, pod.PriorityClassName)
 	case corev1.ResourceQuotaScopeCrossNamespacePodAffinity:
-		return crossesNamespaces(pod.Affinity)
+		return hasCrossNamespaceAffinity(pod.Affinity)
 	default:
 		return false
 	}
 }
 
-func bestEffort(pod corev1.PodSpec) bool {
+func isBestEffort(pod corev1.PodSpec) bool {
 	return !slices.ContainsFunc(slices.Concat(pod.Containers, pod.InitContainers), func(c corev1.Container) bool {
 		r := c.Resources
 		return !r.Requests.Cpu().IsZero() || !r.Requests.Memory().IsZero() || !r.Limits.Cpu().IsZero() || !r.Limits.Memory().IsZero()
 	})
 }
 
-func selects(scope corev1.ScopedResourceSelectorRequirement, class string) bool {
+func matchesClass(scope corev1.ScopedResourceSelectorRequirement, class string) bool {
 	switch scope.Operator {
 	case corev1.ScopeSelectorOpIn:
 		return slices.Contains(scope.Values, class)
@@ -67,7 +67,7 @@ func selects(scope corev1.ScopedResourceSelectorRequirement, class string) bool 
 	}
 }
 
-func crossesNamespaces(affinity *corev1.Affinity) bool {
+func hasCrossNamespaceAffinity(affinity *corev1.Affinity) bool {
 	if affinity == nil {
 		return false
 	}

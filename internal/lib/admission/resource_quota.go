@@ -11,10 +11,11 @@ import (
 	podresources "k8s.io/component-helpers/resource"
 )
 
-// lacks says for which of the needed resources a quota has no room; empty if it has room for all.
-func lacks(q corev1.ResourceQuota, needed Usage) string {
+// checkQuota returns a message about the first resource for which the needed amount would exceed the quota, or "" if
+// all amounts fit.
+func checkQuota(q corev1.ResourceQuota, needed Usage) string {
 	capAmounts(q.Status.Hard, q.Status.Used)
-	for _, name := range slices.Sorted(maps.Keys(needed)) { // the same answer each time: it goes into a status
+	for _, name := range slices.Sorted(maps.Keys(needed)) { // The message is written to a status, so it must be deterministic.
 		hard, limited := q.Status.Hard[name]
 		used, total := q.Status.Used[name], needed[name].DeepCopy()
 		if total.Add(used); limited && total.Cmp(hard) > 0 {
@@ -24,52 +25,53 @@ func lacks(q corev1.ResourceQuota, needed Usage) string {
 	return ""
 }
 
-// growth is the most that a quota must have free while the old pods are replaced by pods that use each.
-// It is zero or less where no pod grows: a quota that was lowered below what is used may refuse even those.
-func growth(q corev1.ResourceQuota, each corev1.ResourceList, old []*corev1.Pod) Usage {
-	most := Usage{}
-	for _, pod := range old {
+// peakUsageIncrease returns the largest amounts that must be free in the quota while each old pod is replaced by a pod
+// that uses podUsage. An amount is zero or negative if no pod grows. Such amounts still matter, because a quota that
+// was lowered below its current usage can reject even these pods.
+func peakUsageIncrease(q corev1.ResourceQuota, podUsage corev1.ResourceList, oldPods []*corev1.Pod) Usage {
+	peak := Usage{}
+	for _, pod := range oldPods {
 		var freed corev1.ResourceList
-		if inScope(q, pod) {
-			freed = usage(pod)
+		if isInScope(q, pod) {
+			freed = computePodUsage(pod)
 		}
 		for name := range q.Status.Hard {
-			more := each[name].DeepCopy()
-			if more.IsZero() {
+			increase := podUsage[name].DeepCopy()
+			if increase.IsZero() {
 				continue
 			}
-			more.Sub(freed[name])
-			before, seen := most[name]
-			if before.Sign() > 0 && more.Sign() > 0 {
-				more.Add(before)
+			increase.Sub(freed[name])
+			previousPeak, seen := peak[name]
+			if previousPeak.Sign() > 0 && increase.Sign() > 0 {
+				increase.Add(previousPeak)
 			}
-			if !seen || more.Cmp(before) > 0 {
-				most[name] = more
+			if !seen || increase.Cmp(previousPeak) > 0 {
+				peak[name] = increase
 			}
 		}
 	}
-	return most
+	return peak
 }
 
-// usage is what quotas count for a pod, under each name that they have for it.
-func usage(pod *corev1.Pod) corev1.ResourceList {
+// computePodUsage returns the quota usage of a pod, under every resource name that a quota can use for it.
+func computePodUsage(pod *corev1.Pod) corev1.ResourceList {
 	one := resource.MustParse("1")
-	all := corev1.ResourceList{"count/pods": one}
+	amounts := corev1.ResourceList{"count/pods": one}
 	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
-		return all
+		return amounts
 	}
-	all[corev1.ResourcePods] = one
-	pod = capped(pod)
+	amounts[corev1.ResourcePods] = one
+	pod = copyWithCappedAmounts(pod)
 	options := podresources.PodResourcesOptions{UseStatusResources: true}
 	for name, amount := range podresources.PodRequests(pod, options) {
-		all["requests."+name] = amount
-		if !strings.Contains(string(name), "/") { // an extended resource has no short name
-			all[name] = amount
+		amounts["requests."+name] = amount
+		if !strings.Contains(string(name), "/") { // Quotas count an extended resource only with the "requests." prefix.
+			amounts[name] = amount
 		}
 	}
 	limits := podresources.PodLimits(pod, options)
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		all["limits."+name] = limits[name]
+		amounts["limits."+name] = limits[name]
 	}
-	return all
+	return amounts
 }

@@ -8,44 +8,45 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// VolumesLack says which quota has no room for that many new PVCs beside the old ones, and for the objects that
-// come with them; empty if all have. verified: the Job that verified the backup stays, with its pod, and another one follows.
-func (f *Forecast) VolumesLack(replicas int, size resource.Quantity, class *string, verified bool) string {
+// CheckRestorePVCQuotas checks whether one new PVC per replica, and the objects that a restore creates with them, fit
+// in addition to the old PVCs. It returns a message about the first exceeded quota, or "" if there is none.
+// hasVerifyJob means that the Job that verified the backup and its pod still exist when the next Job is created.
+func (f *Forecast) VolumesLack /*=>CheckRestorePVCQuotas*/ (replicas int, size resource.Quantity, class *string, hasVerifyJob bool) string {
 	needed := Usage{}
 	needed.AddClaims(replicas, size, class)
-	needed.AddObjects(0, "count/statefulsets.apps") // it is created again, which a lowered quota refuses
-	if verified {
+	needed.AddObjects(0, "count/statefulsets.apps") // The StatefulSet is recreated, which fails if the quota was lowered below its usage.
+	if hasVerifyJob {
 		needed.AddObjects(1, "count/jobs.batch", "count/pods")
 	}
-	return f.claimsLack(needed)
+	return f.checkPVCQuotas(needed)
 }
 
-// PodsLack says which quota has no room for that many new pods and the pod of a Job, once all old pods
-// are gone; empty if all have.
-func (f *Forecast) PodsLack(replicas int, job corev1.PodSpec) string {
-	beside := &corev1.Pod{Spec: *job.DeepCopy()}
-	estimate(beside, f.ranges, nil)
+// CheckRestorePodQuotas checks whether one new pod per replica and the pod of a Job fit after all old pods are
+// deleted. It returns a message about the first exceeded quota, or "" if there is none.
+func (f *Forecast) PodsLack /*=>CheckRestorePodQuotas*/ (replicas int, job corev1.PodSpec) string {
+	jobPod := &corev1.Pod{Spec: *job.DeepCopy()}
+	simulateAdmission(jobPod, f.limitRanges, nil)
 	for _, q := range f.quotas {
 		needed := Usage{}
-		if inScope(q, f.pod) {
-			needed.addEach(replicas, f.each)
+		if isInScope(q, f.pod) {
+			needed.addResources(replicas, f.podUsage)
 		}
-		if inScope(q, beside) {
-			needed.addEach(1, usage(beside))
+		if isInScope(q, jobPod) {
+			needed.addResources(1, computePodUsage(jobPod))
 		}
-		for _, pod := range f.old {
-			if inScope(q, pod) {
-				needed.addEach(-1, usage(pod))
+		for _, pod := range f.oldPods {
+			if isInScope(q, pod) {
+				needed.addResources(-1, computePodUsage(pod))
 			}
 		}
-		if why := lacks(q, needed); why != "" {
-			return why
+		if message := checkQuota(q, needed); message != "" {
+			return message
 		}
 	}
 	return ""
 }
 
-// CheckStatefulSet says whether a StatefulSet can be created again, once it is deleted.
+// CheckStatefulSet predicts whether the StatefulSet can be recreated after it is deleted.
 func (c Checker) CheckStatefulSet(ctx context.Context, set *appsv1.StatefulSet) Verdict {
 	return c.dryRun(ctx, set.DeepCopy()).Verdict
 }

@@ -5,38 +5,40 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// Usage is what objects take of a quota, under each name that a quota has for it.
+// Usage is the quota usage of a set of objects, under every resource name that a quota can use for it.
 type Usage corev1.ResourceList
 
-// Add counts an amount so many times.
-func (u Usage) Add(times int, each resource.Quantity, names ...corev1.ResourceName) {
+// Add adds count times amount to each of the named resources.
+func (u Usage) Add(count int, amount resource.Quantity, names ...corev1.ResourceName) {
 	for _, name := range names {
-		sum := each.DeepCopy()
-		sum.Mul(int64(times))
+		sum := amount.DeepCopy()
+		sum.Mul(int64(count))
 		sum.Add(u[name])
 		u[name] = sum
 	}
 }
 
-// AddObjects counts so many objects.
+// AddObjects adds count to each of the named object counts.
 func (u Usage) AddObjects(count int, names ...corev1.ResourceName) {
 	u.Add(count, resource.MustParse("1"), names...)
 }
 
-// AddClaims counts so many PVCs. A nil class is not known.
-func (u Usage) AddClaims(count int, size resource.Quantity, class *string) {
+// AddPVCs adds the usage of count PVCs of the given size. A nil class means that the StorageClass is unknown, so no
+// per-class usage is added.
+func (u Usage) AddClaims /*=>AddPVCs*/ (count int, size resource.Quantity, class *string) {
 	u.AddObjects(count, "persistentvolumeclaims", "count/persistentvolumeclaims")
 	u.Add(count, size, "requests.storage")
 	if class != nil {
-		ofClass := corev1.ResourceName(*class + ".storageclass.storage.k8s.io/")
-		u.AddObjects(count, ofClass+"persistentvolumeclaims")
-		u.Add(count, size, ofClass+"requests.storage")
+		classPrefix := corev1.ResourceName(*class + ".storageclass.storage.k8s.io/")
+		u.AddObjects(count, classPrefix+"persistentvolumeclaims")
+		u.Add(count, size, classPrefix+"requests.storage")
 	}
 }
 
-// addEach subtracts only from what is counted already: a quota refuses no object for a resource that the object does not use.
-func (u Usage) addEach(count int, each corev1.ResourceList) {
-	for name, amount := range each {
+// addResources adds count times each amount. A negative count subtracts only from resources that are already in u,
+// because a quota never rejects an object for a resource that the object does not use.
+func (u Usage) addResources(count int, amounts corev1.ResourceList) {
+	for name, amount := range amounts {
 		if _, used := u[name]; used || count > 0 && !amount.IsZero() {
 			u.Add(count, amount, name)
 		}

@@ -2,7 +2,7 @@ package admission
 
 import "fmt"
 
-// Outcome is what would happen to a new pod.
+// Outcome classifies the predicted result of creating a new pod.
 type Outcome string
 
 // The outcomes of a check.
@@ -11,26 +11,27 @@ const (
 	ExceedsNodes     Outcome = "ExceedsNodes"
 	ExceedsQuota     Outcome = "ExceedsQuota"
 	BreaksLimitRange Outcome = "BreaksLimitRange"
-	// ClaimBreaksLimitRange: the pod would get no new PVC.
-	ClaimBreaksLimitRange Outcome = "ClaimBreaksLimitRange"
-	// Rejected by anything else: Pod Security, an admission policy, a webhook, a missing PriorityClass.
+	// PVCBreaksLimitRange means that a LimitRange would reject the pod's new PVC.
+	ClaimBreaksLimitRange/*=>PVCBreaksLimitRange*/ Outcome = "ClaimBreaksLimitRange"
+	// Rejected covers all other rejections, such as by Pod Security, an admission policy, a webhook or a missing
+	// PriorityClass.
 	Rejected Outcome = "Rejected"
-	// NoAnswer: the API server could not decide. It may later.
+	// NoAnswer means that the API server could not decide. A retry may succeed.
 	NoAnswer Outcome = "NoAnswer"
-	// TooManyRules: the LimitRanges or the ResourceQuotas are too long to be read. Why names the kind.
+	// TooManyRules means that the list of LimitRanges or ResourceQuotas is too large to read. Verdict.Message is the kind.
 	TooManyRules Outcome = "TooManyRules"
-	// NotChecked: no refusal was found, but the caller lacks a right that the check needs.
+	// NotChecked means that no rejection was found, but the caller lacks a permission that the check needs.
 	NotChecked Outcome = "NotChecked"
 )
 
 // Verdict is the result of a check.
 type Verdict struct {
 	Outcome Outcome
-	// Why is a clause for people, where the outcome does not say it all.
-	Why string
+	// Message is a human-readable clause with details. It is empty if the outcome needs none.
+	Why/*=>Message*/ string
 }
 
-// Explain says why a new pod may not start, and what to do. The text follows the word "because".
+// Explain returns why a new pod may fail to start, and how to fix that. The text is worded to follow "because".
 func (v Verdict) Explain() string {
 	const resources = "spec.podTemplate.resources"
 	switch v.Outcome {

@@ -2,58 +2,56 @@ package bounds
 
 import "time"
 
-// What an answer may be. Nine members with the longest names that Kubernetes takes
-// make a report, or a member list, of 6 KiB with 150 parts.
+// Limits on a response from an agent or from etcd. For comparison, the report or member list of nine members with the
+// longest names that Kubernetes allows has 6 KiB and 150 values.
 const (
-	// MaxAnswer is the size of an answer in bytes, after decompression.
-	MaxAnswer = 64 << 10
-	// MaxParts is how many values an answer may have: an empty one takes two bytes
-	// on the wire and a hundred and more in memory.
-	MaxParts = 2048
-	// MaxItems is the length of each list in an answer.
+	// MaxResponseBytes is the maximum size of a response after decompression.
+	MaxAnswer = /*=>MaxResponseBytes*/ 64 << 10
+	// MaxValues is the maximum number of values in a response. An empty value takes two bytes on the wire, but a
+	// hundred or more in memory.
+	MaxValues = 2048
+	// MaxItems is the maximum length of each list in a response.
 	MaxItems = 64
-	// MaxText is the length of each text in bytes: as much as an Event, or the status of a
-	// member, can say.
-	MaxText = 1024
-	// MaxHeader is the size of an answer's header in bytes. An error of gRPC is one.
-	MaxHeader = 16 << 10
+	// MaxTextBytes is the maximum length of each string. It matches the limit of a message in an Event or in a
+	// member's status.
+	MaxText = /*=>MaxTextBytes*/ 1024
+	// MaxHeaderBytes is the maximum size of the headers. It also limits gRPC errors, which are sent as headers.
+	MaxHeader = /*=>MaxHeaderBytes*/ 16 << 10
 )
 
-// MaxSecret is how much of a Secret's data is kept: a bundle of all public authorities
-// is smaller.
-const MaxSecret = 256 << 10
+// MaxSecretBytes limits how much data of one Secret is kept in memory. A bundle of all public CAs is smaller.
+const MaxSecret = /*=>MaxSecretBytes*/ 256 << 10
 
-// MaxSecrets is how many bytes of one namespace's Secrets are kept, with their keys and annotations:
-// enough for hundreds of clusters. Further ones are read each time they are needed.
-const MaxSecrets = 16 << 20
+// MaxSecretCacheBytes limits the cached Secrets of one namespace, including their keys and annotations. It is enough
+// for hundreds of clusters. Secrets that do not fit are read each time they are needed.
+const MaxSecrets = /*=>MaxSecretCacheBytes*/ 16 << 20
 
-// How long a call may take as a whole, whatever arrives meanwhile: one hung cluster
-// must not hold a worker. What changes something is answered once it is durable on a
-// disk, or on a quorum of disks, and may have been done when it fails: it is given
-// longer.
+// Timeouts for a complete call, even if data keeps arriving, so that one unresponsive cluster cannot block a worker.
+// Writes get more time, because they return only after the change is durable on one disk or a quorum of disks, and
+// because a failed write may still have been applied.
 const (
-	AskAgent   = time.Second
-	TellAgent  = 5 * time.Second
-	AskEtcd    = 2 * time.Second
-	ChangeEtcd = 5 * time.Second
-	// HashKeys is for all members of a drill's cluster, which read all their keys one after the other: 8 GiB take about 20 s each.
-	HashKeys = 3 * time.Minute
+	AskAgent         = /*=>AgentReadTimeout*/ time.Second
+	TellAgent        = /*=>AgentWriteTimeout*/ 5 * time.Second
+	EtcdReadTimeout  = 2 * time.Second
+	EtcdWriteTimeout = 5 * time.Second
+	// HashKeysTimeout covers all members of a drill's cluster, which hash their keys one member at a time. Hashing 8
+	// GiB takes about 20 s per member.
+	HashKeys = /*=>HashKeysTimeout*/ 3 * time.Minute
 )
 
-// What a connection may bring, asked for or not: first a burst, then bytes a second.
-// A cluster that is being formed is asked twenty times a second, which makes 120 KiB.
+// The rate limit for data received on one connection, whether requested or not. For comparison, a bootstrapping
+// cluster is queried twenty times per second, which amounts to 120 KiB/s.
 const (
-	burst     = 1 << 20
-	perSecond = 256 << 10
+	burstBytes     = 1 << 20
+	bytesPerSecond = 256 << 10
 )
 
-// MaxEvents is the size of a list of Events in bytes: whoever may write to a namespace
-// makes each as long as a megabyte, in any number.
-const MaxEvents = 1 << 20
+// MaxEventListBytes is the maximum size of a list of Events or ResourceQuotas. A user with write access to a namespace
+// can create any number of Events of a megabyte each.
+const MaxEvents = /*=>MaxEventListBytes*/ 1 << 20
 
-// How often one cluster is looked at: as often as it wants for a while, then so many times
-// a second. A rollout of nine members takes half as many.
+// The rate limit for reconciles of one cluster. A rollout of nine members uses half of the burst.
 const (
-	Passes          = 1000
-	PassesPerSecond = 2
+	Passes          = /*=>ReconcileBurst*/ 1000
+	PassesPerSecond = /*=>ReconcilesPerSecond*/ 2
 )

@@ -9,27 +9,27 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// Dial connects to a pod. The connection ends when it brings more than any answer
-// needs.
+// Dial opens a TCP connection to a pod. The connection is closed if the pod sends data faster than legitimate
+// responses require.
 func Dial(ctx context.Context, address string) (net.Conn, error) {
 	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	return &metered{c, rate.NewLimiter(perSecond, burst)}, nil
+	return &rateLimitedConn{c, rate.NewLimiter(bytesPerSecond, burstBytes)}, nil
 }
 
 var errFlood = errors.New("it sends more than it was asked for")
 
-type metered struct {
+type rateLimitedConn struct {
 	net.Conn
-	left *rate.Limiter
+	limiter *rate.Limiter
 }
 
 // Read implements io.Reader.
-func (m *metered) Read(p []byte) (int, error) {
+func (m *rateLimitedConn) Read(p []byte) (int, error) {
 	n, err := m.Conn.Read(p)
-	if !m.left.AllowN(time.Now(), n) {
+	if !m.limiter.AllowN(time.Now(), n) {
 		_ = m.Close()
 		return 0, errFlood
 	}

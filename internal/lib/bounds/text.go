@@ -6,10 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// Text is a text from outside as it may stand in conditions, Events and logs: in
-// valid UTF-8, on one line, without what is not printed or changes the direction of
-// writing, and not longer than MaxText.
-func Text(s string) string {
+// SanitizeText makes untrusted text safe for conditions, Events and logs. The result is one line of valid UTF-8 of at
+// most MaxTextBytes. Non-printable characters, including those that change the writing direction, become spaces.
+func Text /*=>SanitizeText*/ (s string) string {
 	return Cut(strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
 			return r
@@ -18,8 +17,9 @@ func Text(s string) string {
 	}, Cut(s, 4*MaxText)), MaxText)
 }
 
-// Cut shortens a text to n bytes, at the end of a character.
-func Cut(s string, n int) string {
+// Truncate shortens s to at most n bytes without splitting a character. A shortened string ends with "...", so n must
+// be at least 3.
+func Cut /*=>Truncate*/ (s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
@@ -30,18 +30,19 @@ func Cut(s string, n int) string {
 	return s[:n] + "..."
 }
 
-// Error is err with its words as Text. errors.Is and errors.As find what they did.
-func Error(err error) error {
+// SanitizeError wraps err and applies SanitizeText to its message. errors.Is and errors.As still see the original
+// error. It returns nil if err is nil.
+func Error /*=>SanitizeError*/ (err error) error {
 	if err == nil {
 		return nil
 	}
-	return &told{err, Text(err.Error())}
+	return &sanitizedError{err, Text(err.Error())}
 }
 
-type told struct {
-	cause error
-	words string
+type sanitizedError struct {
+	cause   error
+	message string
 }
 
-func (t *told) Error() string { return t.words }
-func (t *told) Unwrap() error { return t.cause }
+func (e *sanitizedError) Error() string { return e.message }
+func (e *sanitizedError) Unwrap() error { return e.cause }

@@ -1,5 +1,3 @@
-// Package etcd holds the vocabulary of an etcd cluster: members, their IDs,
-// versions and the arithmetic of quorum. It imports nothing but the standard
-// library, so that every other package, the pure planner included, can speak
-// in these terms.
+// Package etcd defines the basic types of an etcd cluster: members, IDs, versions and quorum arithmetic. It imports
+// only the standard library, so that every package can use it, including the pure planner.
 package etcd

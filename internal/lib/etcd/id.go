@@ -5,16 +5,15 @@ import (
 	"strconv"
 )
 
-// MemberID identifies a member for ever. An ID that was removed never comes
-// back; a replacement gets a new one. Zero means "not known".
+// MemberID permanently identifies a member. The ID of a removed member is never reused, so a replacement gets a new
+// one. Zero means unknown.
 type MemberID uint64
 
-// ClusterID identifies a cluster: etcd derives it from the token and the peer
-// URLs of its bootstrap. Zero means "not known".
+// ClusterID identifies a cluster. etcd derives it from the initial cluster token and peer URLs. Zero means unknown.
 type ClusterID uint64
 
-// MemberName is the name a member gave itself when it first started; empty
-// until then. Quorate starts each member under the name of its pod.
+// MemberName is the name that a member publishes when it first starts, and is empty until then. Quorate names each
+// member after its pod.
 type MemberName string
 
 // PodName is the name of the Kubernetes pod in which a member runs.
@@ -23,10 +22,10 @@ type PodName string
 // String returns the ID as etcd prints it: lower-case hexadecimal.
 func (id MemberID) String() string { return strconv.FormatUint(uint64(id), 16) }
 
-// MarshalText encodes the ID in hexadecimal: JSON numbers lose 64-bit IDs.
+// MarshalText encodes the ID in hexadecimal, because JSON numbers lose precision for 64-bit values.
 func (id MemberID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText decodes what MarshalText wrote.
+// UnmarshalText decodes a hexadecimal ID.
 func (id *MemberID) UnmarshalText(text []byte) error {
 	n, err := strconv.ParseUint(string(text), 16, 64)
 	if err != nil {
@@ -39,10 +38,10 @@ func (id *MemberID) UnmarshalText(text []byte) error {
 // String returns the ID as etcd prints it: lower-case hexadecimal.
 func (id ClusterID) String() string { return strconv.FormatUint(uint64(id), 16) }
 
-// MarshalText encodes the ID in hexadecimal: JSON numbers lose 64-bit IDs.
+// MarshalText encodes the ID in hexadecimal, because JSON numbers lose precision for 64-bit values.
 func (id ClusterID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText decodes what MarshalText wrote.
+// UnmarshalText decodes a hexadecimal ID.
 func (id *ClusterID) UnmarshalText(text []byte) error {
 	n, err := strconv.ParseUint(string(text), 16, 64)
 	if err != nil {

@@ -12,7 +12,7 @@ func TestIDText(t *testing.T) {
 		text string
 	}{
 		{0, "0"}, {10, "a"}, {0x8e9e05c52164694d, "8e9e05c52164694d"}, {math.MaxUint64, "ffffffffffffffff"},
-		{1 << 53, "20000000000000"}, {1<<53 + 1, "20000000000001"}, // where JSON numbers begin to lie
+		{1 << 53, "20000000000000"}, {1<<53 + 1, "20000000000001"}, // JSON numbers lose precision above 2^53.
 	} {
 		if got := MemberID(c.id).String(); got != c.text {
 			t.Errorf("MemberID(%d) = %q, want %q", c.id, got, c.text)
@@ -53,6 +53,6 @@ func TestIDTextRefused(t *testing.T) {
 	}
 	var id MemberID
 	if err := json.Unmarshal([]byte("123"), &id); err == nil {
-		t.Error("a JSON number was taken for an ID")
+		t.Error("a JSON number was accepted as an ID")
 	}
 }

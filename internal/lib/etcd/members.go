@@ -11,12 +11,11 @@ type Member struct {
 	IsLearner  bool       `json:"isLearner,omitempty"`
 }
 
-// Started reports whether the member has ever published itself: that gives it
-// its client URLs. The name says nothing: one that was added has none until
-// then, and a founding member has its own from the bootstrap on.
+// Started reports whether the member has ever started and published its client URLs. The name is not a reliable sign:
+// an added member has no name until it starts, but an initial member has one from the bootstrap.
 func (m Member) Started() bool { return len(m.ClientURLs) > 0 }
 
-// Members is a member list. Its order means nothing: match by ID or peer URL.
+// Members is a member list in arbitrary order. Find members by ID or peer URL, never by position.
 type Members []Member
 
 // Voters returns the members that count towards quorum.

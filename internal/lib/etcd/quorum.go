@@ -1,10 +1,10 @@
 package etcd
 
-// Quorum returns how many of n voters must agree: a majority. Of no voters it
-// is 1, so that an empty configuration never counts as having quorum.
+// Quorum returns the size of a majority of n voters. It returns 1 for zero voters, so that an empty configuration
+// never has quorum.
 func Quorum(n int) int { return n/2 + 1 }
 
-// FaultTolerance returns how many of n voters may fail with quorum kept.
+// FaultTolerance returns how many of n voters can fail without losing quorum.
 func FaultTolerance(n int) int {
 	if n < 1 {
 		return 0

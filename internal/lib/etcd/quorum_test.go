@@ -22,10 +22,10 @@ func TestQuorum(t *testing.T) {
 	}
 }
 
-func TestNobodyHasNoQuorum(t *testing.T) {
+func TestNoQuorumWithoutVoters(t *testing.T) {
 	for _, healthy := range []int{-1, 0, 1, 3} {
 		if HasQuorum(healthy, 0) || HasQuorum(healthy, -1) {
-			t.Errorf("%d healthy of none are no quorum", healthy)
+			t.Errorf("HasQuorum is true for %d healthy voters of an empty configuration", healthy)
 		}
 	}
 	if got := FaultTolerance(-1); got != 0 {
@@ -33,15 +33,15 @@ func TestNobodyHasNoQuorum(t *testing.T) {
 	}
 }
 
-// Two quorums of one configuration always share a voter, and so do quorums of
-// configurations that differ by one: what makes one change at a time safe.
+// TestQuorumsIntersect verifies that any two quorums share a voter, both within one configuration and between
+// configurations that differ by one voter. This is why changing one member at a time is safe.
 func TestQuorumsIntersect(t *testing.T) {
 	for n := 1; n <= 9; n++ {
 		if 2*Quorum(n) <= n {
-			t.Errorf("two quorums of %d need not meet", n)
+			t.Errorf("two quorums of %d can be disjoint", n)
 		}
 		if Quorum(n)+Quorum(n+1) <= n+1 {
-			t.Errorf("quorums of %d and %d need not meet", n, n+1)
+			t.Errorf("quorums of %d and %d can be disjoint", n, n+1)
 		}
 	}
 }

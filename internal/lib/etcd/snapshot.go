@@ -1,10 +1,11 @@
 package etcd
 
-// etcd sends a snapshot in messages of a few bytes more than 32 KiB, and for each of them gRPC clears a buffer
-// of 1 MiB at both ends. Quorate's members send larger ones to a client that asks for them.
+// etcd streams a snapshot in messages slightly larger than 32 KiB, and gRPC clears a 1 MiB buffer for each message at
+// both ends. Quorate's members send larger chunks if the client requests them.
 const (
-	// LargePieces is the gRPC metadata by which a client asks. Plain etcd ignores it.
-	LargePieces = "quorate-large-pieces"
-	// MaxPiece is the size of a large message at most, in bytes. With 1 MiB a backup is faster, and its Job takes 7 MiB more.
-	MaxPiece = 256 << 10
+	// LargeChunksMetadataKey is the gRPC metadata key with which a client requests large chunks. Upstream etcd ignores it.
+	LargePieces = /*=>LargeChunksMetadataKey*/ "quorate-large-pieces"
+	// MaxChunkBytes is the maximum size of a large message. With 1 MiB, a backup would be faster but its Job would use
+	// 7 MiB more memory.
+	MaxPiece = /*=>MaxChunkBytes*/ 256 << 10
 )

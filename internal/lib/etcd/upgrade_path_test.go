@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-func TestStep(t *testing.T) {
+func TestValidateVersionChange(t *testing.T) {
 	t.Parallel()
-	for _, tc := range []struct{ from, to, refusal string }{
+	for _, tc := range []struct{ from, to, wantErr string }{
 		{"3.7.2", "3.7.3", ""},
 		{"3.7.3", "3.7.2", ""},
 		{"3.5.26", "3.6.16", ""},
@@ -29,8 +29,8 @@ func TestStep(t *testing.T) {
 			t.Fatal(err1, err2)
 		}
 		err := etcd.Step(from, to)
-		if (err == nil) != (tc.refusal == "") || err != nil && !strings.Contains(err.Error(), tc.refusal) {
-			t.Errorf("%s to %s: %v, want %q", from, to, err, tc.refusal)
+		if (err == nil) != (tc.wantErr == "") || err != nil && !strings.Contains(err.Error(), tc.wantErr) {
+			t.Errorf("%s to %s: %v, want %q", from, to, err, tc.wantErr)
 		}
 	}
 }

@@ -13,7 +13,7 @@ type Version struct{ Major, Minor, Patch int }
 
 var versionPattern = regexp.MustCompile(`^(\d{1,3})\.(\d{1,3})\.(\d{1,3})$`)
 
-// ParseVersion reads a full release such as "3.7.3": no "v", no suffix.
+// ParseVersion parses a full version such as "3.7.3". It rejects a "v" prefix and any suffix.
 func ParseVersion(s string) (Version, error) {
 	parts := versionPattern.FindStringSubmatch(s)
 	if parts == nil {
@@ -21,7 +21,7 @@ func ParseVersion(s string) (Version, error) {
 	}
 	var n [3]int
 	for i := range n {
-		n[i], _ = strconv.Atoi(parts[i+1]) // at most three digits, by the pattern
+		n[i], _ = strconv.Atoi(parts[i+1]) // Atoi cannot fail, because the pattern allows at most three digits.
 	}
 	return Version{n[0], n[1], n[2]}, nil
 }
@@ -40,8 +40,8 @@ func (v Version) Compare(w Version) int {
 // supportedLines are the release lines that member images are built for.
 var supportedLines = []string{"3.5", "3.6", "3.7"}
 
-// SupportedLines returns the release lines that this Quorate can run, oldest first.
+// SupportedLines returns the release lines that this build of Quorate can run, oldest first.
 func SupportedLines() []string { return slices.Clone(supportedLines) }
 
-// Supported reports whether this Quorate can run the version.
+// Supported reports whether this build of Quorate can run the version.
 func (v Version) Supported() bool { return slices.Contains(supportedLines, v.Line()) }

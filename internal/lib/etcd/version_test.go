@@ -26,7 +26,7 @@ func TestParseVersion(t *testing.T) {
 		"-3.7.3", "3.7.3.1", "1000.0.0", "3.7.99999999999999999999", "٣.٧.٣", "latest",
 	} {
 		if got, err := ParseVersion(in); err == nil || !strings.Contains(err.Error(), "major.minor.patch") {
-			t.Errorf("ParseVersion(%q) = %v, %v, want a refusal that says what is wanted", in, got, err)
+			t.Errorf("ParseVersion(%q) = %v, %v, want an error that names the expected format", in, got, err)
 		}
 	}
 }

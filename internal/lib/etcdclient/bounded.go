@@ -15,47 +15,48 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// bounded are the options of a connection to a member that may be hostile. Nothing
-// but its own address is dialed, whatever it answers.
-func bounded(endpoint string) []grpc.DialOption {
+// boundedDialOptions returns the options for a connection to a member that may be hostile. They limit the size of
+// responses, and ensure that only endpoint is dialed, regardless of the member's responses.
+func boundedDialOptions(endpoint string) []grpc.DialOption {
 	return []grpc.DialOption{
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-			at, err := url.Parse(endpoint)
+			endpointURL, err := url.Parse(endpoint)
 			if err != nil {
 				return nil, err
 			}
-			return bounds.Dial(ctx, at.Host)
+			return bounds.Dial(ctx, endpointURL.Host)
 		}),
 		grpc.WithMaxHeaderListSize(bounds.MaxHeader),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(bounds.MaxAnswer), grpc.ForceCodecV2(codec{encoding.GetCodecV2(proto.Name)})),
-		grpc.WithChainUnaryInterceptor(clean),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(bounds.MaxAnswer), grpc.ForceCodecV2(boundedCodec{encoding.GetCodecV2(proto.Name)})),
+		grpc.WithChainUnaryInterceptor(sanitizeErrors),
 	}
 }
 
-// clean bounds what an error says. Its details are left out: nobody reads them.
-func clean(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
+// sanitizeErrors is an interceptor that sanitizes the message of a gRPC error. It drops the status details, which no
+// caller uses.
+func sanitizeErrors(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 	err := invoke(ctx, method, req, reply, cc, opts...)
 	if err == nil {
 		return nil
 	}
-	said := status.Convert(err)
-	return status.Error(said.Code(), bounds.Text(said.Message()))
+	grpcStatus := status.Convert(err)
+	return status.Error(grpcStatus.Code(), bounds.Text(grpcStatus.Message()))
 }
 
-// codec counts the parts of a message before it makes them.
-type codec struct{ encoding.CodecV2 }
+// boundedCodec rejects a message with too many fields before it allocates memory for them.
+type boundedCodec struct{ encoding.CodecV2 }
 
 // Unmarshal implements encoding.CodecV2.
-func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
-	parts := 0
-	for rest := data.Materialize(); len(rest) > 0; parts++ {
+func (c boundedCodec) Unmarshal(data mem.BufferSlice, v any) error {
+	fieldCount := 0
+	for rest := data.Materialize(); len(rest) > 0; fieldCount++ {
 		_, _, n := protowire.ConsumeField(rest)
 		if n < 0 {
 			return protowire.ParseError(n)
 		}
 		rest = rest[n:]
 	}
-	if err := bounds.Parts(parts); err != nil {
+	if err := bounds.CheckValueCount(fieldCount); err != nil {
 		return err
 	}
 	return c.CodecV2.Unmarshal(data, v)

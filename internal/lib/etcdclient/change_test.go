@@ -7,11 +7,11 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// A real cluster is told to go back a release line, and not to: each once more
-// than it takes. What etcd refuses is an error.
+// TestDowngradeOfARealCluster verifies that Downgrade and CancelDowngrade are idempotent, and that a downgrade that
+// etcd rejects is a permanent error.
 func TestDowngradeOfARealCluster(t *testing.T) {
 	t.Parallel()
-	m, c := alone(t)
+	m, c := startSingleMember(t)
 	for deadline := time.Now().Add(time.Minute); m.Server.ClusterVersion() == nil || m.Server.StorageVersion() == nil; {
 		if time.Now().After(deadline) {
 			t.Fatal("the cluster has no version")
@@ -19,14 +19,14 @@ func TestDowngradeOfARealCluster(t *testing.T) {
 		<-time.After(20 * time.Millisecond)
 	}
 	if err := c.Downgrade(t.Context(), "3.5"); err == nil || NotYet(err) {
-		t.Errorf("going back two lines gave %v", err)
+		t.Errorf("a downgrade by two minor versions returned %v", err)
 	}
 	for range 2 {
 		if err := c.Downgrade(t.Context(), "3.6"); err != nil {
 			t.Error(err)
 		}
 		if d := m.Server.DowngradeInfo(); !d.Enabled || d.TargetVersion != "3.6.0" {
-			t.Errorf("etcd goes back to %+v", d)
+			t.Errorf("unexpected downgrade state: %+v", d)
 		}
 	}
 	for range 2 {
@@ -34,17 +34,16 @@ func TestDowngradeOfARealCluster(t *testing.T) {
 			t.Error(err)
 		}
 		if d := m.Server.DowngradeInfo(); d.Enabled {
-			t.Errorf("etcd still goes back to %+v", d)
+			t.Errorf("the downgrade is still enabled: %+v", d)
 		}
 	}
 }
 
-// A real cluster is compacted, once more than it takes, and an alarm that nobody
-// has raised ends.
+// TestCompactARealCluster verifies that Compact is idempotent, and that disarming an inactive alarm succeeds.
 func TestCompactARealCluster(t *testing.T) {
 	t.Parallel()
-	m, c := alone(t)
-	revision := overwrite(t, m)
+	m, c := startSingleMember(t)
+	revision := writeRevisions(t, m)
 	for range 2 {
 		if err := c.Compact(t.Context(), revision); err != nil {
 			t.Error(err)

@@ -20,88 +20,88 @@ import (
 	"github.com/quorate/quorate/internal/lib/fault"
 )
 
-// Changer asks and changes the cluster. An error may come after the change was made:
-// look at the member list again.
+// Changer queries and modifies an etcd cluster. A change may have been applied even if the call returns an error, so
+// read the member list again before a retry.
 type Changer interface {
-	// MemberList is linearizable: an answer proves that a quorum agreed at
+	// MemberList returns the member list. The read is linearizable, so success proves that the cluster had quorum at
 	// that moment.
 	MemberList(ctx context.Context) (MemberList, error)
 	// AddLearner adds a member that does not vote and returns its new ID.
 	AddLearner(ctx context.Context, peerURL string) (etcd.MemberID, error)
-	// Promote makes a learner that has caught up a voter.
+	// Promote turns a learner that has caught up into a voter.
 	Promote(ctx context.Context, id etcd.MemberID) error
-	// Remove takes a member off the list, for ever.
+	// Remove permanently removes a member from the cluster.
 	Remove(ctx context.Context, id etcd.MemberID) error
-	// MoveLeader hands leadership over; from must lead.
+	// MoveLeader transfers leadership. It fails unless from is the current leader.
 	MoveLeader(ctx context.Context, from, to etcd.MemberID) error
-	// Disarm ends the CORRUPT alarm that names this member. Zero is the member
-	// of an alarm that could not tell which one is corrupt.
+	// Disarm clears the CORRUPT alarm of a member. The ID is zero for an alarm in which etcd could not identify the
+	// corrupt member.
 	Disarm(ctx context.Context, id etcd.MemberID) error
-	// Downgrade has the cluster go back to a release line, such as "3.6": its
-	// version falls, and the members' data takes the older form.
-	Downgrade(ctx context.Context, line string) error
-	// CancelDowngrade ends that.
+	// Downgrade starts a downgrade to a minor version such as "3.6". etcd lowers the cluster version and converts the
+	// members' data to the older format.
+	Downgrade(ctx context.Context, minorVersion string) error
+	// CancelDowngrade cancels the downgrade in progress, if any.
 	CancelDowngrade(ctx context.Context) error
 	// Compact drops the history of all keys before a revision.
 	Compact(ctx context.Context, revision int64) error
-	// DisarmNoSpace ends the NOSPACE alarm that names this member.
+	// DisarmNoSpace clears the NOSPACE alarm of a member.
 	DisarmNoSpace(ctx context.Context, id etcd.MemberID) error
-	// WriteNoOp has the cluster commit an entry that changes nothing.
+	// WriteNoOp commits a Raft entry that has no effect.
 	WriteNoOp(ctx context.Context) error
-	// HashKVs asks every member for its hash over all keys up to a revision, and
-	// returns them by endpoint. They read all keys: ctx alone bounds it. ErrAhead
-	// and ErrCompacted are wrapped.
+	// HashKVs returns each member's hash of all keys up to a revision, keyed by endpoint. Members read all of their
+	// keys for this, so the only timeout is that of ctx. The error may wrap ErrFutureRevision or ErrCompacted.
 	HashKVs(ctx context.Context, revision int64) (map[string]HashKV, error)
 }
 
-// MemberList is a linearizable member list and the cluster that gave it.
+// MemberList is the result of a linearizable member list request, with the ID of the cluster that responded.
 type MemberList struct {
 	ClusterID etcd.ClusterID
 	Members   etcd.Members
 }
 
-// Target says where a cluster is and how it is spoken to.
+// Target describes how to connect to a cluster.
 type Target struct {
-	// Endpoints are client URLs. The cluster's own member list is not used to
-	// find more: after a restore it may name others.
+	// Endpoints are client URLs. They are never synced from the cluster's member list, because after a restore that
+	// list may refer to other members.
 	Endpoints []string
 	// TLS is nil for plaintext clusters.
 	TLS *tls.Config
-	// ServerName is the name that every member's certificate bears; empty
-	// without TLS. Endpoints are addresses, which certificates do not name.
+	// ServerName is the DNS name in every member's certificate, or empty without TLS. It is needed because the
+	// endpoints are IP addresses, which the certificates do not contain.
 	ServerName string
 }
 
-// client speaks to each member on a connection of its own: some questions are
-// for one member only, and a member that hangs must not answer for the others.
+// client has a separate connection to each member, because some requests must go to a specific member, and an
+// unresponsive member must not block requests to the rest.
 type client struct {
 	members []*clientv3.Client
-	// asking bounds every question.
-	asking time.Duration
+	// readTimeout limits member list and status requests.
+	readTimeout time.Duration
 }
 
-// redial is how soon a connection that failed is tried again: by default that
-// grows to two minutes, in which a cluster that is back would look lost.
-var redial = backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second}
+// reconnectBackoff controls how soon a failed connection is retried. gRPC's default delay grows to two minutes, during
+// which a recovered cluster would still appear to be down.
+var reconnectBackoff = backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second}
 
-// dial makes the connection to one member. It is established by the first call.
+// dial creates the client for one member. The first request establishes the connection.
 func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3.Client, error) {
-	options = append(options, grpc.WithConnectParams(grpc.ConnectParams{Backoff: redial, MinConnectTimeout: bounds.AskEtcd}), fault.Etcd())
+	options = append(options,
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnectBackoff, MinConnectTimeout: bounds.EtcdReadTimeout}),
+		fault.EtcdDialOption())
 	if target.ServerName != "" {
-		// clientv3 takes the name to verify from the endpoint, whatever
-		// tls.Config.ServerName says.
+		// clientv3 ignores tls.Config.ServerName and would verify the endpoint's host instead.
 		options = append(options, grpc.WithAuthority(target.ServerName))
 	}
 	c, err := clientv3.New(clientv3.Config{
 		Endpoints:            []string{endpoint},
 		TLS:                  target.TLS,
-		DialTimeout:          bounds.AskEtcd,
+		DialTimeout:          bounds.EtcdReadTimeout,
 		DialKeepAliveTime:    10 * time.Second,
 		DialKeepAliveTimeout: 5 * time.Second,
 		MaxUnaryRetries:      2,
 		MaxCallRecvMsgSize:   bounds.MaxAnswer,
 		DialOptions:          options,
-		Logger:               zap.NewNop(), // errors are returned; its own lines repeat them
+		Logger:               zap.NewNop(), // clientv3's log only repeats the returned errors.
 	})
 	if err != nil {
 		return nil, fmt.Errorf("create etcd client for %s: %w", endpoint, err)
@@ -109,34 +109,34 @@ func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3
 	return c, nil
 }
 
-// MemberList implements Changer. Every member is asked at once and the first
-// answer counts: one that is cut off from its peers would hang.
+// MemberList implements Changer. It queries all members concurrently and returns the first successful response,
+// because a member that is partitioned from its peers would hang.
 func (c *client) MemberList(ctx context.Context) (MemberList, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.asking)
+	ctx, cancel := context.WithTimeout(ctx, c.readTimeout)
 	defer cancel()
-	type answer struct {
+	type result struct {
 		list MemberList
 		err  error
 	}
-	answers := make(chan answer, len(c.members))
+	results := make(chan result, len(c.members))
 	for _, member := range c.members {
 		go func() {
-			list, err := memberList(ctx, member)
-			answers <- answer{list, err}
+			list, err := listMembers(ctx, member)
+			results <- result{list, err}
 		}()
 	}
 	var errs []error
 	for range c.members {
-		a := <-answers
-		if a.err == nil {
-			return a.list, nil
+		r := <-results
+		if r.err == nil {
+			return r.list, nil
 		}
-		errs = append(errs, a.err)
+		errs = append(errs, r.err)
 	}
-	return MemberList{}, fmt.Errorf("list members: %w", telling(errs))
+	return MemberList{}, fmt.Errorf("list members: %w", pickMostInformativeError(errs))
 }
 
-func memberList(ctx context.Context, member *clientv3.Client) (MemberList, error) {
+func listMembers(ctx context.Context, member *clientv3.Client) (MemberList, error) {
 	resp, err := member.MemberList(ctx)
 	if err != nil {
 		return MemberList{}, err
@@ -151,20 +151,20 @@ func memberList(ctx context.Context, member *clientv3.Client) (MemberList, error
 			IsLearner:  m.IsLearner,
 		})
 	}
-	return list, bounds.Answer(&list)
+	return list, bounds.Sanitize(&list)
 }
 
-// telling chooses the error that says most, the same whatever the order of the
-// answers: what etcd said, or else that nothing was said in time.
-func telling(errs []error) error {
+// pickMostInformativeError prefers an error from etcd, then a timeout, then any other error. The choice does not
+// depend on the order of errs.
+func pickMostInformativeError(errs []error) error {
 	return slices.MinFunc(errs, func(a, b error) int {
-		return cmp.Or(cmp.Compare(rank(b), rank(a)), cmp.Compare(a.Error(), b.Error()))
+		return cmp.Or(cmp.Compare(rankError(b), rankError(a)), cmp.Compare(a.Error(), b.Error()))
 	})
 }
 
-func rank(err error) int {
-	switch _, saidByEtcd := errors.AsType[rpctypes.EtcdError](err); {
-	case saidByEtcd:
+func rankError(err error) int {
+	switch _, isEtcdError := errors.AsType[rpctypes.EtcdError](err); {
+	case isEtcdError:
 		return 2
 	case errors.Is(err, context.DeadlineExceeded):
 		return 1

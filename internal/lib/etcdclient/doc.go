@@ -1,6 +1,4 @@
-// Package etcdclient asks running etcd clusters. It is the only importer of
-// clientv3: callers see narrow interfaces in the terms of internal/lib/etcd, every
-// call is bounded, and clients are cached per cluster.
-//
-// It imports internal/lib/etcd and clientv3.
+// Package etcdclient is the etcd client of the operator and the backup Jobs. It hides clientv3 behind narrow
+// interfaces that use the types of internal/lib/etcd, applies the limits of internal/lib/bounds, and caches
+// connections per cluster.
 package etcdclient

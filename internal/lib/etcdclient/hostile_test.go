@@ -25,30 +25,30 @@ import (
 	"github.com/quorate/quorate/test/hostile"
 )
 
-// asked is what one call of the operator brought.
-type asked struct {
-	Call string
-	Took time.Duration
-	Err  string
-	Peak int64 // of the process's memory until then, in KiB
+// callResult is the outcome of one client call in the child process.
+type callResult struct {
+	Call     string
+	Duration time.Duration
+	Err      string
+	PeakKiB  int64 // peak memory of the process so far
 }
 
-// askEnv makes the test's binary a process of its own that asks one endpoint. The
-// peak of its memory is what the answers cost.
-const askEnv = "QUORATE_TEST_ASK"
+// childEndpointEnv makes the test binary run as a child process that queries the given endpoint. The child's peak
+// memory shows the cost of the responses.
+const childEndpointEnv = "QUORATE_TEST_ASK"
 
 func TestMain(m *testing.M) {
-	if endpoint := os.Getenv(askEnv); endpoint != "" {
-		ask(endpoint, []byte(os.Getenv(askEnv+"_ROOTS")))
+	if endpoint := os.Getenv(childEndpointEnv); endpoint != "" {
+		runChildClient(endpoint, []byte(os.Getenv(childEndpointEnv+"_ROOTS")))
 		return
 	}
 	os.Exit(m.Run())
 }
 
-func ask(endpoint string, roots []byte) {
-	trusted := x509.NewCertPool()
-	trusted.AppendCertsFromPEM(roots)
-	target := Target{Endpoints: []string{endpoint}, TLS: &tls.Config{RootCAs: trusted}, ServerName: "example.com"}
+func runChildClient(endpoint string, caPEM []byte) {
+	rootCAs := x509.NewCertPool()
+	rootCAs.AppendCertsFromPEM(caPEM)
+	target := Target{Endpoints: []string{endpoint}, TLS: &tls.Config{RootCAs: rootCAs}, ServerName: "example.com"}
 	c, err := NewPool().Get("x", target, "1")
 	if err != nil {
 		panic(err)
@@ -56,10 +56,10 @@ func ask(endpoint string, roots []byte) {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
 	out := json.NewEncoder(os.Stdout)
-	_ = out.Encode(asked{Call: "nothing", Peak: peak()})
+	_ = out.Encode(callResult{Call: "nothing", PeakKiB: readPeakMemory()})
 	for _, call := range []struct {
 		name string
-		do   func() error
+		run  func() error
 	}{
 		{"MemberList", func() error { _, err := c.MemberList(ctx); return err }},
 		{"WriteNoOp", func() error { return c.WriteNoOp(ctx) }},
@@ -71,17 +71,17 @@ func ask(endpoint string, roots []byte) {
 			return err
 		}},
 	} {
-		began := time.Now()
-		a := asked{Call: call.name}
-		if err := call.do(); err != nil {
-			a.Err = err.Error()
+		start := time.Now()
+		result := callResult{Call: call.name}
+		if err := call.run(); err != nil {
+			result.Err = err.Error()
 		}
-		a.Took, a.Peak = time.Since(began), peak()
-		_ = out.Encode(a)
+		result.Duration, result.PeakKiB = time.Since(start), readPeakMemory()
+		_ = out.Encode(result)
 	}
 }
 
-func peak() (kib int64) {
+func readPeakMemory() (kib int64) {
 	file, err := os.Open("/proc/self/status")
 	if err != nil {
 		panic(err)
@@ -92,102 +92,105 @@ func peak() (kib int64) {
 			return kib
 		}
 	}
-	panic("the kernel does not tell the peak of memory")
+	panic("/proc/self/status has no VmHWM line")
 }
 
-// A member whose owner means harm costs the operator little memory and bounded time,
-// leads it nowhere, and says little in an error.
+// TestHostileEtcd verifies that a malicious member cannot make the client use much memory or time, connect to another
+// address, or return a long or unsafe error message.
 func TestHostileEtcd(t *testing.T) {
 	t.Parallel()
-	certificate := httptest.NewTLSServer(nil)
-	certificate.Close()
-	pair := certificate.TLS.Certificates[0]
-	other, err := net.Listen("tcp", "127.0.0.1:0")
+	certServer := httptest.NewTLSServer(nil)
+	certServer.Close()
+	keyPair := certServer.TLS.Certificates[0]
+	redirectTarget, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	defer func() { _ = other.Close() }()
-	var misled atomic.Bool
+	defer func() { _ = redirectTarget.Close() }()
+	var redirected atomic.Bool
 	go func() {
-		if c, err := other.Accept(); err == nil {
-			misled.Store(true)
+		if c, err := redirectTarget.Accept(); err == nil {
+			redirected.Store(true)
 			_ = c.Close()
 		}
 	}()
-	for _, lie := range hostile.Lies {
-		for _, only := range []string{"", "Alarm"} { // "": to Status too, by which a change begins
-			t.Run(strings.TrimSuffix(string(lie)+"/"+only, "/"), func(t *testing.T) {
+	for _, attack := range hostile.Lies {
+		for _, onlyMethod := range []string{"", "Alarm"} { // "" also attacks Status, which is the first call of every change.
+			t.Run(strings.TrimSuffix(string(attack)+"/"+onlyMethod, "/"), func(t *testing.T) {
 				t.Parallel()
 				l, err := net.Listen("tcp", "127.0.0.1:0")
 				must(t, err)
 				defer func() { _ = l.Close() }()
-				go hostile.Serve(l, &tls.Config{Certificates: []tls.Certificate{pair}}, hostile.Etcd{Lie: lie, Only: only, Elsewhere: other.Addr().String()})
-				judge(t, lie, only, askedOf(t, "https://"+l.Addr().String(), certificate.Certificate()))
+				go hostile.Serve(l, &tls.Config{Certificates: []tls.Certificate{keyPair}},
+					hostile.Etcd{Attack: attack, OnlyMethod: onlyMethod, RedirectAddress: redirectTarget.Addr().String()})
+				checkCallResults(t, attack, onlyMethod, queryInChildProcess(t, "https://"+l.Addr().String(), certServer.Certificate()))
 			})
 		}
 	}
 	t.Cleanup(func() {
-		if misled.Load() {
+		if redirected.Load() {
 			t.Error("the operator connected to an address that a member named")
 		}
 	})
 }
 
-func askedOf(t *testing.T, endpoint string, root *x509.Certificate) []asked {
+func queryInChildProcess(t *testing.T, endpoint string, root *x509.Certificate) []callResult {
 	t.Helper()
 	child := exec.CommandContext(t.Context(), os.Args[0])
-	child.Env = append(os.Environ(), askEnv+"="+endpoint, askEnv+"_ROOTS="+pemOf(root))
+	child.Env = append(os.Environ(), childEndpointEnv+"="+endpoint, childEndpointEnv+"_ROOTS="+encodeCertPEM(root))
 	child.Stderr = os.Stderr
 	out, err := child.Output()
 	must(t, err)
-	var all []asked
+	var results []callResult
 	for decoder := json.NewDecoder(strings.NewReader(string(out))); decoder.More(); {
-		var a asked
-		must(t, decoder.Decode(&a))
-		all = append(all, a)
+		var result callResult
+		must(t, decoder.Decode(&result))
+		results = append(results, result)
 	}
-	return all
+	return results
 }
 
-func judge(t *testing.T, lie hostile.Lie, only string, all []asked) {
+func checkCallResults(t *testing.T, attack hostile.Attack, onlyMethod string, results []callResult) {
 	t.Helper()
-	if len(all) != 5 {
-		t.Fatalf("the process that asks told only %v", all)
+	if len(results) != 5 {
+		t.Fatalf("the child process reported only %v", results)
 	}
-	idle := all[0].Peak
-	for _, a := range all[1:] {
-		t.Logf("%-10s %5d ms %4d MiB %.100q", a.Call, a.Took.Milliseconds(), (a.Peak-idle)>>10, a.Err)
-		if a.Peak-idle > 16<<10 {
-			t.Errorf("%s: the answer took %d MiB", a.Call, (a.Peak-idle)>>10)
+	baselineKiB := results[0].PeakKiB
+	for _, result := range results[1:] {
+		t.Logf("%-10s %5d ms %4d MiB %.100q", result.Call, result.Duration.Milliseconds(), (result.PeakKiB-baselineKiB)>>10, result.Err)
+		if result.PeakKiB-baselineKiB > 16<<10 {
+			t.Errorf("%s: the answer took %d MiB", result.Call, (result.PeakKiB-baselineKiB)>>10)
 		}
-		if a.Took > 3*bounds.ChangeEtcd { // a busy machine; without a bound it were 20 s
-			t.Errorf("%s took %s", a.Call, a.Took)
+		if result.Duration > 3*bounds.EtcdWriteTimeout { // The factor allows for a busy machine. Without a timeout, the call would take 20 s.
+			t.Errorf("%s took %s", result.Call, result.Duration)
 		}
-		if len(a.Err) > bounds.MaxText+100 || !utf8.ValidString(a.Err) || strings.ContainsAny(a.Err, "\x1b\r\n\u202e") {
-			t.Errorf("%s: an error says what it should not: %q", a.Call, a.Err)
+		if len(result.Err) > bounds.MaxText+100 || !utf8.ValidString(result.Err) || strings.ContainsAny(result.Err, "\x1b\r\n\u202e") {
+			t.Errorf("%s: the error message is not sanitized: %q", result.Call, result.Err)
 		}
-		if a.Err == "" && lie != hostile.Elsewhere && (only == "" || a.Call == "WriteNoOp") {
-			t.Errorf("%s: the lie was believed", a.Call)
+		if result.Err == "" && attack != hostile.Redirect && (onlyMethod == "" || result.Call == "WriteNoOp") {
+			t.Errorf("%s: the malicious response was accepted", result.Call)
 		}
 	}
 }
 
-// The longest member list that can be honest is within all bounds.
+// TestLongestHonestMemberList verifies that the largest legitimate member list is well within all limits.
 func TestLongestHonestMemberList(t *testing.T) {
 	t.Parallel()
 	list := MemberList{ClusterID: 1}
 	url := "https://" + strings.Repeat("a", 54) + "." + strings.Repeat("b", 61) + "." + strings.Repeat("n", 63) + ".svc:2379"
 	for i := range 9 {
-		list.Members = append(list.Members, etcd.Member{ID: etcd.MemberID(i), Name: etcd.MemberName(strings.Repeat("a", 54)), PeerURLs: []string{url}, ClientURLs: []string{url}})
+		list.Members = append(list.Members, etcd.Member{
+			ID: etcd.MemberID(i), Name: etcd.MemberName(strings.Repeat("a", 54)), PeerURLs: []string{url}, ClientURLs: []string{url},
+		})
 	}
 	encoded, err := json.Marshal(list)
 	must(t, err)
-	var back MemberList
-	must(t, bounds.Decode(strings.NewReader(string(encoded)), &back))
-	if again, _ := json.Marshal(back); string(again) != string(encoded) || 8*len(encoded) > bounds.MaxAnswer {
-		t.Errorf("of %d bytes there remained: %s", len(encoded), again)
+	var decoded MemberList
+	must(t, bounds.Decode(strings.NewReader(string(encoded)), &decoded))
+	if reencoded, _ := json.Marshal(decoded); string(reencoded) != string(encoded) || 8*len(encoded) > bounds.MaxAnswer {
+		t.Errorf("the list of %d bytes is too close to the limit, or decoding changed it: %s", len(encoded), reencoded)
 	}
 }
 
-func pemOf(c *x509.Certificate) string {
+func encodeCertPEM(c *x509.Certificate) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw}))
 }
 

@@ -11,78 +11,78 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// Pool keeps the connections to the members of each cluster.
+// Pool caches the connections to the members of each cluster. It is safe for concurrent use.
 type Pool struct {
-	mu       sync.Mutex
-	clusters map[string]*connections
-	replaced func(cluster string, target Target) (Changer, error)
+	mu          sync.Mutex
+	clusters    map[string]*connections
+	getOverride func(cluster string, target Target) (Changer, error)
 }
 
-// connections are those to one cluster, by endpoint.
+// connections holds the clients for one cluster, keyed by endpoint.
 type connections struct {
-	version string
-	members map[string]*clientv3.Client
+	credentialsVersion string
+	members            map[string]*clientv3.Client
 }
 
 // NewPool returns an empty pool.
 func NewPool() *Pool { return &Pool{clusters: map[string]*connections{}} }
 
-// PoolOf returns a pool of clusters that get reaches, for tests.
-func PoolOf(get func(cluster string, target Target) (Changer, error)) *Pool {
-	return &Pool{clusters: map[string]*connections{}, replaced: get}
+// NewFakePool returns a pool for tests. Its Get method calls get instead of connecting.
+func PoolOf /*=>NewFakePool*/ (get func(cluster string, target Target) (Changer, error)) *Pool {
+	return &Pool{clusters: map[string]*connections{}, getOverride: get}
 }
 
-// Get returns the client for a cluster, in any form that names it. version names the
-// credentials: when they change, every connection is made anew.
-// Connections to endpoints that are not named any more are closed.
-func (p *Pool) Get(cluster string, target Target, version string) (Changer, error) {
+// Get returns the client for a cluster, which is identified by any unique key. It recreates all connections when
+// credentialsVersion changes, and closes connections to endpoints that are no longer in target. It returns an error if
+// target has no endpoints or more than bounds.MaxItems.
+func (p *Pool) Get(cluster string, target Target, credentialsVersion string) (Changer, error) {
 	if n := len(target.Endpoints); n == 0 || n > bounds.MaxItems {
 		return nil, fmt.Errorf("create etcd client: %d members have an address", n)
 	}
-	if p.replaced != nil {
-		return p.replaced(cluster, target)
+	if p.getOverride != nil {
+		return p.getOverride(cluster, target)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	have := p.clusters[cluster]
-	if have == nil || have.version != version {
-		p.drop(cluster)
-		have = &connections{version: version, members: map[string]*clientv3.Client{}}
-		p.clusters[cluster] = have
+	cached := p.clusters[cluster]
+	if cached == nil || cached.credentialsVersion != credentialsVersion {
+		p.dropLocked(cluster)
+		cached = &connections{credentialsVersion: credentialsVersion, members: map[string]*clientv3.Client{}}
+		p.clusters[cluster] = cached
 	}
-	for endpoint, member := range have.members {
+	for endpoint, member := range cached.members {
 		if !slices.Contains(target.Endpoints, endpoint) {
 			_ = member.Close()
-			delete(have.members, endpoint)
+			delete(cached.members, endpoint)
 		}
 	}
 	for _, endpoint := range target.Endpoints {
-		if have.members[endpoint] != nil {
+		if cached.members[endpoint] != nil {
 			continue
 		}
-		made, err := dial(target, endpoint, bounded(endpoint)...)
+		member, err := dial(target, endpoint, boundedDialOptions(endpoint)...)
 		if err != nil {
 			return nil, err
 		}
-		have.members[endpoint] = made
+		cached.members[endpoint] = member
 	}
-	c := &client{asking: bounds.AskEtcd}
-	for _, endpoint := range slices.Sorted(maps.Keys(have.members)) {
-		c.members = append(c.members, have.members[endpoint])
+	c := &client{readTimeout: bounds.EtcdReadTimeout}
+	for _, endpoint := range slices.Sorted(maps.Keys(cached.members)) {
+		c.members = append(c.members, cached.members[endpoint])
 	}
 	return c, nil
 }
 
-// Drop closes the connections to a cluster that is gone.
+// Drop closes the connections to a cluster. Call it when the cluster is deleted.
 func (p *Pool) Drop(cluster string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.drop(cluster)
+	p.dropLocked(cluster)
 }
 
-func (p *Pool) drop(cluster string) {
-	if have := p.clusters[cluster]; have != nil {
-		for _, member := range have.members {
+func (p *Pool) dropLocked(cluster string) {
+	if cached := p.clusters[cluster]; cached != nil {
+		for _, member := range cached.members {
 			_ = member.Close()
 		}
 	}

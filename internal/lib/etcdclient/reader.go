@@ -19,25 +19,25 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// MemberStatus is what one member says of itself.
+// MemberStatus is the status that one member reports about itself.
 type MemberStatus struct {
-	// Endpoint is where it was asked.
+	// Endpoint is the client URL that was queried.
 	Endpoint  string
 	ClusterID etcd.ClusterID
 	ID        etcd.MemberID
 	Name      etcd.MemberName
-	// Version is its etcd's, such as "3.7.3".
+	// Version is the member's etcd version, such as "3.7.3".
 	Version string
-	// Revision is the last one that it has applied.
+	// Revision is the latest revision that the member has applied.
 	Revision int64
-	// Index is the last of its raft log, Applied the last that it has applied.
+	// Index, Applied and Term are the member's Raft index, applied index and term.
 	Index, Applied, Term uint64
-	// Leader is zero where it knows none.
+	// Leader is zero if the member knows of no leader.
 	Leader    etcd.MemberID
 	IsLearner bool
 	// DatabaseSize is in bytes.
 	DatabaseSize int64
-	// Problems are its alarms, such as NOSPACE, in etcd's words.
+	// Problems lists the errors and alarms that etcd reports, such as NOSPACE.
 	Problems []string
 }
 
@@ -48,24 +48,24 @@ type HashKV struct {
 	Hash            uint32
 }
 
-// window is how much of a snapshot may be on its way, or wait in memory: 200 MiB/s with a round trip of 10 ms.
-// By itself gRPC grows it to 16 MiB.
-const window = 2 << 20
+// flowControlWindowBytes limits how much of a snapshot can be in flight or buffered. It allows 200 MiB/s at a
+// round-trip time of 10 ms. By default, gRPC grows the window to 16 MiB.
+const flowControlWindowBytes = 2 << 20
 
-// Reader reads whole databases, member by member.
+// Reader reads statuses, key hashes and snapshots from individual members.
 type Reader struct {
 	members map[string]*clientv3.Client
 }
 
-// NewReader makes connections to the members of one cluster, of its own: a
-// snapshot takes as long as it takes.
+// NewReader creates a Reader for one cluster. It does not use a Pool's connections, because a snapshot can take
+// arbitrarily long. The caller must call Close.
 func NewReader(target Target) (*Reader, error) {
 	if len(target.Endpoints) == 0 {
 		return nil, errors.New("create etcd client: no endpoint is given")
 	}
 	r := &Reader{members: map[string]*clientv3.Client{}}
 	for _, endpoint := range target.Endpoints {
-		member, err := dial(target, endpoint, grpc.WithStaticStreamWindowSize(window), grpc.WithStaticConnWindowSize(window))
+		member, err := dial(target, endpoint, grpc.WithStaticStreamWindowSize(flowControlWindowBytes), grpc.WithStaticConnWindowSize(flowControlWindowBytes))
 		if err != nil {
 			_ = r.Close()
 			return nil, err
@@ -75,7 +75,7 @@ func NewReader(target Target) (*Reader, error) {
 	return r, nil
 }
 
-// Close ends the connections.
+// Close closes all connections. It always returns nil.
 func (r *Reader) Close() error {
 	for _, member := range r.members {
 		_ = member.Close()
@@ -83,25 +83,25 @@ func (r *Reader) Close() error {
 	return nil
 }
 
-// Statuses asks every endpoint at once. Those that do not answer in time are
-// left out; the error says why nobody answered.
+// Statuses queries all endpoints concurrently and omits those that fail or time out. It returns an error only if all
+// of them fail.
 func (r *Reader) Statuses(ctx context.Context) ([]MemberStatus, error) {
-	ctx, cancel := context.WithTimeout(ctx, bounds.AskEtcd)
+	ctx, cancel := context.WithTimeout(ctx, bounds.EtcdReadTimeout)
 	defer cancel()
 	endpoints := slices.Sorted(maps.Keys(r.members))
 	statuses, errs := make([]MemberStatus, len(endpoints)), make([]error, len(endpoints))
 	var wg sync.WaitGroup
 	for i, endpoint := range endpoints {
-		wg.Go(func() { statuses[i], errs[i] = statusOf(ctx, r.members[endpoint], endpoint) })
+		wg.Go(func() { statuses[i], errs[i] = getStatus(ctx, r.members[endpoint], endpoint) })
 	}
 	wg.Wait()
 	if !slices.Contains(errs, nil) {
-		return nil, fmt.Errorf("ask the members for their status: %w", telling(errs))
+		return nil, fmt.Errorf("ask the members for their status: %w", pickMostInformativeError(errs))
 	}
 	return slices.DeleteFunc(statuses, func(s MemberStatus) bool { return s.Endpoint == "" }), nil
 }
 
-func statusOf(ctx context.Context, member *clientv3.Client, endpoint string) (MemberStatus, error) {
+func getStatus(ctx context.Context, member *clientv3.Client, endpoint string) (MemberStatus, error) {
 	resp, err := member.Status(ctx, endpoint)
 	if err != nil {
 		return MemberStatus{}, err
@@ -116,16 +116,16 @@ func statusOf(ctx context.Context, member *clientv3.Client, endpoint string) (Me
 	}, nil
 }
 
-// Members is the linearizable member list: that it comes shows a quorum.
+// Members returns the member list. The read is linearizable, so success proves that the cluster has quorum.
 func (r *Reader) Members(ctx context.Context) (MemberList, error) {
-	c := &client{members: slices.Collect(maps.Values(r.members)), asking: bounds.AskEtcd}
+	c := &client{members: slices.Collect(maps.Values(r.members)), readTimeout: bounds.EtcdReadTimeout}
 	return c.MemberList(ctx)
 }
 
-// ErrAhead is of a revision that a member has not come to, ErrCompacted of one that
-// it has no history of any more.
+// ErrFutureRevision means that a member has not reached the requested revision. ErrCompacted means that the member has
+// already compacted it.
 var (
-	ErrAhead     = errors.New("the revision lies ahead")
+	ErrAhead     = /*=>ErrFutureRevision*/ errors.New("the revision lies ahead")
 	ErrCompacted = errors.New("the revision is compacted")
 )
 
@@ -143,8 +143,8 @@ func (c *client) HashKVs(ctx context.Context, revision int64) (map[string]HashKV
 	return hashes, nil
 }
 
-// HashKV asks the member at an endpoint for its hash at a revision. It reads
-// all keys: ctx bounds it.
+// HashKV returns the key hash of the member at endpoint, up to a revision. The member reads all of its keys for this,
+// so the only timeout is that of ctx. The error may wrap ErrFutureRevision or ErrCompacted.
 func (r *Reader) HashKV(ctx context.Context, endpoint string, revision int64) (HashKV, error) {
 	return hashKV(ctx, r.members[endpoint], endpoint, revision)
 }
@@ -163,50 +163,50 @@ func hashKV(ctx context.Context, member *clientv3.Client, endpoint string, revis
 	return HashKV{Revision: revision, CompactRevision: resp.CompactRevision, Hash: resp.Hash}, nil
 }
 
-// Snapshot streams the database of the member at an endpoint, and the SHA-256
-// of it at the end. Closing the stream ends it.
+// Snapshot streams the database of the member at endpoint, followed by its SHA-256. Closing the stream cancels the
+// transfer.
 func (r *Reader) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
 	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, etcd.LargePieces, "true"))
 	stream, err := etcdserverpb.NewMaintenanceClient(r.members[endpoint].ActiveConnection()).
 		Snapshot(ctx, &etcdserverpb.SnapshotRequest{}, grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(etcd.MaxPiece))
-	p := &pieces{stream: stream, cancel: cancel}
+	reader := &snapshotReader{stream: stream, cancel: cancel}
 	if err == nil {
-		err = p.next() // a refusal comes in place of the first piece
+		err = reader.receiveChunk() // If the member rejects the request, the error arrives instead of the first chunk.
 	}
 	if err != nil {
 		cancel()
 		return nil, fmt.Errorf("begin a snapshot on %s: %w", endpoint, rpctypes.Error(err))
 	}
-	return p, nil
+	return reader, nil
 }
 
-// pieces reads the messages of a snapshot as one stream of bytes.
-type pieces struct {
+// snapshotReader presents the messages of a snapshot as one stream of bytes.
+type snapshotReader struct {
 	stream etcdserverpb.Maintenance_SnapshotClient
 	cancel context.CancelFunc
 	unread []byte
 }
 
-func (p *pieces) next() error {
-	piece, err := p.stream.Recv()
-	p.unread = piece.GetBlob()
+func (r *snapshotReader) receiveChunk() error {
+	chunk, err := r.stream.Recv()
+	r.unread = chunk.GetBlob()
 	return err
 }
 
 // Read implements io.Reader.
-func (p *pieces) Read(b []byte) (int, error) {
-	for len(p.unread) == 0 {
-		if err := p.next(); err != nil {
+func (r *snapshotReader) Read(b []byte) (int, error) {
+	for len(r.unread) == 0 {
+		if err := r.receiveChunk(); err != nil {
 			return 0, rpctypes.Error(err)
 		}
 	}
-	n := copy(b, p.unread)
-	p.unread = p.unread[n:]
+	n := copy(b, r.unread)
+	r.unread = r.unread[n:]
 	return n, nil
 }
 
 // Close implements io.Closer.
-func (p *pieces) Close() error {
-	p.cancel()
+func (r *snapshotReader) Close() error {
+	r.cancel()
 	return nil
 }

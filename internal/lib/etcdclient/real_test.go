@@ -17,30 +17,30 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
-// insist repeats a change while etcd refuses it for now, and returns how often.
-func insist(t *testing.T, change func() error) (refused int) {
+// retryChange repeats a change while its error is retryable, and returns the number of retries.
+func retryChange(t *testing.T, change func() error) (retries int) {
 	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); ; refused++ {
+	for deadline := time.Now().Add(30 * time.Second); ; retries++ {
 		err := change()
 		if err == nil {
-			return refused
+			return retries
 		}
 		if !NotYet(err) || time.Now().After(deadline) {
-			t.Fatalf("after %d refusals: %v", refused, err)
+			t.Fatalf("after %d retries: %v", retries, err)
 		}
 		<-time.After(20 * time.Millisecond)
 	}
 }
 
-// alone starts a cluster of one, and connects to it.
-func alone(t *testing.T) (*realetcd.Member, Changer) {
+// startSingleMember starts a single-member cluster and connects to it.
+func startSingleMember(t *testing.T) (*realetcd.Member, Changer) {
 	t.Helper()
 	m := realetcd.New(t, "a")
 	m.Start(t, t.TempDir(), embed.ClusterStateFlagNew, "a="+m.Peer)
 	return m, connect(t, m.Client)
 }
 
-// connect returns a client of these endpoints, for as long as the test lasts.
+// connect returns a client for the endpoints. It is closed when the test finishes.
 func connect(t *testing.T, endpoints ...string) Changer {
 	t.Helper()
 	pool := NewPool()
@@ -50,8 +50,8 @@ func connect(t *testing.T, endpoints ...string) Changer {
 	return c
 }
 
-// application is a client of a member, as users have one.
-func application(t *testing.T, m *realetcd.Member) *clientv3.Client {
+// newRawClient returns a plain clientv3 client for the member, as an application would use.
+func newRawClient(t *testing.T, m *realetcd.Member) *clientv3.Client {
 	t.Helper()
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
 	must(t, err)
@@ -59,10 +59,10 @@ func application(t *testing.T, m *realetcd.Member) *clientv3.Client {
 	return client
 }
 
-// overwrite writes a key ten times, and returns the last revision.
-func overwrite(t *testing.T, m *realetcd.Member) int64 {
+// writeRevisions writes a key ten times and returns the last revision.
+func writeRevisions(t *testing.T, m *realetcd.Member) int64 {
 	t.Helper()
-	client := application(t, m)
+	client := newRawClient(t, m)
 	for i := range 10 {
 		_, err := client.Put(t.Context(), "key", fmt.Sprint(i))
 		must(t, err)
@@ -70,8 +70,8 @@ func overwrite(t *testing.T, m *realetcd.Member) int64 {
 	return m.Server.KV().Rev()
 }
 
-// A cluster of one grows to two and moves onto the second member, with every
-// refusal on the way being one that passes.
+// TestChangesOfARealCluster grows a single-member cluster to two members and then removes the first. It verifies that
+// every rejection during these steps is retryable.
 func TestChangesOfARealCluster(t *testing.T) {
 	t.Parallel()
 	ctx, dir := t.Context(), t.TempDir()
@@ -80,131 +80,137 @@ func TestChangesOfARealCluster(t *testing.T) {
 
 	pool := NewPool()
 	defer pool.Drop("x")
-	get := func(endpoints ...string) Changer {
+	clientFor := func(endpoints ...string) Changer {
 		c, err := pool.Get("x", Target{Endpoints: endpoints}, "1")
 		must(t, err)
 		return c
 	}
 	idA := etcd.MemberID(a.Server.MemberID())
-	idB, err := get(a.Client).AddLearner(ctx, b.Peer)
+	idB, err := clientFor(a.Client).AddLearner(ctx, b.Peer)
 	must(t, err)
-	_, err = get(a.Client).AddLearner(ctx, b.Peer)
-	// An ID is made of the peer URL and the second: within one it is the same.
+	_, err = clientFor(a.Client).AddLearner(ctx, b.Peer)
+	// etcd derives the ID from the peer URL and the time in seconds, so within one second the ID is a duplicate too.
 	if !errors.Is(err, rpctypes.ErrPeerURLExist) && !errors.Is(err, rpctypes.ErrMemberExist) || !NotYet(err) {
 		t.Errorf("adding the same peer twice gave %v", err)
 	}
-	_, err = get(a.Client).AddLearner(ctx, "http://127.0.0.1:1")
+	_, err = clientFor(a.Client).AddLearner(ctx, "http://127.0.0.1:1")
 	if !errors.Is(err, rpctypes.ErrTooManyLearners) || !NotYet(err) {
 		t.Errorf("adding a second learner gave %v", err)
 	}
-	if err := get(a.Client).Promote(ctx, idB); !errors.Is(err, rpctypes.ErrMemberLearnerNotReady) || !NotYet(err) {
+	if err := clientFor(a.Client).Promote(ctx, idB); !errors.Is(err, rpctypes.ErrMemberLearnerNotReady) || !NotYet(err) {
 		t.Errorf("promoting a learner that never started gave %v", err)
 	}
 
-	met := time.Now()
-	// No connection is older than this: until etcd's own five seconds are over
-	// it must refuse. On a machine that takes longer it may accept.
-	soon := func() bool { return time.Since(met) < 5*time.Second }
+	joinTime := time.Now()
+	// No peer connection is older than joinTime, so etcd must reject membership changes for five seconds. On a slow
+	// machine, that interval may be over before the request arrives.
+	isRecentlyJoined := func() bool { return time.Since(joinTime) < 5*time.Second }
 	b.Start(t, dir, embed.ClusterStateFlagExisting, fmt.Sprintf("a=%s,b=%s", a.Peer, b.Peer))
-	both := get(b.Client, a.Client)
-	insist(t, func() error { return both.Promote(ctx, idB) })
-	// A voter that lags behind the leader is told so instead.
-	err = both.Promote(ctx, idB)
+	clusterClient := clientFor(b.Client, a.Client)
+	retryChange(t, func() error { return clusterClient.Promote(ctx, idB) })
+	// If the voter lags behind the leader, etcd returns ErrMemberLearnerNotReady instead.
+	err = clusterClient.Promote(ctx, idB)
 	if !errors.Is(err, rpctypes.ErrMemberNotLearner) && !errors.Is(err, rpctypes.ErrMemberLearnerNotReady) || !NotYet(err) {
 		t.Errorf("promoting a voter gave %v", err)
 	}
-	third, err := both.AddLearner(ctx, "http://127.0.0.1:1")
+	thirdID, err := clusterClient.AddLearner(ctx, "http://127.0.0.1:1")
 	switch {
-	case err == nil && soon():
-		t.Error("a member was added while two had just met: the strict check is off")
+	case err == nil && isRecentlyJoined():
+		t.Error("a member was added right after the peers connected: the strict check is off")
 	case err == nil:
-		insist(t, func() error { return both.Remove(ctx, third) })
+		retryChange(t, func() error { return clusterClient.Remove(ctx, thirdID) })
 	case !errors.Is(err, rpctypes.ErrUnhealthy) || !NotYet(err):
-		t.Errorf("adding a member while two have just met gave %v", err)
+		t.Errorf("adding a member right after the peers connected gave %v", err)
 	}
-	if err := both.MoveLeader(ctx, idB, idA); !NotYet(err) {
+	if err := clusterClient.MoveLeader(ctx, idB, idA); !NotYet(err) {
 		t.Errorf("moving leadership from a follower gave %v", err)
 	}
-	insist(t, func() error { return both.MoveLeader(ctx, idA, idB) })
-	if lead := etcd.MemberID(b.Server.Lead()); lead != idB {
-		t.Errorf("%s leads, not %s", lead, idB)
+	retryChange(t, func() error { return clusterClient.MoveLeader(ctx, idA, idB) })
+	if leader := etcd.MemberID(b.Server.Lead()); leader != idB {
+		t.Errorf("%s leads, not %s", leader, idB)
 	}
-	if err := both.Disarm(ctx, idA); err != nil {
-		t.Errorf("disarming what is not armed: %v", err)
+	if err := clusterClient.Disarm(ctx, idA); err != nil {
+		t.Errorf("disarming an inactive alarm: %v", err)
 	}
-	before := b.Server.CommittedIndex()
-	if err := both.WriteNoOp(ctx); err != nil || b.Server.CommittedIndex() <= before {
+	indexBefore := b.Server.CommittedIndex()
+	if err := clusterClient.WriteNoOp(ctx); err != nil || b.Server.CommittedIndex() <= indexBefore {
 		t.Errorf("no entry was committed: %v", err)
 	}
-	// Only b is asked: a plain etcd panics if it is asked for its status once it is removed.
-	remove := func() error { return ignoring(get(b.Client).Remove(ctx, idA), rpctypes.ErrMemberNotFound) } // an answer may be lost
-	if n := insist(t, remove); n == 0 && soon() {
+	// Use only b, because upstream etcd panics on a status request after the member is removed.
+	remove := func() error { return ignoreError(clientFor(b.Client).Remove(ctx, idA), rpctypes.ErrMemberNotFound) } // A response may be lost.
+	if n := retryChange(t, remove); n == 0 && isRecentlyJoined() {
 		t.Error("a member that has been connected for a moment only was removed at once: the strict check is off")
 	}
-	list, err := get(b.Client).MemberList(ctx)
-	if err != nil || len(list.Members) != 1 || list.Members[0].ID != idB || list.Members[0].IsLearner || list.ClusterID != etcd.ClusterID(b.Server.Cluster().ID()) {
+	list, err := clientFor(b.Client).MemberList(ctx)
+	if err != nil || len(list.Members) != 1 || list.Members[0].ID != idB || list.Members[0].IsLearner ||
+		list.ClusterID != etcd.ClusterID(b.Server.Cluster().ID()) {
 		t.Errorf("the list is %+v, %v", list, err)
 	}
-	if err := get(b.Client).Remove(ctx, idA); !errors.Is(err, rpctypes.ErrMemberNotFound) || !NotYet(err) {
+	if err := clientFor(b.Client).Remove(ctx, idA); !errors.Is(err, rpctypes.ErrMemberNotFound) || !NotYet(err) {
 		t.Errorf("removing twice gave %v", err)
 	}
 }
 
-// A member that is not there delays neither questions nor changes, and with
-// none there the error says so.
-func TestSomebodyIsAway(t *testing.T) {
+// TestUnreachableMembers verifies that unreachable members block neither reads nor changes, and that the error is
+// clear if no member is reachable.
+func TestUnreachableMembers(t *testing.T) {
 	t.Parallel()
 	a := realetcd.New(t, "a")
 	a.Start(t, t.TempDir(), embed.ClusterStateFlagNew, "a="+a.Peer)
-	hung, err := net.Listen("tcp", "127.0.0.1:0") // takes connections and says nothing
+	silentListener, err := net.Listen("tcp", "127.0.0.1:0") // It accepts connections but never responds.
 	must(t, err)
-	defer func() { _ = hung.Close() }()
+	defer func() { _ = silentListener.Close() }()
 	pool := NewPool()
 	defer pool.Drop("x")
-	c, err := pool.Get("x", Target{Endpoints: []string{"http://" + hung.Addr().String(), "http://" + freeport.Address(t), a.Client}}, "1")
+	c, err := pool.Get("x", Target{Endpoints: []string{"http://" + silentListener.Addr().String(), "http://" + freeport.Address(t), a.Client}}, "1")
 	must(t, err)
-	// With so much time to ask, a busy machine is told from one that waits for the hung member.
-	c.(*client).asking = time.Minute
-	began := time.Now()
+	// The long timeout distinguishes a busy machine from a client that waits for the unresponsive member.
+	c.(*client).readTimeout = time.Minute
+	start := time.Now()
 	if list, err := c.MemberList(t.Context()); err != nil || len(list.Members) != 1 {
 		t.Errorf("the list is %+v, %v", list, err)
 	}
-	if took := time.Since(began); took > time.Minute/2 {
-		t.Errorf("a hung member held the list up for %s", took)
+	if elapsed := time.Since(start); elapsed > time.Minute/2 {
+		t.Errorf("a hung member held the list up for %s", elapsed)
 	}
 	if _, err := c.AddLearner(t.Context(), "http://"+freeport.Address(t)); err != nil {
 		t.Errorf("adding: %v", err)
 	}
-	none, err := pool.Get("x", Target{Endpoints: []string{"http://" + freeport.Address(t)}}, "1")
+	unreachableClient, err := pool.Get("x", Target{Endpoints: []string{"http://" + freeport.Address(t)}}, "1")
 	must(t, err)
-	if _, err := none.MemberList(t.Context()); err == nil || !NotYet(err) {
-		t.Errorf("nobody answers, and the list gave %v", err)
+	if _, err := unreachableClient.MemberList(t.Context()); err == nil || !NotYet(err) {
+		t.Errorf("with no reachable member, MemberList returned %v", err)
 	}
-	if err := none.Remove(t.Context(), 1); !errors.Is(err, errNobodyAnswers) {
-		t.Errorf("nobody answers, and removing gave %v", err)
+	if err := unreachableClient.Remove(t.Context(), 1); !errors.Is(err, errNoVoterReachable) {
+		t.Errorf("with no reachable member, Remove returned %v", err)
 	}
 }
 
-// What does not pass by itself is no "not yet".
-func TestNotYet(t *testing.T) {
+// TestIsRetryable verifies that only transient errors are retryable.
+func TestIsRetryable(t *testing.T) {
 	t.Parallel()
-	for _, err := range []error{nil, errors.New("x"), rpctypes.ErrPermissionDenied, rpctypes.ErrMemberBadURLs, rpctypes.ErrBadLeaderTransferee, rpctypes.ErrCorrupt} {
+	for _, err := range []error{
+		nil, errors.New("x"), rpctypes.ErrPermissionDenied, rpctypes.ErrMemberBadURLs, rpctypes.ErrBadLeaderTransferee, rpctypes.ErrCorrupt,
+	} {
 		if NotYet(err) {
-			t.Errorf("%v passes by itself", err)
+			t.Errorf("%v must not be retryable", err)
 		}
 	}
-	for _, err := range []error{context.DeadlineExceeded, rpctypes.ErrNoLeader, rpctypes.ErrGRPCLeaderChanged, errors.New("etcdserver: request timed out, leader transfer took too long")} {
+	for _, err := range []error{
+		context.DeadlineExceeded, rpctypes.ErrNoLeader, rpctypes.ErrGRPCLeaderChanged, errors.New("etcdserver: request timed out, leader transfer took too long"),
+	} {
 		if !NotYet(fmt.Errorf("wrapped: %w", err)) {
-			t.Errorf("%v does not pass", err)
+			t.Errorf("%v must be retryable", err)
 		}
 	}
 }
 
-// After `auth enable` etcd refuses the operator's read. That is no lost quorum.
-func TestAuthenticationIsTold(t *testing.T) {
+// TestAuthErrorIsRecognized verifies that a read that etcd rejects after `auth enable` is reported as unauthorized, so
+// that it is not mistaken for quorum loss.
+func TestAuthErrorIsRecognized(t *testing.T) {
 	t.Parallel()
-	m, c := alone(t)
-	realetcd.OnlyReads(t, application(t, m), "reader", "/")
+	m, c := startSingleMember(t)
+	realetcd.OnlyReads(t, newRawClient(t, m), "reader", "/")
 	if _, err := c.MemberList(t.Context()); !Unauthorized(err) {
 		t.Errorf("the member list gives %v", err)
 	}

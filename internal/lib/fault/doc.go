@@ -1,16 +1,14 @@
-// Package fault lets tests fail the operator's writes, one at a time, where
-// they leave the process: to Kubernetes, to etcd, to the agents. That is only in
-// builds with the tag faults; without it nothing here does anything.
+// Package fault lets tests inject a fault into one of the operator's writes to Kubernetes, to etcd or to an agent.
+// It has no effect unless the binary is built with the tag "faults".
 //
-// Every write is counted and named: "PATCH statefulsets/demo#2" is the second
-// of its name since the process started that was not refused. The environment
-// says what happens:
+// Every write gets a number and a name. For example, "PATCH statefulsets/demo#2" is the second write of that kind since
+// the process started, not counting rejected writes. These environment variables control the package:
 //
-//	QUORATE_FAULT       WRITE:MODE, the write by its number or its name, the mode
-//	                    fail (it is not sent), lose (it is sent, its reply is
-//	                    lost) or die (it is sent, and the process ends with 137)
-//	QUORATE_FAULT_ONCE  a file that is made when the fault happens, and that keeps
-//	                    it from happening again: the next process lives
-//	QUORATE_WRITES      a file to which every write adds a line: its number, its
-//	                    name and what became of it, with tabs between
+//	QUORATE_FAULT       WRITE:MODE, where WRITE is the number or name of a write, and MODE is one of:
+//	                      fail  the request is not sent
+//	                      lose  the request is sent, and its response is dropped
+//	                      die   the request is sent, and the process exits with code 137
+//	QUORATE_FAULT_ONCE  A marker file that is created when the fault is injected. It prevents a second
+//	                    injection, even after the process restarts.
+//	QUORATE_WRITES      A log file with one line per write: number, name and result, separated by tabs.
 package fault

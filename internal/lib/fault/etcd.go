@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// changing are the calls that change a cluster.
-var changing = map[string]bool{
+// mutatingMethods are the gRPC methods that modify a cluster.
+var mutatingMethods = map[string]bool{
 	etcdserverpb.Cluster_MemberAdd_FullMethodName:      true,
 	etcdserverpb.Cluster_MemberRemove_FullMethodName:   true,
 	etcdserverpb.Cluster_MemberUpdate_FullMethodName:   true,
@@ -24,17 +24,17 @@ var changing = map[string]bool{
 	etcdserverpb.Maintenance_Alarm_FullMethodName:      true,
 }
 
-// Etcd is an option of the connection to a member. Its interceptor is the
-// innermost one: what clientv3 tries again is counted again.
-func Etcd() grpc.DialOption { return grpc.WithChainUnaryInterceptor(intercept) }
+// EtcdDialOption adds fault injection to a connection to a member. Its interceptor is the innermost one, so it also
+// sees each retry by clientv3.
+func EtcdDialOption() grpc.DialOption { return grpc.WithChainUnaryInterceptor(intercept) }
 
 func intercept(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 	alarm, ok := req.(*etcdserverpb.AlarmRequest)
-	if !changing[method] || ok && alarm.Action == etcdserverpb.AlarmRequest_GET {
+	if !mutatingMethods[method] || ok && alarm.Action == etcdserverpb.AlarmRequest_GET {
 		return invoke(ctx, method, req, reply, cc, opts...)
 	}
 	var err error
-	sent, replied := begin("etcd " + path.Base(method)).send(func() (string, bool) {
+	sent, replied := startWrite("etcd " + path.Base(method)).send(func() (string, bool) {
 		if err = invoke(ctx, method, req, reply, cc, opts...); err != nil {
 			return err.Error(), false
 		}

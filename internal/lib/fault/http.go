@@ -12,21 +12,21 @@ import (
 	"syscall"
 )
 
-// transport counts and fails the requests that name tells to be writes.
+// transport counts write requests and injects faults into them. nameWrite returns "" for a request that is not counted.
 type transport struct {
-	next http.RoundTripper
-	name func(*http.Request) string
+	next      http.RoundTripper
+	nameWrite func(*http.Request) string
 }
 
-// Kubernetes wraps the transport to the API server.
+// Kubernetes adds fault injection to the transport to the API server.
 func Kubernetes(next http.RoundTripper) http.RoundTripper {
-	return &transport{next, kubernetesName}
+	return &transport{next, nameKubernetesWrite}
 }
 
-// Agent wraps the transport to an agent.
+// Agent adds fault injection to the transport to an agent.
 func Agent(next http.RoundTripper) http.RoundTripper {
 	return &transport{next, func(req *http.Request) string {
-		if !changes(req) {
+		if !isWrite(req) {
 			return ""
 		}
 		return req.Method + " agent" + req.URL.Path
@@ -35,13 +35,13 @@ func Agent(next http.RoundTripper) http.RoundTripper {
 
 // RoundTrip implements http.RoundTripper.
 func (t *transport) RoundTrip(req *http.Request) (*http.Response, error) {
-	name := t.name(req)
+	name := t.nameWrite(req)
 	if name == "" {
 		return t.next.RoundTrip(req)
 	}
 	var resp *http.Response
 	var err error
-	sent, replied := begin(name).send(func() (string, bool) {
+	sent, replied := startWrite(name).send(func() (string, bool) {
 		if resp, err = t.next.RoundTrip(req); err != nil {
 			return err.Error(), false
 		}
@@ -60,44 +60,43 @@ func (t *transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// CloseIdleConnections is what http.Client asks of its transport.
+// CloseIdleConnections forwards http.Client.CloseIdleConnections to the underlying transport.
 func (t *transport) CloseIdleConnections() {
 	if next, ok := t.next.(interface{ CloseIdleConnections() }); ok {
 		next.CloseIdleConnections()
 	}
 }
 
-// WrappedRoundTripper tells client-go what is below.
+// WrappedRoundTripper returns the underlying transport, for client-go.
 func (t *transport) WrappedRoundTripper() http.RoundTripper { return t.next }
 
-func changes(req *http.Request) bool {
+func isWrite(req *http.Request) bool {
 	return req.Method != http.MethodGet && req.Method != http.MethodHead
 }
 
-// aside are the resources that say nothing of a cluster: leadership, Events,
-// and who may do what.
-var aside = []string{"leases", "events", "tokenreviews", "subjectaccessreviews"}
+// ignoredResources do not hold cluster state. They serve leader election, Events, authentication and authorization.
+var ignoredResources = []string{"leases", "events", "tokenreviews", "subjectaccessreviews"}
 
-// kubernetesName names a write to the API server: the verb, the object, and of
-// an EtcdCluster's record the action that it announces, or who writes.
-func kubernetesName(req *http.Request) string {
+// nameKubernetesWrite builds the name of a write to the API server from the HTTP method and the object. For a status
+// write, it appends the result of describeStatusWrite. It returns "" for requests that are not counted.
+func nameKubernetesWrite(req *http.Request) string {
 	parts := strings.Split(strings.Trim(req.URL.Path, "/"), "/")
 	if i := slices.Index(parts, "namespaces"); i >= 0 && i+2 < len(parts) {
 		parts = parts[i+2:]
 	}
-	if !changes(req) || slices.Contains(aside, parts[0]) || slices.Contains(aside, parts[len(parts)-1]) {
+	if !isWrite(req) || slices.Contains(ignoredResources, parts[0]) || slices.Contains(ignoredResources, parts[len(parts)-1]) {
 		return ""
 	}
 	name := req.Method + " " + strings.Join(parts, "/")
 	if parts[len(parts)-1] == "status" {
-		name += " " + announced(req)
+		name += " " + describeStatusWrite(req)
 	}
 	return name
 }
 
-// announced is the action of an intent, which a merge patch leaves out when it
-// is the same again; of other records it is the one who writes.
-func announced(req *http.Request) string {
+// describeStatusWrite returns status.intent.action from the patch, or the field manager if the patch has no action. A
+// merge patch omits the action when it is unchanged.
+func describeStatusWrite(req *http.Request) string {
 	var patch struct {
 		Status struct{ Intent struct{ Action string } }
 	}

@@ -8,11 +8,11 @@ import (
 	"google.golang.org/grpc"
 )
 
-// Kubernetes wraps the transport to the API server.
+// Kubernetes returns next unchanged, because fault injection is disabled in this build.
 func Kubernetes(next http.RoundTripper) http.RoundTripper { return next }
 
-// Agent wraps the transport to an agent.
+// Agent returns next unchanged, because fault injection is disabled in this build.
 func Agent(next http.RoundTripper) http.RoundTripper { return next }
 
-// Etcd is an option of the connection to a member.
-func Etcd() grpc.DialOption { return grpc.EmptyDialOption{} }
+// EtcdDialOption returns an option with no effect, because fault injection is disabled in this build.
+func EtcdDialOption() grpc.DialOption { return grpc.EmptyDialOption{} }

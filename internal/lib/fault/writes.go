@@ -10,57 +10,57 @@ import (
 	"sync"
 )
 
-// What can become of a write.
+// The fault modes. The package comment describes them.
 const (
 	modeFail = "fail"
 	modeLose = "lose"
 	modeDie  = "die"
 )
 
-// writes are those of this process: all, and of each name those that were not
-// refused. A write that is tried until it is accepted is one.
-var writes struct {
+// writeCounts counts the writes of this process. total includes every attempt. byKind excludes rejected writes, so a
+// write keeps its name while it is retried.
+var writeCounts struct {
 	sync.Mutex
-	all   int
-	named map[string]int
+	total  int
+	byKind map[string]int
 }
 
-// write is one of them.
+// write is one attempt to write.
 type write struct {
 	number     int
 	kind, name string
-	mode       string // what shall become of it; empty for nothing special
+	mode       string // the fault to inject, or empty for none
 }
 
-// begin counts a write.
-func begin(kind string) *write {
-	writes.Lock()
-	defer writes.Unlock()
-	if writes.named == nil {
-		writes.named = map[string]int{}
+// startWrite counts a write and checks whether QUORATE_FAULT selects it.
+func startWrite(kind string) *write {
+	writeCounts.Lock()
+	defer writeCounts.Unlock()
+	if writeCounts.byKind == nil {
+		writeCounts.byKind = map[string]int{}
 	}
-	writes.all++
-	writes.named[kind]++
-	w := &write{number: writes.all, kind: kind, name: fmt.Sprintf("%s#%d", kind, writes.named[kind])}
-	if wanted := os.Getenv("QUORATE_FAULT"); wanted != "" {
-		cut := max(0, strings.LastIndexByte(wanted, ':'))
-		if wanted[:cut] == w.name || wanted[:cut] == strconv.Itoa(w.number) {
-			w.mode = wanted[cut+1:]
+	writeCounts.total++
+	writeCounts.byKind[kind]++
+	w := &write{number: writeCounts.total, kind: kind, name: fmt.Sprintf("%s#%d", kind, writeCounts.byKind[kind])}
+	if faultSpec := os.Getenv("QUORATE_FAULT"); faultSpec != "" {
+		colon := max(0, strings.LastIndexByte(faultSpec, ':'))
+		if faultSpec[:colon] == w.name || faultSpec[:colon] == strconv.Itoa(w.number) {
+			w.mode = faultSpec[colon+1:]
 		}
 	}
 	return w
 }
 
-// refused takes back the count.
-func (w *write) refused() {
-	writes.Lock()
-	defer writes.Unlock()
-	writes.named[w.kind]--
+// rollBackCount removes a rejected write from the count of its kind.
+func (w *write) rollBackCount() {
+	writeCounts.Lock()
+	defer writeCounts.Unlock()
+	writeCounts.byKind[w.kind]--
 }
 
-// due reports whether the write has the fault: whoever makes the marker has,
-// and there is no second one.
-func (w *write) due(mode string) bool {
+// tryTriggerFault reports whether a fault of the given mode must be injected now. Only the write that creates the
+// marker file gets the fault, so it occurs once.
+func (w *write) tryTriggerFault(mode string) bool {
 	if w.mode != mode {
 		return false
 	}
@@ -71,31 +71,31 @@ func (w *write) due(mode string) bool {
 	return err == nil
 }
 
-// send sends the write, unless it shall fail, and returns whether it was sent
-// and whether the reply is to be believed. A reply that was a refusal is not
-// lost: nothing was written.
-func (w *write) send(do func() (said string, accepted bool)) (sent, replied bool) {
-	if w.due(modeFail) {
-		w.refused()
+// send performs the write and injects its fault, if any. It returns whether the request was sent and whether the
+// caller may see the response. A rejection is never dropped, because it changed no state.
+func (w *write) send(perform func() (result string, accepted bool)) (sent, replied bool) {
+	if w.tryTriggerFault(modeFail) {
+		w.rollBackCount()
 		w.log("not sent")
 		return false, false
 	}
-	said, accepted := do()
+	result, accepted := perform()
 	switch {
 	case !accepted:
-		w.refused()
-	case w.due(modeLose):
-		w.log(said + ", lost")
+		w.rollBackCount()
+	case w.tryTriggerFault(modeLose):
+		w.log(result + ", lost")
 		return true, false
-	case w.due(modeDie):
-		w.log(said + ", died")
+	case w.tryTriggerFault(modeDie):
+		w.log(result + ", died")
 		os.Exit(137)
 	}
-	w.log(said)
+	w.log(result)
 	return true, true
 }
 
-// log adds a line, whole: a process that dies has told what it did.
+// log appends one line to the QUORATE_WRITES file without buffering, so that the log is complete even if the process
+// exits immediately.
 func (w *write) log(result string) {
 	path := os.Getenv("QUORATE_WRITES")
 	if path == "" {
@@ -109,6 +109,6 @@ func (w *write) log(result string) {
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "fault:", err)
-		os.Exit(2) // a sweep that missed writes would prove nothing
+		os.Exit(2) // A fault sweep with an incomplete log would silently skip writes.
 	}
 }

@@ -1,3 +1,3 @@
-// Package writeback writes large files so that whoever shares their disk hardly
-// notices. It imports nothing of Quorate.
+// Package writeback writes large files with little effect on the latency of other processes that use the same disk. It
+// imports no other Quorate package.
 package writeback

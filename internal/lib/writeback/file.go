@@ -3,64 +3,63 @@ package writeback
 import "io"
 
 const (
-	// flushSize is how many bytes are written before the disk is told to take them.
+	// flushSize is the number of written bytes after which a background sync starts.
 	flushSize = 4 << 20
-	// maxUnflushed is how many bytes one sync takes at most: whoever else syncs on that disk waits for all of them.
-	maxUnflushed = 16 << 20
+	// maxUnflushedBytes limits the data that one sync flushes, because any other sync on the same disk has to wait for
+	// all of it.
+	maxUnflushedBytes = 16 << 20
 )
 
-// File writes a file from its beginning to its end. The disk works while the rest
-// comes: left to the last sync it would do so afterwards, all at once, and every other
-// user of it would wait.
+// File writes a file sequentially and syncs it in the background while more data arrives. A single sync at the end
+// would flush all data at once and stall every other user of the disk.
 //
-// It has to be a sync. Under a virtual disk, a loop device or a network lies a cache
-// that writes out when it likes to, half a minute's worth at once, and only a sync
-// reaches through it.
+// A full sync is required. Virtual disks, loop devices and network storage have their own cache, which can write out
+// half a minute of data at once, and only a sync flushes that cache.
 type File struct {
-	file      disk
-	unflushed int
-	syncing   chan error // the sync that is under way; nil without one
-	failed    error      // of the first sync that has
+	file           syncWriter
+	unflushedBytes int
+	pendingSync    chan error // receives the result of the sync in progress; nil if there is none
+	syncErr        error      // error of the first failed sync
 }
 
-// disk is what an *os.File is.
-type disk interface {
+// syncWriter is the subset of *os.File that File needs.
+type syncWriter interface {
 	io.Writer
 	Sync() error
 }
 
-// New begins; Finish has to be called. The file stays the caller's to close.
-func New(file disk) *File { return &File{file: file} }
+// New returns a File that writes to file. The caller must call Finish, and remains responsible for closing file.
+func New(file syncWriter) *File { return &File{file: file} }
 
-// Write implements io.Writer. It waits for the disk only where that is far behind: the next
-// sync takes along what was written meanwhile. It fails once a sync has.
+// Write implements io.Writer. It waits for a running sync only if maxUnflushedBytes have accumulated. Otherwise the
+// next sync covers the data written in the meantime. Write fails after any sync has failed.
 func (f *File) Write(p []byte) (int, error) {
-	if len(f.syncing) > 0 || f.unflushed >= maxUnflushed {
+	if len(f.pendingSync) > 0 || f.unflushedBytes >= maxUnflushedBytes {
 		f.awaitSync()
 	}
-	if f.failed != nil {
-		return 0, f.failed
+	if f.syncErr != nil {
+		return 0, f.syncErr
 	}
 	n, err := f.file.Write(p)
-	if f.unflushed += n; f.unflushed >= flushSize && f.syncing == nil {
+	if f.unflushedBytes += n; f.unflushedBytes >= flushSize && f.pendingSync == nil {
 		done := make(chan error, 1)
 		go func() { done <- f.file.Sync() }()
-		f.unflushed, f.syncing = 0, done
+		f.unflushedBytes, f.pendingSync = 0, done
 	}
 	return n, err
 }
 
 func (f *File) awaitSync() {
-	if f.syncing != nil {
-		f.failed, f.syncing = <-f.syncing, nil
+	if f.pendingSync != nil {
+		f.syncErr, f.pendingSync = <-f.pendingSync, nil
 	}
 }
 
-// Finish waits until all that was written is on the disk. It returns what went wrong
-// with a sync: who was told of a failed write by one is not told again by the next.
+// Finish waits until all written data is on disk. It also returns the error of an earlier sync, because the kernel
+// reports a failed write only once.
 func (f *File) Finish() error {
-	if f.awaitSync(); f.failed != nil {
-		return f.failed
+	if f.awaitSync(); f.syncErr != nil {
+		return f.syncErr
 	}
 	return f.file.Sync()
 }

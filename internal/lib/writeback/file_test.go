@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 )
 
-// What was written is there, in pieces of any size, and is on the disk bit by bit.
+// TestFile verifies that files of various sizes around flushSize are written completely.
 func TestFile(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{0, 1, flushSize - 1, flushSize, 5*flushSize + 7} {
@@ -38,65 +38,65 @@ func TestFile(t *testing.T) {
 	}
 }
 
-// broken is a disk whose first sync fails, and tells nobody afterwards.
-type broken struct{ synced int }
+// failingDisk fails only its first sync, just as the kernel reports a write error only once.
+type failingDisk struct{ syncCount int }
 
-var errBroken = errors.New("input/output error")
+var errIO = errors.New("input/output error")
 
-func (b *broken) Write(p []byte) (int, error) { return len(p), nil }
+func (d *failingDisk) Write(p []byte) (int, error) { return len(p), nil }
 
-func (b *broken) Sync() error {
-	if b.synced++; b.synced == 1 {
-		return errBroken
+func (d *failingDisk) Sync() error {
+	if d.syncCount++; d.syncCount == 1 {
+		return errIO
 	}
 	return nil
 }
 
-// A sync that failed in the middle is not forgotten by the one at the end.
+// TestFailedSync verifies that both Write and Finish return the error of an earlier background sync.
 func TestFailedSync(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := &broken{}
-		f := New(b)
+		device := &failingDisk{}
+		f := New(device)
 		if _, err := f.Write(make([]byte, flushSize)); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		if _, err := f.Write(make([]byte, 1)); !errors.Is(err, errBroken) {
-			t.Errorf("what comes after is written: %v", err)
+		if _, err := f.Write(make([]byte, 1)); !errors.Is(err, errIO) {
+			t.Errorf("Write after a failed sync returned %v", err)
 		}
-		if err := f.Finish(); !errors.Is(err, errBroken) {
-			t.Errorf("after %d syncs: %v", b.synced, err)
+		if err := f.Finish(); !errors.Is(err, errIO) {
+			t.Errorf("after %d syncs: %v", device.syncCount, err)
 		}
 	})
 }
 
-// slow is a disk whose syncs wait until it is closed.
-type slow chan struct{}
+// blockingDisk blocks every sync until the channel is closed.
+type blockingDisk chan struct{}
 
-func (slow) Write(p []byte) (int, error) { return len(p), nil }
-func (s slow) Sync() error               { <-s; return nil }
+func (blockingDisk) Write(p []byte) (int, error) { return len(p), nil }
+func (s blockingDisk) Sync() error               { <-s; return nil }
 
-// Writing goes on beside a sync, and waits where the next one would be too large.
+// TestSlowDisk verifies that writes continue during a sync, and block when maxUnflushedBytes have accumulated.
 func TestSlowDisk(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk := make(slow)
-		f, piece := New(disk), make([]byte, flushSize)
+		disk := make(blockingDisk)
+		f, chunk := New(disk), make([]byte, flushSize)
 		var written atomic.Int64
-		var writing sync.WaitGroup
-		writing.Go(func() {
-			for written.Load() < 3*maxUnflushed {
-				n, _ := f.Write(piece)
+		var wg sync.WaitGroup
+		wg.Go(func() {
+			for written.Load() < 3*maxUnflushedBytes {
+				n, _ := f.Write(chunk)
 				written.Add(int64(n))
 			}
 		})
 		synctest.Wait()
-		if got, want := written.Load(), int64(flushSize+maxUnflushed); got != want {
+		if got, want := written.Load(), int64(flushSize+maxUnflushedBytes); got != want {
 			t.Errorf("%d bytes were written before the first sync ended, want %d", got, want)
 		}
 		close(disk)
-		writing.Wait()
+		wg.Wait()
 		if err := f.Finish(); err != nil {
 			t.Error(err)
 		}

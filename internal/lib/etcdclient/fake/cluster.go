@@ -1,6 +1,5 @@
-// Package fake is an etcd cluster without etcd, for tests: it keeps a member
-// list, refuses what etcd would refuse, with etcd's own errors, and fails calls
-// where a test wants them to fail.
+// Package fake provides an in-memory etcd cluster for tests. It maintains a member list, rejects the same requests as
+// etcd with the same errors, and supports fault injection.
 package fake
 
 import (
@@ -15,32 +14,32 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// Cluster is one cluster. It implements etcdclient.Changer.
+// Cluster is a fake etcd cluster. It implements etcdclient.Changer.
 type Cluster struct {
 	mu      sync.Mutex
 	id      etcd.ClusterID
 	members etcd.Members
 	leader  etcd.MemberID
-	next    etcd.MemberID
+	lastID  etcd.MemberID
 	down    map[etcd.MemberID]bool
-	// fresh members have not been connected for five seconds.
-	fresh   map[etcd.MemberID]bool
-	behind  map[etcd.MemberID]bool
-	corrupt map[etcd.MemberID]bool
-	lowers  string // the line of a downgrade
-	hash    etcdclient.HashKV
-	faults  []fault
-	calls   []string
+	// recentlyConnected holds the members that have been connected for less than five seconds.
+	recentlyConnected map[etcd.MemberID]bool
+	lagging           map[etcd.MemberID]bool
+	corrupt           map[etcd.MemberID]bool
+	downgradeTarget   string // a minor version, or empty
+	hash              etcdclient.HashKV
+	faults            []fault
+	calls             []string
 }
 
 var _ etcdclient.Changer = (*Cluster)(nil)
 
-// New returns a cluster of voters that have long been connected. The first one
-// leads. IDs are given where a member has none.
+// New returns a cluster whose members have stable connections. The first voter is the leader. Members with a zero ID
+// are assigned one.
 func New(id etcd.ClusterID, members ...etcd.Member) *Cluster {
 	c := &Cluster{
-		id: id, next: 0x1000,
-		down: map[etcd.MemberID]bool{}, fresh: map[etcd.MemberID]bool{}, behind: map[etcd.MemberID]bool{}, corrupt: map[etcd.MemberID]bool{},
+		id: id, lastID: 0x1000,
+		down: map[etcd.MemberID]bool{}, recentlyConnected: map[etcd.MemberID]bool{}, lagging: map[etcd.MemberID]bool{}, corrupt: map[etcd.MemberID]bool{},
 	}
 	for _, m := range members {
 		if m.ID == 0 {
@@ -48,19 +47,19 @@ func New(id etcd.ClusterID, members ...etcd.Member) *Cluster {
 		}
 		c.members = append(c.members, m)
 	}
-	c.elect()
+	c.electLeader()
 	return c
 }
 
 // newID returns an ID that no member ever had.
 func (c *Cluster) newID() etcd.MemberID {
-	c.next++
-	return c.next
+	c.lastID++
+	return c.lastID
 }
 
 // MemberList implements etcdclient.Changer.
 func (c *Cluster) MemberList(context.Context) (list etcdclient.MemberList, err error) {
-	err = c.call("MemberList", func() error {
+	err = c.invoke("MemberList", func() error {
 		list = etcdclient.MemberList{ClusterID: c.id, Members: slices.Clone(c.members)}
 		return nil
 	})
@@ -69,19 +68,19 @@ func (c *Cluster) MemberList(context.Context) (list etcdclient.MemberList, err e
 
 // AddLearner implements etcdclient.Changer.
 func (c *Cluster) AddLearner(_ context.Context, peerURL string) (id etcd.MemberID, err error) {
-	err = c.call("AddLearner "+peerURL, func() error {
+	err = c.invoke("AddLearner "+peerURL, func() error {
 		voters := c.members.Voters()
 		switch _, exists := c.members.ByPeerURL(peerURL); {
 		case exists:
 			return rpctypes.ErrPeerURLExist
 		case len(c.members.Learners()) > 0:
 			return rpctypes.ErrTooManyLearners
-		case len(voters) > 1 && c.connected() < etcd.Quorum(len(voters)+1):
+		case len(voters) > 1 && c.countStableVoters() < etcd.Quorum(len(voters)+1):
 			return rpctypes.ErrUnhealthy
 		}
 		id = c.newID()
 		c.members = append(c.members, etcd.Member{ID: id, PeerURLs: []string{peerURL}, IsLearner: true})
-		c.behind[id], c.down[id] = true, true
+		c.lagging[id], c.down[id] = true, true
 		return nil
 	})
 	if err != nil {
@@ -92,14 +91,14 @@ func (c *Cluster) AddLearner(_ context.Context, peerURL string) (id etcd.MemberI
 
 // Promote implements etcdclient.Changer.
 func (c *Cluster) Promote(_ context.Context, id etcd.MemberID) error {
-	return c.call("Promote "+id.String(), func() error {
-		i := c.index(id)
+	return c.invoke("Promote "+id.String(), func() error {
+		i := c.indexOf(id)
 		switch {
 		case i < 0:
 			return rpctypes.ErrMemberNotFound
 		case !c.members[i].IsLearner:
 			return rpctypes.ErrMemberNotLearner
-		case c.behind[id] || c.down[id]:
+		case c.lagging[id] || c.down[id]:
 			return rpctypes.ErrMemberLearnerNotReady
 		}
 		c.members[i].IsLearner = false
@@ -109,30 +108,30 @@ func (c *Cluster) Promote(_ context.Context, id etcd.MemberID) error {
 
 // Remove implements etcdclient.Changer.
 func (c *Cluster) Remove(_ context.Context, id etcd.MemberID) error {
-	return c.call("Remove "+id.String(), func() error {
-		i := c.index(id)
+	return c.invoke("Remove "+id.String(), func() error {
+		i := c.indexOf(id)
 		if i < 0 {
 			return rpctypes.ErrMemberNotFound
 		}
 		if !c.members[i].IsLearner {
 			voters := c.members.Voters()
-			rest := len(voters) - 1
-			started := 0
+			remainingVoters := len(voters) - 1
+			startedVoters := 0
 			for _, v := range voters {
 				if v.ID != id && v.Started() {
-					started++
+					startedVoters++
 				}
 			}
 			switch {
-			case started < etcd.Quorum(rest):
+			case startedVoters < etcd.Quorum(remainingVoters):
 				return rpctypes.ErrMemberNotEnoughStarted
-			case !c.down[id] && c.connected()-1 < etcd.Quorum(rest):
+			case !c.down[id] && c.countStableVoters()-1 < etcd.Quorum(remainingVoters):
 				return rpctypes.ErrUnhealthy
 			}
 		}
 		c.members = slices.Delete(c.members, i, i+1)
 		if c.leader == id {
-			c.elect()
+			c.electLeader()
 		}
 		return nil
 	})
@@ -140,8 +139,8 @@ func (c *Cluster) Remove(_ context.Context, id etcd.MemberID) error {
 
 // MoveLeader implements etcdclient.Changer.
 func (c *Cluster) MoveLeader(_ context.Context, from, to etcd.MemberID) error {
-	return c.call(fmt.Sprintf("MoveLeader %s %s", from, to), func() error {
-		i := c.index(to)
+	return c.invoke(fmt.Sprintf("MoveLeader %s %s", from, to), func() error {
+		i := c.indexOf(to)
 		switch {
 		case c.leader != from:
 			return rpctypes.ErrNotLeader
@@ -157,12 +156,12 @@ func (c *Cluster) MoveLeader(_ context.Context, from, to etcd.MemberID) error {
 
 // WriteNoOp implements etcdclient.Changer.
 func (c *Cluster) WriteNoOp(context.Context) error {
-	return c.call("WriteNoOp", func() error { return nil })
+	return c.invoke("WriteNoOp", func() error { return nil })
 }
 
 // Disarm implements etcdclient.Changer.
 func (c *Cluster) Disarm(_ context.Context, id etcd.MemberID) error {
-	return c.call("Disarm "+id.String(), func() error {
+	return c.invoke("Disarm "+id.String(), func() error {
 		delete(c.corrupt, id)
 		return nil
 	})
@@ -170,33 +169,33 @@ func (c *Cluster) Disarm(_ context.Context, id etcd.MemberID) error {
 
 // Compact implements etcdclient.Changer.
 func (c *Cluster) Compact(_ context.Context, revision int64) error {
-	return c.call(fmt.Sprintf("Compact %d", revision), func() error { return nil })
+	return c.invoke(fmt.Sprintf("Compact %d", revision), func() error { return nil })
 }
 
 // DisarmNoSpace implements etcdclient.Changer.
 func (c *Cluster) DisarmNoSpace(_ context.Context, id etcd.MemberID) error {
-	return c.call("DisarmNoSpace "+id.String(), func() error { return nil })
+	return c.invoke("DisarmNoSpace "+id.String(), func() error { return nil })
 }
 
 // Downgrade implements etcdclient.Changer.
-func (c *Cluster) Downgrade(_ context.Context, line string) error {
-	return c.call("Downgrade "+line, func() error {
-		c.lowers = line
+func (c *Cluster) Downgrade(_ context.Context, minorVersion string) error {
+	return c.invoke("Downgrade "+minorVersion, func() error {
+		c.downgradeTarget = minorVersion
 		return nil
 	})
 }
 
 // CancelDowngrade implements etcdclient.Changer.
 func (c *Cluster) CancelDowngrade(context.Context) error {
-	return c.call("CancelDowngrade", func() error {
-		c.lowers = ""
+	return c.invoke("CancelDowngrade", func() error {
+		c.downgradeTarget = ""
 		return nil
 	})
 }
 
 // HashKVs implements etcdclient.Changer.
 func (c *Cluster) HashKVs(_ context.Context, revision int64) (hashes map[string]etcdclient.HashKV, err error) {
-	err = c.call(fmt.Sprintf("HashKVs %d", revision), func() error {
+	err = c.invoke(fmt.Sprintf("HashKVs %d", revision), func() error {
 		if revision > c.hash.Revision {
 			return etcdclient.ErrAhead
 		}
@@ -209,28 +208,27 @@ func (c *Cluster) HashKVs(_ context.Context, revision int64) (hashes map[string]
 	return hashes, err
 }
 
-// up are the voters that run.
-func (c *Cluster) up() etcd.Members {
+func (c *Cluster) runningVoters() etcd.Members {
 	return slices.DeleteFunc(c.members.Voters(), func(m etcd.Member) bool { return c.down[m.ID] })
 }
 
-// connected counts the voters that are up and have been for long.
-func (c *Cluster) connected() int {
-	return len(slices.DeleteFunc(c.up(), func(m etcd.Member) bool { return c.fresh[m.ID] }))
+// countStableVoters counts the running voters that have been connected for at least five seconds.
+func (c *Cluster) countStableVoters() int {
+	return len(slices.DeleteFunc(c.runningVoters(), func(m etcd.Member) bool { return c.recentlyConnected[m.ID] }))
 }
 
-func (c *Cluster) index(id etcd.MemberID) int {
+func (c *Cluster) indexOf(id etcd.MemberID) int {
 	return slices.IndexFunc(c.members, func(m etcd.Member) bool { return m.ID == id })
 }
 
-// elect makes the first voter that is up the leader, if there is a quorum.
-func (c *Cluster) elect() {
+// electLeader makes the first running voter the leader. Without quorum, there is no leader.
+func (c *Cluster) electLeader() {
 	c.leader = 0
 	if c.hasQuorum() {
-		c.leader = c.up()[0].ID
+		c.leader = c.runningVoters()[0].ID
 	}
 }
 
 func (c *Cluster) hasQuorum() bool {
-	return etcd.HasQuorum(len(c.up()), len(c.members.Voters()))
+	return etcd.HasQuorum(len(c.runningVoters()), len(c.members.Voters()))
 }

@@ -9,70 +9,69 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// When says on which side of a call a fault lies.
-type When string
+// FaultTiming selects whether a fault occurs before or after the call takes effect.
+type FaultTiming string
 
 const (
-	// Before: the call never reaches the cluster.
-	Before When = "before"
-	// After: the cluster did it and the reply is lost.
-	After When = "after"
+	// Before fails the call before it reaches the cluster.
+	Before FaultTiming = "before"
+	// After applies the call and then fails it, as if the response were lost.
+	After FaultTiming = "after"
 )
 
 type fault struct {
-	call string
-	when When
-	err  error
+	method string
+	timing FaultTiming
+	err    error
 }
 
-// Fail makes the next call of that name ("AddLearner") fail with err.
-func (c *Cluster) Fail(call string, when When, err error) {
+// Fail makes the next call of a method, such as "AddLearner", fail with err.
+func (c *Cluster) Fail(method string, timing FaultTiming, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.faults = append(c.faults, fault{call, when, err})
+	c.faults = append(c.faults, fault{method, timing, err})
 }
 
-// Calls returns every change that was asked for, in order, with its arguments.
-// Questions are left out.
+// Calls returns all calls except MemberList, in order and with their arguments.
 func (c *Cluster) Calls() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.calls)
 }
 
-// call does one call, or fails it as the test wants, or for want of a quorum.
-func (c *Cluster) call(what string, do func() error) error {
+// invoke records a call and applies it. The call fails if a fault was injected or the cluster has no quorum.
+func (c *Cluster) invoke(description string, apply func() error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	name, _, _ := strings.Cut(what, " ")
-	if name != "MemberList" {
-		c.calls = append(c.calls, what)
+	method, _, _ := strings.Cut(description, " ")
+	if method != "MemberList" {
+		c.calls = append(c.calls, description)
 	}
-	planned := fault{}
-	if i := slices.IndexFunc(c.faults, func(f fault) bool { return f.call == name }); i >= 0 {
-		planned = c.faults[i]
+	injectedFault := fault{}
+	if i := slices.IndexFunc(c.faults, func(f fault) bool { return f.method == method }); i >= 0 {
+		injectedFault = c.faults[i]
 		c.faults = slices.Delete(c.faults, i, i+1)
 	}
-	if planned.when == Before {
-		return planned.err
+	if injectedFault.timing == Before {
+		return injectedFault.err
 	}
 	if !c.hasQuorum() {
 		return context.DeadlineExceeded
 	}
-	if err := do(); err != nil {
+	if err := apply(); err != nil {
 		return err
 	}
-	return planned.err
+	return injectedFault.err
 }
 
-// Members returns the member list, quorum or not.
+// Members returns the member list, even without quorum.
 func (c *Cluster) Members() etcd.Members {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.members)
 }
 
-// Leader returns who leads; zero when nobody does.
+// Leader returns the leader's ID, or zero if there is no leader.
 func (c *Cluster) Leader() etcd.MemberID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -85,33 +84,33 @@ func (c *Cluster) SetDown(id etcd.MemberID, down bool) {
 	defer c.mu.Unlock()
 	c.down[id] = down
 	if c.leader == 0 || c.leader == id && down {
-		c.elect()
+		c.electLeader()
 	}
 }
 
-// SetFresh says that a member has not been connected for five seconds yet, or
-// that it has.
-func (c *Cluster) SetFresh(id etcd.MemberID, fresh bool) {
+// SetRecentlyConnected sets whether a member has been connected for less than five seconds.
+func (c *Cluster) SetFresh /*=>SetRecentlyConnected*/ (id etcd.MemberID, recent bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.fresh[id] = fresh
+	c.recentlyConnected[id] = recent
 }
 
-// Start lets an added member publish its name. It is still behind.
+// Start simulates the first start of an added member, which publishes its name and client URL. The member lags until
+// CatchUp is called.
 func (c *Cluster) Start(id etcd.MemberID, name etcd.MemberName, clientURL string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if i := c.index(id); i >= 0 {
+	if i := c.indexOf(id); i >= 0 {
 		c.members[i].Name, c.members[i].ClientURLs = name, []string{clientURL}
 		c.down[id] = false
 	}
 }
 
-// CatchUp lets a learner have all of the leader's log.
+// CatchUp marks a learner as caught up with the leader's log.
 func (c *Cluster) CatchUp(id etcd.MemberID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.behind, id)
+	delete(c.lagging, id)
 }
 
 // SetCorrupt raises the CORRUPT alarm of a member.
@@ -121,22 +120,22 @@ func (c *Cluster) SetCorrupt(id etcd.MemberID) {
 	c.corrupt[id] = true
 }
 
-// Corrupt reports whether the CORRUPT alarm of a member is raised.
-func (c *Cluster) Corrupt(id etcd.MemberID) bool {
+// HasCorruptAlarm reports whether the CORRUPT alarm of a member is raised.
+func (c *Cluster) Corrupt /*=>HasCorruptAlarm*/ (id etcd.MemberID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.corrupt[id]
 }
 
-// Lowers is the release line that the cluster is being downgraded to.
-func (c *Cluster) Lowers() string {
+// DowngradeTarget returns the minor version of the downgrade in progress, or "" if there is none.
+func (c *Cluster) Lowers /*=>DowngradeTarget*/ () string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.lowers
+	return c.downgradeTarget
 }
 
-// Hash sets what every member says of its keys, up to and at the hash's revision.
-func (c *Cluster) Hash(hash etcdclient.HashKV) {
+// SetHash sets the hash that every member returns for revisions up to and including hash.Revision.
+func (c *Cluster) Hash /*=>SetHash*/ (hash etcdclient.HashKV) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hash = hash
