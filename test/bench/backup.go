@@ -14,73 +14,73 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// What is backed up lies on such volumes.
+// The volumes of the backup benchmark.
 const (
-	databaseSize = "4Gi"
-	storeName    = "store"
-	storeSize    = "8Gi" // three backups of it, uncompressed
+	databaseVolumeSize = "4Gi"
+	storeName          = "store"
+	storeSize          = "8Gi" // enough for three uncompressed backups
 )
 
-// database is a cluster with a large database, and the claim that is the store
-// of its backups and what etcdctl saves to: the same disk.
-type database struct {
+// backupBench holds a cluster with a large database and the PVC that stores its backups. etcdctl saves to the same
+// PVC, so that both use the same disk.
+type backupBench struct {
 	b       *bench
-	cluster *scalable
+	cluster *benchCluster
 	store   *corev1.PersistentVolumeClaim
-	// member is the one that the last backup has read, kept the name of that backup.
-	member, kept string
+	// sourceMember is the member that the most recent backup read from, and lastBackup is the name of that backup.
+	sourceMember, lastBackup string
 }
 
-// measureBackup fills a database and saves and restores it, beside etcd's own
-// tools. What comes later needs what came before.
+// measureBackup fills a database, then compares Quorate's backup and restore with etcd's own tools. Each step depends
+// on the previous ones.
 func (b *bench) measureBackup(ctx context.Context) error {
-	if err := b.remove(ctx, ours{}, bare{}); err != nil {
+	if err := b.removeClusters(ctx, quorateCluster{}, bareCluster{}); err != nil {
 		return err
 	}
-	d, err := b.database(ctx)
+	d, err := b.newBackupBench(ctx)
 	if err != nil {
 		return err
 	}
 	defer d.remove(context.WithoutCancel(ctx))
 	for _, step := range []struct {
-		what string
-		do   func(context.Context) error
+		description string
+		run         func(context.Context) error
 	}{
-		{"fill the database and compare the Job's memory", d.measurePeak},
-		{"save beside etcdctl", d.measureSaving},
+		{"fill the database and compare the Job's memory", d.measurePeakMemory},
+		{"save beside etcdctl", d.measureSaveRate},
 		{"write during a backup", d.measureWrites},
 		{"recover from a survivor", d.measureRecovery},
 		{"restore beside etcdutl", d.measureRestore},
 	} {
-		begun := time.Now()
-		if err := step.do(ctx); err != nil {
-			return fmt.Errorf("%s: %w", step.what, err)
+		start := time.Now()
+		if err := step.run(ctx); err != nil {
+			return fmt.Errorf("%s: %w", step.description, err)
 		}
-		note("to %s took %.0f s; load %s", step.what, time.Since(begun).Seconds(), firstFields("/proc/loadavg", 1))
+		printNote("to %s took %.0f s; load %s", step.description, time.Since(start).Seconds(), readFirstFields("/proc/loadavg", 1))
 	}
 	return nil
 }
 
-func (b *bench) database(ctx context.Context) (*database, error) {
-	d := &database{b: b, store: dataClaim(claimName(storeName, 0), storeSize)}
+func (b *bench) newBackupBench(ctx context.Context) (*backupBench, error) {
+	d := &backupBench{b: b, store: newPVC(memberPVCName(storeName, 0), storeSize)}
 	if err := b.Create(ctx, d.store); err != nil {
 		return nil, err
 	}
 	var err error
-	d.cluster, err = b.scalable(ctx, "large", replicas, large)
+	d.cluster, err = b.createCluster(ctx, "large", replicas, withLargeDatabase)
 	return d, err
 }
 
-// large lets a cluster have the database. So that large values do not make large
-// processes, etcd keeps fewer of its last entries in memory than by default.
-func large(c *v1alpha1.EtcdCluster) {
-	c.Spec.Storage.Size = ptr.To(resource.MustParse(databaseSize))
+// withLargeDatabase sizes a cluster for the large database. It also makes etcd keep fewer Raft entries in memory than
+// the default, because the large values would otherwise use a lot of memory.
+func withLargeDatabase(c *v1alpha1.EtcdCluster) {
+	c.Spec.Storage.Size = ptr.To(resource.MustParse(databaseVolumeSize))
 	c.Spec.Etcd.QuotaBackend = ptr.To(resource.MustParse("3Gi"))
 	c.Spec.Etcd.SnapshotCount = ptr.To[int64](500)
 	c.Spec.Etcd.ExtraConfig = map[string]string{"snapshot-catchup-entries": "100"}
 }
 
-func dataClaim(name, size string) *corev1.PersistentVolumeClaim {
+func newPVC(name, size string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace},
 		Spec: corev1.PersistentVolumeClaimSpec{
@@ -90,26 +90,26 @@ func dataClaim(name, size string) *corev1.PersistentVolumeClaim {
 	}
 }
 
-// removeCluster may be repeated.
-func (d *database) removeCluster(ctx context.Context) {
+// removeCluster deletes the cluster. It is idempotent.
+func (d *backupBench) removeCluster(ctx context.Context) {
 	if d.cluster != nil {
 		d.cluster.remove(ctx)
 		d.cluster = nil
 	}
 }
 
-// remove deletes the backups before their store: a claim stays while a pod names
-// it, be it one that has ended.
-func (d *database) remove(ctx context.Context) {
+// remove deletes the cluster, the backups and then their store. The order matters, because a PVC is not deleted while
+// any pod references it, even a completed one.
+func (d *backupBench) remove(ctx context.Context) {
 	d.removeCluster(ctx)
 	err := d.b.DeleteAllOf(ctx, &v1alpha1.EtcdBackup{}, client.InNamespace(namespace))
 	if err == nil {
 		err = d.b.Delete(ctx, d.store)
 	}
 	if err == nil {
-		err = d.b.gone(ctx, storeName)
+		err = d.b.waitForDeletion(ctx, storeName)
 	}
 	if err != nil {
-		note("the store of the backups is left behind: %v", err)
+		printNote("the store of the backups is left behind: %v", err)
 	}
 }

@@ -22,64 +22,64 @@ import (
 
 const mebibyte = 1 << 20
 
-// settling is how long a disk is left alone after something large was deleted.
-const settling = 5 * time.Second
+// diskSettleDelay is how long to wait after deleting large files.
+const diskSettleDelay = 5 * time.Second
 
-// saved is what one EtcdBackup came to, by its Job's own words.
-type saved struct {
+// backupResult is the result of one EtcdBackup, as reported by its Job.
+type backupResult struct {
 	backupformat.Manifest
-	peak int64 // bytes
+	peakBytes int64 // peak memory of the Job
 }
 
-// rate is the database's size over the time from the member into the store,
-// whole over all that the Job did: the hash of the keys, saving, reading back.
-func (s saved) rate() float64  { return rate(s.Plain.Size, s.Saved()) }
-func (s saved) whole() float64 { return rate(s.Plain.Size, s.Duration()) }
+// saveRate returns the throughput in MiB/s of the transfer from the member to the store. overallRate also includes the
+// time to hash the keys and to read the backup back.
+func (s backupResult) saveRate() float64    { return mibPerSecond(s.Plain.Size, s.Saved()) }
+func (s backupResult) overallRate() float64 { return mibPerSecond(s.Plain.Size, s.Duration()) }
 
-// window is the time in which the Job was at work.
-func (s saved) window() window { return window{s.CreatedAt, s.CreatedAt.Add(s.Duration())} }
+// window returns the interval during which the Job ran.
+func (s backupResult) window() window { return window{s.CreatedAt, s.CreatedAt.Add(s.Duration())} }
 
-func rate(bytes int64, d time.Duration) float64 {
+func mibPerSecond(bytes int64, d time.Duration) float64 {
 	return float64(bytes) / mebibyte / d.Seconds()
 }
 
-// unbounded is a maxBytesPerSecond that no disk comes to.
-const unbounded = "1Ti"
+// unlimitedRate is a maxBytesPerSecond that no disk reaches.
+const unlimitedRate = "1Ti"
 
-// backup makes one EtcdBackup into the volume, without compression, and leaves it. It
-// is made as fast as it goes, or as fast as is said; empty is Quorate's default.
-func (d *database) backup(ctx context.Context, name, perSecond string) (saved, error) {
-	object := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
-	object.Spec.ClusterName = d.cluster.name()
-	object.Spec.Store.URL, object.Spec.Compression = "volume://"+d.store.Name, v1alpha1.CompressionNone
-	if perSecond != "" {
-		object.Spec.MaxBytesPerSecond = ptr.To(resource.MustParse(perSecond))
+// runBackup creates an uncompressed EtcdBackup in the store and waits for it to complete. It does not delete the
+// backup. An empty maxBytesPerSecond selects Quorate's default.
+func (d *backupBench) runBackup(ctx context.Context, name, maxBytesPerSecond string) (backupResult, error) {
+	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
+	backup.Spec.ClusterName = d.cluster.name()
+	backup.Spec.Store.URL, backup.Spec.Compression = "volume://"+d.store.Name, v1alpha1.CompressionNone
+	if maxBytesPerSecond != "" {
+		backup.Spec.MaxBytesPerSecond = ptr.To(resource.MustParse(maxBytesPerSecond))
 	}
-	if err := d.b.Create(ctx, object); err != nil {
-		return saved{}, err
+	if err := d.b.Create(ctx, backup); err != nil {
+		return backupResult{}, err
 	}
-	err := await(ctx, "the backup "+name+" is complete", func() (bool, error) {
-		if err := d.b.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
+	err := waitUntil(ctx, "the backup "+name+" is complete", func() (bool, error) {
+		if err := d.b.Get(ctx, client.ObjectKeyFromObject(backup), backup); err != nil {
 			return false, err
 		}
-		if failed := meta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionFailed); failed != nil && failed.Status == metav1.ConditionTrue {
+		if failed := meta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionFailed); failed != nil && failed.Status == metav1.ConditionTrue {
 			return false, errors.New(failed.Message)
 		}
-		return meta.IsStatusConditionTrue(object.Status.Conditions, v1alpha1.ConditionComplete), nil
+		return meta.IsStatusConditionTrue(backup.Status.Conditions, v1alpha1.ConditionComplete), nil
 	})
 	if err != nil {
-		return saved{}, err
+		return backupResult{}, err
 	}
-	s, err := d.told(ctx, name)
-	d.member, d.kept = s.Member.Name, name
-	return s, err
+	result, err := d.readJobResult(ctx, name)
+	d.sourceMember, d.lastBackup = result.Member.Name, name
+	return result, err
 }
 
-// told reads what the Job's container has left as its last words.
-func (d *database) told(ctx context.Context, name string) (saved, error) {
+// readJobResult decodes the termination message of the backup Job's container.
+func (d *backupBench) readJobResult(ctx context.Context, name string) (backupResult, error) {
 	pods := &corev1.PodList{}
 	if err := d.b.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelBackup: name}); err != nil {
-		return saved{}, err
+		return backupResult{}, err
 	}
 	for _, pod := range pods.Items {
 		for _, c := range pod.Status.ContainerStatuses {
@@ -88,65 +88,64 @@ func (d *database) told(ctx context.Context, name string) (saved, error) {
 			}
 			result, err := backupformat.DecodeResult([]byte(c.State.Terminated.Message))
 			if err != nil {
-				return saved{}, err
+				return backupResult{}, err
 			}
 			if result.Manifest == nil || result.Manifest.SavedMillis == 0 || result.PeakBytes == 0 {
-				return saved{}, fmt.Errorf("the Job of backup %s does not tell how long it took: %s", name, c.State.Terminated.Message)
+				return backupResult{}, fmt.Errorf("the Job of backup %s does not tell how long it took: %s", name, c.State.Terminated.Message)
 			}
-			return saved{*result.Manifest, result.PeakBytes}, nil
+			return backupResult{*result.Manifest, result.PeakBytes}, nil
 		}
 	}
-	return saved{}, fmt.Errorf("no pod of backup %s has ended well", name)
+	return backupResult{}, fmt.Errorf("no pod of backup %s has ended well", name)
 }
 
-// allocate has the store's volume take all the blocks that it will ever have, as a disk
-// has from the start. It is a sparse file, and so are the members' volumes: who writes
-// there for the first time changes the file system that all of them lie on.
-func (d *database) allocate(ctx context.Context) error {
-	folder, err := d.folder(ctx)
+// preallocateStore writes to all blocks of the store's volume once, so that it behaves like a real disk. The store's
+// and the members' volumes are sparse files, so the first write to a block also modifies the file system that they all
+// share.
+func (d *backupBench) preallocateStore(ctx context.Context) error {
+	dir, err := d.storeDir(ctx)
 	if err != nil {
 		return err
 	}
-	var room syscall.Statfs_t
-	if err := syscall.Statfs(folder, &room); err != nil {
+	var stats syscall.Statfs_t
+	if err := syscall.Statfs(dir, &stats); err != nil {
 		return err
 	}
-	path := filepath.Join(folder, "blocks")
+	path := filepath.Join(dir, "blocks")
 	f, err := os.Create(path)
 	if err != nil {
 		return err
 	}
 	zeros := make([]byte, mebibyte)
 	size := resource.MustParse(storeSize)
-	for left := min(int64(room.Bavail)*room.Bsize, size.Value()) - 64*mebibyte; left > 0 && err == nil; left -= mebibyte {
+	for remaining := min(int64(stats.Bavail)*stats.Bsize, size.Value()) - 64*mebibyte; remaining > 0 && err == nil; remaining -= mebibyte {
 		_, err = f.Write(zeros)
 	}
 	return errors.Join(err, f.Sync(), f.Close(), os.Remove(path))
 }
 
-// discard removes what lies in the store, as its owner might: what is saved next
-// has the same room on the disk.
-func (d *database) discard(ctx context.Context) error {
-	folder, err := d.folder(ctx)
+// clearStore deletes all files in the store, so that each backup starts with the same free space.
+func (d *backupBench) clearStore(ctx context.Context) error {
+	dir, err := d.storeDir(ctx)
 	if err != nil {
 		return err
 	}
-	entries, err := os.ReadDir(folder)
+	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
 	for _, e := range entries {
-		if err := os.RemoveAll(filepath.Join(folder, e.Name())); err != nil {
+		if err := os.RemoveAll(filepath.Join(dir, e.Name())); err != nil {
 			return err
 		}
 	}
-	// Else whoever comes next waits while the file system gives the blocks back.
+	// Without this, the next measurement would wait for the file system to free the blocks.
 	syscall.Sync()
-	return pause(ctx, settling)
+	return sleep(ctx, diskSettleDelay)
 }
 
-// folder is the store's volume as this machine sees it.
-func (d *database) folder(ctx context.Context) (string, error) {
+// storeDir returns the path of the store's volume on this machine.
+func (d *backupBench) storeDir(ctx context.Context) (string, error) {
 	if err := d.b.Get(ctx, client.ObjectKeyFromObject(d.store), d.store); err != nil {
 		return "", err
 	}

@@ -6,78 +6,80 @@ import (
 	"time"
 )
 
-// measurePeak compares what the Job's process holds for an empty database and for
-// the large one, and fills it in between.
-func (d *database) measurePeak(ctx context.Context) error {
-	empty, err := d.backup(ctx, "empty", unbounded)
+// measurePeakMemory compares the backup Job's peak memory before and after it fills the database.
+func (d *backupBench) measurePeakMemory(ctx context.Context) error {
+	emptyBackup, err := d.runBackup(ctx, "empty", unlimitedRate)
 	if err != nil {
 		return err
 	}
-	begun, size := time.Now(), d.b.options.databaseMiB
-	if _, err := d.b.load(ctx, "fill", []string{d.cluster.name()}, "--endpoints="+service(d.cluster.name()), "--tls=/tls/"+d.cluster.name(), "fill", fmt.Sprint(size)); err != nil {
+	start, sizeMiB := time.Now(), d.b.options.databaseMiB
+	if _, err := d.b.runLoad(ctx, "fill", []string{d.cluster.name()},
+		"--endpoints="+clientServiceURL(d.cluster.name()), "--tls=/tls/"+d.cluster.name(), "fill", fmt.Sprint(sizeMiB)); err != nil {
 		return fmt.Errorf("fill the database: %w", err)
 	}
-	note("%d MiB were written in %.0f s", size, time.Since(begun).Seconds())
-	// etcd goes on with the disk for a while.
-	if err := pause(ctx, 5*time.Second); err != nil {
+	printNote("%d MiB were written in %.0f s", sizeMiB, time.Since(start).Seconds())
+	// etcd keeps writing to the disk for a while.
+	if err := sleep(ctx, 5*time.Second); err != nil {
 		return err
 	}
-	full, err := d.backup(ctx, "first", unbounded)
+	fullBackup, err := d.runBackup(ctx, "first", unlimitedRate)
 	if err != nil {
 		return err
 	}
-	if full.Plain.Size < int64(size)*mebibyte {
-		return fmt.Errorf("the database has only %d MiB", full.Plain.Size/mebibyte)
+	if fullBackup.Plain.Size < int64(sizeMiB)*mebibyte {
+		return fmt.Errorf("the database has only %d MiB", fullBackup.Plain.Size/mebibyte)
 	}
-	note("the Job held at most %.1f MiB for a database of %.1f MiB, and %.1f MiB for one of %.1f MiB",
-		mib(full.peak), mib(full.Plain.Size), mib(empty.peak), mib(empty.Plain.Size))
-	figure("backup.peak.mib", mib(full.peak-empty.peak), "MiB", atMost(64))
+	printNote("the Job held at most %.1f MiB for a database of %.1f MiB, and %.1f MiB for one of %.1f MiB",
+		toMiB(fullBackup.peakBytes), toMiB(fullBackup.Plain.Size), toMiB(emptyBackup.peakBytes), toMiB(emptyBackup.Plain.Size))
+	printResult("backup.peak.mib", toMiB(fullBackup.peakBytes-emptyBackup.peakBytes), "MiB", atMost(64))
 	return nil
 }
 
-func mib(bytes int64) float64 { return float64(bytes) / mebibyte }
+func toMiB(bytes int64) float64 { return float64(bytes) / mebibyte }
 
-// measureSaving lets an EtcdBackup and etcdctl save the same member onto the same
-// volume in turns, each alone. What is compared is from the first byte asked for
-// until the file is whole and synced: that an EtcdBackup also hashes the keys before,
-// and reads all of it back after, is told beside it.
-func (d *database) measureSaving(ctx context.Context) error {
-	if err := d.allocate(ctx); err != nil {
+// measureSaveRate alternates between an EtcdBackup and etcdctl, which save the same member to the same volume. It
+// compares the time from the request until the file is complete and synced. An EtcdBackup also hashes the keys first
+// and reads the backup back afterwards, which is reported separately.
+func (d *backupBench) measureSaveRate(ctx context.Context) error {
+	if err := d.preallocateStore(ctx); err != nil {
 		return fmt.Errorf("write to all of the store's volume: %w", err)
 	}
-	var mine, plain, whole, ratios []float64
-	for turn := range d.b.options.rounds {
-		var ours saved
-		var theirs byHand
-		turns := []func() error{
+	var backupRates, etcdctlRates, overallRates, ratios []float64
+	for round := range d.b.options.rounds {
+		var backup backupResult
+		var etcdctl toolTiming
+		steps := []func() error{
 			func() (err error) {
-				ours, err = d.backup(ctx, fmt.Sprint("turn-", turn), unbounded)
+				backup, err = d.runBackup(ctx, fmt.Sprint("turn-", round), unlimitedRate)
 				return err
 			},
 			func() (err error) {
-				theirs, err = d.b.runPeer(ctx, d.savePod("etcdctl", d.store.Name, peerFolder+"/etcdctl.db"))
+				etcdctl, err = d.b.runToolPod(ctx, d.newEtcdctlSavePod("etcdctl", d.store.Name, toolDataDir+"/etcdctl.db"))
 				return err
 			},
 		}
-		if turn%2 == 1 {
-			turns[0], turns[1] = turns[1], turns[0]
+		if round%2 == 1 {
+			steps[0], steps[1] = steps[1], steps[0]
 		}
-		for _, do := range turns {
-			if err := d.discard(ctx); err != nil {
+		for _, step := range steps {
+			if err := d.clearStore(ctx); err != nil {
 				return err
 			}
-			if err := do(); err != nil {
+			if err := step(); err != nil {
 				return err
 			}
 		}
-		note("save %.1f MiB, turn %d: an EtcdBackup %.2f s, and %.2f s to read it back, of %.2f s; etcdctl snapshot save %.2f s; load %s", mib(ours.Plain.Size), turn,
-			ours.Saved().Seconds(), ours.ReadBack().Seconds(), ours.Duration().Seconds(), theirs.duration().Seconds(), firstFields("/proc/loadavg", 1))
-		mine, plain, whole = append(mine, ours.rate()), append(plain, theirs.rate()), append(whole, ours.whole())
-		ratios = append(ratios, ours.rate()/theirs.rate())
+		printNote("save %.1f MiB, turn %d: an EtcdBackup %.2f s, and %.2f s to read it back, of %.2f s; etcdctl snapshot save %.2f s; load %s",
+			toMiB(backup.Plain.Size), round,
+			backup.Saved().Seconds(), backup.ReadBack().Seconds(), backup.Duration().Seconds(), etcdctl.duration().Seconds(),
+			readFirstFields("/proc/loadavg", 1))
+		backupRates, etcdctlRates = append(backupRates, backup.saveRate()), append(etcdctlRates, etcdctl.rate())
+		overallRates = append(overallRates, backup.overallRate())
+		ratios = append(ratios, backup.saveRate()/etcdctl.rate())
 	}
-	figure("backup.mib.per.s", median(mine), "MiB/s", goal{})
-	figure("backup.etcdctl.mib.per.s", median(plain), "MiB/s", goal{})
-	figure("backup.ratio", median(ratios), "ratio", atLeast(0.9))
-	figure("backup.verified.mib.per.s", median(whole), "MiB/s", goal{})
+	printResult("backup.mib.per.s", median(backupRates), "MiB/s", goal{})
+	printResult("backup.etcdctl.mib.per.s", median(etcdctlRates), "MiB/s", goal{})
+	printResult("backup.ratio", median(ratios), "ratio", atLeast(0.9))
+	printResult("backup.verified.mib.per.s", median(overallRates), "MiB/s", goal{})
 	return nil
 }

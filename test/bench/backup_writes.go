@@ -7,119 +7,123 @@ import (
 	"time"
 )
 
-// calm is how long writes are watched before a backup.
-const calm = 20 * time.Second
+// baselineDuration is how long write latency is measured before a backup.
+const baselineDuration = 20 * time.Second
 
-// measureWrites tells the median of several turns: one stall of the disk decides a single one.
-func (d *database) measureWrites(ctx context.Context) error {
-	var rest, during, paced, unpaced, etcdctl []float64
-	for turn := range d.b.options.rounds {
-		w, err := d.writesAround(ctx, turn)
+// measureWrites reports the effect of a backup on write latency. It uses the median of several rounds, because one
+// disk stall can dominate a single round.
+func (d *backupBench) measureWrites(ctx context.Context) error {
+	var baselineP99s, backupP99s, throttledRatios, unthrottledRatios, etcdctlRatios []float64
+	for round := range d.b.options.rounds {
+		w, err := d.measureWriteRound(ctx, round)
 		if err != nil {
 			return err
 		}
-		if disturbed(w.rest) {
-			note("this turn does not count: writes were already slow before the backup")
+		if hasStalls(w.baseline) {
+			printNote("this turn does not count: writes were already slow before the backup")
 			continue
 		}
-		before := p99(w.rest)
-		rest, during, paced = append(rest, before), append(during, p99(w.paced)), append(paced, p99(w.paced)/before)
-		unpaced, etcdctl = append(unpaced, p99(w.unpaced)/before), append(etcdctl, p99(w.etcdctl)/before)
+		baseline := p99(w.baseline)
+		baselineP99s, backupP99s = append(baselineP99s, baseline), append(backupP99s, p99(w.throttled))
+		throttledRatios = append(throttledRatios, p99(w.throttled)/baseline)
+		unthrottledRatios, etcdctlRatios = append(unthrottledRatios, p99(w.unthrottled)/baseline), append(etcdctlRatios, p99(w.etcdctl)/baseline)
 	}
-	if len(rest) == 0 {
-		note("writes.p99.ratio was not measured: no turn counts. Stop other work on this machine, or raise BENCH_ROUNDS")
+	if len(baselineP99s) == 0 {
+		printNote("writes.p99.ratio was not measured: no turn counts. Stop other work on this machine, or raise BENCH_ROUNDS")
 		return nil
 	}
-	figure("writes.p99.ms", median(rest), "ms", goal{})
-	figure("writes.backup.p99.ms", median(during), "ms", goal{})
-	figure("writes.p99.ratio", median(paced), "ratio", atMost(1.2))
-	figure("writes.unbounded.p99.ratio", median(unpaced), "ratio", goal{})
-	figure("writes.etcdctl.p99.ratio", median(etcdctl), "ratio", goal{})
+	printResult("writes.p99.ms", median(baselineP99s), "ms", goal{})
+	printResult("writes.backup.p99.ms", median(backupP99s), "ms", goal{})
+	printResult("writes.p99.ratio", median(throttledRatios), "ratio", atMost(1.2))
+	printResult("writes.unbounded.p99.ratio", median(unthrottledRatios), "ratio", goal{})
+	printResult("writes.etcdctl.p99.ratio", median(etcdctlRatios), "ratio", goal{})
 	return nil
 }
 
-// disturbed reports whether writes stalled without a backup. Compared with them, every backup
-// would meet its goal. On a quiet machine the 99th percentile is two to four times the median.
-func disturbed(sorted []time.Duration) bool {
+// hasStalls reports whether the baseline writes stalled. Compared with such a baseline, every backup would meet its
+// goal. On a quiet machine, the 99th percentile is two to four times the median.
+func hasStalls(sorted []time.Duration) bool {
 	return quantile(sorted, 0.99) > 5*quantile(sorted, 0.5)
 }
 
 func p99(sorted []time.Duration) float64 { return milliseconds(quantile(sorted, 0.99)) }
 
-// writeTimes are how long writes took in each part of a turn, sorted.
-type writeTimes struct{ rest, paced, unpaced, etcdctl []time.Duration }
+// writeLatencies holds the sorted write latencies for each part of a round.
+type writeLatencies struct{ baseline, throttled, unthrottled, etcdctl []time.Duration }
 
-// writesAround watches writes before an EtcdBackup and while one is made at the pace that is
-// Quorate's default, reading back included; and, on the same cluster, while one is made as fast
-// as it goes, and while etcdctl saves: what a snapshot costs on this machine whoever takes it.
-func (d *database) writesAround(ctx context.Context, turn int) (none writeTimes, _ error) {
-	if err := d.discard(ctx); err != nil {
-		return none, err
+// measureWriteRound measures write latency without a backup, during an unthrottled EtcdBackup, during one at the
+// default rate (including its read-back), and during an etcdctl snapshot. The unthrottled and etcdctl results show the
+// cost of any snapshot on this machine.
+func (d *backupBench) measureWriteRound(ctx context.Context, round int) (zero writeLatencies, _ error) {
+	if err := d.clearStore(ctx); err != nil {
+		return zero, err
 	}
-	w, err := d.b.write(ctx, d.cluster.name())
+	w, err := d.b.startWriter(ctx, d.cluster.name())
 	if err != nil {
-		return none, err
+		return zero, err
 	}
 	defer w.remove(ctx)
-	before := window{time.Now().Add(2 * tail), time.Now().Add(2*tail + calm)}
-	if err := pause(ctx, time.Until(before.to)); err != nil {
-		return none, err
+	baselineWindow := window{time.Now().Add(2 * settleTime), time.Now().Add(2*settleTime + baselineDuration)}
+	if err := sleep(ctx, time.Until(baselineWindow.to)); err != nil {
+		return zero, err
 	}
-	fast, err := d.backup(ctx, fmt.Sprint("fast-under-load-", turn), unbounded)
+	unthrottled, err := d.runBackup(ctx, fmt.Sprint("fast-under-load-", round), unlimitedRate)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
-	if err := pause(ctx, 2*tail); err != nil {
-		return none, err
+	if err := sleep(ctx, 2*settleTime); err != nil {
+		return zero, err
 	}
-	ours, err := d.backup(ctx, fmt.Sprint("under-load-", turn), "")
+	throttled, err := d.runBackup(ctx, fmt.Sprint("under-load-", round), "")
 	if err != nil {
-		return none, err
+		return zero, err
 	}
-	if err := pause(ctx, 2*tail); err != nil {
-		return none, err
+	if err := sleep(ctx, 2*settleTime); err != nil {
+		return zero, err
 	}
-	theirs, err := d.b.runPeer(ctx, d.savePod("etcdctl", d.store.Name, peerFolder+"/etcdctl.db"))
+	etcdctl, err := d.b.runToolPod(ctx, d.newEtcdctlSavePod("etcdctl", d.store.Name, toolDataDir+"/etcdctl.db"))
 	if err != nil {
-		return none, err
+		return zero, err
 	}
 	h, err := w.stop(ctx)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
-	t := writeTimes{h.latencies(before), h.latencies(ours.window()), h.latencies(fast.window()), h.latencies(theirs.window())}
-	if min(len(t.rest), len(t.paced), len(t.unpaced), len(t.etcdctl)) == 0 {
-		return none, errors.New("nothing was written in one of the windows")
+	t := writeLatencies{h.latencies(baselineWindow), h.latencies(throttled.window()), h.latencies(unthrottled.window()), h.latencies(etcdctl.window())}
+	if min(len(t.baseline), len(t.throttled), len(t.unthrottled), len(t.etcdctl)) == 0 {
+		return zero, errors.New("nothing was written in one of the windows")
 	}
-	note("writes, one put each %v: before %s; during an EtcdBackup of %.1f s %s; of one without a bound of %.1f s %s; while etcdctl saves for %.1f s %s", writerInterval,
-		spread(t.rest), ours.Duration().Seconds(), spread(t.paced), fast.Duration().Seconds(), spread(t.unpaced), theirs.duration().Seconds(), spread(t.etcdctl))
-	for _, p := range ours.phases() {
-		note("of it, while it %s for %.1f s: %s", p.what, p.to.Sub(p.from).Seconds(), spread(h.latencies(p.window)))
+	printNote("writes, one put each %v: before %s; during an EtcdBackup of %.1f s %s; of one without a bound of %.1f s %s; while etcdctl saves for %.1f s %s",
+		writerInterval,
+		formatLatencies(t.baseline), throttled.Duration().Seconds(), formatLatencies(t.throttled),
+		unthrottled.Duration().Seconds(), formatLatencies(t.unthrottled), etcdctl.duration().Seconds(), formatLatencies(t.etcdctl))
+	for _, p := range throttled.phases() {
+		printNote("of it, while it %s for %.1f s: %s", p.description, p.to.Sub(p.from).Seconds(), formatLatencies(h.latencies(p.window)))
 	}
 	return t, nil
 }
 
 // phase is a part of a backup.
 type phase struct {
-	what string
+	description string
 	window
 }
 
-// phases are the parts in which a backup was made: hashing, saving and reading
-// back come one after the other, and the manifest, which is small, is written last.
-func (s saved) phases() []phase {
+// phases splits the backup's duration into hashing, saving and reading back, which run in that order. The time to
+// write the small manifest at the end is ignored.
+func (s backupResult) phases() []phase {
 	end := s.window().to
-	reading := end.Add(-s.ReadBack())
-	saving := reading.Add(-s.Saved())
+	readBackStart := end.Add(-s.ReadBack())
+	saveStart := readBackStart.Add(-s.Saved())
 	return []phase{
-		{"chooses a member and has it hash its keys", window{s.CreatedAt, saving}},
-		{"saves", window{saving, reading}},
-		{"reads back", window{reading, end}},
+		{"chooses a member and has it hash its keys", window{s.CreatedAt, saveStart}},
+		{"saves", window{saveStart, readBackStart}},
+		{"reads back", window{readBackStart, end}},
 	}
 }
 
-// spread tells how long writes took.
-func spread(sorted []time.Duration) string {
+// formatLatencies summarizes sorted latencies for the output.
+func formatLatencies(sorted []time.Duration) string {
 	return fmt.Sprintf("median %.1f ms, p99 %.1f ms, at most %.1f ms of %d", milliseconds(quantile(sorted, 0.5)),
 		milliseconds(quantile(sorted, 0.99)), milliseconds(quantile(sorted, 1)), len(sorted))
 }

@@ -16,13 +16,13 @@ import (
 )
 
 const (
-	dataFolder = "/var/lib/etcd"
-	tlsFolder  = "/tls"
-	nonRoot    = 65532
+	dataDir   = "/var/lib/etcd"
+	tlsDir    = "/tls"
+	nonRootID = 65532
 )
 
-func bareMeta(object, name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Name: object, Namespace: namespace, Labels: bareLabels(name)}
+func bareMeta(objectName, clusterName string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Name: objectName, Namespace: namespace, Labels: bareLabels(clusterName)}
 }
 
 func bareLabels(name string) map[string]string { return map[string]string{"app": name} }
@@ -31,7 +31,7 @@ func barePKI(name string) pki.Plan {
 	return pki.Plan{Cluster: name, Namespace: namespace, PeersService: name + "-peers", ClientService: name + "-client"}
 }
 
-// bareSecrets are the same certificates as Quorate makes.
+// bareSecrets returns TLS Secrets with the same kinds of certificates that Quorate issues.
 func bareSecrets(name string) ([]*corev1.Secret, error) {
 	plan, now := barePKI(name), time.Now()
 	contents := map[pki.Kind]pki.Content{}
@@ -53,7 +53,7 @@ func bareSecrets(name string) ([]*corev1.Secret, error) {
 	return secrets, nil
 }
 
-func barePeers(name string) *corev1.Service {
+func barePeersService(name string) *corev1.Service {
 	return &corev1.Service{
 		ObjectMeta: bareMeta(name+"-peers", name),
 		Spec: corev1.ServiceSpec{
@@ -63,7 +63,7 @@ func barePeers(name string) *corev1.Service {
 	}
 }
 
-func bareClient(name string) *corev1.Service {
+func bareClientService(name string) *corev1.Service {
 	return &corev1.Service{
 		ObjectMeta: bareMeta(name+"-client", name),
 		Spec:       corev1.ServiceSpec{Selector: bareLabels(name), Ports: []corev1.ServicePort{{Name: "client", Port: 2379}}},
@@ -81,19 +81,19 @@ func bareStatefulSet(name, image string, members int) *appsv1.StatefulSet {
 				ObjectMeta: metav1.ObjectMeta{Name: "data"},
 				Spec: corev1.PersistentVolumeClaimSpec{
 					AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-					Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(size)}},
+					Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(volumeSize)}},
 				},
 			}},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: bareLabels(name)}, Spec: barePod(name, image, members)},
+			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: bareLabels(name)}, Spec: barePodSpec(name, image, members)},
 		},
 	}
 }
 
-func barePod(name, image string, members int) corev1.PodSpec {
+func barePodSpec(name, image string, members int) corev1.PodSpec {
 	return corev1.PodSpec{
 		AutomountServiceAccountToken: ptr.To(false),
 		EnableServiceLinks:           ptr.To(false),
-		SecurityContext:              podSecurity(),
+		SecurityContext:              podSecurityContext(),
 		TopologySpreadConstraints: []corev1.TopologySpreadConstraint{{
 			TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule,
 			LabelSelector: &metav1.LabelSelector{MatchLabels: bareLabels(name)},
@@ -103,13 +103,13 @@ func barePod(name, image string, members int) corev1.PodSpec {
 			Env: []corev1.EnvVar{{Name: "POD_NAME", ValueFrom: &corev1.EnvVarSource{
 				FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.name"},
 			}}},
-			// The same as Quorate asks for a member.
+			// These requests match those of a Quorate member.
 			Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{
 				corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("256Mi"),
 			}},
-			SecurityContext: containerSecurity(),
+			SecurityContext: containerSecurityContext(),
 			VolumeMounts: []corev1.VolumeMount{
-				{Name: "data", MountPath: dataFolder}, {Name: "tls", MountPath: tlsFolder, ReadOnly: true},
+				{Name: "data", MountPath: dataDir}, {Name: "tls", MountPath: tlsDir, ReadOnly: true},
 			},
 			ReadinessProbe: &corev1.Probe{
 				ProbeHandler:  corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: "/readyz", Port: intstr.FromInt32(2381)}},
@@ -130,28 +130,29 @@ func bareArgs(name string, count int) []string {
 		members = append(members, pod+"="+host(pod)+":2380")
 	}
 	return []string{
-		"--name=$(POD_NAME)", "--data-dir=" + dataFolder + "/data",
+		"--name=$(POD_NAME)", "--data-dir=" + dataDir + "/data",
 		"--listen-client-urls=https://0.0.0.0:2379", "--advertise-client-urls=" + host("$(POD_NAME)") + ":2379",
 		"--listen-peer-urls=https://0.0.0.0:2380", "--initial-advertise-peer-urls=" + host("$(POD_NAME)") + ":2380",
 		"--listen-metrics-urls=http://0.0.0.0:2381",
 		"--initial-cluster=" + strings.Join(members, ","), "--initial-cluster-token=" + name,
-		"--cert-file=" + tlsFolder + "/server.crt", "--key-file=" + tlsFolder + "/server.key",
-		"--trusted-ca-file=" + tlsFolder + "/client-ca.crt", "--client-cert-auth",
-		"--peer-cert-file=" + tlsFolder + "/peer.crt", "--peer-key-file=" + tlsFolder + "/peer.key",
-		"--peer-trusted-ca-file=" + tlsFolder + "/peer-ca.crt", "--peer-client-cert-auth",
-		// As Quorate does, and to its advantage: without it each dial waits for reverse lookups.
+		"--cert-file=" + tlsDir + "/server.crt", "--key-file=" + tlsDir + "/server.key",
+		"--trusted-ca-file=" + tlsDir + "/client-ca.crt", "--client-cert-auth",
+		"--peer-cert-file=" + tlsDir + "/peer.crt", "--peer-key-file=" + tlsDir + "/peer.key",
+		"--peer-trusted-ca-file=" + tlsDir + "/peer-ca.crt", "--peer-client-cert-auth",
+		// Quorate sets this too. Without it, plain etcd would be slower, because each peer connection waits for
+		// reverse DNS lookups.
 		"--peer-skip-client-san-verification",
 	}
 }
 
-func podSecurity() *corev1.PodSecurityContext {
+func podSecurityContext() *corev1.PodSecurityContext {
 	return &corev1.PodSecurityContext{
-		RunAsNonRoot: ptr.To(true), RunAsUser: ptr.To[int64](nonRoot), RunAsGroup: ptr.To[int64](nonRoot), FSGroup: ptr.To[int64](nonRoot),
+		RunAsNonRoot: ptr.To(true), RunAsUser: ptr.To[int64](nonRootID), RunAsGroup: ptr.To[int64](nonRootID), FSGroup: ptr.To[int64](nonRootID),
 		SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 	}
 }
 
-func containerSecurity() *corev1.SecurityContext {
+func containerSecurityContext() *corev1.SecurityContext {
 	return &corev1.SecurityContext{
 		AllowPrivilegeEscalation: ptr.To(false), ReadOnlyRootFilesystem: ptr.To(true),
 		Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},

@@ -23,24 +23,24 @@ import (
 )
 
 const (
-	namespace = "quorate-bench"
-	patience  = 3 * time.Minute
-	poll      = 50 * time.Millisecond
+	namespace    = "quorate-bench"
+	waitTimeout  = 3 * time.Minute
+	pollInterval = 50 * time.Millisecond
 )
 
-// bench is one run on one Kubernetes.
+// bench holds the Kubernetes clients and the options of a benchmark run.
 type bench struct {
 	client.Client
 	clientset *kubernetes.Clientset
 	options   options
 }
 
-func connect(o options) (*bench, error) {
+func newBench(o options) (*bench, error) {
 	config, err := clientcmd.BuildConfigFromFlags("", o.kubeconfig)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w\nType: make bench (it brings a local Kubernetes up)", o.kubeconfig, err)
 	}
-	config.QPS = -1 // its polls are its own bound
+	config.QPS = -1 // The poll interval already limits the request rate.
 	config.WarningHandler = rest.NoWarnings{}
 	scheme := apiruntime.NewScheme()
 	for _, add := range []func(*apiruntime.Scheme) error{kscheme.AddToScheme, v1alpha1.AddToScheme} {
@@ -59,8 +59,8 @@ func connect(o options) (*bench, error) {
 	return &bench{c, clientset, o}, nil
 }
 
-// header says under which conditions the figures were made.
-func (b *bench) header(ctx context.Context) error {
+// printHeader prints the environment in which the benchmarks run.
+func (b *bench) printHeader(ctx context.Context) error {
 	server, err := b.clientset.Discovery().ServerVersion()
 	if err != nil {
 		return fmt.Errorf("ask the API server: %w", err)
@@ -70,12 +70,12 @@ func (b *bench) header(ctx context.Context) error {
 		return fmt.Errorf("list nodes: %w", err)
 	}
 	fmt.Printf("# %s, %d cores, load %s, kernel %s\n", time.Now().UTC().Format(time.RFC3339), runtime.NumCPU(),
-		firstFields("/proc/loadavg", 3), firstFields("/proc/sys/kernel/osrelease", 1))
+		readFirstFields("/proc/loadavg", 3), readFirstFields("/proc/sys/kernel/osrelease", 1))
 	fmt.Printf("# Kubernetes %s, %d nodes on this machine, etcd %s, %s\n", server.GitVersion, len(nodes.Items), b.options.etcdVersion, runtime.Version())
 	return nil
 }
 
-func firstFields(path string, n int) string {
+func readFirstFields(path string, n int) string {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return "unknown"
@@ -84,9 +84,9 @@ func firstFields(path string, n int) string {
 	return strings.Join(fields[:min(n, len(fields))], " ")
 }
 
-// begin makes the namespace anew.
-func (b *bench) begin(ctx context.Context) error {
-	if err := b.clear(ctx); err != nil {
+// setUp recreates the benchmark namespace.
+func (b *bench) setUp(ctx context.Context) error {
+	if err := b.deleteNamespace(ctx); err != nil {
 		return err
 	}
 	return b.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
@@ -94,42 +94,42 @@ func (b *bench) begin(ctx context.Context) error {
 	}})
 }
 
-// end removes all that the run made, also when it was interrupted.
-func (b *bench) end() {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+// tearDown deletes the benchmark namespace, even if the run was interrupted.
+func (b *bench) tearDown() {
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
-	if err := b.clear(ctx); err != nil {
-		note("the namespace %s is left behind: %v", namespace, err)
+	if err := b.deleteNamespace(ctx); err != nil {
+		printNote("the namespace %s is left behind: %v", namespace, err)
 	}
 }
 
-func (b *bench) clear(ctx context.Context) error {
+func (b *bench) deleteNamespace(ctx context.Context) error {
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
 	if err := b.Delete(ctx, ns); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("delete namespace: %w", err)
 	}
-	return await(ctx, "the namespace is gone", func() (bool, error) {
+	return waitUntil(ctx, "the namespace is gone", func() (bool, error) {
 		err := b.Get(ctx, client.ObjectKeyFromObject(ns), ns)
 		return apierrors.IsNotFound(err), client.IgnoreNotFound(err)
 	})
 }
 
-// await polls until something is so.
-func await(ctx context.Context, what string, is func() (bool, error)) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// waitUntil polls until condition returns true or an error, or until waitTimeout expires.
+func waitUntil(ctx context.Context, description string, condition func() (bool, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	for {
-		done, err := is()
+		done, err := condition()
 		if err != nil && ctx.Err() == nil {
-			return fmt.Errorf("wait until %s: %w", what, err)
+			return fmt.Errorf("wait until %s: %w", description, err)
 		}
 		if done {
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait until %s: %w", what, ctx.Err())
-		case <-time.After(poll):
+			return fmt.Errorf("wait until %s: %w", description, ctx.Err())
+		case <-time.After(pollInterval):
 		}
 	}
 }

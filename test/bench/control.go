@@ -10,70 +10,69 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// stranger is a cluster of one member of plain etcd, which has nothing to do
-// with the cluster that is written to but the machine. What the writer suffers
-// while some come or go it would suffer from anybody's pods.
-type stranger struct {
+// controlCluster is a single-member cluster of plain etcd that shares only the machine with the measured cluster. It
+// is the experimental control: starting and stopping it shows how much any unrelated pod delays the writer.
+type controlCluster struct {
 	b    *bench
 	name string
 }
 
-// strangers starts so many, one after the other, as Quorate does with members.
-func (b *bench) strangers(ctx context.Context, count int) ([]stranger, error) {
-	var all []stranger
+// startControlClusters starts count clusters one at a time, as Quorate does with members.
+func (b *bench) startControlClusters(ctx context.Context, count int) ([]controlCluster, error) {
+	var clusters []controlCluster
 	for i := range count {
-		s := stranger{b, fmt.Sprintf("stranger-%d", i)}
-		all = append(all, s)
-		if err := s.start(ctx); err != nil {
-			return all, fmt.Errorf("start %s: %w", s.name, err)
+		c := controlCluster{b, fmt.Sprintf("control-%d", i)}
+		clusters = append(clusters, c)
+		if err := c.start(ctx); err != nil {
+			return clusters, fmt.Errorf("start %s: %w", c.name, err)
 		}
 	}
-	return all, nil
+	return clusters, nil
 }
 
-// part ends them, one after the other.
-func part(ctx context.Context, all []stranger) error {
-	for _, s := range all {
-		if err := s.end(ctx); err != nil {
-			return fmt.Errorf("end %s: %w", s.name, err)
+// stopControlClusters stops the clusters one at a time.
+func stopControlClusters(ctx context.Context, clusters []controlCluster) error {
+	for _, c := range clusters {
+		if err := c.stop(ctx); err != nil {
+			return fmt.Errorf("stop %s: %w", c.name, err)
 		}
 	}
 	return nil
 }
 
-func (s stranger) start(ctx context.Context) error {
-	secrets, err := bareSecrets(s.name)
+func (c controlCluster) start(ctx context.Context) error {
+	secrets, err := bareSecrets(c.name)
 	if err != nil {
 		return err
 	}
-	set := bareStatefulSet(s.name, s.b.options.etcdImage, 1)
-	objects := []client.Object{barePeers(s.name), set}
+	set := bareStatefulSet(c.name, c.b.options.etcdImage, 1)
+	objects := []client.Object{barePeersService(c.name), set}
 	for _, secret := range secrets {
 		objects = append(objects, secret)
 	}
 	for _, o := range objects {
-		if err := client.IgnoreAlreadyExists(s.b.Create(ctx, o)); err != nil {
+		if err := client.IgnoreAlreadyExists(c.b.Create(ctx, o)); err != nil {
 			return err
 		}
 	}
-	return await(ctx, s.name+" is Ready", func() (bool, error) {
-		err := s.b.Get(ctx, client.ObjectKeyFromObject(set), set)
+	return waitUntil(ctx, c.name+" is Ready", func() (bool, error) {
+		err := c.b.Get(ctx, client.ObjectKeyFromObject(set), set)
 		return set.Status.ReadyReplicas == 1, err
 	})
 }
 
-// end returns once pod and claim are gone.
-func (s stranger) end(ctx context.Context) error {
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: bareMeta(claimName(s.name, 0), s.name)}
-	pod := &corev1.Pod{ObjectMeta: bareMeta(s.name+"-0", s.name)}
-	for _, o := range []client.Object{&appsv1.StatefulSet{ObjectMeta: bareMeta(s.name, s.name)}, claim} {
-		if err := client.IgnoreNotFound(s.b.Delete(ctx, o)); err != nil {
+// stop deletes the cluster and waits until its pod and PVC no longer exist.
+func (c controlCluster) stop(ctx context.Context) error {
+	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: bareMeta(memberPVCName(c.name, 0), c.name)}
+	pod := &corev1.Pod{ObjectMeta: bareMeta(c.name+"-0", c.name)}
+	for _, o := range []client.Object{&appsv1.StatefulSet{ObjectMeta: bareMeta(c.name, c.name)}, pvc} {
+		if err := client.IgnoreNotFound(c.b.Delete(ctx, o)); err != nil {
 			return err
 		}
 	}
-	return await(ctx, s.name+" is gone", func() (bool, error) {
-		for _, o := range []client.Object{pod, claim} {
-			if err := s.b.Get(ctx, client.ObjectKeyFromObject(o), o); client.IgnoreNotFound(err) != nil || err == nil {
+	return waitUntil(ctx, c.name+" is gone", func() (bool, error) {
+		for _, o := range []client.Object{pod, pvc} {
+			if err := c.b.Get(ctx, client.ObjectKeyFromObject(o), o); client.IgnoreNotFound(err) != nil || err == nil {
 				return false, err
 			}
 		}
@@ -81,26 +80,26 @@ func (s stranger) end(ctx context.Context) error {
 	})
 }
 
-// disturb lets as many strangers come, or go, as members do in a change, and
-// returns the time in which they did.
-func (b *bench) disturb(ctx context.Context, c change) (window, error) {
+// runControl starts and stops one control cluster for each member that c adds or removes. It returns the window in
+// which they started for a scale-out, or stopped for a scale-in.
+func (b *bench) runControl(ctx context.Context, c scaleStep) (window, error) {
 	count := max(c.from, c.to) - min(c.from, c.to)
-	begun := time.Now()
-	all, err := b.strangers(ctx, int(count))
-	came := window{begun, time.Now().Add(tail)}
+	start := time.Now()
+	clusters, err := b.startControlClusters(ctx, int(count))
+	startWindow := window{start, time.Now().Add(settleTime)}
 	if err == nil {
-		err = pause(ctx, 2*tail) // and what their coming did is over before they go
+		err = sleep(ctx, 2*settleTime) // Let the effects of the start fade before stopping the clusters.
 	}
-	begun = time.Now()
-	if err := part(context.WithoutCancel(ctx), all); err != nil {
-		return came, err
+	start = time.Now()
+	if err := stopControlClusters(context.WithoutCancel(ctx), clusters); err != nil {
+		return startWindow, err
 	}
-	went := window{begun, time.Now().Add(tail)}
+	stopWindow := window{start, time.Now().Add(settleTime)}
 	if err == nil {
-		err = pause(ctx, tail)
+		err = sleep(ctx, settleTime)
 	}
-	if c.in() {
-		return went, err
+	if c.isScaleIn() {
+		return stopWindow, err
 	}
-	return came, err
+	return startWindow, err
 }

@@ -12,66 +12,66 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// replicas and size are the same for both.
+// Both contenders use the same number of replicas and the same volume size.
 const (
-	replicas = 3
-	size     = "1Gi"
+	replicas   = 3
+	volumeSize = "1Gi"
 )
 
-// contender is one of the two ways to run etcd.
+// contender is one of the compared ways to run etcd: with Quorate, or as a bare StatefulSet.
 type contender interface {
 	name() string
-	// prepare makes what a user has ready before the clock starts.
+	// prepare creates the prerequisites, which are not timed.
 	prepare(context.Context, *bench) error
-	// create applies its objects and returns once three members are Ready.
+	// create applies the cluster's objects and waits until three members are Ready.
 	create(context.Context, *bench) error
 	remove(context.Context, *bench) error
 }
 
-// measureCreate creates both in turns, each alone on the machine, and in the
-// end both for what is measured next.
+// measureCreate times the creation of each contender in alternating order, with no other cluster running. It leaves
+// both clusters running for the next measurements.
 func (b *bench) measureCreate(ctx context.Context) error {
-	contenders := []contender{ours{}, bare{}}
+	contenders := []contender{quorateCluster{}, bareCluster{}}
 	seconds := map[string][]float64{}
-	for turn := range b.options.runs + 1 {
+	for round := range b.options.runs + 1 {
 		for _, c := range contenders {
-			if err := b.remove(ctx, contenders...); err != nil {
+			if err := b.removeClusters(ctx, contenders...); err != nil {
 				return err
 			}
-			took, err := b.timed(ctx, c)
+			elapsed, err := b.timeCreation(ctx, c)
 			if err != nil {
 				return err
 			}
-			if turn == 0 {
-				note("create %s, warm-up: %.2f s", c.name(), took)
+			if round == 0 {
+				printNote("create %s, warm-up: %.2f s", c.name(), elapsed)
 				continue
 			}
-			note("create %s, run %d: %.2f s", c.name(), turn, took)
-			seconds[c.name()] = append(seconds[c.name()], took)
+			printNote("create %s, run %d: %.2f s", c.name(), round, elapsed)
+			seconds[c.name()] = append(seconds[c.name()], elapsed)
 		}
 		slices.Reverse(contenders)
 	}
-	mine, plain := median(seconds[ours{}.name()]), median(seconds[bare{}.name()])
-	figure("create.seconds", mine, "seconds", goal{})
-	figure("create.bare.seconds", plain, "seconds", goal{})
-	figure("create.ratio", mine/plain, "ratio", atMost(1.5))
-	return b.both(ctx, contenders)
+	quorateMedian, bareMedian := median(seconds[quorateCluster{}.name()]), median(seconds[bareCluster{}.name()])
+	printResult("create.seconds", quorateMedian, "seconds", goal{})
+	printResult("create.bare.seconds", bareMedian, "seconds", goal{})
+	printResult("create.ratio", quorateMedian/bareMedian, "ratio", atMost(1.5))
+	return b.recreateClusters(ctx, contenders)
 }
 
-func (b *bench) both(ctx context.Context, contenders []contender) error {
-	if err := b.remove(ctx, contenders...); err != nil {
+func (b *bench) recreateClusters(ctx context.Context, contenders []contender) error {
+	if err := b.removeClusters(ctx, contenders...); err != nil {
 		return err
 	}
 	for _, c := range contenders {
-		if _, err := b.timed(ctx, c); err != nil {
+		if _, err := b.timeCreation(ctx, c); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// timed creates, and then checks that it is what it should be.
-func (b *bench) timed(ctx context.Context, c contender) (float64, error) {
+// timeCreation creates a cluster, checks its voters, and returns the creation time in seconds.
+func (b *bench) timeCreation(ctx context.Context, c contender) (float64, error) {
 	if err := c.prepare(ctx, b); err != nil {
 		return 0, fmt.Errorf("prepare %s: %w", c.name(), err)
 	}
@@ -79,40 +79,40 @@ func (b *bench) timed(ctx context.Context, c contender) (float64, error) {
 	if err := c.create(ctx, b); err != nil {
 		return 0, fmt.Errorf("create %s: %w", c.name(), err)
 	}
-	took := time.Since(start).Seconds()
-	return took, b.checkVoters(ctx, c.name())
+	elapsed := time.Since(start).Seconds()
+	return elapsed, b.checkVoters(ctx, c.name())
 }
 
-func (b *bench) remove(ctx context.Context, contenders ...contender) error {
+func (b *bench) removeClusters(ctx context.Context, contenders ...contender) error {
 	for _, c := range contenders {
 		if err := c.remove(ctx, b); err != nil {
 			return fmt.Errorf("remove %s: %w", c.name(), err)
 		}
-		if err := b.gone(ctx, c.name()); err != nil {
+		if err := b.waitForDeletion(ctx, c.name()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// gone waits until no claim, volume or pod of a cluster is left: what is
-// measured next must not share the machine with a removal.
-func (b *bench) gone(ctx context.Context, name string) error {
-	return await(ctx, "the claims of "+name+" are gone", func() (bool, error) {
-		claims, pods := &corev1.PersistentVolumeClaimList{}, &corev1.PodList{}
-		if err := b.List(ctx, claims, client.InNamespace(namespace)); err != nil {
+// waitForDeletion waits until all PVCs, PVs and pods of a cluster are deleted, so that the deletion does not affect
+// the next measurement.
+func (b *bench) waitForDeletion(ctx context.Context, name string) error {
+	return waitUntil(ctx, "the PVCs of "+name+" are gone", func() (bool, error) {
+		pvcs, pods := &corev1.PersistentVolumeClaimList{}, &corev1.PodList{}
+		if err := b.List(ctx, pvcs, client.InNamespace(namespace)); err != nil {
 			return false, err
 		}
 		if err := b.List(ctx, pods, client.InNamespace(namespace)); err != nil {
 			return false, err
 		}
-		for _, claim := range claims.Items {
-			if claimOf(claim.Name, name) {
+		for _, pvc := range pvcs.Items {
+			if isPVCOf(pvc.Name, name) {
 				return false, nil
 			}
 		}
 		for _, pod := range pods.Items {
-			if podOf(pod.Name, name) {
+			if isPodOf(pod.Name, name) {
 				return false, nil
 			}
 		}
@@ -121,7 +121,7 @@ func (b *bench) gone(ctx context.Context, name string) error {
 			return false, err
 		}
 		for _, volume := range volumes.Items {
-			if ref := volume.Spec.ClaimRef; ref != nil && ref.Namespace == namespace && claimOf(ref.Name, name) {
+			if ref := volume.Spec.ClaimRef; ref != nil && ref.Namespace == namespace && isPVCOf(ref.Name, name) {
 				return false, nil
 			}
 		}
@@ -129,16 +129,19 @@ func (b *bench) gone(ctx context.Context, name string) error {
 	})
 }
 
-// podOf and claimOf tell by the name: "<cluster>-<ordinal>" and "data-<cluster>-<ordinal>".
-func podOf(pod, name string) bool {
-	ordinal, isPod := strings.CutPrefix(pod, name+"-")
+// isPodOf reports whether the pod's name has the form "<cluster>-<ordinal>".
+func isPodOf(pod, cluster string) bool {
+	ordinal, isPod := strings.CutPrefix(pod, cluster+"-")
 	_, err := strconv.Atoi(ordinal)
 	return isPod && err == nil
 }
 
-func claimName(name string, ordinal int) string { return fmt.Sprintf("data-%s-%d", name, ordinal) }
+func memberPVCName(cluster string, ordinal int) string {
+	return fmt.Sprintf("data-%s-%d", cluster, ordinal)
+}
 
-func claimOf(claim, name string) bool {
-	member, isClaim := strings.CutPrefix(claim, "data-")
-	return isClaim && podOf(member, name)
+// isPVCOf reports whether the PVC's name has the form "data-<cluster>-<ordinal>".
+func isPVCOf(pvc, cluster string) bool {
+	member, hasPrefix := strings.CutPrefix(pvc, "data-")
+	return hasPrefix && isPodOf(member, cluster)
 }

@@ -10,39 +10,39 @@ import (
 	"os"
 )
 
-// forced is a line that TestForceDeleted leaves behind.
-type forced struct{ Lost, Replaced int }
+// forceDeleteResult is one line of the file that TestForceDeleted writes. It counts lost writes and replaced members.
+type forceDeleteResult struct{ Lost, Replaced int }
 
-// forcedRounds is how often make soak-forced runs that test. A round that fails early leaves no line.
-const forcedRounds = 10
+// forceDeleteRounds is how often `make soak-forced` runs TestForceDeleted. A round that fails early writes no line.
+const forceDeleteRounds = 10
 
-// measureForced tells what came of pods that were deleted by force while a client wrote:
-// a follower, the leader, two of three while the third stood still, and all.
-func (b *bench) measureForced(context.Context) error {
-	text, err := os.ReadFile(b.options.forced)
+// measureForceDelete reports the results of force-deleting pods while a client writes. The scenarios are a follower,
+// the leader, two of three members while the third is frozen, and all members.
+func (b *bench) measureForceDelete(context.Context) error {
+	text, err := os.ReadFile(b.options.forceDeleteFile)
 	if err != nil {
 		return fmt.Errorf("no round of force deletions came to its end: %w", err)
 	}
-	if err := forcedFigures(text); err != nil {
-		return fmt.Errorf("read %s: %w", b.options.forced, err)
+	if err := printForceDeleteResults(text); err != nil {
+		return fmt.Errorf("read %s: %w", b.options.forceDeleteFile, err)
 	}
 	return nil
 }
 
-// forcedFigures prints the sums of all rounds, each a line.
-func forcedFigures(text []byte) error {
-	rounds, all := 0, forced{}
+// printForceDeleteResults prints the totals of all rounds. text has one JSON line per round.
+func printForceDeleteResults(text []byte) error {
+	rounds, total := 0, forceDeleteResult{}
 	for lines := json.NewDecoder(bytes.NewReader(text)); ; rounds++ {
-		var f forced
+		var f forceDeleteResult
 		if err := lines.Decode(&f); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return err
 		}
-		all.Lost, all.Replaced = all.Lost+f.Lost, all.Replaced+f.Replaced
+		total.Lost, total.Replaced = total.Lost+f.Lost, total.Replaced+f.Replaced
 	}
-	figure("forcedelete.rounds", float64(rounds), "rounds", atLeast(forcedRounds))
-	figure("forcedelete.lost.writes", float64(all.Lost), "writes", atMost(0))
-	figure("forcedelete.replaced", float64(all.Replaced), "members", atMost(0))
+	printResult("forcedelete.rounds", float64(rounds), "rounds", atLeast(forceDeleteRounds))
+	printResult("forcedelete.lost.writes", float64(total.Lost), "writes", atMost(0))
+	printResult("forcedelete.replaced", float64(total.Replaced), "members", atMost(0))
 	return nil
 }

@@ -5,15 +5,15 @@ import (
 	"strings"
 )
 
-// Nine of ten rounds that lost nothing are no success: the tenth has failed before it could tell.
-func Example_forcedFigures() {
+// Nine clean rounds out of ten miss the goal, because the tenth failed before it could write its result.
+func Example_printForceDeleteResults() {
 	const round = `{"lost": 0, "replaced": 0}` + "\n"
 	for _, rounds := range []int{10, 9} {
-		if err := forcedFigures([]byte(strings.Repeat(round, rounds))); err != nil {
+		if err := printForceDeleteResults([]byte(strings.Repeat(round, rounds))); err != nil {
 			fmt.Println(err)
 		}
 	}
-	if err := forcedFigures([]byte(`{"lost": 2, "replaced": 1}`)); err != nil {
+	if err := printForceDeleteResults([]byte(`{"lost": 2, "replaced": 1}`)); err != nil {
 		fmt.Println(err)
 	}
 	// Output:

@@ -6,84 +6,86 @@ import (
 	"time"
 )
 
-// attempt is one operation of the writer's history: test/e2e/client says more.
-// Its clock is this machine's.
+// attempt is one operation in the writer's history. See test/e2e/client for the fields. Times are Unix nanoseconds on
+// this machine's clock.
 type attempt struct {
 	Kind   string `json:"kind"`
-	Write  int    `json:"write"` // number of the write that this is an attempt of
+	Write  int    `json:"write"` // sequence number of the write, shared by its retries
 	Call   int64  `json:"call"`
 	Return int64  `json:"return"`
 	Error  string `json:"error"`
 }
 
-// history is all that a writer did.
+// history records all operations of a writer.
 type history struct {
 	Skipped    int       `json:"skipped"`
 	Operations []attempt `json:"operations"`
 }
 
-// window is the time of which a figure speaks.
+// window is the time interval [from, to) that a result covers.
 type window struct{ from, to time.Time }
 
-func (w window) holds(at int64) bool { return at >= w.from.UnixNano() && at < w.to.UnixNano() }
-
-// tally is what a window of a history comes to.
-type tally struct {
-	gap      time.Duration // longest between two successful writes
-	gapAt    time.Time
-	writes   int            // begun
-	lost     int            // begun or due, and given up
-	attempts map[string]int // single attempts that failed, by error
+func (w window) contains(unixNanos int64) bool {
+	return unixNanos >= w.from.UnixNano() && unixNanos < w.to.UnixNano()
 }
 
-// failedAttempts is how many single attempts failed.
-func (t tally) failedAttempts() (n int) {
-	for _, count := range t.attempts {
+// writeStats summarizes the writes in one window of a history.
+type writeStats struct {
+	gap             time.Duration // longest interval between two successful writes
+	gapStart        time.Time
+	writes          int            // writes that were started
+	failedWrites    int            // writes that were started or scheduled, but never succeeded
+	attemptsByError map[string]int // failed attempts only
+}
+
+// failedAttempts returns the total number of failed attempts.
+func (t writeStats) failedAttempts() (n int) {
+	for _, count := range t.attemptsByError {
 		n += count
 	}
 	return n
 }
 
-// count counts what began in a window. A write whose number is missing among
-// those that began was due and never came to be: it counts as lost.
-func (h history) count(w window) tally {
-	t := tally{attempts: map[string]int{}}
-	first, last := map[int]int64{}, 0
-	done := map[int]bool{}
+// summarize computes statistics for the writes that started in w. A missing sequence number is a write that was
+// scheduled but never sent, and counts as failed.
+func (h history) summarize(w window) writeStats {
+	stats := writeStats{attemptsByError: map[string]int{}}
+	firstCall, lastWrite := map[int]int64{}, 0
+	succeeded := map[int]bool{}
 	for _, a := range h.Operations {
 		if a.Kind != "put" {
 			continue
 		}
-		if at, found := first[a.Write]; !found || a.Call < at {
-			first[a.Write] = a.Call
+		if callTime, found := firstCall[a.Write]; !found || a.Call < callTime {
+			firstCall[a.Write] = a.Call
 		}
-		last = max(last, a.Write)
+		lastWrite = max(lastWrite, a.Write)
 		if a.Error == "" {
-			done[a.Write] = true
-		} else if w.holds(a.Call) {
-			t.attempts[a.Error]++
+			succeeded[a.Write] = true
+		} else if w.contains(a.Call) {
+			stats.attemptsByError[a.Error]++
 		}
 	}
-	within := false
-	for n := 1; n <= last; n++ {
-		if at, found := first[n]; found {
-			within = w.holds(at)
-			if within {
-				t.writes++
+	inWindow := false
+	for n := 1; n <= lastWrite; n++ {
+		if callTime, found := firstCall[n]; found {
+			inWindow = w.contains(callTime)
+			if inWindow {
+				stats.writes++
 			}
 		}
-		if within && !done[n] {
-			t.lost++
+		if inWindow && !succeeded[n] {
+			stats.failedWrites++
 		}
 	}
-	t.gap, t.gapAt = h.longestGap(w)
-	return t
+	stats.gap, stats.gapStart = h.longestGap(w)
+	return stats
 }
 
-// longestGap looks at every pause between two successful writes that reaches
-// into the window. Without a success before it, or after it, the pause begins
-// or ends with the window: a history without any is one gap.
-func (h history) longestGap(w window) (longest time.Duration, at time.Time) {
+// longestGap returns the longest interval between two successful writes that overlaps w, and its start. If no write
+// succeeded before or after the interval, the edge of the window is used. A history without successful writes is
+// therefore one gap.
+func (h history) longestGap(w window) (longest time.Duration, start time.Time) {
 	var successes []int64
 	for _, a := range h.Operations {
 		if a.Kind == "put" && a.Error == "" {
@@ -92,19 +94,19 @@ func (h history) longestGap(w window) (longest time.Duration, at time.Time) {
 	}
 	slices.SortFunc(successes, cmp.Compare)
 	from, to := w.from.UnixNano(), w.to.UnixNano()
-	before := from
+	previous := from
 	for _, s := range append(successes, to) {
 		if s < from {
-			before = s
+			previous = s
 			continue
 		}
-		if gap := time.Duration(s - before); gap > longest {
-			longest, at = gap, time.Unix(0, before)
+		if gap := time.Duration(s - previous); gap > longest {
+			longest, start = gap, time.Unix(0, previous)
 		}
-		before = s
+		previous = s
 		if s >= to {
 			break
 		}
 	}
-	return longest, at
+	return longest, start
 }

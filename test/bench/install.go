@@ -12,53 +12,55 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// installed is an EtcdCluster of an operator that the Helm chart has just installed, beside the usual one.
-type installed struct{ ours }
+// helmCluster is an EtcdCluster that is managed by a second operator, newly installed from the Helm chart.
+type helmCluster struct{ quorateCluster }
 
-func (installed) name() string { return "installed" }
+func (helmCluster) name() string { return "installed" }
 
-func (i installed) create(ctx context.Context, b *bench) error {
-	if err := b.helm(ctx, "install", i.name(), "charts/quorate", "--wait", "--set", "watchNamespaces={"+namespace+"}"); err != nil {
+func (i helmCluster) create(ctx context.Context, b *bench) error {
+	if err := b.runHelm(ctx, "install", i.name(), "charts/quorate", "--wait", "--set", "watchNamespaces={"+namespace+"}"); err != nil {
 		return err
 	}
-	cluster := i.cluster(b)
+	cluster := i.newEtcdCluster(b)
 	cluster.Name = i.name()
 	metav1.SetMetaDataAnnotation(&cluster.ObjectMeta, v1alpha1.AnnotationOperator, namespace+"/quorate-operator")
-	return b.createReady(ctx, cluster)
+	return b.createAndWaitReady(ctx, cluster)
 }
 
-// measureInstall takes the time from `helm install` until a cluster of three is ready, with all images present.
+// measureInstall measures the time from `helm install` until a three-member cluster is Ready. All images are already
+// on the nodes.
 func (b *bench) measureInstall(ctx context.Context) error {
-	i := installed{}
+	i := helmCluster{}
 	var seconds []float64
 	for range b.options.rounds {
-		took, err := b.timed(ctx, i)
+		elapsed, err := b.timeCreation(ctx, i)
 		if err != nil {
 			return err
 		}
-		note("install: %.2f s", took)
-		seconds = append(seconds, took)
-		cluster := i.cluster(b)
+		printNote("install: %.2f s", elapsed)
+		seconds = append(seconds, elapsed)
+		cluster := i.newEtcdCluster(b)
 		cluster.Name = i.name()
 		if err := b.Delete(ctx, cluster); err != nil {
 			return err
 		}
-		if err := b.helm(ctx, "uninstall", i.name(), "--wait"); err != nil {
+		if err := b.runHelm(ctx, "uninstall", i.name(), "--wait"); err != nil {
 			return err
 		}
-		// Helm takes the operator's rights before it can release its Lease. The next round would wait for that, as no first installation does.
+		// Helm removes the operator's permissions before it can release its Lease. The next round would wait for the
+		// Lease to expire, unlike a first installation.
 		if err := b.Delete(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "quorate-operator"}}); err != nil {
 			return err
 		}
-		if err := b.gone(ctx, i.name()); err != nil {
+		if err := b.waitForDeletion(ctx, i.name()); err != nil {
 			return err
 		}
 	}
-	figure("install.seconds", median(seconds), "seconds", atMost(15))
+	printResult("install.seconds", median(seconds), "seconds", atMost(15))
 	return nil
 }
 
-func (b *bench) helm(ctx context.Context, args ...string) error {
+func (b *bench) runHelm(ctx context.Context, args ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, "bin/helm", append(args, "--kubeconfig", b.options.kubeconfig, "-n", namespace)...).CombinedOutput()

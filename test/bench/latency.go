@@ -6,42 +6,40 @@ import (
 	"time"
 )
 
-// latencies are how long the writes took that were begun in a window, from the
-// first attempt until one was acknowledged. One that never was counts as the
-// writer's whole patience.
+// latencies returns the sorted latencies of the writes that started in w, each from its first attempt to its first
+// acknowledgement. A write that was never acknowledged counts as writerRetryTimeout.
 func (h history) latencies(w window) []time.Duration {
-	first, done := map[int]int64{}, map[int]int64{}
+	firstCall, firstAck := map[int]int64{}, map[int]int64{}
 	for _, a := range h.Operations {
 		if a.Kind != "put" {
 			continue
 		}
-		if at, found := first[a.Write]; !found || a.Call < at {
-			first[a.Write] = a.Call
+		if callTime, found := firstCall[a.Write]; !found || a.Call < callTime {
+			firstCall[a.Write] = a.Call
 		}
-		if at, found := done[a.Write]; a.Error == "" && (!found || a.Return < at) {
-			done[a.Write] = a.Return
+		if ackTime, found := firstAck[a.Write]; a.Error == "" && (!found || a.Return < ackTime) {
+			firstAck[a.Write] = a.Return
 		}
 	}
-	var all []time.Duration
-	for write, begun := range first {
-		if !w.holds(begun) {
+	var result []time.Duration
+	for write, start := range firstCall {
+		if !w.contains(start) {
 			continue
 		}
-		took := writerPatience
-		if end, found := done[write]; found {
-			took = time.Duration(end - begun)
+		latency := writerRetryTimeout
+		if end, found := firstAck[write]; found {
+			latency = time.Duration(end - start)
 		}
-		all = append(all, took)
+		result = append(result, latency)
 	}
-	slices.Sort(all)
-	return all
+	slices.Sort(result)
+	return result
 }
 
-// quantile of sorted values: the least that so great a part of them does not
-// exceed. Zero of none.
-func quantile(sorted []time.Duration, part float64) time.Duration {
+// quantile returns the nearest-rank quantile of sorted values, or zero if there are none.
+func quantile(sorted []time.Duration, fraction float64) time.Duration {
 	if len(sorted) == 0 {
 		return 0
 	}
-	return sorted[max(0, int(math.Ceil(part*float64(len(sorted))))-1)]
+	return sorted[max(0, int(math.Ceil(fraction*float64(len(sorted))))-1)]
 }

@@ -13,20 +13,20 @@ import (
 	"time"
 )
 
-// options are the flags.
+// options holds the command-line flags.
 type options struct {
 	kubeconfig, loadImage, clientImage, etcdImage, peerImage, etcdVersion string
-	sweep, forced                                                         string
+	crashSweepFile, forceDeleteFile                                       string
 	runs, rounds, databaseMiB                                             int
-	rest                                                                  time.Duration
-	only                                                                  []string
+	idleDuration                                                          time.Duration
+	selectedNames                                                         []string
 }
 
-// explorerAlone is a measurement that needs no Kubernetes.
-const explorerAlone = "explorer"
+// explorerMeasurement is the name of a measurement that can run without Kubernetes.
+const explorerMeasurement = "explorer"
 
 func main() {
-	if len(os.Args) == 3 && os.Args[1] == explorerDoor {
+	if len(os.Args) == 3 && os.Args[1] == serveExplorerCommand {
 		if err := serveExplorer(context.Background(), os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, "bench:", err)
 			os.Exit(1)
@@ -34,22 +34,22 @@ func main() {
 		return
 	}
 	var o options
-	var only string
+	var onlyFlag string
 	flag.StringVar(&o.kubeconfig, "kubeconfig", ".cluster/kubeconfig", "the local Kubernetes")
 	flag.StringVar(&o.loadImage, "load-image", "", "image of test/load")
 	flag.StringVar(&o.clientImage, "client-image", "", "image of test/e2e/client, the steady writer")
 	flag.StringVar(&o.etcdImage, "etcd-image", "", "image of plain etcd")
 	flag.StringVar(&o.peerImage, "peer-image", "", "image of test/bench/peer, with etcdctl")
 	flag.StringVar(&o.etcdVersion, "etcd-version", "", "etcd release of both")
-	flag.StringVar(&o.sweep, "crashsweep", "", "file with the figures of the last crash sweep")
-	flag.StringVar(&o.forced, "forcedelete", "", "file with what came of force deletions")
-	flag.IntVar(&o.runs, "runs", 5, "creations of each kind that count; one more of each goes before")
+	flag.StringVar(&o.crashSweepFile, "crashsweep", "", "file with the figures of the last crash sweep")
+	flag.StringVar(&o.forceDeleteFile, "forcedelete", "", "file with the results of force deletions")
+	flag.IntVar(&o.runs, "runs", 5, "measured cluster creations of each kind, after one warm-up")
 	flag.IntVar(&o.rounds, "rounds", 3, "times that the size goes from 1 to 5 and back, members are replaced, and a backup is made")
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up, in MiB, at most 2048; the figures are meant for 1024")
-	flag.DurationVar(&o.rest, "rest", 2*time.Minute, "how long writes are counted at rest")
-	flag.StringVar(&only, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything")
+	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
+	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything")
 	flag.Parse()
-	o.only = strings.FieldsFunc(only, func(r rune) bool { return r == ',' })
+	o.selectedNames = strings.FieldsFunc(onlyFlag, func(r rune) bool { return r == ',' })
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	if err := run(ctx, o); err != nil {
@@ -59,51 +59,50 @@ func main() {
 	}
 }
 
-// measurement is a part of the bench that can be asked for alone.
+// measurement is a benchmark that can be selected with --only.
 type measurement struct {
 	name    string
 	measure func(context.Context) error
 }
 
-// measurements are in the order in which they are made: rest and memory speak
-// of the cluster that create leaves.
+// measurements returns all benchmarks in execution order. "puts", "rest" and "memory" use the clusters that "create"
+// leaves running.
 func (b *bench) measurements() []measurement {
 	return []measurement{
-		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureRest}, {"memory", b.measureMemory}, {"install", b.measureInstall},
+		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureIdleWrites}, {"memory", b.measureMemory}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup},
-		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForced},
-		{gatewayAlone, b.measureGateway}, {explorerAlone, b.measureExplorer},
+		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete},
+		{gatewayMeasurement, b.measureGateway}, {explorerMeasurement, b.measureExplorer},
 	}
 }
 
-// run measures all that is asked for. What fails is told at the end, and does
-// not keep the rest from being measured.
+// run executes the selected measurements. It continues after a failure and returns all errors at the end.
 func run(ctx context.Context, o options) error {
-	switch strings.Join(o.only, ",") {
-	case explorerAlone:
+	switch strings.Join(o.selectedNames, ",") {
+	case explorerMeasurement:
 		return (&bench{}).measureExplorer(ctx)
-	case gatewayAlone:
+	case gatewayMeasurement:
 		return (&bench{}).measureGateway(ctx)
 	}
-	b, err := connect(o)
+	b, err := newBench(o)
 	if err != nil {
 		return err
 	}
-	asked, err := choose(b.measurements(), o.only)
+	selected, err := selectMeasurements(b.measurements(), o.selectedNames)
 	if err != nil {
 		return err
 	}
-	if err := b.header(ctx); err != nil {
+	if err := b.printHeader(ctx); err != nil {
 		return err
 	}
-	if err := b.begin(ctx); err != nil {
+	if err := b.setUp(ctx); err != nil {
 		return err
 	}
-	defer b.end()
+	defer b.tearDown()
 	var failures []error
-	for _, m := range asked {
+	for _, m := range selected {
 		if err := m.measure(ctx); err != nil {
-			note("%s failed: %v", m.name, err)
+			printNote("%s failed: %v", m.name, err)
 			failures = append(failures, fmt.Errorf("%s: %w", m.name, err))
 		}
 		if ctx.Err() != nil {
@@ -113,19 +112,19 @@ func run(ctx context.Context, o options) error {
 	return errors.Join(failures...)
 }
 
-// choose returns the measurements of these names.
-func choose(all []measurement, names []string) ([]measurement, error) {
+// selectMeasurements returns the measurements with the given names, or all of them if names is empty.
+func selectMeasurements(all []measurement, names []string) ([]measurement, error) {
 	if len(names) == 0 {
 		return all, nil
 	}
-	var chosen []measurement
+	var selected []measurement
 	for _, m := range all {
 		if slices.Contains(names, m.name) {
-			chosen = append(chosen, m)
+			selected = append(selected, m)
 		}
 	}
-	if len(chosen) != len(names) {
+	if len(selected) != len(names) {
 		return nil, fmt.Errorf("--only names %v, of which not all are measurements", names)
 	}
-	return chosen, nil
+	return selected, nil
 }

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// measureMemory reads what the kernel says of the process that acts.
+// measureMemory reports the largest resident set size among the operator's pods.
 func (b *bench) measureMemory(ctx context.Context) error {
 	pods, err := b.clientset.CoreV1().Pods("quorate-system").List(ctx, metav1.ListOptions{
 		LabelSelector: "app.kubernetes.io/component=operator",
@@ -19,24 +19,24 @@ func (b *bench) measureMemory(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("list the operator's pods: %w", err)
 	}
-	most := 0.0
+	maxRSS := 0.0
 	for _, pod := range pods.Items {
-		rss, err := residentMiB(string(pod.UID), "operator")
+		rss, err := readResidentMiB(string(pod.UID), "operator")
 		if err != nil {
 			return err
 		}
-		most = max(most, rss)
+		maxRSS = max(maxRSS, rss)
 	}
-	if most == 0 {
+	if maxRSS == 0 {
 		return fmt.Errorf("no process of the operator was found: is this the local Kubernetes?")
 	}
-	figure("operator.rss.mib", most, "MiB", goal{})
+	printResult("operator.rss.mib", maxRSS, "MiB", goal{})
 	return nil
 }
 
-// residentMiB finds a pod's process by its cgroup: the nodes' processes are
-// this machine's.
-func residentMiB(podUID, command string) (float64, error) {
+// readResidentMiB returns the resident set size of a pod's process, or zero if it is not found. It finds the process
+// by its cgroup, which works because the nodes run on this machine.
+func readResidentMiB(podUID, command string) (float64, error) {
 	processes, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil {
 		return 0, err

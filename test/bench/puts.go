@@ -13,11 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// measurePuts writes to both from one pod, in turns.
+// measurePuts compares the write throughput of both contenders. One pod writes to them alternately.
 func (b *bench) measurePuts(ctx context.Context) error {
-	mine, plain := ours{}.name(), bare{}.name()
-	out, err := b.load(ctx, "compare", []string{mine, plain},
-		"--endpoints="+endpoints(mine), "--b-endpoints="+endpoints(plain), "--tls=/tls/"+mine, "--b-tls=/tls/"+plain, "compare")
+	quorateName, bareName := quorateCluster{}.name(), bareCluster{}.name()
+	out, err := b.runLoad(ctx, "compare", []string{quorateName, bareName},
+		"--endpoints="+memberEndpoints(quorateName), "--b-endpoints="+memberEndpoints(bareName),
+		"--tls=/tls/"+quorateName, "--b-tls=/tls/"+bareName, "compare")
 	if err != nil {
 		return fmt.Errorf("compare puts: %w", err)
 	}
@@ -26,31 +27,30 @@ func (b *bench) measurePuts(ctx context.Context) error {
 		number, err := strconv.ParseFloat(value, 64)
 		switch {
 		case name == "turn":
-			note("%s, A is %s, B is %s", lines.Text(), mine, plain)
+			printNote("%s, A is %s, B is %s", lines.Text(), quorateName, bareName)
 		case err != nil:
 			return fmt.Errorf("the load's line %q: %w", lines.Text(), err)
 		case name == "ratio":
-			figure("puts.ratio", number, "ratio", atLeast(0.97))
+			printResult("puts.ratio", number, "ratio", atLeast(0.97))
 		case name == "a.puts":
-			figure("puts.rate", number, "puts/s", goal{})
+			printResult("puts.rate", number, "puts/s", goal{})
 		case name == "b.puts":
-			figure("puts.bare.rate", number, "puts/s", goal{})
+			printResult("puts.bare.rate", number, "puts/s", goal{})
 		}
 	}
 	return nil
 }
 
-// checkVoters asks the cluster itself, over mTLS and through its client
-// Service: three members, each started, each a voter.
+// checkVoters verifies that the cluster has three started voters. It queries etcd over mTLS through the client Service.
 func (b *bench) checkVoters(ctx context.Context, name string) error {
-	out, err := b.load(ctx, "check", []string{name},
-		"--endpoints="+service(name), "--tls=/tls/"+name, "members")
+	out, err := b.runLoad(ctx, "check", []string{name},
+		"--endpoints="+clientServiceURL(name), "--tls=/tls/"+name, "members")
 	if err != nil {
 		return fmt.Errorf("ask %s for its members: %w", name, err)
 	}
 	voters := 0
 	for line := range strings.Lines(out) {
-		if fields := strings.Fields(line); len(fields) == 3 && podOf(fields[1], name) && fields[2] == "voter" {
+		if fields := strings.Fields(line); len(fields) == 3 && isPodOf(fields[1], name) && fields[2] == "voter" {
 			voters++
 		}
 	}
@@ -60,57 +60,57 @@ func (b *bench) checkVoters(ctx context.Context, name string) error {
 	return nil
 }
 
-func endpoints(name string) string {
-	var all []string
+func memberEndpoints(name string) string {
+	var urls []string
 	for i := range replicas {
-		all = append(all, fmt.Sprintf("https://%s-%d.%s-peers.%s.svc:2379", name, i, name, namespace))
+		urls = append(urls, fmt.Sprintf("https://%s-%d.%s-peers.%s.svc:2379", name, i, name, namespace))
 	}
-	return strings.Join(all, ",")
+	return strings.Join(urls, ",")
 }
 
-// load runs test/load in a pod with the users' credentials of these clusters.
-func (b *bench) load(ctx context.Context, pod string, clusters []string, args ...string) (string, error) {
-	return b.runPod(ctx, b.loadPod(pod, clusters, args))
+// runLoad runs test/load in a pod that mounts the client certificates of the given clusters, and returns its output.
+func (b *bench) runLoad(ctx context.Context, podName string, clusters []string, args ...string) (string, error) {
+	return b.runPod(ctx, b.newLoadPod(podName, clusters, args))
 }
 
-// runPod runs a pod to its end and returns what it has printed.
+// runPod runs a pod to completion and returns its log.
 func (b *bench) runPod(ctx context.Context, object *corev1.Pod) (string, error) {
-	pod := object.Name
+	podName := object.Name
 	if err := b.Create(ctx, object); err != nil {
 		return "", err
 	}
-	defer b.forget(context.WithoutCancel(ctx), object)
-	err := await(ctx, "the pod "+pod+" has ended", func() (bool, error) {
+	defer b.deletePod(context.WithoutCancel(ctx), object)
+	err := waitUntil(ctx, "the pod "+podName+" has ended", func() (bool, error) {
 		err := b.Get(ctx, client.ObjectKeyFromObject(object), object)
 		return object.Status.Phase == corev1.PodSucceeded || object.Status.Phase == corev1.PodFailed, err
 	})
 	if err != nil {
 		return "", err
 	}
-	out, err := b.clientset.CoreV1().Pods(namespace).GetLogs(pod, &corev1.PodLogOptions{}).DoRaw(ctx)
+	out, err := b.clientset.CoreV1().Pods(namespace).GetLogs(podName, &corev1.PodLogOptions{}).DoRaw(ctx)
 	if err != nil {
 		return "", err
 	}
 	if object.Status.Phase != corev1.PodSucceeded {
-		return "", fmt.Errorf("the pod %s failed: %s", pod, out)
+		return "", fmt.Errorf("the pod %s failed: %s", podName, out)
 	}
 	return string(out), nil
 }
 
-func (b *bench) forget(ctx context.Context, pod *corev1.Pod) {
+func (b *bench) deletePod(ctx context.Context, pod *corev1.Pod) {
 	if err := b.Delete(ctx, pod, client.GracePeriodSeconds(0)); err != nil {
-		note("the pod %s is left behind: %v", pod.Name, err)
+		printNote("the pod %s is left behind: %v", pod.Name, err)
 		return
 	}
-	_ = await(ctx, "the pod is gone", func() (bool, error) {
+	_ = waitUntil(ctx, "the pod is gone", func() (bool, error) {
 		err := b.Get(ctx, client.ObjectKeyFromObject(pod), &corev1.Pod{})
 		return err != nil, client.IgnoreNotFound(err)
 	})
 }
 
-func (b *bench) loadPod(pod string, clusters, args []string) *corev1.Pod {
+func (b *bench) newLoadPod(podName string, clusters, args []string) *corev1.Pod {
 	container := corev1.Container{
-		Name: "load", Image: b.options.loadImage, ImagePullPolicy: corev1.PullNever, Args: args, SecurityContext: containerSecurity(),
+		Name: "load", Image: b.options.loadImage, ImagePullPolicy: corev1.PullNever, Args: args, SecurityContext: containerSecurityContext(),
 	}
 	var volumes []corev1.Volume
 	for _, name := range clusters {
@@ -120,10 +120,10 @@ func (b *bench) loadPod(pod string, clusters, args []string) *corev1.Pod {
 		}})
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: pod, Namespace: namespace},
+		ObjectMeta: metav1.ObjectMeta{Name: podName, Namespace: namespace},
 		Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever, AutomountServiceAccountToken: ptr.To(false),
-			SecurityContext: podSecurity(), Containers: []corev1.Container{container}, Volumes: volumes,
+			SecurityContext: podSecurityContext(), Containers: []corev1.Container{container}, Volumes: volumes,
 		},
 	}
 }

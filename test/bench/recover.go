@@ -13,46 +13,46 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// measureRecovery destroys two of three volumes and applies an EtcdRestore: until the
-// one that is left serves as three again, the other two having copied its database.
-func (d *database) measureRecovery(ctx context.Context) error {
-	s := d.cluster
+// measureRecovery destroys two of three volumes and applies an EtcdRestore. It measures the time until the other two
+// members have copied the survivor's database and the cluster is Ready.
+func (d *backupBench) measureRecovery(ctx context.Context) error {
+	cluster := d.cluster
 	for ordinal := 1; ordinal < replicas; ordinal++ {
-		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: claimName(s.name(), ordinal), Namespace: namespace}}
-		if err := d.b.Delete(ctx, claim); err != nil {
+		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: memberPVCName(cluster.name(), ordinal), Namespace: namespace}}
+		if err := d.b.Delete(ctx, pvc); err != nil {
 			return err
 		}
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.member(ordinal), Namespace: namespace}}
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: cluster.memberName(ordinal), Namespace: namespace}}
 		if err := d.b.Delete(ctx, pod); err != nil {
 			return err
 		}
 	}
-	if err := await(ctx, "quorum is lost", func() (bool, error) {
-		err := d.b.Get(ctx, client.ObjectKeyFromObject(s.object), s.object)
-		return meta.IsStatusConditionFalse(s.object.Status.Conditions, v1alpha1.ConditionQuorumAvailable), err
+	if err := waitUntil(ctx, "quorum is lost", func() (bool, error) {
+		err := d.b.Get(ctx, client.ObjectKeyFromObject(cluster.object), cluster.object)
+		return meta.IsStatusConditionFalse(cluster.object.Status.Conditions, v1alpha1.ConditionQuorumAvailable), err
 	}); err != nil {
 		return err
 	}
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "survivor", Namespace: namespace}}
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: s.name(), Source: v1alpha1.RestoreFromSurvivor}
-	begun := time.Now()
-	if err := d.b.Create(ctx, r); err != nil {
+	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "survivor", Namespace: namespace}}
+	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: cluster.name(), Source: v1alpha1.RestoreFromSurvivor}
+	start := time.Now()
+	if err := d.b.Create(ctx, restore); err != nil {
 		return err
 	}
-	defer func() { _ = d.b.Delete(context.WithoutCancel(ctx), r) }()
-	err := await(ctx, s.name()+" is recovered", func() (bool, error) {
-		if err := d.b.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil {
+	defer func() { _ = d.b.Delete(context.WithoutCancel(ctx), restore) }()
+	err := waitUntil(ctx, cluster.name()+" is recovered", func() (bool, error) {
+		if err := d.b.Get(ctx, client.ObjectKeyFromObject(restore), restore); err != nil {
 			return false, err
 		}
-		if !meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete) {
+		if !meta.IsStatusConditionTrue(restore.Status.Conditions, v1alpha1.ConditionComplete) {
 			return false, nil
 		}
-		return s.ready(ctx)
+		return cluster.isReady(ctx)
 	})
-	took := time.Since(begun)
+	elapsed := time.Since(start)
 	if err != nil {
-		return fmt.Errorf("%w; it says: %s", err, s.says())
+		return fmt.Errorf("%w; status: %s", err, cluster.describeStatus())
 	}
-	figure("recover.survivor.seconds", took.Seconds(), "seconds", goal{})
-	return d.b.checkVoters(ctx, s.name())
+	printResult("recover.survivor.seconds", elapsed.Seconds(), "seconds", goal{})
+	return d.b.checkVoters(ctx, cluster.name())
 }

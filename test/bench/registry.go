@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 )
 
-// startEtcd runs one member with a folder of its own on this machine.
+// startEtcd starts an embedded single-member etcd in a temporary directory.
 func startEtcd(ctx context.Context) (endpoint string, stop func(), err error) {
 	dir, err := os.MkdirTemp("", "quorate-bench-")
 	if err != nil {
@@ -21,17 +21,17 @@ func startEtcd(ctx context.Context) (endpoint string, stop func(), err error) {
 	}
 	config := embed.NewConfig()
 	config.Dir, config.LogLevel, config.QuotaBackendBytes = dir, "fatal", 4<<30
-	at := make([]url.URL, 2)
-	for i := range at {
-		free, err := net.Listen("tcp", "127.0.0.1:0")
+	urls := make([]url.URL, 2)
+	for i := range urls {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return "", nil, err
 		}
-		at[i] = url.URL{Scheme: "http", Host: free.Addr().String()}
-		_ = free.Close()
+		urls[i] = url.URL{Scheme: "http", Host: listener.Addr().String()}
+		_ = listener.Close()
 	}
-	config.ListenClientUrls, config.AdvertiseClientUrls = at[:1], at[:1]
-	config.ListenPeerUrls, config.AdvertisePeerUrls = at[1:], at[1:]
+	config.ListenClientUrls, config.AdvertiseClientUrls = urls[:1], urls[:1]
+	config.ListenPeerUrls, config.AdvertisePeerUrls = urls[1:], urls[1:]
 	config.InitialCluster = config.InitialClusterFromName(config.Name)
 	server, err := embed.StartEtcd(config)
 	if err != nil {
@@ -41,14 +41,14 @@ func startEtcd(ctx context.Context) (endpoint string, stop func(), err error) {
 	case <-server.Server.ReadyNotify():
 	case <-ctx.Done():
 	}
-	return at[0].String(), func() {
+	return urls[0].String(), func() {
 		server.Close()
 		_ = os.RemoveAll(dir)
 	}, ctx.Err()
 }
 
-// registryKey gives a million keys as a large Kubernetes has them: pods in 2,000 namespaces, 100,000 siblings, and forty
-// other kinds.
+// registryKey returns key i of a million that resemble a large Kubernetes cluster: pods in 2,000 namespaces, 100,000
+// leases under one prefix, and forty other kinds.
 func registryKey(i int) string {
 	switch {
 	case i < 600_000:
@@ -60,45 +60,45 @@ func registryKey(i int) string {
 }
 
 func fillRegistry(ctx context.Context, etcd *clientv3.Client) error {
-	const keys, atOnce = 1_000_000, 100
+	const keyCount, batchSize = 1_000_000, 100
 	value := strings.Repeat("x", 200)
-	jobs, failed := make(chan int), make(chan error, 16)
+	batches, errs := make(chan int), make(chan error, 16)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var writers sync.WaitGroup
-	for range cap(failed) {
+	for range cap(errs) {
 		writers.Go(func() {
-			for from := range jobs {
+			for offset := range batches {
 				var puts []clientv3.Op
-				for i := from; i < from+atOnce; i++ {
+				for i := offset; i < offset+batchSize; i++ {
 					puts = append(puts, clientv3.OpPut(registryKey(i), value))
 				}
 				if _, err := etcd.Txn(ctx).Then(puts...).Commit(); err != nil {
-					failed <- err
+					errs <- err
 					cancel()
 					return
 				}
 			}
 		})
 	}
-	for from := 0; from < keys && ctx.Err() == nil; from += atOnce {
+	for offset := 0; offset < keyCount && ctx.Err() == nil; offset += batchSize {
 		select {
-		case jobs <- from:
+		case batches <- offset:
 		case <-ctx.Done():
 		}
 	}
-	close(jobs)
+	close(batches)
 	writers.Wait()
 	select {
-	case err := <-failed:
+	case err := <-errs:
 		return fmt.Errorf("write a million keys: %w", err)
 	default:
 		return ctx.Err()
 	}
 }
 
-// peakMiB is the most memory that a process has had.
-func peakMiB(pid int) (float64, error) {
+// readPeakMiB returns the peak resident set size of a process.
+func readPeakMiB(pid int) (float64, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err

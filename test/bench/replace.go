@@ -9,13 +9,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// measureReplace deletes the claim and the pod of each member in turn, and
-// waits until it is back as a voter under another ID.
+// measureReplace deletes the PVC and the pod of one member at a time, and measures how long the member takes to return
+// as a voter with a new ID.
 func (b *bench) measureReplace(ctx context.Context) error {
-	if err := b.remove(ctx, ours{}, bare{}); err != nil {
+	if err := b.removeClusters(ctx, quorateCluster{}, bareCluster{}); err != nil {
 		return err
 	}
-	s, err := b.scalable(ctx, "replace", replicas)
+	s, err := b.createCluster(ctx, "replace", replicas)
 	if err != nil {
 		return err
 	}
@@ -25,52 +25,52 @@ func (b *bench) measureReplace(ctx context.Context) error {
 	}
 	var seconds []float64
 	for round := range max(b.options.rounds, replicas) {
-		name, leader := s.member(round%replicas), s.object.Status.Leader
-		took, err := s.replace(ctx, round%replicas)
+		name, leader := s.memberName(round%replicas), s.object.Status.Leader
+		elapsed, err := s.replaceMember(ctx, round%replicas)
 		if err != nil {
 			return fmt.Errorf("replace %s: %w", name, err)
 		}
-		note("replace %s (%s led): %.2f s; load %s", name, leader, took, firstFields("/proc/loadavg", 1))
-		seconds = append(seconds, took)
+		printNote("replace %s (%s led): %.2f s; load %s", name, leader, elapsed, readFirstFields("/proc/loadavg", 1))
+		seconds = append(seconds, elapsed)
 	}
-	figure("replace.seconds", median(seconds), "seconds", atMost(20))
+	printResult("replace.seconds", median(seconds), "seconds", atMost(20))
 	return nil
 }
 
-// fill writes a small data set: some thousand revisions.
-func (s *scalable) fill(ctx context.Context) error {
-	w, err := s.b.write(ctx, s.name())
+// fill writes a small data set of about 2,000 revisions.
+func (s *benchCluster) fill(ctx context.Context) error {
+	w, err := s.b.startWriter(ctx, s.name())
 	if err != nil {
 		return err
 	}
 	defer w.remove(ctx)
-	return w.progress(ctx, 2000)
+	return w.waitForWrites(ctx, 2000)
 }
 
-// replace loses a member's volume and pod.
-func (s *scalable) replace(ctx context.Context, ordinal int) (float64, error) {
-	name := s.member(ordinal)
-	before := s.ids()[name]
-	if before == "" {
-		return 0, fmt.Errorf("%s has no ID: %s", name, s.says())
+// replaceMember deletes a member's PVC and pod, and returns the seconds until its replacement is a voter.
+func (s *benchCluster) replaceMember(ctx context.Context, ordinal int) (float64, error) {
+	name := s.memberName(ordinal)
+	oldID := s.memberIDs()[name]
+	if oldID == "" {
+		return 0, fmt.Errorf("%s has no ID: %s", name, s.describeStatus())
 	}
 	start := time.Now()
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: claimName(s.name(), ordinal), Namespace: namespace}}
-	if err := s.b.Delete(ctx, claim); err != nil {
+	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}}
+	if err := s.b.Delete(ctx, pvc); err != nil {
 		return 0, err
 	}
 	if err := s.b.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}); err != nil {
 		return 0, err
 	}
-	err := await(ctx, name+" is another voter", func() (bool, error) {
-		ready, err := s.ready(ctx)
-		now := s.ids()[name]
-		return ready && now != "" && now != before, err
+	err := waitUntil(ctx, name+" is a voter with a new ID", func() (bool, error) {
+		ready, err := s.isReady(ctx)
+		currentID := s.memberIDs()[name]
+		return ready && currentID != "" && currentID != oldID, err
 	})
-	took := time.Since(start).Seconds()
+	elapsed := time.Since(start).Seconds()
 	if err != nil {
-		return 0, fmt.Errorf("%w; it says: %s", err, s.says())
+		return 0, fmt.Errorf("%w; status: %s", err, s.describeStatus())
 	}
-	_, err = s.settled(ctx)
-	return took, err
+	_, err = s.waitForSteadyState(ctx)
+	return elapsed, err
 }

@@ -10,210 +10,214 @@ import (
 	"time"
 )
 
-// change is one change of the size.
-type change struct{ from, to int32 }
+// scaleStep is one change of spec.replicas.
+type scaleStep struct{ from, to int32 }
 
-func (c change) in() bool { return c.to < c.from }
+func (c scaleStep) isScaleIn() bool { return c.to < c.from }
 
-func (c change) String() string { return fmt.Sprintf("%d->%d", c.from, c.to) }
+func (c scaleStep) String() string { return fmt.Sprintf("%d->%d", c.from, c.to) }
 
-var changes = []change{{1, 3}, {3, 5}, {5, 3}, {3, 1}}
+var scaleSteps = []scaleStep{{1, 3}, {3, 5}, {5, 3}, {3, 1}}
 
-// tail is how long after a change its effects still count.
-const tail = time.Second
+// settleTime is how long the measurement continues after a change has finished.
+const settleTime = time.Second
 
-// gaps gathers what the changes came to.
-type gaps struct {
-	out, in, rest        time.Duration
-	strangeOut           time.Duration // while strangers came
-	strangeIn            time.Duration // while strangers went
-	lost, failed, writes int
-	restLost, restFailed int
-	firstSeconds         []float64
-	chances              int // scale-ins of which the writer went through a member that left
+// scaleStats accumulates the results of all scale steps.
+type scaleStats struct {
+	scaleOutGap, scaleInGap, idleGap     time.Duration
+	controlStartGap                      time.Duration // while control clusters started
+	controlStopGap                       time.Duration // while control clusters stopped
+	failedWrites, failedAttempts, writes int
+	idleFailedWrites, idleFailedAttempts int
+	oneToThreeSeconds                    []float64
+	writerMemberRemovals                 int // scale-ins that removed the member to which the writer was connected
 }
 
-// measureScale changes the size up and down under a steady writer. Each change
-// has a writer of its own, so that its connection may go to any member: in
-// every other round, to one that leaves.
+// measureScale scales a cluster out and in under a constant write load. Each step starts a new writer, which can
+// connect to any member. In every second round, it connects to a member that the scale-in removes.
 func (b *bench) measureScale(ctx context.Context) error {
-	if err := b.remove(ctx, ours{}, bare{}); err != nil {
+	if err := b.removeClusters(ctx, quorateCluster{}, bareCluster{}); err != nil {
 		return err
 	}
-	s, err := b.scalable(ctx, "scale", 1)
+	s, err := b.createCluster(ctx, "scale", 1)
 	if err != nil {
 		return err
 	}
 	defer s.remove(ctx)
-	note("gaps: open loop, one put each %v, %v for an attempt, given up after %v; from the change of the spec until the cluster is settled, and %v more; then the same at rest, for as long; then while as many one-member clusters of plain etcd, which have nothing to do with it, come or go (control)",
-		writerInterval, writerAttempt, writerPatience, tail)
-	var all gaps
+	printNote("gaps: open loop, one put each %v, %v for an attempt, given up after %v; "+
+		"from the change of the spec until the cluster is settled, and %v more; then the same at rest, for as long; "+
+		"then while as many one-member clusters of plain etcd, which have nothing to do with it, come or go (control)",
+		writerInterval, writerAttemptTimeout, writerRetryTimeout, settleTime)
+	var stats scaleStats
 	for round := range b.options.rounds {
-		for _, c := range changes {
-			if err := s.measure(ctx, c, round%2 == 0, &all); err != nil {
-				if all.writes > 0 {
-					note("incomplete:")
-					all.print()
+		for _, c := range scaleSteps {
+			if err := s.measureScaleStep(ctx, c, round%2 == 0, &stats); err != nil {
+				if stats.writes > 0 {
+					printNote("incomplete:")
+					stats.print()
 				}
 				return fmt.Errorf("scale %s: %w", c, err)
 			}
 		}
 	}
-	all.print()
+	stats.print()
 	return nil
 }
 
-func (g gaps) print() {
-	figure("scaleout.gap.ms", milliseconds(g.out), "ms", atMost(100))
-	figure("scalein.leader.gap.ms", milliseconds(g.in), "ms", atMost(100))
-	figure("scaleout.control.gap.ms", milliseconds(g.strangeOut), "ms", goal{})
-	figure("scalein.control.gap.ms", milliseconds(g.strangeIn), "ms", goal{})
-	figure("scale.rest.gap.ms", milliseconds(g.rest), "ms", goal{})
-	figure("scale.failed.writes", float64(g.lost), "writes", goal{})
-	figure("scale.failed.attempts", float64(g.failed), "attempts", goal{})
-	note("of %d writes; at rest, over the same time: %d writes and %d attempts failed; in %d scale-ins the writer's connection went to a member that left",
-		g.writes, g.restLost, g.restFailed, g.chances)
-	figure("scaleout.1to3.seconds", median(g.firstSeconds), "seconds", goal{})
+func (s scaleStats) print() {
+	printResult("scaleout.gap.ms", milliseconds(s.scaleOutGap), "ms", atMost(100))
+	printResult("scalein.leader.gap.ms", milliseconds(s.scaleInGap), "ms", atMost(100))
+	printResult("scaleout.control.gap.ms", milliseconds(s.controlStartGap), "ms", goal{})
+	printResult("scalein.control.gap.ms", milliseconds(s.controlStopGap), "ms", goal{})
+	printResult("scale.rest.gap.ms", milliseconds(s.idleGap), "ms", goal{})
+	printResult("scale.failed.writes", float64(s.failedWrites), "writes", goal{})
+	printResult("scale.failed.attempts", float64(s.failedAttempts), "attempts", goal{})
+	printNote("of %d writes; at rest, over the same time: %d writes and %d attempts failed; "+
+		"in %d scale-ins the writer's connection went to a member that left",
+		s.writes, s.idleFailedWrites, s.idleFailedAttempts, s.writerMemberRemovals)
+	printResult("scaleout.1to3.seconds", median(s.oneToThreeSeconds), "seconds", goal{})
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// measure makes one change and adds it to the figures.
-func (s *scalable) measure(ctx context.Context, c change, leaving bool, all *gaps) error {
-	w, through, err := s.writerThrough(ctx, c, leaving)
+// measureScaleStep performs one step and adds its results to stats.
+func (s *benchCluster) measureScaleStep(ctx context.Context, step scaleStep, useLeavingMember bool, stats *scaleStats) error {
+	w, target, err := s.startWriterForStep(ctx, step, useLeavingMember)
 	if err != nil {
 		return err
 	}
 	defer w.remove(ctx)
-	if c.in() {
-		if err := s.lead(ctx, s.member(int(c.from)-1)); err != nil {
+	if step.isScaleIn() {
+		if err := s.moveLeader(ctx, s.memberName(int(step.from)-1)); err != nil {
 			return err
 		}
 	}
-	// What the pods that prepared this cost, and their ends, is no part of it.
-	if err := pause(ctx, 2*tail); err != nil {
+	// Exclude the load of starting and deleting the setup pods from the measurement.
+	if err := sleep(ctx, 2*settleTime); err != nil {
 		return err
 	}
-	if err := w.progress(ctx, 100); err != nil {
+	if err := w.waitForWrites(ctx, 100); err != nil {
 		return err
 	}
 	start := time.Now()
-	if err := s.resize(ctx, c.to); err != nil {
+	if err := s.resize(ctx, step.to); err != nil {
 		return err
 	}
-	ready, err := s.settled(ctx)
+	readyAt, err := s.waitForSteadyState(ctx)
 	if err != nil {
 		return err
 	}
-	changed := window{start, time.Now().Add(tail)}
-	still := window{changed.to, changed.to.Add(changed.to.Sub(start))}
-	if err := pause(ctx, time.Until(still.to)); err != nil {
+	scaleWindow := window{start, time.Now().Add(settleTime)}
+	idleWindow := window{scaleWindow.to, scaleWindow.to.Add(scaleWindow.to.Sub(start))}
+	if err := sleep(ctx, time.Until(idleWindow.to)); err != nil {
 		return err
 	}
-	control, err := s.b.disturb(ctx, c)
+	controlWindow, err := s.b.runControl(ctx, step)
 	if err != nil {
-		return fmt.Errorf("disturb it: %w", err)
+		return fmt.Errorf("run the control clusters: %w", err)
 	}
 	h, err := w.stop(ctx)
 	if err != nil {
 		return err
 	}
-	took := ready.Sub(start).Seconds()
-	all.add(c, through, took, h.count(changed), h.count(still), h.count(control))
+	elapsed := readyAt.Sub(start).Seconds()
+	stats.add(step, target, elapsed, h.summarize(scaleWindow), h.summarize(idleWindow), h.summarize(controlWindow))
 	return nil
 }
 
-func (g *gaps) add(c change, through place, took float64, changed, still, control tally) {
-	kind, worst, strange := "scaleout", &g.out, &g.strangeOut
-	if c.in() {
-		kind, worst, strange = "scalein.leader", &g.in, &g.strangeIn
+func (s *scaleStats) add(step scaleStep, target writerTarget, seconds float64, scaling, idle, control writeStats) {
+	kind, maxGap, maxControlGap := "scaleout", &s.scaleOutGap, &s.controlStartGap
+	if step.isScaleIn() {
+		kind, maxGap, maxControlGap = "scalein.leader", &s.scaleInGap, &s.controlStopGap
 	}
-	*worst, *strange, g.rest = max(*worst, changed.gap), max(*strange, control.gap), max(g.rest, still.gap)
-	g.lost, g.failed, g.writes = g.lost+changed.lost, g.failed+changed.failedAttempts(), g.writes+changed.writes
-	g.restLost, g.restFailed = g.restLost+still.lost, g.restFailed+still.failedAttempts()
-	if through.leaves {
-		g.chances++
+	*maxGap, *maxControlGap, s.idleGap = max(*maxGap, scaling.gap), max(*maxControlGap, control.gap), max(s.idleGap, idle.gap)
+	s.failedWrites, s.failedAttempts, s.writes = s.failedWrites+scaling.failedWrites, s.failedAttempts+scaling.failedAttempts(), s.writes+scaling.writes
+	s.idleFailedWrites, s.idleFailedAttempts = s.idleFailedWrites+idle.failedWrites, s.idleFailedAttempts+idle.failedAttempts()
+	if target.isLeaving {
+		s.writerMemberRemovals++
 	}
-	if c == changes[0] {
-		g.firstSeconds = append(g.firstSeconds, took)
+	if step == scaleSteps[0] {
+		s.oneToThreeSeconds = append(s.oneToThreeSeconds, seconds)
 	}
-	note("%s %s, written through %s: gap %.1f ms at %s (at rest %.1f ms, control %.1f ms), failed writes %d, failed attempts %s of %d writes (at rest %d and %s); Ready after %.2f s; load %s",
-		kind, c, through, milliseconds(changed.gap), changed.gapAt.UTC().Format("15:04:05.000"), milliseconds(still.gap), milliseconds(control.gap), changed.lost, changed.errors(),
-		changed.writes, still.lost, still.errors(), took, firstFields("/proc/loadavg", 1))
+	printNote("%s %s, written through %s: gap %.1f ms at %s (at rest %.1f ms, control %.1f ms), "+
+		"failed writes %d, failed attempts %s of %d writes (at rest %d and %s); Ready after %.2f s; load %s",
+		kind, step, target, milliseconds(scaling.gap), scaling.gapStart.UTC().Format("15:04:05.000"),
+		milliseconds(idle.gap), milliseconds(control.gap), scaling.failedWrites, scaling.formatErrors(),
+		scaling.writes, idle.failedWrites, idle.formatErrors(), seconds, readFirstFields("/proc/loadavg", 1))
 }
 
-// errors counts the failed attempts, and says why they failed.
-func (t tally) errors() string {
-	if len(t.attempts) == 0 {
+// formatErrors returns the number of failed attempts, followed by the count for each error.
+func (t writeStats) formatErrors() string {
+	if len(t.attemptsByError) == 0 {
 		return "0"
 	}
 	var causes []string
-	for _, cause := range slices.Sorted(maps.Keys(t.attempts)) {
-		causes = append(causes, fmt.Sprintf("%d %s", t.attempts[cause], cause))
+	for _, cause := range slices.Sorted(maps.Keys(t.attemptsByError)) {
+		causes = append(causes, fmt.Sprintf("%d %s", t.attemptsByError[cause], cause))
 	}
 	return fmt.Sprintf("%d (%s)", t.failedAttempts(), strings.Join(causes, ", "))
 }
 
-// place is the member that a writer's connection goes to.
-type place struct {
-	member string
-	leaves bool
+// writerTarget is the member to which a writer is connected.
+type writerTarget struct {
+	member    string
+	isLeaving bool
 }
 
-func (p place) String() string {
-	if p.leaves {
-		return p.member + ", which leaves"
+func (t writerTarget) String() string {
+	if t.isLeaving {
+		return t.member + ", which leaves"
 	}
-	return p.member
+	return t.member
 }
 
-// writerThrough starts a writer and lets it dial until the Service has given
-// it the wanted kind of member: one that will leave, or one that will stay.
-func (s *scalable) writerThrough(ctx context.Context, c change, leaving bool) (*writer, place, error) {
-	w, err := s.b.write(ctx, s.name())
+// startWriterForStep starts a writer. For a scale-in, it reconnects the writer until the Service routes it to a
+// leaving or a remaining member, as useLeavingMember requests.
+func (s *benchCluster) startWriterForStep(ctx context.Context, step scaleStep, useLeavingMember bool) (*writer, writerTarget, error) {
+	w, err := s.b.startWriter(ctx, s.name())
 	if err != nil {
-		return nil, place{}, err
+		return nil, writerTarget{}, err
 	}
 	for range 100 {
-		p, err := s.place(ctx, w, c)
-		if err == nil && (!c.in() || p.leaves == leaving) {
-			return w, p, nil
+		target, err := s.findWriterTarget(ctx, w, step)
+		if err == nil && (!step.isScaleIn() || target.isLeaving == useLeavingMember) {
+			return w, target, nil
 		}
 		if err == nil {
 			err = w.redial(ctx)
 		}
 		if err != nil {
 			w.remove(ctx)
-			return nil, place{}, err
+			return nil, writerTarget{}, err
 		}
 	}
 	w.remove(ctx)
-	return nil, place{}, errors.New("the Service never gave the writer the wanted kind of member")
+	return nil, writerTarget{}, errors.New("the Service never gave the writer the wanted kind of member")
 }
 
-// place finds the member that a writer writes through.
-func (s *scalable) place(ctx context.Context, w *writer, c change) (place, error) {
-	id, err := w.member(ctx)
+// findWriterTarget returns the member to which the writer is connected.
+func (s *benchCluster) findWriterTarget(ctx context.Context, w *writer, step scaleStep) (writerTarget, error) {
+	id, err := w.lastMemberID(ctx)
 	if err != nil {
-		return place{}, err
+		return writerTarget{}, err
 	}
-	ids := s.ids()
-	for ordinal := range int(c.from) {
-		if name := s.member(ordinal); ids[name] == id {
-			return place{name, ordinal >= int(c.to)}, nil
+	ids := s.memberIDs()
+	for ordinal := range int(step.from) {
+		if name := s.memberName(ordinal); ids[name] == id {
+			return writerTarget{name, ordinal >= int(step.to)}, nil
 		}
 	}
-	return place{}, fmt.Errorf("the writer's member %q is none of %v", id, ids)
+	return writerTarget{}, fmt.Errorf("the writer's member %q is none of %v", id, ids)
 }
 
-// remove deletes the cluster and waits until nothing of it is left.
-func (s *scalable) remove(ctx context.Context) {
+// remove deletes the cluster and waits until its pods and volumes are deleted.
+func (s *benchCluster) remove(ctx context.Context) {
 	ctx = context.WithoutCancel(ctx)
 	err := s.b.Delete(ctx, s.object)
 	if err == nil {
-		err = s.b.gone(ctx, s.name())
+		err = s.b.waitForDeletion(ctx, s.name())
 	}
 	if err != nil {
-		note("the cluster %s is left behind: %v", s.name(), err)
+		printNote("the cluster %s is left behind: %v", s.name(), err)
 	}
 }

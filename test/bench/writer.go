@@ -13,12 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// The steady writer of test/e2e/client: what it is told, and where it answers.
+// Settings for the "steady" command of test/e2e/client.
 const (
-	writerPort     = 8080
-	writerInterval = 10 * time.Millisecond
-	writerAttempt  = 300 * time.Millisecond
-	writerPatience = time.Second
+	writerPort           = 8080
+	writerInterval       = 10 * time.Millisecond
+	writerAttemptTimeout = 300 * time.Millisecond
+	writerRetryTimeout   = time.Second
 )
 
 // writer is a pod that writes through a client Service until it is stopped.
@@ -27,20 +27,20 @@ type writer struct {
 	pod *corev1.Pod
 }
 
-// write starts one and returns once it has come into its stride.
-func (b *bench) write(ctx context.Context, cluster string) (*writer, error) {
-	pod := b.loadPod("writer", []string{cluster}, []string{
-		"--endpoint=" + service(cluster), "--tls=/tls/" + cluster, "--pause=" + writerInterval.String(),
-		"--attempt=" + writerAttempt.String(), "--patience=" + writerPatience.String(), "steady", fmt.Sprintf(":%d", writerPort),
+// startWriter starts a writer and waits until its first 100 writes are acknowledged.
+func (b *bench) startWriter(ctx context.Context, cluster string) (*writer, error) {
+	pod := b.newLoadPod("writer", []string{cluster}, []string{
+		"--endpoint=" + clientServiceURL(cluster), "--tls=/tls/" + cluster, "--pause=" + writerInterval.String(),
+		"--attempt=" + writerAttemptTimeout.String(), "--patience=" + writerRetryTimeout.String(), "steady", fmt.Sprintf(":%d", writerPort),
 	})
 	pod.Spec.Containers[0].Image = b.options.clientImage
-	// Without a share of the processors it would measure how long it waits for one.
+	// Without a CPU request, the writer would measure its own scheduling delay.
 	pod.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}
 	if err := b.Create(ctx, pod); err != nil {
 		return nil, err
 	}
 	w := &writer{b, pod}
-	err := await(ctx, "the writer runs", func() (bool, error) {
+	err := waitUntil(ctx, "the writer runs", func() (bool, error) {
 		err := b.Get(ctx, client.ObjectKeyFromObject(pod), pod)
 		if pod.Status.Phase == corev1.PodFailed {
 			return false, fmt.Errorf("it failed; see the log of pod %s/%s", pod.Namespace, pod.Name)
@@ -48,7 +48,7 @@ func (b *bench) write(ctx context.Context, cluster string) (*writer, error) {
 		return pod.Status.Phase == corev1.PodRunning, err
 	})
 	if err == nil {
-		err = w.progress(ctx, 100)
+		err = w.waitForWrites(ctx, 100)
 	}
 	if err != nil {
 		w.remove(ctx)
@@ -57,12 +57,12 @@ func (b *bench) write(ctx context.Context, cluster string) (*writer, error) {
 	return w, nil
 }
 
-func service(cluster string) string {
+func clientServiceURL(cluster string) string {
 	return fmt.Sprintf("https://%s-client.%s.svc:2379", cluster, namespace)
 }
 
-// ask goes through the API server: this process has no way into the nodes' network.
-func (w *writer) ask(ctx context.Context, verb, path string) ([]byte, error) {
+// request calls the writer through the API server's pod proxy, because this process cannot reach the pod network.
+func (w *writer) request(ctx context.Context, verb, path string) ([]byte, error) {
 	out, err := w.b.clientset.CoreV1().RESTClient().Verb(verb).Namespace(namespace).Resource("pods").
 		Name(fmt.Sprintf("%s:%d", w.pod.Name, writerPort)).SubResource("proxy").Suffix(path).DoRaw(ctx)
 	if err != nil {
@@ -71,13 +71,13 @@ func (w *writer) ask(ctx context.Context, verb, path string) ([]byte, error) {
 	return out, nil
 }
 
-// progress waits until that many more writes are acknowledged.
-func (w *writer) progress(ctx context.Context, more int) error {
+// waitForWrites waits until count more writes are acknowledged.
+func (w *writer) waitForWrites(ctx context.Context, count int) error {
 	start := -1
-	return await(ctx, fmt.Sprintf("%d more writes are acknowledged", more), func() (bool, error) {
-		body, err := w.ask(ctx, "GET", "acked")
+	return waitUntil(ctx, fmt.Sprintf("%d more writes are acknowledged", count), func() (bool, error) {
+		body, err := w.request(ctx, "GET", "acked")
 		if err != nil && start < 0 {
-			return false, nil // it does not listen yet
+			return false, nil // The writer is not listening yet.
 		}
 		if err != nil {
 			return false, err
@@ -86,29 +86,29 @@ func (w *writer) progress(ctx context.Context, more int) error {
 		if start < 0 {
 			start = acked
 		}
-		return acked >= start+more, err
+		return acked >= start+count, err
 	})
 }
 
-// member is the ID of the member that acknowledged the last write.
-func (w *writer) member(ctx context.Context) (string, error) {
-	body, err := w.ask(ctx, "GET", "member")
+// lastMemberID returns the ID of the member that acknowledged the last write.
+func (w *writer) lastMemberID(ctx context.Context) (string, error) {
+	body, err := w.request(ctx, "GET", "member")
 	return strings.TrimSpace(string(body)), err
 }
 
-// redial makes its connection anew, and returns once it is in use.
+// redial makes the writer reconnect, and waits until it uses the new connection.
 func (w *writer) redial(ctx context.Context) error {
-	if _, err := w.ask(ctx, "POST", "redial"); err != nil {
+	if _, err := w.request(ctx, "POST", "redial"); err != nil {
 		return err
 	}
-	return w.progress(ctx, 50)
+	return w.waitForWrites(ctx, 50)
 }
 
-// stop ends it and returns all that it did.
+// stop stops the writer and returns its history.
 func (w *writer) stop(ctx context.Context) (history, error) {
 	defer w.remove(ctx)
 	var h history
-	body, err := w.ask(ctx, "POST", "stop")
+	body, err := w.request(ctx, "POST", "stop")
 	if err != nil {
 		return h, err
 	}
@@ -118,11 +118,11 @@ func (w *writer) stop(ctx context.Context) (history, error) {
 	return h, nil
 }
 
-// remove may be repeated.
+// remove deletes the writer's pod. It is idempotent.
 func (w *writer) remove(ctx context.Context) {
 	if w.pod == nil {
 		return
 	}
-	w.b.forget(context.WithoutCancel(ctx), w.pod)
+	w.b.deletePod(context.WithoutCancel(ctx), w.pod)
 	w.pod = nil
 }

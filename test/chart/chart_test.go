@@ -16,25 +16,27 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestEachObjectOnce: kustomize, and with it Flux, refuses an object that comes twice. Helm refuses one of another release.
+// TestEachObjectOnce verifies that no object is rendered twice, within or across releases. kustomize, and therefore
+// Flux, rejects duplicates, and Helm rejects an object that belongs to another release.
 func TestEachObjectOnce(t *testing.T) {
-	const monitored = "monitoring: {enabled: true}\n"
+	const monitoringValues = "monitoring: {enabled: true}\n"
 	seen := map[string]bool{}
 	for _, o := range slices.Concat(
-		render(t, "all", monitored),
-		render(t, "first", monitored+"watchNamespaces: [first, team]"),
-		render(t, "second", monitored+"watchNamespaces: [first, team]"),
+		render(t, "all", monitoringValues),
+		render(t, "first", monitoringValues+"watchNamespaces: [first, team]"),
+		render(t, "second", monitoringValues+"watchNamespaces: [first, team]"),
 	) {
 		if seen[o.String()] {
-			t.Errorf("%s comes twice", o)
+			t.Errorf("%s is rendered twice", o)
 		}
 		seen[o.String()] = true
 	}
 }
 
-// TestPolicyIsBound: a binding that names no policy does nothing, and says nothing.
+// TestPolicyIsBound verifies that the binding refers to the admission policy. A binding to a missing policy is
+// silently ignored.
 func TestPolicyIsBound(t *testing.T) {
-	text := helm(t, "template", "own", "")
+	text := dryRunChart(t, "template", "own", "")
 	for _, want := range []string{" name: quorate-retain-volumes-own\n", " policyName: quorate-retain-volumes-own\n"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the chart lacks %q", want)
@@ -42,10 +44,11 @@ func TestPolicyIsBound(t *testing.T) {
 	}
 }
 
-// TestWatchNamespaces: the operator has rights to Secrets where it acts, and to Leases where it runs.
+// TestWatchNamespaces verifies that the operator can access Secrets only in the watched namespaces, and Leases only in
+// its own.
 func TestWatchNamespaces(t *testing.T) {
 	objects := render(t, "own", "watchNamespaces: [a, b]")
-	bound := map[string][]string{} // by resource, the namespaces; "" is all
+	namespacesByResource := map[string][]string{} // "" means all namespaces.
 	for _, binding := range objects {
 		for _, role := range objects {
 			if role.Kind != binding.RoleRef.Kind || role.Name != binding.RoleRef.Name {
@@ -53,21 +56,22 @@ func TestWatchNamespaces(t *testing.T) {
 			}
 			for _, rule := range role.Rules {
 				for _, resource := range rule.Resources {
-					bound[resource] = append(bound[resource], binding.Namespace)
+					namespacesByResource[resource] = append(namespacesByResource[resource], binding.Namespace)
 				}
 			}
 		}
 	}
 	for resource, want := range map[string][]string{"secrets": {"a", "b"}, "leases": {"own"}, "nodes": {""}} {
-		if got := slices.Compact(slices.Sorted(slices.Values(bound[resource]))); !slices.Equal(got, want) {
-			t.Errorf("it has rights to %s in %q, want %q", resource, got, want)
+		if got := slices.Compact(slices.Sorted(slices.Values(namespacesByResource[resource]))); !slices.Equal(got, want) {
+			t.Errorf("the operator can access %s in %q, want %q", resource, got, want)
 		}
 	}
 }
 
-// TestValuesReachEveryPod: a quota or a policy that refuses the Job for the CRDs stops the whole installation.
+// TestValuesReachEveryPod verifies that the pod settings apply to all pods of the chart. If a quota or a policy
+// rejects the Job that installs the CRDs, the installation fails.
 func TestValuesReachEveryPod(t *testing.T) {
-	all := pods(t, `
+	podsByKind := renderPods(t, `
 resources: {limits: {cpu: 2}}
 podLabels: {team: storage}
 podAnnotations: {owner: anna}
@@ -77,25 +81,28 @@ nodeSelector: {pool: system}
 tolerations: [{key: dedicated, operator: Exists}]
 affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: fast, operator: Exists}]}]}}}
 `)
-	for kind, pod := range all {
+	for kind, pod := range podsByKind {
 		text, err := yaml.Marshal(pod)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, want := range []string{`cpu: "2"`, "team: storage", "owner: anna", "priorityClassName: high", "name: registry", "pool: system", "key: dedicated", "key: fast"} {
+		for _, want := range []string{
+			`cpu: "2"`, "team: storage", "owner: anna", "priorityClassName: high", "name: registry", "pool: system", "key: dedicated", "key: fast",
+		} {
 			if !strings.Contains(string(text), want) {
 				t.Errorf("the pod of the %s lacks %q", kind, want)
 			}
 		}
-		if selected := pod.Labels["app.kubernetes.io/component"] == "operator"; selected != (kind == "Deployment") {
+		if hasOperatorLabel := pod.Labels["app.kubernetes.io/component"] == "operator"; hasOperatorLabel != (kind == "Deployment") {
 			t.Errorf("the pod of the %s has the labels %v", kind, pod.Labels)
 		}
 	}
 }
 
-// TestOperatorLeavesADeadNode, also with tolerations of the user's. Kubernetes would add one of five minutes.
+// TestOperatorLeavesADeadNode verifies that the operator's pod is evicted immediately from an unreachable node, even
+// if the user adds tolerations. By default, Kubernetes would wait five minutes.
 func TestOperatorLeavesADeadNode(t *testing.T) {
-	tolerations := pods(t, "tolerations: [{key: dedicated, operator: Exists}]")["Deployment"].Spec.Tolerations
+	tolerations := renderPods(t, "tolerations: [{key: dedicated, operator: Exists}]")["Deployment"].Spec.Tolerations
 	if !slices.ContainsFunc(tolerations, func(o corev1.Toleration) bool {
 		return o.Key == corev1.TaintNodeUnreachable && o.TolerationSeconds != nil && *o.TolerationSeconds == 0
 	}) {
@@ -103,9 +110,9 @@ func TestOperatorLeavesADeadNode(t *testing.T) {
 	}
 }
 
-// TestNotesCanBePasted into a shell, as Helm prints them.
+// TestNotesCanBePasted verifies that the commands in the chart's notes run in a shell exactly as Helm prints them.
 func TestNotesCanBePasted(t *testing.T) {
-	_, notes, _ := strings.Cut(helm(t, "install", "own", "watchNamespaces: [team]"), "three members:\n\n")
+	_, notes, _ := strings.Cut(dryRunChart(t, "install", "own", "watchNamespaces: [team]"), "three members:\n\n")
 	commands, _, _ := strings.Cut(notes, "\n\n")
 	out, err := exec.CommandContext(t.Context(), "bash", "-c", "kubectl() { echo \"$1\"; }\n"+commands).CombinedOutput()
 	if err != nil || string(out) != "apply\nwait\n" {
@@ -113,48 +120,50 @@ func TestNotesCanBePasted(t *testing.T) {
 	}
 }
 
-// TestOtherNamespace: nothing names the usual one, not even the advice of an alert.
+// TestOtherNamespace verifies that an installation in another namespace never mentions quorate-system, not even in the
+// text of an alert.
 func TestOtherNamespace(t *testing.T) {
-	for line := range strings.Lines(helm(t, "template", "own", "monitoring: {enabled: true}")) {
+	for line := range strings.Lines(dryRunChart(t, "template", "own", "monitoring: {enabled: true}")) {
 		if strings.Contains(line, "quorate-system") {
 			t.Error(line)
 		}
 	}
 }
 
-// TestNamespaceOfDigits: YAML would take it for a number.
+// TestNamespaceOfDigits verifies that a numeric namespace is quoted, because YAML would otherwise parse it as a number.
 func TestNamespaceOfDigits(t *testing.T) {
-	if text := helm(t, "template", "123", "monitoring: {enabled: true}"); strings.Contains(text, ": 123\n") {
+	if text := dryRunChart(t, "template", "123", "monitoring: {enabled: true}"); strings.Contains(text, ": 123\n") {
 		t.Errorf("it is not quoted everywhere:\n%s", text)
 	}
 }
 
-// TestOneLimit: without the others the operator would request a whole processor, and its memory would have no bound.
+// TestOneLimit verifies that setting only a CPU limit keeps the other default resources. Without them, the operator
+// would request a full CPU and have no memory limit.
 func TestOneLimit(t *testing.T) {
-	got := pods(t, "resources: {limits: {cpu: 1}}")["Deployment"].Spec.Containers[0].Resources
+	got := renderPods(t, "resources: {limits: {cpu: 1}}")["Deployment"].Spec.Containers[0].Resources
 	if got.Limits.Cpu().Value() != 1 || got.Limits.Memory().IsZero() || got.Requests.Cpu().IsZero() {
 		t.Errorf("the operator has %v", got)
 	}
 }
 
-// TestEmptyValues: a key whose entries were commented out is null.
+// TestEmptyValues verifies that null values render like the defaults. A key is null when all its entries are commented out.
 func TestEmptyValues(t *testing.T) {
 	empty := "extraArgs:\ntolerations:\nresources:\npodLabels:\npodAnnotations:\nwatchNamespaces:\n"
-	if got, want := helm(t, "template", "own", empty), helm(t, "template", "own", ""); got != want {
+	if got, want := dryRunChart(t, "template", "own", empty), dryRunChart(t, "template", "own", ""); got != want {
 		t.Errorf("the chart differs from the one with defaults:\n%s", got)
 	}
 }
 
-// TestVersionOfFlux has the chart's digest in it.
+// TestVersionOfFlux verifies that labels stay valid when the chart version ends with "+" and a digest, which Flux appends.
 func TestVersionOfFlux(t *testing.T) {
-	folder := t.TempDir()
-	run(t, "", "package", copyChart(t), "--version", "1.2.3+abc123", "--destination", folder)
-	if text := run(t, "", "template", folder+"/quorate-1.2.3+abc123.tgz"); strings.Contains(text, "+abc123") {
+	dir := t.TempDir()
+	runHelm(t, "", "package", copyChart(t), "--version", "1.2.3+abc123", "--destination", dir)
+	if text := runHelm(t, "", "template", dir+"/quorate-1.2.3+abc123.tgz"); strings.Contains(text, "+abc123") {
 		t.Errorf("the API server refuses a label with a plus:\n%s", text)
 	}
 }
 
-// object has what the tests read of any kind.
+// object has the fields that the tests read, for all kinds.
 type object struct {
 	Kind              string
 	metav1.ObjectMeta `json:"metadata"`
@@ -168,24 +177,24 @@ type object struct {
 
 func (o object) String() string { return fmt.Sprintf("%s %s/%s", o.Kind, o.Namespace, o.Name) }
 
-// pods are the chart's three pods, by the kind that makes them.
-func pods(t *testing.T, values string) map[string]corev1.PodTemplateSpec {
+// renderPods returns the chart's three pod templates, keyed by the kind of the object that contains them.
+func renderPods(t *testing.T, values string) map[string]corev1.PodTemplateSpec {
 	t.Helper()
-	all := map[string]corev1.PodTemplateSpec{"Deployment": {}, "Job": {}, "Pod": {}}
+	podsByKind := map[string]corev1.PodTemplateSpec{"Deployment": {}, "Job": {}, "Pod": {}}
 	for _, o := range render(t, "own", values) {
 		switch o.Kind {
 		case "Deployment", "Job":
-			all[o.Kind] = o.Spec.Template
+			podsByKind[o.Kind] = o.Spec.Template
 		case "Pod":
-			all[o.Kind] = corev1.PodTemplateSpec{ObjectMeta: o.ObjectMeta, Spec: o.Spec.PodSpec}
+			podsByKind[o.Kind] = corev1.PodTemplateSpec{ObjectMeta: o.ObjectMeta, Spec: o.Spec.PodSpec}
 		}
 	}
-	return all
+	return podsByKind
 }
 
 func render(t *testing.T, namespace, values string) (objects []object) {
 	t.Helper()
-	for document := range strings.SplitSeq(helm(t, "template", namespace, values), "\n---\n") {
+	for document := range strings.SplitSeq(dryRunChart(t, "template", namespace, values), "\n---\n") {
 		var o object
 		if err := yaml.Unmarshal([]byte(document), &o); err != nil {
 			t.Fatalf("%v\n%s", err, document)
@@ -195,12 +204,13 @@ func render(t *testing.T, namespace, values string) (objects []object) {
 	return objects
 }
 
-func helm(t *testing.T, verb, namespace, values string) string {
+func dryRunChart(t *testing.T, verb, namespace, values string) string {
 	t.Helper()
-	return run(t, values, verb, "quorate", copyChart(t), "--dry-run=client", "--namespace", namespace, "--values", "-")
+	return runHelm(t, values, verb, "quorate", copyChart(t), "--dry-run=client", "--namespace", namespace, "--values", "-")
 }
 
-// copyChart is for Go's test cache, which knows only the files that the test itself has read.
+// copyChart copies the chart to a temporary directory. This makes Go's test cache depend on the chart, because the
+// cache tracks only files that the test process reads.
 func copyChart(t *testing.T) string {
 	t.Helper()
 	chart := t.TempDir()
@@ -210,14 +220,14 @@ func copyChart(t *testing.T) string {
 	return chart
 }
 
-func run(t *testing.T, values string, args ...string) string {
+func runHelm(t *testing.T, values string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "../../bin/helm", args...)
-	var problem strings.Builder
-	cmd.Stdin, cmd.Stderr = strings.NewReader(values), &problem
+	var stderr strings.Builder
+	cmd.Stdin, cmd.Stderr = strings.NewReader(values), &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("helm %s: %v (`make bin/helm` installs it)\n%s", args[0], err, &problem)
+		t.Fatalf("helm %s: %v (`make bin/helm` installs it)\n%s", args[0], err, &stderr)
 	}
 	return string(out)
 }

@@ -1,2 +1,3 @@
-// Package chart tests what Helm renders of charts/quorate. It needs bin/helm and no Kubernetes. TestHelm of test/e2e installs it.
+// Package chart tests the manifests that Helm renders from charts/quorate. It needs bin/helm, but no Kubernetes
+// cluster. TestHelm in test/e2e installs the chart.
 package chart

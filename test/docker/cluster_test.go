@@ -14,9 +14,9 @@ import (
 	"github.com/quorate/quorate/test/docs"
 )
 
-// tool has the commands that differ between kind and minikube. The environment names the cluster.
+// tool holds the shell commands that differ between kind and minikube. Environment variables select the cluster.
 type tool struct {
-	name, exists, writeKubeconfig, removeImages, deleteCluster string
+	name, checkExists, writeKubeconfig, removeImages, deleteCluster string
 }
 
 const images = "ghcr.io/quorate/{operator,backup,explorer}:v0.1.0 ghcr.io/quorate/member:v0.1.0-etcd3.7.3"
@@ -24,21 +24,21 @@ const images = "ghcr.io/quorate/{operator,backup,explorer}:v0.1.0 ghcr.io/quorat
 var (
 	kind = tool{
 		name:            "kind",
-		exists:          "kind get clusters | grep -x quorate",
+		checkExists:     "kind get clusters | grep -x quorate",
 		writeKubeconfig: "kind export kubeconfig",
 		removeImages:    "for node in $(kind get nodes); do docker exec $node ctr --namespace k8s.io images rm " + images + "; done",
 		deleteCluster:   "kind delete cluster --name quorate",
 	}
 	minikube = tool{
 		name:            "minikube",
-		exists:          `minikube profile list --light --output json | grep '"Name":"quorate"'`,
+		checkExists:     `minikube profile list --light --output json | grep '"Name":"quorate"'`,
 		writeKubeconfig: "minikube update-context && kubectl config use-context quorate",
 		removeImages:    "minikube image rm " + images,
 		deleteCluster:   "minikube delete --profile quorate",
 	}
 )
 
-// cluster is the Kubernetes that `make demo` creates, with a shell in a copy of the repository.
+// cluster is the Kubernetes cluster that `make demo` creates, with a shell in a copy of the repository.
 type cluster struct {
 	tool
 	docs.Shell
@@ -46,16 +46,16 @@ type cluster struct {
 
 func newCluster(t *testing.T, tool tool) cluster {
 	t.Helper()
-	for _, program := range []string{"docker", "kubectl", tool.name} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Fatalf("%s is missing. See https://kubernetes.io/docs/tasks/tools to install it", program)
+	for _, binary := range []string{"docker", "kubectl", tool.name} {
+		if _, err := exec.LookPath(binary); err != nil {
+			t.Fatalf("%s is missing. See https://kubernetes.io/docs/tasks/tools to install it", binary)
 		}
 	}
 	c := cluster{tool, docs.Shell{Dir: "../..", Timeout: 30 * time.Minute}}
 	clone := filepath.Join(t.TempDir(), "my clone")
 	c.Env = append(os.Environ(), "CLONE="+clone, "KUBECONFIG="+filepath.Join(t.TempDir(), "kubeconfig"), "MAKEFLAGS=",
 		"KIND_CLUSTER_NAME=quorate", "MINIKUBE_PROFILE=quorate", "MINIKUBE_DRIVER=docker")
-	if c.Command(t.Context(), c.exists).Run() == nil {
+	if c.Command(t.Context(), c.checkExists).Run() == nil {
 		t.Fatalf("%s already has a cluster named quorate, which this test would destroy. Delete it first: %s", c.name, c.deleteCluster)
 	}
 	c.Run(t, `mkdir "$CLONE" && cp -R .dockerignore Dockerfile Makefile go.* *.md api cmd config controllers docs hack internal test "$CLONE"`)
@@ -64,8 +64,8 @@ func newCluster(t *testing.T, tool tool) cluster {
 	return c
 }
 
-// commands returns the shell blocks of a page, from a heading on.
-func (c cluster) commands(t *testing.T, path, heading string) []string {
+// readDocCommands returns the shell blocks that follow a heading in a documentation page.
+func (c cluster) readDocCommands(t *testing.T, path, heading string) []string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(c.Dir, path))
 	if err != nil {
@@ -86,8 +86,8 @@ func (c cluster) expectLine(t *testing.T, commands, line string) {
 	}
 }
 
-// step runs a subtest that the following ones depend on.
-func step(t *testing.T, name string, run func(*testing.T)) {
+// runStep runs a subtest, and stops the test if it fails, because later steps depend on it.
+func runStep(t *testing.T, name string, run func(*testing.T)) {
 	t.Helper()
 	if !t.Run(name, run) {
 		t.FailNow()

@@ -10,28 +10,28 @@ import (
 func TestKind(t *testing.T) {
 	c := newCluster(t, kind)
 	c.runCommonSteps(t)
-	step(t, "volume size is set back", c.revertVolumeSize)
+	runStep(t, "volume size is reverted", c.revertVolumeSize)
 }
 
 func TestMinikube(t *testing.T) {
 	c := newCluster(t, minikube)
 	c.runCommonSteps(t)
-	step(t, "members spread to a second node", c.spreadMembers)
+	runStep(t, "members spread to a second node", c.spreadMembers)
 }
 
 func (c cluster) runCommonSteps(t *testing.T) {
 	t.Helper()
-	step(t, "demo", c.runDemo)
-	step(t, "explorer", c.exploreControlPlane) // only the demo has loaded its image so far
-	step(t, "demo replaces a changed operator", c.repeatDemo)
-	step(t, "uninstall", c.uninstall)
-	step(t, "README", c.followREADME)
-	step(t, "backup and restore", c.backUpAndRestore)
+	runStep(t, "demo", c.runDemo)
+	runStep(t, "explorer", c.exploreControlPlane) // This step relies on the explorer image that the demo loaded.
+	runStep(t, "demo replaces a changed operator", c.repeatDemo)
+	runStep(t, "uninstall", c.uninstall)
+	runStep(t, "README", c.followREADME)
+	runStep(t, "backup and restore", c.backUpAndRestore)
 }
 
 const (
-	marker      = "operator built for the first demo"
-	operatorLog = "kubectl -n quorate-system logs deployment/quorate-operator"
+	marker             = "operator built for the first demo"
+	operatorLogCommand = "kubectl -n quorate-system logs deployment/quorate-operator"
 )
 
 // runDemo creates the cluster, with an operator that prints a marker.
@@ -39,12 +39,12 @@ func (c cluster) runDemo(t *testing.T) {
 	c.Run(t, `echo 'package main; func init() { println("`+marker+`") }' >cmd/operator/marker.go`)
 	c.Run(t, "make demo CLUSTER="+c.name)
 	c.Run(t, c.writeKubeconfig)
-	c.expectLine(t, operatorLog, marker)
+	c.expectLine(t, operatorLogCommand, marker)
 }
 
 func (c cluster) repeatDemo(t *testing.T) {
 	c.Run(t, "rm cmd/operator/marker.go && make demo CLUSTER="+c.name)
-	if strings.Contains(c.Run(t, operatorLog), marker) {
+	if strings.Contains(c.Run(t, operatorLogCommand), marker) {
 		t.Fatal("the operator of the first demo still runs")
 	}
 }
@@ -59,24 +59,25 @@ func (c cluster) uninstall(t *testing.T) {
 }
 
 func (c cluster) followREADME(t *testing.T) {
-	for _, commands := range c.commands(t, "README.md", "## Install on kind or minikube") {
-		if program := strings.Fields(commands)[0]; program != c.name && (program == kind.name || program == minikube.name) {
+	for _, commands := range c.readDocCommands(t, "README.md", "## Install on kind or minikube") {
+		if binary := strings.Fields(commands)[0]; binary != c.name && (binary == kind.name || binary == minikube.name) {
 			continue
 		}
 		c.Run(t, commands)
 	}
 }
 
-// backUpAndRestore expects the key that the README has written.
+// backUpAndRestore follows the backup and restore guides. It relies on the key that followREADME wrote.
 func (c cluster) backUpAndRestore(t *testing.T) {
-	c.Run(t, c.commands(t, "docs/backup.md", "## Into a volume")[0])
+	c.Run(t, c.readDocCommands(t, "docs/backup.md", "## Into a volume")[0])
 	c.Run(t, "bin/kubectl-quorate etcdctl demo -- put greeting changed")
-	c.Run(t, c.commands(t, "docs/restore.md", "## By the name of an EtcdBackup")[0])
+	c.Run(t, c.readDocCommands(t, "docs/restore.md", "## By the name of an EtcdBackup")[0])
 	c.expectLine(t, "bin/kubectl-quorate etcdctl demo-restored -- get greeting", "hello")
 	c.Run(t, "kubectl delete etcd demo-restored")
 }
 
-// revertVolumeSize asks for larger volumes, which kind's StorageClass cannot provide.
+// revertVolumeSize requests larger volumes, which kind's StorageClass cannot provide, and checks that the cluster
+// recovers when the size is reverted.
 func (c cluster) revertVolumeSize(t *testing.T) {
 	c.Run(t, `kubectl patch etcd demo --type=merge -p '{"spec": {"storage": {"size": "2Gi"}}}'
 		kubectl wait etcd/demo --for=jsonpath='{.status.conditions[?(@.type=="Stalled")].reason}'=VolumeNotExpandable --timeout=2m
@@ -87,7 +88,7 @@ func (c cluster) revertVolumeSize(t *testing.T) {
 // spreadMembers follows the advice for minikube, whose default StorageClass works only on the first node.
 func (c cluster) spreadMembers(t *testing.T) {
 	c.Run(t, "minikube node add && minikube image load "+images+" && kubectl wait nodes --all --for=condition=Ready --timeout=3m")
-	c.Run(t, c.commands(t, "docs/volumes.md", "## Spreading members")[0])
+	c.Run(t, c.readDocCommands(t, "docs/volumes.md", "## Spreading members")[0])
 	c.Run(t, `kubectl wait etcd/demo --for=condition=Ready=false --timeout=1m
 		kubectl wait etcd/demo --for=condition=Ready --timeout=10m`)
 	c.expectLine(t, "kubectl get pods -l etcd.quorate.dev/cluster=demo -o custom-columns=:.spec.nodeName", "quorate-m02")

@@ -15,7 +15,7 @@ import (
 
 // exploreControlPlane follows docs/explorer-pod.md, and reads the operator's Deployment from the etcd of Kubernetes.
 func (c cluster) exploreControlPlane(t *testing.T) {
-	commands := c.commands(t, "docs/explorer-pod.md", "## Beside the etcd of Kubernetes")[0]
+	commands := c.readDocCommands(t, "docs/explorer-pod.md", "## Beside the etcd of Kubernetes")[0]
 	commands = strings.TrimSpace(strings.ReplaceAll(commands, "config/explorer/kind", "config/explorer/"+c.name))
 	lastLine := strings.LastIndex(commands, "\n") + 1
 
@@ -31,9 +31,9 @@ func (c cluster) exploreControlPlane(t *testing.T) {
 		t.Fatal(err)
 	}
 	browser := &http.Client{Jar: jar}
-	get(t, browser, "http://"+address+token)
+	mustGet(t, browser, "http://"+address+token)
 	key := base64.RawURLEncoding.EncodeToString([]byte("/registry/deployments/quorate-system/quorate-operator"))
-	if value := get(t, browser, "http://"+address+"/api/v1/targets/control-plane/value?key="+key); !strings.Contains(value, "kind: Deployment") {
+	if value := mustGet(t, browser, "http://"+address+"/api/v1/targets/control-plane/value?key="+key); !strings.Contains(value, "kind: Deployment") {
 		t.Errorf("the explorer does not show a Deployment: %s", value)
 	}
 	c.Run(t, "kubectl delete -k config/explorer/"+c.name)
@@ -51,7 +51,7 @@ func (c cluster) forwardPort(t *testing.T, command string) string {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = cmd.Wait() }) // the context has killed it
+	t.Cleanup(func() { _ = cmd.Wait() }) // The canceled test context has killed the process.
 	line, err := bufio.NewReader(stdout).ReadString('\n')
 	if err != nil {
 		t.Fatalf("%s: %v", command, err)
@@ -59,7 +59,7 @@ func (c cluster) forwardPort(t *testing.T, command string) string {
 	return regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(line)
 }
 
-func get(t *testing.T, client *http.Client, url string) string {
+func mustGet(t *testing.T, client *http.Client, url string) string {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
 	if err != nil {

@@ -9,41 +9,41 @@ import (
 	"testing"
 )
 
-// The kernel gives ports from 32768 upwards to whoever names none, each client's connection among them: what a test
-// found free there may be taken by the time its server starts. Ports below belong only to those who name them. From
-// 30000 upwards Kubernetes does.
-const first, last = 20000, 29999
+// The range avoids ports that are assigned automatically, and could be taken before a test's server starts. The kernel
+// assigns ephemeral ports from 32768 upwards, for example to client connections. Kubernetes assigns NodePorts from
+// 30000 upwards.
+const minPort, maxPort = 20000, 29999
 
-// claims has a UDP socket for each port that this process has given out, until it ends. So no test of any
-// process gets a port on which a server is yet to start, or to start again.
-var claims sync.Map
+// reservations holds a UDP socket for each returned port until the process exits. The socket acts as a lock across
+// processes, so that no other test gets the port before its server starts or while the server restarts.
+var reservations sync.Map
 
-// Port returns a port of 127.0.0.1 on which nobody listens.
+// Port reserves and returns an unused TCP port on 127.0.0.1.
 func Port(t testing.TB) string {
 	t.Helper()
-	var taken error
+	var lastErr error
 	for range 100 {
-		port := strconv.Itoa(first + rand.IntN(last-first+1))
+		port := strconv.Itoa(minPort + rand.IntN(maxPort-minPort+1))
 		address := net.JoinHostPort("127.0.0.1", port)
-		claim, err := net.ListenPacket("udp", address)
+		reservation, err := net.ListenPacket("udp", address)
 		if err != nil {
-			taken = err
+			lastErr = err
 			continue
 		}
-		claims.Store(port, claim)
+		reservations.Store(port, reservation)
 		l, err := net.Listen("tcp", address)
 		if err != nil {
-			taken = err
+			lastErr = err
 			continue
 		}
 		_ = l.Close()
 		return port
 	}
-	t.Fatalf("no port is free on 127.0.0.1 from %d to %d: %v", first, last, taken)
+	t.Fatalf("no port is free on 127.0.0.1 from %d to %d: %v", minPort, maxPort, lastErr)
 	return ""
 }
 
-// Address returns 127.0.0.1 with such a port.
+// Address returns "127.0.0.1:PORT" with a port reserved by Port.
 func Address(t testing.TB) string {
 	t.Helper()
 	return net.JoinHostPort("127.0.0.1", Port(t))

@@ -10,12 +10,12 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Agent lies to every call of the control protocol.
+// Agent is a malicious agent. It responds to every request of the control protocol with its attack.
 type Agent struct {
-	Lie Lie
-	// Elsewhere is the URL to which Elsewhere leads.
-	Elsewhere string
-	// Member is the one as which it reports.
+	Lie/*=>Attack*/ Attack
+	// RedirectURL is the target of the Redirect attack.
+	Elsewhere/*=>RedirectURL*/ string
+	// Member is the name in the report that the agent returns if Attack is empty.
 	Member etcd.MemberName
 }
 
@@ -24,31 +24,31 @@ func (a Agent) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch a.Lie {
 	case Silent:
 		<-r.Context().Done()
-	case Bomb:
+	case GzipBomb:
 		w.Header().Set("Content-Encoding", "gzip")
-		_, _ = w.Write(bomb())
-	case Endless:
+		_, _ = w.Write(buildGzipBomb())
+	case EndlessBody:
 		_, _ = w.Write([]byte(`{"message":"`))
-		flood(w, r, []byte(strings.Repeat("a", 1<<20)), 0)
+		writeForever(w, r, []byte(strings.Repeat("a", 1<<20)), 0)
 	case Trickle:
-		flood(w, r, []byte(" "), time.Second)
-	case Many:
+		writeForever(w, r, []byte(" "), time.Second)
+	case HugeList:
 		_, _ = w.Write([]byte(`{"listed":[` + strings.Repeat("{},", 1<<20) + `{}]}`))
-	case Few:
+	case DenseList:
 		_, _ = w.Write([]byte(`{"listed":[` + strings.Repeat("{},", 20<<10) + `{}]}`))
-	case Elsewhere:
+	case Redirect:
 		http.Redirect(w, r, a.Elsewhere, http.StatusTemporaryRedirect)
-	case Header:
+	case HugeHeader:
 		w.Header().Set("X", strings.Repeat("a", 8<<20))
-	case Shout:
+	case UnsafeError:
 		w.WriteHeader(http.StatusConflict)
-		_, _ = w.Write([]byte(`{"message":` + quoted() + `}`))
+		_, _ = w.Write([]byte(`{"message":` + quoteUnsafeMessage() + `}`))
 	default:
 		_ = json.NewEncoder(w).Encode(memberapi.Report{Member: a.Member, State: memberapi.StateRunning})
 	}
 }
 
-// quoted is what is shouted as JSON, the invalid UTF-8 as it is.
-func quoted() string {
-	return `"` + strings.NewReplacer("\x1b", `\u001b`, "\r", `\r`, "\n", `\n`).Replace(shouted) + `"`
+// quoteUnsafeMessage returns unsafeMessage as a JSON string. Unlike json.Marshal, it preserves the invalid UTF-8.
+func quoteUnsafeMessage() string {
+	return `"` + strings.NewReplacer("\x1b", `\u001b`, "\r", `\r`, "\n", `\n`).Replace(unsafeMessage) + `"`
 }

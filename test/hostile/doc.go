@@ -1,3 +1,3 @@
-// Package hostile answers as a member's pod whose owner means harm: as the agent on
-// port 2382 and as etcd on port 2379, each lie over both protocols.
+// Package hostile simulates a malicious member pod. It impersonates the agent on port 2382 and etcd on port 2379, and
+// implements each attack for both protocols.
 package hostile

@@ -14,13 +14,13 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Etcd lies to every call over gRPC, or only to those of one method. To the others it
-// says that it is the leader of a cluster of its own.
+// Etcd is a malicious etcd server. It attacks every gRPC call, or only calls of OnlyMethod if that is set. It responds
+// to the remaining calls as the leader of a single-member cluster.
 type Etcd struct {
-	Lie  Lie
-	Only string
-	// Elsewhere is the address, with port, to which Elsewhere leads.
-	Elsewhere string
+	Attack     Attack
+	OnlyMethod string
+	// RedirectAddress is the host:port that the member list advertises, for the Redirect attack.
+	RedirectAddress string
 }
 
 // ServeHTTP implements http.Handler.
@@ -29,71 +29,71 @@ func (e Etcd) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/grpc")
 	w.Header().Set("Trailer", "Grpc-Status, Grpc-Message")
 	method := path.Base(r.URL.Path)
-	lie := e.Lie
-	if e.Only != "" && e.Only != method {
-		lie = ""
+	attack := e.Attack
+	if e.OnlyMethod != "" && e.OnlyMethod != method {
+		attack = ""
 	}
-	switch lie {
+	switch attack {
 	case Silent:
 		<-r.Context().Done()
 		return
-	case Bomb:
+	case GzipBomb:
 		w.Header().Set("Grpc-Encoding", "gzip")
-		_, _ = w.Write(frame(1, bomb()))
-	case Endless:
+		_, _ = w.Write(encodeFrame(1, buildGzipBomb()))
+	case EndlessBody:
 		_, _ = w.Write([]byte{0, 0x7f, 0xff, 0xff, 0xff})
-		flood(w, r, make([]byte, 1<<20), 0)
+		writeForever(w, r, make([]byte, 1<<20), 0)
 	case Trickle:
 		_, _ = w.Write([]byte{0, 0, 0, 1, 0})
-		flood(w, r, []byte{0}, time.Second)
-	case Many:
-		_, _ = w.Write(frame(0, bytes.Repeat(field(2, 0), 1<<20)))
-	case Few:
-		_, _ = w.Write(frame(0, bytes.Repeat(field(2, 0), 30<<10)))
-	case Shout:
-		refuse(w, shouted)
+		writeForever(w, r, []byte{0}, time.Second)
+	case HugeList:
+		_, _ = w.Write(encodeFrame(0, bytes.Repeat(encodeFieldHeader(2, 0), 1<<20)))
+	case DenseList:
+		_, _ = w.Write(encodeFrame(0, bytes.Repeat(encodeFieldHeader(2, 0), 30<<10)))
+	case UnsafeError:
+		writeGRPCError(w, unsafeMessage)
 		return
-	case Header:
-		refuse(w, string(bytes.Repeat([]byte("a"), 8<<20)))
+	case HugeHeader:
+		writeGRPCError(w, string(bytes.Repeat([]byte("a"), 8<<20)))
 		return
 	default:
-		_, _ = w.Write(frame(0, e.claim(method)))
+		_, _ = w.Write(encodeFrame(0, e.encodeValidResponse(method)))
 	}
 	w.Header().Set("Grpc-Status", "0")
 }
 
-// claim is an answer in good form.
-func (e Etcd) claim(method string) []byte {
+// encodeValidResponse returns a well-formed response for the method.
+func (e Etcd) encodeValidResponse(method string) []byte {
 	header := &etcdserverpb.ResponseHeader{ClusterId: 1, MemberId: 1, Revision: 1, RaftTerm: 1}
-	var answer proto.Message
+	var response proto.Message
 	switch method {
 	case "MemberList":
-		there := []string{"https://" + e.Elsewhere}
-		answer = &etcdserverpb.MemberListResponse{Header: header, Members: []*etcdserverpb.Member{{ID: 1, Name: "demo-0", PeerURLs: there, ClientURLs: there}}}
+		urls := []string{"https://" + e.RedirectAddress}
+		response = &etcdserverpb.MemberListResponse{Header: header, Members: []*etcdserverpb.Member{{ID: 1, Name: "demo-0", PeerURLs: urls, ClientURLs: urls}}}
 	case "Status":
-		answer = &etcdserverpb.StatusResponse{Header: header, Version: "3.7.3", Leader: 1, RaftTerm: 1}
+		response = &etcdserverpb.StatusResponse{Header: header, Version: "3.7.3", Leader: 1, RaftTerm: 1}
 	default:
-		answer = &etcdserverpb.AlarmResponse{Header: header}
+		response = &etcdserverpb.AlarmResponse{Header: header}
 	}
-	encoded, err := proto.Marshal(answer)
+	encoded, err := proto.Marshal(response)
 	if err != nil {
 		panic(err)
 	}
 	return encoded
 }
 
-func refuse(w http.ResponseWriter, message string) {
+func writeGRPCError(w http.ResponseWriter, message string) {
 	w.Header().Set("Grpc-Status", "13")
 	w.Header().Set("Grpc-Message", url.PathEscape(message))
 }
 
-// frame is one message as gRPC sends it.
-func frame(compressed byte, message []byte) []byte {
-	head := binary.BigEndian.AppendUint32([]byte{compressed}, uint32(len(message)))
-	return append(head, message...)
+// encodeFrame adds the gRPC compression flag and length prefix to a message.
+func encodeFrame(compressed byte, message []byte) []byte {
+	prefix := binary.BigEndian.AppendUint32([]byte{compressed}, uint32(len(message)))
+	return append(prefix, message...)
 }
 
-// field is the head of a field with that many bytes.
-func field(number protowire.Number, size int) []byte {
+// encodeFieldHeader returns the tag and length of a protobuf field with size bytes.
+func encodeFieldHeader(number protowire.Number, size int) []byte {
 	return protowire.AppendVarint(protowire.AppendTag(nil, number, protowire.BytesType), uint64(size))
 }

@@ -8,9 +8,9 @@ import (
 	"net/http"
 )
 
-// Serve answers on a listener until that is closed; config is nil for plaintext.
-func Serve(l net.Listener, config *tls.Config, with http.Handler) {
-	s := &http.Server{Handler: with, TLSConfig: config, ErrorLog: log.New(io.Discard, "", 0), Protocols: &http.Protocols{}}
+// Serve serves HTTP/1 and HTTP/2 until the listener is closed. A nil config selects plaintext.
+func Serve(l net.Listener, config *tls.Config, handler http.Handler) {
+	s := &http.Server{Handler: handler, TLSConfig: config, ErrorLog: log.New(io.Discard, "", 0), Protocols: &http.Protocols{}}
 	s.Protocols.SetHTTP1(true)
 	if config == nil {
 		s.Protocols.SetUnencryptedHTTP2(true)

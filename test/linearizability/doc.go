@@ -1,12 +1,11 @@
-// Linearizability judges the history that test/e2e's client recorded of a
-// cluster: with porcupine and the model that etcd's own robustness tests use.
+// Command linearizability checks a history that test/e2e/client recorded. It uses porcupine and the model of etcd's own
+// robustness tests.
 //
 //	go run -C test/linearizability . FILE
 //
-// FILE holds a History as JSON. It exits with 1 when the history is not
-// linearizable or an acknowledged write is missing, and writes a picture of it
-// beside the file.
+// FILE contains a History as JSON. The command exits with code 1 if the history is not linearizable or an acknowledged
+// write is missing. If possible, it writes a visualization of the failure to FILE.html.
 //
-// The module is one of its own because etcd's test framework brings in
-// etcdctl, etcdutl and more, which Quorate itself shall not depend on.
+// This is a separate module because etcd's test framework depends on etcdctl, etcdutl and other modules that should not
+// become dependencies of Quorate.
 package main

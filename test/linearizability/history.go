@@ -8,12 +8,11 @@ import (
 	"slices"
 )
 
-// History is all that happened to a key space from its first revision on.
+// History records all operations on a keyspace since its first revision.
 type History struct {
-	// Operations are what clients asked for, and what they were told.
+	// Operations are the clients' requests and the responses to them.
 	Operations []Operation `json:"operations"`
-	// Events are what a member tells afterwards of each write from revision 1
-	// on, in their order.
+	// Events are all writes since revision 1 in order, as a member reported them after the test.
 	Events []Event `json:"events"`
 }
 
@@ -21,19 +20,19 @@ type History struct {
 type Operation struct {
 	Kind  string `json:"kind"` // "put" or "get"
 	Key   string `json:"key"`
-	Value string `json:"value,omitempty"` // of a put: what it writes; of a get: what it found
+	Value string `json:"value,omitempty"` // the value that a put wrote or a get returned
 	// Call and Return are nanoseconds on one clock.
 	Call   int64 `json:"call"`
 	Return int64 `json:"return"`
-	// Revision is the one in the answer's header.
+	// Revision is the revision in the response header.
 	Revision    int64 `json:"revision,omitempty"`
 	ModRevision int64 `json:"modRevision,omitempty"`
-	Version     int64 `json:"version,omitempty"` // of a get: zero when there is no such key
-	// Error is what failed; of a put nobody knows then whether it was done.
+	Version     int64 `json:"version,omitempty"` // for a get; zero if the key does not exist
+	// Error is empty on success. A failed put may still have been applied.
 	Error string `json:"error,omitempty"`
 }
 
-// Event is one write that a watch from revision 1 on showed.
+// Event is one write reported by a watch that starts at revision 1.
 type Event struct {
 	Key      string `json:"key"`
 	Value    string `json:"value"`
@@ -46,7 +45,7 @@ const (
 	kindGet = "get"
 )
 
-func load(path string) (History, error) {
+func loadHistory(path string) (History, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return History{}, err
@@ -59,21 +58,21 @@ func load(path string) (History, error) {
 	return h, nil
 }
 
-// missing returns an error for an acknowledged write that the cluster does not
-// know of any more, or knows at another revision.
-func (h History) missing() error {
-	at := map[int64]Event{}
+// checkAcknowledgedWrites returns an error if the events have a gap, or if an acknowledged write is not among them at
+// its revision.
+func (h History) checkAcknowledgedWrites() error {
+	byRevision := map[int64]Event{}
 	for i, e := range h.Events {
 		if want := int64(i) + 2; e.Revision != want {
 			return fmt.Errorf("the event after revision %d is at revision %d: there was another writer, or an event is missing", want-1, e.Revision)
 		}
-		at[e.Revision] = e
+		byRevision[e.Revision] = e
 	}
 	for _, o := range h.Operations {
 		if o.Kind != kindPut || o.Error != "" {
 			continue
 		}
-		switch e, found := at[o.Revision]; {
+		switch e, found := byRevision[o.Revision]; {
 		case !found:
 			return fmt.Errorf("the write of %s=%s was acknowledged at revision %d, and the cluster ends before", o.Key, o.Value, o.Revision)
 		case e.Key != o.Key || e.Value != o.Value:

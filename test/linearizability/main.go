@@ -10,23 +10,23 @@ import (
 	"go.uber.org/zap"
 )
 
-// limit bounds the search. Histories whose unknown writes are settled by
-// events take a second for ten thousand operations.
-const limit = 2 * time.Minute
+// checkTimeout limits the search for a linearization. If the events resolve all writes with an unknown outcome, ten
+// thousand operations take about one second.
+const checkTimeout = 2 * time.Minute
 
 func main() {
 	if len(os.Args) != 2 {
 		fmt.Println("usage: linearizability FILE")
 		os.Exit(2)
 	}
-	if err := judge(os.Args[1]); err != nil {
+	if err := checkHistoryFile(os.Args[1]); err != nil {
 		fmt.Println("error:", err)
 		os.Exit(1)
 	}
 }
 
-func judge(path string) error {
-	h, err := load(path)
+func checkHistoryFile(path string) error {
+	h, err := loadHistory(path)
 	if err != nil {
 		return err
 	}
@@ -36,10 +36,10 @@ func judge(path string) error {
 		return err
 	}
 	if err := result.Error(); err != nil {
-		picture, model := path+".html", result.Linearization.Model
-		judged := model.Step != nil || model.StepContext != nil // what is wrong before has no picture
-		if judged && porcupine.VisualizePath(model, result.Linearization.Info, picture) == nil {
-			err = fmt.Errorf("%w; see %s", err, picture)
+		htmlPath, model := path+".html", result.Linearization.Model
+		hasModel := model.Step != nil || model.StepContext != nil // A failure before the linearization step cannot be visualized.
+		if hasModel && porcupine.VisualizePath(model, result.Linearization.Info, htmlPath) == nil {
+			err = fmt.Errorf("%w; see %s", err, htmlPath)
 		}
 		if result.Linearization.Status == validate.Timeout || result.Linearization.Status == validate.DeadlineExceeded {
 			return err
@@ -51,19 +51,20 @@ func judge(path string) error {
 	return nil
 }
 
-// counterexample is what no correct cluster could have answered. test/e2e looks for the word: such a test is never repeated.
+// counterexample is the error for a history that no correct cluster can produce. test/e2e searches the output for the
+// word "counterexample", and such a failure is never retried.
 type counterexample struct{ error }
 
 func (c counterexample) Error() string { return "counterexample: " + c.error.Error() }
 
 func (h History) validate() (result validate.RobustnessResult, err error) {
-	if err := h.missing(); err != nil {
+	if err := h.checkAcknowledgedWrites(); err != nil {
 		return result, counterexample{err}
 	}
-	reports, err := h.reports()
+	reports, err := h.buildClientReports()
 	if err != nil {
 		return result, err
 	}
 	config := validate.Config{ExpectRevisionUnique: true}
-	return validate.ValidateAndReturnVisualize(zap.NewNop(), config, reports, h.persisted(), limit), nil
+	return validate.ValidateAndReturnVisualize(zap.NewNop(), config, reports, h.persistedRequests(), checkTimeout), nil
 }

@@ -8,20 +8,19 @@ import (
 	"go.etcd.io/etcd/tests/v3/robustness/report"
 )
 
-// reports makes of a history what etcd's validation reads: a client's
-// operations follow one another, and a put of which nobody knows the end is
-// its client's last.
-func (h History) reports() ([]report.ClientReport, error) {
+// buildClientReports converts the history to the input of etcd's validation. It assigns operations to clients so that
+// each client's operations are sequential, and a put with an unknown outcome is the last operation of its client.
+func (h History) buildClientReports() ([]report.ClientReport, error) {
 	var clients []report.ClientReport
-	free := map[int]int64{} // when a client's last operation returned
+	lastReturn := map[int]int64{} // by client, for clients that can take another operation
 	for _, o := range h.Operations {
-		operation, err := o.model()
+		operation, err := o.toPorcupine()
 		if err != nil {
 			return nil, err
 		}
 		id := -1
 		for candidate := range clients {
-			if last, alive := free[candidate]; alive && last < operation.Call {
+			if last, available := lastReturn[candidate]; available && last < operation.Call {
 				id = candidate
 				break
 			}
@@ -32,20 +31,20 @@ func (h History) reports() ([]report.ClientReport, error) {
 		}
 		operation.ClientId = id
 		clients[id].KeyValue = append(clients[id].KeyValue, operation)
-		free[id] = operation.Return
+		lastReturn[id] = operation.Return
 		if o.Kind == kindPut && o.Error != "" {
-			delete(free, id)
+			delete(lastReturn, id)
 		}
 	}
-	return append(clients, report.ClientReport{ClientID: len(clients) + 1, Watch: h.watch()}), nil
+	return append(clients, report.ClientReport{ClientID: len(clients) + 1, Watch: h.buildWatchOperations()}), nil
 }
 
-func (o Operation) model() (porcupine.Operation, error) {
+func (o Operation) toPorcupine() (porcupine.Operation, error) {
 	var request model.EtcdRequest
 	var response model.EtcdResponse
 	switch o.Kind {
 	case kindPut:
-		request, response.Txn = put(o.Key, o.Value), &model.TxnResponse{Results: []model.EtcdOperationResult{{}}}
+		request, response.Txn = newPutRequest(o.Key, o.Value), &model.TxnResponse{Results: []model.EtcdOperationResult{{}}}
 	case kindGet:
 		request = model.EtcdRequest{Type: model.Range, Range: &model.RangeRequest{RangeOptions: model.RangeOptions{Start: o.Key}}}
 		response.Range = &model.RangeResponse{KVs: []model.KeyValue{}}
@@ -59,14 +58,14 @@ func (o Operation) model() (porcupine.Operation, error) {
 		return porcupine.Operation{}, fmt.Errorf("%q is no kind of operation", o.Kind)
 	}
 	response.Revision = o.Revision
-	answer := model.MaybeEtcdResponse{EtcdResponse: response}
+	output := model.MaybeEtcdResponse{EtcdResponse: response}
 	if o.Error != "" {
-		answer = model.MaybeEtcdResponse{Error: o.Error}
+		output = model.MaybeEtcdResponse{Error: o.Error}
 	}
-	return porcupine.Operation{Input: request, Call: o.Call, Output: answer, Return: max(o.Return, o.Call+1), Metadata: answer}, nil
+	return porcupine.Operation{Input: request, Call: o.Call, Output: output, Return: max(o.Return, o.Call+1), Metadata: output}, nil
 }
 
-func put(key, value string) model.EtcdRequest {
+func newPutRequest(key, value string) model.EtcdRequest {
 	return model.EtcdRequest{Type: model.Txn, Txn: &model.TxnRequest{
 		OperationsOnSuccess: []model.EtcdOperation{{
 			Type: model.PutOperation, Put: model.PutOptions{Key: key, Value: model.ToValueOrHash(value)},
@@ -74,17 +73,17 @@ func put(key, value string) model.EtcdRequest {
 	}}
 }
 
-// persisted are the requests that the cluster says to have done. They settle
-// which of the unknown ones took place.
-func (h History) persisted() []model.EtcdRequest {
+// persistedRequests returns the writes that the cluster applied. They determine which writes with an unknown outcome
+// took effect.
+func (h History) persistedRequests() []model.EtcdRequest {
 	requests := make([]model.EtcdRequest, len(h.Events))
 	for i, e := range h.Events {
-		requests[i] = put(e.Key, e.Value)
+		requests[i] = newPutRequest(e.Key, e.Value)
 	}
 	return requests
 }
 
-func (h History) watch() []model.WatchOperation {
+func (h History) buildWatchOperations() []model.WatchOperation {
 	if len(h.Events) == 0 {
 		return nil
 	}

@@ -18,7 +18,7 @@ const (
 	auditAttemptTimeout = 500 * time.Millisecond
 	// auditReadTimeout outlasts the 30 seconds for which CoreDNS may cache the former address of a restarted member.
 	auditReadTimeout = 90 * time.Second
-	// auditTimeout ends an audit whose caller has gone away.
+	// auditTimeout stops an audit whose caller never writes the stop key.
 	auditTimeout = 15 * time.Minute
 )
 
@@ -60,23 +60,23 @@ func audit(ctx context.Context, t target, prefix string) error {
 func writeUntilStopped(ctx context.Context, c *clientv3.Client, prefix string) (written map[string]string, longestPause time.Duration, err error) {
 	written = map[string]string{}
 	notStopped := clientv3.Compare(clientv3.CreateRevision(prefix+"stop"), "=", 0)
-	var last time.Time
+	var lastAck time.Time
 	for n, tick := 1, time.Tick(auditInterval); ctx.Err() == nil; n++ {
 		key, value := fmt.Sprintf("%s%06d", prefix, n), (<-tick).UTC().Format(time.RFC3339Nano)
-		attempt, cancel := context.WithTimeout(ctx, auditAttemptTimeout)
-		response, err := c.Txn(attempt).If(notStopped).Then(clientv3.OpPut(key, value)).Commit()
+		attemptCtx, cancel := context.WithTimeout(ctx, auditAttemptTimeout)
+		response, err := c.Txn(attemptCtx).If(notStopped).Then(clientv3.OpPut(key, value)).Commit()
 		cancel()
 		switch {
 		case err != nil:
 			continue
 		case !response.Succeeded:
 			return written, longestPause, nil
-		case last.IsZero():
+		case lastAck.IsZero():
 			fmt.Printf("writing a key below %s every %s\n", prefix, auditInterval)
 		default:
-			longestPause = max(longestPause, time.Since(last))
+			longestPause = max(longestPause, time.Since(lastAck))
 		}
-		written[key], last = value, time.Now()
+		written[key], lastAck = value, time.Now()
 	}
 	return nil, 0, errors.New("ended before the stop key was written")
 }
@@ -89,7 +89,7 @@ func countLost(ctx context.Context, t target, c *clientv3.Client, prefix string,
 	}
 	copies := map[string]int{}
 	for _, m := range list.Members {
-		member := target{endpoints: strings.Join(m.ClientURLs, ","), folder: t.folder}
+		member := target{endpoints: strings.Join(m.ClientURLs, ","), tlsDir: t.tlsDir}
 		response, err := readPrefix(ctx, member, prefix)
 		if err != nil {
 			return 0, fmt.Errorf("read from %s: %w", m.Name, err)
@@ -114,7 +114,7 @@ func readPrefix(ctx context.Context, member target, prefix string) (response *cl
 	ctx, cancel := context.WithTimeout(ctx, auditReadTimeout)
 	defer cancel()
 	for tick := time.Tick(time.Second); ; <-tick {
-		err = member.do(ctx, func(ctx context.Context, c *clientv3.Client) (err error) {
+		err = member.withClient(ctx, func(ctx context.Context, c *clientv3.Client) (err error) {
 			response, err = c.Get(ctx, prefix, clientv3.WithPrefix())
 			return err
 		})

@@ -12,43 +12,42 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// workload says how to write. Both clusters get the same.
+// workload describes the write load, which is the same for both clusters.
 type workload struct {
-	writers, connections, size, turns int
-	turn                              time.Duration
+	writers, connections, valueBytes, rounds int
+	roundDuration                            time.Duration
 }
 
-// compare gives each cluster as many turns, in the order A B B A A B B A: what
-// the machine does meanwhile falls on both. The ratio is the median over pairs
-// of turns, so that one bad moment does not decide it.
-func compare(ctx context.Context, a, b target, load workload) error {
-	clientsA, err := connections(a, load.connections)
+// compareThroughput writes to the clusters in the order A B B A A B B A, so that background load affects both equally.
+// It prints the median ratio over pairs of rounds, so that one outlier cannot dominate the result.
+func compareThroughput(ctx context.Context, a, b target, load workload) error {
+	clientsA, err := openClients(a, load.connections)
 	if err != nil {
 		return fmt.Errorf("cluster A: %w", err)
 	}
-	clientsB, err := connections(b, load.connections)
+	clientsB, err := openClients(b, load.connections)
 	if err != nil {
 		return fmt.Errorf("cluster B: %w", err)
 	}
-	for _, clients := range [][]*clientv3.Client{clientsA, clientsB} { // open every connection first
-		if _, err := load.write(ctx, clients, "warm"); err != nil {
+	for _, clients := range [][]*clientv3.Client{clientsA, clientsB} { // Warm up, so that every connection is established.
+		if _, err := load.runRound(ctx, clients, "warm"); err != nil {
 			return err
 		}
 	}
 	var rates [2][]float64
-	for turn := range 2 * load.turns {
-		which, clients := 0, clientsA
-		if turn%4 == 1 || turn%4 == 2 {
-			which, clients = 1, clientsB
+	for round := range 2 * load.rounds {
+		clusterIndex, clients := 0, clientsA
+		if round%4 == 1 || round%4 == 2 {
+			clusterIndex, clients = 1, clientsB
 		}
-		rate, err := load.write(ctx, clients, fmt.Sprint("load/", turn))
+		rate, err := load.runRound(ctx, clients, fmt.Sprint("load/", round))
 		if err != nil {
-			return fmt.Errorf("cluster %c: %w", 'A'+which, err)
+			return fmt.Errorf("cluster %c: %w", 'A'+clusterIndex, err)
 		}
-		rates[which] = append(rates[which], rate)
-		fmt.Printf("turn %c %.0f puts/s\n", 'A'+which, rate)
+		rates[clusterIndex] = append(rates[clusterIndex], rate)
+		fmt.Printf("turn %c %.0f puts/s\n", 'A'+clusterIndex, rate)
 	}
-	ratios := make([]float64, load.turns)
+	ratios := make([]float64, load.rounds)
 	for i := range ratios {
 		ratios[i] = rates[0][i] / rates[1][i]
 	}
@@ -56,7 +55,7 @@ func compare(ctx context.Context, a, b target, load workload) error {
 	return nil
 }
 
-func connections(t target, n int) ([]*clientv3.Client, error) {
+func openClients(t target, n int) ([]*clientv3.Client, error) {
 	clients := make([]*clientv3.Client, n)
 	for i := range clients {
 		c, err := t.connect()
@@ -68,20 +67,19 @@ func connections(t target, n int) ([]*clientv3.Client, error) {
 	return clients, nil
 }
 
-// write puts for one turn, lets what is under way end, and returns the
-// acknowledged puts per second. The keys repeat, so that the database stays
-// small.
-func (l workload) write(ctx context.Context, clients []*clientv3.Client, prefix string) (float64, error) {
-	ctx, cancel := context.WithTimeout(ctx, l.turn+callTimeout)
+// runRound writes for one round, waits for pending requests, and returns the acknowledged puts per second. It reuses
+// keys to keep the database small.
+func (l workload) runRound(ctx context.Context, clients []*clientv3.Client, prefix string) (float64, error) {
+	ctx, cancel := context.WithTimeout(ctx, l.roundDuration+callTimeout)
 	defer cancel()
-	value := strings.Repeat("x", l.size)
+	value := strings.Repeat("x", l.valueBytes)
 	var puts atomic.Int64
 	var group errgroup.Group
 	start := time.Now()
 	for writer := range l.writers {
 		group.Go(func() error {
 			c := clients[writer%len(clients)]
-			for n := 0; time.Since(start) < l.turn; n++ {
+			for n := 0; time.Since(start) < l.roundDuration; n++ {
 				if _, err := c.Put(ctx, fmt.Sprintf("%s/%d/%d", prefix, writer, n%1000), value); err != nil {
 					return fmt.Errorf("put: %w", err)
 				}

@@ -1,5 +1,4 @@
-// Command load is a small client of etcd for the demo and the benchmark: it
-// puts and gets a key, lists the members, moves leadership, fills a database, and compares how
-// fast two clusters take writes. It runs as a pod, with the credentials of a Secret
-// <name>-client-tls mounted.
+// Command load is a small etcd client for the demo and the benchmarks. It can put and get a key, list the members,
+// transfer leadership, check for lost writes, fill a database, and compare the write throughput of two clusters. It
+// runs in a pod that mounts the Secret <name>-client-tls.
 package main

@@ -10,16 +10,15 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// A large database is made fastest of large values. Each is tried again until
-// fillPatience ends: where the disk is the bound, etcd gives some puts up.
+// Large values fill a database fastest. Each put is retried until fillRetryTimeout, because etcd times out some puts
+// when the disk is saturated.
 const (
-	fillValue    = 1 << 20
-	fillWriters  = 3
-	fillPatience = time.Minute
+	fillValueBytes   = 1 << 20
+	fillWriters      = 3
+	fillRetryTimeout = time.Minute
 )
 
-// fill writes so many MiB of values that cannot be compressed, each under a key
-// of its own.
+// fill writes mib incompressible values of 1 MiB, each under a separate key.
 func fill(ctx context.Context, t target, mib int) error {
 	c, err := t.connect()
 	if err != nil {
@@ -29,7 +28,7 @@ func fill(ctx context.Context, t target, mib int) error {
 	var group errgroup.Group
 	group.SetLimit(fillWriters)
 	for n := range mib {
-		group.Go(func() error { return fillOne(ctx, c, n) })
+		group.Go(func() error { return putRandomValue(ctx, c, n) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
@@ -38,12 +37,12 @@ func fill(ctx context.Context, t target, mib int) error {
 	return nil
 }
 
-func fillOne(ctx context.Context, c *clientv3.Client, n int) error {
-	ctx, cancel := context.WithTimeout(ctx, fillPatience)
+func putRandomValue(ctx context.Context, c *clientv3.Client, n int) error {
+	ctx, cancel := context.WithTimeout(ctx, fillRetryTimeout)
 	defer cancel()
 	var seed [32]byte
 	seed[0], seed[1] = byte(n), byte(n>>8)
-	value := make([]byte, fillValue)
+	value := make([]byte, fillValueBytes)
 	_, _ = rand.NewChaCha8(seed).Read(value)
 	for {
 		_, err := c.Put(ctx, fmt.Sprintf("fill/%d", n), string(value))

@@ -11,11 +11,12 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// lead makes a member the leader, and ends once that member says that it is.
-func lead(t target, name string) func(context.Context, *clientv3.Client) error {
+// moveLeaderTo returns a function that transfers leadership to the named member. The function retries until that
+// member reports itself as the leader.
+func moveLeaderTo(t target, name string) func(context.Context, *clientv3.Client) error {
 	return func(ctx context.Context, c *clientv3.Client) error {
 		for {
-			err := t.move(ctx, c, name)
+			err := t.tryMoveLeader(ctx, c, name)
 			if err == nil {
 				fmt.Println(name, "leads")
 				return nil
@@ -29,39 +30,39 @@ func lead(t target, name string) func(context.Context, *clientv3.Client) error {
 	}
 }
 
-// move asks the leader once to hand over, and returns nil when the named
-// member led already.
-func (t target) move(ctx context.Context, c *clientv3.Client, name string) error {
+// tryMoveLeader returns nil if the named member is already the leader. Otherwise it requests one transfer and returns
+// an error, so that the caller checks again.
+func (t target) tryMoveLeader(ctx context.Context, c *clientv3.Client, name string) error {
 	list, err := c.MemberList(ctx)
 	if err != nil {
 		return err
 	}
-	var next *etcdserverpb.Member
+	var transferee *etcdserverpb.Member
 	for _, m := range list.Members {
 		if m.Name == name && len(m.ClientURLs) > 0 {
-			next = m
+			transferee = m
 		}
 	}
-	if next == nil {
+	if transferee == nil {
 		return fmt.Errorf("there is no started member %s", name)
 	}
-	status, err := c.Status(ctx, next.ClientURLs[0])
-	if err != nil || status.Leader == next.ID {
+	status, err := c.Status(ctx, transferee.ClientURLs[0])
+	if err != nil || status.Leader == transferee.ID {
 		return err
 	}
 	for _, m := range list.Members {
 		if m.ID != status.Leader {
 			continue
 		}
-		// Only the leader takes this order.
-		leader := target{endpoints: strings.Join(m.ClientURLs, ","), folder: t.folder}
-		if err := leader.do(ctx, func(ctx context.Context, c *clientv3.Client) error {
-			_, err := c.MoveLeader(ctx, next.ID)
+		// Only the leader accepts this request.
+		leader := target{endpoints: strings.Join(m.ClientURLs, ","), tlsDir: t.tlsDir}
+		if err := leader.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error {
+			_, err := c.MoveLeader(ctx, transferee.ID)
 			return err
 		}); err != nil {
 			return err
 		}
-		return errors.New("it was asked to, and has not said so yet")
+		return errors.New("the transfer was requested, but is not confirmed yet")
 	}
 	return errors.New("there is no leader")
 }

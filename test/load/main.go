@@ -29,14 +29,14 @@ func main() {
 	var a, b target
 	var load workload
 	flag.StringVar(&a.endpoints, "endpoints", "", "comma-separated client URLs (of cluster A)")
-	flag.StringVar(&a.folder, "tls", "/tls", "folder with ca.crt, tls.crt and tls.key; empty for plain text")
+	flag.StringVar(&a.tlsDir, "tls", "/tls", "directory with ca.crt, tls.crt and tls.key; empty for plain text")
 	flag.StringVar(&b.endpoints, "b-endpoints", "", "compare: client URLs of cluster B")
-	flag.StringVar(&b.folder, "b-tls", "/b-tls", "compare: cluster B's folder")
+	flag.StringVar(&b.tlsDir, "b-tls", "/b-tls", "compare: cluster B's TLS directory")
 	flag.IntVar(&load.writers, "writers", 32, "compare: writers at a time")
 	flag.IntVar(&load.connections, "connections", 4, "compare: connections that they share")
-	flag.IntVar(&load.size, "size", 256, "compare: bytes per value")
-	flag.IntVar(&load.turns, "turns", 10, "compare: turns of each cluster")
-	flag.DurationVar(&load.turn, "turn", 2*time.Second, "compare: length of a turn")
+	flag.IntVar(&load.valueBytes, "size", 256, "compare: bytes per value")
+	flag.IntVar(&load.rounds, "turns", 10, "compare: turns of each cluster")
+	flag.DurationVar(&load.roundDuration, "turn", 2*time.Second, "compare: length of a turn")
 	flag.Usage = func() {
 		fmt.Fprintln(os.Stderr, usage)
 		flag.PrintDefaults()
@@ -54,15 +54,15 @@ func main() {
 func run(ctx context.Context, args []string, a, b target, load workload) error {
 	switch command := strings.Join(args, " "); {
 	case len(args) == 3 && args[0] == "put":
-		return a.do(ctx, func(ctx context.Context, c *clientv3.Client) error { return put(ctx, c, args[1], args[2]) })
+		return a.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error { return put(ctx, c, args[1], args[2]) })
 	case len(args) == 2 && args[0] == "get":
-		return a.do(ctx, func(ctx context.Context, c *clientv3.Client) error { return get(ctx, c, args[1]) })
+		return a.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error { return get(ctx, c, args[1]) })
 	case len(args) == 2 && args[0] == "audit":
 		return audit(ctx, a, args[1])
 	case command == "members":
-		return a.do(ctx, members)
+		return a.withClient(ctx, printMembers)
 	case len(args) == 2 && args[0] == "lead":
-		return a.do(ctx, lead(a, args[1]))
+		return a.withClient(ctx, moveLeaderTo(a, args[1]))
 	case len(args) == 2 && args[0] == "fill":
 		mib, err := strconv.Atoi(args[1])
 		if err != nil {
@@ -70,7 +70,7 @@ func run(ctx context.Context, args []string, a, b target, load workload) error {
 		}
 		return fill(ctx, a, mib)
 	case command == "compare":
-		return compare(ctx, a, b, load)
+		return compareThroughput(ctx, a, b, load)
 	default:
 		flag.Usage()
 		return errors.New("unknown command")
@@ -98,7 +98,7 @@ func get(ctx context.Context, c *clientv3.Client, key string) error {
 	return nil
 }
 
-func members(ctx context.Context, c *clientv3.Client) error {
+func printMembers(ctx context.Context, c *clientv3.Client) error {
 	resp, err := c.MemberList(ctx)
 	if err != nil {
 		return fmt.Errorf("list members: %w", err)

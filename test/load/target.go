@@ -20,18 +20,18 @@ const (
 	callTimeout = 10 * time.Second
 )
 
-// target is a cluster and the credentials to speak to it.
+// target holds the endpoints of a cluster and the location of its client credentials.
 type target struct {
 	endpoints string
-	folder    string
+	tlsDir    string
 }
 
-// connect returns a client that has reached the cluster's first answer.
+// connect returns a new client for the cluster. The caller must close it.
 func (t target) connect() (*clientv3.Client, error) {
 	if t.endpoints == "" {
 		return nil, errors.New("no endpoints given")
 	}
-	config, err := t.tls()
+	config, err := t.loadTLSConfig()
 	if err != nil {
 		return nil, err
 	}
@@ -47,8 +47,8 @@ func (t target) connect() (*clientv3.Client, error) {
 	return c, nil
 }
 
-// do runs one bounded call on a client of its own.
-func (t target) do(ctx context.Context, call func(context.Context, *clientv3.Client) error) error {
+// withClient runs call with a new client and a timeout of callTimeout.
+func (t target) withClient(ctx context.Context, call func(context.Context, *clientv3.Client) error) error {
 	c, err := t.connect()
 	if err != nil {
 		return err
@@ -59,21 +59,21 @@ func (t target) do(ctx context.Context, call func(context.Context, *clientv3.Cli
 	return call(ctx, c)
 }
 
-func (t target) tls() (*tls.Config, error) {
-	if t.folder == "" {
+func (t target) loadTLSConfig() (*tls.Config, error) {
+	if t.tlsDir == "" {
 		return nil, nil
 	}
-	pair, err := tls.LoadX509KeyPair(filepath.Join(t.folder, "tls.crt"), filepath.Join(t.folder, "tls.key"))
+	pair, err := tls.LoadX509KeyPair(filepath.Join(t.tlsDir, "tls.crt"), filepath.Join(t.tlsDir, "tls.key"))
 	if err != nil {
 		return nil, fmt.Errorf("client certificate: %w", err)
 	}
-	bundle, err := os.ReadFile(filepath.Join(t.folder, "ca.crt"))
+	bundle, err := os.ReadFile(filepath.Join(t.tlsDir, "ca.crt"))
 	if err != nil {
-		return nil, fmt.Errorf("authority: %w", err)
+		return nil, fmt.Errorf("CA certificate: %w", err)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(bundle) {
-		return nil, fmt.Errorf("%s/ca.crt holds no certificate", t.folder)
+		return nil, fmt.Errorf("%s/ca.crt holds no certificate", t.tlsDir)
 	}
 	return &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}, RootCAs: roots}, nil
 }

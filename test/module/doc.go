@@ -1,3 +1,3 @@
-// Package module tests the project as other projects get it: its programs by `go install PROGRAM@VERSION`, and its API as a
-// module that they import. A release is made from the checkout, and served to Go as a module proxy does.
+// Package module tests that other projects can install Quorate's commands with `go install PACKAGE@VERSION` and import
+// its API module. The tests build a release from the working tree and serve it from a file-based module proxy.
 package module

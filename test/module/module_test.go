@@ -8,44 +8,46 @@ import (
 	"testing"
 )
 
-// TestInstallByVersion: `go install PROGRAM@VERSION` works for everybody. Go refuses it for a module whose go.mod has a replace.
+// TestInstallByVersion verifies that `go install PACKAGE@VERSION` works. Go rejects it if the module's go.mod has a
+// replace directive.
 func TestInstallByVersion(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles a release of the module")
 	}
-	r, folder := publish(t), t.TempDir()
-	r.run(t, folder, "go", "install", root+"/cmd/kubectl-quorate@"+r.version)
-	if out := r.run(t, folder, filepath.Join(folder, "kubectl-quorate"), "--version"); !strings.Contains(out, r.version) {
-		t.Errorf("release %s says of itself: %s", r.version, out)
+	r, dir := publishRelease(t), t.TempDir()
+	r.run(t, dir, "go", "install", rootModule+"/cmd/kubectl-quorate@"+r.version)
+	if out := r.run(t, dir, filepath.Join(dir, "kubectl-quorate"), "--version"); !strings.Contains(out, r.version) {
+		t.Errorf("release %s reports the version: %s", r.version, out)
 	}
 }
 
-// TestImportAPI: who imports the API gets Kubernetes' types and what those are made of, and nothing of the operator.
+// TestImportAPI verifies that the API module depends only on the Kubernetes API types and their dependencies, and not
+// on the operator.
 func TestImportAPI(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles a release of the module")
 	}
-	r, folder := publish(t), t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS("testdata/stranger")); err != nil {
+	r, dir := publishRelease(t), t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/consumer")); err != nil {
 		t.Fatal(err)
 	}
-	r.run(t, folder, "go", "mod", "init", "example.com/stranger")
-	r.run(t, folder, "go", "get", api+"/v1alpha1@"+r.version)
-	r.run(t, folder, "go", "build", "-o", "stranger", ".")
-	if out := r.run(t, folder, filepath.Join(folder, "stranger")); out != "demo 3.7.3 etcd.quorate.dev/v1alpha1\n" {
+	r.run(t, dir, "go", "mod", "init", "example.com/consumer")
+	r.run(t, dir, "go", "get", apiModule+"/v1alpha1@"+r.version)
+	r.run(t, dir, "go", "build", "-o", "consumer", ".")
+	if out := r.run(t, dir, filepath.Join(dir, "consumer")); out != "demo 3.7.3 etcd.quorate.dev/v1alpha1\n" {
 		t.Errorf("it prints %q", out)
 	}
 
 	want := []string{
-		"example.com/stranger", "github.com/fxamacker/cbor/v2", "github.com/go-logr/logr", "github.com/json-iterator/go",
+		"example.com/consumer", "github.com/fxamacker/cbor/v2", "github.com/go-logr/logr", "github.com/json-iterator/go",
 		"github.com/modern-go/concurrent", "github.com/modern-go/reflect2", "github.com/quorate/quorate/api", "github.com/x448/float16",
 		"go.yaml.in/yaml/v2", "golang.org/x/net", "golang.org/x/text", "gopkg.in/inf.v0", "k8s.io/api", "k8s.io/apimachinery",
 		"k8s.io/klog/v2", "k8s.io/kube-openapi", "k8s.io/utils", "sigs.k8s.io/json", "sigs.k8s.io/randfill",
 		"sigs.k8s.io/structured-merge-diff/v6",
 	}
-	packages := r.run(t, folder, "go", "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", ".")
+	packages := r.run(t, dir, "go", "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", ".")
 	modules := slices.Compact(slices.Sorted(slices.Values(strings.Fields(packages))))
 	if !slices.Equal(modules, want) {
-		t.Errorf("it is made of the modules\n%s\nwant\n%s", strings.Join(modules, "\n"), strings.Join(want, "\n"))
+		t.Errorf("the binary depends on the modules\n%s\nwant\n%s", strings.Join(modules, "\n"), strings.Join(want, "\n"))
 	}
 }

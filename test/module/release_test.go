@@ -17,36 +17,36 @@ import (
 )
 
 const (
-	root = "github.com/quorate/quorate"
-	api  = root + "/api"
+	rootModule = "github.com/quorate/quorate"
+	apiModule  = rootModule + "/api"
 )
 
-// release is one of the checkout, in a folder that Go takes modules from.
-type release struct{ version, proxy string }
+// release is a version of the working tree, stored in a directory that serves as a module proxy.
+type release struct{ version, proxyDir string }
 
-// publish does what a push of the two tags does. The version has a sum of all files, because Go never asks twice for one that
-// it has seen.
-func publish(t *testing.T) release {
+// publishRelease simulates pushing the tags of both modules. The version contains a hash of all files, because Go
+// never downloads a cached version again.
+func publishRelease(t *testing.T) release {
 	t.Helper()
-	sources, sum := checkout(t), sha256.New()
+	sources, sum := listWorkingTree(t), sha256.New()
 	for _, source := range sources {
 		fmt.Fprintln(sum, source.path)
-		sum.Write(read(t, source.place))
+		sum.Write(readFile(t, source.diskPath))
 	}
-	r := release{version: "v0.0.0-test" + hex.EncodeToString(sum.Sum(nil))[:12], proxy: t.TempDir()}
+	r := release{version: "v0.0.0-test" + hex.EncodeToString(sum.Sum(nil))[:12], proxyDir: t.TempDir()}
 	for i, source := range sources {
 		if source.path == "go.mod" {
-			sources[i].place = requireAPI(t, r.version)
+			sources[i].diskPath = writeRootGoMod(t, r.version)
 		}
 	}
-	r.module(t, root, sources)
-	r.module(t, api, below(sources, "api/"))
-	t.Cleanup(func() { r.forget(t) })
+	r.writeModule(t, rootModule, sources)
+	r.writeModule(t, apiModule, filesUnder(sources, "api/"))
+	t.Cleanup(func() { r.removeFromModCache(t) })
 	return r
 }
 
-// module writes the files that a proxy has for one version of a module: https://go.dev/ref/mod#goproxy-protocol.
-func (r release) module(t *testing.T, path string, sources []source) {
+// writeModule writes the files that a proxy serves for one version of a module: https://go.dev/ref/mod#goproxy-protocol.
+func (r release) writeModule(t *testing.T, path string, sources []source) {
 	t.Helper()
 	var archive bytes.Buffer
 	files := make([]zip.File, len(sources))
@@ -56,61 +56,62 @@ func (r release) module(t *testing.T, path string, sources []source) {
 	if err := zip.Create(&archive, module.Version{Path: path, Version: r.version}, files); err != nil {
 		t.Fatalf("Go cannot publish %s: %v", path, err)
 	}
-	folder := filepath.Join(r.proxy, filepath.FromSlash(path), "@v")
-	if err := os.MkdirAll(folder, 0o755); err != nil {
+	dir := filepath.Join(r.proxyDir, filepath.FromSlash(path), "@v")
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	for _, source := range sources {
 		if source.path == "go.mod" {
-			write(t, filepath.Join(folder, r.version+".mod"), read(t, source.place))
+			writeFile(t, filepath.Join(dir, r.version+".mod"), readFile(t, source.diskPath))
 		}
 	}
-	write(t, filepath.Join(folder, "list"), []byte(r.version+"\n"))
-	write(t, filepath.Join(folder, r.version+".info"), fmt.Appendf(nil, `{"Version": %q}`, r.version))
-	write(t, filepath.Join(folder, r.version+".zip"), archive.Bytes())
+	writeFile(t, filepath.Join(dir, "list"), []byte(r.version+"\n"))
+	writeFile(t, filepath.Join(dir, r.version+".info"), fmt.Appendf(nil, `{"Version": %q}`, r.version))
+	writeFile(t, filepath.Join(dir, r.version+".zip"), archive.Bytes())
 }
 
-// requireAPI is the root's go.mod of this release.
-func requireAPI(t *testing.T, version string) string {
+// writeRootGoMod writes a copy of the root go.mod that requires the given version of the API module, and returns its path.
+func writeRootGoMod(t *testing.T, version string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "go.mod")
-	write(t, file, read(t, "../../go.mod"))
-	if out, err := exec.CommandContext(t.Context(), "go", "mod", "edit", "-require="+api+"@"+version, file).CombinedOutput(); err != nil {
+	writeFile(t, file, readFile(t, "../../go.mod"))
+	if out, err := exec.CommandContext(t.Context(), "go", "mod", "edit", "-require="+apiModule+"@"+version, file).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return file
 }
 
-// run runs Go, or a program, in a folder outside of the checkout, as others do. They have no GOFLAGS, but those of the checkout
-// do not change which modules are taken, and with them most packages are compiled already.
-func (r release) run(t *testing.T, folder, name string, args ...string) string {
+// run runs a command in a directory outside the repository, as an external user would. It keeps this project's
+// GOFLAGS, because they do not affect module selection and let the build reuse most compiled packages.
+func (r release) run(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Dir = folder
-	cmd.Env = append(os.Environ(), "GOWORK=", "GOBIN="+folder, "GONOSUMDB="+root, "GOPROXY=file://"+r.proxy+","+goEnv(t, "GOPROXY"))
-	var problem bytes.Buffer
-	cmd.Stderr = &problem
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "GOWORK=", "GOBIN="+dir, "GONOSUMDB="+rootModule, "GOPROXY=file://"+r.proxyDir+","+goEnv(t, "GOPROXY"))
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, &problem)
+		t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, &stderr)
 	}
 	return string(out)
 }
 
-// forget takes the release out of Go's own folder of modules, which makes them read-only.
-func (r release) forget(t *testing.T) {
+// removeFromModCache deletes the release from the module cache. Go makes those directories read-only, so their
+// permissions are changed first.
+func (r release) removeFromModCache(t *testing.T) {
 	cache := goEnv(t, "GOMODCACHE")
-	for _, path := range []string{root, api} {
-		place := filepath.Join(cache, filepath.FromSlash(path)+"@"+r.version)
-		_ = filepath.WalkDir(place, func(path string, entry fs.DirEntry, err error) error {
+	for _, path := range []string{rootModule, apiModule} {
+		moduleDir := filepath.Join(cache, filepath.FromSlash(path)+"@"+r.version)
+		_ = filepath.WalkDir(moduleDir, func(path string, entry fs.DirEntry, err error) error {
 			if err == nil && entry.IsDir() {
 				err = os.Chmod(path, 0o755)
 			}
 			return err
 		})
 		downloaded, _ := filepath.Glob(filepath.Join(cache, "cache", "download", filepath.FromSlash(path), "@v", r.version+".*"))
-		for _, place := range append(downloaded, place) {
-			if err := os.RemoveAll(place); err != nil {
+		for _, cachedPath := range append(downloaded, moduleDir) {
+			if err := os.RemoveAll(cachedPath); err != nil {
 				t.Error(err)
 			}
 		}

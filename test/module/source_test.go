@@ -9,19 +9,19 @@ import (
 	"testing"
 )
 
-// source is a file of a module, and where it lies.
-type source struct{ path, place string }
+// source is a file of a module. path is relative to the module root, and diskPath is where the content is stored.
+type source struct{ path, diskPath string }
 
 func (s source) Path() string { return s.path }
 
-func (s source) Lstat() (os.FileInfo, error) { return os.Lstat(s.place) }
+func (s source) Lstat() (os.FileInfo, error) { return os.Lstat(s.diskPath) }
 
 func (s source) Open() (io.ReadCloser, error) {
-	return os.Open(s.place)
+	return os.Open(s.diskPath)
 }
 
-// checkout has all files that a commit would have now.
-func checkout(t *testing.T) []source {
+// listWorkingTree returns all files that `git add --all` would include in a commit.
+func listWorkingTree(t *testing.T) []source {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), "git", "-C", "../..", "ls-files", "-z", "--cached", "--others", "--exclude-standard").Output()
 	if err != nil {
@@ -29,19 +29,19 @@ func checkout(t *testing.T) []source {
 	}
 	var sources []source
 	for path := range strings.SplitSeq(strings.TrimSuffix(string(out), "\x00"), "\x00") {
-		place := filepath.Join("../..", path)
-		if _, err := os.Lstat(place); err == nil {
-			sources = append(sources, source{path: path, place: place})
+		diskPath := filepath.Join("../..", path)
+		if _, err := os.Lstat(diskPath); err == nil {
+			sources = append(sources, source{path: path, diskPath: diskPath})
 		}
 	}
 	return sources
 }
 
-// below are the files of a folder, as a module of its own has them.
-func below(sources []source, folder string) []source {
+// filesUnder returns the files in dir, with paths relative to it. dir must end with a slash.
+func filesUnder(sources []source, dir string) []source {
 	var found []source
 	for _, s := range sources {
-		if path, in := strings.CutPrefix(s.path, folder); in {
+		if path, ok := strings.CutPrefix(s.path, dir); ok {
 			s.path = path
 			found = append(found, s)
 		}
@@ -49,18 +49,18 @@ func below(sources []source, folder string) []source {
 	return found
 }
 
-func read(t *testing.T, place string) []byte {
+func readFile(t *testing.T, path string) []byte {
 	t.Helper()
-	text, err := os.ReadFile(place)
+	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return text
 }
 
-func write(t *testing.T, place string, text []byte) {
+func writeFile(t *testing.T, path string, text []byte) {
 	t.Helper()
-	if err := os.WriteFile(place, text, 0o644); err != nil {
+	if err := os.WriteFile(path, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
 }

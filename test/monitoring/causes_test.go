@@ -2,79 +2,80 @@
 
 package monitoring
 
-// series is one that a Prometheus collects: its value begins at start and grows by step each minute.
+// series is a Prometheus time series. Its value is start at first, and increases by step each minute.
 type series struct {
 	name        string
 	start, step float64
-	// time says that start is from now on, and not a value of its own.
-	time bool
+	// isTimestamp means that start is an offset in seconds from the current time.
+	isTimestamp bool
 }
 
 const (
-	minute  = 60.0
-	day     = 24 * 60 * minute
-	of      = `{namespace="apps", name="demo"}`
-	member  = `{namespace="apps", name="demo", member="demo-0"}`
-	running = `up{job="quorate-operator-metrics", namespace="quorate-system"}`
+	minute        = 60.0
+	day           = 24 * 60 * minute
+	clusterLabels = `{namespace="apps", name="demo"}`
+	memberLabels  = `{namespace="apps", name="demo", member="demo-0"}`
+	operatorUp    = `up{job="quorate-operator-metrics", namespace="quorate-system"}`
 )
 
-// healthy are those of an operator and a cluster in order: no alert fires.
-var healthy = []series{
-	{name: running, start: 1},
+// healthySeries describe a healthy operator and cluster, for which no alert fires.
+var healthySeries = []series{
+	{name: operatorUp, start: 1},
 	{name: `up{job="quorate-operator-metrics", namespace="second-installation"}`, start: 1},
 	{name: `quorate_operator_forbidden_lists_total{namespace="apps"}`, start: 1},
-	{name: "quorate_cluster_ready" + of, start: 1},
-	{name: "quorate_cluster_stalled" + of},
-	{name: "quorate_cluster_quorum_margin" + of, start: 1},
+	{name: "quorate_cluster_ready" + clusterLabels, start: 1},
+	{name: "quorate_cluster_stalled" + clusterLabels},
+	{name: "quorate_cluster_quorum_margin" + clusterLabels, start: 1},
 	{name: `quorate_cluster_members{namespace="apps", name="demo", role="Voter", healthy="true"}`, start: 3},
-	{name: "quorate_cluster_database_size_bytes" + member, start: 50},
-	{name: "quorate_cluster_database_quota_bytes" + member, start: 100},
-	{name: "quorate_cluster_backup_healthy" + of, start: 1},
-	{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + of, start: -day, time: true},
-	{name: "quorate_schedule_last_drill_success" + of, start: 1},
-	{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + of, start: 60 * day, time: true},
-	{name: bucket("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 100},
-	{name: bucket("etcd_disk_wal_fsync_duration_seconds", "1.024"), step: 100},
-	{name: bucket("etcd_disk_wal_fsync_duration_seconds", "+Inf"), step: 100},
-	{name: bucket("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 100},
-	{name: bucket("etcd_network_peer_round_trip_time_seconds", "0.4096"), step: 100},
-	{name: bucket("etcd_network_peer_round_trip_time_seconds", "+Inf"), step: 100},
-	{name: "etcd_server_leader_changes_seen_total" + member, start: 1},
+	{name: "quorate_cluster_database_size_bytes" + memberLabels, start: 50},
+	{name: "quorate_cluster_database_quota_bytes" + memberLabels, start: 100},
+	{name: "quorate_cluster_backup_healthy" + clusterLabels, start: 1},
+	{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + clusterLabels, start: -day, isTimestamp: true},
+	{name: "quorate_schedule_last_drill_success" + clusterLabels, start: 1},
+	{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + clusterLabels, start: 60 * day, isTimestamp: true},
+	{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 100},
+	{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "1.024"), step: 100},
+	{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "+Inf"), step: 100},
+	{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 100},
+	{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.4096"), step: 100},
+	{name: bucketName("etcd_network_peer_round_trip_time_seconds", "+Inf"), step: 100},
+	{name: "etcd_server_leader_changes_seen_total" + memberLabels, start: 1},
 }
 
-// causes are the series that differ where an alert fires, and others with them.
-var causes = map[string][]series{
-	"QuorateOperatorAbsent":     {{name: running}},
+// alertCauses maps each alert to the series that trigger it when they replace their healthy versions. They may trigger
+// other alerts too.
+var alertCauses = map[string][]series{
+	"QuorateOperatorAbsent":     {{name: operatorUp}},
 	"QuorateNamespaceForbidden": {{name: `quorate_operator_forbidden_lists_total{namespace="apps"}`, step: 1}},
-	"QuorateClusterNotReady":    {{name: "quorate_cluster_ready" + of}},
-	"QuorateClusterStalled":     {{name: "quorate_cluster_stalled" + of, start: 1}},
-	"QuorateQuorumLost":         {{name: "quorate_cluster_quorum_margin" + of, start: -1}},
-	"QuorateNoFaultTolerance":   {{name: "quorate_cluster_quorum_margin" + of}},
-	"QuorateDatabaseNearQuota":  {{name: "quorate_cluster_database_size_bytes" + member, start: 90}},
-	"QuorateBackupUnhealthy":    {{name: "quorate_cluster_backup_healthy" + of}},
-	"QuorateBackupOld":          {{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + of, start: -9 * day, time: true}},
-	"QuorateDrillFailed":        {{name: "quorate_schedule_last_drill_success" + of}},
+	"QuorateClusterNotReady":    {{name: "quorate_cluster_ready" + clusterLabels}},
+	"QuorateClusterStalled":     {{name: "quorate_cluster_stalled" + clusterLabels, start: 1}},
+	"QuorateQuorumLost":         {{name: "quorate_cluster_quorum_margin" + clusterLabels, start: -1}},
+	"QuorateNoFaultTolerance":   {{name: "quorate_cluster_quorum_margin" + clusterLabels}},
+	"QuorateDatabaseNearQuota":  {{name: "quorate_cluster_database_size_bytes" + memberLabels, start: 90}},
+	"QuorateBackupUnhealthy":    {{name: "quorate_cluster_backup_healthy" + clusterLabels}},
+	"QuorateBackupOld":          {{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + clusterLabels, start: -9 * day, isTimestamp: true}},
+	"QuorateDrillFailed":        {{name: "quorate_schedule_last_drill_success" + clusterLabels}},
 	"QuorateCertificateExpires": {
-		{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + of, start: 6 * day, time: true},
+		{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + clusterLabels, start: 6 * day, isTimestamp: true},
 	},
-	"QuorateDiskSlow":      {{name: bucket("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 50}},
-	"QuorateNetworkSlow":   {{name: bucket("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 50}},
-	"QuorateLeaderChanges": {{name: "etcd_server_leader_changes_seen_total" + member, step: 1}},
+	"QuorateDiskSlow":      {{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 50}},
+	"QuorateNetworkSlow":   {{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 50}},
+	"QuorateLeaderChanges": {{name: "etcd_server_leader_changes_seen_total" + memberLabels, step: 1}},
 }
 
-func bucket(of, le string) string {
-	return of + `_bucket{namespace="apps", name="demo", member="demo-0", le="` + le + `"}`
+func bucketName(metric, le string) string {
+	return metric + `_bucket{namespace="apps", name="demo", member="demo-0", le="` + le + `"}`
 }
 
-// with returns the healthy series, but for those that differ.
-func with(cause []series) []series {
-	all := append([]series{}, healthy...)
-	for _, c := range cause {
-		for i := range all {
-			if all[i].name == c.name {
-				all[i] = c
+// withOverrides returns a copy of healthySeries in which overrides replace the series of the same name.
+func withOverrides(overrides []series) []series {
+	result := append([]series{}, healthySeries...)
+	for _, override := range overrides {
+		for i := range result {
+			if result[i].name == override.name {
+				result[i] = override
 			}
 		}
 	}
-	return all
+	return result
 }

@@ -1,3 +1,3 @@
-// Package monitoring shows that every alert of config/monitoring fires when it should: promtool looks at when, and a real
-// Prometheus at whether it does. Both are in Debian's package prometheus, which `make prometheus` installs.
+// Package monitoring tests the alerts in config/monitoring. promtool checks when each alert fires, and a real
+// Prometheus confirms that it does. Both come from the Debian package prometheus, which `make prometheus` installs.
 package monitoring

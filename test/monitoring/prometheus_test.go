@@ -20,52 +20,52 @@ import (
 	"github.com/quorate/quorate/test/freeport"
 )
 
-// within bounds how long a Prometheus may take until it has collected and judged what it needs, on a busy machine.
-const within = 2 * time.Minute
+// alertTimeout is how long Prometheus may take to scrape the series and fire all alerts on a busy machine.
+const alertTimeout = 2 * time.Minute
 
-// TestAlertsFire: a real Prometheus that sees one cluster in each trouble raises each alert, for that cluster. Only how long each
-// waits is left out: promtool has looked at that.
+// TestAlertsFire verifies that a real Prometheus fires each alert for a cluster that has the matching problem. The
+// "for" durations are set to zero, because TestRules covers them.
 func TestAlertsFire(t *testing.T) {
-	all := read(t)
-	var trouble []series
-	waiting := map[string]bool{}
-	for i, r := range all.Groups[0].Rules {
-		for _, s := range with(causes[r.Alert]) {
+	alertRules := loadRules(t)
+	var problemSeries []series
+	notYetFiring := map[string]bool{}
+	for i, r := range alertRules.Groups[0].Rules {
+		for _, s := range withOverrides(alertCauses[r.Alert]) {
 			s.name = strings.Replace(s.name, `"apps"`, strconv.Quote(r.Alert), 1)
-			trouble = append(trouble, s)
+			problemSeries = append(problemSeries, s)
 		}
-		waiting[r.Alert] = true
-		all.Groups[0].Rules[i].For = 0
+		notYetFiring[r.Alert] = true
+		alertRules.Groups[0].Rules[i].For = 0
 	}
-	address := start(t, all, expose(t, trouble))
-	ctx, cancel := context.WithTimeout(t.Context(), within)
+	address := startPrometheus(t, alertRules, serveMetrics(t, problemSeries))
+	ctx, cancel := context.WithTimeout(t.Context(), alertTimeout)
 	defer cancel()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	for len(waiting) > 0 {
-		for _, alert := range firing(ctx, address) {
-			delete(waiting, alert)
+	for len(notYetFiring) > 0 {
+		for _, alert := range listFiringAlerts(ctx, address) {
+			delete(notYetFiring, alert)
 		}
 		select {
 		case <-ctx.Done():
-			t.Fatalf("not firing after %s: %v", within, waiting)
+			t.Fatalf("not firing after %s: %v", alertTimeout, notYetFiring)
 		case <-tick.C:
 		}
 	}
 }
 
-// expose serves the series. Each time that they are collected, a minute has passed for them.
-func expose(t *testing.T, all []series) string {
-	var passed atomic.Int64
+// serveMetrics serves the series and returns the server's address. Each scrape advances the series by one minute.
+func serveMetrics(t *testing.T, allSeries []series) string {
+	var scrapeCount atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		minutes := float64(passed.Add(1))
+		minutes := float64(scrapeCount.Add(1))
 		w.Header().Set("Content-Type", "text/plain; version=0.0.4")
-		for _, s := range all {
+		for _, s := range allSeries {
 			value := s.start + s.step*minutes
-			if s.time {
+			if s.isTimestamp {
 				value += float64(time.Now().Unix())
 			}
-			if !strings.HasPrefix(s.name, "up{") { // of what it collects from, a Prometheus tells by itself
+			if !strings.HasPrefix(s.name, "up{") { // Prometheus generates the "up" series itself.
 				fmt.Fprintf(w, "%s %f\n", s.name, value)
 			}
 		}
@@ -74,23 +74,24 @@ func expose(t *testing.T, all []series) string {
 	return strings.TrimPrefix(server.URL, "http://")
 }
 
-// start runs a Prometheus with these rules, and returns its address.
-func start(t *testing.T, all rules, target string) string {
+// startPrometheus starts Prometheus with the given rules and returns its address.
+func startPrometheus(t *testing.T, alertRules ruleFile, target string) string {
 	t.Helper()
-	folder, address := t.TempDir(), "127.0.0.1:"+freeport.Port(t)
-	write(t, filepath.Join(folder, "rules.yaml"), all)
-	write(t, filepath.Join(folder, "prometheus.yaml"), map[string]any{
+	dir, address := t.TempDir(), "127.0.0.1:"+freeport.Port(t)
+	writeYAML(t, filepath.Join(dir, "rules.yaml"), alertRules)
+	writeYAML(t, filepath.Join(dir, "prometheus.yaml"), map[string]any{
 		"global":     map[string]any{"scrape_interval": "1s", "evaluation_interval": "1s"},
 		"rule_files": []string{"rules.yaml"},
 		"scrape_configs": []any{map[string]any{
-			"job_name": "trouble", "honor_labels": true, "static_configs": []any{map[string]any{"targets": []string{target}}},
+			"job_name": "problems", "honor_labels": true, "static_configs": []any{map[string]any{"targets": []string{target}}},
 		}},
 	})
-	log, err := os.Create(filepath.Join(folder, "log"))
+	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := exec.Command("prometheus", "--config.file="+filepath.Join(folder, "prometheus.yaml"), "--storage.tsdb.path="+filepath.Join(folder, "data"), "--web.listen-address="+address)
+	server := exec.Command("prometheus", "--config.file="+filepath.Join(dir, "prometheus.yaml"),
+		"--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address)
 	server.Stdout, server.Stderr = log, log
 	if err := server.Start(); err != nil {
 		t.Fatalf("start Prometheus: %v; make prometheus installs it", err)
@@ -99,24 +100,25 @@ func start(t *testing.T, all rules, target string) string {
 		_ = server.Process.Kill()
 		_ = server.Wait()
 		if text, _ := os.ReadFile(log.Name()); t.Failed() {
-			t.Logf("Prometheus says:\n%s", text)
+			t.Logf("Prometheus log:\n%s", text)
 		}
 	})
 	return address
 }
 
-// firing are the alerts that a Prometheus has raised for their own cluster; none while it does not answer.
-func firing(ctx context.Context, address string) (names []string) {
+// listFiringAlerts returns the alerts that fire for the cluster that was set up to trigger them. It returns nil if
+// Prometheus does not respond.
+func listFiringAlerts(ctx context.Context, address string) (names []string) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/api/v1/alerts", nil)
 	if err != nil {
 		return nil
 	}
-	answer, err := http.DefaultClient.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil
 	}
-	defer func() { _ = answer.Body.Close() }()
-	var found struct {
+	defer func() { _ = response.Body.Close() }()
+	var body struct {
 		Data struct {
 			Alerts []struct {
 				State  string
@@ -124,9 +126,9 @@ func firing(ctx context.Context, address string) (names []string) {
 			}
 		}
 	}
-	_ = json.NewDecoder(answer.Body).Decode(&found)
-	for _, a := range found.Data.Alerts {
-		if in := a.Labels["namespace"]; a.State == "firing" && (in == "" || in == a.Labels["alertname"]) {
+	_ = json.NewDecoder(response.Body).Decode(&body)
+	for _, a := range body.Data.Alerts {
+		if namespace := a.Labels["namespace"]; a.State == "firing" && (namespace == "" || namespace == a.Labels["alertname"]) {
 			names = append(names, a.Labels["alertname"])
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// rules are those of config/monitoring, as a Prometheus reads them.
-type rules struct {
+// ruleFile is the format of a Prometheus rule file.
+type ruleFile struct {
 	Groups []group `json:"groups"`
 }
 
@@ -32,43 +32,43 @@ type rule struct {
 	Annotations map[string]string `json:"annotations"`
 }
 
-func read(t *testing.T) (all rules) {
+func loadRules(t *testing.T) (file ruleFile) {
 	t.Helper()
 	text, err := os.ReadFile("../../config/monitoring/rules.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	object := struct{ Spec *rules }{&all}
+	object := struct{ Spec *ruleFile }{&file}
 	if err := yaml.Unmarshal(text, &object); err != nil {
 		t.Fatal(err)
 	}
-	if len(all.Groups) != 1 || len(all.Groups[0].Rules) == 0 {
-		t.Fatal("config/monitoring/rules.yaml has not one group of rules")
+	if len(file.Groups) != 1 || len(file.Groups[0].Rules) == 0 {
+		t.Fatal("config/monitoring/rules.yaml must have exactly one group of rules")
 	}
-	for _, r := range all.Groups[0].Rules {
-		if causes[r.Alert] == nil {
-			t.Errorf("no cause is known for %s: add what makes it fire", r.Alert)
+	for _, r := range file.Groups[0].Rules {
+		if alertCauses[r.Alert] == nil {
+			t.Errorf("no cause is known for %s: add its series to alertCauses", r.Alert)
 		}
 	}
-	return all
+	return file
 }
 
-// check is a test in promtool's words.
-type check struct {
-	Interval string   `json:"interval"`
-	Input    []input  `json:"input_series"`
-	Expects  []expect `json:"promql_expr_test"`
+// promtoolTest is one test case in promtool's file format.
+type promtoolTest struct {
+	Interval  string        `json:"interval"`
+	Input     []inputSeries `json:"input_series"`
+	ExprTests []exprTest    `json:"promql_expr_test"`
 }
 
-type input struct {
+type inputSeries struct {
 	Series string `json:"series"`
 	Values string `json:"values"`
 }
 
-type expect struct {
-	Expr    string   `json:"expr"`
-	At      string   `json:"eval_time"`
-	Samples []sample `json:"exp_samples"`
+type exprTest struct {
+	Expr     string   `json:"expr"`
+	EvalTime string   `json:"eval_time"`
+	Samples  []sample `json:"exp_samples"`
 }
 
 type sample struct {
@@ -76,37 +76,39 @@ type sample struct {
 	Value  float64 `json:"value"`
 }
 
-// TestRules: each alert fires for its cause, after its time and not before, and none fires for a healthy cluster.
+// TestRules verifies that each alert fires for its cause, but not before its "for" duration, and that no alert fires
+// for a healthy cluster.
 func TestRules(t *testing.T) {
-	all := read(t)
-	checks := []check{{"1m", inputs(healthy), []expect{{"ALERTS", "90m", nil}}}}
-	for _, r := range all.Groups[0].Rules {
-		state := fmt.Sprintf(`count by (alertstate) (ALERTS{alertname=%q})`, r.Alert)
-		checks = append(checks, check{"1m", inputs(with(causes[r.Alert])), []expect{
-			// A series begins when it is first seen, and rates and increases need a while.
-			{fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing"}`, r.Alert), minutes(time.Duration(r.For) - time.Minute), nil},
-			{state, "90m", []sample{{`{alertstate="firing"}`, 1}}},
+	alertRules := loadRules(t)
+	tests := []promtoolTest{{"1m", toInputSeries(healthySeries), []exprTest{{"ALERTS", "90m", nil}}}}
+	for _, r := range alertRules.Groups[0].Rules {
+		stateQuery := fmt.Sprintf(`count by (alertstate) (ALERTS{alertname=%q})`, r.Alert)
+		tests = append(tests, promtoolTest{"1m", toInputSeries(withOverrides(alertCauses[r.Alert])), []exprTest{
+			// The second check is much later, because rate() and increase() need several samples after a series first
+			// appears.
+			{fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing"}`, r.Alert), formatMinutes(time.Duration(r.For) - time.Minute), nil},
+			{stateQuery, "90m", []sample{{`{alertstate="firing"}`, 1}}},
 		}})
 	}
-	folder := t.TempDir()
-	write(t, filepath.Join(folder, "rules.yaml"), all)
-	write(t, filepath.Join(folder, "tests.yaml"), map[string]any{"rule_files": []string{"rules.yaml"}, "evaluation_interval": "1m", "tests": checks})
-	if out, err := exec.Command("promtool", "test", "rules", filepath.Join(folder, "tests.yaml")).CombinedOutput(); err != nil {
+	dir := t.TempDir()
+	writeYAML(t, filepath.Join(dir, "rules.yaml"), alertRules)
+	writeYAML(t, filepath.Join(dir, "tests.yaml"), map[string]any{"rule_files": []string{"rules.yaml"}, "evaluation_interval": "1m", "tests": tests})
+	if out, err := exec.Command("promtool", "test", "rules", filepath.Join(dir, "tests.yaml")).CombinedOutput(); err != nil {
 		t.Fatalf("promtool: %v; make prometheus installs it\n%s", err, out)
 	}
 }
 
-// inputs are series in promtool's words: ninety minutes, which begin at the time 0.
-func inputs(all []series) (in []input) {
-	for _, s := range all {
-		in = append(in, input{s.name, fmt.Sprintf("%.0f%+.0fx90", s.start, s.step)})
+// toInputSeries converts series to promtool's notation, for ninety minutes from time 0.
+func toInputSeries(allSeries []series) (result []inputSeries) {
+	for _, s := range allSeries {
+		result = append(result, inputSeries{s.name, fmt.Sprintf("%.0f%+.0fx90", s.start, s.step)})
 	}
-	return in
+	return result
 }
 
-func minutes(d time.Duration) string { return fmt.Sprintf("%.0fm", max(0, d.Minutes())) }
+func formatMinutes(d time.Duration) string { return fmt.Sprintf("%.0fm", max(0, d.Minutes())) }
 
-func write(t *testing.T, file string, content any) {
+func writeYAML(t *testing.T, file string, content any) {
 	t.Helper()
 	text, err := yaml.Marshal(content)
 	if err != nil {

@@ -1,16 +1,17 @@
-// Package promise is how a test says that one of Quorate's promises is broken, and not merely that it failed: an acknowledged
-// write is lost, a healthy member was replaced, a second cluster was formed, or an exploration found a way to such an end.
+// Package promise lets a test report that one of Quorate's promises is broken, which is more serious than an ordinary
+// failure. Examples are a lost acknowledged write, the replacement of a healthy member, the bootstrap of a second
+// cluster, or a simulator trace that leads to one of these.
 //
-// `make test` runs a failed test once more and forgives the failure when the test then passes. What is said here is never
-// forgiven: it happened once, so it can happen to a user.
+// `make test` retries a failed test once and ignores the failure if the retry passes. It never ignores a broken
+// promise, because a violation that occurred once can also occur in production.
 package promise
 
 import "testing"
 
-// Attribute marks such a failure for hack/make/gotest.sh.
+// Attribute is the test attribute by which hack/make/gotest.sh recognizes a broken promise.
 const Attribute = "broken-promise"
 
-// Broken fails the test as t.Errorf does.
+// Broken fails the test like t.Errorf, and marks the failure as a broken promise.
 func Broken(t testing.TB, format string, args ...any) {
 	t.Helper()
 	t.Attr(Attribute, "true")

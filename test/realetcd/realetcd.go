@@ -14,48 +14,49 @@ import (
 	"github.com/quorate/quorate/test/freeport"
 )
 
-// Member is one server, which runs from Start on.
+// Member is one embedded etcd server. Etcd is nil before Start and after Close.
 type Member struct {
-	Name         string
-	Peer, Client string // URLs
-	// TLS is what it shows to clients, and wants of them, where Client begins with https.
+	Name string
+	Peer /*=>PeerURL*/, Client/*=>ClientURL*/ string
+	// TLS configures the server certificate and client authentication. It applies only if ClientURL uses https.
 	TLS transport.TLSInfo
 	*embed.Etcd
 }
 
-// New gives a member its addresses.
+// New returns a member with reserved ports. It does not start the member.
 func New(t testing.TB, name string) *Member {
 	t.Helper()
 	return &Member{Name: name, Peer: "http://" + freeport.Address(t), Client: "http://" + freeport.Address(t)}
 }
 
-// Cluster runs a cluster of new members.
-func Cluster(t testing.TB, names ...string) []*Member {
+// StartCluster starts a new cluster with the named members and waits until all are ready.
+func Cluster /*=>StartCluster*/ (t testing.TB, names ...string) []*Member {
 	t.Helper()
-	var all []*Member
-	var initial []string
+	var members []*Member
+	var initialCluster []string
 	for _, name := range names {
 		m := New(t, name)
-		all, initial = append(all, m), append(initial, name+"="+m.Peer)
+		members, initialCluster = append(members, m), append(initialCluster, name+"="+m.Peer)
 	}
 	dir := t.TempDir()
-	for _, m := range all {
-		m.launch(t, dir, embed.ClusterStateFlagNew, strings.Join(initial, ","))
+	for _, m := range members {
+		m.launch(t, dir, embed.ClusterStateFlagNew, strings.Join(initialCluster, ","))
 	}
-	for _, m := range all {
-		m.wait(t)
+	for _, m := range members {
+		m.waitUntilReady(t)
 	}
-	return all
+	return members
 }
 
-// Start runs the member and waits until it is ready. initial is the cluster as etcd's flag has it.
-func (m *Member) Start(t testing.TB, dir, state, initial string) {
+// Start starts the member and waits until it is ready. state and initialCluster are the values of etcd's flags
+// --initial-cluster-state and --initial-cluster.
+func (m *Member) Start(t testing.TB, dir, state, initialCluster string) {
 	t.Helper()
-	m.launch(t, dir, state, initial)
-	m.wait(t)
+	m.launch(t, dir, state, initialCluster)
+	m.waitUntilReady(t)
 }
 
-// Close ends the member; again, it does nothing.
+// Close stops the member. It is idempotent.
 func (m *Member) Close() {
 	if m.Etcd != nil {
 		m.Etcd.Close()
@@ -63,14 +64,14 @@ func (m *Member) Close() {
 	}
 }
 
-func (m *Member) launch(t testing.TB, dir, state, initial string) {
+func (m *Member) launch(t testing.TB, dir, state, initialCluster string) {
 	t.Helper()
 	config := embed.NewConfig()
 	config.Name, config.Dir, config.LogLevel, config.Logger = m.Name, filepath.Join(dir, m.Name), "fatal", "zap"
 	config.UnsafeNoFsync, config.ClientTLSInfo = true, m.TLS
 	config.TickMs, config.ElectionMs = 20, 200
-	config.ClusterState, config.InitialCluster = state, initial
-	peer, client := parse(t, m.Peer), parse(t, m.Client)
+	config.ClusterState, config.InitialCluster = state, initialCluster
+	peer, client := mustParseURL(t, m.Peer), mustParseURL(t, m.Client)
 	config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	config.ListenClientUrls, config.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	var err error
@@ -80,7 +81,7 @@ func (m *Member) launch(t testing.TB, dir, state, initial string) {
 	t.Cleanup(m.Close)
 }
 
-func (m *Member) wait(t testing.TB) {
+func (m *Member) waitUntilReady(t testing.TB) {
 	t.Helper()
 	select {
 	case <-m.Server.ReadyNotify():
@@ -89,7 +90,7 @@ func (m *Member) wait(t testing.TB) {
 	}
 }
 
-func parse(t testing.TB, raw string) url.URL {
+func mustParseURL(t testing.TB, raw string) url.URL {
 	t.Helper()
 	u, err := url.Parse(raw)
 	if err != nil {

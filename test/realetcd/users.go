@@ -6,11 +6,12 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Password is that of each user whom OnlyReads makes.
+// Password is the password of every user that EnableAuthWithReader creates.
 const Password = "x"
 
-// OnlyReads makes a user who may read what begins with a folder, and nothing else. From then on etcd asks everybody who they are.
-func OnlyReads(t testing.TB, etcd *clientv3.Client, user, folder string) {
+// EnableAuthWithReader creates the root user and a user that can only read keys with the given prefix. It then enables
+// etcd's authentication.
+func OnlyReads /*=>EnableAuthWithReader*/ (t testing.TB, etcd *clientv3.Client, user, prefix string) {
 	t.Helper()
 	must := func(_ any, err error) {
 		t.Helper()
@@ -19,7 +20,7 @@ func OnlyReads(t testing.TB, etcd *clientv3.Client, user, folder string) {
 		}
 	}
 	must(etcd.RoleAdd(t.Context(), user))
-	must(etcd.RoleGrantPermission(t.Context(), user, folder, clientv3.GetPrefixRangeEnd(folder), clientv3.PermissionType(clientv3.PermRead)))
+	must(etcd.RoleGrantPermission(t.Context(), user, prefix, clientv3.GetPrefixRangeEnd(prefix), clientv3.PermissionType(clientv3.PermRead)))
 	for _, name := range []string{"root", user} {
 		must(etcd.UserAdd(t.Context(), name, Password))
 		must(etcd.UserGrantRole(t.Context(), name, name))

@@ -1,9 +1,9 @@
-// Command peer does, in a pod of the benchmark, what a person does by hand with
-// etcd's own tools, and prints how long it took:
+// Command peer runs one of etcd's own tools in a benchmark pod, as a baseline for Quorate's backup and restore,
+// and prints the duration:
 //
 //	peer save FILE ARGS...               etcdctl ARGS... snapshot save FILE
 //	peer restore FILE DIR NAME BUMP      etcdutl snapshot restore FILE --data-dir DIR --bump-revision BUMP --mark-compacted
 //
-// The image has etcdctl as a program. etcdutl is the library that is behind that
-// program, the one with which members restore, too. It imports nothing of Quorate.
+// The image contains the etcdctl binary. etcdutl is called as a library, which members also use to restore.
+// The command imports no Quorate package.
 package main

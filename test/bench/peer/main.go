@@ -12,8 +12,8 @@ import (
 	"go.uber.org/zap"
 )
 
-// took is what the benchmark reads, as one line.
-type took struct {
+// timing is printed as one JSON line for the benchmark to read.
+type timing struct {
 	// From and To are nanoseconds since 1970.
 	From  int64 `json:"from"`
 	To    int64 `json:"to"`
@@ -29,33 +29,33 @@ func main() {
 	_ = json.NewEncoder(os.Stdout).Encode(t)
 }
 
-func run(args []string) (took, error) {
+func run(args []string) (timing, error) {
 	switch {
 	case len(args) >= 2 && args[0] == "save":
-		// What the turn before has left must be no part of this one.
+		// Delete the previous round's file first, so that the deletion is not timed.
 		if err := os.RemoveAll(args[1]); err != nil {
-			return took{}, err
+			return timing{}, err
 		}
-		return timed(args[1], func() error { return save(args[1], args[2:]) })
+		return timeOperation(args[1], func() error { return save(args[1], args[2:]) })
 	case len(args) == 5 && args[0] == "restore":
 		bump, err := strconv.ParseUint(args[4], 10, 64)
 		if err != nil {
-			return took{}, fmt.Errorf("BUMP: %w", err)
+			return timing{}, fmt.Errorf("BUMP: %w", err)
 		}
-		return timed(args[1], func() error { return restore(args[1], args[2], args[3], bump) })
+		return timeOperation(args[1], func() error { return restore(args[1], args[2], args[3], bump) })
 	}
-	return took{}, fmt.Errorf("want save FILE ARGS... or restore FILE DIR NAME BUMP, not %q", args)
+	return timing{}, fmt.Errorf("want save FILE ARGS... or restore FILE DIR NAME BUMP, not %q", args)
 }
 
-func timed(file string, do func() error) (took, error) {
-	begun := time.Now()
-	if err := do(); err != nil {
-		return took{}, err
+func timeOperation(file string, operation func() error) (timing, error) {
+	start := time.Now()
+	if err := operation(); err != nil {
+		return timing{}, err
 	}
-	t := took{From: begun.UnixNano(), To: begun.UnixNano() + int64(time.Since(begun))}
+	t := timing{From: start.UnixNano(), To: start.UnixNano() + int64(time.Since(start))}
 	info, err := os.Stat(file)
 	if err != nil {
-		return took{}, err
+		return timing{}, err
 	}
 	t.Bytes = info.Size()
 	return t, nil
@@ -70,9 +70,9 @@ func save(file string, args []string) error {
 }
 
 func restore(file, dir, name string, bump uint64) error {
-	peer := "http://localhost:2380"
+	peerURL := "http://localhost:2380"
 	return snapshot.NewV3(zap.NewNop()).Restore(snapshot.RestoreConfig{
-		SnapshotPath: file, OutputDataDir: dir, Name: name, PeerURLs: []string{peer}, InitialCluster: name + "=" + peer,
+		SnapshotPath: file, OutputDataDir: dir, Name: name, PeerURLs: []string{peerURL}, InitialCluster: name + "=" + peerURL,
 		InitialClusterToken: "by-hand", RevisionBump: bump, MarkCompacted: true,
 	})
 }

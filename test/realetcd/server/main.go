@@ -1,4 +1,5 @@
-// Command server is a plain etcd, of the release that it is built with: server CONFIG, a file as etcd's --config-file.
+// Command server runs a plain etcd of the version that it is built with. Its only argument is a file in the format of
+// etcd's --config-file.
 package main
 
 import (

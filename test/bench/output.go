@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// goal is what a figure should reach.
+// goal is the target for a result. The zero value means that there is no target.
 type goal struct {
 	atMost, atLeast *float64
 }
@@ -14,8 +14,8 @@ type goal struct {
 func atMost(v float64) goal  { return goal{atMost: &v} }
 func atLeast(v float64) goal { return goal{atLeast: &v} }
 
-// verdict says whether the goal is reached, or by how much it is missed.
-func (g goal) verdict(value float64) string {
+// formatVerdict describes whether value meets the goal, or by how much it misses.
+func (g goal) formatVerdict(value float64) string {
 	switch {
 	case g.atMost != nil && value > *g.atMost:
 		return fmt.Sprintf("  goal <=%g miss by %.3g", *g.atMost, value-*g.atMost)
@@ -29,14 +29,14 @@ func (g goal) verdict(value float64) string {
 	return ""
 }
 
-// figure prints one result.
-func figure(name string, value float64, unit string, g goal) {
+// printResult prints one line with a measured value and its goal.
+func printResult(name string, value float64, unit string, g goal) {
 	number := strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%.3f", value), "0"), ".")
-	fmt.Printf("%s %s %s%s\n", name, number, unit, g.verdict(value))
+	fmt.Printf("%s %s %s%s\n", name, number, unit, g.formatVerdict(value))
 }
 
-// note prints what helps to judge a figure.
-func note(format string, args ...any) { fmt.Printf("# "+format+"\n", args...) }
+// printNote prints a comment line with context for the results.
+func printNote(format string, args ...any) { fmt.Printf("# "+format+"\n", args...) }
 
 func median(values []float64) float64 {
 	sorted := slices.Sorted(slices.Values(values))

@@ -1,4 +1,4 @@
-// Command stranger is a program of another project, which only imports Quorate's API.
+// Command consumer represents an external project that imports only Quorate's API module.
 package main
 
 import (
