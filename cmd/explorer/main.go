@@ -1,4 +1,4 @@
-// Command explorer shows keys of etcd in a browser, from a pod. See internal/explorer.
+// Command explorer runs in a pod and serves a web UI for the keys of etcd. Package internal/explorer implements the server.
 package main
 
 import (
@@ -17,19 +17,19 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
-	// The collector works harder near this: large values are made readable in many times their size.
+	// Decoding a large value allocates many times its size. The garbage collector runs more often near this limit.
 	debug.SetMemoryLimit(80 << 20)
 	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
 }
 
-// modes are what the first argument can be.
+// modes maps the first argument to a function that registers the mode's flags and returns its serve function.
 var modes = map[string]func(*flag.FlagSet) func(context.Context, io.Writer, *slog.Logger) error{
-	"control-plane": controlPlane, "shared": shared,
+	"control-plane": setUpControlPlane, "shared": setUpShared,
 }
 
-// run serves in one mode until ctx ends. It returns the exit code: 2 for what was asked wrongly.
+// run serves in the mode args[0] until ctx is done. It returns the exit code: 1 for a failure, 2 for a usage error.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if len(args) == 0 || modes[args[0]] == nil {
 		fmt.Fprintln(stderr, "usage: explorer control-plane|shared [flags]")

@@ -26,83 +26,86 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// inPod is how the explorer for many people is reached.
-type inPod struct {
-	hosts          []string
-	listen, health string
-	tls            string
-	plain          bool
-	registryWrites bool
+// sharedOptions holds the flags of the shared mode.
+type sharedOptions struct {
+	hosts                        []string
+	listenAddress, healthAddress string
+	tlsDir                       string
+	plainHTTP                    bool
+	allowRegistryWrites          bool
 }
 
-// shared shows the keys of EtcdClusters to whom Kubernetes allows it.
-func shared(flags *flag.FlagSet) func(context.Context, io.Writer, *slog.Logger) error {
-	var pod inPod
+// setUpShared registers the flags of the shared mode and returns its serve function. This mode shows the keys of
+// EtcdClusters to the users that Kubernetes authorizes.
+func setUpShared(flags *flag.FlagSet) func(context.Context, io.Writer, *slog.Logger) error {
+	var options sharedOptions
 	flags.Func("host", "host name that browsers use to reach the explorer; may be repeated", func(name string) error {
-		pod.hosts = append(pod.hosts, name)
+		options.hosts = append(options.hosts, name)
 		return nil
 	})
-	flags.StringVar(&pod.listen, "listen", ":8443", "address to listen on")
-	flags.StringVar(&pod.health, "health", ":8081", "address to serve /healthz on, for the kubelet")
-	flags.StringVar(&pod.tls, "tls", "", "directory with tls.crt and tls.key, reloaded when they change; if unset, a self-signed certificate is used")
-	flags.BoolVar(&pod.plain, "plain", false, "listen without TLS: use only behind a proxy that terminates TLS in the same pod")
-	flags.BoolVar(&pod.registryWrites, "allow-registry-writes", false, "allow changes to keys that a Kubernetes API server manages; they bypass its admission and validation")
-	return pod.serve
+	flags.StringVar(&options.listenAddress, "listen", ":8443", "address to listen on")
+	flags.StringVar(&options.healthAddress, "health", ":8081", "address to serve /healthz on, for the kubelet")
+	flags.StringVar(&options.tlsDir, "tls", "", "directory with tls.crt and tls.key, reloaded when they change; if unset, a self-signed certificate is used")
+	flags.BoolVar(&options.plainHTTP, "plain", false, "listen without TLS: use only behind a proxy that terminates TLS in the same pod")
+	flags.BoolVar(&options.allowRegistryWrites, "allow-registry-writes", false,
+		"allow changes to keys that a Kubernetes API server manages; they bypass its admission and validation")
+	return options.serve
 }
 
-func (p *inPod) serve(ctx context.Context, _ io.Writer, log *slog.Logger) error {
-	if len(p.hosts) == 0 {
+func (o *sharedOptions) serve(ctx context.Context, _ io.Writer, log *slog.Logger) error {
+	if len(o.hosts) == 0 {
 		return errors.New("--host is missing: specify the host name that browsers use to reach the explorer")
 	}
 	config, err := rest.InClusterConfig()
 	if err != nil {
 		return err
 	}
-	config.QPS = -1 // the API server has its own bounds, and people wait for this
-	kubernetes, err := newClient(config)
+	config.QPS = -1 // No client-side rate limit: users wait for these requests, and the API server has its own limits.
+	kubeClient, err := newClient(config)
 	if err != nil {
 		return err
 	}
-	listener, err := p.listener()
+	listener, err := o.newListener()
 	if err != nil {
 		return err
 	}
-	health, err := net.Listen("tcp", p.health)
+	healthListener, err := net.Listen("tcp", o.healthAddress)
 	if err != nil {
 		return err
 	}
 	go func() {
-		_ = bounds.Server(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(health)
+		_ = bounds.Server(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(healthListener)
 	}()
-	door := shareddoor.NewDoor(kubernetes)
-	server := &explorer.Server{Authenticate: door.Authenticate, Unauthenticated: http.HandlerFunc(door.SignIn), Shared: true, AllowRegistryWrites: p.registryWrites, Log: log,
-		IsHost: func(name string) bool { return slices.Contains(p.hosts, name) }}
-	log.Info("the explorer is listening", "address", p.listen, "hosts", p.hosts)
+	authenticator := shareddoor.NewDoor(kubeClient)
+	server := &explorer.Server{Authenticate: authenticator.Authenticate, Unauthenticated: http.HandlerFunc(authenticator.SignIn),
+		Shared: true, AllowRegistryWrites: o.allowRegistryWrites, Log: log,
+		IsHost: func(name string) bool { return slices.Contains(o.hosts, name) }}
+	log.Info("the explorer is listening", "address", o.listenAddress, "hosts", o.hosts)
 	return server.Serve(ctx, listener)
 }
 
 func newClient(config *rest.Config) (client.Client, error) {
-	known := runtime.NewScheme()
-	if err := errors.Join(scheme.AddToScheme(known), v1alpha1.AddToScheme(known)); err != nil {
+	clientScheme := runtime.NewScheme()
+	if err := errors.Join(scheme.AddToScheme(clientScheme), v1alpha1.AddToScheme(clientScheme)); err != nil {
 		return nil, err
 	}
-	return client.New(config, client.Options{Scheme: known})
+	return client.New(config, client.Options{Scheme: clientScheme})
 }
 
-func (p *inPod) listener() (net.Listener, error) {
-	listener, err := net.Listen("tcp", p.listen)
-	if err != nil || p.plain {
+func (o *sharedOptions) newListener() (net.Listener, error) {
+	listener, err := net.Listen("tcp", o.listenAddress)
+	if err != nil || o.plainHTTP {
 		return listener, err
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if p.tls != "" {
+	if o.tlsDir != "" {
 		config.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-			return pki.ReadMounted(filepath.Join(p.tls, "tls.crt"), filepath.Join(p.tls, "tls.key"))
+			return pki.ReadMounted(filepath.Join(o.tlsDir, "tls.crt"), filepath.Join(o.tlsDir, "tls.key"))
 		}
 		_, err = config.GetCertificate(nil)
 		return tls.NewListener(listener, config), err
 	}
-	crt, key, err := cert.GenerateSelfSignedCertKey(p.hosts[0], nil, p.hosts[1:])
+	crt, key, err := cert.GenerateSelfSignedCertKey(o.hosts[0], nil, o.hosts[1:])
 	if err != nil {
 		return nil, err
 	}

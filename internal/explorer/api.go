@@ -1,7 +1,7 @@
 package explorer
 
-// The API that the page uses, below /api/v1. Keys and values are any bytes: they are base64url without
-// padding, in queries as in answers. Revisions are numbers. Lease IDs are hexadecimal strings.
+// This file defines the page's API, under /api/v1. Keys and values are arbitrary bytes, encoded as base64url without
+// padding, in both queries and responses. Revisions are numbers. Lease IDs are hexadecimal strings.
 //
 //	GET    targets                                        TargetList
 //	GET    targets/{target}                               Target, with its members
@@ -10,32 +10,32 @@ package explorer
 //	GET    targets/{target}/value?key&revision&reveal     Value
 //	GET    targets/{target}/download?key&revision&reveal  the stored bytes, as a file
 //	GET    targets/{target}/history?key&revision&reveal   History
-//	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an Answering named "member"
+//	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an ActiveMember named "member"
 //	GET    targets/{target}/leases                        lines of Lease
 //	POST   targets/{target}/preview                       Edit -> Preview: nothing is changed
-//	POST   targets/{target}/value                         Edit -> Changed: a key that does not exist yet
-//	PUT    targets/{target}/value                         Edit -> Changed
-//	DELETE targets/{target}/value?key&modified            Changed
-//	POST   targets/{target}/copy                          Move -> Changed
-//	POST   targets/{target}/rename                        Move -> Changed
+//	POST   targets/{target}/value                         Edit -> WriteResult: creates a key
+//	PUT    targets/{target}/value                         Edit -> WriteResult
+//	DELETE targets/{target}/value?key&modified            WriteResult
+//	POST   targets/{target}/copy                          Move -> WriteResult
+//	POST   targets/{target}/rename                        Move -> WriteResult
 //
-// Anything but a success is an Error. In lines, the last one may have nothing but its field error; of
-// server-sent events, the last one may be named "failed" and be an Error.
+// A failed request returns an Error. "Lines" are newline-delimited JSON. If a stream fails after it has started,
+// its last line has only the field "error", or its last event is named "failed" and contains an Error.
 
-// Error says what went wrong, and what to do.
+// Error is the body of a failed request. Message describes the problem and the remedy to the user.
 type Error struct {
-	// Code is for the page: conflict, compacted, denied, missing, refused, unavailable, invalid, busy, unknown.
+	// Code is one of the Code constants. The page uses it to decide how to react.
 	Code    string `json:"code"`
 	Message string `json:"message"`
-	// Present is the key as it is now, where it moved on since it was read; it may be gone.
+	// Present is the current value after a conflict. It is nil if the key was deleted.
 	Present *Value `json:"present,omitempty"`
-	// Last is the last revision at which a deleted key was there.
-	Last int64 `json:"last,omitempty"`
+	// LastRevision is the last revision at which a deleted key existed, or 0 if it is not known.
+	LastRevision int64 `json:"last,omitempty"`
 }
 
-// TargetList is what this door leads to.
+// TargetList lists the targets that the user may read.
 type TargetList struct {
-	// User is who asks, as Kubernetes knows them; empty on a person's own machine.
+	// User is the Kubernetes user name. It is empty in a local explorer.
 	User    string   `json:"user,omitempty"`
 	Targets []Target `json:"targets"`
 }
@@ -44,28 +44,28 @@ type TargetList struct {
 type Target struct {
 	ID    string `json:"id"`
 	Title string `json:"title"`
-	// Start is the folder that is shown first: "/registry/" for a control plane.
-	Start string `json:"start,omitempty"`
-	// ReadOnly says why nothing can be changed; empty where it can.
+	// StartPrefix is the folder that the page opens first, such as "/registry/" for a control plane.
+	StartPrefix string `json:"start,omitempty"`
+	// ReadOnly is the reason why the target cannot be changed. It is empty if the target is writable.
 	ReadOnly string `json:"readOnly,omitempty"`
-	// Reveals is true where masked values may be shown on request.
-	Reveals bool `json:"reveals"`
-	// Members are told by targets/{target} alone.
+	// CanReveal is true if the user may request the masked values of Secrets.
+	Reveals/*=>CanReveal*/ bool `json:"reveals"`
+	// Members is set only in the response to targets/{target}.
 	Members []Member `json:"members,omitempty"`
 }
 
-// Member is what one member says of itself.
+// Member is the status that one etcd member reports.
 type Member struct {
 	Endpoint string `json:"endpoint"`
 	Version  string `json:"version,omitempty"`
 	Leader   bool   `json:"leader,omitempty"`
 	Learner  bool   `json:"learner,omitempty"`
-	Size     int64  `json:"size,omitempty"` // of its database, in bytes
+	Size     int64  `json:"size,omitempty"` // Size and InUse are database sizes in bytes.
 	InUse    int64  `json:"inUse,omitempty"`
 	Error    string `json:"error,omitempty"`
 }
 
-// LevelLine has one of its fields.
+// LevelLine is one line in the listing of a folder. Exactly one field is set.
 type LevelLine struct {
 	Row   *Row      `json:"row,omitempty"`
 	End   *LevelEnd `json:"end,omitempty"`
@@ -74,26 +74,27 @@ type LevelLine struct {
 
 // Row is a key, or a folder with keys below it. A key "a" and a folder "a/" are two rows.
 type Row struct {
-	Name   string `json:"name"` // behind the level's prefix, without the separator; base64url
+	Name   string `json:"name"` // Name is relative to the level's prefix, has no separator, and is base64url.
 	Folder bool   `json:"folder,omitempty"`
 }
 
-// LevelEnd is how to go on. Revision is a later one than was asked for if that was compacted.
+// LevelEnd is the cursor for the next page. Revision is later than the requested revision if that was compacted.
 type LevelEnd struct {
 	Next     string `json:"next,omitempty"` // base64url; empty at the end of the level
 	Revision int64  `json:"revision"`
 }
 
-// SearchLine tells how far a search has come; the last one has Done.
+// SearchLine reports the progress of a search. The last line has Done set.
 type SearchLine struct {
-	Keys  []string `json:"keys,omitempty"` // new ones, base64url
-	Seen  int      `json:"seen"`           // keys, of all that were read
-	Done  bool     `json:"done,omitempty"`
-	More  bool     `json:"more,omitempty"` // there are more keys than are shown
-	Error *Error   `json:"error,omitempty"`
+	Keys     []string `json:"keys,omitempty"` // Keys are the matches since the previous line, in base64url.
+	KeysSeen int      `json:"seen"`           // KeysSeen is the number of keys scanned so far.
+	Done     bool     `json:"done,omitempty"`
+	More     bool     `json:"more,omitempty"` // More is true if the search stopped at keyspace.MaxMatches.
+	Error    *Error   `json:"error,omitempty"`
 }
 
-// Value is a key as it was at a revision.
+// Value is a key and its value at one revision. Created and Modified are revisions, Writes is etcd's version of the
+// key, and Size is in bytes.
 type Value struct {
 	Key      string `json:"key"`
 	Created  int64  `json:"created"`
@@ -105,25 +106,26 @@ type Value struct {
 	Format     string `json:"format"`
 	APIVersion string `json:"apiVersion,omitempty"`
 	Kind       string `json:"kind,omitempty"`
-	// Text is what a person reads: YAML of a Kubernetes object, or the value itself. Empty for binary ones.
+	// Text is the readable form: the YAML of a Kubernetes object, or the value itself. It is empty for binary values.
 	Text string `json:"text,omitempty"`
-	// Bytes are the stored ones, base64url: absent where they are masked, or above 1 MiB.
+	// Bytes is the stored value in base64url. It is empty if the value is masked or larger than 1 MiB.
 	Bytes string `json:"bytes,omitempty"`
-	// Masked is true where values of Secrets were left out of Text, and Revealed where they are in it.
+	// Masked is true if Secret data was omitted from Text. Revealed is true if Secret data is included.
 	Masked   bool `json:"masked,omitempty"`
 	Revealed bool `json:"revealed,omitempty"`
-	// Note says why it is not shown as a Kubernetes object, where one might expect it.
+	// Note explains why the value is not shown as a Kubernetes object, if the user might expect one.
 	Note string `json:"note,omitempty"`
-	// Refusal says why it cannot be edited, and what to do instead; empty if it can.
-	Refusal string `json:"refusal,omitempty"`
+	// ReadOnlyReason explains why the value cannot be edited, and names the alternative. It is empty if the value is
+	// editable.
+	Refusal/*=>ReadOnlyReason*/ string `json:"refusal,omitempty"`
 }
 
-// History has the values of a key, the last one first.
+// History lists the values of a key, newest first.
 type History struct {
 	Values []Value `json:"values"`
-	// Compacted is true where etcd has forgotten what was before.
+	// Compacted is true if etcd has compacted the older values.
 	Compacted bool `json:"compacted,omitempty"`
-	// More is true where there are older ones than are shown.
+	// More is true if older values exist but were omitted.
 	More bool `json:"more,omitempty"`
 }
 
@@ -131,55 +133,55 @@ type History struct {
 type Change struct {
 	Key      string `json:"key"`
 	Modified int64  `json:"modified"`
-	Created  bool   `json:"created,omitempty"` // there was no such key before
+	Created  bool   `json:"created,omitempty"` // Created is true if the key did not exist before.
 	Deleted  bool   `json:"deleted,omitempty"`
-	// More is how many others were left out since the last one, because they came too fast.
+	// More is the number of changes that the rate limit dropped since the previous Change.
 	More int `json:"more,omitempty"`
 }
 
-// Answering is told when a watch begins, and whenever another member answers.
-type Answering struct {
+// ActiveMember names the member that serves reads. It is sent when a watch starts, and whenever a field changes.
+type ActiveMember struct {
 	Member string `json:"member"`
-	// Away is the last member that did not answer, unless it does again.
-	Away string `json:"away,omitempty"`
+	// Unavailable is the endpoint of the last member that failed to respond. It is cleared when that member recovers.
+	Unavailable string `json:"away,omitempty"`
 }
 
-// Lease ends its keys unless somebody keeps it alive.
+// Lease is an etcd lease with its attached keys.
 type Lease struct {
-	ID      string   `json:"id"`
-	Seconds int64    `json:"seconds"` // left
-	Granted int64    `json:"granted"`
-	Keys    []string `json:"keys"`
-	More    int      `json:"more,omitempty"` // keys than are shown
+	ID             string   `json:"id"`
+	Seconds        int64    `json:"seconds"` // Seconds is the remaining TTL.
+	GrantedSeconds int64    `json:"granted"`
+	Keys           []string `json:"keys"`
+	More           int      `json:"more,omitempty"` // More is the number of keys omitted from Keys.
 }
 
-// Edit is a key with another value, as Text or as Bytes.
+// Edit is a request to write a key. The new value is either Text or Bytes.
 type Edit struct {
 	Key string `json:"key"`
 	// Modified is the revision that was read; 0 for a new key.
 	Modified int64  `json:"modified,omitempty"`
 	Text     string `json:"text,omitempty"`
 	Bytes    string `json:"bytes,omitempty"`
-	// Lease ends a new key; empty if none does.
+	// Lease is the ID of an existing lease to attach a new key to. Empty means none.
 	Lease string `json:"lease,omitempty"`
-	// Seconds is how long a lease lasts that is made for a new key; 0 for none.
+	// Seconds is the TTL of a lease to grant for a new key. Zero means none.
 	Seconds int64 `json:"seconds,omitempty"`
 }
 
-// Preview is what an Edit would change: Before and After are as Value.Text.
+// Preview shows the effect of an Edit. Before and After have the format of Value.Text.
 type Preview struct {
 	Before string `json:"before"`
 	After  string `json:"after"`
 }
 
-// Move gives a key that was read another name, or a copy.
+// Move is a request to rename or copy Key to Name. Modified is the mod revision that was read.
 type Move struct {
 	Key      string `json:"key"`
 	Modified int64  `json:"modified"`
 	Name     string `json:"name"`
 }
 
-// Changed tells the revision from which on a change is seen.
-type Changed struct {
+// WriteResult holds the revision of a successful write.
+type WriteResult struct {
 	Revision int64 `json:"revision"`
 }

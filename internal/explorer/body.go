@@ -10,48 +10,49 @@ import (
 )
 
 const (
-	// maxBody is more than an edit of the largest value that is shown.
-	maxBody = 4 * maxShown
-	// maxOutline is several times the outline of an Edit with all fields.
-	maxOutline = 1 << 10
+	// maxBodyBytes is large enough for an edit of the largest displayed value.
+	maxBodyBytes = 4 * maxDisplayBytes
+	// maxOutlineBytes is several times the size of the jsonOutline of an Edit with all fields set.
+	maxOutlineBytes = 1 << 10
 )
 
-// body reads what a request brings.
-func (c *call) body(into any) error {
-	text, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, maxBody))
-	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return Refuse(Refused, "The request is too large: the explorer's limit is %d MiB.", maxBody>>20)
+// decodeBody decodes the JSON request body into dst.
+func (c *call) decodeBody(dst any) error {
+	text, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, maxBodyBytes))
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		return Refuse(Refused, "The request is too large: the explorer's limit is %d MiB.", maxBodyBytes>>20)
 	}
 	if err == nil {
-		err = unmarshal(text, into)
+		err = unmarshalStrict(text, dst)
 	}
 	if err != nil {
-		return Refuse(Invalid, "The request cannot be read: %v.", err)
+		return Refuse(CodeInvalid, "The request cannot be read: %v.", err)
 	}
 	return nil
 }
 
-// unmarshal checks the outline first, because json's errors quote field names and numbers in full.
-func unmarshal(text []byte, into any) error {
-	if !utf8.Valid(text) { // json would replace each invalid byte with three
+// unmarshalStrict decodes JSON and rejects unknown fields. It checks the outline first, because the errors of
+// encoding/json quote field names and numbers in full.
+func unmarshalStrict(text []byte, dst any) error {
+	if !utf8.Valid(text) { // encoding/json would replace each invalid byte with three bytes.
 		return errors.New("it is not valid UTF-8")
 	}
-	short := outline(text)
-	if len(short) > maxOutline {
+	stripped := jsonOutline(text)
+	if len(stripped) > maxOutlineBytes {
 		return errors.New("its field names and numbers are too long")
 	}
-	strict := json.NewDecoder(bytes.NewReader(short))
-	strict.DisallowUnknownFields()
-	if err := strict.Decode(into); err != nil {
+	decoder := json.NewDecoder(bytes.NewReader(stripped))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(dst); err != nil {
 		return err
 	}
-	return json.Unmarshal(text, into)
+	return json.Unmarshal(text, dst)
 }
 
-// outline is JSON with the string values of its fields emptied. It stops once it exceeds maxOutline.
-func outline(text []byte) (short []byte) {
+// jsonOutline returns text with the string values of its fields emptied. It stops once the result exceeds maxOutlineBytes.
+func jsonOutline(text []byte) (stripped []byte) {
 	var inString, escaped, isValue bool
-	for i := 0; i < len(text) && len(short) <= maxOutline; i++ {
+	for i := 0; i < len(text) && len(stripped) <= maxOutlineBytes; i++ {
 		c, wasInString := text[i], inString
 		switch {
 		case escaped:
@@ -64,8 +65,8 @@ func outline(text []byte) (short []byte) {
 			isValue = c == ':'
 		}
 		if !isValue || !wasInString || !inString {
-			short = append(short, c)
+			stripped = append(stripped, c)
 		}
 	}
-	return short
+	return stripped
 }

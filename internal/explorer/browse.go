@@ -10,85 +10,85 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// target tells how its members are.
-func (c *call) target() error {
-	told := c.place.Target
+// serveTarget responds with the target and the status of its members.
+func (c *call) serveTarget() error {
+	target := c.resolved.Target
 	for _, m := range c.Members(c.r.Context()) {
 		member := Member{Endpoint: m.Endpoint, Version: bounds.Text(m.Version), Leader: m.Leader, Learner: m.Learner, Size: m.Size, InUse: m.Use}
 		if m.Err != nil {
-			member.Error = errorOf(m.Err).Message
+			member.Error = toAPIError(m.Err).Message
 		}
-		told.Members = append(told.Members, member)
+		target.Members = append(target.Members, member)
 	}
-	send(c.w, http.StatusOK, told)
+	sendJSON(c.w, http.StatusOK, target)
 	return nil
 }
 
-// level shows some rows of a folder, each as soon as it is found.
-func (c *call) level() error {
+// serveLevel streams one page of a folder's rows. It sends each row as soon as it is found.
+func (c *call) serveLevel() error {
 	p := c.params()
-	page := keyspace.Page{Prefix: p.text("prefix"), From: p.text("from"), Revision: p.number("revision"), Limit: rows}
-	if limit := p.number("limit"); limit > 0 && limit < rows {
+	page := keyspace.Page{Prefix: p.decoded("prefix"), From: p.decoded("from"), Revision: p.number("revision"), Limit: maxRowsPerPage}
+	if limit := p.number("limit"); limit > 0 && limit < maxRowsPerPage {
 		page.Limit = int(limit)
 	}
 	if p.err != nil {
 		return p.err
 	}
 	if page.From != "" && !strings.HasPrefix(page.From, page.Prefix) {
-		return Refuse(Invalid, "The key in from must start with the prefix.")
+		return Refuse(CodeInvalid, "The key in from must start with the prefix.")
 	}
 	c.audit("list", page.Prefix)
-	var err, bad error
-	shown, isLate := 0, false
-	look := func() {
-		ctx, cancel := context.WithTimeout(c.r.Context(), levelTime)
+	var err, writeErr error
+	sentRows, timedOut := 0, false
+	listRows := func() {
+		ctx, cancel := context.WithTimeout(c.r.Context(), levelTimeout)
 		defer cancel()
 		page, err = c.Level(ctx, page, func(r keyspace.Row) {
-			if bad != nil {
+			if writeErr != nil {
 				return
 			}
-			if bad = c.line(LevelLine{Row: &Row{Name: encode(r.Name), Folder: r.Folder}}); bad != nil {
+			if writeErr = c.sendLine(LevelLine{Row: &Row{Name: encodeBase64(r.Name), Folder: r.Folder}}); writeErr != nil {
 				cancel()
 			}
-			shown++
+			sentRows++
 		})
-		isLate = err != nil && ctx.Err() != nil && c.r.Context().Err() == nil
+		timedOut = err != nil && ctx.Err() != nil && c.r.Context().Err() == nil
 	}
-	if look(); isLate && shown == 0 {
-		look() // a member that hangs has taken all the time: another one is asked now
+	if listRows(); timedOut && sentRows == 0 {
+		listRows() // A hung member used up the timeout. The retry goes to another member.
 	}
-	// Out of time, the page can go on from where this has come.
-	if err != nil && (shown == 0 || !isLate) {
+	// A timeout after some rows is not an error: the browser continues from the cursor.
+	if err != nil && (sentRows == 0 || !timedOut) {
 		return err
 	}
-	return c.line(LevelLine{End: &LevelEnd{Next: encode(page.From), Revision: page.Revision}})
+	return c.sendLine(LevelLine{End: &LevelEnd{Next: encodeBase64(page.From), Revision: page.Revision}})
 }
 
-// search looks for a text in all keys below a prefix, until the page no longer wants to know.
-func (c *call) search() error {
+// serveSearch streams the keys under a prefix that contain a substring. It stops when the browser cancels the request.
+func (c *call) serveSearch() error {
 	p := c.params()
-	prefix, text := p.text("prefix"), p.text("text")
+	prefix, text := p.decoded("prefix"), p.decoded("text")
 	if p.err != nil {
 		return p.err
 	}
-	ctx, end := c.limits.onlySearch(c.r.Context(), c.visitor.Name())
-	defer end()
-	leave, err := c.limits.enter("searches", c.place.ID, maxSearches)
+	ctx, finishSearch := c.limits.startSearch(c.r.Context(), c.user.Name())
+	defer finishSearch()
+	release, err := c.limits.acquire("searches", c.resolved.ID, maxSearches)
 	if err != nil {
 		return err
 	}
-	defer leave()
+	defer release()
 	c.audit("search", prefix)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	line, shown := SearchLine{}, 0
-	err = c.Search(ctx, prefix, text, func(found keyspace.Found) {
-		line = SearchLine{Seen: found.Seen}
-		for _, key := range found.Keys {
-			line.Keys = append(line.Keys, encode(key))
+	line, matchCount := SearchLine{}, 0
+	err = c.Search(ctx, prefix, text, func(progress keyspace.SearchProgress) {
+		line = SearchLine{KeysSeen: progress.Scanned}
+		for _, key := range progress.Keys {
+			line.Keys = append(line.Keys, encodeBase64(key))
 		}
-		shown += len(found.Keys)
-		if err := c.line(line); err != nil {
+		matchCount += len(progress.Keys)
+		if err := c.sendLine(line); err != nil {
 			cancel(err)
 		}
 	})
@@ -98,35 +98,35 @@ func (c *call) search() error {
 	if err != nil {
 		return err
 	}
-	return c.line(SearchLine{Seen: line.Seen, Done: true, More: shown == keyspace.MaxFound})
+	return c.sendLine(SearchLine{KeysSeen: line.KeysSeen, Done: true, More: matchCount == keyspace.MaxMatches})
 }
 
-// What is shown of leases: there may be any number, with any number of keys.
+// These limits truncate the list of leases, because etcd limits neither the leases nor their keys.
 const (
 	maxLeases    = 1000
 	maxLeaseKeys = 100
 )
 
-func (c *call) leases() error {
+func (c *call) serveLeases() error {
 	c.audit("list", "leases")
-	all, err := c.Leases(c.r.Context())
+	ids, err := c.Leases(c.r.Context())
 	if err != nil {
 		return err
 	}
-	c.lines()
-	for _, id := range all[:min(len(all), maxLeases)] {
+	c.startStream()
+	for _, id := range ids[:min(len(ids), maxLeases)] {
 		lease, err := c.Lease(c.r.Context(), id)
 		if errors.Is(err, keyspace.ErrNoLease) {
-			continue // it has ended meanwhile
+			continue // The lease expired or was revoked after it was listed.
 		}
 		if err != nil {
 			return err
 		}
-		line := Lease{ID: leaseID(id), Seconds: lease.Seconds, Granted: lease.Granted, Keys: []string{}, More: max(0, len(lease.Keys)-maxLeaseKeys)}
+		line := Lease{ID: formatLeaseID(id), Seconds: lease.TTL, GrantedSeconds: lease.GrantedTTL, Keys: []string{}, More: max(0, len(lease.Keys)-maxLeaseKeys)}
 		for _, key := range lease.Keys[:len(lease.Keys)-line.More] {
-			line.Keys = append(line.Keys, encode(key))
+			line.Keys = append(line.Keys, encodeBase64(key))
 		}
-		if err := c.line(line); err != nil {
+		if err := c.sendLine(line); err != nil {
 			return err
 		}
 	}

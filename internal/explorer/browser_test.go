@@ -21,28 +21,28 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
-// browser is a person at a door on their own machine.
+// browser is an HTTP client of a LocalServer, with a cookie jar.
 type browser struct {
 	*testing.T
 	*http.Client
-	door *Local
-	base string // URL without a path
-	log  *logged
+	server  *Local
+	baseURL string // URL without a path
+	log     *logBuffer
 }
 
-// logged is what the server says of its visitors.
-type logged struct {
+// logBuffer collects the server's log. It is safe for concurrent use.
+type logBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (l *logged) Write(line []byte) (int, error) {
+func (l *logBuffer) Write(line []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.Write(line)
 }
 
-func (l *logged) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.String()
@@ -55,69 +55,69 @@ func listen(t *testing.T) net.Listener {
 	return listener
 }
 
-// serve runs a door until the test ends. Nobody has opened it yet.
-func serve(t *testing.T, door *Local) *browser {
+// startServer runs server until the test finishes. The returned browser has not signed in yet.
+func startServer(t *testing.T, server *Local) *browser {
 	t.Helper()
-	if door.Listener == nil {
-		door.Listener = listen(t)
+	if server.Listener == nil {
+		server.Listener = listen(t)
 	}
-	log := &logged{}
-	door.Log = slog.New(slog.NewTextHandler(log, nil))
+	log := &logBuffer{}
+	server.Log = slog.New(slog.NewTextHandler(log, nil))
 	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- door.Serve(ctx) }()
+	serveErr := make(chan error, 1)
+	go func() { serveErr <- server.Serve(ctx) }()
 	t.Cleanup(func() {
 		cancel()
-		if err := <-ended; err != nil {
+		if err := <-serveErr; err != nil {
 			t.Error(err)
 		}
 	})
 	jar, err := cookiejar.New(nil)
 	must(t, err)
-	return &browser{t, &http.Client{Jar: jar}, door, "http://" + door.Listener.Addr().String(), log}
+	return &browser{t, &http.Client{Jar: jar}, server, "http://" + server.Listener.Addr().String(), log}
 }
 
-// open is serve, and a visitor who has used the link.
-func open(t *testing.T, door *Local) *browser {
+// startAndSignIn runs server and returns a browser that has opened the sign-in link.
+func startAndSignIn(t *testing.T, server *Local) *browser {
 	t.Helper()
-	b := serve(t, door)
-	if status, text := b.ask("GET", b.link(), nil); status != http.StatusOK {
+	b := startServer(t, server)
+	if status, text := b.fetch("GET", b.signInPath(), nil); status != http.StatusOK {
 		t.Fatalf("the link: %d\n%s", status, text)
 	}
 	return b
 }
 
-// link is the path that opens the door.
-func (b *browser) link() string { return strings.TrimPrefix(b.door.URL(), b.base) }
+// signInPath returns the path and query of the single-use link.
+func (b *browser) signInPath() string { return strings.TrimPrefix(b.server.URL(), b.baseURL) }
 
-// browse runs an etcd of one member, and has a visitor at its door.
-func browse(t *testing.T) (*browser, *clientv3.Client) {
+// startExplorer runs a single-member etcd and an explorer for it, and returns a signed-in browser.
+func startExplorer(t *testing.T) (*browser, *clientv3.Client) {
 	t.Helper()
-	place, etcd, _ := cluster(t, "a")
-	return open(t, &Local{Places: []Place{place}}), etcd
+	target, etcd, _ := startCluster(t, "a")
+	return startAndSignIn(t, &Local{Places: []Place{target}}), etcd
 }
 
-// ask sends a request and gives its answer. Headers are written as "Name: value".
-func (b *browser) ask(method, path string, body any, headers ...string) (status int, text string) {
+// fetch sends a request and returns the status and body of the response. Headers have the form "Name: value".
+func (b *browser) fetch(method, path string, body any, headers ...string) (status int, text string) {
 	b.Helper()
-	answer := b.begin(method, path, body, headers...)
-	defer func() { _ = answer.Body.Close() }()
-	all, err := io.ReadAll(answer.Body)
+	resp := b.sendRequest(method, path, body, headers...)
+	defer func() { _ = resp.Body.Close() }()
+	content, err := io.ReadAll(resp.Body)
 	if err != nil {
 		b.Fatalf("%s %s: %v", method, path, err)
 	}
-	return answer.StatusCode, string(all)
+	return resp.StatusCode, string(content)
 }
 
-func (b *browser) begin(method, path string, body any, headers ...string) *http.Response {
+func (b *browser) sendRequest(method, path string, body any, headers ...string) *http.Response {
 	b.Helper()
-	var sent io.Reader
+	var bodyReader io.Reader
 	if body != nil {
 		text, err := json.Marshal(body)
 		must(b.T, err)
-		sent = bytes.NewReader(text)
+		bodyReader = bytes.NewReader(text)
 	}
-	request, err := http.NewRequestWithContext(b.Context(), method, b.base+path, sent)
+	request, err := http.NewRequestWithContext(b.Context(), method, b.baseURL+path, bodyReader)
 	must(b.T, err)
 	for _, header := range headers {
 		name, value, _ := strings.Cut(header, ": ")
@@ -126,90 +126,91 @@ func (b *browser) begin(method, path string, body any, headers ...string) *http.
 			request.Host = value
 		}
 	}
-	answer, err := b.Do(request)
+	resp, err := b.Do(request)
 	if err != nil {
 		b.Fatalf("%s %s: %v", method, path, err)
 	}
-	return answer
+	return resp
 }
 
-// watch gives the lines of a watch, which lasts until the test ends.
+// watch opens a watch until the test finishes, and returns a scanner of its lines.
 func (b *browser) watch(pairs ...string) *bufio.Scanner {
 	b.Helper()
-	answer := b.begin("GET", at("watch", pairs...), nil)
-	b.Cleanup(func() { _ = answer.Body.Close() })
-	return bufio.NewScanner(answer.Body)
+	resp := b.sendRequest("GET", apiPath("watch", pairs...), nil)
+	b.Cleanup(func() { _ = resp.Body.Close() })
+	return bufio.NewScanner(resp.Body)
 }
 
-// get asks for something of the target "etcd". Pairs are names and values of the query; those of keys and
-// texts are written as they are.
-func get[T any](b *browser, what string, pairs ...string) T {
+// getJSON requests an API endpoint of the target "etcd" and decodes the response. See apiPath for pairs.
+func getJSON[T any](b *browser, endpoint string, pairs ...string) T {
 	b.Helper()
-	status, text := b.ask("GET", at(what, pairs...), nil)
-	return decoded[T](b, status, text)
+	status, text := b.fetch("GET", apiPath(endpoint, pairs...), nil)
+	return mustDecode[T](b, status, text)
 }
 
-func decoded[T any](b *browser, status int, text string) T {
+func mustDecode[T any](b *browser, status int, text string) T {
 	b.Helper()
-	var into T
+	var result T
 	if status != http.StatusOK {
 		b.Fatalf("%d: %.500s", status, text)
 	}
-	if err := json.Unmarshal([]byte(text), &into); err != nil {
+	if err := json.Unmarshal([]byte(text), &result); err != nil {
 		b.Fatalf("%v: %.500s", err, text)
 	}
-	return into
+	return result
 }
 
-func at(what string, pairs ...string) string {
+// apiPath returns the path of an API endpoint of the target "etcd". The pairs are names and values of query
+// parameters. It encodes keys and search texts as base64url.
+func apiPath(endpoint string, pairs ...string) string {
 	query := url.Values{}
 	for i := 0; i < len(pairs); i += 2 {
 		name, value := pairs[i], pairs[i+1]
 		if name == "key" || name == "prefix" || name == "text" || name == "from" {
-			value = encode(value)
+			value = encodeBase64(value)
 		}
 		query.Set(name, value)
 	}
-	return "/api/v1/targets/etcd/" + what + "?" + query.Encode()
+	return "/api/v1/targets/etcd/" + endpoint + "?" + query.Encode()
 }
 
-// linesOf are all lines of an answer.
-func linesOf[T any](b *browser, what string, pairs ...string) []T {
+// getLines is like getJSON for a newline-delimited response.
+func getLines[T any](b *browser, endpoint string, pairs ...string) []T {
 	b.Helper()
-	status, text := b.ask("GET", at(what, pairs...), nil)
+	status, text := b.fetch("GET", apiPath(endpoint, pairs...), nil)
 	if status != http.StatusOK {
-		b.Fatalf("%s: %d: %.500s", what, status, text)
+		b.Fatalf("%s: %d: %.500s", endpoint, status, text)
 	}
-	var all []T
+	var lines []T
 	for line := range strings.Lines(text) {
-		all = append(all, decoded[T](b, status, line))
+		lines = append(lines, mustDecode[T](b, status, line))
 	}
-	return all
+	return lines
 }
 
-// change sends a request that must change a key.
-func (b *browser) change(method, what string, body any) {
+// mustWrite sends a write request that must succeed.
+func (b *browser) mustWrite(method, endpoint string, body any) {
 	b.Helper()
-	status, text := b.ask(method, at(what), body)
-	decoded[Changed](b, status, text)
+	status, text := b.fetch(method, apiPath(endpoint), body)
+	mustDecode[WriteResult](b, status, text)
 }
 
-// refused is the Error of a request that must fail.
-func (b *browser) refused(method, path string, body any) Error {
+// requireError sends a request that must fail, and returns its Error.
+func (b *browser) requireError(method, path string, body any) Error {
 	b.Helper()
-	status, text := b.ask(method, path, body)
+	status, text := b.fetch(method, path, body)
 	if status < 400 {
-		b.Fatalf("%s %s is not refused: %d %.500s", method, path, status, text)
+		b.Fatalf("%s %s succeeded, want an error: %d %.500s", method, path, status, text)
 	}
-	refused := decoded[Error](b, http.StatusOK, text)
-	if statusOf[refused.Code] != status {
-		b.Errorf("%s comes with the status %d", refused.Code, status)
+	apiErr := mustDecode[Error](b, http.StatusOK, text)
+	if httpStatusByCode[apiErr.Code] != status {
+		b.Errorf("%s comes with the status %d", apiErr.Code, status)
 	}
-	return refused
+	return apiErr
 }
 
-// cluster runs etcd, and is the place "etcd" there.
-func cluster(t *testing.T, names ...string) (Place, *clientv3.Client, []*realetcd.Member) {
+// startCluster runs an etcd cluster and returns it as the target "etcd".
+func startCluster(t *testing.T, names ...string) (Place, *clientv3.Client, []*realetcd.Member) {
 	t.Helper()
 	members := realetcd.Cluster(t, names...)
 	var endpoints []string
@@ -219,10 +220,10 @@ func cluster(t *testing.T, names ...string) (Place, *clientv3.Client, []*realetc
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: endpoints})
 	must(t, err)
 	t.Cleanup(func() { _ = etcd.Close() })
-	return placeAt(keyspace.Target{Endpoints: endpoints}), etcd, members
+	return newTestTarget(keyspace.Target{Endpoints: endpoints}), etcd, members
 }
 
-func placeAt(target keyspace.Target) Place {
+func newTestTarget(target keyspace.Target) Place {
 	return Place{
 		Target:  Target{ID: "etcd", Title: "etcd", Reveals: true},
 		Connect: func(ctx context.Context) (*keyspace.Client, error) { return keyspace.Open(ctx, target) },
@@ -231,11 +232,11 @@ func placeAt(target keyspace.Target) Place {
 
 func putKey(t *testing.T, etcd *clientv3.Client, key, value string) int64 {
 	t.Helper()
-	answer, err := etcd.Put(t.Context(), key, value)
+	resp, err := etcd.Put(t.Context(), key, value)
 	if err != nil {
 		t.Fatalf("write %.60q: %v", key, err)
 	}
-	return answer.Header.Revision
+	return resp.Header.Revision
 }
 
 func must(t *testing.T, err error) {

@@ -13,221 +13,222 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// call is one request to a target.
+// call holds the state of one API request to a target.
 type call struct {
 	*Server
 	*connection
-	w       http.ResponseWriter
-	r       *http.Request
-	visitor Visitor
-	place   Place
-	began   bool // with lines
+	w         http.ResponseWriter
+	r         *http.Request
+	user      User
+	resolved  Place
+	streaming bool // streaming is true once a newline-delimited JSON response has started.
 }
 
-func (s *Server) api() http.Handler {
+func (s *Server) newAPIHandler() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /api/v1/targets", s.targets)
-	for _, of := range []struct {
+	mux.HandleFunc("GET /api/v1/targets", s.serveTargets)
+	for _, route := range []struct {
 		method, path string
-		right        Right
-		answer       func(*call) error
+		permission   Permission
+		handler      func(*call) error
 	}{
-		{"GET", "", Read, (*call).target},
-		{"GET", "/level", Read, (*call).level},
-		{"GET", "/search", Read, (*call).search},
-		{"GET", "/value", Read, (*call).value},
-		{"GET", "/download", Read, (*call).download},
-		{"GET", "/history", Read, (*call).history},
-		{"GET", "/watch", Read, (*call).watch},
-		{"GET", "/leases", Read, (*call).leases},
-		{"POST", "/preview", Read, (*call).preview},
-		{"POST", "/value", Update, (*call).create},
-		{"PUT", "/value", Update, (*call).put},
-		{"DELETE", "/value", Delete, (*call).remove},
-		{"POST", "/copy", Update, (*call).copy},
-		{"POST", "/rename", Update, (*call).rename},
+		{"GET", "", PermissionRead, (*call).serveTarget},
+		{"GET", "/level", PermissionRead, (*call).serveLevel},
+		{"GET", "/search", PermissionRead, (*call).serveSearch},
+		{"GET", "/value", PermissionRead, (*call).serveValue},
+		{"GET", "/download", PermissionRead, (*call).serveDownload},
+		{"GET", "/history", PermissionRead, (*call).serveHistory},
+		{"GET", "/watch", PermissionRead, (*call).serveWatch},
+		{"GET", "/leases", PermissionRead, (*call).serveLeases},
+		{"POST", "/preview", PermissionRead, (*call).servePreview},
+		{"POST", "/value", PermissionUpdate, (*call).serveCreate},
+		{"PUT", "/value", PermissionUpdate, (*call).serveUpdate},
+		{"DELETE", "/value", PermissionDelete, (*call).serveDelete},
+		{"POST", "/copy", PermissionUpdate, (*call).serveCopy},
+		{"POST", "/rename", PermissionUpdate, (*call).serveRename},
 	} {
-		mux.HandleFunc(of.method+" /api/v1/targets/{target}"+of.path, s.at(of.right, of.answer))
+		mux.HandleFunc(route.method+" /api/v1/targets/{target}"+route.path, s.withTarget(route.permission, route.handler))
 	}
 	return mux
 }
 
-// targets shows where this visitor may go.
-func (s *Server) targets(w http.ResponseWriter, r *http.Request) {
-	visitor, err := s.Authenticate(r)
+// serveTargets responds with the targets that the user may read.
+func (s *Server) serveTargets(w http.ResponseWriter, r *http.Request) {
+	user, err := s.Authenticate(r)
 	if err != nil {
-		fail(w, err)
+		sendError(w, err)
 		return
 	}
-	places, err := visitor.Places(r.Context())
+	targets, err := user.ListTargets(r.Context())
 	if err != nil {
-		fail(w, err)
+		sendError(w, err)
 		return
 	}
-	list := TargetList{User: visitor.Name(), Targets: []Target{}}
-	for _, place := range places {
-		list.Targets = append(list.Targets, place.Target)
+	list := TargetList{User: user.Name(), Targets: []Target{}}
+	for _, target := range targets {
+		list.Targets = append(list.Targets, target.Target)
 	}
-	send(w, http.StatusOK, list)
+	sendJSON(w, http.StatusOK, list)
 }
 
-// at connects a request to its target, for a visitor who has that right there.
-func (s *Server) at(right Right, answer func(*call) error) http.HandlerFunc {
+// withTarget wraps handler: it checks that the user has the permission on the requested target, and connects to the target.
+func (s *Server) withTarget(permission Permission, handler func(*call) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		c := &call{Server: s, w: w, r: r}
-		release, err := c.connect(right)
+		release, err := c.authorizeAndConnect(permission)
 		if err != nil {
-			fail(w, err)
+			sendError(w, err)
 			return
 		}
-		isGood := false
-		defer func() { release(isGood) }()
-		isGood = c.answer(answer)
+		reusable := false
+		defer func() { release(reusable) }()
+		reusable = c.runHandler(handler)
 	}
 }
 
-func (c *call) connect(right Right) (release func(isGood bool), err error) {
-	if c.visitor, err = c.Authenticate(c.r); err != nil {
+func (c *call) authorizeAndConnect(permission Permission) (release func(reusable bool), err error) {
+	if c.user, err = c.Authenticate(c.r); err != nil {
 		return nil, err
 	}
-	if c.place, err = c.visitor.Place(c.r.Context(), c.r.PathValue("target"), right); err != nil {
-		c.Log.Info("explorer", "user", c.visitor.Name(), "target", fmt.Sprintf("%.300q", c.r.PathValue("target")), "verb", c.r.Method, "path", fmt.Sprintf("%.300q", c.r.URL.Path), "refused", err)
+	if c.resolved, err = c.user.ResolveTarget(c.r.Context(), c.r.PathValue("target"), permission); err != nil {
+		c.Log.Info("explorer", "user", c.user.Name(), "target", fmt.Sprintf("%.300q", c.r.PathValue("target")),
+			"verb", c.r.Method, "path", fmt.Sprintf("%.300q", c.r.URL.Path), "refused", err)
 		return nil, err
 	}
-	c.connection, release, err = c.connections.use(c.r.Context(), c.place)
+	c.connection, release, err = c.connections.acquire(c.r.Context(), c.resolved)
 	return release, err
 }
 
-// answer reports whether the connection is still of use.
-func (c *call) answer(answer func(*call) error) (isGood bool) {
+// runHandler runs handler and sends its error, if any. It reports whether the etcd connection can be reused.
+func (c *call) runHandler(handler func(*call) error) (reusable bool) {
 	ctx, cancel := context.WithCancelCause(c.r.Context())
 	defer cancel(nil)
 	c.r = c.r.WithContext(ctx)
 	if c.Shared {
-		defer c.meter(cancel)()
+		defer c.startMetering(cancel)()
 	}
-	go c.review(ctx, cancel)
-	err := answer(c)
+	go c.reauthorizeLoop(ctx, cancel)
+	err := handler(c)
 	if err == nil {
 		return true
 	}
 	if conflict, ok := errors.AsType[*keyspace.Conflict](err); ok {
-		err = c.conflict(conflict)
+		err = c.newConflictError(conflict)
 	}
-	if !errors.Is(err, keyspace.ErrUnclear) {
-		err = cmp.Or(c.endedBy(), err)
+	if !errors.Is(err, keyspace.ErrOutcomeUnknown) {
+		err = cmp.Or(c.cancelCause(), err)
 	}
-	// Whoever closes a page says nothing of etcd.
-	isGood = ctx.Err() != nil || errorOf(err).Code != Unavailable
-	c.fail(err)
-	return isGood
+	// A canceled request, such as from a closed tab, does not mean that etcd is unavailable.
+	reusable = ctx.Err() != nil || toAPIError(err).Code != Unavailable
+	c.sendError(err)
+	return reusable
 }
 
-// reviewInterval is how often a request that lasts is reviewed.
-const reviewInterval = 4 * time.Second
+// reauthorizeInterval is the time between authorization checks of a long-running request.
+const reauthorizeInterval = 4 * time.Second
 
-// review ends a request whose visitor has lost the right to read, or is no longer known. To the door, whoever looks on
-// still asks.
-func (c *call) review(ctx context.Context, end context.CancelCauseFunc) {
-	tick := time.NewTicker(reviewInterval)
-	defer tick.Stop()
+// reauthorizeLoop cancels the request when its user is no longer authenticated or loses read permission. Each check
+// also resets the idle timer of a LocalServer, so an open watch counts as activity.
+func (c *call) reauthorizeLoop(ctx context.Context, cancel context.CancelCauseFunc) {
+	ticker := time.NewTicker(reauthorizeInterval)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-ticker.C:
 		}
-		visitor, err := c.Authenticate(c.r)
+		user, err := c.Authenticate(c.r)
 		if err == nil {
-			_, err = visitor.Place(ctx, c.place.ID, Read)
+			_, err = user.ResolveTarget(ctx, c.resolved.ID, PermissionRead)
 		}
-		if refused, ok := errors.AsType[*Error](err); ok && refused.Code != Unavailable {
-			end(refused)
+		if apiErr, ok := errors.AsType[*Error](err); ok && apiErr.Code != Unavailable {
+			cancel(apiErr)
 			return
 		}
 	}
 }
 
-// endedBy says why a request was ended from here; nil if it was not.
-func (c *call) endedBy() error {
-	if refused, ok := errors.AsType[*Error](cmp.Or(context.Cause(c.lifetime), context.Cause(c.r.Context()))); ok {
-		return refused
+// cancelCause returns the *Error with which the server canceled the request, or nil if the server did not cancel it.
+func (c *call) cancelCause() error {
+	if apiErr, ok := errors.AsType[*Error](cmp.Or(context.Cause(c.lifetime), context.Cause(c.r.Context()))); ok {
+		return apiErr
 	}
 	return nil
 }
 
-// may asks for another right at the same target.
-func (c *call) may(right Right) error {
-	_, err := c.visitor.Place(c.r.Context(), c.place.ID, right)
+// authorize checks an additional permission on the request's target.
+func (c *call) authorize(permission Permission) error {
+	_, err := c.user.ResolveTarget(c.r.Context(), c.resolved.ID, permission)
 	return err
 }
 
-// audit says in the log who does what. Values are never told. Who only reads what anybody sees is of no
-// interest to a person who is alone.
+// audit logs the user, verb and key, but never a value. Ordinary reads are logged at debug level, because they are of
+// no interest to the single user of a local explorer.
 func (c *call) audit(verb, key string) {
 	level := slog.LevelInfo
 	switch verb {
 	case "get", "search", "history", "list", "watch":
 		level = slog.LevelDebug
 	}
-	c.Log.Log(c.r.Context(), level, "explorer", "user", c.visitor.Name(), "target", c.place.ID, "verb", verb, "key", fmt.Sprintf("%.300q", key))
+	c.Log.Log(c.r.Context(), level, "explorer", "user", c.user.Name(), "target", c.resolved.ID, "verb", verb, "key", fmt.Sprintf("%.300q", key))
 }
 
-// send writes an answer, however slowly it is read, but not for ever.
-func send(w http.ResponseWriter, status int, answer any) {
-	text, err := json.Marshal(answer)
+// sendJSON writes body as a JSON response. A slow reader has writeTimeout to receive it.
+func sendJSON(w http.ResponseWriter, status int, body any) {
+	text, err := json.Marshal(body)
 	if err != nil {
 		status, text = http.StatusInternalServerError, []byte(`{"code":"invalid","message":"The response cannot be encoded as JSON."}`)
 	}
-	write(w, status, text)
+	sendRawJSON(w, status, text)
 }
 
-func write(w http.ResponseWriter, status int, text []byte) {
+func sendRawJSON(w http.ResponseWriter, status int, text []byte) {
 	w.Header().Set("Content-Type", "application/json")
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout))
 	w.WriteHeader(status)
 	_, _ = w.Write(text)
 }
 
-func fail(w http.ResponseWriter, err error) {
-	e := errorOf(err)
-	send(w, statusOf[e.Code], e)
+func sendError(w http.ResponseWriter, err error) {
+	e := toAPIError(err)
+	sendJSON(w, httpStatusByCode[e.Code], e)
 }
 
-// fail ends an answer, also one that has begun.
-func (c *call) fail(err error) {
-	if c.began {
-		_ = c.line(struct {
+// sendError sends err as the response, or as the last line if streaming has started.
+func (c *call) sendError(err error) {
+	if c.streaming {
+		_ = c.sendLine(struct {
 			Error *Error `json:"error"`
-		}{errorOf(err)})
+		}{toAPIError(err)})
 		return
 	}
-	fail(c.w, err)
+	sendError(c.w, err)
 }
 
-// lines begins an answer that has any number of them.
-func (c *call) lines() {
-	if !c.began {
-		c.began = true
+// startStream starts a newline-delimited JSON response. It is idempotent.
+func (c *call) startStream() {
+	if !c.streaming {
+		c.streaming = true
 		c.w.Header().Set("Content-Type", "application/x-ndjson")
 	}
 }
 
-// line writes one line of an answer at once.
-func (c *call) line(line any) error {
-	c.lines()
+// sendLine writes and flushes one line of a streamed response.
+func (c *call) sendLine(line any) error {
+	c.startStream()
 	text, err := json.Marshal(line)
 	if err != nil {
 		return err
 	}
-	return c.flush(append(text, '\n'))
+	return c.writeAndFlush(append(text, '\n'))
 }
 
-func (c *call) flush(text []byte) error {
-	out := http.NewResponseController(c.w)
-	_ = out.SetWriteDeadline(time.Now().Add(writeTimeout))
+func (c *call) writeAndFlush(text []byte) error {
+	controller := http.NewResponseController(c.w)
+	_ = controller.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if _, err := c.w.Write(text); err != nil {
 		return err
 	}
-	return out.Flush()
+	return controller.Flush()
 }

@@ -12,126 +12,131 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// connections are those to targets: made at the first request, kept while they are of use.
-type connections struct {
-	log      *slog.Logger
-	metered  bool // see memory.go
-	shedding singleflight.Group
+// connectionPool holds the connections to targets. A connection is opened by the first request, and reused until it
+// fails or is idle.
+type connectionPool struct {
+	log       *slog.Logger
+	metered   bool // metered enables load shedding; see memory.go.
+	shedGroup singleflight.Group
 
-	mu   sync.Mutex
-	all  map[string]*connection // for new requests
-	open map[*connection]bool   // also dropped ones that are still used
+	mu       sync.Mutex
+	byTarget map[string]*connection // byTarget holds the connections that new requests use.
+	open     map[*connection]bool   // open also includes dropped connections that are still in use.
 }
 
-// connection is used by some requests. Once it is dropped, the last one closes it.
+// connection is a reference-counted client of one target. Once it is dropped, the last request that uses it closes it.
 type connection struct {
 	*keyspace.Client
-	id, way string              // of its Place
-	reading *semaphore.Weighted // has room for maxRead values
-	ready   chan struct{}
-	err     error
-	users   int
-	dropped bool
-	last    time.Time
-	traffic traffic
-	// lifetime ends when it is closed, or before that to free memory.
+	targetID, configKey string              // Both are copied from the ResolvedTarget.
+	readSlots           *semaphore.Weighted // readSlots enforces maxConcurrentReads.
+	ready               chan struct{}
+	err                 error
+	refCount            int
+	dropped             bool
+	lastUsed            time.Time
+	traffic             trafficCounter
+	// lifetime is canceled when the connection is closed, or earlier by load shedding.
 	lifetime context.Context
-	end      context.CancelCauseFunc
+	cancel   context.CancelCauseFunc
 	closed   chan struct{}
 }
 
 const (
-	// unusedFor is how long a connection stays that nobody needs.
-	unusedFor = 5 * time.Minute
-	// connectTimeout is how long connecting may take: etcd's members are asked how they are, perhaps through a port-forward.
+	// connectionIdleTimeout is how long an unused connection is kept.
+	connectionIdleTimeout = 5 * time.Minute
+	// connectTimeout includes a status request to each member, possibly through a port-forward.
 	connectTimeout = 15 * time.Second
 )
 
-// use gives the connection to a place. Who has used it says whether it is of use to others.
-func (c *connections) use(ctx context.Context, place Place) (to *connection, release func(isGood bool), err error) {
+// acquire returns the connection to target, and opens it if necessary. The caller must call release, with false if the
+// connection must not be reused.
+func (c *connectionPool) acquire(ctx context.Context, target Place) (conn *connection, release func(reusable bool), err error) {
 	c.mu.Lock()
-	c.sweep()
-	if to = c.all[place.ID]; to != nil && to.way != place.Way {
-		c.drop(to)
-		to = nil
+	c.dropIdle()
+	if conn = c.byTarget[target.ID]; conn != nil && conn.configKey != target.ConfigKey {
+		c.drop(conn)
+		conn = nil
 	}
-	if to == nil {
-		to = c.connect(context.WithoutCancel(ctx), place) // others wait for it too
+	if conn == nil {
+		conn = c.connect(context.WithoutCancel(ctx), target) // Other requests may wait for the same connection.
 	}
-	to.users++
+	conn.refCount++
 	c.mu.Unlock()
 
-	release = func(isGood bool) { c.release(to, isGood) }
+	release = func(reusable bool) { c.release(conn, reusable) }
 	select {
-	case <-to.ready:
+	case <-conn.ready:
 	case <-ctx.Done():
 		release(true)
 		return nil, nil, ctx.Err()
 	}
-	if to.err != nil {
+	if conn.err != nil {
 		release(false)
-		return nil, nil, to.err
+		return nil, nil, conn.err
 	}
-	return to, release, nil
+	return conn, release, nil
 }
 
-func (c *connections) connect(ctx context.Context, place Place) *connection {
-	to := &connection{id: place.ID, way: place.Way, reading: semaphore.NewWeighted(maxRead), ready: make(chan struct{}), closed: make(chan struct{})}
-	to.lifetime, to.end = context.WithCancelCause(ctx)
-	c.all[to.id], c.open[to] = to, true
+func (c *connectionPool) connect(ctx context.Context, target Place) *connection {
+	conn := &connection{
+		targetID: target.ID, configKey: target.ConfigKey, readSlots: semaphore.NewWeighted(maxConcurrentReads),
+		ready: make(chan struct{}), closed: make(chan struct{}),
+	}
+	conn.lifetime, conn.cancel = context.WithCancelCause(ctx)
+	c.byTarget[conn.targetID], c.open[conn] = conn, true
 	if c.metered {
-		ctx = keyspace.WithMeter(ctx, func(n int) error { return c.count(to, n) })
+		ctx = keyspace.WithMeter(ctx, func(n int) error { return c.recordTraffic(conn, n) })
 	}
 	go func() {
 		ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 		defer cancel()
-		to.Client, to.err = place.Connect(ctx)
-		close(to.ready)
+		conn.Client, conn.err = target.Connect(ctx)
+		close(conn.ready)
 	}()
-	return to
+	return conn
 }
 
-func (c *connections) release(to *connection, isGood bool) {
+func (c *connectionPool) release(conn *connection, reusable bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	to.users--
-	to.last = time.Now()
-	if !isGood || to.dropped {
-		c.drop(to)
+	conn.refCount--
+	conn.lastUsed = time.Now()
+	if !reusable || conn.dropped {
+		c.drop(conn)
 	}
 }
 
-// drop has the next request connect anew.
-func (c *connections) drop(to *connection) {
-	if c.all[to.id] == to {
-		delete(c.all, to.id)
+// drop makes the next request reconnect, and closes conn if it is not in use. The caller holds c.mu.
+func (c *connectionPool) drop(conn *connection) {
+	if c.byTarget[conn.targetID] == conn {
+		delete(c.byTarget, conn.targetID)
 	}
-	to.dropped = true
-	if to.users > 0 {
+	conn.dropped = true
+	if conn.refCount > 0 {
 		return
 	}
-	delete(c.open, to)
-	to.end(nil)
+	delete(c.open, conn)
+	conn.cancel(nil)
 	go func() {
-		if <-to.ready; to.Client != nil {
-			to.Close()
+		if <-conn.ready; conn.Client != nil {
+			conn.Close()
 		}
-		close(to.closed)
+		close(conn.closed)
 	}()
 }
 
-func (c *connections) sweep() {
-	for _, to := range c.all {
-		if to.users == 0 && time.Since(to.last) > unusedFor {
-			c.drop(to)
+func (c *connectionPool) dropIdle() {
+	for _, conn := range c.byTarget {
+		if conn.refCount == 0 && time.Since(conn.lastUsed) > connectionIdleTimeout {
+			c.drop(conn)
 		}
 	}
 }
 
-func (c *connections) close() {
+func (c *connectionPool) close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, to := range c.all {
-		c.drop(to)
+	for _, conn := range c.byTarget {
+		c.drop(conn)
 	}
 }

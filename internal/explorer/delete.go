@@ -2,19 +2,19 @@ package explorer
 
 import "github.com/quorate/quorate/internal/explorer/keyspace"
 
-// remove deletes one key, as it was read.
-func (c *call) remove() error {
+// serveDelete deletes one key, unless it has changed since it was read.
+func (c *call) serveDelete() error {
 	p := c.params()
 	key, modified := p.key(), p.number("modified")
 	if p.err != nil {
 		return p.err
 	}
 	if modified == 0 {
-		return Refuse(Invalid, "To delete a key, specify the revision at which it was read.")
+		return Refuse(CodeInvalid, "To delete a key, specify the revision at which it was read.")
 	}
 	if c.isProtected(key) {
 		return Refuse(Refused, "Kubernetes manages this key. Deleting it here would bypass finalizers and owners. Use kubectl delete.")
 	}
 	c.audit("delete", key)
-	return c.done(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))
+	return c.sendWriteResult(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))
 }

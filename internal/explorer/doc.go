@@ -1,9 +1,9 @@
-// Package explorer shows the keys of etcd clusters in a browser, and edits them.
+// Package explorer serves a web UI that shows and edits the keys of etcd clusters.
 //
-// It is one page and one API behind several doors: on a person's own machine (`kubectl quorate ui`), in a
-// pod that many share, and beside a control plane's own etcd. A door says which targets there are, who
-// asks, and what they may do; it is never part of the operator.
+// The same page and API run in three modes: on the user's machine (`kubectl quorate ui`), in a pod that many users
+// share, and next to the etcd of a control plane. Each mode supplies the targets, authentication and authorization.
+// The explorer is never part of the operator.
 //
-// Where a request goes is decided by flags or by Kubernetes, never by the request. The values of Secrets
-// are masked here, before anything leaves this process.
+// The etcd endpoints come from flags or from Kubernetes, never from a request. Secret data is masked on the server,
+// before it leaves the process.
 package explorer

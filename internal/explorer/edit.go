@@ -11,174 +11,175 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// maxSeconds is how long etcd lets a lease last.
-const maxSeconds = 9_000_000_000
+// maxLeaseSeconds is the largest TTL that etcd grants.
+const maxLeaseSeconds = 9_000_000_000
 
-// maxLeaseID is the length of the longest lease ID.
-const maxLeaseID = len("-8000000000000000")
+// maxLeaseIDLength is the length of the longest lease ID in hexadecimal.
+const maxLeaseIDLength = len("-8000000000000000")
 
-// change is an edit that was checked: what a key was when it was read, and what it shall be.
-type change struct {
-	read  keyspace.KeyValue
-	value string
-	lease int64
-	// seconds is how long a lease lasts that is still to be made.
-	seconds int64
-	// before and after are what people see of it.
+// validatedEdit is an Edit that passed validation. It holds the key as it was read, and the value to store.
+type validatedEdit struct {
+	original keyspace.KeyValue
+	value    string
+	lease    int64
+	// leaseSeconds is the TTL of a lease to grant, or 0 for none.
+	leaseSeconds int64
+	// before and after are the readable forms of the old and new values.
 	before, after string
-	// reveals is true where before has what a Secret keeps.
-	reveals bool
+	// hasSecrets is true if before contains Secret data.
+	hasSecrets bool
 }
 
-// edit reads an Edit, and refuses what would lose something.
-func (c *call) edit() (change, error) {
+// parseEdit decodes and validates the Edit in the request body. It rejects edits that would lose data.
+func (c *call) parseEdit() (validatedEdit, error) {
 	var edit Edit
-	if err := c.body(&edit); err != nil {
-		return change{}, err
+	if err := c.decodeBody(&edit); err != nil {
+		return validatedEdit{}, err
 	}
-	key, err := decode("key", edit.Key)
+	key, err := decodeBase64("key", edit.Key)
 	if err != nil {
-		return change{}, err
+		return validatedEdit{}, err
 	}
 	if key == "" {
-		return change{}, Refuse(Invalid, "A key needs a name.")
+		return validatedEdit{}, Refuse(CodeInvalid, "A key needs a name.")
 	}
-	if edit.Bytes, err = decode("bytes", edit.Bytes); err != nil {
-		return change{}, err
+	if edit.Bytes, err = decodeBase64("bytes", edit.Bytes); err != nil {
+		return validatedEdit{}, err
 	}
 	if edit.Text != "" && edit.Bytes != "" {
-		return change{}, Refuse(Invalid, "Specify either text or bytes, not both.")
+		return validatedEdit{}, Refuse(CodeInvalid, "Specify either text or bytes, not both.")
 	}
 	if edit.Modified == 0 {
-		return c.newKey(key, edit)
+		return c.validateCreate(key, edit)
 	}
-	var made change
-	hidden := c.may(Reveal) // asked here: others wait while a value is read
-	err = c.asRead(key, edit.Modified, func(kv keyspace.KeyValue) error {
-		reveals := kubevalue.HasSecrets([]byte(kv.Value))
-		if hidden != nil && reveals {
-			return hidden
+	var validated validatedEdit
+	revealErr := c.authorize(PermissionReveal) // Authorize first: the callback holds the decode slot, which blocks other requests.
+	err = c.withOriginal(key, edit.Modified, func(kv keyspace.KeyValue) error {
+		hasSecrets := kubevalue.HasSecrets([]byte(kv.Value))
+		if revealErr != nil && hasSecrets {
+			return revealErr
 		}
-		made, err = c.edited(kv, edit)
-		made.reveals = reveals
+		validated, err = c.validateUpdate(kv, edit)
+		validated.hasSecrets = hasSecrets
 		return err
 	})
-	return made, err
+	return validated, err
 }
 
-func (c *call) newKey(key string, edit Edit) (made change, err error) {
+func (c *call) validateCreate(key string, edit Edit) (validated validatedEdit, err error) {
 	if c.isProtected(key) {
-		return change{}, Refuse(Refused, "Kubernetes manages the keys under this prefix. Use kubectl apply.")
+		return validatedEdit{}, Refuse(Refused, "Kubernetes manages the keys under this prefix. Use kubectl apply.")
 	}
 	if edit.Lease != "" {
-		lease := bounds.Cut(edit.Lease, maxLeaseID) // strconv's error copies its input
-		if made.lease, err = strconv.ParseInt(lease, 16, 64); err != nil {
-			return change{}, Refuse(Invalid, "The lease %q is not a hexadecimal number.", lease)
+		lease := bounds.Cut(edit.Lease, maxLeaseIDLength) // strconv's error copies its input
+		if validated.lease, err = strconv.ParseInt(lease, 16, 64); err != nil {
+			return validatedEdit{}, Refuse(CodeInvalid, "The lease %q is not a hexadecimal number.", lease)
 		}
 	}
-	if edit.Seconds < 0 || edit.Seconds > maxSeconds || edit.Seconds > 0 && edit.Lease != "" {
-		return change{}, Refuse(Invalid, "Specify either an existing lease or a TTL of 1 to %d seconds.", maxSeconds)
+	if edit.Seconds < 0 || edit.Seconds > maxLeaseSeconds || edit.Seconds > 0 && edit.Lease != "" {
+		return validatedEdit{}, Refuse(CodeInvalid, "Specify either an existing lease or a TTL of 1 to %d seconds.", maxLeaseSeconds)
 	}
-	made.read.Key, made.value, made.seconds = key, edit.Text+edit.Bytes, edit.Seconds
-	err = c.limits.decode(c.r.Context(), c.place.ID, func() { made.after = textOf(made.value) })
-	return made, err
+	validated.original.Key, validated.value, validated.leaseSeconds = key, edit.Text+edit.Bytes, edit.Seconds
+	err = c.limits.withDecodeSlot(c.r.Context(), c.resolved.ID, func() { validated.after = displayText(validated.value) })
+	return validated, err
 }
 
-// asRead gives the key as the page has read it, or the conflict.
-func (c *call) asRead(key string, modified int64, use func(keyspace.KeyValue) error) error {
-	var used error
-	take := func(kv keyspace.KeyValue) {
+// withOriginal calls fn with the version of the key that the browser read, identified by its mod revision. It returns
+// a *keyspace.Conflict if that version is not found.
+func (c *call) withOriginal(key string, modified int64, fn func(keyspace.KeyValue) error) error {
+	var fnErr error
+	callIfUnchanged := func(kv keyspace.KeyValue) {
 		if kv.Modified != modified {
-			used = &keyspace.Conflict{Key: key, Present: &kv}
+			fnErr = &keyspace.Conflict{Key: key, Current: &kv}
 			return
 		}
-		used = use(kv)
+		fnErr = fn(kv)
 	}
-	err := c.read(key, modified, take)
+	err := c.withValue(key, modified, callIfUnchanged)
 	if errors.Is(err, keyspace.ErrCompacted) {
-		err = c.read(key, 0, take) // it may still be the same
+		err = c.withValue(key, 0, callIfUnchanged) // The key may be unchanged although the revision was compacted.
 	}
 	if errors.Is(err, keyspace.ErrNoKey) {
 		err = &keyspace.Conflict{Key: key}
 	}
-	return cmp.Or(err, used)
+	return cmp.Or(err, fnErr)
 }
 
-// edited makes the value that is to be stored.
-func (c *call) edited(kv keyspace.KeyValue, edit Edit) (change, error) {
-	before := c.describe(kv, kubevalue.Revealed)
+// validateUpdate checks an edit of an existing key, and encodes the value to store.
+func (c *call) validateUpdate(kv keyspace.KeyValue, edit Edit) (validatedEdit, error) {
+	before := c.describeValue(kv, kubevalue.Revealed)
 	if before.Refusal != "" {
-		return change{}, Refuse(Refused, "%s", before.Refusal)
+		return validatedEdit{}, Refuse(Refused, "%s", before.Refusal)
 	}
-	made := change{read: kv, value: edit.Text + edit.Bytes, before: before.Text}
+	validated := validatedEdit{original: kv, value: edit.Text + edit.Bytes, before: before.Text}
 	switch {
 	case before.Kind != "":
 		text := edit.Text
-		if edit.Bytes != "" { // as it once was: it has to be the same object still
+		if edit.Bytes != "" { // An earlier value is being restored. It must still be the same object.
 			text = kubevalue.Read([]byte(edit.Bytes), kubevalue.Revealed).YAML
 		}
 		value, err := kubevalue.Edit([]byte(kv.Value), text)
 		if err != nil {
-			return change{}, Refuse(Refused, "The value cannot be saved: %v.", err)
+			return validatedEdit{}, Refuse(Refused, "The value cannot be saved: %v.", err)
 		}
-		made.value = string(value)
+		validated.value = string(value)
 	case (before.Format == "binary" || before.Format == "protobuf") && edit.Bytes == "":
-		return change{}, Refuse(Refused, "This value is binary: saving it as text would corrupt it.")
+		return validatedEdit{}, Refuse(Refused, "This value is binary: saving it as text would corrupt it.")
 	}
-	made.after = textOf(made.value)
-	return made, nil
+	validated.after = displayText(validated.value)
+	return validated, nil
 }
 
-// textOf is a value as Value.Text has it.
-func textOf(value string) string {
-	return show(keyspace.KeyValue{Value: value}, kubevalue.Revealed).Text
+// displayText returns value in the format of Value.Text, with Secret data revealed.
+func displayText(value string) string {
+	return renderValue(keyspace.KeyValue{Value: value}, kubevalue.Revealed).Text
 }
 
-// preview shows what an edit would change.
-func (c *call) preview() error {
-	made, err := c.edit()
+// servePreview responds with the values before and after an edit, without writing.
+func (c *call) servePreview() error {
+	edit, err := c.parseEdit()
 	if err != nil {
 		return err
 	}
-	if made.reveals {
-		c.audit("reveal", made.read.Key) // its former values are in the answer
+	if edit.hasSecrets {
+		c.audit("reveal", edit.original.Key) // The response contains the stored Secret data.
 	}
-	send(c.w, http.StatusOK, Preview{Before: made.before, After: made.after})
+	sendJSON(c.w, http.StatusOK, Preview{Before: edit.before, After: edit.after})
 	return nil
 }
 
-func (c *call) create() error {
-	made, err := c.edit()
+func (c *call) serveCreate() error {
+	edit, err := c.parseEdit()
 	if err != nil {
 		return err
 	}
-	if made.read.Modified != 0 {
-		return Refuse(Invalid, "Do not specify a revision for a new key.")
+	if edit.original.Modified != 0 {
+		return Refuse(CodeInvalid, "Do not specify a revision for a new key.")
 	}
-	c.audit("create", made.read.Key)
-	if made.seconds > 0 {
-		return c.done(c.CreateExpiring(c.r.Context(), made.read.Key, made.value, made.seconds))
+	c.audit("create", edit.original.Key)
+	if edit.leaseSeconds > 0 {
+		return c.sendWriteResult(c.CreateWithTTL(c.r.Context(), edit.original.Key, edit.value, edit.leaseSeconds))
 	}
-	return c.done(c.Create(c.r.Context(), made.read.Key, made.value, made.lease))
+	return c.sendWriteResult(c.Create(c.r.Context(), edit.original.Key, edit.value, edit.lease))
 }
 
-func (c *call) put() error {
-	made, err := c.edit()
+func (c *call) serveUpdate() error {
+	edit, err := c.parseEdit()
 	if err != nil {
 		return err
 	}
-	if made.read.Modified == 0 {
-		return Refuse(Invalid, "An edit needs the revision at which the key was read.")
+	if edit.original.Modified == 0 {
+		return Refuse(CodeInvalid, "An edit needs the revision at which the key was read.")
 	}
-	c.audit("update", made.read.Key)
-	return c.done(c.Put(c.r.Context(), made.read, made.value))
+	c.audit("update", edit.original.Key)
+	return c.sendWriteResult(c.Put(c.r.Context(), edit.original, edit.value))
 }
 
-// done tells from which revision on a change is seen.
-func (c *call) done(revision int64, err error) error {
+// sendWriteResult responds with the revision of a write, or returns err if the write failed.
+func (c *call) sendWriteResult(revision int64, err error) error {
 	if err != nil {
 		return err
 	}
-	send(c.w, http.StatusOK, Changed{Revision: revision})
+	sendJSON(c.w, http.StatusOK, WriteResult{Revision: revision})
 	return nil
 }

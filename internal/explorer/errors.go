@@ -15,74 +15,80 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// What can go wrong: Error.Code.
+// These are the values of Error.Code.
 const (
-	Conflict    = "conflict"    // the key moved on since it was read
-	Compacted   = "compacted"   // etcd no longer has this revision
-	Denied      = "denied"      // this visitor, or this certificate, may not do that
-	Missing     = "missing"     // there is no such target, key or lease
-	Refused     = "refused"     // nobody may do that here, or not in this way
-	Unavailable = "unavailable" // etcd does not answer
-	Invalid     = "invalid"     // the request cannot be understood
-	Busy        = "busy"        // too much is asked for at once
-	Unknown     = "unknown"     // it is not known who asks
+	CodeConflict        = "conflict"                          // The key has changed since it was read.
+	CodeCompacted       = "compacted"                         // The revision was compacted.
+	Denied              = /*=>CodeDenied*/ "denied"           // The user or the client certificate lacks permission.
+	CodeNotFound        = "missing"                           // The target, key or lease does not exist.
+	Refused             = /*=>CodeRejected*/ "refused"        // The request is not allowed, regardless of permissions.
+	Unavailable         = /*=>CodeUnavailable*/ "unavailable" // The etcd cluster does not respond.
+	CodeInvalid         = "invalid"                           // The request is malformed.
+	CodeBusy            = "busy"                              // A concurrency or memory limit was reached.
+	CodeUnauthenticated = "unknown"                           // The user is not authenticated.
 )
 
-var statusOf = map[string]int{
-	Conflict: http.StatusConflict, Compacted: http.StatusGone, Denied: http.StatusForbidden, Missing: http.StatusNotFound,
-	Refused: http.StatusUnprocessableEntity, Unavailable: http.StatusServiceUnavailable, Invalid: http.StatusBadRequest,
-	Busy: http.StatusTooManyRequests, Unknown: http.StatusUnauthorized,
+var httpStatusByCode = map[string]int{
+	CodeConflict: http.StatusConflict, CodeCompacted: http.StatusGone, Denied: http.StatusForbidden, CodeNotFound: http.StatusNotFound,
+	Refused: http.StatusUnprocessableEntity, Unavailable: http.StatusServiceUnavailable, CodeInvalid: http.StatusBadRequest,
+	CodeBusy: http.StatusTooManyRequests, CodeUnauthenticated: http.StatusUnauthorized,
 }
 
 func (e *Error) Error() string { return e.Message }
 
-// Refuse makes an Error for the page. It shortens its arguments first: %q makes a text up to four times as long.
-func Refuse(code, format string, of ...any) error {
-	for i, argument := range of {
+// Errorf returns an *Error with a formatted message. It truncates string and error arguments first, because %q can
+// make them four times as long.
+func Refuse /*=>Errorf*/ (code, format string, args ...any) error {
+	for i, argument := range args {
 		switch argument := argument.(type) {
 		case string:
-			of[i] = bounds.Text(argument)
+			args[i] = bounds.Text(argument)
 		case error:
-			of[i] = bounds.Error(argument)
+			args[i] = bounds.Error(argument)
 		}
 	}
-	return &Error{Code: code, Message: fmt.Sprintf(format, of...)}
+	return &Error{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
-// errorOf says to the page what went wrong. Every error of the API passes here, so its message is bounded here.
-func errorOf(err error) *Error {
-	e := *classify(err) // a copy: requests share some errors
+// toAPIError converts err to the Error that the browser receives. Every API error passes through it, so it truncates
+// the message.
+func toAPIError(err error) *Error {
+	e := *classifyError(err) // Copy the error, because requests share some errors.
 	e.Message = bounds.Text(e.Message)
 	return &e
 }
 
-func classify(err error) *Error {
-	var known *Error
-	var etcd interface{ Code() codes.Code } // as clientv3 wraps what a member says
+func classifyError(err error) *Error {
+	var apiErr *Error
+	var etcdErr interface{ Code() codes.Code } // clientv3 wraps the errors of members in a type with this method.
 	switch {
-	case errors.As(err, &known):
-		return known
+	case errors.As(err, &apiErr):
+		return apiErr
 	case errors.Is(err, keyspace.ErrNoKey):
-		return &Error{Code: Missing, Message: "The key does not exist, or did not exist at that revision."}
+		return &Error{Code: CodeNotFound, Message: "The key does not exist, or did not exist at that revision."}
 	case errors.Is(err, keyspace.ErrNoLease):
-		return &Error{Code: Missing, Message: "This lease has expired or was revoked."}
+		return &Error{Code: CodeNotFound, Message: "This lease has expired or was revoked."}
 	case errors.Is(err, keyspace.ErrCompacted):
-		return &Error{Code: Compacted, Message: "This revision was compacted: etcd has only later ones. Read the current value."}
+		return &Error{Code: CodeCompacted, Message: "This revision was compacted: etcd has only later ones. Read the current value."}
 	case errors.Is(err, keyspace.ErrTooLarge):
-		return &Error{Code: Refused, Message: "The request is too large. etcd accepts at most 1.5 MiB, unless its members run with a larger --max-request-bytes."}
+		return &Error{Code: Refused, Message: "The request is too large. " +
+			"etcd accepts at most 1.5 MiB, unless its members run with a larger --max-request-bytes."}
 	case status.Code(err) == codes.ResourceExhausted && strings.Contains(err.Error(), "received message larger"):
-		return &Error{Code: Refused, Message: "The response from etcd is too large for this explorer. Open a folder by its name, or use kubectl quorate etcdctl."}
-	case errors.Is(err, keyspace.ErrUnclear):
+		return &Error{Code: Refused, Message: "The response from etcd is too large for this explorer. " +
+			"Open a folder by its name, or use kubectl quorate etcdctl."}
+	case errors.Is(err, keyspace.ErrOutcomeUnknown):
 		return &Error{Code: Unavailable, Message: "etcd did not answer in time, and the change may have been made. Read the key again."}
 	case errors.Is(err, context.DeadlineExceeded):
 		return &Error{Code: Unavailable, Message: "etcd did not answer in time. Try again."}
 	case status.Code(err) == codes.Unavailable:
-		return &Error{Code: Unavailable, Message: "No member of etcd answers. Check that the cluster runs and is not hibernated, then try again. The cause: " + bounds.Text(status.Convert(err).Message())}
-	case errors.As(err, &etcd) && etcd.Code() == codes.PermissionDenied:
-		return &Error{Code: Denied, Message: "This etcd user has no permission to read or change these keys. Open a folder that the user can read: type its name, including the trailing slash."}
-	case errors.As(err, &etcd) && etcd.Code() == codes.OutOfRange:
-		return &Error{Code: Invalid, Message: "etcd has not reached this revision yet."}
-	case errors.As(err, &etcd) && slices.Contains([]codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}, etcd.Code()):
+		return &Error{Code: Unavailable, Message: "No member of etcd answers. " +
+			"Check that the cluster runs and is not hibernated, then try again. The cause: " + bounds.Text(status.Convert(err).Message())}
+	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.PermissionDenied:
+		return &Error{Code: Denied, Message: "This etcd user has no permission to read or change these keys. " +
+			"Open a folder that the user can read: type its name, including the trailing slash."}
+	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.OutOfRange:
+		return &Error{Code: CodeInvalid, Message: "etcd has not reached this revision yet."}
+	case errors.As(err, &etcdErr) && slices.Contains([]codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}, etcdErr.Code()):
 		return &Error{Code: Refused, Message: "etcd rejected the request: " + bounds.Text(err.Error())}
 	}
 	return &Error{Code: Unavailable, Message: "The request to etcd failed: " + bounds.Text(err.Error())}

@@ -8,75 +8,76 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// What one process and one target give at most.
+// These limits protect the explorer and its targets from overload.
 const (
-	// rows are given on a page, within levelTime.
-	rows      = 100
-	levelTime = 5 * time.Second
-	// maxShown is how large a value is that is shown, and not only downloaded.
-	maxShown = 1 << 20
-	// maxRead values of one target are on their way at once, and maxDecoded of all targets are
-	// being made readable: that takes many times their size.
-	maxRead    = 4
-	maxDecoded = 1
-	// maxSearches run on one target at once, of different people.
+	// One page of a folder has at most maxRowsPerPage rows, and is listed within levelTimeout.
+	maxRowsPerPage = 100
+	levelTimeout   = 5 * time.Second
+	// maxDisplayBytes is the size of the largest displayed value. Larger values can only be downloaded.
+	maxDisplayBytes = 1 << 20
+	// maxConcurrentReads limits the values in flight for each target. maxConcurrentDecodes applies to the whole
+	// process, because decoding a value allocates many times its size.
+	maxConcurrentReads   = 4
+	maxConcurrentDecodes = 1
+	// maxSearches limits the concurrent searches on one target. Each user has at most one.
 	maxSearches = 2
-	// maxWatches are open on one target at once.
+	// maxWatches limits the open watches on one target.
 	maxWatches = 20
-	// perSecond is how many changes a watch tells at most.
-	perSecond = 200
-	// writeTimeout is how long an answer may take: a slow reader holds nobody else up, but for the memory of its answer.
+	// maxChangesPerSecond limits the events that one watch sends.
+	maxChangesPerSecond = 200
+	// writeTimeout limits the time to write a response. A slow reader blocks no other request, but keeps its response
+	// in memory.
 	writeTimeout = 30 * time.Second
 )
 
-// limits counts what is going on.
+// limits tracks the operations in progress and enforces the concurrency limits.
 type limits struct {
-	decoding *semaphore.Weighted
-	mu       sync.Mutex
-	going    map[string]int // by what, and target
-	searches map[string]*search
-	queues   map[string]*queue // by target, not by connection: a tenant can force new connections
+	decodeSlots *semaphore.Weighted
+	mu          sync.Mutex
+	active      map[string]int // active counts operations by kind and target.
+	searches    map[string]*activeSearch
+	queues      map[string]*decodeQueue // queues is keyed by target, not by connection, because a tenant can force new connections.
 }
 
-// queue lets one request of a target at a time wait for limits.decoding, so that targets take turns.
-type queue struct {
-	first    *semaphore.Weighted
+// decodeQueue lets only one request per target wait for limits.decodeSlots, so that targets take turns.
+type decodeQueue struct {
+	head     *semaphore.Weighted
 	requests int
 }
 
-// search is what one person looks for.
-type search struct {
-	end   context.CancelCauseFunc
-	ended chan struct{}
+// activeSearch is the running search of one user.
+type activeSearch struct {
+	cancel context.CancelCauseFunc
+	done   chan struct{}
 }
 
 func (l *limits) init() {
-	l.decoding, l.going, l.searches = semaphore.NewWeighted(maxDecoded), map[string]int{}, map[string]*search{}
-	l.queues = map[string]*queue{}
+	l.decodeSlots, l.active, l.searches = semaphore.NewWeighted(maxConcurrentDecodes), map[string]int{}, map[string]*activeSearch{}
+	l.queues = map[string]*decodeQueue{}
 }
 
-// decode does what takes memory, when it is its turn.
-func (l *limits) decode(ctx context.Context, target string, what func()) error {
-	q, leave := l.join(target)
+// withDecodeSlot waits for the target's turn and runs fn, which may allocate much memory.
+func (l *limits) withDecodeSlot(ctx context.Context, target string, fn func()) error {
+	q, leave := l.joinQueue(target)
 	defer leave()
-	if err := q.first.Acquire(ctx, 1); err != nil {
+	if err := q.head.Acquire(ctx, 1); err != nil {
 		return err
 	}
-	defer q.first.Release(1)
-	if err := l.decoding.Acquire(ctx, 1); err != nil {
+	defer q.head.Release(1)
+	if err := l.decodeSlots.Acquire(ctx, 1); err != nil {
 		return err
 	}
-	defer l.decoding.Release(1)
-	what()
+	defer l.decodeSlots.Release(1)
+	fn()
 	return nil
 }
 
-// join gives a target's queue, which exists while it has requests.
-func (l *limits) join(target string) (q *queue, leave func()) {
+// joinQueue adds a request to the target's queue. The queue is deleted when its last request leaves.
+func (l *limits) joinQueue(target string) (q *decodeQueue, leave func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if q = l.queues[target]; q == nil {
-		q = &queue{first: semaphore.NewWeighted(1)}
+		q = &decodeQueue{head: semaphore.NewWeighted(1)}
 		l.queues[target] = q
 	}
 	q.requests++
@@ -89,46 +90,47 @@ func (l *limits) join(target string) (q *queue, leave func()) {
 	}
 }
 
-// enter counts one more of something, or refuses it.
-func (l *limits) enter(what, target string, most int) (leave func(), err error) {
+// acquire counts one more operation of a kind on target. It fails with CodeBusy at the limit.
+func (l *limits) acquire(kind, target string, limit int) (release func(), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	of := what + " " + target
-	if l.going[of] >= most {
-		return nil, Refuse(Busy, "Too many %s are running on this cluster. Try again soon.", what)
+	key := kind + " " + target
+	if l.active[key] >= limit {
+		return nil, Refuse(CodeBusy, "Too many %s are running on this cluster. Try again soon.", kind)
 	}
-	l.going[of]++
+	l.active[key]++
 	return func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if l.going[of]--; l.going[of] == 0 {
-			delete(l.going, of)
+		if l.active[key]--; l.active[key] == 0 {
+			delete(l.active, key)
 		}
 	}, nil
 }
 
-// errNewSearch ends a search when the same person begins another one.
-var errNewSearch = Refuse(Busy, "This search was canceled because you started another one.")
+// errSearchSuperseded cancels a search when the same user starts another one.
+var errSearchSuperseded = Refuse(CodeBusy, "This search was canceled because you started another one.")
 
-// onlySearch ends what the same person was looking for before.
-func (l *limits) onlySearch(ctx context.Context, person string) (context.Context, func()) {
+// startSearch cancels the user's previous search and waits for it to finish. The caller must call the returned
+// function when the new search finishes.
+func (l *limits) startSearch(ctx context.Context, user string) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	mine := &search{cancel, make(chan struct{})}
+	current := &activeSearch{cancel, make(chan struct{})}
 	l.mu.Lock()
-	before := l.searches[person]
-	l.searches[person] = mine
+	previous := l.searches[user]
+	l.searches[user] = current
 	l.mu.Unlock()
-	if before != nil {
-		before.end(errNewSearch)
-		<-before.ended
+	if previous != nil {
+		previous.cancel(errSearchSuperseded)
+		<-previous.done
 	}
 	return ctx, func() {
 		cancel(nil)
 		l.mu.Lock()
-		if l.searches[person] == mine {
-			delete(l.searches, person)
+		if l.searches[user] == current {
+			delete(l.searches, user)
 		}
 		l.mu.Unlock()
-		close(mine.ended)
+		close(current.done)
 	}
 }

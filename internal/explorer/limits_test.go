@@ -9,41 +9,41 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// However many requests one cluster has, another cluster waits for only one of them.
-func TestClusterHasOnePlaceInTheDecodeQueue(t *testing.T) {
+// TestDecodeQueueIsFair verifies that a cluster waits for only one request of another cluster, however many are queued.
+func TestDecodeQueueIsFair(t *testing.T) {
 	for name, request := range map[string]func(*call){
-		"new key":  func(c *call) { _, _ = c.newKey("a", Edit{Text: "1"}) },
-		"conflict": func(c *call) { _ = c.conflict(&keyspace.Conflict{Present: &keyspace.KeyValue{}}) },
+		"new key":  func(c *call) { _, _ = c.validateCreate("a", Edit{Text: "1"}) },
+		"conflict": func(c *call) { _ = c.newConflictError(&keyspace.Conflict{Current: &keyspace.KeyValue{}}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				server := &Server{}
 				server.limits.init()
-				slot := server.limits.decoding
-				must(t, slot.Acquire(t.Context(), maxDecoded))
-				start := func(target string, requests int) *atomic.Int32 {
+				slot := server.limits.decodeSlots
+				must(t, slot.Acquire(t.Context(), maxConcurrentDecodes))
+				startRequests := func(target string, requests int) *atomic.Int32 {
 					var done atomic.Int32
 					for range requests {
 						go func() {
-							request(&call{Server: server, r: httptest.NewRequest("POST", "/", nil), place: Place{Target: Target{ID: target}}})
+							request(&call{Server: server, r: httptest.NewRequest("POST", "/", nil), resolved: Place{Target: Target{ID: target}}})
 							done.Add(1)
 						}()
 					}
 					synctest.Wait()
 					return &done
 				}
-				busy, other := start("busy", 100), start("other", 1)
-				go func() { _ = slot.Acquire(t.Context(), maxDecoded) }() // stops the queue behind those that are in it now
+				busyDone, otherDone := startRequests("busy", 100), startRequests("other", 1)
+				go func() { _ = slot.Acquire(t.Context(), maxConcurrentDecodes) }() // Block the queue after the requests that are waiting now.
 				synctest.Wait()
-				slot.Release(maxDecoded)
+				slot.Release(maxConcurrentDecodes)
 				synctest.Wait()
-				if busy.Load() != 1 || other.Load() != 1 {
-					t.Errorf("the queue had %d requests of the busy cluster, and %d of the other one", busy.Load(), other.Load())
+				if busyDone.Load() != 1 || otherDone.Load() != 1 {
+					t.Errorf("the queue had %d requests of the busy cluster, and %d of the other one", busyDone.Load(), otherDone.Load())
 				}
-				slot.Release(maxDecoded)
+				slot.Release(maxConcurrentDecodes)
 				synctest.Wait()
-				if busy.Load() != 100 {
-					t.Errorf("%d of 100 requests have ended", busy.Load())
+				if busyDone.Load() != 100 {
+					t.Errorf("%d of 100 requests have ended", busyDone.Load())
 				}
 			})
 		})

@@ -12,41 +12,41 @@ import (
 	"time"
 )
 
-// Local is the door on a person's own machine, and of a pod that is reached through a port-forward.
-// Whoever opens its URL first is let in, and nobody else.
-type Local struct {
-	// Listener is on loopback.
+// LocalServer serves the explorer to a single user: on the user's machine, or in a pod behind a port-forward. Only the
+// first browser that opens its URL gets access.
+type Local /*=>LocalServer*/ struct {
+	// Listener must listen on a loopback address.
 	Listener net.Listener
-	Places   []Place
-	// AllowRegistryWrites lets keys be changed that a Kubernetes API server keeps.
+	Places/*=>Targets*/ []Place
+	// AllowRegistryWrites allows changes to keys that a Kubernetes API server manages.
 	AllowRegistryWrites bool
-	// Idle is how long nobody may ask for anything before Serve ends; 0 is for ever.
-	Idle time.Duration
-	// Log says who did what, never values; nil for nobody.
+	// IdleTimeout is the time without requests after which Serve returns. Zero means no timeout.
+	IdleTimeout time.Duration
+	// Log receives the audit log, which never contains values. Nil disables logging.
 	Log *slog.Logger
 
 	once sync.Once
-	// token opens the door once; the visitor then has the cookie.
+	// token is valid once, and is exchanged for the session cookie.
 	token, cookieName, cookie string
 	mu                        sync.Mutex
-	used                      bool
-	idle                      *time.Timer
+	tokenUsed                 bool
+	idleTimer                 *time.Timer
 }
 
 func (l *Local) init() {
 	l.once.Do(func() {
 		l.token, l.cookie = rand.Text(), rand.Text()
-		l.cookieName = "quorate-explorer-" + rand.Text()[:8] // cookies are the same for all ports
+		l.cookieName = "quorate-explorer-" + rand.Text()[:8] // The name is unique, because browsers share cookies between ports.
 	})
 }
 
-// URL opens the explorer in a browser, once.
+// URL returns the single-use link that opens the explorer in a browser.
 func (l *Local) URL() string {
 	l.init()
 	return "http://" + l.Listener.Addr().String() + "/?token=" + l.token
 }
 
-// Serve answers until ctx ends, or until nobody has asked for long.
+// Serve handles requests until ctx is done or IdleTimeout expires. It fails if Listener is not on a loopback address.
 func (l *Local) Serve(ctx context.Context) error {
 	l.init()
 	if address, ok := l.Listener.Addr().(*net.TCPAddr); !ok || !address.IP.IsLoopback() {
@@ -54,44 +54,49 @@ func (l *Local) Serve(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if l.Idle > 0 {
-		l.idle = time.AfterFunc(l.Idle, cancel)
-		defer l.idle.Stop()
+	if l.IdleTimeout > 0 {
+		l.idleTimer = time.AfterFunc(l.IdleTimeout, cancel)
+		defer l.idleTimer.Stop()
 	}
-	s := &Server{Authenticate: l.authenticate, Unauthenticated: http.HandlerFunc(l.letIn), IsHost: isLoopback, AllowRegistryWrites: l.AllowRegistryWrites, Log: l.Log}
+	s := &Server{Authenticate: l.authenticate, Unauthenticated: http.HandlerFunc(l.redeemToken),
+		IsHost: isLoopback, AllowRegistryWrites: l.AllowRegistryWrites, Log: l.Log}
 	return s.Serve(ctx, l.Listener)
 }
 
 func isLoopback(host string) bool { return host == "localhost" || host == "127.0.0.1" || host == "::1" }
 
-func (l *Local) authenticate(r *http.Request) (Visitor, error) {
-	if cookie, err := r.Cookie(l.cookieName); err != nil || !isSame(cookie.Value, l.cookie) {
-		return nil, Refuse(Unknown, "Open the link that the explorer printed when it started.")
+func (l *Local) authenticate(r *http.Request) (User, error) {
+	if cookie, err := r.Cookie(l.cookieName); err != nil || !constantTimeEqual(cookie.Value, l.cookie) {
+		return nil, Refuse(CodeUnauthenticated, "Open the link that the explorer printed when it started.")
 	}
-	if l.idle != nil {
-		l.idle.Reset(l.Idle)
+	if l.idleTimer != nil {
+		l.idleTimer.Reset(l.IdleTimeout)
 	}
-	return localVisitor(l.Places), nil
+	return localUser(l.Places), nil
 }
 
-func isSame(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+func constantTimeEqual(a, b string) bool {
+	return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1
+}
 
-// letIn takes the token of somebody who has no cookie yet.
-func (l *Local) letIn(w http.ResponseWriter, r *http.Request) {
-	if !isSame(r.URL.Query().Get("token"), l.token) {
+// redeemToken exchanges the token in the URL for the session cookie.
+func (l *Local) redeemToken(w http.ResponseWriter, r *http.Request) {
+	if !constantTimeEqual(r.URL.Query().Get("token"), l.token) {
 		sendPlainPage(w, http.StatusUnauthorized, "This link is not valid", "Open the link that the explorer printed when it started.")
 		return
 	}
 	l.mu.Lock()
-	again := l.used
-	l.used = true
+	alreadyUsed := l.tokenUsed
+	l.tokenUsed = true
 	l.mu.Unlock()
-	if again {
-		sendPlainPage(w, http.StatusForbidden, "This link was already used", "It works in one browser only. Continue in that browser, or restart the explorer to get a new link.")
+	if alreadyUsed {
+		sendPlainPage(w, http.StatusForbidden, "This link was already used",
+			"It works in one browser only. Continue in that browser, or restart the explorer to get a new link.")
 		return
 	}
 	http.SetCookie(w, &http.Cookie{Name: l.cookieName, Value: l.cookie, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
-	// Not a redirect: after a link from another site, browsers would leave the cookie out of that.
+	// Use a refresh instead of a redirect: if the link came from another site, browsers would follow a redirect
+	// without the cookie.
 	w.Header().Set("Refresh", "0; url=/")
 	sendPlainPage(w, http.StatusOK, "Quorate explorer", "Opening the explorer.")
 }

@@ -11,123 +11,126 @@ import (
 	"time"
 )
 
-// The shared explorer sheds load before it runs out of memory: it ends all requests to the cluster with the most
-// traffic. It measures the heap, because gRPC and etcd's client hold much that no request could count (decision 0053).
+// The shared explorer sheds load before it runs out of memory: it cancels all requests to the cluster with the most
+// traffic. It measures the heap, because gRPC and the etcd client hold much memory that cannot be attributed to a
+// request (decision 0053).
 const (
-	// maxHeap is a quarter of the pod's limit: what has arrived is copied several times before the next check.
-	maxHeap = 128 << 20
-	// minTraffic is how many bytes a connection moves without ever being delayed or ended.
-	minTraffic = 256 << 10
-	// trafficHalfLife is as long as a slow reader can keep an answer in memory.
+	// maxHeapBytes is a quarter of the pod's memory limit, because received data is copied several times before the
+	// next check.
+	maxHeapBytes = 128 << 20
+	// exemptTrafficBytes is the recent traffic up to which a connection is never delayed or canceled.
+	exemptTrafficBytes = 256 << 10
+	// trafficHalfLife equals the time for which a slow reader can keep a response in memory.
 	trafficHalfLife = writeTimeout
-	// shedGrace is how long an ended request may still read and write.
-	shedGrace = 250 * time.Millisecond
+	// shedGracePeriod is how long a canceled request may still read and write.
+	shedGracePeriod = 250 * time.Millisecond
 )
 
-var errShed = Refuse(Busy, "The shared explorer is low on memory and canceled the requests to this cluster. "+
+var errLowMemory = Refuse(CodeBusy, "The shared explorer is low on memory and canceled the requests to this cluster. "+
 	"Try again. For very large keys and values, use kubectl quorate ui.")
 
-// traffic counts the recent bytes of a connection: from etcd, and from and to browsers.
-type traffic struct {
-	bytes float64
-	at    time.Time
+// trafficCounter is an exponentially decaying count of a connection's bytes: from etcd, and from and to browsers.
+type trafficCounter struct {
+	bytes     float64
+	updatedAt time.Time
 }
 
-func (t *traffic) add(n int) float64 {
+func (t *trafficCounter) add(n int) float64 {
 	now := time.Now()
-	t.bytes, t.at = t.bytes*math.Exp2(-float64(now.Sub(t.at))/float64(trafficHalfLife))+float64(n), now
+	t.bytes, t.updatedAt = t.bytes*math.Exp2(-float64(now.Sub(t.updatedAt))/float64(trafficHalfLife))+float64(n), now
 	return t.bytes
 }
 
-// count adds traffic, and waits while memory is short. It fails once the connection has ended.
-func (c *connections) count(to *connection, n int) error {
+// recordTraffic adds n bytes to the traffic of conn, and blocks while memory is low. It fails once conn is canceled.
+func (c *connectionPool) recordTraffic(conn *connection, n int) error {
 	c.mu.Lock()
-	recent := to.traffic.add(n)
+	recentBytes := conn.traffic.add(n)
 	c.mu.Unlock()
-	if recent > minTraffic && liveHeap() > maxHeap {
+	if recentBytes > exemptTrafficBytes && liveHeapBytes() > maxHeapBytes {
 		select {
-		case <-c.shedding.DoChan("", func() (any, error) { c.shed(); return struct{}{}, nil }):
-		case <-to.lifetime.Done():
+		case <-c.shedGroup.DoChan("", func() (any, error) { c.shedLoad(); return struct{}{}, nil }):
+		case <-conn.lifetime.Done():
 		}
 	}
-	return context.Cause(to.lifetime)
+	return context.Cause(conn.lifetime)
 }
 
-// shed ends connections until there is memory again.
-func (c *connections) shed() {
+// shedLoad cancels connections until the heap is within maxHeapBytes.
+func (c *connectionPool) shedLoad() {
 	for {
 		runtime.GC()
-		runtime.GC() // gRPC's pooled buffers survive one
-		if liveHeap() <= maxHeap {
+		runtime.GC() // gRPC's pooled buffers survive one collection.
+		if liveHeapBytes() <= maxHeapBytes {
 			return
 		}
-		ended := c.endBusiest()
-		if ended == nil {
+		busiest := c.cancelBusiest()
+		if busiest == nil {
 			return
 		}
 		select {
-		case <-ended.closed:
+		case <-busiest.closed:
 		case <-time.After(connectTimeout):
 		}
 	}
 }
 
-func (c *connections) endBusiest() (busiest *connection) {
+func (c *connectionPool) cancelBusiest() (busiest *connection) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	most := float64(minTraffic)
-	for to := range c.open {
-		if recent := to.traffic.add(0); recent > most && to.lifetime.Err() == nil {
-			busiest, most = to, recent
+	maxBytes := float64(exemptTrafficBytes)
+	for conn := range c.open {
+		if recentBytes := conn.traffic.add(0); recentBytes > maxBytes && conn.lifetime.Err() == nil {
+			busiest, maxBytes = conn, recentBytes
 		}
 	}
 	if busiest != nil {
-		c.log.Warn("Low on memory: canceling the requests to the cluster with the most traffic", "target", busiest.id)
-		busiest.end(errShed)
+		c.log.Warn("Low on memory: canceling the requests to the cluster with the most traffic", "target", busiest.targetID)
+		busiest.cancel(errLowMemory)
 		c.drop(busiest)
 	}
 	return busiest
 }
 
-// liveHeap is as of the last garbage collection. Beyond Go's memory limit, one follows the other.
-func liveHeap() uint64 {
+// liveHeapBytes returns the live heap after the last garbage collection. Above Go's memory limit, collections run
+// continuously.
+func liveHeapBytes() uint64 {
 	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(sample)
 	return sample[0].Value.Uint64()
 }
 
-// meter counts a request's traffic, and ends the request with its connection.
-func (c *call) meter(cancel context.CancelCauseFunc) (stop func()) {
-	m := metered{c.w, c.r.Body, func(n int) error { return c.connections.count(c.connection, n) }}
+// startMetering counts the request's traffic, and cancels the request when its connection is canceled.
+func (c *call) startMetering(cancel context.CancelCauseFunc) (stop func()) {
+	m := meteredIO{c.w, c.r.Body, func(n int) error { return c.connections.recordTraffic(c.connection, n) }}
 	c.w, c.r.Body = m, m
-	ended := make(chan struct{})
-	prevent := context.AfterFunc(c.lifetime, func() {
-		cancel(errShed)
+	done := make(chan struct{})
+	stopAfterFunc := context.AfterFunc(c.lifetime, func() {
+		cancel(errLowMemory)
 		m.shortenDeadlines()
-		close(ended)
+		close(done)
 	})
 	return func() {
-		if !prevent() {
-			<-ended // a ResponseWriter must not be used after its handler
+		if !stopAfterFunc() {
+			<-done // A ResponseWriter must not be used after its handler returns.
 		}
 	}
 }
 
-// metered is a request's answer and body.
-type metered struct {
+// meteredIO wraps a request's body and response writer to count their bytes.
+type meteredIO struct {
 	http.ResponseWriter
 	io.ReadCloser
 	count func(int) error
 }
 
 // Read implements io.Reader.
-func (m metered) Read(p []byte) (int, error) {
+func (m meteredIO) Read(p []byte) (int, error) {
 	n, err := m.ReadCloser.Read(p)
 	return n, cmp.Or(m.count(n), err)
 }
 
-// Write implements io.Writer. An ended request can still say why.
-func (m metered) Write(p []byte) (int, error) {
+// Write implements io.Writer. It still writes after cancellation, so that the browser receives the reason.
+func (m meteredIO) Write(p []byte) (int, error) {
 	if m.count(len(p)) != nil {
 		m.shortenDeadlines()
 	}
@@ -135,9 +138,9 @@ func (m metered) Write(p []byte) (int, error) {
 }
 
 // Unwrap is for http.ResponseController.
-func (m metered) Unwrap() http.ResponseWriter { return m.ResponseWriter }
+func (m meteredIO) Unwrap() http.ResponseWriter { return m.ResponseWriter }
 
-func (m metered) shortenDeadlines() {
-	browser, soon := http.NewResponseController(m), time.Now().Add(shedGrace)
-	_, _ = browser.SetReadDeadline(soon), browser.SetWriteDeadline(soon)
+func (m meteredIO) shortenDeadlines() {
+	controller, deadline := http.NewResponseController(m), time.Now().Add(shedGracePeriod)
+	_, _ = controller.SetReadDeadline(deadline), controller.SetWriteDeadline(deadline)
 }

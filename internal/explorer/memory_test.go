@@ -21,7 +21,8 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// serveEnv makes the test's binary a shared explorer for an endpoint: the heap must be its own.
+// serveEnv names a variable that makes the test binary run a shared explorer for the given endpoint. The explorer
+// needs its own process because it measures the heap.
 const serveEnv = "QUORATE_TEST_SERVE"
 
 func TestMain(m *testing.M) {
@@ -33,24 +34,24 @@ func TestMain(m *testing.M) {
 
 func serveShared(endpoint string) error {
 	debug.SetMemoryLimit(80 << 20) // as cmd/explorer does
-	var places localVisitor
+	var targets localUser
 	for _, id := range []string{"etcd", "tenant"} {
-		place := placeAt(keyspace.Target{Endpoints: []string{endpoint}})
-		place.ID = id
-		places = append(places, place)
+		target := newTestTarget(keyspace.Target{Endpoints: []string{endpoint}})
+		target.ID = id
+		targets = append(targets, target)
 	}
 	listener, err := net.FileListener(os.Stdin)
 	if err != nil {
 		return err
 	}
 	server := &Server{Shared: true, Log: slog.Default(), IsHost: func(string) bool { return true },
-		Authenticate: func(*http.Request) (Visitor, error) { return places, nil }}
-	return server.Serve(context.Background(), narrow{listener})
+		Authenticate: func(*http.Request) (User, error) { return targets, nil }}
+	return server.Serve(context.Background(), smallBufferListener{listener})
 }
 
 func startShared(t *testing.T, endpoint string) (_ *browser, peakMiB func() int) {
 	t.Helper()
-	listener, log := listen(t), &logged{}
+	listener, log := listen(t), &logBuffer{}
 	socket, err := listener.(*net.TCPListener).File()
 	must(t, err)
 	defer func() { _, _ = socket.Close(), listener.Close() }()
@@ -61,7 +62,7 @@ func startShared(t *testing.T, endpoint string) (_ *browser, peakMiB func() int)
 		_ = process.Wait()
 		t.Logf("the explorer's log:\n%.3000s", log)
 	})
-	return &browser{T: t, Client: &http.Client{Timeout: 2 * time.Minute}, base: "http://" + listener.Addr().String(), log: log}, func() (kib int) {
+	return &browser{T: t, Client: &http.Client{Timeout: 2 * time.Minute}, baseURL: "http://" + listener.Addr().String(), log: log}, func() (kib int) {
 		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", process.Process.Pid))
 		must(t, err)
 		_, peak, _ := strings.Cut(string(status), "VmHWM:")
@@ -71,14 +72,15 @@ func startShared(t *testing.T, endpoint string) (_ *browser, peakMiB func() int)
 	}
 }
 
-// One tenant sends many costly requests and does not read the answers. Another one's watch goes on.
+// TestTenantCannotFillTheMemory verifies that the explorer stays within its memory limit when one tenant sends many
+// expensive requests without reading the responses, and that another tenant's watch continues.
 func TestTenantCannotFillTheMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("fills the memory of a process")
 	}
 	const podLimitMiB = 512
-	_, etcd, members := cluster(t, "a")
-	large := strings.Repeat("<", maxShown) // six times as long in JSON
+	_, etcd, members := startCluster(t, "a")
+	large := strings.Repeat("<", maxDisplayBytes) // JSON escaping makes this six times as long.
 	revision := strconv.FormatInt(putKey(t, etcd, "large", large), 10)
 	lease, err := etcd.Grant(t.Context(), 3600)
 	must(t, err)
@@ -90,12 +92,12 @@ func TestTenantCannotFillTheMemory(t *testing.T) {
 		method, path, body string
 		requests           int
 	}{
-		"values":    {"GET", at("value", "key", "large"), "", 100},
-		"conflicts": {"DELETE", at("value", "key", "large", "modified", "1"), "", 100},
-		"previews":  {"POST", at("preview"), `{"key":"eA","text":"` + large + `"}`, 100},
-		"long keys": {"GET", at("level", "prefix", "long/"), "", 60},
-		"leases":    {"GET", at("leases"), "", 30},
-		"watches":   {"GET", at("watch", "prefix", "long/", "revision", revision), "", maxWatches},
+		"values":    {"GET", apiPath("value", "key", "large"), "", 100},
+		"conflicts": {"DELETE", apiPath("value", "key", "large", "modified", "1"), "", 100},
+		"previews":  {"POST", apiPath("preview"), `{"key":"eA","text":"` + large + `"}`, 100},
+		"long keys": {"GET", apiPath("level", "prefix", "long/"), "", 60},
+		"leases":    {"GET", apiPath("leases"), "", 30},
+		"watches":   {"GET", apiPath("watch", "prefix", "long/", "revision", revision), "", maxWatches},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b, peakMiB := startShared(t, members[0].Client)
@@ -103,20 +105,20 @@ func TestTenantCannotFillTheMemory(t *testing.T) {
 			var requests sync.WaitGroup
 			for range attack.requests {
 				requests.Go(func() {
-					request, _ := http.NewRequestWithContext(t.Context(), attack.method, b.base+ofTenant(attack.path), strings.NewReader(attack.body))
-					if answer, err := b.Do(request); err == nil {
-						t.Cleanup(func() { _ = answer.Body.Close() })
-						_, _ = io.CopyN(io.Discard, answer.Body, 1000)
+					request, _ := http.NewRequestWithContext(t.Context(), attack.method, b.baseURL+tenantPath(attack.path), strings.NewReader(attack.body))
+					if resp, err := b.Do(request); err == nil {
+						t.Cleanup(func() { _ = resp.Body.Close() })
+						_, _ = io.CopyN(io.Discard, resp.Body, 1000)
 					}
 				})
 			}
 			requests.Wait()
 			t.Logf("the explorer took %d MiB", peakMiB())
 			if peakMiB() > podLimitMiB {
-				t.Errorf("its pod has %d MiB", podLimitMiB)
+				t.Errorf("the explorer exceeded the pod's limit of %d MiB", podLimitMiB)
 			}
 			putKey(t, etcd, name, "1")
-			for !strings.Contains(watch.Text(), encode(name)) {
+			for !strings.Contains(watch.Text(), encodeBase64(name)) {
 				if !watch.Scan() {
 					t.Fatalf("the other tenant's watch has ended: %v", watch.Err())
 				}
@@ -125,15 +127,15 @@ func TestTenantCannotFillTheMemory(t *testing.T) {
 	}
 }
 
-func ofTenant(path string) string { return strings.Replace(path, "/etcd/", "/tenant/", 1) }
+func tenantPath(path string) string { return strings.Replace(path, "/etcd/", "/tenant/", 1) }
 
-func TestAnswerThatIsTooLarge(t *testing.T) {
-	_, etcd, members := cluster(t, "a")
+func TestOversizedEtcdResponse(t *testing.T) {
+	_, etcd, members := startCluster(t, "a")
 	for i := range 10 {
 		putKey(t, etcd, fmt.Sprint(i, strings.Repeat("k", 1300<<10)), "")
 	}
 	b, _ := startShared(t, members[0].Client)
-	if _, text := b.ask("GET", at("search", "text", "none"), nil); !strings.Contains(text, "use kubectl quorate") {
+	if _, text := b.fetch("GET", apiPath("search", "text", "none"), nil); !strings.Contains(text, "use kubectl quorate") {
 		t.Errorf("got %.500s", text)
 	}
 }

@@ -5,76 +5,76 @@ import (
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
-func (c *call) copy() error {
-	read, name, err := c.move()
+func (c *call) serveCopy() error {
+	source, name, err := c.parseMove()
 	if err != nil {
 		return err
 	}
-	c.audit("copy", read.Key)
+	c.audit("copy", source.Key)
 	c.audit("create", name)
-	return c.done(c.Create(c.r.Context(), name, read.Value, 0)) // without the lease: a copy is made to stay
+	return c.sendWriteResult(c.Create(c.r.Context(), name, source.Value, 0)) // The copy has no lease, so that it does not expire with the source.
 }
 
-func (c *call) rename() error {
-	if err := c.may(Delete); err != nil {
+func (c *call) serveRename() error {
+	if err := c.authorize(PermissionDelete); err != nil {
 		return err
 	}
-	read, name, err := c.move()
+	source, name, err := c.parseMove()
 	if err != nil {
 		return err
 	}
-	if c.isProtected(read.Key) {
+	if c.isProtected(source.Key) {
 		return Refuse(Refused, "Kubernetes manages this key and would not find it under another name.")
 	}
-	c.audit("rename", read.Key)
+	c.audit("rename", source.Key)
 	c.audit("create", name)
-	return c.done(c.Rename(c.r.Context(), read, name))
+	return c.sendWriteResult(c.Rename(c.r.Context(), source, name))
 }
 
-// move reads what a Move is about.
-func (c *call) move() (read keyspace.KeyValue, name string, err error) {
+// parseMove decodes and validates the Move in the request body. It returns the source key and the new name.
+func (c *call) parseMove() (source keyspace.KeyValue, name string, err error) {
 	var move Move
-	if err := c.body(&move); err != nil {
-		return read, "", err
+	if err := c.decodeBody(&move); err != nil {
+		return source, "", err
 	}
-	key, err := decode("key", move.Key)
+	key, err := decodeBase64("key", move.Key)
 	if err != nil {
-		return read, "", err
+		return source, "", err
 	}
-	if name, err = decode("name", move.Name); err != nil {
-		return read, "", err
+	if name, err = decodeBase64("name", move.Name); err != nil {
+		return source, "", err
 	}
 	switch {
 	case key == "" || name == "" || move.Modified == 0:
-		return read, "", Refuse(Invalid, "Specify the key, the revision at which it was read, and the new name.")
+		return source, "", Refuse(CodeInvalid, "Specify the key, the revision at which it was read, and the new name.")
 	case key == name:
-		return read, "", Refuse(Refused, "The key already has this name. Choose another one.")
+		return source, "", Refuse(Refused, "The key already has this name. Choose another one.")
 	case c.isProtected(name):
-		return read, "", Refuse(Refused, "The new name is under a prefix that Kubernetes manages. Use kubectl apply.")
+		return source, "", Refuse(Refused, "The new name is under a prefix that Kubernetes manages. Use kubectl apply.")
 	}
-	hidden := c.may(Reveal)
-	err = c.asRead(key, move.Modified, func(kv keyspace.KeyValue) error {
-		read = kv
+	revealErr := c.authorize(PermissionReveal)
+	err = c.withOriginal(key, move.Modified, func(kv keyspace.KeyValue) error {
+		source = kv
 		if kubevalue.HasSecrets([]byte(kv.Value)) {
-			return hidden // others may read the new name
+			return revealErr // Other users may be able to read the Secret under its new name.
 		}
 		return nil
 	})
-	return read, name, err
+	return source, name, err
 }
 
-// conflict shows the key as it is now.
-func (c *call) conflict(with *keyspace.Conflict) error {
-	said := &Error{Code: Conflict, Message: "This key was deleted after you read it. Nothing was changed."}
-	if with.Present == nil {
-		return said
+// newConflictError returns an *Error that includes the current value of the key.
+func (c *call) newConflictError(conflict *keyspace.Conflict) error {
+	apiErr := &Error{Code: CodeConflict, Message: "This key was deleted after you read it. Nothing was changed."}
+	if conflict.Current == nil {
+		return apiErr
 	}
-	said.Message = "This key was changed after you read it. Your change was not applied. Compare the values and try again."
-	if err := c.limits.decode(c.r.Context(), c.place.ID, func() {
-		present := c.describe(*with.Present, kubevalue.Masked)
-		said.Present = &present
+	apiErr.Message = "This key was changed after you read it. Your change was not applied. Compare the values and try again."
+	if err := c.limits.withDecodeSlot(c.r.Context(), c.resolved.ID, func() {
+		current := c.describeValue(*conflict.Current, kubevalue.Masked)
+		apiErr.Present = &current
 	}); err != nil {
 		return err
 	}
-	return said
+	return apiErr
 }

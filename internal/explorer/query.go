@@ -7,15 +7,15 @@ import (
 	"strconv"
 )
 
-// encode writes any bytes in JSON and in URLs.
-func encode(of string) string { return base64.RawURLEncoding.EncodeToString([]byte(of)) }
+// encodeBase64 encodes arbitrary bytes for JSON and URLs, as base64url without padding.
+func encodeBase64(raw string) string { return base64.RawURLEncoding.EncodeToString([]byte(raw)) }
 
-func decode(name, text string) (string, error) {
-	of, err := base64.RawURLEncoding.DecodeString(text)
+func decodeBase64(name, text string) (string, error) {
+	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
-		return "", Refuse(Invalid, "%s is not base64url without padding.", name)
+		return "", Refuse(CodeInvalid, "%s is not base64url without padding.", name)
 	}
-	return string(of), nil
+	return string(raw), nil
 }
 
 // params reads the parameters of a request, and keeps the first error.
@@ -26,27 +26,27 @@ type params struct {
 
 func (c *call) params() *params { return &params{query: c.r.URL.Query()} }
 
-// text is a parameter that may be any bytes.
-func (p *params) text(name string) string {
-	text, err := decode(name, p.query.Get(name))
+// decoded returns the bytes of a base64url parameter.
+func (p *params) decoded(name string) string {
+	text, err := decodeBase64(name, p.query.Get(name))
 	p.err = cmp.Or(p.err, err)
 	return text
 }
 
-// key is the one that the request names.
+// key returns the required parameter "key".
 func (p *params) key() string {
-	key := p.text("key")
+	key := p.decoded("key")
 	if key == "" {
-		p.err = cmp.Or(p.err, Refuse(Invalid, "No key is specified."))
+		p.err = cmp.Or(p.err, Refuse(CodeInvalid, "No key is specified."))
 	}
 	return key
 }
 
-// number is 0 if it is not there.
+// number returns a non-negative integer parameter, or 0 if it is absent.
 func (p *params) number(name string) int64 {
 	n, err := strconv.ParseInt(cmp.Or(p.query.Get(name), "0"), 10, 64)
 	if err != nil || n < 0 {
-		p.err = cmp.Or(p.err, Refuse(Invalid, "%s is not a valid number.", name))
+		p.err = cmp.Or(p.err, Refuse(CodeInvalid, "%s is not a valid number.", name))
 	}
 	return n
 }

@@ -9,59 +9,59 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// isRegistry reports whether a Kubernetes API server keeps this key. OpenShift's has other folders.
-func isRegistry(key string) bool {
-	folders := []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
-	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(key, folder) })
+// isRegistryKey reports whether a Kubernetes API server manages key. The last two prefixes are OpenShift's.
+func isRegistryKey(key string) bool {
+	prefixes := []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
 }
 
-// isProtected reports whether nobody may change a key here, because Kubernetes keeps it.
-func (s *Server) isProtected(key string) bool { return isRegistry(key) && !s.AllowRegistryWrites }
+// isProtected reports whether key is read-only because Kubernetes manages it.
+func (s *Server) isProtected(key string) bool { return isRegistryKey(key) && !s.AllowRegistryWrites }
 
-// registryRefusal names the way that passes by admission and validation.
-func registryRefusal(v Value) string {
-	const why = "Kubernetes manages this key. A change here would bypass its admission and validation."
-	if command := kubectlEdit(v); command != "" {
-		return why + " Use: " + command
+// registryReadOnlyReason returns a message that recommends kubectl, which goes through admission and validation.
+func registryReadOnlyReason(v Value) string {
+	const reason = "Kubernetes manages this key. A change here would bypass its admission and validation."
+	if command := kubectlEditCommand(v); command != "" {
+		return reason + " Use: " + command
 	}
-	return why + " Use kubectl."
+	return reason + " Use kubectl."
 }
 
-// plain is what a shell takes as it stands, and no longer than a name in Kubernetes.
-var plain = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$`)
+// shellSafeName matches names that need no shell quoting and fit the length limit of Kubernetes names.
+var shellSafeName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$`)
 
-// kubectlEdit is the command that edits a Kubernetes object; empty if it is none, or has a name that a shell
-// could take for something else.
-func kubectlEdit(v Value) string {
-	_, below, found := strings.Cut("\n"+v.Text, "\nmetadata:\n")
+// kubectlEditCommand returns the command that edits v. It returns "" if v is not a Kubernetes object, or if a name is
+// not safe in a shell.
+func kubectlEditCommand(v Value) string {
+	_, rest, found := strings.Cut("\n"+v.Text, "\nmetadata:\n")
 	if !found || v.Kind == "" {
 		return ""
 	}
-	// The whole text may have a megabyte.
+	// Parse only the metadata, because the complete YAML can be a megabyte long.
 	var metadata strings.Builder
-	for line := range strings.Lines(below) {
+	for line := range strings.Lines(rest) {
 		if !strings.HasPrefix(line, " ") && !strings.HasPrefix(line, "-") {
 			break
 		}
 		metadata.WriteString(line)
 	}
-	var of metav1.ObjectMeta
-	if yaml.Unmarshal([]byte(metadata.String()), &of) != nil {
+	var objectMeta metav1.ObjectMeta
+	if yaml.Unmarshal([]byte(metadata.String()), &objectMeta) != nil {
 		return ""
 	}
 	kind := v.Kind
 	if group, version, found := strings.Cut(v.APIVersion, "/"); found {
 		kind += "." + version + "." + group
 	}
-	if !plain.MatchString(kind) || !plain.MatchString(of.Name) {
+	if !shellSafeName.MatchString(kind) || !shellSafeName.MatchString(objectMeta.Name) {
 		return ""
 	}
-	command := "kubectl edit " + strings.ToLower(kind) + " " + of.Name
-	if of.Namespace != "" {
-		if !plain.MatchString(of.Namespace) {
+	command := "kubectl edit " + strings.ToLower(kind) + " " + objectMeta.Name
+	if objectMeta.Namespace != "" {
+		if !shellSafeName.MatchString(objectMeta.Namespace) {
 			return ""
 		}
-		command += " -n " + of.Namespace
+		command += " -n " + objectMeta.Namespace
 	}
 	return command
 }

@@ -20,48 +20,51 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// Server serves the page and its API behind a door.
+// Server serves the page and its API. The caller supplies authentication and authorization.
 type Server struct {
-	// Authenticate tells who sends a request; an *Error, if that is not known.
-	Authenticate func(*http.Request) (Visitor, error)
-	// Unauthenticated answers somebody without a name who wants to see the page.
+	// Authenticate returns the user who sent a request, or an *Error if authentication fails.
+	Authenticate func(*http.Request) (User, error)
+	// Unauthenticated handles requests for the page that failed authentication.
 	Unauthenticated http.Handler
-	// IsHost reports whether this server is known by that name: under another one, a page from elsewhere
-	// could speak to it.
-	IsHost func(name string) bool
-	// Shared says that any pod can connect. Connections, headers and memory are then bounded, and very long keys cannot be opened.
+	// IsAllowedHost reports whether name is a host name of this server. Other names are rejected, because they would
+	// let another site send requests through DNS rebinding.
+	IsHost/*=>IsAllowedHost*/ func(name string) bool
+	// Shared is true if any pod can connect. Connections, headers and memory are then limited, and very long keys
+	// cannot be opened.
 	Shared bool
-	// AllowRegistryWrites lets keys be changed that a Kubernetes API server keeps.
+	// AllowRegistryWrites allows changes to keys that a Kubernetes API server manages.
 	AllowRegistryWrites bool
-	// Log says who did what, never values; nil for nobody.
+	// Log receives the audit log, which never contains values. Nil disables logging.
 	Log *slog.Logger
 
-	begin       sync.Once
-	connections connections
+	initOnce    sync.Once
+	connections connectionPool
 	limits      limits
 }
 
 const (
-	// maxHeader has room for the largest key that etcd takes: it is in the URL, in base64url.
-	maxHeader = 9 << 18
-	// sharedConnections counts those who have signed in too: every pod has a token. A header of many short lines takes 400 KiB.
-	sharedConnections = 128
+	// maxHeaderBytes fits the largest key that etcd accepts, which is sent in the URL as base64url.
+	maxHeaderBytes = 9 << 18
+	// maxSharedConnections also applies to authenticated clients, because every pod has a token. A header with many
+	// short lines uses 400 KiB of memory.
+	maxSharedConnections = 128
 )
 
-// Serve answers until ctx ends.
+// Serve handles requests until ctx is done.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	defer s.connections.close()
 	handler := s.Handler()
-	// What was begun ends with ctx too: watches never do by themselves.
-	server := &http.Server{Handler: handler, MaxHeaderBytes: maxHeader, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: 2 * time.Minute,
+	// BaseContext cancels running requests with ctx, because watches never finish on their own.
+	server := &http.Server{Handler: handler, MaxHeaderBytes: maxHeaderBytes,
+		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: 2 * time.Minute,
 		BaseContext: func(net.Listener) context.Context { return ctx }, ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn)}
 	if s.Shared {
-		server = bounds.ServerFor(sharedConnections, server)
+		server = bounds.ServerFor(maxSharedConnections, server)
 	}
 	stop := context.AfterFunc(ctx, func() {
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
+		shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 		defer cancel()
-		if server.Shutdown(last) != nil {
+		if server.Shutdown(shutdownCtx) != nil {
 			_ = server.Close()
 		}
 	})
@@ -72,49 +75,50 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	return nil
 }
 
-// Handler is the page and its API.
+// Handler returns the handler for the page and its API.
 func (s *Server) Handler() http.Handler {
-	s.begin.Do(func() {
+	s.initOnce.Do(func() {
 		s.Log = cmp.Or(s.Log, slog.New(slog.DiscardHandler))
 		s.limits.init()
-		s.connections = connections{log: s.Log, metered: s.Shared, all: map[string]*connection{}, open: map[*connection]bool{}}
+		s.connections = connectionPool{log: s.Log, metered: s.Shared, byTarget: map[string]*connection{}, open: map[*connection]bool{}}
 	})
-	all := http.NewServeMux()
-	all.Handle("/api/v1/", s.api())
-	all.HandleFunc("/", s.page)
-	guarded := http.NewCrossOriginProtection().Handler(all)
+	mux := http.NewServeMux()
+	mux.Handle("/api/v1/", s.newAPIHandler())
+	mux.HandleFunc("/", s.servePage)
+	csrfProtected := http.NewCrossOriginProtection().Handler(mux)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
-		header.Set("Content-Security-Policy", policy("'self'"))
+		header.Set("Content-Security-Policy", contentSecurityPolicy("'self'"))
 		header.Set("X-Content-Type-Options", "nosniff")
 		header.Set("Referrer-Policy", "no-referrer")
 		header.Set("Cache-Control", "no-store")
 		header.Set("Cross-Origin-Resource-Policy", "same-origin")
 		header.Set("Cross-Origin-Opener-Policy", "same-origin")
-		if !s.IsHost(hostOf(r.Host)) {
+		if !s.IsHost(stripPort(r.Host)) {
 			sendPlainPage(w, http.StatusMisdirectedRequest, "The explorer does not accept this host name", "Open it at the address that it was started with.")
 			return
 		}
-		guarded.ServeHTTP(w, r)
+		csrfProtected.ServeHTTP(w, r)
 	})
 }
 
-// hostOf is a Host header without its port.
-func hostOf(host string) string {
+// stripPort returns a Host header without its port.
+func stripPort(host string) string {
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		return name
 	}
 	return strings.Trim(host, "[]")
 }
 
-// policy lets a page have its own files only, and nothing of what a key or a value may say.
-func policy(styles string) string {
-	return "default-src 'none'; script-src 'self'; style-src " + styles + "; connect-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; " +
+// contentSecurityPolicy allows only the page's own files, so that the content of a key or value can never load or run.
+func contentSecurityPolicy(styleSources string) string {
+	return "default-src 'none'; script-src 'self'; style-src " + styleSources + "; connect-src 'self'; img-src 'self' data:; " +
+		"base-uri 'none'; form-action 'none'; " +
 		"frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 }
 
-// page gives the page's files.
-func (s *Server) page(w http.ResponseWriter, r *http.Request) {
+// servePage serves the page's static files.
+func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	if _, err := s.Authenticate(r); err != nil {
 		s.Unauthenticated.ServeHTTP(w, r)
 		return
@@ -132,16 +136,17 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 		sendPlainPage(w, http.StatusInternalServerError, "The explorer was built without its page", "Build it again with `make generate`.")
 		return
 	}
-	nonce := rand.Text() // for the styles that the editor makes
-	w.Header().Set("Content-Security-Policy", policy("'self' 'nonce-"+nonce+"'"))
+	nonce := rand.Text() // The nonce allows the styles that the editor generates.
+	w.Header().Set("Content-Security-Policy", contentSecurityPolicy("'self' 'nonce-"+nonce+"'"))
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = w.Write(bytes.ReplaceAll(index, []byte("{{.}}"), []byte(nonce)))
 }
 
-// sendPlainPage answers with a page for people who cannot have the real one.
+// sendPlainPage responds with a minimal HTML page that shows a message.
 func sendPlainPage(w http.ResponseWriter, status int, title, text string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
-	_, _ = fmt.Fprintf(w, "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\"><title>%[1]s</title></head><body><h1>%[1]s</h1><p>%[2]s</p></body></html>\n",
+	_, _ = fmt.Fprintf(w, "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\"><title>%[1]s</title></head>"+
+		"<body><h1>%[1]s</h1><p>%[2]s</p></body></html>\n",
 		html.EscapeString(title), html.EscapeString(text))
 }

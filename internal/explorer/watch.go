@@ -10,102 +10,101 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// watch tells which keys below a prefix change, until the page is closed.
-func (c *call) watch() error {
+// serveWatch streams the changes under a prefix as server-sent events, until the browser disconnects.
+func (c *call) serveWatch() error {
 	p := c.params()
-	prefix, revision := p.text("prefix"), p.number("revision")
+	prefix, revision := p.decoded("prefix"), p.number("revision")
 	if p.err != nil {
 		return p.err
 	}
-	leave, err := c.limits.enter("watches", c.place.ID, maxWatches)
+	release, err := c.limits.acquire("watches", c.resolved.ID, maxWatches)
 	if err != nil {
 		return err
 	}
-	defer leave()
+	defer release()
 	c.audit("watch", prefix)
 	ctx, cancel := context.WithCancel(c.r.Context())
 	defer cancel()
 	c.w.Header().Set("Content-Type", "text/event-stream")
-	if err := c.flush([]byte(": it begins\n\n")); err != nil {
+	if err := c.writeAndFlush([]byte(": it begins\n\n")); err != nil {
 		return nil
 	}
-	var seen changes
-	ended := make(chan error, 1)
-	go func() { ended <- c.Watch(ctx, prefix, revision, seen.add) }()
-	return c.tellChanges(ctx, &seen, ended)
+	var buffer changeBuffer
+	watchErr := make(chan error, 1)
+	go func() { watchErr <- c.Watch(ctx, prefix, revision, buffer.add) }()
+	return c.streamChanges(ctx, &buffer, watchErr)
 }
 
-// tellChanges writes what was seen, each quarter of a second: nobody sees faster.
-func (c *call) tellChanges(ctx context.Context, seen *changes, ended <-chan error) error {
-	tick := time.NewTicker(time.Second / ticks)
-	defer tick.Stop()
-	var told Answering
-	for quiet := 0; ; quiet++ {
+// streamChanges flushes the buffered changes four times a second, which is fast enough for a human reader.
+func (c *call) streamChanges(ctx context.Context, buffer *changeBuffer, watchErr <-chan error) error {
+	ticker := time.NewTicker(time.Second / flushesPerSecond)
+	defer ticker.Stop()
+	var lastSent ActiveMember
+	for idleTicks := 0; ; idleTicks++ {
 		var out []byte
 		select {
-		case err := <-ended:
-			if refused := c.endedBy(); refused != nil {
-				err = refused
+		case err := <-watchErr:
+			if cause := c.cancelCause(); cause != nil {
+				err = cause
 			} else if ctx.Err() != nil {
 				return nil // the page was closed
 			}
-			_ = c.flush(append(seen.take(), event("event: failed\n", errorOf(err))...))
+			_ = c.writeAndFlush(append(buffer.drain(), formatEvent("event: failed\n", toAPIError(err))...))
 			return nil
-		case <-tick.C:
-			out = seen.take()
+		case <-ticker.C:
+			out = buffer.drain()
 		}
-		var now Answering
-		if now.Member, now.Away = c.Answering(); now != told {
-			out, told = append(out, event("event: member\n", now)...), now
+		var current ActiveMember
+		if current.Member, current.Unavailable = c.ActiveMember(); current != lastSent {
+			out, lastSent = append(out, formatEvent("event: member\n", current)...), current
 		}
-		if len(out) == 0 && quiet < 15*ticks {
+		if len(out) == 0 && idleTicks < 15*flushesPerSecond {
 			continue
 		}
-		quiet = 0
+		idleTicks = 0
 		if len(out) == 0 {
-			out = []byte(": still here\n\n") // or whoever is between would hang up
+			out = []byte(": still here\n\n") // This keep-alive stops proxies from closing the idle connection.
 		}
-		if err := c.flush(out); err != nil {
+		if err := c.writeAndFlush(out); err != nil {
 			return nil // the page was closed
 		}
 	}
 }
 
-// ticks a second: so often changes are told.
-const ticks = 4
+const flushesPerSecond = 4
 
-// changes are those that were not told yet. Never more are kept than may be told: etcd's client would keep all
-// that wait for a slow reader.
-type changes struct {
-	mu   sync.Mutex
-	kept []Change
+// changeBuffer holds the changes that were not sent yet. It keeps no more than one flush may send, so that a slow
+// reader cannot make events accumulate in memory.
+type changeBuffer struct {
+	mu      sync.Mutex
+	pending []Change
 }
 
-func (s *changes) add(events []keyspace.Event) {
+func (s *changeBuffer) add(events []keyspace.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, e := range events {
-		change := Change{Key: encode(e.Key), Modified: e.Modified, Created: !e.Deleted && e.Created == e.Modified, Deleted: e.Deleted}
-		if len(s.kept) == perSecond/ticks { // the last one stands for those that are left out
-			change.More = s.kept[len(s.kept)-1].More + 1
-			s.kept = s.kept[:len(s.kept)-1]
+		change := Change{Key: encodeBase64(e.Key), Modified: e.Modified, Created: !e.Deleted && e.Created == e.Modified, Deleted: e.Deleted}
+		if len(s.pending) == maxChangesPerSecond/flushesPerSecond { // The buffer is full: replace the last change, and count it as dropped.
+			change.More = s.pending[len(s.pending)-1].More + 1
+			s.pending = s.pending[:len(s.pending)-1]
 		}
-		s.kept = append(s.kept, change)
+		s.pending = append(s.pending, change)
 	}
 }
 
-func (s *changes) take() []byte {
+func (s *changeBuffer) drain() []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var out []byte
-	for _, change := range s.kept {
-		out = append(out, event("", change)...)
+	for _, change := range s.pending {
+		out = append(out, formatEvent("", change)...)
 	}
-	s.kept = s.kept[:0]
+	s.pending = s.pending[:0]
 	return out
 }
 
-func event(name string, of any) []byte {
-	text, _ := json.Marshal(of) // these types always can be
-	return fmt.Appendf(nil, "%sdata: %s\n\n", name, text)
+func formatEvent(header string, payload any) []byte {
+	text, _ := json.Marshal(payload) // Marshal cannot fail for the API types.
+	return fmt.Appendf(nil, "%sdata: %s\n\n", header, text)
 }

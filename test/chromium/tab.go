@@ -1,4 +1,4 @@
-// Package chromium lets tests do in a real browser what a person can do with the explorer's page.
+// Package chromium lets tests operate the explorer's page in a real browser.
 package chromium
 
 import (
@@ -23,18 +23,18 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-// Tab is one tab of a browser of its own.
+// Tab is a tab in a dedicated browser process. Its methods fail the test on errors.
 type Tab struct {
 	testing.TB
-	ctx  context.Context
-	base string
-	mu   sync.Mutex
-	// complaints are what the browser says of the page: exceptions, and what its policy forbids.
-	complaints []string
+	ctx     context.Context
+	baseURL string
+	mu      sync.Mutex
+	// consoleErrors holds the exceptions and policy violations that the browser has reported.
+	consoleErrors []string
 }
 
-// program finds Chromium: where CHROMIUM says, or on the PATH.
-func program(t testing.TB) string {
+// findBinary returns the path of Chromium, from $CHROMIUM or the PATH.
+func findBinary(t testing.TB) string {
 	for _, name := range []string{os.Getenv("CHROMIUM"), "chromium", "chromium-browser", "google-chrome"} {
 		if path, err := exec.LookPath(name); name != "" && err == nil {
 			return path
@@ -44,69 +44,69 @@ func program(t testing.TB) string {
 	return ""
 }
 
-// Launch opens a page of the explorer: a URL with its token.
+// Launch starts a browser and opens url, which is the explorer's link with its token. The URL must contain "/?".
 func Launch(t testing.TB, url string) *Tab {
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program(t)), chromedp.UserDataDir(t.TempDir()),
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(findBinary(t)), chromedp.UserDataDir(t.TempDir()),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.DisableGPU,
-		chromedp.Flag("ignore-certificate-errors", true)) // pods make their own
+		chromedp.Flag("ignore-certificate-errors", true)) // Explorer pods use self-signed certificates.
 	if os.Geteuid() == 0 {
-		options = append(options, chromedp.NoSandbox) // root cannot have one
+		options = append(options, chromedp.NoSandbox) // The sandbox does not work for root.
 	}
 	ctx, cancel := chromedp.NewExecAllocator(t.Context(), options...)
 	t.Cleanup(cancel)
-	b := &Tab{TB: t, base: url[:strings.Index(url, "/?")]}
-	isNewer := func(string, ...any) {} // events that chromedp does not know are no errors
-	b.ctx, cancel = chromedp.NewContext(ctx, chromedp.WithListener(b.listen), chromedp.WithErrorf(isNewer))
+	b := &Tab{TB: t, baseURL: url[:strings.Index(url, "/?")]}
+	ignoreError := func(string, ...any) {} // A newer Chromium sends events that chromedp does not know.
+	b.ctx, cancel = chromedp.NewContext(ctx, chromedp.WithListener(b.onEvent), chromedp.WithErrorf(ignoreError))
 	t.Cleanup(cancel)
-	if err := chromedp.Do(b.ctx); err != nil { // the browser lives as long as the context of what is done first
+	if err := chromedp.Do(b.ctx); err != nil { // The browser lives as long as the context of the first action.
 		t.Fatal(err)
 	}
 	b.Do(chromedp.Navigate(url))
-	b.Until("the page is there", `document.querySelector('main')`)
+	b.Until("the page has loaded", `document.querySelector('main')`)
 	return b
 }
 
-// Cookies are those of the page, for who asks its server the same way.
-func (b *Tab) Cookies() (all []*http.Cookie) {
+// Cookies returns the page's cookies, so that an HTTP client can share its session.
+func (b *Tab) Cookies() (cookies []*http.Cookie) {
 	b.Helper()
 	b.Do(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
-		found, err := chromedp.Call(ctx, network.GetCookies, network.GetCookiesParams{})
-		for _, c := range found.Cookies {
-			all = append(all, &http.Cookie{Name: c.Name, Value: c.Value})
+		result, err := chromedp.Call(ctx, network.GetCookies, network.GetCookiesParams{})
+		for _, c := range result.Cookies {
+			cookies = append(cookies, &http.Cookie{Name: c.Name, Value: c.Value})
 		}
 		return err
 	}))
-	return all
+	return cookies
 }
 
-func (b *Tab) listen(event any) {
+func (b *Tab) onEvent(event any) {
 	switch event := event.(type) {
 	case *runtime.EventExceptionThrown:
 		out, _ := json.Marshal(event.ExceptionDetails)
-		b.complain(string(out))
+		b.recordConsoleError(string(out))
 	case *cdplog.EventEntryAdded:
-		if event.Entry.Source != cdplog.EntrySourceNetwork { // answers that are no success are part of the tests
-			b.complain(event.Entry.Text + " " + event.Entry.URL)
+		if event.Entry.Source != cdplog.EntrySourceNetwork { // The tests provoke HTTP errors on purpose.
+			b.recordConsoleError(event.Entry.Text + " " + event.Entry.URL)
 		}
 	}
 }
 
-func (b *Tab) complain(of string) {
+func (b *Tab) recordConsoleError(message string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.complaints = append(b.complaints, of)
+	b.consoleErrors = append(b.consoleErrors, message)
 }
 
-// Complained tells what the browser has complained of since it was asked before.
-func (b *Tab) Complained() []string {
+// TakeConsoleErrors returns the errors that the browser has reported since the previous call.
+func (b *Tab) Complained /*=>TakeConsoleErrors*/ () []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	all := b.complaints
-	b.complaints = nil
-	return all
+	messages := b.consoleErrors
+	b.consoleErrors = nil
+	return messages
 }
 
-// Do is for what has no name here.
+// Do runs arbitrary chromedp actions, with a timeout of 30 seconds.
 func (b *Tab) Do(actions ...chromedp.Action[chromedp.Void]) {
 	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, 30*time.Second)
@@ -116,67 +116,68 @@ func (b *Tab) Do(actions ...chromedp.Action[chromedp.Void]) {
 	}
 }
 
-// Ask evaluates an expression, or awaits what it promises.
-func Ask[T any](b *Tab, expression string) T {
+// Evaluate returns the value of a JavaScript expression. It awaits the value if it is a promise.
+func Ask /*=>Evaluate*/ [T any](b *Tab, expression string) T {
 	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, 30*time.Second)
 	defer cancel()
-	answer, err := chromedp.Run(ctx, chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
+	result, err := chromedp.Run(ctx, chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
 	if err != nil {
 		b.Fatal(err)
 	}
-	return answer
+	return result
 }
 
-// Until waits for something to be true, and shows what is there if it does not come.
-func (b *Tab) Until(what, condition string) {
+// WaitUntil waits up to 30 seconds for a JavaScript condition. On timeout, it takes a screenshot and fails with the
+// page's text.
+func (b *Tab) Until /*=>WaitUntil*/ (description, condition string) {
 	b.Helper()
 	var err error
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(30 * time.Millisecond) {
-		// While one page follows another there is nobody to ask, and no answer comes.
+	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(30 * time.Millisecond) {
+		// An evaluation during a navigation never returns, so each attempt has a short timeout.
 		ctx, cancel := context.WithTimeout(b.ctx, time.Second)
-		var isSo bool
-		isSo, err = chromedp.Run(ctx, chromedp.Evaluate[bool]("Boolean("+condition+")"))
+		var ok bool
+		ok, err = chromedp.Run(ctx, chromedp.Evaluate[bool]("Boolean("+condition+")"))
 		cancel()
-		if isSo {
+		if ok {
 			return
 		}
 	}
-	b.Shot("failed")
+	b.SaveScreenshot("failed")
 	text := Ask[string](b, "location.hash + '\\n' + document.body.innerText")
-	b.Fatalf("not so: %s (%s): %v\ndist/explorer/failed.png shows it:\n%.3000s", what, condition, err, text)
+	b.Fatalf("timed out waiting until %s (%s): %v\ndist/explorer/failed.png shows it:\n%.3000s", description, condition, err, text)
 }
 
-// Sees waits for a text, anywhere on the page.
-func (b *Tab) Sees(texts ...string) {
+// WaitForText waits until each text appears anywhere on the page.
+func (b *Tab) Sees /*=>WaitForText*/ (texts ...string) {
 	b.Helper()
 	for _, text := range texts {
-		b.Until("one sees "+text, fmt.Sprintf("document.body.innerText.includes(%s)", Quote(text)))
+		b.Until("the page shows "+text, fmt.Sprintf("document.body.innerText.includes(%s)", Quote(text)))
 	}
 }
 
-// Quote writes a text as JavaScript does.
+// Quote returns text as a JavaScript string literal.
 func Quote(text string) string {
 	out, _ := json.Marshal(text)
 	return string(out)
 }
 
-// named finds what can be pressed by what it says, or how that begins.
-const named = `((text, all) => all.find(e => e.says === text) ?? all.find(e => e.says.startsWith(text + ' ')))(%s,
+// findClickableJS finds a clickable element by its label, or else by the first words of its label.
+const findClickableJS = `((text, all) => all.find(e => e.visibleText === text) ?? all.find(e => e.visibleText.startsWith(text + ' ')))(%s,
 	[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('a, button, summary, [role=treeitem]')]
-		.filter(e => e.checkVisibility()).map(e => Object.assign(e, {says: e.innerText.trim().replace(/\s+/g, ' ')})))`
+		.filter(e => e.checkVisibility()).map(e => Object.assign(e, {visibleText: e.innerText.trim().replace(/\s+/g, ' ')})))`
 
-// Click presses what has this text, with the mouse.
+// Click waits for the element with the given label, and clicks it with the mouse.
 func (b *Tab) Click(text string) {
 	b.Helper()
-	find := fmt.Sprintf(named, Quote(text))
-	b.Until("there is "+text+" to press", find)
-	at := Ask[struct{ X, Y float64 }](b, `(e => { e.scrollIntoView({block: 'nearest'}); const r = e.getBoundingClientRect();
-		return {X: r.x + Math.min(r.width / 2, 60), Y: r.y + r.height / 2}; })(`+find+`)`)
-	b.Do(chromedp.MouseClickXY(at.X, at.Y))
+	elementJS := fmt.Sprintf(findClickableJS, Quote(text))
+	b.Until(text+" is clickable", elementJS)
+	point := Ask[struct{ X, Y float64 }](b, `(e => { e.scrollIntoView({block: 'nearest'}); const r = e.getBoundingClientRect();
+		return {X: r.x + Math.min(r.width / 2, 60), Y: r.y + r.height / 2}; })(`+elementJS+`)`)
+	b.Do(chromedp.MouseClickXY(point.X, point.Y))
 }
 
-// Press types keys, where the focus is.
+// Press types keys into the focused element.
 func (b *Tab) Press(keys ...string) {
 	b.Helper()
 	for _, key := range keys {
@@ -184,7 +185,7 @@ func (b *Tab) Press(keys ...string) {
 	}
 }
 
-// Paste puts a text where the focus is, at once: a busy machine takes long to type a thousand characters.
+// Paste inserts text into the focused element in one event. Typing a thousand characters is slow on a busy machine.
 func (b *Tab) Paste(text string) {
 	b.Helper()
 	b.Do(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
@@ -193,11 +194,12 @@ func (b *Tab) Paste(text string) {
 	}))
 }
 
-// Find types something into the box that finds keys.
+// Find types text into the page's search box and submits it.
 func (b *Tab) Find(text string) {
 	b.Helper()
 	b.Do(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
-		// In one event: chromedp's two would type it even where the page takes it for a command.
+		// Send the shortcut as one event. chromedp sends two, which would type "/" even though the page handles it as
+		// a shortcut.
 		_, err := chromedp.Call(ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeKeyDown, Key: "/", Text: "/"})
 		return err
 	}))
@@ -205,15 +207,15 @@ func (b *Tab) Find(text string) {
 	b.Press(text, kb.Enter)
 }
 
-// At shows a place, as a link to it would.
-func (b *Tab) At(place string) {
+// Navigate loads the page with the given URL fragment, as if the user followed a link.
+func (b *Tab) At /*=>Navigate*/ (fragment string) {
 	b.Helper()
-	b.Do(chromedp.Navigate("about:blank"), chromedp.Navigate(b.base+"/#"+place))
-	b.Until("the page is there", `document.querySelector('main')`)
+	b.Do(chromedp.Navigate("about:blank"), chromedp.Navigate(b.baseURL+"/#"+fragment))
+	b.Until("the page has loaded", `document.querySelector('main')`)
 }
 
-// Looks sets the theme that the system wishes, and the size of the window.
-func (b *Tab) Looks(theme string, width, height int64) {
+// EmulateDisplay sets the preferred color scheme ("light" or "dark") and the viewport size in pixels.
+func (b *Tab) EmulateDisplay(theme string, width, height int64) {
 	b.Helper()
 	b.Do(chromedp.EmulateViewport(width, height), chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
 		_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
@@ -222,20 +224,20 @@ func (b *Tab) Looks(theme string, width, height int64) {
 	}))
 }
 
-// Shot takes a picture: dist/explorer has it.
-func (b *Tab) Shot(name string) {
+// SaveScreenshot writes a screenshot to dist/explorer/NAME.png.
+func (b *Tab) SaveScreenshot(name string) {
 	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, 30*time.Second)
 	defer cancel()
-	picture, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
+	screenshot, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
 	if err != nil {
 		b.Fatal(err)
 	}
-	folder := filepath.Join("..", "..", "dist", "explorer")
-	if err := os.MkdirAll(folder, 0o755); err != nil {
+	dir := filepath.Join("..", "..", "dist", "explorer")
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		b.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(folder, name+".png"), picture, 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, name+".png"), screenshot, 0o644); err != nil {
 		b.Fatal(err)
 	}
 }

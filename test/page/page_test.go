@@ -15,53 +15,57 @@ import (
 	"github.com/quorate/quorate/test/chromium"
 )
 
-const wide, high = 1280, 800
+const viewportWidth, viewportHeight = 1280, 800
 
-// One browser looks at one etcd, a story after another: starting both takes longer than all of them.
+// TestExplorerCluster runs all stories in order with one browser and one fixture, because starting those takes longer
+// than the stories.
 func TestExplorerCluster(t *testing.T) {
-	w, url := newWorld(t)
+	f, url := newFixture(t)
 	b := &browser{chromium.Launch(t, url)}
-	b.Looks("light", wide, high)
+	b.EmulateDisplay("light", viewportWidth, viewportHeight)
 	for _, story := range []struct {
 		name string
-		tell func(*world, *browser)
+		run  func(*fixture, *browser)
 	}{
-		{"targets", targets}, {"jump", jump}, {"many siblings", manySiblings}, {"search", search}, {"names", names},
-		{"live", live}, {"history", history}, {"edit", edit}, {"edit an empty value", editEmpty}, {"conflict", conflict}, {"create, copy, rename, delete", moves},
-		{"deleted", deleted}, {"secret", secret}, {"registry", registry}, {"tour", tour}, {"compacted", compacted},
-		{"leases", leases}, {"formats", formats}, {"one folder", oneFolder}, {"policy", policy}, {"theme", theme}, {"member", member}, {"gone", gone},
+		{"targets", testTargetList}, {"jump", testJumpToPrefix}, {"many siblings", testManySiblings}, {"search", testSearch}, {"names", testKeyEscaping},
+		{"live", testLiveUpdates}, {"history", testHistory}, {"edit", testEdit}, {"edit an empty value", testEditEmptyValue},
+		{"conflict", testConflict}, {"create, copy, rename, delete", testCreateCopyRenameDelete},
+		{"deleted", testDeletedKey}, {"secret", testRevealSecret}, {"registry", testRegistryIsReadOnly}, {"tour", testDocsTour}, {"compacted", testCompactedRevision},
+		{"leases", testLeases}, {"formats", testValueFormats}, {"one folder", testRestrictedUser}, {"policy", testContentSecurityPolicy},
+		{"theme", testTheme}, {"failover", testFailover}, {"server stopped", testServerStopped},
 	} {
-		isTold := false
-		isOver := t.Run(story.name, func(t *testing.T) {
-			w.TB, b.TB = t, t
-			story.tell(w, b)
-			for _, complaint := range b.Complained() {
-				t.Error("the browser complains: " + complaint)
+		completed := false
+		passed := t.Run(story.name, func(t *testing.T) {
+			f.TB, b.TB = t, t
+			story.run(f, b)
+			for _, message := range b.Complained() {
+				t.Error("console error: " + message)
 			}
-			isTold = true
+			completed = true
 		})
-		if !isTold && !isOver { // with -run, some are left out
-			break // the next one would begin somewhere else
+		if !completed && !passed { // A story that -run skips counts as passed.
+			break // The next story would start on the wrong screen.
 		}
 	}
-	w.TB, b.TB = t, t
+	f.TB, b.TB = t, t
 }
 
-func targets(_ *world, b *browser) {
+func testTargetList(_ *fixture, b *browser) {
 	b.Sees("Clusters", "3 of 3 members answer", "1 of 1 members answer", "leader")
-	b.look("targets")
+	b.checkScreen("targets")
 }
 
-// What is typed leads to the first key that begins so. The address says where one is.
-func jump(_ *world, b *browser) {
+// testJumpToPrefix verifies that typing a prefix selects the first matching key, and that the URL follows the selection.
+func testJumpToPrefix(_ *fixture, b *browser) {
 	b.Click("Control plane")
 	b.Sees("deployments/")
-	b.look("folder")
+	b.checkScreen("folder")
 	b.Find("/registry/dep")
 	b.Until("the folder is shown", `location.hash === '#control-plane?folder=/registry/deployments/'`)
 	b.Until("the tree has the focus", `document.activeElement.id === 'tree'`)
-	// Its only folder has nothing beside it, and was opened too.
-	b.Until("the folder is the active one", `document.getElementById(document.activeElement.getAttribute('aria-activedescendant'))?.innerText.trim() === 'deployments/default/'`)
+	// The only subfolder was expanded automatically.
+	b.Until("the folder is the active one",
+		`document.getElementById(document.activeElement.getAttribute('aria-activedescendant'))?.innerText.trim() === 'deployments/default/'`)
 	b.Until("its keys are there", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'web')`)
 	b.Press(kb.ArrowRight, kb.Enter)
 	b.Sees("apiVersion", "Stored as")
@@ -69,17 +73,18 @@ func jump(_ *world, b *browser) {
 	b.Until("the folder is shown again", `document.querySelector('h1').innerText === 'deployments/'`)
 	b.Do(chromedp.NavigateForward(), chromedp.Reload())
 	b.Sees("apiVersion")
-	b.Until("the tree shows where one is", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'web'`)
-	b.Until("everything has its colour", `[...document.querySelectorAll('.cm-line')].find(l => l.innerText.includes('containerPort')).querySelector('span')`)
-	b.look("key")
+	b.Until("the tree selects the key", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'web'`)
+	b.Until("the syntax is highlighted",
+		`[...document.querySelectorAll('.cm-line')].find(l => l.innerText.includes('containerPort')).querySelector('span')`)
+	b.checkScreen("key")
 }
 
-func manySiblings(_ *world, b *browser) {
+func testManySiblings(_ *fixture, b *browser) {
 	b.At("demo?folder=shop/orders/")
 	b.Sees("00000")
 	b.Until("the tree has the focus", `document.getElementById('tree').focus() === undefined`)
 	for _, rows := range []string{"100", "200", "300"} {
-		b.Until("so many rows are there", `document.getElementById('tree').scrollHeight > 26 * `+rows)
+		b.Until("the next rows are loaded", `document.getElementById('tree').scrollHeight > 26 * `+rows)
 		b.Press(kb.End)
 	}
 	b.Until("it scrolled to the last ones", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() >= '00299')`)
@@ -89,7 +94,7 @@ func manySiblings(_ *world, b *browser) {
 	b.Sees(`{"total": 2501}`)
 }
 
-func search(_ *world, b *browser) {
+func testSearch(_ *fixture, b *browser) {
 	b.Find("9kq4d")
 	b.Sees("1 found", "/registry/pods/default/web-7d4b9c-9kq4d")
 	b.Find("total")
@@ -98,7 +103,7 @@ func search(_ *world, b *browser) {
 	b.Sees("The first 1000 found")
 	b.Find("web-")
 	b.Sees("3 found")
-	b.look("search")
+	b.checkScreen("search")
 	b.At("demo?folder=/registry/pods/")
 	b.Click("Search below")
 	b.Until("the box has the focus", `document.activeElement.id === 'find'`)
@@ -108,8 +113,8 @@ func search(_ *world, b *browser) {
 	b.Until("the tree is back", `document.activeElement.id === 'tree'`)
 }
 
-// The name of a key is never markup, and shows each of its bytes.
-func names(_ *world, b *browser) {
+// testKeyEscaping verifies that a key is never rendered as markup, and that each of its bytes is visible.
+func testKeyEscaping(_ *fixture, b *browser) {
 	b.At("demo?folder=shop/")
 	b.Click("<img src=x onerror=alert(1)>")
 	b.Sees("<script>alert(2)</script>", `odd \xff\x01\u{202e}name`)
@@ -118,81 +123,82 @@ func names(_ *world, b *browser) {
 	b.Sees("a key is any bytes")
 	b.Click("logo")
 	b.Sees("89 50 4e 47")
-	b.look("bytes")
+	b.checkScreen("bytes")
 }
 
-// Changes are seen while somebody looks, and those of meanwhile afterwards.
-func live(w *world, b *browser) {
+// testLiveUpdates verifies that the page shows changes immediately, and catches up on those that it missed while it
+// was hidden.
+func testLiveUpdates(f *fixture, b *browser) {
 	b.At("demo?folder=shop/")
 	b.Sees("Live")
-	w.put("shop/news", "1")
+	f.put("shop/news", "1")
 	b.Until("the tree has the new key", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
-	b.Until("it is told", `document.querySelector('.changes li')?.innerText.includes('created')`)
-	const hide = `Object.defineProperty(document, 'hidden', {value: %s, configurable: true}), document.dispatchEvent(new Event('visibilitychange'))`
-	chromium.Ask[bool](b.Tab, strings.Replace(hide, "%s", "true", 1))
+	b.Until("the change is listed", `document.querySelector('.changes li')?.innerText.includes('created')`)
+	const setHiddenJS = `Object.defineProperty(document, 'hidden', {value: %s, configurable: true}), document.dispatchEvent(new Event('visibilitychange'))`
+	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "true", 1))
 	b.Sees("Paused")
-	if _, err := w.Delete(w.Context(), "shop/news"); err != nil {
+	if _, err := f.Delete(f.Context(), "shop/news"); err != nil {
 		b.Fatal(err)
 	}
-	chromium.Ask[bool](b.Tab, strings.Replace(hide, "%s", "false", 1))
+	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "false", 1))
 	b.Sees("deleted")
-	b.Until("the tree has it no more", `![...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
+	b.Until("the key has left the tree", `![...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
 	b.Click("/")
 	b.Until("another folder is watched", `location.hash.endsWith('folder=/')`)
-	b.Sees("services/") // and nothing moves any more
-	w.put("shop/later", "1")
+	b.Sees("services/") // The layout is stable after this row appears.
+	f.put("shop/later", "1")
 	b.Click("shop/")
-	b.Until("the tree has what came meanwhile", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'later')`)
+	b.Until("the tree has the missed key", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'later')`)
 	b.Click("leader")
 	b.Sees("shop-7d4b9c-x2x7p")
-	w.put("shop/leader", "shop-7d4b9c-9kq4d")
+	f.put("shop/leader", "shop-7d4b9c-9kq4d")
 	b.Sees("shop-7d4b9c-9kq4d")
-	w.putMany("shop/leader", "one of many")
+	f.putInBurst("shop/leader", "one of many")
 	b.Sees("one of many")
-	w.put("shop/leader", "shop-7d4b9c-9kq4d")
+	f.put("shop/leader", "shop-7d4b9c-9kq4d")
 	b.Sees("shop-7d4b9c-9kq4d")
-	b.At("demo?key=shop/leader") // anew: nothing has changed since
+	b.At("demo?key=shop/leader") // Reload, so that the watch has received no change yet.
 	b.Sees("shop-7d4b9c-9kq4d", "Answered by")
-	chromium.Ask[bool](b.Tab, strings.Replace(hide, "%s", "true", 1))
-	w.put("shop/leader", "shop-7d4b9c-x2x7p")
-	chromium.Ask[bool](b.Tab, strings.Replace(hide, "%s", "false", 1))
+	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "true", 1))
+	f.put("shop/leader", "shop-7d4b9c-x2x7p")
+	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "false", 1))
 	b.Sees("shop-7d4b9c-x2x7p")
 }
 
-func history(w *world, b *browser) {
+func testHistory(f *fixture, b *browser) {
 	b.At("demo?key=shop/settings")
 	b.Click("History")
 	b.Sees("compared with", "created")
 	b.Until("the diff shows both", `document.querySelector('.cm-deletedChunk')?.innerText.includes('10s')`)
-	b.look("history")
+	b.checkScreen("history")
 	b.Click("2 created")
 	b.Click("Bring 2 back…")
 	b.Sees("This changes revision 3.")
 	b.Click("Save")
 	b.Sees("Saved as revision")
-	if got := w.value("shop/settings"); !strings.Contains(got, "10s") {
+	if got := f.getValue("shop/settings"); !strings.Contains(got, "10s") {
 		b.Errorf("brought back: %s", got)
 	}
 }
 
-func edit(w *world, b *browser) {
-	w.put("shop/windows", "a\r\nb")
+func testEdit(f *fixture, b *browser) {
+	f.put("shop/windows", "a\r\nb")
 	b.At("demo?key=shop/windows&tab=edit")
 	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press(kb.ArrowDown, kb.End, "c")
-	b.look("edit")
+	b.checkScreen("edit")
 	b.Click("Review")
 	b.Sees("This changes revision")
-	b.look("review")
+	b.checkScreen("review")
 	b.Click("Save")
 	b.Sees("Saved as revision")
-	if got := w.value("shop/windows"); got != "a\r\nbc" {
+	if got := f.getValue("shop/windows"); got != "a\r\nbc" {
 		b.Errorf("saved: %q", got)
 	}
 }
 
-func editEmpty(w *world, b *browser) {
-	empty := strconv.FormatInt(w.put("shop/empty", ""), 10)
+func testEditEmptyValue(f *fixture, b *browser) {
+	emptyRevision := strconv.FormatInt(f.put("shop/empty", ""), 10)
 	b.At("demo?key=shop/empty")
 	b.Sees("The value is empty.")
 	b.Click("Edit")
@@ -201,45 +207,45 @@ func editEmpty(w *world, b *browser) {
 	b.Click("Review")
 	b.Click("Save")
 	b.Sees("Saved as revision")
-	if got := w.value("shop/empty"); got != "full" {
+	if got := f.getValue("shop/empty"); got != "full" {
 		b.Errorf("saved: %q", got)
 	}
-	b.At("demo?key=shop/empty&tab=history&revision=" + empty)
-	b.Click("Bring " + empty + " back…")
+	b.At("demo?key=shop/empty&tab=history&revision=" + emptyRevision)
+	b.Click("Bring " + emptyRevision + " back…")
 	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Click("Review")
 	b.Click("Save")
 	b.Sees("The value is empty.")
 }
 
-// Somebody else saves first. Nothing is lost, and nothing is overwritten unseen.
-func conflict(w *world, b *browser) {
-	w.put("shop/settings", settings)
+// testConflict verifies that the page shows a concurrent write to the user, and can keep both changes.
+func testConflict(f *fixture, b *browser) {
+	f.put("shop/settings", settingsJSON)
 	b.At("demo?key=shop/settings&tab=edit")
 	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press(kb.ArrowDown, kb.End, ` "name": "shop",`)
-	w.put("shop/settings", strings.Replace(settings, `"burst": 20`, `"burst": 50`, 1))
+	f.put("shop/settings", strings.Replace(settingsJSON, `"burst": 20`, `"burst": 50`, 1))
 	b.Sees("The key has changed since you started editing.")
 	b.Click("Review")
 	b.Click("Save")
 	b.Sees("Somebody changed this key", "What you read", "What is there now", "What you want")
-	b.look("conflict")
+	b.checkScreen("conflict")
 	b.Click("Keep both")
 	b.Click("Save")
 	b.Sees("Saved as revision")
-	if got := w.value("shop/settings"); !strings.Contains(got, `"burst": 50`) || !strings.Contains(got, `"name": "shop"`) {
+	if got := f.getValue("shop/settings"); !strings.Contains(got, `"burst": 50`) || !strings.Contains(got, `"name": "shop"`) {
 		b.Errorf("saved: %s", got)
 	}
 }
 
-func moves(w *world, b *browser) {
+func testCreateCopyRenameDelete(f *fixture, b *browser) {
 	b.At("demo?folder=shop/")
 	b.Click("New key")
 	b.Until("the name has the focus", `document.activeElement.matches('.new input')`)
 	b.Press("new", kb.Tab, kb.Tab)
 	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press("1")
-	b.look("new")
+	b.checkScreen("new")
 	b.Click("Review")
 	b.Sees("This key will be created")
 	b.Click("Create")
@@ -251,88 +257,88 @@ func moves(w *world, b *browser) {
 	b.Sees("shop/new already exists")
 	b.Click("Show that key")
 	b.Click("Duplicate…")
-	const isAsked = `document.activeElement.matches('dialog input')`
-	b.Until("the new name is asked for", isAsked)
-	b.Press("second") // in place of the last part
-	b.look("dialog")
+	const dialogFocusedJS = `document.activeElement.matches('dialog input')`
+	b.Until("the new name is asked for", dialogFocusedJS)
+	b.Press("second") // This replaces the last segment of the key.
+	b.checkScreen("dialog")
 	b.Click("Duplicate")
 	b.Until("the copy is shown", `location.hash.endsWith('shop/second')`)
 	b.Click("Rename…")
-	b.Until("the new name is asked for", isAsked)
+	b.Until("the new name is asked for", dialogFocusedJS)
 	b.Press("third", kb.Enter)
 	b.Until("it has the new name", `location.hash.endsWith('shop/third')`)
 	b.Click("Delete…")
 	b.Click("Delete")
 	b.Sees("Deleted.")
-	b.Until("the folder tells it", `/deleted\s+third/.test(document.querySelector('.changes li')?.innerText)`)
+	b.Until("the deletion is listed", `/deleted\s+third/.test(document.querySelector('.changes li')?.innerText)`)
 	b.Click("third")
 	b.Sees("This is the value as of revision")
 	b.Click("Bring it back…")
 	b.Click("Review")
 	b.Click("Create")
-	b.Until("it is there again", `document.querySelector('.cm-content')?.innerText === '1' && location.hash.endsWith('key=shop/third')`)
+	b.Until("the key is restored", `document.querySelector('.cm-content')?.innerText === '1' && location.hash.endsWith('key=shop/third')`)
 	for key, want := range map[string]string{"shop/new": "1", "shop/second": "", "shop/third": "1"} {
-		if got := w.value(key); got != want {
+		if got := f.getValue(key); got != want {
 			b.Errorf("%s is %q", key, got)
 		}
 	}
 }
 
-// A key that was deleted is shown as it was last, also to whoever did not see it go.
-func deleted(w *world, b *browser) {
-	w.put("shop/lost", "first")
-	last := strconv.FormatInt(w.put("shop/lost", "last"), 10)
+// testDeletedKey verifies that the last value of a deleted key is shown, even if the page did not observe the deletion.
+func testDeletedKey(f *fixture, b *browser) {
+	f.put("shop/lost", "first")
+	lastRevision := strconv.FormatInt(f.put("shop/lost", "last"), 10)
 	b.At("demo?key=shop/lost")
 	b.Until("it is shown", `document.querySelector('.cm-content')?.innerText === 'last'`)
-	if _, err := w.Delete(w.Context(), "shop/lost"); err != nil {
+	if _, err := f.Delete(f.Context(), "shop/lost"); err != nil {
 		b.Fatal(err)
 	}
-	b.Sees("This key was deleted. It was last written at revision " + last)
+	b.Sees("This key was deleted. It was last written at revision " + lastRevision)
 	b.At("demo?folder=shop/")
 	b.Sees("Live")
-	w.put("shop/lost-2", "a neighbour")
+	f.put("shop/lost-2", "a neighbour")
 	b.At("demo?folder=shop/&search=shop/lost")
 	b.Sees("1 found")
 	b.Click("Look for a deleted key of this name")
 	b.Do(chromedp.Reload())
-	b.Sees("This key was deleted. It was last written at revision " + last)
-	b.look("deleted")
+	b.Sees("This key was deleted. It was last written at revision " + lastRevision)
+	b.checkScreen("deleted")
 	b.Click("History")
-	b.Sees("deleted since", "created", "Bring "+last+" back…")
+	b.Sees("deleted since", "created", "Bring "+lastRevision+" back…")
 	b.At("demo?key=shop/lost&tab=edit")
 	b.Click("Bring it back…")
 	b.Click("Review")
 	b.Click("Create")
-	b.Until("it is there again", `document.querySelector('.cm-content')?.innerText === 'last' && location.hash.endsWith('key=shop/lost')`)
+	b.Until("the key is restored", `document.querySelector('.cm-content')?.innerText === 'last' && location.hash.endsWith('key=shop/lost')`)
 	b.Until("nothing says that it was deleted", `!document.querySelector('.note')`)
-	if got := w.value("shop/lost"); got != "last" {
+	if got := f.getValue("shop/lost"); got != "last" {
 		b.Errorf("brought back: %q", got)
 	}
 }
 
-// Values of Secrets are shown to whoever asks for them, and the log says so.
-func secret(w *world, b *browser) {
+// testRevealSecret verifies that Secret data is shown only on request, and that the request is logged.
+func testRevealSecret(f *fixture, b *browser) {
 	const password = "Y29ycmVjdCBob3JzZQ=="
 	b.At("demo?key=/registry/secrets/default/database")
 	b.Sees("masked")
-	b.Until("it is not there", `!document.body.innerText.includes('`+password+`')`)
-	b.look("secret")
-	if strings.Contains(w.log.String(), "reveal") {
+	b.Until("the password is hidden", `!document.body.innerText.includes('`+password+`')`)
+	b.checkScreen("secret")
+	if strings.Contains(f.log.String(), "reveal") {
 		b.Error("the log says that it was revealed")
 	}
 	b.Click("Show them")
 	b.Sees(password)
-	if !strings.Contains(w.log.String(), "reveal") {
-		b.Errorf("the log does not say that it was revealed:\n%s", w.log.String())
+	if !strings.Contains(f.log.String(), "reveal") {
+		b.Errorf("the log does not say that it was revealed:\n%s", f.log.String())
 	}
 }
 
-// What Kubernetes keeps is not edited here: one sees what to do instead.
-func registry(_ *world, b *browser) {
+// testRegistryIsReadOnly verifies that keys managed by Kubernetes cannot be edited, and that the page suggests kubectl.
+func testRegistryIsReadOnly(_ *fixture, b *browser) {
 	b.At("demo?key=/registry/configmaps/default/web")
 	b.Sees("kubectl edit configmap web -n default")
 	b.Until("it cannot be edited", `![...document.querySelectorAll('.tabs a')].some(e => e.innerText.startsWith('Edit'))`)
-	b.look("refused")
+	b.checkScreen("refused")
 	b.Click("Delete…")
 	b.Click("Delete")
 	b.Sees("Use kubectl delete")
@@ -340,32 +346,33 @@ func registry(_ *world, b *browser) {
 	b.Until("the focus is where it was", `!document.querySelector('dialog') && document.activeElement.innerText === 'Delete…'`)
 }
 
-func compacted(w *world, b *browser) {
-	old := w.put("shop/leader", "a")
-	w.put("shop/leader", "b")
-	now := w.put("shop/leader", "c")
-	if _, err := w.Compact(w.Context(), now, clientv3.WithCompactPhysical()); err != nil {
+func testCompactedRevision(f *fixture, b *browser) {
+	oldRevision := f.put("shop/leader", "a")
+	f.put("shop/leader", "b")
+	latestRevision := f.put("shop/leader", "c")
+	if _, err := f.Compact(f.Context(), latestRevision, clientv3.WithCompactPhysical()); err != nil {
 		b.Fatal(err)
 	}
-	b.At("demo?key=shop/leader&revision=" + strconv.FormatInt(old, 10))
+	b.At("demo?key=shop/leader&revision=" + strconv.FormatInt(oldRevision, 10))
 	b.Sees("This revision is gone")
-	b.look("compacted")
+	b.checkScreen("compacted")
 	b.Click("Show the current value")
 	b.Until("it is shown", `document.querySelector('.cm-content')?.innerText === 'c'`)
 	b.Click("History")
 	b.Sees("etcd has compacted earlier revisions")
 }
 
-func leases(_ *world, b *browser) {
+func testLeases(_ *fixture, b *browser) {
 	b.Click("Leases")
 	b.Sees("3600 s", "shop/session")
-	b.look("leases")
+	b.checkScreen("leases")
 	b.At("demo?screen=new&folder=shop/")
 	b.Until("the name has the focus", `document.activeElement.matches('.new input')`)
 	b.Press("brief")
-	chromium.Ask[bool](b.Tab, `(s => { s.value = 'new'; s.dispatchEvent(new Event('change', {bubbles: true})); return true })(document.querySelector('.new select'))`)
+	chromium.Ask[bool](b.Tab,
+		`(s => { s.value = 'new'; s.dispatchEvent(new Event('change', {bubbles: true})); return true })(document.querySelector('.new select'))`)
 	b.Sees("Seconds")
-	b.look("new-lease")
+	b.checkScreen("new-lease")
 	b.Click("Review")
 	b.Click("Create")
 	b.Sees("Saved as revision", "Lease")
@@ -373,8 +380,8 @@ func leases(_ *world, b *browser) {
 	b.Sees("600 s", "shop/brief")
 }
 
-// Who may read a single folder types its name, and sees its keys.
-func oneFolder(_ *world, b *browser) {
+// testRestrictedUser verifies that a user who may read only one folder can open it by typing its name.
+func testRestrictedUser(_ *fixture, b *browser) {
 	b.At("team?folder=")
 	b.Sees("Find a folder by its name.")
 	b.Find("mine/")
@@ -382,69 +389,72 @@ func oneFolder(_ *world, b *browser) {
 	b.Click("second")
 	b.Sees("of mine/second")
 	b.At("team?key=mine/first/a")
-	b.Until("the tree shows where one is", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'a'`)
-	b.look("one-folder")
+	b.Until("the tree selects the key", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'a'`)
+	b.checkScreen("one-folder")
 }
 
-// Whatever a value is, one sees as much of it as can be shown, and why not more.
-func formats(w *world, b *browser) {
-	w.put("/registry/secrets/default/sealed", "k8s:enc:aescbc:v1:key1:\x8f\x01\x02")
-	w.put("/registry/widgets/default/one", "k8s\x00\n\x18\n\x0eexample.org/v1\x12\x06Widget\x12\x09\n\x05hello\x10\x07")
-	w.put("shop/large", strings.Repeat("0123456789abcdef", 80<<10))
+// testValueFormats verifies that encrypted, unknown and oversized values are shown as far as possible, with an explanation.
+func testValueFormats(f *fixture, b *browser) {
+	f.put("/registry/secrets/default/sealed", "k8s:enc:aescbc:v1:key1:\x8f\x01\x02")
+	f.put("/registry/widgets/default/one", "k8s\x00\n\x18\n\x0eexample.org/v1\x12\x06Widget\x12\x09\n\x05hello\x10\x07")
+	f.put("shop/large", strings.Repeat("0123456789abcdef", 80<<10))
 	b.At("demo?key=/registry/secrets/default/sealed")
 	b.Sees("encrypted at rest", "6b 38 73 3a 65 6e 63")
 	b.At("demo?key=/registry/widgets/default/one")
 	b.Sees(`1: "hello"`, "2: 7", "example.org/v1")
-	b.look("unknown")
+	b.checkScreen("unknown")
 	b.At("demo?key=shop/large")
 	b.Sees("Values larger than 1 MiB are not shown", "Download")
 }
 
-// What a key or a value might make the page do, the browser refuses. It says so, where all these stories look for it.
-func policy(_ *world, b *browser) {
+// testContentSecurityPolicy verifies that the browser blocks injected markup, and reports it as a console error, which
+// every story checks for.
+func testContentSecurityPolicy(_ *fixture, b *browser) {
 	if !chromium.Ask[bool](b.Tab, `(() => { try { document.createElement('p').innerHTML = '<b>'; return false } catch { return true } })()`) {
 		b.Error("a text can become markup")
 	}
-	var said []string
-	for end := time.Now().Add(30 * time.Second); len(said) == 0 && time.Now().Before(end); time.Sleep(30 * time.Millisecond) {
-		said = b.Complained()
+	var messages []string
+	for deadline := time.Now().Add(30 * time.Second); len(messages) == 0 && time.Now().Before(deadline); time.Sleep(30 * time.Millisecond) {
+		messages = b.Complained()
 	}
-	if !strings.Contains(strings.Join(said, ""), "TrustedHTML") {
-		b.Errorf("the browser says nothing of it: %q", said)
+	if !strings.Contains(strings.Join(messages, ""), "TrustedHTML") {
+		b.Errorf("the browser reported no violation: %q", messages)
 	}
 }
 
-// A member ends while somebody looks: another one answers, and the page says so, without getting in the way.
-func member(w *world, b *browser) {
+// testFailover verifies that the page keeps working when the active member stops, and names that member.
+func testFailover(f *fixture, b *browser) {
 	b.At("demo?folder=shop/")
 	b.Sees("Answered by")
-	for _, m := range w.members {
-		if address := strings.TrimPrefix(m.Client, "http://"); chromium.Ask[bool](b.Tab, `document.querySelector('.answering').innerText.includes('`+address+`')`) {
+	for _, m := range f.members {
+		address := strings.TrimPrefix(m.Client, "http://")
+		if chromium.Ask[bool](b.Tab, `document.querySelector('.answering').innerText.includes('`+address+`')`) {
 			m.Close()
 			b.At("demo?key=shop/logo")
 			b.Sees("89 50 4e 47", address+" does not answer")
-			b.look("member")
+			b.checkScreen("member")
 			return
 		}
 	}
-	b.Error("the page names no member that there is")
+	b.Error("the page names none of the members")
 }
 
-// gone comes last: the explorer was ended, and the page says so.
-func gone(w *world, b *browser) {
+// testServerStopped verifies that the page reports a stopped explorer. It must run last.
+func testServerStopped(f *fixture, b *browser) {
 	b.At("demo?key=shop/settings")
 	b.Sees("limits", "leader")
-	w.end()
+	f.stopExplorer()
 	b.Click("leader")
 	b.Sees("The explorer does not answer")
-	b.look("gone")
+	b.checkScreen("gone")
 }
 
-func theme(_ *world, b *browser) {
-	const ground = `getComputedStyle(document.documentElement).backgroundColor`
-	light := chromium.Ask[string](b.Tab, ground)
-	chromium.Ask[bool](b.Tab, `(s => { s.value = 'dark'; s.dispatchEvent(new Event('change', {bubbles: true})); return true })(document.querySelector('.theme select'))`)
-	b.Until("it is dark", ground+" !== "+chromium.Quote(light))
+func testTheme(_ *fixture, b *browser) {
+	const backgroundJS = `getComputedStyle(document.documentElement).backgroundColor`
+	lightColor := chromium.Ask[string](b.Tab, backgroundJS)
+	chromium.Ask[bool](b.Tab,
+		`(s => { s.value = 'dark'; s.dispatchEvent(new Event('change', {bubbles: true})); return true })(document.querySelector('.theme select'))`)
+	b.Until("it is dark", backgroundJS+" !== "+chromium.Quote(lightColor))
 	b.Do(chromedp.Reload())
-	b.Until("it stays dark", ground+" !== "+chromium.Quote(light))
+	b.Until("it stays dark", backgroundJS+" !== "+chromium.Quote(lightColor))
 }

@@ -9,51 +9,53 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// tour makes the pictures of docs/how-kubernetes-stores-state.md: keys appear as Kubernetes writes them for a
-// new Deployment.
-func tour(w *world, b *browser) {
-	b.Looks("light", 1000, 560)
+// testDocsTour takes the screenshots for docs/how-kubernetes-stores-state.md. It writes the keys that Kubernetes
+// writes for a new Deployment.
+func testDocsTour(f *fixture, b *browser) {
+	b.EmulateDisplay("light", 1000, 560)
 	b.At("control-plane?folder=/registry/")
 	b.Sees("Live", "deployments/")
-	event := func(name string) object {
-		return object{"/registry/events/default/" + name + ".18a3f2c41b7d", &corev1.Event{ObjectMeta: meta(name, "default")}}
+	newEvent := func(name string) registryEntry {
+		return registryEntry{"/registry/events/default/" + name + ".18a3f2c41b7d", &corev1.Event{ObjectMeta: newObjectMeta(name, "default")}}
 	}
-	const set = "hello-6bd7c5f4b8"
-	written := []object{
-		{"/registry/deployments/default/hello", deployment("hello", "registry.k8s.io/pause:3.10")},
-		{"/registry/replicasets/default/" + set, replicaSet(set, "registry.k8s.io/pause:3.10")}, event("hello"),
-		{"/registry/pods/default/" + set + "-4xkzq", pod(set+"-4xkzq", "registry.k8s.io/pause:3.10")}, event(set),
-		{"/registry/pods/default/" + set + "-t8w2n", pod(set+"-t8w2n", "registry.k8s.io/pause:3.10")}, event(set + "-4xkzq"), event(set + "-t8w2n"),
+	const rsName = "hello-6bd7c5f4b8"
+	writes := []registryEntry{
+		{"/registry/deployments/default/hello", newDeployment("hello", "registry.k8s.io/pause:3.10")},
+		{"/registry/replicasets/default/" + rsName, newReplicaSet(rsName, "registry.k8s.io/pause:3.10")}, newEvent("hello"),
+		{"/registry/pods/default/" + rsName + "-4xkzq", newPod(rsName+"-4xkzq", "registry.k8s.io/pause:3.10")}, newEvent(rsName),
+		{"/registry/pods/default/" + rsName + "-t8w2n", newPod(rsName+"-t8w2n", "registry.k8s.io/pause:3.10")},
+		newEvent(rsName + "-4xkzq"), newEvent(rsName + "-t8w2n"),
 	}
-	for _, o := range written {
-		w.store(w.kubernetes, o)
+	for _, o := range writes {
+		f.putObject(f.controlPlane, o)
 	}
-	b.Until("all are told", `document.querySelectorAll('.changes li').length === 8`)
-	b.picture("explorer-changes")
+	b.Until("all changes are listed", `document.querySelectorAll('.changes li').length === 8`)
+	b.saveDocsScreenshot("explorer-changes")
 
 	b.Find("/registry/deployments/default/hello")
 	b.Sees("pause:3.10")
-	b.Until("everything has its colour", `[...document.querySelectorAll('.cm-line')].filter(l => l.innerText.includes(':')).at(-1).querySelector('span')`)
+	b.Until("the syntax is highlighted",
+		`[...document.querySelectorAll('.cm-line')].filter(l => l.innerText.includes(':')).at(-1).querySelector('span')`)
 	b.Until("nothing is marked", `!document.querySelector('.marked')`)
-	b.picture("explorer-key")
-	b.Looks("light", wide, high)
+	b.saveDocsScreenshot("explorer-key")
+	b.EmulateDisplay("light", viewportWidth, viewportHeight)
 }
 
-// picture goes into the documentation, if that is wanted.
-func (b *browser) picture(name string) {
+// saveDocsScreenshot takes a screenshot, and copies it to docs if PAGE_PICTURES is set.
+func (b *browser) saveDocsScreenshot(name string) {
 	b.Helper()
-	b.Shot(name)
+	b.SaveScreenshot(name)
 	if os.Getenv("PAGE_PICTURES") == "" {
 		return
 	}
-	picture, err := os.ReadFile(filepath.Join("..", "..", "dist", "explorer", name+".png"))
+	screenshot, err := os.ReadFile(filepath.Join("..", "..", "dist", "explorer", name+".png"))
 	if err != nil {
 		b.Fatal(err)
 	}
-	if len(picture) > 150<<10 {
-		b.Errorf("%s has %d KiB: readers wait for it", name, len(picture)>>10)
+	if len(screenshot) > 150<<10 {
+		b.Errorf("%s has %d KiB, want at most 150", name, len(screenshot)>>10)
 	}
-	if err := os.WriteFile(filepath.Join("..", "..", "docs", name+".png"), picture, 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join("..", "..", "docs", name+".png"), screenshot, 0o644); err != nil {
 		b.Fatal(err)
 	}
 }

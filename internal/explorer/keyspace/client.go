@@ -22,80 +22,81 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// Target is an etcd cluster, and how it is spoken to.
+// Target holds the endpoints and credentials of an etcd cluster.
 type Target struct {
 	Endpoints []string
-	// TLS is nil for a cluster without it.
+	// TLS is nil for a cluster that does not use TLS.
 	TLS *tls.Config
-	// Username and Password are for clusters with etcd's own users.
+	// Username and Password are for clusters with etcd authentication enabled.
 	Username, Password string
-	// Dial connects to an endpoint's address; nil does so directly.
+	// Dial connects to an endpoint's address. If it is nil, a direct TCP connection is used.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
 	meter Meter
 }
 
-// Client speaks to one cluster. It stays with one member, not the leader if there is a choice, and
-// goes on with another one when that fails.
+// Client is a client of one cluster. It sends all reads to one member, preferably a follower, and fails over to the
+// next member when that one is unavailable.
 type Client struct {
-	members []*member
-	present atomic.Int32
-	// away is the last one that did not answer, until it does again.
-	away atomic.Pointer[member]
-	// looking is true for a while after that one was asked again.
-	looking atomic.Bool
-	// whole speaks to any member: for what the cluster as a whole decides or tells.
-	whole *clientv3.Client
+	members     []*member
+	activeIndex atomic.Int32
+	// unavailable is the last member that failed to respond. It is cleared when that member recovers.
+	unavailable atomic.Pointer[member]
+	// probing is true during and shortly after a probe of the unavailable member.
+	probing atomic.Bool
+	// clusterClient balances over all members. It serves writes, watches, leases and alarms.
+	clusterClient *clientv3.Client
 }
 
 type member struct {
 	endpoint string
 	*clientv3.Client
-	// counts is true of a member that does not stream: it is older than etcd 3.7, or wants a password.
-	counts atomic.Bool
+	// noStreaming is true if range streams are not used: the member is older than etcd 3.7, or needs a password.
+	noStreaming atomic.Bool
 }
 
-// requestTimeout is how long one answer may take.
+// requestTimeout limits each request to etcd.
 const requestTimeout = 5 * time.Second
 
-// window is how much a member sends before it waits for us: what is on its way when enough has come
-// was read for nothing.
-const window = 64 << 10
+// streamWindowBytes is the flow-control window of a gRPC stream. It is small because data in flight is wasted when a
+// stream is canceled.
+const streamWindowBytes = 64 << 10
 
-// maxAnswer is more than a value can be, and more than many keys are.
-const maxAnswer = 64 << 20
+// maxResponseBytes fits any single value, or a batch of many keys.
+const maxResponseBytes = 64 << 20
 
-// Open connects to a cluster and chooses the member that is asked.
+// Open connects to a cluster and selects the member that serves reads. It returns ErrCertificate if the members reject
+// the client certificate. The caller must close the Client.
 func Open(ctx context.Context, target Target) (*Client, error) {
 	if len(target.Endpoints) == 0 {
 		return nil, errors.New("no endpoint is specified")
 	}
-	if err := expired(target.TLS, time.Now()); err != nil {
+	if err := checkCertificateExpiry(target.TLS, time.Now()); err != nil {
 		return nil, err
 	}
 	target.meter, _ = ctx.Value(meterKey{}).(Meter)
-	whole, err := open(target, clientv3.Config{Endpoints: target.Endpoints})
+	clusterClient, err := newEtcdClient(target, clientv3.Config{Endpoints: target.Endpoints})
 	if err != nil {
-		return nil, cmp.Or(refusal(ctx, target), err)
+		return nil, cmp.Or(checkCertificateAccepted(ctx, target), err)
 	}
-	c := &Client{whole: whole}
-	var failed error
+	c := &Client{clusterClient: clusterClient}
+	var lastErr error
 	for _, endpoint := range target.Endpoints {
-		one, err := open(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})
+		memberClient, err := newEtcdClient(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})
 		if err != nil {
-			failed = err // with a password each is spoken to at once
+			lastErr = err // With a password, the client authenticates immediately, so an unreachable member fails here.
 			continue
 		}
-		m := &member{endpoint: endpoint, Client: one}
-		m.counts.Store(target.Username != "") // clientv3 logs in anew for each stream
+		m := &member{endpoint: endpoint, Client: memberClient}
+		m.noStreaming.Store(target.Username != "") // clientv3 would authenticate again for each stream.
 		c.members = append(c.members, m)
 	}
 	if len(c.members) == 0 {
 		c.Close()
-		return nil, failed
+		return nil, lastErr
 	}
-	if !slices.ContainsFunc(c.Members(ctx), Member.answers) {
-		if err := refusal(ctx, target); err != nil {
+	if !slices.ContainsFunc(c.Members(ctx), Member.isReachable) {
+		if err := checkCertificateAccepted(ctx, target); err != nil {
 			c.Close()
 			return nil, err
 		}
@@ -103,33 +104,38 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 	return c, nil
 }
 
-// failFast has a member that cannot be reached say so at once: another one is asked. clientv3 would wait for it.
+// failFast makes a call to an unreachable member fail immediately, so that Client can fail over. By default clientv3
+// would wait.
 var failFast = []grpc.DialOption{
-	grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
+	grpc.WithChainUnaryInterceptor(func(
+		ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption,
+	) error {
 		return invoke(ctx, method, req, reply, cc, append(opts, grpc.WaitForReady(false))...)
 	}),
-	grpc.WithChainStreamInterceptor(func(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, stream grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
+	grpc.WithChainStreamInterceptor(func(
+		ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, stream grpc.Streamer, opts ...grpc.CallOption,
+	) (grpc.ClientStream, error) {
 		return stream(ctx, desc, cc, method, append(opts, grpc.WaitForReady(false))...)
 	}),
 }
 
-// reconnectBackoff is how long a member that is back waits for us at most: by default, two minutes.
+// reconnectBackoff limits the delay before reconnecting to a recovered member. gRPC's default maximum is two minutes.
 var reconnectBackoff = backoff.Config{BaseDelay: 500 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 3 * time.Second}
 
-func open(target Target, config clientv3.Config) (*clientv3.Client, error) {
-	options := append([]grpc.DialOption{grpc.WithInitialWindowSize(window), grpc.WithInitialConnWindowSize(1 << 20)}, config.DialOptions...)
+func newEtcdClient(target Target, config clientv3.Config) (*clientv3.Client, error) {
+	options := append([]grpc.DialOption{grpc.WithInitialWindowSize(streamWindowBytes), grpc.WithInitialConnWindowSize(1 << 20)}, config.DialOptions...)
 	if target.Dial != nil || target.meter != nil {
 		options = append(options, grpc.WithContextDialer(target.dial))
 	}
 	config.TLS, config.Username, config.Password = target.TLS, target.Username, target.Password
 	options = append(options, grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnectBackoff, MinConnectTimeout: requestTimeout}))
-	// The first is for a login alone, for which a member hashes the password and asks the others.
+	// DialTimeout applies only to authentication, for which a member hashes the password and goes through Raft.
 	config.DialTimeout, config.DialKeepAliveTime, config.DialKeepAliveTimeout = 3*requestTimeout, 10*time.Second, requestTimeout
-	config.MaxCallRecvMsgSize, config.Logger = maxAnswer, zap.NewNop()
+	config.MaxCallRecvMsgSize, config.Logger = maxResponseBytes, zap.NewNop()
 	if target.meter != nil {
-		config.MaxCallRecvMsgSize, options = maxMeteredAnswer, append(options, target.meter.dialOptions()...)
+		config.MaxCallRecvMsgSize, options = maxMeteredResponseBytes, append(options, target.meter.dialOptions()...)
 	}
-	options = append(options, grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(config.MaxCallRecvMsgSize))) // for watches
+	options = append(options, grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(config.MaxCallRecvMsgSize))) // This covers watches.
 	config.DialOptions = options
 	client, err := clientv3.New(config)
 	if err != nil {
@@ -138,105 +144,108 @@ func open(target Target, config clientv3.Config) (*clientv3.Client, error) {
 	return client, nil
 }
 
-// Close ends all connections.
+// Close closes all connections.
 func (c *Client) Close() {
-	_ = c.whole.Close()
+	_ = c.clusterClient.Close()
 	for _, m := range c.members {
 		_ = m.Close()
 	}
 }
 
-// Member is what one member says of itself.
+// Member is the status that one member reports.
 type Member struct {
-	Endpoint  string
-	Version   string
-	Leader    bool
-	Learner   bool
-	Size, Use int64 // of its database, in bytes
-	Err       error // why it says nothing
+	Endpoint                       string
+	Version                        string
+	Leader                         bool
+	Learner                        bool
+	Size, Use/*=>SizeInUse*/ int64 // Both are database sizes in bytes.
+	Err                            error // Err is set if the status request failed or the member has no leader.
 }
 
-// answers is true also of one that knows no leader.
-func (m Member) answers() bool { return m.Err == nil || errors.Is(m.Err, rpctypes.ErrNoLeader) }
+// isReachable reports whether the member responded, even if it has no leader.
+func (m Member) isReachable() bool { return m.Err == nil || errors.Is(m.Err, rpctypes.ErrNoLeader) }
 
-// Members asks each member how it is. The next questions go to a follower.
+// Members returns the status of each member. It also selects a healthy follower, if there is one, for later reads.
 func (c *Client) Members(ctx context.Context) []Member {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	all := make([]Member, len(c.members))
-	var asked sync.WaitGroup
+	statuses := make([]Member, len(c.members))
+	var wg sync.WaitGroup
 	for i, m := range c.members {
-		asked.Go(func() {
-			all[i] = Member{Endpoint: m.endpoint}
+		wg.Go(func() {
+			statuses[i] = Member{Endpoint: m.endpoint}
 			s, err := m.Status(ctx, m.endpoint)
 			if err == nil && s.Leader == 0 {
-				err = rpctypes.ErrNoLeader // what it has may be old
+				err = rpctypes.ErrNoLeader // The member's data may be stale.
 			}
 			if err != nil {
-				all[i].Err = err
+				statuses[i].Err = err
 				return
 			}
-			all[i] = Member{m.endpoint, s.Version, s.Leader == s.Header.GetMemberId(), s.IsLearner, s.DbSize, s.DbSizeInUse, nil}
+			statuses[i] = Member{m.endpoint, s.Version, s.Leader == s.Header.GetMemberId(), s.IsLearner, s.DbSize, s.DbSizeInUse, nil}
 		})
 	}
-	asked.Wait()
-	if at := slices.Index(c.members, c.away.Load()); at >= 0 && all[at].Err == nil {
-		c.away.Store(nil)
+	wg.Wait()
+	if i := slices.Index(c.members, c.unavailable.Load()); i >= 0 && statuses[i].Err == nil {
+		c.unavailable.Store(nil)
 	}
-	if at := slices.IndexFunc(all, func(m Member) bool { return m.Err == nil && !m.Leader && !m.Learner }); at >= 0 {
-		c.present.Store(int32(at))
+	if i := slices.IndexFunc(statuses, func(m Member) bool { return m.Err == nil && !m.Leader && !m.Learner }); i >= 0 {
+		c.activeIndex.Store(int32(i))
 	}
-	return all
+	return statuses
 }
 
-// Answering tells which member is asked, and which one does not answer, in whose place it may be; empty if all do.
-func (c *Client) Answering() (endpoint, away string) {
-	asked := c.members[c.present.Load()]
-	if m := c.away.Load(); m != nil && m != asked { // else the next one is about to be asked
-		away = m.endpoint
-		c.lookAgain(m)
+// ActiveMember returns the endpoint that serves reads, and the endpoint of the last member that failed to respond. The
+// second result is empty if no member has failed, or if it has recovered.
+func (c *Client) ActiveMember() (endpoint, unavailable string) {
+	active := c.members[c.activeIndex.Load()]
+	if m := c.unavailable.Load(); m != nil && m != active { // If m is still active, the failover is in progress.
+		unavailable = m.endpoint
+		c.probeMember(m)
 	}
-	return asked.endpoint, away
+	return active.endpoint, unavailable
 }
 
-// lookAgain asks the member that did not answer whether it does again, while somebody wants to know.
-func (c *Client) lookAgain(m *member) {
-	if !c.looking.CompareAndSwap(false, true) {
+// probeMember checks in the background whether the unavailable member m has recovered. Probes are at least two seconds
+// apart.
+func (c *Client) probeMember(m *member) {
+	if !c.probing.CompareAndSwap(false, true) {
 		return
 	}
 	go func() {
 		ctx, cancel := context.WithTimeout(m.Ctx(), requestTimeout)
 		defer cancel()
 		if s, err := m.Status(ctx, m.endpoint); err == nil && s.Leader != 0 {
-			c.away.CompareAndSwap(m, nil)
+			c.unavailable.CompareAndSwap(m, nil)
 		}
-		time.AfterFunc(2*time.Second, func() { c.looking.Store(false) })
+		time.AfterFunc(2*time.Second, func() { c.probing.Store(false) })
 	}()
 }
 
-// ask has a question answered by the present member, or else by another one. Only what changes nothing
-// is asked so.
-func (c *Client) ask(ctx context.Context, question func(context.Context, *member) error) error {
+// withFailover runs request on the active member, and retries on the next ones while they are unavailable. The request
+// must be read-only.
+func (c *Client) withFailover(ctx context.Context, request func(context.Context, *member) error) error {
 	var err error
 	for range c.members {
-		at := c.present.Load()
-		err = question(ctx, c.members[at])
-		if !isAway(err) {
+		index := c.activeIndex.Load()
+		err = request(ctx, c.members[index])
+		if !isUnavailable(err) {
 			return err
 		}
-		c.away.Store(c.members[at])
-		c.present.CompareAndSwap(at, (at+1)%int32(len(c.members)))
+		c.unavailable.Store(c.members[index])
+		c.activeIndex.CompareAndSwap(index, (index+1)%int32(len(c.members)))
 		if ctx.Err() != nil {
-			return err // the next question goes to the next one
+			return err // The next request goes to the next member.
 		}
 	}
 	return err
 }
 
-// isAway tells a member that does not answer, or not yet, from one that refuses.
-func isAway(err error) bool {
-	if said, ok := errors.AsType[rpctypes.EtcdError](err); ok {
-		return said.Code() == codes.Unavailable || errors.Is(err, rpctypes.Error(rpctypes.ErrGRPCNotSupportedForLearner))
+// isUnavailable reports whether err means that the member cannot serve requests now, rather than that it rejected the
+// request.
+func isUnavailable(err error) bool {
+	if etcdErr, ok := errors.AsType[rpctypes.EtcdError](err); ok {
+		return etcdErr.Code() == codes.Unavailable || errors.Is(err, rpctypes.Error(rpctypes.ErrGRPCNotSupportedForLearner))
 	}
 	return errors.Is(err, context.DeadlineExceeded) || status.Code(err) == codes.Unavailable
 }

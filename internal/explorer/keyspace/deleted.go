@@ -7,56 +7,57 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// maxLookBack is how many revisions back a deleted key is looked for: with that, etcd is asked about 40 times at most.
-const maxLookBack = 1 << 20
+// maxLookbackRevisions limits the search for a deleted key, and with it the number of etcd requests to about 40.
+const maxLookbackRevisions = 1 << 20
 
-// LastThere finds the last revision at which a key was there that is missing at the given one; 0 is the present one. etcd has
-// no list of a key's revisions, so some are tried: a key that was there for a short time, long ago, may not be found.
-func (c *Client) LastThere(ctx context.Context, key string, revision int64) (int64, error) {
-	now := &view{Client: c, revision: revision}
-	if _, err := now.get(ctx, key, clientv3.WithCountOnly()); err != nil {
+// FindLastRevision returns the last revision at which key existed. The key must be missing at the given revision; 0
+// means the current one. It returns ErrNoKey if it finds none. Because etcd cannot list a key's revisions, it probes
+// some of them, and may miss a key that existed briefly long ago.
+func (c *Client) FindLastRevision(ctx context.Context, key string, revision int64) (int64, error) {
+	start := &view{Client: c, revision: revision}
+	if _, err := start.get(ctx, key, clientv3.WithCountOnly()); err != nil {
 		return 0, err
 	}
-	s := past{Client: c, key: key, missing: now.revision}
-	for back := int64(1); s.before == 0 && back < now.revision; back *= 2 {
-		if back > maxLookBack {
+	s := revisionSearch{Client: c, key: key, high: start.revision}
+	for distance := int64(1); s.low == 0 && distance < start.revision; distance *= 2 {
+		if distance > maxLookbackRevisions {
 			return 0, ErrNoKey
 		}
-		if err := s.try(ctx, now.revision-back); err != nil {
+		if err := s.probe(ctx, start.revision-distance); err != nil {
 			return 0, err
 		}
 	}
-	for s.missing-s.before > 1 {
-		if err := s.try(ctx, s.before+(s.missing-s.before)/2); err != nil {
+	for s.high-s.low > 1 {
+		if err := s.probe(ctx, s.low+(s.high-s.low)/2); err != nil {
 			return 0, err
 		}
 	}
-	if !s.wasThere {
+	if !s.existsAtLow {
 		return 0, ErrNoKey
 	}
-	return s.before, nil
+	return s.low, nil
 }
 
-// past is what is known of a key's past. What is looked for lies from before on, and ends before missing.
-type past struct {
+// revisionSearch is the state of a binary search for a key's last revision, which is in the range [low, high).
+type revisionSearch struct {
 	*Client
-	key             string
-	before, missing int64
-	// wasThere is true of the revision before; else that was compacted, or is none.
-	wasThere bool
+	key       string
+	low, high int64
+	// existsAtLow is true if the key existed at revision low. Otherwise low is compacted or 0.
+	existsAtLow bool
 }
 
-func (p *past) try(ctx context.Context, revision int64) error {
-	answer, err := (&view{Client: p.Client, revision: revision}).get(ctx, p.key, clientv3.WithCountOnly())
+func (s *revisionSearch) probe(ctx context.Context, revision int64) error {
+	resp, err := (&view{Client: s.Client, revision: revision}).get(ctx, s.key, clientv3.WithCountOnly())
 	switch {
 	case errors.Is(err, ErrCompacted):
-		p.before, p.wasThere = revision, false
+		s.low, s.existsAtLow = revision, false
 	case err != nil:
 		return err
-	case answer.Count > 0:
-		p.before, p.wasThere = revision, true
+	case resp.Count > 0:
+		s.low, s.existsAtLow = revision, true
 	default:
-		p.missing = revision
+		s.high = revision
 	}
 	return nil
 }

@@ -7,51 +7,51 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// A deleted key is found as it was last, however long ago that is, until it is compacted.
-func TestDeleted(t *testing.T) {
+// TestFindLastRevision verifies that the last revision of a deleted key is found until it is compacted.
+func TestFindLastRevision(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c, etcd, _ := opened(t, "a")
-	do := func(op clientv3.Op) int64 {
+	c, etcd, _ := startCluster(t, "a")
+	applyOp := func(op clientv3.Op) int64 {
 		t.Helper()
-		answer, err := etcd.Do(ctx, op)
+		resp, err := etcd.Do(ctx, op)
 		must(t, err)
 		if op.IsPut() {
-			return answer.Put().Header.Revision
+			return resp.Put().Header.Revision
 		}
-		return answer.Del().Header.Revision
+		return resp.Del().Header.Revision
 	}
-	is := func(revision, want int64) {
+	checkLastRevision := func(revision, want int64) {
 		t.Helper()
-		got, err := c.LastThere(ctx, "a", revision)
+		got, err := c.FindLastRevision(ctx, "a", revision)
 		if got != want || (want == 0) != errors.Is(err, ErrNoKey) {
-			t.Errorf("before revision %d it was there until %d, and not %d: %v", revision, got, want, err)
+			t.Errorf("FindLastRevision(%d) = %d, want %d: %v", revision, got, want, err)
 		}
 	}
-	is(0, 0)
-	do(clientv3.OpPut("a", "1"))
-	first := do(clientv3.OpDelete("a"))
-	is(0, first-1)
-	written := do(clientv3.OpPut("a", "2"))
+	checkLastRevision(0, 0)
+	applyOp(clientv3.OpPut("a", "1"))
+	firstDeletion := applyOp(clientv3.OpDelete("a"))
+	checkLastRevision(0, firstDeletion-1)
+	writeRevision := applyOp(clientv3.OpPut("a", "2"))
 	for range 50 {
-		do(clientv3.OpPut("b", ""))
+		applyOp(clientv3.OpPut("b", ""))
 	}
-	second := do(clientv3.OpDelete("a"))
+	secondDeletion := applyOp(clientv3.OpDelete("a"))
 	for range 20 {
-		do(clientv3.OpPut("b", ""))
-		is(0, second-1)
+		applyOp(clientv3.OpPut("b", ""))
+		checkLastRevision(0, secondDeletion-1)
 	}
-	is(first, first-1)
-	// What was written before the compaction is there after it, as long as it was not deleted.
-	if _, err := etcd.Compact(ctx, second-1); err != nil {
+	checkLastRevision(firstDeletion, firstDeletion-1)
+	// Compaction keeps a value that was not yet deleted at the compacted revision.
+	if _, err := etcd.Compact(ctx, secondDeletion-1); err != nil {
 		t.Fatal(err)
 	}
-	is(0, second-1)
-	if v, err := c.Get(ctx, "a", second-1); err != nil || v.Value != "2" || v.Modified != written {
-		t.Errorf("it was %+v, %v", v, err)
+	checkLastRevision(0, secondDeletion-1)
+	if v, err := c.Get(ctx, "a", secondDeletion-1); err != nil || v.Value != "2" || v.Modified != writeRevision {
+		t.Errorf("last value = %+v, %v", v, err)
 	}
-	if _, err := etcd.Compact(ctx, second); err != nil {
+	if _, err := etcd.Compact(ctx, secondDeletion); err != nil {
 		t.Fatal(err)
 	}
-	is(0, 0)
+	checkLastRevision(0, 0)
 }

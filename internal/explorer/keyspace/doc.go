@@ -1,11 +1,11 @@
-// Package keyspace shows and edits the keys of an etcd cluster as a tree, whatever their number,
-// and leaves those who write alone.
+// Package keyspace presents the keys of an etcd cluster as a tree and edits them. It works with any number of keys and
+// avoids delaying the cluster's writers.
 //
-// Before 3.7, etcd counts the whole range of a question, however few keys are asked for, and writers
-// wait meanwhile. So nothing here asks for a wide range: 3.7 streams, and older members are asked for
-// small ranges (walk.go). Whatever is shown is of one revision.
+// Before 3.7, etcd counts all keys in the range of a request, regardless of its limit, and blocks writers meanwhile.
+// So this package never requests a wide range: it streams from etcd 3.7, and requests small ranges from older members
+// (walk.go). Each listing is read at one revision.
 //
-// Keys and values are any bytes, in strings.
+// Keys and values are strings that may contain arbitrary bytes.
 //
-// It imports clientv3 and bounds.
+// The package imports clientv3 and bounds.
 package keyspace

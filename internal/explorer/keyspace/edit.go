@@ -11,86 +11,89 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// Conflict is why nothing was changed: a key is no longer what it was when it was read.
+// Conflict is the error of a write that was not applied because a key has changed since it was read.
 type Conflict struct {
 	Key string
-	// Present is what it is now; nil if it does not exist.
-	Present *KeyValue
+	// Current is the key's current state, or nil if the key does not exist.
+	Current *KeyValue
 }
 
 func (c *Conflict) Error() string {
-	if c.Present == nil {
+	if c.Current == nil {
 		return fmt.Sprintf("%q was deleted after it was read", c.Key)
 	}
-	return fmt.Sprintf("%q was changed after it was read, at revision %d", c.Key, c.Present.Modified)
+	return fmt.Sprintf("%q was changed after it was read, at revision %d", c.Key, c.Current.Modified)
 }
 
-// ErrUnclear is returned where no answer came: the change may have been made.
-var ErrUnclear = errors.New("etcd did not answer in time, and the change may have been made: check the key")
+// ErrOutcomeUnknown is returned when a write got no response, so it may have been applied.
+var ErrOutcomeUnknown = errors.New("etcd did not answer in time, and the change may have been made: check the key")
 
-// ErrTooLarge is returned for a value that a member does not take.
+// ErrTooLarge is returned when a write exceeds etcd's request size limit.
 var ErrTooLarge = errors.New("the request is too large for etcd")
 
-// Create writes a key that does not exist yet. A lease that is not 0 ends it.
+// Create writes a new key and attaches it to lease, unless that is 0. It returns a *Conflict if the key exists, and
+// ErrNoLease if the lease does not.
 func (c *Client) Create(ctx context.Context, key, value string, lease int64) (revision int64, err error) {
-	return c.change(ctx, []KeyValue{{Key: key}}, clientv3.OpPut(key, value, clientv3.WithLease(clientv3.LeaseID(lease))))
+	return c.commitIfUnchanged(ctx, []KeyValue{{Key: key}}, clientv3.OpPut(key, value, clientv3.WithLease(clientv3.LeaseID(lease))))
 }
 
-// Put writes another value to a key that was read, and keeps its lease.
-func (c *Client) Put(ctx context.Context, read KeyValue, value string) (revision int64, err error) {
-	return c.change(ctx, []KeyValue{read}, clientv3.OpPut(read.Key, value, clientv3.WithIgnoreLease()))
+// Put updates a key and keeps its lease. It returns a *Conflict if the key has changed since original was read.
+func (c *Client) Put(ctx context.Context, original KeyValue, value string) (revision int64, err error) {
+	return c.commitIfUnchanged(ctx, []KeyValue{original}, clientv3.OpPut(original.Key, value, clientv3.WithIgnoreLease()))
 }
 
-// Delete removes a key that was read.
-func (c *Client) Delete(ctx context.Context, read KeyValue) (revision int64, err error) {
-	return c.change(ctx, []KeyValue{read}, clientv3.OpDelete(read.Key))
+// Delete removes a key. It returns a *Conflict if the key has changed since original was read.
+func (c *Client) Delete(ctx context.Context, original KeyValue) (revision int64, err error) {
+	return c.commitIfUnchanged(ctx, []KeyValue{original}, clientv3.OpDelete(original.Key))
 }
 
-// Rename gives a key that was read another name, which no key has yet.
-func (c *Client) Rename(ctx context.Context, read KeyValue, name string) (revision int64, err error) {
-	return c.change(ctx, []KeyValue{read, {Key: name}},
-		clientv3.OpPut(name, read.Value, clientv3.WithLease(clientv3.LeaseID(read.Lease))), clientv3.OpDelete(read.Key))
+// Rename atomically moves a key, with its lease, to name. It returns a *Conflict if the key has changed since original
+// was read, or if name exists.
+func (c *Client) Rename(ctx context.Context, original KeyValue, name string) (revision int64, err error) {
+	return c.commitIfUnchanged(ctx, []KeyValue{original, {Key: name}},
+		clientv3.OpPut(name, original.Value, clientv3.WithLease(clientv3.LeaseID(original.Lease))), clientv3.OpDelete(original.Key))
 }
 
-// change does something if all keys are still as they were read, and tells the revision from which on it is
-// seen.
-func (c *Client) change(ctx context.Context, read []KeyValue, operations ...clientv3.Op) (revision int64, err error) {
+// commitIfUnchanged commits operations if all expected keys still have their mod revisions. It returns the revision of
+// the write.
+func (c *Client) commitIfUnchanged(ctx context.Context, expected []KeyValue, operations ...clientv3.Op) (revision int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	var same []clientv3.Cmp
-	var present []clientv3.Op
-	for _, v := range read {
-		same = append(same, clientv3.Compare(clientv3.ModRevision(v.Key), "=", v.Modified))
-		present = append(present, clientv3.OpGet(v.Key))
+	var conditions []clientv3.Cmp
+	var gets []clientv3.Op
+	for _, v := range expected {
+		conditions = append(conditions, clientv3.Compare(clientv3.ModRevision(v.Key), "=", v.Modified))
+		gets = append(gets, clientv3.OpGet(v.Key))
 	}
-	answer, err := c.whole.Txn(ctx).If(same...).Then(operations...).Else(present...).Commit()
+	resp, err := c.clusterClient.Txn(ctx).If(conditions...).Then(operations...).Else(gets...).Commit()
 	switch {
 	case isTooLarge(err):
 		return 0, ErrTooLarge
 	case errors.Is(err, rpctypes.ErrLeaseNotFound):
 		return 0, ErrNoLease
-	case err != nil && (isAway(err) || ctx.Err() != nil):
-		return 0, fmt.Errorf("%w (%w)", ErrUnclear, err)
+	case err != nil && (isUnavailable(err) || ctx.Err() != nil):
+		return 0, fmt.Errorf("%w (%w)", ErrOutcomeUnknown, err)
 	case err != nil:
 		return 0, err
-	case answer.Succeeded:
-		return answer.Header.Revision, nil
+	case resp.Succeeded:
+		return resp.Header.Revision, nil
 	}
-	for i, v := range read {
-		found := answer.Responses[i].GetResponseRange().Kvs
-		if len(found) == 0 && v.Modified != 0 {
+	for i, v := range expected {
+		kvs := resp.Responses[i].GetResponseRange().Kvs
+		if len(kvs) == 0 && v.Modified != 0 {
 			return 0, &Conflict{Key: v.Key}
 		}
-		if len(found) > 0 && found[0].ModRevision != v.Modified {
-			now := valueOf(found[0])
-			return 0, &Conflict{Key: v.Key, Present: &now}
+		if len(kvs) > 0 && kvs[0].ModRevision != v.Modified {
+			current := toKeyValue(kvs[0])
+			return 0, &Conflict{Key: v.Key, Current: &current}
 		}
 	}
 	return 0, errors.New("etcd rejected the change, but reports that the keys are unchanged")
 }
 
-// isTooLarge: a member refuses what is a little too large, and etcd's client what is more than that.
+// isTooLarge reports whether err comes from the member's request size limit, or from the slightly higher limit of the
+// etcd client.
 func isTooLarge(err error) bool {
-	var said rpctypes.EtcdError
-	return errors.Is(err, rpctypes.ErrRequestTooLarge) || !errors.As(err, &said) && status.Code(err) == codes.ResourceExhausted
+	var etcdErr rpctypes.EtcdError
+	return errors.Is(err, rpctypes.ErrRequestTooLarge) || !errors.As(err, &etcdErr) && status.Code(err) == codes.ResourceExhausted
 }

@@ -10,52 +10,53 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Fence stops all writes. It is the member that an alarm of ours names. No member has such an ID, so the alarm is never
-// taken for one that etcd has raised itself, nor for that of somebody else's import.
+// Fence identifies an alarm that stops all writes during an import. Its value is the member ID in that alarm. No real
+// member has such an ID, so the alarm is not confused with one raised by etcd or by another import.
 type Fence uint64
 
-// fences is how the ID of each begins: "quorate", and a byte of its own.
-const fences = 0x71756f72617465
+// fenceIDPrefix is "quorate" in ASCII: the first seven bytes of every Fence. The last byte is random.
+const fenceIDPrefix = 0x71756f72617465
 
-// NewFence is one that does not stand yet.
-func NewFence() Fence { return Fence(fences<<8 | rand.N[uint64](1<<8)) }
+// NewFence returns a random fence ID. Client.Fence activates it.
+func NewFence() Fence { return Fence(fenceIDPrefix<<8 | rand.N[uint64](1<<8)) }
 
-// Fence has the whole cluster refuse writes until Unfence. The member that is asked has done everything that was ever
-// acknowledged when this returns, so a snapshot of it lacks none. After an error the fence may stand or not.
+// Fence makes the cluster reject writes until Unfence is called. When it returns, the active member has applied every
+// acknowledged write, so a snapshot of that member is complete. After an error, the fence may or may not be active.
 //
-// etcd has no switch for it but the alarm CORRUPT. Reads, snapshots and changes of members go on, and leases do not expire.
+// It raises the CORRUPT alarm, because etcd has no other way to stop writes. Reads, snapshots and membership changes
+// still work, and leases do not expire.
 func (c *Client) Fence(ctx context.Context, f Fence) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	raise := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}
-	member := c.members[c.present.Load()]
-	if _, err := etcdserverpb.NewMaintenanceClient(member.ActiveConnection()).Alarm(ctx, raise); err != nil {
+	request := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}
+	member := c.members[c.activeIndex.Load()]
+	if _, err := etcdserverpb.NewMaintenanceClient(member.ActiveConnection()).Alarm(ctx, request); err != nil {
 		return fmt.Errorf("raise the alarm that stops writes: %w", err)
 	}
 	return nil
 }
 
-// Unfence lets writes through again, unless another alarm stops them. It does no harm where there is no such fence.
+// Unfence allows writes again, unless another alarm blocks them. It has no effect if f is not active.
 func (c *Client) Unfence(ctx context.Context, f Fence) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	if _, err := c.whole.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}); err != nil {
+	if _, err := c.clusterClient.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}); err != nil {
 		return fmt.Errorf("disarm the alarm that stops writes: %w", err)
 	}
 	return nil
 }
 
-// Fence is what an alarm of ours stands for; false of one that etcd has raised itself.
+// Fence returns the fence that raised the alarm. It returns false for an alarm that etcd raised itself.
 func (a Alarm) Fence() (Fence, bool) {
 	id, err := strconv.ParseUint(a.Member, 16, 64)
-	return Fence(id), err == nil && id>>8 == fences
+	return Fence(id), err == nil && id>>8 == fenceIDPrefix
 }
 
-// UsersRevision changes with each change of users, roles and rights.
-func (c *Client) UsersRevision(ctx context.Context) (uint64, error) {
+// AuthRevision returns etcd's auth revision, which increases with each change to users, roles or permissions.
+func (c *Client) UsersRevision /*=>AuthRevision*/ (ctx context.Context) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	status, err := c.whole.AuthStatus(ctx)
+	status, err := c.clusterClient.AuthStatus(ctx)
 	if err != nil {
 		return 0, fmt.Errorf("get etcd's auth status: %w", err)
 	}

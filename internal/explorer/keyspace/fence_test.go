@@ -9,13 +9,14 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Behind the fence every member refuses writes and answers reads. An alarm that etcd has raised itself outlasts it.
+// TestFence verifies that every member of a fenced cluster rejects writes and serves reads, and that Unfence keeps
+// etcd's own alarms.
 func TestFence(t *testing.T) {
 	t.Parallel()
-	c, _, _ := opened(t, "a", "b", "c")
-	fenced(t, c)
-	damaged := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: 7, Alarm: etcdserverpb.AlarmType_CORRUPT}
-	if _, err := etcdserverpb.NewMaintenanceClient(c.whole.ActiveConnection()).Alarm(t.Context(), damaged); err != nil {
+	c, _, _ := startCluster(t, "a", "b", "c")
+	checkFencing(t, c)
+	corruptAlarm := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: 7, Alarm: etcdserverpb.AlarmType_CORRUPT}
+	if _, err := etcdserverpb.NewMaintenanceClient(c.clusterClient.ActiveConnection()).Alarm(t.Context(), corruptAlarm); err != nil {
 		t.Fatal(err)
 	}
 	must(t, c.Unfence(t.Context(), NewFence()))
@@ -25,38 +26,38 @@ func TestFence(t *testing.T) {
 }
 
 func isFence(a Alarm) bool {
-	_, is := a.Fence()
-	return is
+	_, ok := a.Fence()
+	return ok
 }
 
-func fenced(t *testing.T, c *Client) {
+func checkFencing(t *testing.T, c *Client) {
 	t.Helper()
-	puts := func(want error) {
+	checkWrites := func(want error) {
 		t.Helper()
 		for _, m := range c.members {
 			_, err := m.Put(t.Context(), "key", "value")
 			if !errors.Is(err, want) {
-				t.Errorf("%s says %v to a write, and not %v", m.endpoint, err, want)
+				t.Errorf("write to %s: got %v, want %v", m.endpoint, err, want)
 			}
 			if _, err := m.Get(t.Context(), "key", clientv3.WithSerializable()); err != nil {
-				t.Errorf("%s says %v to a read", m.endpoint, err)
+				t.Errorf("read from %s: %v", m.endpoint, err)
 			}
 		}
 	}
-	puts(nil)
-	mine, theirs := NewFence(), Fence(fences<<8)
-	if mine == theirs {
-		theirs++
+	checkWrites(nil)
+	ownFence, otherFence := NewFence(), Fence(fenceIDPrefix<<8)
+	if ownFence == otherFence {
+		otherFence++
 	}
-	for range 2 { // whoever was not told that it stands does it again
-		must(t, c.Fence(t.Context(), mine))
+	for range 2 { // Fence is idempotent, because a caller retries after a lost response.
+		must(t, c.Fence(t.Context(), ownFence))
 	}
-	puts(rpctypes.ErrCorrupt)
+	checkWrites(rpctypes.ErrCorrupt)
 	if alarms, err := c.Alarms(t.Context()); err != nil || len(alarms) != 1 || !isFence(alarms[0]) {
 		t.Errorf("the alarms are %v, %v", alarms, err)
 	}
-	must(t, c.Unfence(t.Context(), theirs))
-	puts(rpctypes.ErrCorrupt) // another import's end does not end this one's
-	must(t, c.Unfence(t.Context(), mine))
-	puts(nil)
+	must(t, c.Unfence(t.Context(), otherFence))
+	checkWrites(rpctypes.ErrCorrupt) // Removing another import's fence must not remove this one.
+	must(t, c.Unfence(t.Context(), ownFence))
+	checkWrites(nil)
 }

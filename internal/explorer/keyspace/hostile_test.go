@@ -16,8 +16,9 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// forged is a tenant's program in place of etcd. Its status has no header.
-func forged(t *testing.T, answer func(grpc.ServerStream) error) *Client {
+// openFakeEtcd returns a Client of a gRPC server that a hostile tenant could run instead of etcd. Its status response
+// has no header.
+func openFakeEtcd(t *testing.T, handler func(grpc.ServerStream) error) *Client {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -27,7 +28,7 @@ func forged(t *testing.T, answer func(grpc.ServerStream) error) *Client {
 		if method, _ := grpc.MethodFromServerStream(call); strings.HasSuffix(method, "/Status") {
 			return call.SendMsg(&pb.StatusResponse{Leader: 1})
 		}
-		return answer(call)
+		return handler(call)
 	}))
 	go func() { _ = server.Serve(listener) }()
 	t.Cleanup(server.Stop)
@@ -39,15 +40,16 @@ func forged(t *testing.T, answer func(grpc.ServerStream) error) *Client {
 	return c
 }
 
-// Watches and Members run in goroutines of their own, where a panic ends the process.
-func TestAnswersWithoutFields(t *testing.T) {
+// TestResponsesWithoutFields verifies that missing fields cause no panic. Watch and Members run in their own
+// goroutines, where a panic would crash the process.
+func TestResponsesWithoutFields(t *testing.T) {
 	t.Parallel()
-	c := forged(t, func(call grpc.ServerStream) error {
+	c := openFakeEtcd(t, func(call grpc.ServerStream) error {
 		if method, _ := grpc.MethodFromServerStream(call); strings.HasSuffix(method, "/Range") {
 			return call.SendMsg(&pb.RangeResponse{})
 		}
-		for _, answer := range []*pb.WatchResponse{{Created: true}, {Events: []*mvccpb.Event{{}}}, {Canceled: true}, {Canceled: true}} {
-			_ = call.SendMsg(answer)
+		for _, resp := range []*pb.WatchResponse{{Created: true}, {Events: []*mvccpb.Event{{}}}, {Canceled: true}, {Canceled: true}} {
+			_ = call.SendMsg(resp)
 		}
 		return nil
 	})
@@ -56,17 +58,18 @@ func TestAnswersWithoutFields(t *testing.T) {
 	}
 }
 
-func TestAnswersWithManyElements(t *testing.T) {
+func TestResponsesWithManyElements(t *testing.T) {
 	t.Parallel()
-	many := &pb.RangeResponse{Kvs: slices.Repeat([]*mvccpb.KeyValue{{}}, maxElements+1)}
-	c := forged(t, func(call grpc.ServerStream) error {
-		return call.SendMsg(&pb.TxnResponse{Succeeded: true, Header: &pb.ResponseHeader{}, Responses: []*pb.ResponseOp{{Response: &pb.ResponseOp_ResponseRange{ResponseRange: many}}}})
+	oversized := &pb.RangeResponse{Kvs: slices.Repeat([]*mvccpb.KeyValue{{}}, maxElements+1)}
+	c := openFakeEtcd(t, func(call grpc.ServerStream) error {
+		return call.SendMsg(&pb.TxnResponse{Succeeded: true, Header: &pb.ResponseHeader{},
+			Responses: []*pb.ResponseOp{{Response: &pb.ResponseOp_ResponseRange{ResponseRange: oversized}}}})
 	})
 	if _, err := c.Create(t.Context(), "a", "", 0); err == nil || !strings.Contains(err.Error(), "elements") {
-		t.Errorf("the answer is decoded: %v", err)
+		t.Errorf("got %v, want an error about too many elements", err)
 	}
-	value, _ := proto.Marshal(many)
-	c = forged(t, func(call grpc.ServerStream) error {
+	value, _ := proto.Marshal(oversized)
+	c = openFakeEtcd(t, func(call grpc.ServerStream) error {
 		return call.SendMsg(&pb.RangeResponse{Kvs: []*mvccpb.KeyValue{{Value: value}}})
 	})
 	if _, err := c.Get(t.Context(), "a", 0); err != nil {
@@ -74,27 +77,28 @@ func TestAnswersWithManyElements(t *testing.T) {
 	}
 }
 
-// The member goes away after each answer. The next one is asked for all that was not seen whole.
+// TestWatchResumes verifies that a watch resumes at the first revision that it has not received completely. The fake
+// member disconnects after each response.
 func TestWatchResumes(t *testing.T) {
 	t.Parallel()
-	at := func(revision int64) []*mvccpb.Event {
+	eventsAt := func(revision int64) []*mvccpb.Event {
 		return []*mvccpb.Event{{Kv: &mvccpb.KeyValue{ModRevision: revision}}}
 	}
-	byStart := map[int64]*pb.WatchResponse{
+	responseByStartRevision := map[int64]*pb.WatchResponse{
 		0:  {Created: true, Header: &pb.ResponseHeader{Revision: 10}},
-		11: {Events: at(20), Header: &pb.ResponseHeader{Revision: 99}},
-		21: {Events: at(30), Fragment: true},
+		11: {Events: eventsAt(20), Header: &pb.ResponseHeader{Revision: 99}},
+		21: {Events: eventsAt(30), Fragment: true},
 		30: {Header: &pb.ResponseHeader{Revision: 40}},
 		41: {Canceled: true, CompactRevision: 50},
 	}
-	c := forged(t, func(call grpc.ServerStream) error {
+	c := openFakeEtcd(t, func(call grpc.ServerStream) error {
 		request := &pb.WatchRequest{}
 		_ = call.RecvMsg(request)
-		answer := byStart[request.GetCreateRequest().GetStartRevision()]
-		if answer == nil {
+		resp := responseByStartRevision[request.GetCreateRequest().GetStartRevision()]
+		if resp == nil {
 			return status.Errorf(codes.InvalidArgument, "asked for %v", request)
 		}
-		_ = call.SendMsg(answer)
+		_ = call.SendMsg(resp)
 		return status.Error(codes.Unavailable, "stopped")
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), 12*requestTimeout)

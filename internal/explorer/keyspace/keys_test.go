@@ -18,11 +18,11 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
-// A key is written, changed twice at once, renamed and deleted; its lease stays.
+// TestEdit verifies that writes detect conflicts, and that updating and renaming a key keep its lease.
 func TestEdit(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c, etcd, _ := opened(t, "a")
+	c, etcd, _ := startCluster(t, "a")
 	lease, err := etcd.Grant(ctx, 600)
 	must(t, err)
 	get := func(key string) KeyValue {
@@ -33,31 +33,31 @@ func TestEdit(t *testing.T) {
 		}
 		return v
 	}
-	done := func(_ int64, err error) {
+	requireSuccess := func(_ int64, err error) {
 		t.Helper()
 		must(t, err)
 	}
-	conflict := func(present string) func(int64, error) {
+	expectConflict := func(wantValue string) func(int64, error) {
 		return func(_ int64, err error) {
 			t.Helper()
 			var c *Conflict
-			if !errors.As(err, &c) || (c.Present == nil) != (present == "") || present != "" && c.Present.Value != present {
-				t.Errorf("it should be in conflict with %q, and is %v", present, err)
+			if !errors.As(err, &c) || (c.Current == nil) != (wantValue == "") || wantValue != "" && c.Current.Value != wantValue {
+				t.Errorf("want a conflict with %q, got %v", wantValue, err)
 			}
 		}
 	}
 
-	done(c.Create(ctx, "a", "1", int64(lease.ID)))
-	conflict("1")(c.Create(ctx, "a", "2", 0))
-	read := get("a")
-	done(c.Put(ctx, read, "2"))
-	conflict("2")(c.Put(ctx, read, "3"))
-	conflict("2")(c.Delete(ctx, read))
-	done(c.Create(ctx, "b", "other", 0))
-	conflict("other")(c.Rename(ctx, get("a"), "b"))
-	read = get("a")
-	done(c.Rename(ctx, read, "c"))
-	conflict("")(c.Put(ctx, read, "3"))
+	requireSuccess(c.Create(ctx, "a", "1", int64(lease.ID)))
+	expectConflict("1")(c.Create(ctx, "a", "2", 0))
+	original := get("a")
+	requireSuccess(c.Put(ctx, original, "2"))
+	expectConflict("2")(c.Put(ctx, original, "3"))
+	expectConflict("2")(c.Delete(ctx, original))
+	requireSuccess(c.Create(ctx, "b", "other", 0))
+	expectConflict("other")(c.Rename(ctx, get("a"), "b"))
+	original = get("a")
+	requireSuccess(c.Rename(ctx, original, "c"))
+	expectConflict("")(c.Put(ctx, original, "3"))
 	if _, err := c.Get(ctx, "a", 0); !errors.Is(err, ErrNoKey) {
 		t.Errorf("the former name: %v", err)
 	}
@@ -69,44 +69,44 @@ func TestEdit(t *testing.T) {
 	if err != nil || len(leases) != 1 {
 		t.Errorf("leases %v, %v", leases, err)
 	}
-	if l, err := c.Lease(ctx, int64(lease.ID)); err != nil || strings.Join(l.Keys, " ") != "c" || l.Granted != 600 || l.Seconds < 1 {
+	if l, err := c.Lease(ctx, int64(lease.ID)); err != nil || strings.Join(l.Keys, " ") != "c" || l.GrantedTTL != 600 || l.TTL < 1 {
 		t.Errorf("the lease is %+v, %v", l, err)
 	}
 	if _, err := etcd.Revoke(ctx, lease.ID); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := c.Lease(ctx, int64(lease.ID)); !errors.Is(err, ErrNoLease) {
-		t.Errorf("it was revoked: %v", err)
+		t.Errorf("revoked lease: %v", err)
 	}
 	if _, err := c.Get(ctx, "c", 0); !errors.Is(err, ErrNoKey) {
-		t.Errorf("its key: %v", err)
+		t.Errorf("key of the revoked lease: %v", err)
 	}
 }
 
 func TestWatch(t *testing.T) {
 	t.Parallel()
-	c, etcd, _ := opened(t, "a")
-	first := putKey(t, etcd, "a/1", "x")
+	c, etcd, _ := startCluster(t, "a")
+	startRevision := putKey(t, etcd, "a/1", "x")
 	for _, op := range []clientv3.Op{clientv3.OpPut("a/2", "y"), clientv3.OpPut("b", "z"), clientv3.OpDelete("a/1")} {
 		if _, err := etcd.Do(t.Context(), op); err != nil {
 			t.Fatal(err)
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	var seen []string
-	err := c.Watch(ctx, "a/", first, func(events []Event) {
+	var received []string
+	err := c.Watch(ctx, "a/", startRevision, func(events []Event) {
 		for _, e := range events {
-			seen = append(seen, e.Key+"="+e.Value)
+			received = append(received, e.Key+"="+e.Value)
 			if e.Deleted {
 				cancel()
 			}
 		}
 	})
-	if got := strings.Join(seen, " "); !errors.Is(err, context.Canceled) || got != "a/2=y a/1=" {
+	if got := strings.Join(received, " "); !errors.Is(err, context.Canceled) || got != "a/2=y a/1=" {
 		t.Errorf("seen %s, %v", got, err)
 	}
-	last := putKey(t, etcd, "b", "")
-	if _, err := etcd.Compact(t.Context(), last); err != nil {
+	lastRevision := putKey(t, etcd, "b", "")
+	if _, err := etcd.Compact(t.Context(), lastRevision); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Watch(t.Context(), "", 1, func([]Event) {}); !errors.Is(err, ErrCompacted) {
@@ -114,46 +114,46 @@ func TestWatch(t *testing.T) {
 	}
 }
 
-// The one that is asked goes away, and another one answers: a follower if there is one. Reading needs no quorum.
-func TestMemberGoesAway(t *testing.T) {
+// TestFailover verifies that reads go to a follower, fail over when it stops, and need no quorum.
+func TestFailover(t *testing.T) {
 	t.Parallel()
-	c, etcd, members := opened(t, "a", "b", "c")
+	c, etcd, members := startCluster(t, "a", "b", "c")
 	for _, key := range []string{"a", "b/c"} {
 		putKey(t, etcd, key, "x")
 	}
 	for range 2 {
-		all := c.Members(t.Context())
-		at := c.present.Load()
-		if m := members[at]; len(all) != 3 || m.Server.Lead() == uint64(m.Server.MemberID()) {
-			t.Errorf("%s is asked, and leads", m.Name)
+		statuses := c.Members(t.Context())
+		active := c.activeIndex.Load()
+		if m := members[active]; len(statuses) != 3 || m.Server.Lead() == uint64(m.Server.MemberID()) {
+			t.Errorf("the active member %s is the leader", m.Name)
 		}
-		members[at].Close()
-		if rows := strings.Join(shown(t, c, "", 9), " "); rows != "a b/" {
-			t.Errorf("without %s there are %s", members[at].Name, rows)
+		members[active].Close()
+		if rows := strings.Join(listAllRows(t, c, "", 9), " "); rows != "a b/" {
+			t.Errorf("without %s there are %s", members[active].Name, rows)
 		}
-		if c.present.Load() == at {
-			t.Errorf("%s is still asked", members[at].Name)
+		if c.activeIndex.Load() == active {
+			t.Errorf("%s is still the active member", members[active].Name)
 		}
 	}
 }
 
-// A member ends while a level is read: nothing is left out or told twice.
-func TestMemberEndsWithinALevel(t *testing.T) {
+// TestFailoverDuringListing verifies that no row is lost or repeated when the active member stops during ListLevel.
+func TestFailoverDuringListing(t *testing.T) {
 	t.Parallel()
-	c, etcd, members := opened(t, "a", "b", "c")
+	c, etcd, members := startCluster(t, "a", "b", "c")
 	const folders = 50
-	var last int64 // a follower may be a write behind
+	var lastRevision int64 // a follower may be a write behind
 	for i := range folders {
-		last = putKey(t, etcd, fmt.Sprintf("k/%02d/x", i), "")
+		lastRevision = putKey(t, etcd, fmt.Sprintf("k/%02d/x", i), "")
 	}
-	asked, _ := c.Answering()
+	initial, _ := c.ActiveMember()
 	var rows []string
-	_, err := c.Level(t.Context(), Page{Prefix: "k/", Revision: last}, func(r Row) {
+	_, err := c.Level(t.Context(), Page{Prefix: "k/", Revision: lastRevision}, func(r Row) {
 		if rows = append(rows, r.Name); len(rows) != folders/2 {
 			return
 		}
 		for _, m := range members {
-			if m.Client == asked {
+			if m.Client == initial {
 				m.Close()
 			}
 		}
@@ -161,47 +161,47 @@ func TestMemberEndsWithinALevel(t *testing.T) {
 	if err != nil || len(rows) != folders || rows[0] != "00" || rows[folders-1] != fmt.Sprint(folders-1) {
 		t.Errorf("rows %q, %v", rows, err)
 	}
-	if now, away := c.Answering(); away != asked || now == asked {
-		t.Errorf("%s ended, and %s answers in place of %q", asked, now, away)
+	if active, unavailable := c.ActiveMember(); unavailable != initial || active == initial {
+		t.Errorf("after %s stopped: active = %s, unavailable = %q", initial, active, unavailable)
 	}
 }
 
-// A member that did not answer is noticed when it does again, without a question to it.
+// TestMemberReturns verifies that the Client detects the recovery of a member to which it sends no reads.
 func TestMemberReturns(t *testing.T) {
 	t.Parallel()
-	c, _, members := opened(t, "a", "b", "c")
-	asked, _ := c.Answering()
-	gone := members[slices.IndexFunc(members, func(m *realetcd.Member) bool { return m.Client == asked })]
-	was := gone.Config()
-	gone.Close()
+	c, _, members := startCluster(t, "a", "b", "c")
+	initial, _ := c.ActiveMember()
+	stoppedMember := members[slices.IndexFunc(members, func(m *realetcd.Member) bool { return m.Client == initial })]
+	config := stoppedMember.Config()
+	stoppedMember.Close()
 	if _, err := c.Get(t.Context(), "a", 0); !errors.Is(err, ErrNoKey) {
-		t.Errorf("the others say %v", err)
+		t.Errorf("Get after failover: %v", err)
 	}
-	if now, away := c.Answering(); away != asked || now == asked {
-		t.Errorf("%s ended, and %s answers in place of %q", asked, now, away)
+	if active, unavailable := c.ActiveMember(); unavailable != initial || active == initial {
+		t.Errorf("after %s stopped: active = %s, unavailable = %q", initial, active, unavailable)
 	}
-	gone.Start(t, filepath.Dir(was.Dir), "existing", was.InitialCluster)
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(50 * time.Millisecond) {
-		_, away := c.Answering()
-		if away == "" {
+	stoppedMember.Start(t, filepath.Dir(config.Dir), "existing", config.InitialCluster)
+	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+		_, unavailable := c.ActiveMember()
+		if unavailable == "" {
 			return
 		}
-		if time.Now().After(end) {
-			t.Fatalf("%s answers again, and is still told not to", away)
+		if time.Now().After(deadline) {
+			t.Fatalf("%s has recovered, but is still reported as unavailable", unavailable)
 		}
 	}
 }
 
-// Who has a certificate that has ended is told so, and not only that no member answers.
+// TestExpiredCertificate verifies that Open reports an expired client certificate instead of unreachable members.
 func TestExpiredCertificate(t *testing.T) {
 	t.Parallel()
-	ended := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	leaf := &x509.Certificate{Subject: pkix.Name{CommonName: "reader"}, NotAfter: ended}
+	notAfter := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	leaf := &x509.Certificate{Subject: pkix.Name{CommonName: "reader"}, NotAfter: notAfter}
 	target := Target{Endpoints: []string{"https://127.0.0.1:1"}, TLS: &tls.Config{Certificates: []tls.Certificate{{Leaf: leaf}}}}
 	if _, err := Open(t.Context(), target); err == nil || !strings.Contains(err.Error(), "of reader expired on 2026-01-02 03:04:05") {
-		t.Errorf("it says %v", err)
+		t.Errorf("Open returned %v", err)
 	}
-	if err := expired(target.TLS, ended); err != nil {
+	if err := checkCertificateExpiry(target.TLS, notAfter); err != nil {
 		t.Errorf("in its last second: %v", err)
 	}
 }

@@ -8,61 +8,61 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Lease ends its keys unless somebody keeps it alive.
+// Lease is an etcd lease with its attached keys.
 type Lease struct {
-	// Seconds are left, of those that it was granted for.
-	Seconds, Granted int64
-	Keys             []string
+	// TTL is the remaining time and GrantedTTL the initial time, both in seconds.
+	TTL, GrantedTTL int64
+	Keys            []string
 }
 
-// ErrNoLease is returned for a lease that has ended.
+// ErrNoLease is returned for a lease that has expired or was revoked.
 var ErrNoLease = errors.New("there is no such lease")
 
-// CreateExpiring writes a key that does not exist yet, with a new lease that ends it after so many seconds.
-func (c *Client) CreateExpiring(ctx context.Context, key, value string, seconds int64) (revision int64, err error) {
+// CreateWithTTL is like Create, but attaches the key to a new lease with a TTL of the given seconds.
+func (c *Client) CreateWithTTL(ctx context.Context, key, value string, seconds int64) (revision int64, err error) {
 	grantCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	lease, err := c.whole.Grant(grantCtx, seconds)
+	lease, err := c.clusterClient.Grant(grantCtx, seconds)
 	if err != nil {
 		return 0, err
 	}
 	revision, err = c.Create(ctx, key, value, int64(lease.ID))
-	if err != nil && !errors.Is(err, ErrUnclear) { // where that is unclear, the key may be there
+	if err != nil && !errors.Is(err, ErrOutcomeUnknown) { // If the outcome is unknown, the key may exist and need the lease.
 		revokeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 		defer cancel()
-		_, _ = c.whole.Revoke(revokeCtx, lease.ID) // it ends by itself, if late
+		_, _ = c.clusterClient.Revoke(revokeCtx, lease.ID) // If this fails, the lease expires eventually.
 	}
 	return revision, err
 }
 
-// Leases gives the IDs of all leases.
+// Leases returns the IDs of all leases.
 func (c *Client) Leases(ctx context.Context) ([]int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	answer, err := c.whole.Leases(ctx)
+	resp, err := c.clusterClient.Leases(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var all []int64
-	for _, lease := range answer.Leases {
-		all = append(all, int64(lease.ID))
+	var ids []int64
+	for _, lease := range resp.Leases {
+		ids = append(ids, int64(lease.ID))
 	}
-	return all, nil
+	return ids, nil
 }
 
-// Lease tells how long a lease lasts, and which keys end with it.
+// Lease returns the TTL and the attached keys of a lease, or ErrNoLease.
 func (c *Client) Lease(ctx context.Context, id int64) (Lease, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	answer, err := c.whole.TimeToLive(ctx, clientv3.LeaseID(id), clientv3.WithAttachedKeys())
-	if errors.Is(err, rpctypes.ErrLeaseNotFound) || err == nil && answer.TTL < 0 {
+	resp, err := c.clusterClient.TimeToLive(ctx, clientv3.LeaseID(id), clientv3.WithAttachedKeys())
+	if errors.Is(err, rpctypes.ErrLeaseNotFound) || err == nil && resp.TTL < 0 {
 		return Lease{}, ErrNoLease
 	}
 	if err != nil {
 		return Lease{}, err
 	}
-	lease := Lease{Seconds: answer.TTL, Granted: answer.GrantedTTL}
-	for _, key := range answer.Keys {
+	lease := Lease{TTL: resp.TTL, GrantedTTL: resp.GrantedTTL}
+	for _, key := range resp.Keys {
 		lease.Keys = append(lease.Keys, string(key))
 	}
 	return lease, nil

@@ -13,17 +13,17 @@ import (
 	"github.com/quorate/quorate/test/freeport"
 )
 
-// TestLinesLevels: etcd 3.5 and 3.6, which cannot stream, show the same levels, and can be fenced. KEYSPACE_TEST_LINES is the folder of their
-// programs; `make test-lines` builds them.
+// TestLinesLevels verifies that listing and fencing work on etcd 3.5 and 3.6, which cannot stream ranges.
+// KEYSPACE_TEST_LINES is the directory of their binaries, which `make test-lines` builds.
 func TestLinesLevels(t *testing.T) {
-	programs, err := filepath.Glob(filepath.Join(os.Getenv("KEYSPACE_TEST_LINES"), "*.etcd"))
-	if err != nil || len(programs) < 2 {
-		t.Fatalf("etcd of two lines is to be there: %v, %v", programs, err)
+	binaries, err := filepath.Glob(filepath.Join(os.Getenv("KEYSPACE_TEST_LINES"), "*.etcd"))
+	if err != nil || len(binaries) < 2 {
+		t.Fatalf("want etcd binaries of two minor versions: %v, %v", binaries, err)
 	}
-	for _, program := range programs {
-		t.Run(filepath.Base(program), func(t *testing.T) {
+	for _, binary := range binaries {
+		t.Run(filepath.Base(binary), func(t *testing.T) {
 			t.Parallel()
-			c, err := Open(t.Context(), Target{Endpoints: []string{serve(t, program)}})
+			c, err := Open(t.Context(), Target{Endpoints: []string{startEtcd(t, binary)}})
 			must(t, err)
 			t.Cleanup(c.Close)
 			for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
@@ -35,17 +35,17 @@ func TestLinesLevels(t *testing.T) {
 					t.Fatal(m.Err)
 				}
 			}
-			agreeOnTrees(t, c, 15, false) // it finds out by itself
-			if !c.members[0].counts.Load() {
-				t.Error("it was taken for one that streams")
+			checkRandomTrees(t, c, 15, false) // The Client must detect that the member cannot stream.
+			if !c.members[0].noStreaming.Load() {
+				t.Error("the client assumes that the member can stream")
 			}
-			fenced(t, c)
+			checkFencing(t, c)
 		})
 	}
 }
 
-// serve runs an etcd, and returns where it serves clients.
-func serve(t *testing.T, program string) string {
+// startEtcd runs an etcd binary and returns its client URL.
+func startEtcd(t *testing.T, binary string) string {
 	t.Helper()
 	client, peer, dir := "http://"+freeport.Address(t), "http://"+freeport.Address(t), t.TempDir()
 	config := filepath.Join(dir, "etcd.yaml")
@@ -53,7 +53,7 @@ func serve(t *testing.T, program string) string {
 		"listen-client-urls: %[2]s\nadvertise-client-urls: %[2]s\n"+
 		"listen-peer-urls: %[3]s\ninitial-advertise-peer-urls: %[3]s\ninitial-cluster: a=%[3]s\n", dir, client, peer)
 	must(t, os.WriteFile(config, []byte(text), 0o600))
-	etcd := exec.Command(program, config)
+	etcd := exec.Command(binary, config)
 	etcd.Stderr = os.Stderr
 	must(t, etcd.Start())
 	t.Cleanup(func() {

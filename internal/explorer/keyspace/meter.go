@@ -15,27 +15,33 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// Meter is told how many bytes have arrived from a member. It may wait. An error closes the connection.
+// Meter is called with the number of bytes received from a member. It may block. An error closes the connection.
 type Meter func(bytes int) error
 
 type meterKey struct{}
 
-// WithMeter is a context for Open, in a process that several clusters share.
+// WithMeter returns a context that makes Open meter the Client's traffic and limit its responses. It is for processes
+// that several clusters share.
 func WithMeter(ctx context.Context, meter Meter) context.Context {
 	return context.WithValue(ctx, meterKey{}, meter)
 }
 
 const (
-	// maxMeteredAnswer has room for the largest value of an EtcdCluster. It is copied twice after the Meter has seen it.
-	maxMeteredAnswer = 12 << 20
-	// maxElements bounds the messages and texts of an answer. An empty one has two bytes on the wire, and elementSize in memory.
+	// maxMeteredResponseBytes fits the largest value of an EtcdCluster. A response is copied twice after the Meter has
+	// counted it.
+	maxMeteredResponseBytes = 12 << 20
+	// maxElements limits the nested messages and strings of a response. An empty element takes two bytes on the wire,
+	// but elementSize bytes in memory.
 	maxElements = 250_000
 	elementSize = 128
 	maxDepth    = 8
 )
 
 func (m Meter) dialOptions() []grpc.DialOption {
-	return []grpc.DialOption{grpc.WithMaxHeaderListSize(bounds.MaxHeader), grpc.WithDefaultCallOptions(grpc.ForceCodecV2(meteredCodec{encoding.GetCodecV2("proto"), m}))}
+	return []grpc.DialOption{
+		grpc.WithMaxHeaderListSize(bounds.MaxHeader),
+		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(meteredCodec{encoding.GetCodecV2("proto"), m})),
+	}
 }
 
 func (t Target) dial(ctx context.Context, address string) (conn net.Conn, err error) {
@@ -70,30 +76,30 @@ type meteredCodec struct {
 }
 
 // Unmarshal implements encoding.CodecV2.
-func (c meteredCodec) Unmarshal(data mem.BufferSlice, into any) error {
-	wire, answer := data.Materialize(), into.(proto.Message)
-	n := elements(wire, answer.ProtoReflect().Descriptor(), maxDepth)
+func (c meteredCodec) Unmarshal(data mem.BufferSlice, dst any) error {
+	wire, message := data.Materialize(), dst.(proto.Message)
+	n := countElements(wire, message.ProtoReflect().Descriptor(), maxDepth)
 	if n > maxElements {
 		return fmt.Errorf("the response has more than %d elements, too many for the shared explorer: use kubectl quorate ui", maxElements)
 	}
-	if err := c.meter(max(0, n-2*most) * elementSize); err != nil { // an ordinary search must not look costly
+	if err := c.meter(max(0, n-2*maxBatchKeys) * elementSize); err != nil { // The elements of an ordinary search batch are not charged.
 		return err
 	}
-	return proto.UnmarshalOptions{RecursionLimit: maxDepth, DiscardUnknown: true}.Unmarshal(wire, answer)
+	return proto.UnmarshalOptions{RecursionLimit: maxDepth, DiscardUnknown: true}.Unmarshal(wire, message)
 }
 
-// elements stops counting where Unmarshal fails.
-func elements(wire []byte, of protoreflect.MessageDescriptor, depth int) (n int) {
+// countElements counts the nested messages and strings in wire. It stops at malformed input, where Unmarshal fails too.
+func countElements(wire []byte, descriptor protoreflect.MessageDescriptor, depth int) (n int) {
 	for len(wire) > 0 && depth > 0 {
 		number, kind, size := protowire.ConsumeField(wire)
 		if size < 0 {
 			break
 		}
-		if field := of.Fields().ByNumber(number); field != nil && kind == protowire.BytesType {
+		if field := descriptor.Fields().ByNumber(number); field != nil && kind == protowire.BytesType {
 			if n++; field.Message() != nil {
-				_, _, tag := protowire.ConsumeTag(wire)
-				inner, _ := protowire.ConsumeBytes(wire[tag:])
-				n += elements(inner, field.Message(), depth-1)
+				_, _, tagSize := protowire.ConsumeTag(wire)
+				inner, _ := protowire.ConsumeBytes(wire[tagSize:])
+				n += countElements(inner, field.Message(), depth-1)
 			}
 		}
 		wire = wire[size:]

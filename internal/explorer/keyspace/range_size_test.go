@@ -9,9 +9,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// registryKeys are as a large Kubernetes has them: some kinds with many namespaces, and one with many siblings.
-func registryKeys(many int) []string {
-	keys := make([]string, many)
+// registryKeys returns sorted keys like those of a large Kubernetes cluster: some kinds have many namespaces, and one
+// has many keys in one folder.
+func registryKeys(count int) []string {
+	keys := make([]string, count)
 	for i := range keys {
 		switch i % 10 {
 		case 0, 1, 2, 3, 4, 5:
@@ -26,40 +27,40 @@ func registryKeys(many int) []string {
 	return keys
 }
 
-// A member that counts is made to count little: what it counts, writers wait for. Once it was two thousand times as many keys
-// as there are.
-func TestReachCountsLittle(t *testing.T) {
+// TestRangeSizerLimitsCountedKeys verifies that a walk makes a non-streaming member count few keys, because counting
+// blocks writers. Badly sized ranges can count each key two thousand times.
+func TestRangeSizerLimitsCountedKeys(t *testing.T) {
 	t.Parallel()
-	const many = 200_000
-	keys := registryKeys(many)
-	r := reach{least: 1, depth: 2, width: 1}
-	questions, counted, seen := 0, 0, 0
-	for from := first; ; questions++ {
-		near := r.end(from, unbounded)
-		at, _ := slices.BinarySearch(keys, from)
-		end := many
-		if near != unbounded {
-			end, _ = slices.BinarySearch(keys, near)
+	const keyCount = 200_000
+	keys := registryKeys(keyCount)
+	r := rangeSizer{minDepth: 1, depth: 2, width: 1}
+	requests, countedKeys, returnedKeys := 0, 0, 0
+	for from := minKey; ; requests++ {
+		rangeEnd := r.nextEnd(from, unbounded)
+		start, _ := slices.BinarySearch(keys, from)
+		end := keyCount
+		if rangeEnd != unbounded {
+			end, _ = slices.BinarySearch(keys, rangeEnd)
 		}
-		found := keys[at:min(end, at+pageSize)]
-		counted, seen, from = counted+end-at, seen+len(found), near
-		if end-at > pageSize {
-			from = next(found[pageSize-1])
+		batch := keys[start:min(end, start+pageSize)]
+		countedKeys, returnedKeys, from = countedKeys+end-start, returnedKeys+len(batch), rangeEnd
+		if end-start > pageSize {
+			from = nextKey(batch[pageSize-1])
 		}
-		r.learn(found, pageSize, end-at > 4*pageSize, end-at < pageSize/2)
+		r.adjust(batch, pageSize, end-start > 4*pageSize, end-start < pageSize/2)
 		if from == unbounded {
 			break
 		}
 	}
-	if seen != many || counted > 20*many || questions > 5*many/pageSize {
-		t.Errorf("%d questions give %d keys of %d, and count %d", questions, seen, many, counted)
+	if returnedKeys != keyCount || countedKeys > 20*keyCount || requests > 5*keyCount/pageSize {
+		t.Errorf("%d requests returned %d of %d keys, and counted %d", requests, returnedKeys, keyCount, countedKeys)
 	}
 }
 
-// A search through many keys, in ranges that it guesses, finds what looking at all of them does.
+// TestSearchInRanges verifies that a search in estimated ranges finds the same keys as a full scan.
 func TestSearchInRanges(t *testing.T) {
 	t.Parallel()
-	c, etcd, _ := opened(t, "a")
+	c, etcd, _ := startCluster(t, "a")
 	r := rand.New(rand.NewPCG(1, 0))
 	keys := registryKeys(5000)
 	for range 50 {
@@ -69,18 +70,18 @@ func TestSearchInRanges(t *testing.T) {
 	}
 	slices.Sort(keys)
 	keys = slices.Compact(keys)
-	for some := range slices.Chunk(keys, 100) {
+	for batch := range slices.Chunk(keys, 100) {
 		var puts []clientv3.Op
-		for _, key := range some {
+		for _, key := range batch {
 			puts = append(puts, clientv3.OpPut(key, ""))
 		}
 		if _, err := etcd.Txn(t.Context()).Then(puts...).Commit(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for _, counts := range []bool{false, true} {
-		c.members[0].counts.Store(counts)
-		found(t, c, "", "pod-07", keys)
-		found(t, c, "", "zz/10", keys)
+	for _, noStreaming := range []bool{false, true} {
+		c.members[0].noStreaming.Store(noStreaming)
+		checkSearch(t, c, "", "pod-07", keys)
+		checkSearch(t, c, "", "zz/10", keys)
 	}
 }

@@ -9,54 +9,55 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// Found tells how far a search has come.
-type Found struct {
-	Keys []string // that contain the text, since it told the last time
-	Seen int      // keys, of all that it has read
+// SearchProgress reports the results of one batch of a search.
+type SearchProgress struct {
+	Keys    []string // Keys are the matches since the previous report.
+	Scanned int      // Scanned is the number of keys read so far.
 }
 
-// MaxFound is how many keys a search shows.
-const MaxFound = 1000
+// MaxMatches is the number of matches at which a search stops.
+const MaxMatches = 1000
 
 const (
-	// perSecond is how many keys a search reads at most, after the first ones. Each leaves half a KiB of garbage in etcd. To collect
-	// that garbage holds up writers in an etcd of a million keys for a sixth of a second, so it has to be needed seldom.
-	perSecond = 20_000
-	// atOnce is how many keys are read before that: all of them in most etcds.
-	atOnce = 50_000
-	// resting is how much longer a search rests than it has read: where etcd is slow to answer, others wait for it too.
-	resting = 4
+	// searchKeysPerSecond limits the scan rate after the initial burst. Each key creates half a KiB of garbage in
+	// etcd. With a million keys, a garbage collection delays writers by a sixth of a second, so collections must stay rare.
+	searchKeysPerSecond = 20_000
+	// searchBurstKeys is the number of keys read before the rate limit applies. It covers all keys of most clusters.
+	searchBurstKeys = 50_000
+	// searchPauseFactor is the ratio of pause time to read time. A slow response means that other clients are waiting
+	// for etcd too.
+	searchPauseFactor = 4
 )
 
-// Search looks for a text in all keys that begin with a prefix, and ends with the first MaxFound of them.
-func (c *Client) Search(ctx context.Context, prefix, text string, see func(Found)) error {
-	var found Found
-	shown, began, pace := 0, time.Now(), rate.NewLimiter(perSecond, atOnce)
-	err := (&view{Client: c}).walk(ctx, prefix, cmp.Or(prefix, first), func(keys []string) string {
-		found.Keys = nil
+// Search finds the keys under prefix that contain text, up to MaxMatches. It calls onProgress after each batch.
+func (c *Client) Search(ctx context.Context, prefix, text string, onProgress func(SearchProgress)) error {
+	var progress SearchProgress
+	matchCount, batchStart, limiter := 0, time.Now(), rate.NewLimiter(searchKeysPerSecond, searchBurstKeys)
+	err := (&view{Client: c}).walk(ctx, prefix, cmp.Or(prefix, minKey), func(keys []string) string {
+		progress.Keys = nil
 		for _, key := range keys {
-			if strings.Contains(key, text) && shown < MaxFound {
-				found.Keys = append(found.Keys, key)
-				shown++
+			if strings.Contains(key, text) && matchCount < MaxMatches {
+				progress.Keys = append(progress.Keys, key)
+				matchCount++
 			}
 		}
-		found.Seen += len(keys)
-		see(found)
-		if shown == MaxFound || !rest(ctx, resting*time.Since(began)) || pace.WaitN(ctx, len(keys)) != nil {
-			return done
+		progress.Scanned += len(keys)
+		onProgress(progress)
+		if matchCount == MaxMatches || !sleep(ctx, searchPauseFactor*time.Since(batchStart)) || limiter.WaitN(ctx, len(keys)) != nil {
+			return stopWalk
 		}
-		began = time.Now()
-		return next(keys[len(keys)-1])
+		batchStart = time.Now()
+		return nextKey(keys[len(keys)-1])
 	})
 	return cmp.Or(err, ctx.Err())
 }
 
-// rest waits, and reports whether anybody still wants to go on.
-func rest(ctx context.Context, long time.Duration) bool {
+// sleep waits for duration. It returns false if ctx is done first.
+func sleep(ctx context.Context, duration time.Duration) bool {
 	select {
 	case <-ctx.Done():
 		return false
-	case <-time.After(long):
+	case <-time.After(duration):
 		return true
 	}
 }

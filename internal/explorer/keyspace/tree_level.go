@@ -7,62 +7,63 @@ import (
 	"strings"
 )
 
-// Row is what a level of the tree shows: a key, or a folder, which has keys below it. A key "a" and a
+// Row is an entry in one level of the tree: a key, or a folder, which is a key prefix ending in "/". A key "a" and a
 // folder "a/" are two rows.
 type Row struct {
-	Name   string // as it stands behind the level's prefix, without the separator
+	Name   string // Name is relative to the level's prefix, and has no separator.
 	Folder bool
 }
 
-// Page asks for some rows of a level.
+// Page selects a range of rows in one level.
 type Page struct {
-	// Prefix is the folder whose level it is, with its separator; empty for the first level.
+	// Prefix is the folder to list, including its separator. It is empty for the root.
 	Prefix string
-	// From is where it begins; empty for the first page.
+	// From is the key to start at. It is empty for the first page.
 	From string
-	// Limit is how many rows it has at most; 0 for all.
+	// Limit is the maximum number of rows. Zero means no limit.
 	Limit int
-	// Revision is that of the page before; 0 is the present one.
+	// Revision is the revision of the previous page. Zero means the current revision.
 	Revision int64
 }
 
-// Level shows the rows of a page, each as soon as it is found, and tells the page after it; that has no
-// From where the level ends, and goes on from what was shown after an error. Its Revision is a later one if the wanted one was compacted.
-func (c *Client) Level(ctx context.Context, page Page, see func(Row)) (Page, error) {
-	l := level{Page: page, see: see}
-	l.From = cmp.Or(page.From, page.Prefix, first)
+// ListLevel calls onRow for each row of page as soon as it is found, and returns the next page. The result's From is
+// empty at the end of the level; after an error, it resumes after the last reported row. The result's Revision is
+// later than the requested one if that was compacted.
+func (c *Client) Level /*=>ListLevel*/ (ctx context.Context, page Page, onRow func(Row)) (Page, error) {
+	l := levelLister{Page: page, onRow: onRow}
+	l.From = cmp.Or(page.From, page.Prefix, minKey)
 	if !strings.HasPrefix(l.From, l.Prefix) {
 		return Page{}, fmt.Errorf("%q is not below %q", l.From, l.Prefix)
 	}
 	v := &view{Client: c, revision: page.Revision}
-	err := v.walk(ctx, l.Prefix, l.From, l.take)
+	err := v.walk(ctx, l.Prefix, l.From, l.visitKeys)
 	page.From, page.Revision = "", v.revision
-	if err != nil || l.Limit > 0 && l.shown == l.Limit {
+	if err != nil || l.Limit > 0 && l.rowCount == l.Limit {
 		page.From = l.From
 	}
 	return page, err
 }
 
-// level is one that is being shown: From is always behind what was.
-type level struct {
+// levelLister holds the progress of ListLevel. From is always after the last reported row.
+type levelLister struct {
 	Page
-	see   func(Row)
-	shown int
+	onRow    func(Row)
+	rowCount int
 }
 
-func (l *level) take(keys []string) string {
+func (l *levelLister) visitKeys(keys []string) string {
 	for _, key := range keys {
 		if key < l.From {
-			continue // in a folder that was shown
+			continue // The key is in a folder that was already reported.
 		}
 		name, _, isFolder := strings.Cut(key[len(l.Prefix):], "/")
-		l.From = next(key)
+		l.From = nextKey(key)
 		if isFolder {
-			l.From = after(l.Prefix + name + "/")
+			l.From = prefixEnd(l.Prefix + name + "/")
 		}
-		l.see(Row{Name: name, Folder: isFolder})
-		if l.shown++; l.shown == l.Limit {
-			return done
+		l.onRow(Row{Name: name, Folder: isFolder})
+		if l.rowCount++; l.rowCount == l.Limit {
+			return stopWalk
 		}
 	}
 	return l.From

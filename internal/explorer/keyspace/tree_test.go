@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
-// opened is a client of new members, and one of etcd's own.
-func opened(t *testing.T, names ...string) (*Client, *clientv3.Client, []*realetcd.Member) {
+// startCluster runs an etcd cluster, and returns a Client, a plain etcd client and the members.
+func startCluster(t *testing.T, names ...string) (*Client, *clientv3.Client, []*realetcd.Member) {
 	t.Helper()
 	members := realetcd.Cluster(t, names...)
 	var endpoints []string
@@ -27,25 +27,25 @@ func opened(t *testing.T, names ...string) (*Client, *clientv3.Client, []*realet
 	c, err := Open(t.Context(), Target{Endpoints: endpoints})
 	must(t, err)
 	t.Cleanup(c.Close)
-	return c, c.whole, members
+	return c, c.clusterClient, members
 }
 
 func putKey(t *testing.T, etcd *clientv3.Client, key, value string) int64 {
 	t.Helper()
-	answer, err := etcd.Put(t.Context(), key, value)
+	resp, err := etcd.Put(t.Context(), key, value)
 	must(t, err)
-	return answer.Header.Revision
+	return resp.Header.Revision
 }
 
-// names are hard to order, to cut and to count past.
-var names = []string{"a", "b", "ab", "a!", "a0", "\x00", "\xff", "zz", "a-", "", "10", "9", "\xff\xff", "/"}
+// edgeCaseNames are key segments that are difficult to sort, split and increment.
+var edgeCaseNames = []string{"a", "b", "ab", "a!", "a0", "\x00", "\xff", "zz", "a-", "", "10", "9", "\xff\xff", "/"}
 
 func randomKeys(r *rand.Rand) []string {
 	var keys []string
 	for range 1 + r.IntN(120) {
 		parts := make([]string, 1+r.IntN(4))
 		for i := range parts {
-			parts[i] = names[r.IntN(len(names))] + names[r.IntN(len(names))]
+			parts[i] = edgeCaseNames[r.IntN(len(edgeCaseNames))] + edgeCaseNames[r.IntN(len(edgeCaseNames))]
 		}
 		if key := strings.Join(parts, "/"); key != "" {
 			keys = append(keys, key)
@@ -55,33 +55,33 @@ func randomKeys(r *rand.Rand) []string {
 	return slices.Compact(keys)
 }
 
-// levelsOf is what a tree of keys looks like: the rows of each folder, which end with "/" if they are folders.
-func levelsOf(keys []string) map[string][]string {
+// expectedLevels maps each folder of the sorted keys to its rows. Rows that are folders end with "/".
+func expectedLevels(keys []string) map[string][]string {
 	levels := map[string][]string{"": nil}
 	for _, key := range keys {
-		for at, rest := "", key; ; {
-			name, below, isFolder := strings.Cut(rest, "/")
+		for prefix, rest := "", key; ; {
+			name, suffix, isFolder := strings.Cut(rest, "/")
 			if isFolder {
 				name += "/"
 			}
-			if rows := levels[at]; len(rows) == 0 || rows[len(rows)-1] != name {
-				levels[at] = append(rows, name)
+			if rows := levels[prefix]; len(rows) == 0 || rows[len(rows)-1] != name {
+				levels[prefix] = append(rows, name)
 			}
 			if !isFolder {
 				break
 			}
-			at, rest = at+name, below
+			prefix, rest = prefix+name, suffix
 		}
 	}
 	return levels
 }
 
-// shown is a level, page by page.
-func shown(t *testing.T, c *Client, prefix string, limit int) []string {
+// listAllRows returns the rows of a level, read in pages of limit rows.
+func listAllRows(t *testing.T, c *Client, prefix string, limit int) []string {
 	t.Helper()
 	var rows []string
 	for page := (Page{Prefix: prefix, Limit: limit}); ; {
-		after, err := c.Level(t.Context(), page, func(r Row) {
+		nextPage, err := c.Level(t.Context(), page, func(r Row) {
 			if r.Folder {
 				r.Name += "/"
 			}
@@ -90,109 +90,110 @@ func shown(t *testing.T, c *Client, prefix string, limit int) []string {
 		if err != nil {
 			t.Fatalf("%q from %q: %v", prefix, page.From, err)
 		}
-		if after.From == "" {
+		if nextPage.From == "" {
 			return rows
 		}
-		page = after
+		page = nextPage
 	}
 }
 
-// Every level of random trees is what reading all keys gives, also from members that cannot stream.
+// TestLevels verifies that every level of random trees matches a full scan, with and without streaming.
 func TestLevels(t *testing.T) {
 	t.Parallel()
-	c, _, _ := opened(t, "a")
+	c, _, _ := startCluster(t, "a")
 	trees := uint64(60)
 	if testing.Short() {
 		trees = 4
 	}
-	agreeOnTrees(t, c, trees, false, true)
+	checkRandomTrees(t, c, trees, false, true)
 }
 
-// agreeOnTrees compares each level of random trees, as a member gives them that streams, or that counts.
-func agreeOnTrees(t *testing.T, c *Client, trees uint64, ways ...bool) {
+// checkRandomTrees checks each level of random trees, and a search, once for each given value of member.noStreaming.
+func checkRandomTrees(t *testing.T, c *Client, trees uint64, noStreamingModes ...bool) {
 	t.Helper()
-	etcd := c.whole
+	etcd := c.clusterClient
 	for seed := range trees {
 		r := rand.New(rand.NewPCG(seed, 0))
-		if _, err := etcd.Delete(t.Context(), first, clientv3.WithFromKey()); err != nil {
+		if _, err := etcd.Delete(t.Context(), minKey, clientv3.WithFromKey()); err != nil {
 			t.Fatal(err)
 		}
 		keys := randomKeys(r)
 		for _, key := range keys {
 			putKey(t, etcd, key, "x")
 		}
-		for _, counts := range ways {
-			c.members[0].counts.Store(counts)
-			for prefix, want := range levelsOf(keys) {
-				if got := shown(t, c, prefix, 1+r.IntN(7)); !slices.Equal(got, want) {
-					t.Fatalf("seed %d, counts %t, %q:\n got %q\nwant %q\nkeys %q", seed, counts, prefix, got, want, keys)
+		for _, noStreaming := range noStreamingModes {
+			c.members[0].noStreaming.Store(noStreaming)
+			for prefix, want := range expectedLevels(keys) {
+				if got := listAllRows(t, c, prefix, 1+r.IntN(7)); !slices.Equal(got, want) {
+					t.Fatalf("seed %d, noStreaming %t, %q:\n got %q\nwant %q\nkeys %q", seed, noStreaming, prefix, got, want, keys)
 				}
 			}
-			found(t, c, "", names[r.IntN(len(names))], keys)
+			checkSearch(t, c, "", edgeCaseNames[r.IntN(len(edgeCaseNames))], keys)
 		}
 	}
 }
 
-// found checks a search against looking at all keys.
-func found(t *testing.T, c *Client, prefix, text string, keys []string) {
+// checkSearch compares the result of Search with a full scan of keys.
+func checkSearch(t *testing.T, c *Client, prefix, text string, keys []string) {
 	t.Helper()
 	var got, want []string
-	seen := 0
-	must(t, c.Search(t.Context(), prefix, text, func(f Found) { got, seen = append(got, f.Keys...), f.Seen }))
+	scanned := 0
+	must(t, c.Search(t.Context(), prefix, text, func(f SearchProgress) { got, scanned = append(got, f.Keys...), f.Scanned }))
 	for _, key := range keys {
 		if strings.Contains(key, text) {
 			want = append(want, key)
 		}
 	}
-	if !slices.Equal(got, want) || seen != len(keys) {
-		t.Fatalf("search for %q:\n got %q, %d keys seen\nwant %q of %d", text, got, seen, want, len(keys))
+	if !slices.Equal(got, want) || scanned != len(keys) {
+		t.Fatalf("search for %q:\n got %q, %d keys seen\nwant %q of %d", text, got, scanned, want, len(keys))
 	}
 }
 
-// What is shown stays as it was while others write, until etcd has it no longer.
+// TestPagesAreOfOneRevision verifies that later pages ignore concurrent writes until their revision is compacted.
 func TestPagesAreOfOneRevision(t *testing.T) {
 	t.Parallel()
-	c, etcd, _ := opened(t, "a")
+	c, etcd, _ := startCluster(t, "a")
 	put := func(key string) int64 { return putKey(t, etcd, key, "x") }
 	for i := range 10 {
 		put(fmt.Sprintf("k/%d", 2*i))
 	}
 	var rows []string
-	see := func(r Row) { rows = append(rows, r.Name) }
-	page, err := c.Level(t.Context(), Page{Prefix: "k/", Limit: 3}, see)
+	onRow := func(r Row) { rows = append(rows, r.Name) }
+	page, err := c.Level(t.Context(), Page{Prefix: "k/", Limit: 3}, onRow)
 	if err != nil || page.Revision == 0 {
 		t.Fatal(page, err)
 	}
 	revision := put("k/5")
-	if page, err = c.Level(t.Context(), page, see); err != nil || page.Revision >= revision {
+	if page, err = c.Level(t.Context(), page, onRow); err != nil || page.Revision >= revision {
 		t.Fatal(page, err)
 	}
-	revision = put("k/7") // behind what was shown
+	revision = put("k/7") // This key sorts after the rows listed so far.
 	if _, err := etcd.Compact(t.Context(), revision); err != nil {
 		t.Fatal(err)
 	}
 	page.Limit = 100
-	page, err = c.Level(t.Context(), page, see)
+	page, err = c.Level(t.Context(), page, onRow)
 	if want := "0 10 12 14 16 18 2 4 5 6 7 8"; err != nil || strings.Join(rows, " ") != want || page.Revision != revision || page.From != "" {
 		t.Errorf("rows %q, want %s; %+v, %v", rows, want, page, err)
 	}
 }
 
-// A folder with a million keys opens as fast as any other, at its beginning and in its middle, also from a member that counts.
+// TestMillionSiblings verifies that a folder with a million keys can be listed at its start, middle and end, with and
+// without streaming.
 func TestMillionSiblings(t *testing.T) {
 	if testing.Short() {
 		t.Skip("writes a million keys")
 	}
 	t.Parallel()
-	const million, together = 1_000_000, 125
-	c, etcd, _ := opened(t, "a")
+	const million, batchSize = 1_000_000, 125
+	c, etcd, _ := startCluster(t, "a")
 	key := func(i int) string { return fmt.Sprintf("k/%06d", i) }
 	group, ctx := errgroup.WithContext(t.Context())
 	group.SetLimit(16)
-	for from := 0; from < million; from += together {
+	for from := 0; from < million; from += batchSize {
 		group.Go(func() error {
 			var puts []clientv3.Op
-			for i := range together {
+			for i := range batchSize {
 				puts = append(puts, clientv3.OpPut(key(from+i), ""))
 			}
 			_, err := etcd.Txn(ctx).Then(puts...).Commit()
@@ -200,20 +201,20 @@ func TestMillionSiblings(t *testing.T) {
 		})
 	}
 	must(t, group.Wait())
-	// To tell what has happened since, etcd would read all of it.
-	soon, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	// A watch from revision 1 must be rejected, because etcd would read all these writes to catch up.
+	watchCtx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	if err := c.Watch(soon, "none/", 1, func([]Event) {}); !errors.Is(err, ErrCompacted) {
-		t.Errorf("a watch from long ago on: %v", err)
+	if err := c.Watch(watchCtx, "none/", 1, func([]Event) {}); !errors.Is(err, ErrCompacted) {
+		t.Errorf("a watch from an old revision: %v", err)
 	}
-	for _, counts := range []bool{false, true} {
-		c.members[0].counts.Store(counts)
-		for _, at := range []int{0, million / 2, million - 50} {
+	for _, noStreaming := range []bool{false, true} {
+		c.members[0].noStreaming.Store(noStreaming)
+		for _, start := range []int{0, million / 2, million - 50} {
 			var rows []string
-			after, err := c.Level(t.Context(), Page{Prefix: "k/", From: key(at), Limit: 100}, func(r Row) { rows = append(rows, "k/"+r.Name) })
-			last := min(at+100, million)
-			if err != nil || len(rows) != last-at || rows[0] != key(at) || rows[len(rows)-1] != key(last-1) || (after.From == "") != (last == million) {
-				t.Errorf("counts %t, from %d: %d rows, %+v, %v", counts, at, len(rows), after, err)
+			nextPage, err := c.Level(t.Context(), Page{Prefix: "k/", From: key(start), Limit: 100}, func(r Row) { rows = append(rows, "k/"+r.Name) })
+			last := min(start+100, million)
+			if err != nil || len(rows) != last-start || rows[0] != key(start) || rows[len(rows)-1] != key(last-1) || (nextPage.From == "") != (last == million) {
+				t.Errorf("noStreaming %t, from %d: %d rows, %+v, %v", noStreaming, start, len(rows), nextPage, err)
 			}
 		}
 	}

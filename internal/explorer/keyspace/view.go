@@ -11,21 +11,21 @@ import (
 // ErrCompacted is returned for a revision whose keys etcd no longer has.
 var ErrCompacted = errors.New("this revision was compacted: etcd has only later ones")
 
-// view reads keys as they were at one revision: the present one of the first answer, if none is given.
+// view reads keys at one revision. If revision is 0, the first response pins it.
 type view struct {
 	*Client
 	revision int64
 }
 
-// read has one member answer by itself, without asking the others. One that has not yet seen the
-// revision is given the time to catch up.
-func (v *view) read(ctx context.Context, question func(context.Context, *member, ...clientv3.OpOption) error) error {
-	err := v.ask(ctx, func(ctx context.Context, m *member) error {
+// read runs request as a serializable read on one member. If the member has not reached the revision yet, it retries
+// with a linearizable read, which waits for the member to catch up.
+func (v *view) read(ctx context.Context, request func(context.Context, *member, ...clientv3.OpOption) error) error {
+	err := v.withFailover(ctx, func(ctx context.Context, m *member) error {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
-		err := question(ctx, m, clientv3.WithRev(v.revision), clientv3.WithSerializable())
+		err := request(ctx, m, clientv3.WithRev(v.revision), clientv3.WithSerializable())
 		if errors.Is(err, rpctypes.ErrFutureRev) {
-			err = question(ctx, m, clientv3.WithRev(v.revision))
+			err = request(ctx, m, clientv3.WithRev(v.revision))
 		}
 		return err
 	})
@@ -35,14 +35,14 @@ func (v *view) read(ctx context.Context, question func(context.Context, *member,
 	return err
 }
 
-// get asks for one key, and pins the revision.
-func (v *view) get(ctx context.Context, key string, options ...clientv3.OpOption) (answer *clientv3.GetResponse, err error) {
-	err = v.read(ctx, func(ctx context.Context, m *member, at ...clientv3.OpOption) error {
-		answer, err = m.Get(ctx, key, append(at, options...)...)
+// get reads one key, and pins the revision.
+func (v *view) get(ctx context.Context, key string, options ...clientv3.OpOption) (resp *clientv3.GetResponse, err error) {
+	err = v.read(ctx, func(ctx context.Context, m *member, readOpts ...clientv3.OpOption) error {
+		resp, err = m.Get(ctx, key, append(readOpts, options...)...)
 		return err
 	})
 	if err == nil && v.revision == 0 {
-		v.revision = answer.Header.GetRevision()
+		v.revision = resp.Header.GetRevision()
 	}
-	return answer, err
+	return resp, err
 }

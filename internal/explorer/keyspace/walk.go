@@ -10,132 +10,132 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// visitor is given keys in their order, and says from where on it wants more; done, if no more.
+// visitor receives a sorted batch of keys. It returns the key to continue from, or stopWalk.
 type visitor func(keys []string) (from string)
 
-const done = ""
+const stopWalk = ""
 
-// How many keys are asked for at once: few where a visitor leaps over most of them, and never so many
-// that writers wait for it. A key may have a megabyte.
+// Batches are small while a visitor skips most keys, and never large enough to delay writers. Their bytes are limited
+// too, because a key can be a megabyte long.
 const (
-	fewest   = 10
-	most     = 1000
-	mostSize = 1 << 20
+	minBatchKeys  = 10
+	maxBatchKeys  = 1000
+	maxBatchBytes = 1 << 20
 )
 
-// walk shows the keys that begin with a prefix, from a text on. If its revision is compacted meanwhile,
-// it goes on with the keys that there are now.
+// walk visits the keys under prefix, starting at from. If the view's revision is compacted meanwhile, it continues at
+// the current revision.
 func (v *view) walk(ctx context.Context, prefix, from string, visit visitor) error {
 	for {
-		at, err := v.walkOnce(ctx, prefix, from, visit)
+		cursor, err := v.walkOnce(ctx, prefix, from, visit)
 		if !errors.Is(err, ErrCompacted) {
 			return err
 		}
-		v.revision, from = 0, at
+		v.revision, from = 0, cursor
 	}
 }
 
-// walkOnce also tells how far it came.
+// walkOnce walks at one revision, and returns the key to resume from.
 func (v *view) walkOnce(ctx context.Context, prefix, from string, visit visitor) (string, error) {
-	own, err := v.get(ctx, from, clientv3.WithKeysOnly()) // its answer also tells the revision
+	resp, err := v.get(ctx, from, clientv3.WithKeysOnly()) // This also pins the revision.
 	if err != nil {
 		return from, err
 	}
-	keys, seen, end := appendKeys(nil, own.Kvs), next(from), after(prefix)
-	r := reach{least: len(prefix) + 1, depth: len(seen), width: 1}
-	for want := fewest; ; want = min(2*want, most) {
-		ended := seen == end // which may be the text that is before all others: see unbounded
+	keys, cursor, end := appendKeys(nil, resp.Kvs), nextKey(from), prefixEnd(prefix)
+	r := rangeSizer{minDepth: len(prefix) + 1, depth: len(cursor), width: 1}
+	for want := minBatchKeys; ; want = min(2*want, maxBatchKeys) {
+		atEnd := cursor == end // isBefore cannot detect this if end is unbounded, which sorts before all keys.
 		if len(keys) > 0 {
-			wanted := visit(keys)
-			if wanted == done {
-				return seen, nil
+			resumeFrom := visit(keys)
+			if resumeFrom == stopWalk {
+				return cursor, nil
 			}
-			if wanted > seen && !ended { // it leaps
-				want, seen = fewest, wanted
+			if resumeFrom > cursor && !atEnd { // The visitor skips ahead.
+				want, cursor = minBatchKeys, resumeFrom
 			}
 		}
-		if ended || !isBefore(seen, end) {
-			return seen, nil
+		if atEnd || !isBefore(cursor, end) {
+			return cursor, nil
 		}
-		from = seen
-		if keys, seen, err = v.some(ctx, from, end, want, &r); err != nil {
+		from = cursor
+		if keys, cursor, err = v.fetchBatch(ctx, from, end, want, &r); err != nil {
 			return from, err
 		}
 	}
 }
 
-// some gives the first keys of a range, if there are any, and the text up to which these are all.
-func (v *view) some(ctx context.Context, from, end string, want int, r *reach) (keys []string, seen string, err error) {
-	err = v.read(ctx, func(ctx context.Context, m *member, at ...clientv3.OpOption) error {
-		at = append(at, clientv3.WithKeysOnly())
-		if !m.counts.Load() {
-			near := end
+// fetchBatch returns the first keys of the range [from, end), possibly none. They are all the keys in [from, cursor).
+func (v *view) fetchBatch(ctx context.Context, from, end string, want int, r *rangeSizer) (keys []string, cursor string, err error) {
+	err = v.read(ctx, func(ctx context.Context, m *member, opts ...clientv3.OpOption) error {
+		opts = append(opts, clientv3.WithKeysOnly())
+		if !m.noStreaming.Load() {
+			rangeEnd := end
 			if want >= pageSize {
-				near = r.end(from, end)
+				rangeEnd = r.nextEnd(from, end)
 			}
-			keys, seen, err = stream(ctx, m, from, near, want, at)
+			keys, cursor, err = streamKeys(ctx, m, from, rangeEnd, want, opts)
 			if err == nil {
-				r.learn(keys, want, seen != near, len(keys) < want/2)
+				r.adjust(keys, want, cursor != rangeEnd, len(keys) < want/2)
 			}
 			if status.Code(err) != codes.Unimplemented {
 				return err
 			}
-			m.counts.Store(true)
+			m.noStreaming.Store(true)
 		}
-		keys, seen, err = r.page(ctx, m, from, end, want, at)
+		keys, cursor, err = r.fetchPage(ctx, m, from, end, want, opts)
 		return err
 	})
-	return keys, seen, err
+	return keys, cursor, err
 }
 
-// stream takes the first keys of a stream and hangs up. For these etcd counts nothing; its pieces grow,
-// beginning with ten keys. It has then read three times as many, unless the range ends before: that was most of what
-// writers felt of a search.
-func stream(ctx context.Context, m *member, from, end string, want int, at []clientv3.OpOption) (keys []string, seen string, err error) {
+// streamKeys reads the first keys of a range stream and cancels it. For a stream, etcd does not count the range, and
+// sends growing chunks that start at ten keys. By the time of cancellation it has read three times as many keys,
+// unless the range ends earlier. This read-ahead is the main cost of a search for writers.
+func streamKeys(ctx context.Context, m *member, from, end string, want int, opts []clientv3.OpOption) (keys []string, cursor string, err error) {
 	ctx, cancel := context.WithCancel(ctx)
-	pieces, err := m.GetStream(ctx, from, append(at, clientv3.WithRange(end))...)
+	chunks, err := m.GetStream(ctx, from, append(opts, clientv3.WithRange(end))...)
 	if err != nil {
 		cancel()
 		return nil, "", err
 	}
 	defer func() {
 		cancel()
-		for range pieces { // the client's goroutine ends with the last one
+		for range chunks { // Drain the channel so that the client's goroutine exits.
 		}
 	}()
-	for size := 0; len(keys) < want && size < mostSize; {
-		piece, ok := <-pieces
+	for size := 0; len(keys) < want && size < maxBatchBytes; {
+		chunk, ok := <-chunks
 		if !ok {
 			return keys, end, nil
 		}
-		if err := piece.Err(); err != nil {
+		if err := chunk.Err(); err != nil {
 			return nil, "", err
 		}
-		keys = appendKeys(keys, piece.Kvs)
-		for _, kv := range piece.Kvs {
+		keys = appendKeys(keys, chunk.Kvs)
+		for _, kv := range chunk.Kvs {
 			size += len(kv.Key)
 		}
 	}
-	return keys, next(keys[len(keys)-1]), nil
+	return keys, nextKey(keys[len(keys)-1]), nil
 }
 
-func appendKeys(keys []string, found []*mvccpb.KeyValue) []string {
-	for _, kv := range found {
+func appendKeys(keys []string, kvs []*mvccpb.KeyValue) []string {
+	for _, kv := range kvs {
 		keys = append(keys, string(kv.Key))
 	}
 	return keys
 }
 
-// first is the first key that there can be: etcd takes no empty one.
-const first = "\x00"
+// minKey is the smallest possible key, because etcd rejects the empty key.
+const minKey = "\x00"
 
-// next is the first text behind a key.
-func next(key string) string { return key + "\x00" }
+// nextKey returns the smallest key that sorts after key.
+func nextKey(key string) string { return key + "\x00" }
 
-// unbounded is how etcd writes the end of a range that has none.
+// unbounded is etcd's range end for a range without an upper bound.
 const unbounded = "\x00"
 
 func isBefore(from, end string) bool { return end == unbounded || from < end }
 
-// after is the first text behind all that begin with a prefix; unbounded, if there is none.
-func after(prefix string) string { return clientv3.GetPrefixRangeEnd(prefix) }
+// prefixEnd returns the smallest key that sorts after all keys with prefix, or unbounded if there is none.
+func prefixEnd(prefix string) string { return clientv3.GetPrefixRangeEnd(prefix) }

@@ -1,15 +1,15 @@
-// Package kubevalue reads what a Kubernetes API server keeps in etcd, and writes it back.
+// Package kubevalue decodes and edits the values that a Kubernetes API server stores in etcd.
 //
-// Most values are protobuf, which no person can read; custom resources are JSON, and some are
-// encrypted. Read tells which, and shows the object as YAML. Edit takes that YAML back, changed,
-// and gives the bytes to store.
+// Most values are protobuf, which is not human-readable; custom resources are JSON, and some are
+// encrypted. Read detects the format and renders the object as YAML. Edit takes the changed YAML
+// and returns the bytes to store.
 //
-// An edit never loses what this program does not know: a newer Kubernetes has fields of its own,
-// and what would not come back as it was is read-only. Secrets are masked unless somebody asks to
+// An edit never loses unknown fields, such as those of a newer Kubernetes version: a value that
+// does not survive a round trip is read-only. Secrets are masked unless the caller asks to
 // reveal them.
 //
 //	value := kubevalue.Read(stored, kubevalue.Masked)
 //	fmt.Println(value.Format, value.Kind, value.YAML)
 //
-// It imports client-go's scheme, and speaks to nobody.
+// The package imports client-go's scheme, and performs no I/O.
 package kubevalue

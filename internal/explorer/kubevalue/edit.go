@@ -13,37 +13,37 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Edit gives the bytes that store an edited object in place of the stored one. Its managedFields
-// stay as they were.
-func Edit(stored []byte, edited string) ([]byte, error) {
+// Edit encodes the edited YAML in the format of the stored value, and preserves the stored managedFields. It fails if
+// the value is read-only, or if the YAML is invalid, contains masked data, or changes the object's identity.
+func Edit(stored []byte, editedYAML string) ([]byte, error) {
 	v := Read(stored, Revealed)
 	switch {
 	case v.ReadOnly != "":
 		return nil, errors.New(v.ReadOnly)
-	case strings.Contains(edited, maskMark):
+	case strings.Contains(editedYAML, maskPrefix):
 		return nil, errors.New("a value is masked: reveal the Secret before you edit it")
 	}
-	if err := checkYAML(edited); err != nil {
+	if err := checkYAML(editedYAML); err != nil {
 		return nil, err
 	}
-	if err := sameObject(v.YAML, edited); err != nil {
+	if err := checkSameIdentity(v.YAML, editedYAML); err != nil {
 		return nil, err
 	}
 	if v.Format == JSON {
-		return editJSON(stored, edited)
+		return editJSON(stored, editedYAML)
 	}
-	object, _, err := protobufs.Decode(stored, nil, nil)
+	object, _, err := protobufSerializer.Decode(stored, nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	if object, err = fromYAML([]byte(edited), takeManagedFields(object)); err != nil {
+	if object, err = decodeYAML([]byte(editedYAML), takeManagedFields(object)); err != nil {
 		return nil, err
 	}
-	return encode(object)
+	return encodeProtobuf(object)
 }
 
-func editJSON(stored []byte, edited string) ([]byte, error) {
-	plain, err := yaml.YAMLToJSONStrict([]byte(edited))
+func editJSON(stored []byte, editedYAML string) ([]byte, error) {
+	jsonBytes, err := yaml.YAMLToJSONStrict([]byte(editedYAML))
 	if err != nil {
 		return nil, err
 	}
@@ -51,41 +51,41 @@ func editJSON(stored []byte, edited string) ([]byte, error) {
 	if err := utiljson.Unmarshal(stored, &before); err != nil {
 		return nil, err
 	}
-	if err := utiljson.Unmarshal(plain, &after); err != nil {
+	if err := utiljson.Unmarshal(jsonBytes, &after); err != nil {
 		return nil, err
 	}
-	if managed, ok, _ := unstructured.NestedFieldNoCopy(before, "metadata", "managedFields"); ok {
-		if err := unstructured.SetNestedField(after, managed, "metadata", "managedFields"); err != nil {
+	if managedFields, ok, _ := unstructured.NestedFieldNoCopy(before, "metadata", "managedFields"); ok {
+		if err := unstructured.SetNestedField(after, managedFields, "metadata", "managedFields"); err != nil {
 			return nil, err
 		}
 	}
 	out, err := json.Marshal(after)
 	if bytes.HasSuffix(stored, []byte("\n")) {
-		out = append(out, '\n') // as the API server writes it
+		out = append(out, '\n') // The API server writes a trailing newline.
 	}
 	return out, err
 }
 
-// sameObject refuses an edit that makes another object of it: its key and all that refers to it
-// would still mean the former one.
-func sameObject(before, after string) error {
-	var was, is metav1.PartialObjectMetadata
-	if err := yaml.Unmarshal([]byte(before), &was); err != nil {
+// checkSameIdentity rejects an edit that changes the object's identity, because its key and all references would still
+// name the original object.
+func checkSameIdentity(before, after string) error {
+	var oldMeta, newMeta metav1.PartialObjectMetadata
+	if err := yaml.Unmarshal([]byte(before), &oldMeta); err != nil {
 		return err
 	}
-	if err := yaml.Unmarshal([]byte(after), &is); err != nil {
+	if err := yaml.Unmarshal([]byte(after), &newMeta); err != nil {
 		return fmt.Errorf("the text is not valid YAML for a Kubernetes object: %w", err)
 	}
-	for _, field := range []struct{ name, was, is string }{
-		{"apiVersion", was.APIVersion, is.APIVersion},
-		{"kind", was.Kind, is.Kind},
-		{"metadata.name", was.Name, is.Name},
-		{"metadata.namespace", was.Namespace, is.Namespace},
-		{"metadata.uid", string(was.UID), string(is.UID)},
-		{"metadata.resourceVersion", was.ResourceVersion, is.ResourceVersion}, // etcd's own revision
+	for _, field := range []struct{ name, oldValue, newValue string }{
+		{"apiVersion", oldMeta.APIVersion, newMeta.APIVersion},
+		{"kind", oldMeta.Kind, newMeta.Kind},
+		{"metadata.name", oldMeta.Name, newMeta.Name},
+		{"metadata.namespace", oldMeta.Namespace, newMeta.Namespace},
+		{"metadata.uid", string(oldMeta.UID), string(newMeta.UID)},
+		{"metadata.resourceVersion", oldMeta.ResourceVersion, newMeta.ResourceVersion}, // This is derived from etcd's revision.
 	} {
-		if field.was != field.is {
-			return fmt.Errorf("%s cannot change from %.300q to %.300q", field.name, field.was, field.is)
+		if field.oldValue != field.newValue {
+			return fmt.Errorf("%s cannot change from %.300q to %.300q", field.name, field.oldValue, field.newValue)
 		}
 	}
 	return nil

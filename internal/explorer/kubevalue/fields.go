@@ -11,27 +11,27 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// maxDepth bounds how deep messages are looked into: each level is read again. Kubernetes' own are
-// below twenty levels deep.
+// maxDepth limits the recursion into nested messages, because each level is parsed again. Kubernetes' own messages
+// have fewer than twenty levels.
 const maxDepth = 64
 
-// longest is how much of a message is shown, about.
-const longest = 1 << 20
+// maxRawOutputBytes is the approximate size at which formatRawFields truncates its output.
+const maxRawOutputBytes = 1 << 20
 
-// field is one of a protobuf message whose schema is not known.
+// field is a field of a protobuf message with an unknown schema.
 type field struct {
 	number protowire.Number
 	typ    protowire.Type
-	raw    []byte // its value, of BytesType without the length before it
+	raw    []byte // raw is the encoded value, without the length prefix of BytesType.
 }
 
-// parse splits a message into its fields, and reports whether it is one.
-func parse(message []byte) ([]field, bool) {
-	var all []field
+// parseFields splits a message into its fields, and reports whether it is valid protobuf.
+func parseFields(message []byte) ([]field, bool) {
+	var parsed []field
 	for len(message) > 0 {
 		number, typ, n := protowire.ConsumeTag(message)
 		if n < 0 || typ == protowire.StartGroupType || typ == protowire.EndGroupType {
-			return nil, false // groups: given up before Kubernetes was begun
+			return nil, false // Groups were deprecated before Kubernetes existed.
 		}
 		message = message[n:]
 		if n = protowire.ConsumeFieldValue(number, typ, message); n < 0 {
@@ -41,24 +41,24 @@ func parse(message []byte) ([]field, bool) {
 		if typ == protowire.BytesType {
 			raw, _ = protowire.ConsumeBytes(raw)
 		}
-		all = append(all, field{number, typ, raw})
+		parsed = append(parsed, field{number, typ, raw})
 		message = message[n:]
 	}
-	return all, true
+	return parsed, true
 }
 
-// fields writes a message as `protoc --decode_raw` does.
-func fields(message []byte) string {
+// formatRawFields formats a message like `protoc --decode_raw`.
+func formatRawFields(message []byte) string {
 	var out strings.Builder
-	write(&out, message, 0)
+	writeRawFields(&out, message, 0)
 	return out.String()
 }
 
-func write(out *strings.Builder, message []byte, depth int) {
-	all, _ := parse(message)
-	for _, f := range all {
-		if out.Len() > longest {
-			return // each level is indented: little can become much
+func writeRawFields(out *strings.Builder, message []byte, depth int) {
+	parsed, _ := parseFields(message)
+	for _, f := range parsed {
+		if out.Len() > maxRawOutputBytes {
+			return // Indentation can turn a small input into a large output.
 		}
 		fmt.Fprintf(out, "%s%d", strings.Repeat("  ", depth), f.number)
 		switch f.typ {
@@ -75,19 +75,19 @@ func write(out *strings.Builder, message []byte, depth int) {
 				continue
 			}
 			out.WriteString(" {\n")
-			write(out, f.raw, depth+1)
+			writeRawFields(out, f.raw, depth+1)
 			fmt.Fprintf(out, "%s}\n", strings.Repeat("  ", depth))
 		}
 	}
 }
 
-// isMessage guesses: the wire tells texts, bytes and messages not apart. A text that is a message by
-// chance is rare, but for one that begins with a line feed, as most messages do.
+// isMessage guesses whether f is a nested message, because the wire format does not distinguish strings, bytes and
+// messages. Printable text counts as a string, unless it starts with a line feed, as most messages do.
 func (f field) isMessage() bool {
 	if len(f.raw) == 0 || f.raw[0] != '\n' && isText(f.raw) {
 		return false
 	}
-	_, ok := parse(f.raw)
+	_, ok := parseFields(f.raw)
 	return ok
 }
 

@@ -2,9 +2,9 @@ package kubevalue
 
 import "testing"
 
-// FuzzRead: whatever a tenant puts into etcd is read without harm, and what can be edited comes back.
+// FuzzRead verifies that Read is safe on arbitrary input, and that every editable value survives a round trip.
 func FuzzRead(f *testing.F) {
-	for _, stored := range kubernetesOwn(f, "HEAD") {
+	for _, stored := range loadAPIFixtures(f, "HEAD") {
 		f.Add(stored)
 	}
 	f.Add([]byte(`{"apiVersion":"a/v1","kind":"B","metadata":{"name":"c"},"spec":{"n":1e3,"m":[1.0,null]}}`))
@@ -15,12 +15,12 @@ func FuzzRead(f *testing.F) {
 		if v.ReadOnly != "" {
 			return
 		}
-		again, err := Edit(stored, v.YAML)
+		reencoded, err := Edit(stored, v.YAML)
 		if err != nil {
-			t.Fatalf("it can be edited, and is refused as it is: %v\n%s", err, v.YAML)
+			t.Fatalf("Edit rejects the unchanged YAML of an editable value: %v\n%s", err, v.YAML)
 		}
-		if back := Read(again, Revealed); back != v {
-			t.Fatalf("it comes back as\n%+v\nand was\n%+v", back, v)
+		if got := Read(reencoded, Revealed); got != v {
+			t.Fatalf("the round trip returns\n%+v\nwant\n%+v", got, v)
 		}
 	})
 }

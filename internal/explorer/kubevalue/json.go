@@ -11,107 +11,108 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 )
 
-func readJSON(stored []byte, sight Sight) Value {
+func readJSON(stored []byte, visibility SecretVisibility) Value {
 	v := Value{Format: JSON}
-	err := v.show(stored, sight)
+	err := v.render(stored, visibility)
 	if err == nil {
-		err = staysAsItIs(stored)
+		err = checkJSONRoundTrip(stored)
 	}
 	if err != nil {
-		v.ReadOnly = sentence(err)
+		v.ReadOnly = toSentence(err)
 	}
 	return v
 }
 
-func readCBOR(stored []byte, sight Sight) Value {
+func readCBOR(stored []byte, visibility SecretVisibility) Value {
 	var object any
 	if err := direct.Unmarshal(stored, &object); err != nil {
 		return Value{Format: Binary, ReadOnly: fmt.Sprintf("It has a CBOR prefix, but is damaged: %v.", err)}
 	}
 	v := Value{Format: CBOR, ReadOnly: "It is stored as CBOR, which is read-only here."}
-	plain, err := json.Marshal(object)
+	jsonBytes, err := json.Marshal(object)
 	if err == nil {
-		err = v.show(plain, sight)
+		err = v.render(jsonBytes, visibility)
 	}
 	if err != nil {
-		v.ReadOnly = sentence(err)
+		v.ReadOnly = toSentence(err)
 	}
 	return v
 }
 
-// staysAsItIs proves that JSON survives an edit that changes nothing: not all numbers do.
-func staysAsItIs(stored []byte) error {
-	var shown Value
-	if err := shown.show(stored, Revealed); err != nil {
+// checkJSONRoundTrip verifies that stored survives an edit that changes nothing. Long numbers, duplicate fields and
+// invalid UTF-8 do not.
+func checkJSONRoundTrip(stored []byte) error {
+	var rendered Value
+	if err := rendered.render(stored, Revealed); err != nil {
 		return err
 	}
-	if err := checkYAML(shown.YAML); err != nil {
+	if err := checkYAML(rendered.YAML); err != nil {
 		return err
 	}
-	again, err := editJSON(stored, shown.YAML)
+	reencoded, err := editJSON(stored, rendered.YAML)
 	if err != nil {
 		return err
 	}
-	before, err := numbered(stored)
+	before, err := decodeWithExactNumbers(stored)
 	if err != nil {
 		return err
 	}
-	after, err := numbered(again)
+	after, err := decodeWithExactNumbers(reencoded)
 	if err != nil {
 		return err
 	}
-	if !reflect.DeepEqual(normal(before), normal(after)) {
+	if !reflect.DeepEqual(normalizeNumbers(before), normalizeNumbers(after)) {
 		return errors.New("converting it to YAML and back would change it: a number in it is too long")
 	}
-	if tokens(again) != tokens(stored) {
+	if countTokens(reencoded) != countTokens(stored) {
 		return errors.New("it has a duplicate field, and an edit would lose one of the two")
 	}
-	if replaced(again) > replaced(stored) {
+	if countReplacementChars(reencoded) > countReplacementChars(stored) {
 		return errors.New("it contains bytes that are not valid UTF-8, and an edit would lose them")
 	}
 	return nil
 }
 
-// tokens counts what JSON consists of: decoding keeps only the last of two fields with the same name.
-func tokens(plain []byte) (n int) {
-	from := json.NewDecoder(bytes.NewReader(plain))
+// countTokens counts JSON tokens. The count exposes duplicate fields, of which decoding keeps only the last.
+func countTokens(jsonBytes []byte) (n int) {
+	decoder := json.NewDecoder(bytes.NewReader(jsonBytes))
 	for {
-		if _, err := from.Token(); err != nil {
+		if _, err := decoder.Token(); err != nil {
 			return n
 		}
 		n++
 	}
 }
 
-// replaced counts the character that decoding puts in place of what is no text, also where somebody has written it.
-func replaced(plain []byte) int {
-	return bytes.Count(plain, []byte("\ufffd")) + bytes.Count(bytes.ToLower(plain), []byte(`\ufffd`))
+// countReplacementChars counts U+FFFD, literal or escaped. Decoding substitutes this character for invalid UTF-8.
+func countReplacementChars(jsonBytes []byte) int {
+	return bytes.Count(jsonBytes, []byte("\ufffd")) + bytes.Count(bytes.ToLower(jsonBytes), []byte(`\ufffd`))
 }
 
-// numbered decodes JSON with all digits of its numbers.
-func numbered(plain []byte) (any, error) {
+// decodeWithExactNumbers decodes JSON and keeps all digits of its numbers.
+func decodeWithExactNumbers(jsonBytes []byte) (any, error) {
 	var out any
-	from := json.NewDecoder(bytes.NewReader(plain))
-	from.UseNumber()
-	return out, from.Decode(&out)
+	decoder := json.NewDecoder(bytes.NewReader(jsonBytes))
+	decoder.UseNumber()
+	return out, decoder.Decode(&out)
 }
 
-// exact is up to where each whole number is a float64.
-const exact = 1 << 53
+// maxExactInteger is the limit up to which a float64 represents every integer exactly.
+const maxExactInteger = 1 << 53
 
-// normal writes the same number in the same way: 1.0 is 1, and 1e3 is 1000.
-func normal(v any) any {
+// normalizeNumbers gives equal numbers the same representation: 1.0 becomes 1, and 1e3 becomes 1000.
+func normalizeNumbers(v any) any {
 	switch v := v.(type) {
 	case map[string]any:
 		for k := range v {
-			v[k] = normal(v[k])
+			v[k] = normalizeNumbers(v[k])
 		}
 	case []any:
 		for i := range v {
-			v[i] = normal(v[i])
+			v[i] = normalizeNumbers(v[i])
 		}
 	case json.Number:
-		if f, err := strconv.ParseFloat(v.String(), 64); err == nil && f < exact && f > -exact {
+		if f, err := strconv.ParseFloat(v.String(), 64); err == nil && f < maxExactInteger && f > -maxExactInteger {
 			return f
 		}
 	}

@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Kubernetes keeps one object of each kind for its own tests, with every field set, as each
-// of its last releases writes it.
-func kubernetesOwn(t testing.TB, release string) map[string][]byte {
+// loadAPIFixtures returns the test fixtures of k8s.io/api for a Kubernetes release: one encoded object of each kind,
+// with every field set.
+func loadAPIFixtures(t testing.TB, release string) map[string][]byte {
 	t.Helper()
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/api").Output()
 	if err != nil {
@@ -25,19 +25,19 @@ func kubernetesOwn(t testing.TB, release string) map[string][]byte {
 	if err != nil || len(files) < 100 {
 		t.Fatalf("%d objects of %s, %v", len(files), release, err)
 	}
-	all := map[string][]byte{}
+	fixtures := map[string][]byte{}
 	for _, file := range files {
 		stored, err := os.ReadFile(file)
 		must(t, err)
 		kind := strings.TrimSuffix(filepath.Base(file), ".pb")
 		if !neverStored[kind] && !strings.HasSuffix(kind, ".after_roundtrip") {
-			all[kind] = stored
+			fixtures[kind] = stored
 		}
 	}
-	return all
+	return fixtures
 }
 
-// neverStored are what the API server only says and is told.
+// neverStored lists the kinds that appear only in requests and responses, never in etcd.
 var neverStored = map[string]bool{
 	"admission.k8s.io.v1.AdmissionReview":           true,
 	"admission.k8s.io.v1beta1.AdmissionReview":      true,
@@ -47,32 +47,32 @@ var neverStored = map[string]bool{
 	"imagepolicy.k8s.io.v1alpha1.ImageReview":       true,
 }
 
-func TestEveryKindComesBack(t *testing.T) {
-	present := kubernetesOwn(t, "HEAD")
+func TestEveryKindRoundTrips(t *testing.T) {
+	currentKinds := loadAPIFixtures(t, "HEAD")
 	releases := []string{"HEAD", "v1.36.0", "v1.35.0", "v1.34.0"}
 	if testing.Short() {
 		releases = releases[:1]
 	}
 	for _, release := range releases {
-		for kind, stored := range kubernetesOwn(t, release) {
-			if present[kind] == nil {
-				continue // given up since
+		for kind, stored := range loadAPIFixtures(t, release) {
+			if currentKinds[kind] == nil {
+				continue // A later release removed the kind.
 			}
 			v := Read(stored, Revealed)
 			if release != "HEAD" && strings.Contains(v.ReadOnly, "does not know field") {
-				continue // this one was given up
+				continue // A later release removed the field.
 			}
 			if v.Format != Protobuf || v.YAML == "" || v.ReadOnly != "" {
 				t.Errorf("%s of %s: %.400v", kind, release, v)
 				continue
 			}
-			again, err := Edit(stored, v.YAML)
+			reencoded, err := Edit(stored, v.YAML)
 			if err != nil {
 				t.Errorf("%s of %s: %v", kind, release, err)
 				continue
 			}
-			before, _, _ := protobufs.Decode(stored, nil, nil)
-			after, _, err := protobufs.Decode(again, nil, nil)
+			before, _, _ := protobufSerializer.Decode(stored, nil, nil)
+			after, _, err := protobufSerializer.Decode(reencoded, nil, nil)
 			if err != nil || !equality.Semantic.DeepEqual(before, after) {
 				t.Errorf("%s of %s is stored as another object, %v", kind, release, err)
 			}
@@ -80,16 +80,16 @@ func TestEveryKindComesBack(t *testing.T) {
 	}
 }
 
-// A newer Kubernetes has fields that this program does not know: whatever says something keeps
-// the object from being edited.
+// TestUnknownFieldIsNeverLost verifies that any unknown field, such as one from a newer Kubernetes, makes an object
+// read-only.
 func TestUnknownFieldIsNeverLost(t *testing.T) {
-	later := map[string][]byte{
-		"a text":    protowire.AppendString(protowire.AppendTag(nil, 99, protowire.BytesType), "new"),
-		"an answer": protowire.AppendVarint(protowire.AppendTag(nil, 99, protowire.VarintType), 0), // false may be another thing than nothing
-		"a choice":  protowire.AppendBytes(protowire.AppendTag(nil, 99, protowire.BytesType), nil), // as in emptyDir: {}
+	unknownFields := map[string][]byte{
+		"a string":         protowire.AppendString(protowire.AppendTag(nil, 99, protowire.BytesType), "new"),
+		"a boolean":        protowire.AppendVarint(protowire.AppendTag(nil, 99, protowire.VarintType), 0), // False can differ from unset.
+		"an empty message": protowire.AppendBytes(protowire.AppendTag(nil, 99, protowire.BytesType), nil), // as in emptyDir: {}
 	}
-	for kind, stored := range kubernetesOwn(t, "HEAD") {
-		for name, field := range later {
+	for kind, stored := range loadAPIFixtures(t, "HEAD") {
+		for name, field := range unknownFields {
 			var envelope runtime.Unknown
 			must(t, envelope.Unmarshal(stored[len(protobufPrefix):]))
 			envelope.Raw = append(bytes.Clone(envelope.Raw), field...)
@@ -103,17 +103,17 @@ func TestUnknownFieldIsNeverLost(t *testing.T) {
 	}
 }
 
-// What is too large to be read is of the same type.
+// TestTypeOf verifies that TypeOf and Read agree on the type of a value.
 func TestTypeOf(t *testing.T) {
-	for kind, stored := range kubernetesOwn(t, "HEAD") {
-		read, seen := Read(stored, Masked), TypeOf(stored)
-		if seen.Format != read.Format || seen.APIVersion != read.APIVersion || seen.Kind != read.Kind || seen.Kind == "" {
-			t.Errorf("%s is seen as %.200v", kind, seen)
+	for kind, stored := range loadAPIFixtures(t, "HEAD") {
+		want, got := Read(stored, Masked), TypeOf(stored)
+		if got.Format != want.Format || got.APIVersion != want.APIVersion || got.Kind != want.Kind || got.Kind == "" {
+			t.Errorf("TypeOf(%s) = %.200v", kind, got)
 		}
 	}
 	for _, stored := range []string{`{"kind":"Secret","apiVersion":"v1"}`, `{"kind":1}`, `[1]`, "text", "\x00"} {
-		if read, seen := Read([]byte(stored), Masked), TypeOf([]byte(stored)); seen.Format != read.Format || seen.Kind != read.Kind {
-			t.Errorf("%q is seen as %v, and read as %v", stored, seen, read)
+		if want, got := Read([]byte(stored), Masked), TypeOf([]byte(stored)); got.Format != want.Format || got.Kind != want.Kind {
+			t.Errorf("TypeOf(%q) = %v, but Read returns %v", stored, got, want)
 		}
 	}
 }

@@ -9,25 +9,26 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Decoding takes memory for each element, however short it is: two bytes can be a whole container of a Pod.
-// So elements are counted before anything is decoded.
+// Decoding allocates memory for each element, however short its encoding: two bytes can encode a container of a Pod.
+// So elements are counted before decoding.
 const (
-	// maxElements is how many fields and list items of one value are decoded.
+	// maxElements limits the fields and list items of a decoded value.
 	maxElements = 25_000
-	// maxProtobuf bounds packed numbers, which look like a text. It is more than etcd takes by default.
-	maxProtobuf = 2 << 20
-	// maxSeparators bounds the elements of YAML that is not parsed yet. Those within texts count too.
+	// maxProtobufBytes limits packed numbers, which look like a single string on the wire. It exceeds etcd's default
+	// request limit.
+	maxProtobufBytes = 2 << 20
+	// maxSeparators limits the elements of YAML before it is parsed. Separators inside strings count too.
 	maxSeparators = 200_000
-	// maxIndentation is how many spaces may begin the lines of one object's YAML.
+	// maxIndentation limits the total number of leading spaces in one object's YAML.
 	maxIndentation = 2 << 20
 )
 
 var errTooManyElements = fmt.Errorf("it has more than %d fields and list items, which are too many to decode here", maxElements)
 
-// whyNotDecoded is for a value that hasTooManyElements.
-func whyNotDecoded(stored []byte, format Format) error {
-	if format == Protobuf && len(stored) > maxProtobuf {
-		return fmt.Errorf("it has more than %d MiB, which is too large to decode here", maxProtobuf>>20)
+// decodeLimitError returns the error for a value for which hasTooManyElements is true.
+func decodeLimitError(stored []byte, format Format) error {
+	if format == Protobuf && len(stored) > maxProtobufBytes {
+		return fmt.Errorf("it has more than %d MiB, which is too large to decode here", maxProtobufBytes>>20)
 	}
 	return errTooManyElements
 }
@@ -35,34 +36,34 @@ func whyNotDecoded(stored []byte, format Format) error {
 func hasTooManyElements(stored []byte, format Format) bool {
 	switch format {
 	case JSON:
-		return jsonElements(stored) > maxElements
+		return countJSONElements(stored) > maxElements
 	case Protobuf:
-		return len(stored) > maxProtobuf || protobufElements(stored[len(protobufPrefix):], maxDepth) > maxElements
+		return len(stored) > maxProtobufBytes || countProtobufElements(stored[len(protobufPrefix):], maxDepth) > maxElements
 	case CBOR:
-		return cborItems(stored) > 2*maxElements // a field is two items
+		return countCBORItems(stored) > 2*maxElements // a field is two items
 	default:
 		return false
 	}
 }
 
-func jsonElements(plain []byte) (n int) {
-	inText := false
-	for i := 0; i < len(plain); i++ {
-		switch c := plain[i]; {
+func countJSONElements(jsonBytes []byte) (n int) {
+	inString := false
+	for i := 0; i < len(jsonBytes); i++ {
+		switch c := jsonBytes[i]; {
 		case c == '\\':
 			i++
 		case c == '"':
-			inText = !inText
-		case !inText && (c == ',' || c == '[' || c == '{'):
+			inString = !inString
+		case !inString && (c == ',' || c == '[' || c == '{'):
 			n++
 		}
 	}
 	return n
 }
 
-// protobufElements counts messages and texts. It must read on wherever Kubernetes' decoder does,
-// which accepts more than protowire: groups that do not match, and numbers that overflow.
-func protobufElements(message []byte, depth int) (n int) {
+// countProtobufElements counts nested messages and strings. It must accept all input that Kubernetes' decoder accepts.
+// Unlike protowire, that decoder allows mismatched groups and overflowing numbers.
+func countProtobufElements(message []byte, depth int) (n int) {
 	for len(message) > 0 && depth > 0 {
 		var tag, size uint64
 		tag, message = cutVarint(message)
@@ -76,33 +77,33 @@ func protobufElements(message []byte, depth int) (n int) {
 			size = 8
 		case protowire.BytesType:
 			if size, message = cutVarint(message); size <= uint64(len(message)) {
-				n += 1 + protobufElements(message[:size], depth-1)
+				n += 1 + countProtobufElements(message[:size], depth-1)
 			}
 		default:
 			return n
 		}
-		message = skip(message, size)
+		message = skipBytes(message, size)
 	}
 	return n
 }
 
-func cutVarint(from []byte) (value uint64, rest []byte) {
-	for i, b := range from {
+func cutVarint(buf []byte) (value uint64, rest []byte) {
+	for i, b := range buf {
 		if value |= uint64(b&0x7f) << (7 * i); b < 0x80 {
-			return value, from[i+1:]
+			return value, buf[i+1:]
 		}
 	}
 	return 0, nil
 }
 
-// cborItems counts the heads of RFC 8949, section 3.
-func cborItems(items []byte) (n int) {
+// countCBORItems counts the heads of data items, as defined in RFC 8949, section 3.
+func countCBORItems(items []byte) (n int) {
 	const byteString, textString = 2, 3
 	for ; len(items) > 0; n++ {
 		major, argument := items[0]>>5, uint64(items[0]&31)
 		items = items[1:]
 		switch {
-		case argument > 27: // no length: the pieces follow as items
+		case argument > 27: // The length is indefinite: the chunks follow as separate items.
 			continue
 		case argument > 23:
 			width := min(1<<(argument-24), len(items))
@@ -113,26 +114,26 @@ func cborItems(items []byte) (n int) {
 			items = items[width:]
 		}
 		if major == byteString || major == textString {
-			items = skip(items, argument)
+			items = skipBytes(items, argument)
 		}
 	}
 	return n
 }
 
-func skip(from []byte, n uint64) []byte { return from[min(n, uint64(len(from))):] }
+func skipBytes(buf []byte, n uint64) []byte { return buf[min(n, uint64(len(buf))):] }
 
-// indentation is about how many spaces YAML puts before the lines of a value at that level.
-func indentation(value any, level int) int {
-	const width = 80 // beyond it, a space begins a new line
+// estimateIndentation estimates the total number of leading spaces in the YAML of a value at the given nesting level.
+func estimateIndentation(value any, level int) int {
+	const width = 80 // The YAML encoder wraps at a space after this column.
 	n := 2 * level
 	switch value := value.(type) {
 	case map[string]any:
-		for name, below := range value {
-			n += indentation(name, level) + indentation(below, level+1)
+		for name, child := range value {
+			n += estimateIndentation(name, level) + estimateIndentation(child, level+1)
 		}
 	case []any:
-		for _, below := range value {
-			n += indentation(below, level+1)
+		for _, child := range value {
+			n += estimateIndentation(child, level+1)
 		}
 	case string:
 		n *= countAny(value, lineBreaks) + min(strings.Count(value, " "), len(value)/max(1, width-n))
@@ -140,7 +141,7 @@ func indentation(value any, level int) int {
 	return n
 }
 
-// lineBreaks are those of YAML 1.1.
+// lineBreaks are the line break characters of YAML 1.1.
 const lineBreaks = "\n\r\u0085\u2028\u2029"
 
 func countAny(text, characters string) (n int) {
@@ -150,7 +151,7 @@ func countAny(text, characters string) (n int) {
 	return n
 }
 
-// checkYAML refuses YAML that would take too much memory to decode.
+// checkYAML rejects YAML that would take too much memory to decode.
 func checkYAML(text string) error {
 	if countAny(text, ",[{:-?") > maxSeparators {
 		return errors.New("its YAML is too large to be edited here")

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-func withSpec(spec string) string {
+func jsonWithSpec(spec string) string {
 	return `{"apiVersion":"a/v1","kind":"B","metadata":{"name":"c"},"spec":` + spec + `}`
 }
 
@@ -20,41 +20,42 @@ func podWithSpec(spec string) string {
 	return "k8s\x00" + wireField(1, wireField(1, "v1")+wireField(2, "Pod")) + wireField(2, wireField(2, spec))
 }
 
-// takesLittleMemory counts garbage too.
-func takesLittleMemory(t *testing.T, do func()) {
+// checkAllocationLimit fails the test if fn allocates more than 64 MiB, including garbage.
+func checkAllocationLimit(t *testing.T, fn func()) {
 	t.Helper()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	do()
+	fn()
 	runtime.ReadMemStats(&after)
 	if mib := (after.TotalAlloc - before.TotalAlloc) >> 20; mib > 64 {
 		t.Errorf("it allocated %d MiB", mib)
 	}
 }
 
-// A tenant's value of 1 MB once took 1.5 GiB, in an explorer that all tenants share.
+// TestValuesThatWouldFillTheMemory verifies the decoding limits. Without them, a tenant's 1 MB value can take 1.5 GiB
+// in the shared explorer.
 func TestValuesThatWouldFillTheMemory(t *testing.T) {
 	containers := strings.Repeat(wireField(2, ""), 500_000)
-	deep := func(text string) string {
-		return withSpec(strings.Repeat(`{"a":`, 95) + `"` + text + `"` + strings.Repeat("}", 95))
+	nestDeeply := func(text string) string {
+		return jsonWithSpec(strings.Repeat(`{"a":`, 95) + `"` + text + `"` + strings.Repeat("}", 95))
 	}
-	for name, c := range map[string]struct{ stored, says string }{
-		"numbers":                    {withSpec("[" + strings.Repeat("0,", 500_000) + "0]"), "too many"},
-		"maps after a quote":         {withSpec(`["\"",` + strings.Repeat(`{"":0},`, 140_000) + "0]"), "too many"},
+	for name, tc := range map[string]struct{ stored, wantReason string }{
+		"numbers":                    {jsonWithSpec("[" + strings.Repeat("0,", 500_000) + "0]"), "too many"},
+		"maps after a quote":         {jsonWithSpec(`["\"",` + strings.Repeat(`{"":0},`, 140_000) + "0]"), "too many"},
 		"containers":                 {podWithSpec(containers), "too many"},
 		"containers after a group":   {podWithSpec("\xfb\x07\x0c" + containers), "too many"},
 		"containers after overflows": {podWithSpec("\xf8\x07" + strings.Repeat("\xff", 9) + "\x7f" + containers), "too many"},
 		"packed numbers":             {podWithSpec(wireField(14, wireField(4, strings.Repeat("\x01", 500_000)))), "too many"},
 		"8 MB of packed numbers":     {podWithSpec(wireField(14, wireField(4, strings.Repeat("\x01", 8_000_000)))), "more than 2 MiB"},
 		"CBOR":                       {"\xd9\xd9\xf7\xa1as\x9f" + strings.Repeat("\xa1\x60\x00", 300_000) + "\xff", "too many"},
-		"indented lines":             {deep(strings.Repeat(`a\n`, 300_000)), "too deeply"},
-		"indented words":             {deep(strings.Repeat("a ", 500_000) + "a"), "too deeply"},
+		"indented lines":             {nestDeeply(strings.Repeat(`a\n`, 300_000)), "too deeply"},
+		"indented words":             {nestDeeply(strings.Repeat("a ", 500_000) + "a"), "too deeply"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			takesLittleMemory(t, func() {
-				TypeOf([]byte(c.stored))
-				if v := Read([]byte(c.stored), Masked); v.YAML != "" || !strings.Contains(v.ReadOnly, c.says) {
-					t.Errorf("it has %d bytes of YAML, and says %q", len(v.YAML), v.ReadOnly)
+			checkAllocationLimit(t, func() {
+				TypeOf([]byte(tc.stored))
+				if v := Read([]byte(tc.stored), Masked); v.YAML != "" || !strings.Contains(v.ReadOnly, tc.wantReason) {
+					t.Errorf("got %d bytes of YAML and the reason %q", len(v.YAML), v.ReadOnly)
 				}
 			})
 		})
@@ -62,14 +63,14 @@ func TestValuesThatWouldFillTheMemory(t *testing.T) {
 }
 
 func TestEditsThatWouldFillTheMemory(t *testing.T) {
-	for says, spec := range map[string]string{
+	for wantErr, spec := range map[string]string{
 		"too large": "[" + strings.Repeat("0,", 1_000_000) + "0]",
 		"too many":  "[" + strings.Repeat("0,", 100_000) + "0]",
 		"alias":     "[&a " + strings.Repeat("x", 1<<20) + strings.Repeat(", *a", 90) + "]",
 	} {
-		takesLittleMemory(t, func() {
-			if _, err := Edit([]byte(withSpec("0")), withSpec(" "+spec)); err == nil || !strings.Contains(err.Error(), says) {
-				t.Errorf("got %v, want %q", err, says)
+		checkAllocationLimit(t, func() {
+			if _, err := Edit([]byte(jsonWithSpec("0")), jsonWithSpec(" "+spec)); err == nil || !strings.Contains(err.Error(), wantErr) {
+				t.Errorf("got %v, want %q", err, wantErr)
 			}
 		})
 	}
@@ -77,8 +78,8 @@ func TestEditsThatWouldFillTheMemory(t *testing.T) {
 
 func TestLargeValuesAreStillEdited(t *testing.T) {
 	for name, stored := range map[string]string{
-		"many items":      withSpec("[" + strings.Repeat("0,", maxElements-10) + "0]"),
-		"JSON in a text":  withSpec(`"` + strings.Repeat(`    \"title\": \"some panel\",\n`, 30_000) + `"`),
+		"many items":      jsonWithSpec("[" + strings.Repeat("0,", maxElements-10) + "0]"),
+		"JSON in a text":  jsonWithSpec(`"` + strings.Repeat(`    \"title\": \"some panel\",\n`, 30_000) + `"`),
 		"a long Pod text": podWithSpec(wireField(3, strings.Repeat("x", 1_000_000))),
 	} {
 		if _, err := Edit([]byte(stored), Read([]byte(stored), Revealed).YAML); err != nil {
@@ -88,15 +89,15 @@ func TestLargeValuesAreStillEdited(t *testing.T) {
 }
 
 func TestSecretsAmongTooManyElements(t *testing.T) {
-	for last, want := range map[string]bool{
+	for lastItem, want := range map[string]bool{
 		`"no secret"`: false,
 		`"\\","\"",{"apiVersion":"v1","kind":"Secret","data":{"a":"Yg=="}}`:     true,
 		`{"apiVersion":"v1","kind":"\u0053ecret","data":{"a":"Yg=="}}`:          true,
 		`{"apiVersion":"v1","kind":"SecretList","items":[{"data":{"a":"Yg"}}]}`: true,
 		`"kind: Secret\ndata:\n  a: Yg=="`:                                      true,
 	} {
-		if got := HasSecrets([]byte("[" + strings.Repeat("0,", maxElements) + last + "]")); got != want {
-			t.Errorf("%s: got %t", last, got)
+		if got := HasSecrets([]byte("[" + strings.Repeat("0,", maxElements) + lastItem + "]")); got != want {
+			t.Errorf("%s: got %t", lastItem, got)
 		}
 	}
 }

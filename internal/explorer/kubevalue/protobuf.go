@@ -16,71 +16,73 @@ import (
 )
 
 var (
-	protobufs  = protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)
-	strictJSON = jsonserializer.NewSerializerWithOptions(jsonserializer.DefaultMetaFactory, scheme.Scheme, scheme.Scheme, jsonserializer.SerializerOptions{Strict: true})
+	protobufSerializer = protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)
+	strictJSON         = jsonserializer.NewSerializerWithOptions(jsonserializer.DefaultMetaFactory, scheme.Scheme, scheme.Scheme,
+		jsonserializer.SerializerOptions{Strict: true})
 )
 
-func readProtobuf(stored []byte, sight Sight) Value {
+func readProtobuf(stored []byte, visibility SecretVisibility) Value {
 	var envelope runtime.Unknown
 	if err := envelope.Unmarshal(stored[len(protobufPrefix):]); err != nil || envelope.Kind == "" {
 		return Value{Format: Protobuf, ReadOnly: "It has the Kubernetes protobuf prefix, but is damaged: its kind cannot be read."}
 	}
 	v := Value{Format: Protobuf, APIVersion: envelope.APIVersion, Kind: envelope.Kind}
-	object, _, err := protobufs.Decode(stored, nil, nil)
+	object, _, err := protobufSerializer.Decode(stored, nil, nil)
 	if err != nil {
-		v.Fields = fields(envelope.Raw)
+		v.Fields = formatRawFields(envelope.Raw)
 		v.ReadOnly = "It is damaged: " + err.Error() + "."
 		if runtime.IsNotRegisteredError(err) {
 			v.ReadOnly = "This program does not know its kind: its fields are shown by their protobuf numbers."
 		}
 		return v
 	}
-	managed := takeManagedFields(object)
-	plain, err := json.Marshal(object)
+	managedFields := takeManagedFields(object)
+	jsonBytes, err := json.Marshal(object)
 	if err == nil {
-		err = v.show(plain, sight)
+		err = v.render(jsonBytes, visibility)
 	}
 	if err == nil {
-		err = comesBack(stored, plain, managed)
+		err = checkProtobufRoundTrip(stored, jsonBytes, managedFields)
 	}
 	if err != nil {
-		v.ReadOnly = sentence(err)
+		v.ReadOnly = toSentence(err)
 	}
 	return v
 }
 
-// takeManagedFields removes what nobody edits, and what YAML would bring into another order.
+// takeManagedFields removes and returns the object's managedFields. Users do not edit them, and a conversion to YAML
+// would reorder them.
 func takeManagedFields(object runtime.Object) []metav1.ManagedFieldsEntry {
 	m, err := meta.Accessor(object)
 	if err != nil {
 		return nil // a kind without metadata
 	}
-	managed := m.GetManagedFields()
+	managedFields := m.GetManagedFields()
 	m.SetManagedFields(nil)
-	return managed
+	return managedFields
 }
 
-// comesBack proves that a value survives the way to YAML and back.
-func comesBack(stored, plain []byte, managed []metav1.ManagedFieldsEntry) error {
-	before, _, err := protobufs.Decode(stored, nil, nil)
+// checkProtobufRoundTrip verifies that stored survives a conversion to YAML and back.
+func checkProtobufRoundTrip(stored, jsonBytes []byte, managedFields []metav1.ManagedFieldsEntry) error {
+	before, _, err := protobufSerializer.Decode(stored, nil, nil)
 	if err != nil {
 		return err
 	}
-	known, err := encode(before)
+	reencoded, err := encodeProtobuf(before)
 	if err != nil {
 		return err
 	}
-	if field := missing(stored[len(protobufPrefix):], known[len(protobufPrefix):]); field != "" {
+	if field := findLostField(stored[len(protobufPrefix):], reencoded[len(protobufPrefix):]); field != "" {
 		return fmt.Errorf("this program does not know field %s, and an edit would lose it: a different Kubernetes version stored the object", field)
 	}
-	text, err := yaml.JSONToYAML(plain)
+	text, err := yaml.JSONToYAML(jsonBytes)
 	if err != nil {
 		return err
 	}
 	if err := checkYAML(string(text)); err != nil {
 		return err
 	}
-	after, err := fromYAML(text, managed)
+	after, err := decodeYAML(text, managedFields)
 	if err != nil {
 		return fmt.Errorf("its YAML cannot be parsed: %w", err)
 	}
@@ -90,25 +92,25 @@ func comesBack(stored, plain []byte, managed []metav1.ManagedFieldsEntry) error 
 	return nil
 }
 
-// fromYAML reads an object of a known kind, and refuses a field that this kind does not have.
-func fromYAML(text []byte, managed []metav1.ManagedFieldsEntry) (runtime.Object, error) {
-	plain, err := yaml.YAMLToJSONStrict(text)
+// decodeYAML decodes an object of a known kind, and rejects unknown fields.
+func decodeYAML(text []byte, managedFields []metav1.ManagedFieldsEntry) (runtime.Object, error) {
+	jsonBytes, err := yaml.YAMLToJSONStrict(text)
 	if err != nil {
 		return nil, err
 	}
-	object, _, err := strictJSON.Decode(plain, nil, nil)
+	object, _, err := strictJSON.Decode(jsonBytes, nil, nil)
 	if err != nil {
 		return nil, err
 	}
 	if m, err := meta.Accessor(object); err == nil {
-		m.SetManagedFields(managed)
+		m.SetManagedFields(managedFields)
 	}
 	return object, nil
 }
 
-func encode(object runtime.Object) ([]byte, error) {
+func encodeProtobuf(object runtime.Object) ([]byte, error) {
 	var out bytes.Buffer
-	if err := protobufs.Encode(object, &out); err != nil {
+	if err := protobufSerializer.Encode(object, &out); err != nil {
 		return nil, err
 	}
 	return out.Bytes(), nil

@@ -10,10 +10,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 )
 
-// HasSecrets reports whether a stored value tells what a Secret keeps: it is one, it has one in a list, or it
-// quotes one in a text. Whatever shows values asks this, and nothing else. What cannot be looked into counts as a Secret.
+// HasSecrets reports whether a stored value contains Secret data: it is a Secret, lists one, or embeds one in a
+// string. All code that displays values must use this check. A value that cannot be inspected counts as a Secret,
+// unless it is encrypted.
 func HasSecrets(stored []byte) bool {
-	format := formatOf(stored)
+	format := detectFormat(stored)
 	if hasTooManyElements(stored, format) {
 		return format != JSON || mentionsSecret(stored)
 	}
@@ -24,18 +25,18 @@ func HasSecrets(stored []byte) bool {
 	case Protobuf:
 		var envelope runtime.Unknown
 		if envelope.Unmarshal(stored[len(protobufPrefix):]) != nil || envelope.Kind == "" {
-			return true // it is damaged, and nobody can say what it was
+			return true // The envelope is corrupt, so the kind is unknown.
 		}
-		known, _, err := protobufs.Decode(stored, nil, nil)
-		var plain []byte
+		decoded, _, err := protobufSerializer.Decode(stored, nil, nil)
+		var jsonBytes []byte
 		if err == nil {
-			plain, err = json.Marshal(known)
+			jsonBytes, err = json.Marshal(decoded)
 		}
-		if hasTooManyElements(plain, JSON) {
-			return mentionsSecret(plain)
+		if hasTooManyElements(jsonBytes, JSON) {
+			return mentionsSecret(jsonBytes)
 		}
-		if err != nil || json.Unmarshal(plain, &object) != nil {
-			return isSecret(envelope.APIVersion, envelope.Kind) || quotesSecret(envelope.Raw)
+		if err != nil || json.Unmarshal(jsonBytes, &object) != nil {
+			return isSecret(envelope.APIVersion, envelope.Kind) || embedsSecret(envelope.Raw)
 		}
 	case CBOR:
 		if direct.Unmarshal(stored, &object) != nil {
@@ -43,96 +44,96 @@ func HasSecrets(stored []byte) bool {
 		}
 	case JSON:
 		if json.Unmarshal(stored, &object) != nil {
-			return quotesSecret(stored)
+			return embedsSecret(stored)
 		}
 	default:
-		return quotesSecret(stored)
+		return embedsSecret(stored)
 	}
-	whole, _ := object.(map[string]any)
-	_, has := maskAll(object, false)
-	return has || isSecret(whole["apiVersion"], whole["kind"])
+	root, _ := object.(map[string]any)
+	_, found := maskAll(object, false)
+	return found || isSecret(root["apiVersion"], root["kind"])
 }
 
-// mentionsSecret looks at each text of valid JSON by itself. So it also finds what only refers to a Secret.
-func mentionsSecret(plain []byte) bool {
+// mentionsSecret checks each string of valid JSON separately, so it also matches mere references to a Secret.
+func mentionsSecret(jsonBytes []byte) bool {
 	for {
-		if _, plain, _ = bytes.Cut(plain, []byte{'"'}); len(plain) == 0 {
+		if _, jsonBytes, _ = bytes.Cut(jsonBytes, []byte{'"'}); len(jsonBytes) == 0 {
 			return false
 		}
 		end := 0
-		for ; plain[end] != '"'; end++ {
-			if plain[end] == '\\' {
+		for ; jsonBytes[end] != '"'; end++ {
+			if jsonBytes[end] == '\\' {
 				end++
 			}
 		}
-		text := plain[:end]
+		text := jsonBytes[:end]
 		if bytes.ContainsRune(text, '\\') {
 			var unescaped string
 			_ = json.Unmarshal(fmt.Appendf(nil, `"%s"`, text), &unescaped)
 			text = []byte(unescaped)
 		}
-		if string(text) == "Secret" || string(text) == "SecretList" || quotesSecret(text) {
+		if string(text) == "Secret" || string(text) == "SecretList" || embedsSecret(text) {
 			return true
 		}
-		plain = plain[end+1:]
+		jsonBytes = jsonBytes[end+1:]
 	}
 }
 
 func isSecret(apiVersion, kind any) bool { return apiVersion == "v1" && kind == "Secret" }
 
-// maskMark begins what stands in place of a secret. No base64 begins so: it is never taken for a value.
-const maskMark = "<masked: "
+// maskPrefix starts the placeholder for a masked value. It is not valid base64, so it cannot be mistaken for Secret data.
+const maskPrefix = "<masked: "
 
-// maskAll hides what Secrets keep in a part of an object, and reports whether there was any. What a SecretList
-// has does not say that it is a Secret.
-func maskAll(part any, isListed bool) (masked any, has bool) {
+// maskAll recursively masks the Secret data in part, and reports whether it found any. inSecretList is needed because
+// the items of a SecretList have no kind.
+func maskAll(part any, inSecretList bool) (masked any, hasSecrets bool) {
 	switch part := part.(type) {
 	case map[string]any:
-		if isListed || isSecret(part["apiVersion"], part["kind"]) {
+		if inSecretList || isSecret(part["apiVersion"], part["kind"]) {
 			return part, maskSecret(part)
 		}
-		for name, below := range part {
-			isListed := name == "items" && part["apiVersion"] == "v1" && part["kind"] == "SecretList"
-			if below, found := maskAll(below, isListed); found {
-				part[name], has = below, true
+		for name, child := range part {
+			inSecretList := name == "items" && part["apiVersion"] == "v1" && part["kind"] == "SecretList"
+			if maskedChild, found := maskAll(child, inSecretList); found {
+				part[name], hasSecrets = maskedChild, true
 			}
 		}
 	case []any:
-		for i, below := range part {
-			if below, found := maskAll(below, isListed); found {
-				part[i], has = below, true
+		for i, child := range part {
+			if maskedChild, found := maskAll(child, inSecretList); found {
+				part[i], hasSecrets = maskedChild, true
 			}
 		}
 	case string:
-		if quotesSecret([]byte(part)) {
-			return mask(len(part)), true
+		if embedsSecret([]byte(part)) {
+			return maskPlaceholder(len(part)), true
 		}
 	}
-	return part, has
+	return part, hasSecrets
 }
 
-// maskSecret hides the values, and all annotations: kubectl apply and others keep a copy there. What only refers
-// to a Secret has none.
-func maskSecret(secret map[string]any) (has bool) {
+// maskSecret masks the values of a Secret, and all annotations, because tools such as kubectl apply store a copy
+// there. It returns false if there are none, as in a reference to a Secret.
+func maskSecret(secret map[string]any) (hasSecrets bool) {
 	metadata, _ := secret["metadata"].(map[string]any)
-	for _, of := range []struct {
-		in    map[string]any
-		field string
+	for _, section := range []struct {
+		parent map[string]any
+		field  string
 	}{{secret, "data"}, {secret, "stringData"}, {metadata, "annotations"}} {
-		values, isMap := of.in[of.field].(map[string]any)
-		if !isMap && of.in[of.field] != nil {
-			of.in[of.field], has = mask(len(fmt.Sprint(of.in[of.field]))), true
+		values, isMap := section.parent[section.field].(map[string]any)
+		if !isMap && section.parent[section.field] != nil {
+			section.parent[section.field], hasSecrets = maskPlaceholder(len(fmt.Sprint(section.parent[section.field]))), true
 		}
 		for name, value := range values {
 			text := fmt.Sprint(value)
 			size := len(text)
-			if plain, err := base64.StdEncoding.DecodeString(text); err == nil && of.field == "data" {
-				size = len(plain)
+			if decoded, err := base64.StdEncoding.DecodeString(text); err == nil && section.field == "data" {
+				size = len(decoded)
 			}
-			values[name], has = mask(size), true
+			values[name], hasSecrets = maskPlaceholder(size), true
 		}
 	}
-	return has
+	return hasSecrets
 }
 
-func mask(size int) string { return fmt.Sprintf("%s%d bytes>", maskMark, size) }
+func maskPlaceholder(size int) string { return fmt.Sprintf("%s%d bytes>", maskPrefix, size) }

@@ -13,32 +13,32 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestStories runs testdata/*.txt. `store` keeps a value as the API server would; `bytes` keeps one
-// that is written as a Go string; `read` and `reveal` show it; `edit` stores what is edited.
+// TestStories runs testdata/*.txt. The command `store` encodes a value like the API server, `bytes` stores a Go string
+// literal, `read` and `reveal` print the value, and `edit` applies edited YAML.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var stored []byte
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			switch d.Cmd {
 			case "store":
-				stored = store(t, d)
+				stored = encodeInput(t, d)
 				return fmt.Sprintf("%.60q\n", stored)
 			case "bytes":
 				text, err := strconv.Unquote(strings.TrimSpace(d.Input))
 				must(t, err)
 				stored = []byte(text)
-				return tell(Read(stored, Masked))
+				return formatValue(Read(stored, Masked))
 			case "read":
-				return tell(Read(stored, Masked))
+				return formatValue(Read(stored, Masked))
 			case "reveal":
-				return tell(Read(stored, Revealed))
+				return formatValue(Read(stored, Revealed))
 			case "edit":
 				edited, err := Edit(stored, d.Input)
 				if err != nil {
 					return fmt.Sprintf("refused: %v\n", err)
 				}
 				stored = edited
-				return tell(Read(stored, Revealed))
+				return formatValue(Read(stored, Revealed))
 			}
 			d.Fatalf(t, "unknown command")
 			return ""
@@ -46,26 +46,26 @@ func TestStories(t *testing.T) {
 	})
 }
 
-func store(t *testing.T, d *datadriven.TestData) []byte {
-	plain, err := yaml.YAMLToJSONStrict([]byte(d.Input))
+func encodeInput(t *testing.T, d *datadriven.TestData) []byte {
+	jsonBytes, err := yaml.YAMLToJSONStrict([]byte(d.Input))
 	must(t, err)
-	switch as := d.CmdArgs[0].Key; as {
+	switch format := d.CmdArgs[0].Key; format {
 	case "json":
-		return append(plain, '\n')
+		return append(jsonBytes, '\n')
 	case "cbor":
 		var object any
-		must(t, yaml.Unmarshal(plain, &object))
+		must(t, yaml.Unmarshal(jsonBytes, &object))
 		out, err := direct.Marshal(object)
 		must(t, err)
 		return append(bytes.Clone(cborPrefix), out...)
 	case "protobuf":
-		object, err := fromYAML(plain, nil)
+		object, err := decodeYAML(jsonBytes, nil)
 		must(t, err)
-		out, err := encode(object)
+		out, err := encodeProtobuf(object)
 		must(t, err)
 		return out
-	case "unknown": // as a kind that only a newer Kubernetes has
-		object, err := fromYAML(plain, nil)
+	case "unknown": // Encode it as a kind that only a newer Kubernetes has.
+		object, err := decodeYAML(jsonBytes, nil)
 		must(t, err)
 		body, err := object.(interface{ Marshal() ([]byte, error) }).Marshal()
 		must(t, err)
@@ -73,12 +73,12 @@ func store(t *testing.T, d *datadriven.TestData) []byte {
 		must(t, err)
 		return append(bytes.Clone(protobufPrefix), body...)
 	default:
-		d.Fatalf(t, "unknown format %s", as)
+		d.Fatalf(t, "unknown format %s", format)
 		return nil
 	}
 }
 
-func tell(v Value) string {
+func formatValue(v Value) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s", v.Format)
 	for _, word := range []string{v.APIVersion, v.Kind, v.Provider} {
@@ -101,10 +101,10 @@ func tell(v Value) string {
 	return out.String()
 }
 
-// What is nested without end is not indented without end.
-func TestNestedWithoutEnd(t *testing.T) {
-	deep := strings.Repeat(`{"a":`, 9000) + "1" + strings.Repeat("}", 9000)
-	v := Read([]byte(`{"apiVersion":"a/v1","kind":"B","spec":`+deep+`}`), Masked)
+// TestDeepNesting verifies that an extremely nested value is not rendered as YAML.
+func TestDeepNesting(t *testing.T) {
+	nestedJSON := strings.Repeat(`{"a":`, 9000) + "1" + strings.Repeat("}", 9000)
+	v := Read([]byte(`{"apiVersion":"a/v1","kind":"B","spec":`+nestedJSON+`}`), Masked)
 	if v.Kind != "B" || v.YAML != "" || !strings.Contains(v.ReadOnly, "nested too deeply") {
 		t.Errorf("%.200v", v)
 	}

@@ -6,10 +6,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 )
 
-// TypeOf tells the format, and apiVersion and kind of an object, without what else Read tells: that takes many
-// times the memory of a large value.
+// TypeOf returns only the Format, APIVersion and Kind of a stored value. Use it for large values, because Read
+// allocates many times their size.
 func TypeOf(stored []byte) Value {
-	v := Value{Format: formatOf(stored)}
+	v := Value{Format: detectFormat(stored)}
 	switch v.Format {
 	case Protobuf:
 		var envelope runtime.Unknown
@@ -18,7 +18,7 @@ func TypeOf(stored []byte) Value {
 		}
 	case JSON:
 		var object runtime.TypeMeta
-		_ = json.Unmarshal(stored, &object) // what is no text stays empty
+		_ = json.Unmarshal(stored, &object) // Fields that are not strings stay empty.
 		v.APIVersion, v.Kind = object.APIVersion, object.Kind
 	case CBOR:
 		var object map[string]any

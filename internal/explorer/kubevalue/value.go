@@ -11,89 +11,89 @@ import (
 type Format string
 
 const (
-	// Protobuf: built-in kinds, in the envelope that Kubernetes puts around them.
+	// Protobuf is the format of built-in kinds, inside the Kubernetes envelope.
 	Protobuf Format = "protobuf"
-	// JSON: custom resources, and the values of many other programs.
+	// JSON is the format of custom resources, and of the values of many other applications.
 	JSON Format = "JSON"
-	// CBOR: custom resources, where the API server is told to store them so.
+	// CBOR is the format of custom resources if the API server is configured to use it.
 	CBOR Format = "CBOR"
-	// Encrypted: the API server encrypts this kind at rest.
+	// Encrypted is a value that the API server has encrypted at rest.
 	Encrypted Format = "encrypted"
-	// Text: UTF-8 that is none of the above.
+	// Text is UTF-8 in none of the formats above.
 	Text Format = "text"
-	// Binary: everything else.
+	// Binary is any other value.
 	Binary Format = "binary"
 )
 
-// What the API server puts before what it stores.
+// The API server marks the format of a stored value with these prefixes.
 var (
 	protobufPrefix  = []byte("k8s\x00")
 	encryptedPrefix = []byte("k8s:enc:")
 	cborPrefix      = []byte{0xd9, 0xd9, 0xf7} // the tag that RFC 8949 calls self-described CBOR
 )
 
-// Value is what etcd keeps under a key, for people.
+// Value is the human-readable form of a stored value.
 type Value struct {
 	Format Format
-	// APIVersion and Kind are those of a Kubernetes object, also of an unknown one; else empty.
+	// APIVersion and Kind are set for any Kubernetes object, even of an unknown kind.
 	APIVersion, Kind string
-	// YAML is the object without its managedFields. Empty where the value is no Kubernetes
-	// object, or of a kind that is not known here.
+	// YAML is the object without its managedFields. It is empty if the value is not a Kubernetes object, or is
+	// protobuf of an unknown kind.
 	YAML string
-	// Fields shows an object of an unknown kind by the numbers of its fields.
+	// Fields lists an object of an unknown kind by its protobuf field numbers.
 	Fields string
-	// Provider says how it is encrypted, and with which key, as in "aescbc:v1:key1".
+	// Provider names the encryption provider and key of an encrypted value, as in "aescbc:v1:key1".
 	Provider string
-	// ReadOnly says why Edit would refuse it, as a sentence; empty where it can be edited.
+	// ReadOnly is a sentence that explains why Edit would reject the value. It is empty if the value is editable.
 	ReadOnly string
-	// HasSecrets is what HasSecrets says of the stored bytes, whatever is masked here.
+	// HasSecrets is true if the stored bytes contain Secret data, whether it is masked or not.
 	HasSecrets bool
 }
 
-// Sight says what is shown of a Secret.
-type Sight bool
+// SecretVisibility selects whether Secret data is shown.
+type SecretVisibility bool
 
 const (
 	// Masked shows the names and sizes of a Secret's values.
-	Masked Sight = false
+	Masked SecretVisibility = false
 	// Revealed shows the values too.
-	Revealed Sight = true
+	Revealed SecretVisibility = true
 )
 
-// Read tells what a stored value is.
-func Read(stored []byte, sight Sight) Value {
-	v := read(stored, sight)
-	if v.HasSecrets = HasSecrets(stored); v.HasSecrets && sight == Masked {
+// Read decodes a stored value. It never fails: Value.ReadOnly explains why a value could not be decoded.
+func Read(stored []byte, visibility SecretVisibility) Value {
+	v := decodeValue(stored, visibility)
+	if v.HasSecrets = HasSecrets(stored); v.HasSecrets && visibility == Masked {
 		v.Fields = ""
 	}
 	return v
 }
 
-func read(stored []byte, sight Sight) Value {
-	format := formatOf(stored)
+func decodeValue(stored []byte, visibility SecretVisibility) Value {
+	format := detectFormat(stored)
 	if hasTooManyElements(stored, format) {
 		v := TypeOf(stored)
 		if v.APIVersion == "" || v.Kind == "" {
 			v = Value{Format: format}
 		}
-		v.ReadOnly = sentence(whyNotDecoded(stored, format))
+		v.ReadOnly = toSentence(decodeLimitError(stored, format))
 		return v
 	}
 	switch format {
 	case Encrypted:
-		return Value{Format: Encrypted, Provider: provider(stored), ReadOnly: "It is encrypted at rest: only the API server has the key."}
+		return Value{Format: Encrypted, Provider: parseProvider(stored), ReadOnly: "It is encrypted at rest: only the API server has the key."}
 	case Protobuf:
-		return readProtobuf(stored, sight)
+		return readProtobuf(stored, visibility)
 	case CBOR:
-		return readCBOR(stored, sight)
+		return readCBOR(stored, visibility)
 	case JSON:
-		return readJSON(stored, sight)
+		return readJSON(stored, visibility)
 	default:
-		return Value{Format: format, ReadOnly: sentence(errNoObject)}
+		return Value{Format: format, ReadOnly: toSentence(errNoObject)}
 	}
 }
 
-func formatOf(stored []byte) Format {
+func detectFormat(stored []byte) Format {
 	switch {
 	case bytes.HasPrefix(stored, encryptedPrefix):
 		return Encrypted
@@ -110,15 +110,14 @@ func formatOf(stored []byte) Format {
 	}
 }
 
-// isJSON reports whether a value is an object or a list. Also a number would be JSON.
+// isJSON reports whether stored is a JSON object or array. Scalars such as numbers are treated as text.
 func isJSON(stored []byte) bool {
 	text := bytes.TrimLeft(stored, " \t\r\n")
 	return len(text) > 0 && (text[0] == '{' || text[0] == '[') && json.Valid(text)
 }
 
-// provider is what stands between the prefix and the encrypted bytes: the kind of encryption, its
-// version, and the name of the key.
-func provider(stored []byte) string {
+// parseProvider returns the header between encryptedPrefix and the ciphertext: the provider, its version, and the key name.
+func parseProvider(stored []byte) string {
 	parts := strings.SplitN(string(stored[len(encryptedPrefix):min(len(stored), 256)]), ":", 4)
 	if len(parts) < 4 || !utf8.ValidString(strings.Join(parts[:3], "")) {
 		return ""

@@ -1,10 +1,10 @@
-// Package page has what a browser loads to show the explorer: index.html, main.js and main.css; and the licenses
-// of the packages in them.
+// Package page embeds the explorer's static files: index.html, main.js, main.css, the icon, and the licenses of the
+// bundled packages.
 //
-// They are made from src by `make page`, and committed, so that building Quorate needs no npm.
+// `make page` builds them from src. They are committed, so that building Quorate does not need npm.
 //
-// index.html is a template of html/template. Its one value is the nonce that the Content-Security-Policy
-// allows for styles: {{.}}.
+// index.html contains the placeholder {{.}}. The server replaces it with the nonce that the Content-Security-Policy
+// allows for styles.
 package page
 
 import (
@@ -15,5 +15,5 @@ import (
 //go:embed dist
 var dist embed.FS
 
-// Files are the page's files, without a folder before them.
-var Files, _ = fs.Sub(dist, "dist") // it fails only for a name that is not valid
+// Files contains the page's files at its root.
+var Files, _ = fs.Sub(dist, "dist") // Sub fails only for an invalid name.

@@ -12,32 +12,33 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// endpoints are those of the members that the cluster has, or is about to form.
-func endpoints(c *v1alpha1.EtcdCluster) []string {
-	var all []string
+// clientEndpoints returns the client URLs of the members in the status, or of the expected members if the status lists
+// none yet.
+func clientEndpoints(c *v1alpha1.EtcdCluster) []string {
+	var urls []string
 	for _, m := range c.Status.Members {
-		all = append(all, resource.ClientURL(c, etcd.PodName(m.Name)))
+		urls = append(urls, resource.ClientURL(c, etcd.PodName(m.Name)))
 	}
-	if len(all) > 0 {
-		return all
+	if len(urls) > 0 {
+		return urls
 	}
 	for ordinal := range int(c.Spec.Replicas) {
-		all = append(all, resource.ClientURL(c, resource.PodName(c.Name, ordinal)))
+		urls = append(urls, resource.ClientURL(c, resource.PodName(c.Name, ordinal)))
 	}
-	return all
+	return urls
 }
 
-// way tells apart how a cluster is connected to: by other members, or by another certificate.
-func way(c *v1alpha1.EtcdCluster) string {
-	return fmt.Sprint(c.UID, " ", access.SecretName(c), " ", strings.Join(endpoints(c), " "))
+// configKey returns a string that changes with the cluster's UID, client certificate Secret or endpoints.
+func configKey(c *v1alpha1.EtcdCluster) string {
+	return fmt.Sprint(c.UID, " ", access.SecretName(c), " ", strings.Join(clientEndpoints(c), " "))
 }
 
-func (d *Door) connect(c *v1alpha1.EtcdCluster) func(context.Context) (*keyspace.Client, error) {
+func (a *Authenticator) newConnectFunc(c *v1alpha1.EtcdCluster) func(context.Context) (*keyspace.Client, error) {
 	return func(ctx context.Context) (*keyspace.Client, error) {
-		config, err := access.TLS(ctx, d.kubernetes, c)
+		config, err := access.TLS(ctx, a.kubeClient, c)
 		if err != nil {
 			return nil, err
 		}
-		return keyspace.Open(ctx, keyspace.Target{Endpoints: endpoints(c), TLS: config, Dial: d.Dial})
+		return keyspace.Open(ctx, keyspace.Target{Endpoints: clientEndpoints(c), TLS: config, Dial: a.Dial})
 	}
 }

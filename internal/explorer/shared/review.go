@@ -16,79 +16,80 @@ import (
 	"github.com/quorate/quorate/internal/lib/access"
 )
 
-// fresh is how long an answer of the API server is good for: a right that is taken away ends within ten seconds.
-const fresh = 5 * time.Second
+// reviewTTL is how long a review is cached. A revoked permission stops working within ten seconds.
+const reviewTTL = 5 * time.Second
 
-// who tells whose token it is.
-func (d *Door) who(ctx context.Context, token string) (authenticationv1.UserInfo, error) {
+// reviewToken returns the user to whom token belongs.
+func (a *Authenticator) reviewToken(ctx context.Context, token string) (authenticationv1.UserInfo, error) {
 	if token == "" {
-		return authenticationv1.UserInfo{}, explorer.Refuse(explorer.Unknown, "Sign in with a Kubernetes bearer token.")
+		return authenticationv1.UserInfo{}, explorer.Refuse(explorer.CodeUnauthenticated, "Sign in with a Kubernetes bearer token.")
 	}
-	return cached(d.users, []byte(token), func() (authenticationv1.UserInfo, error) {
+	return getOrFetch(a.tokenCache, []byte(token), func() (authenticationv1.UserInfo, error) {
 		review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
-		if err := d.kubernetes.Create(ctx, review); err != nil {
+		if err := a.kubeClient.Create(ctx, review); err != nil {
 			return review.Status.User, explorer.Refuse(explorer.Unavailable, "Cannot verify your token with Kubernetes: %v", err)
 		}
 		if !review.Status.Authenticated {
-			return review.Status.User, explorer.Refuse(explorer.Unknown, "The token is invalid or has expired. Sign in again.")
+			return review.Status.User, explorer.Refuse(explorer.CodeUnauthenticated, "The token is invalid or has expired. Sign in again.")
 		}
 		return review.Status.User, nil
 	})
 }
 
-// resourceOf is what a right is called in a Role.
-func resourceOf(right explorer.Right) (subresource, verb string) {
-	if right == explorer.Reveal {
+// rbacAttributes returns the subresource and verb that grant permission in a Role.
+func rbacAttributes(permission explorer.Permission) (subresource, verb string) {
+	if permission == explorer.PermissionReveal {
 		return "secretkeys", "get"
 	}
-	return "keys", string(right)
+	return "keys", string(permission)
 }
 
-func refusal(cluster *v1alpha1.EtcdCluster, right explorer.Right) string {
-	subresource, verb := resourceOf(right)
-	return fmt.Sprintf("You need the verb %s on etcdclusters/%s of %s in the namespace %s. Ask an administrator of that namespace.", verb, subresource, cluster.Name, cluster.Namespace)
+func deniedMessage(cluster *v1alpha1.EtcdCluster, permission explorer.Permission) string {
+	subresource, verb := rbacAttributes(permission)
+	return fmt.Sprintf("You need the verb %s on etcdclusters/%s of %s in the namespace %s. Ask an administrator of that namespace.",
+		verb, subresource, cluster.Name, cluster.Namespace)
 }
 
-// may asks whether somebody has a right to a cluster's keys.
-func (v visitor) may(ctx context.Context, cluster *v1alpha1.EtcdCluster, right explorer.Right) (bool, error) {
-	subresource, verb := resourceOf(right)
+// hasPermission reports whether the user has permission on the cluster's keys.
+func (u kubeUser) hasPermission(ctx context.Context, cluster *v1alpha1.EtcdCluster, permission explorer.Permission) (bool, error) {
+	subresource, verb := rbacAttributes(permission)
 	extra := map[string]authorizationv1.ExtraValue{}
-	for name, value := range v.user.Extra {
+	for name, value := range u.user.Extra {
 		extra[name] = authorizationv1.ExtraValue(value)
 	}
 	spec := authorizationv1.SubjectAccessReviewSpec{
-		User: v.user.Username, Groups: v.user.Groups, UID: v.user.UID, Extra: extra,
+		User: u.user.Username, Groups: u.user.Groups, UID: u.user.UID, Extra: extra,
 		ResourceAttributes: &authorizationv1.ResourceAttributes{
 			Group: v1alpha1.GroupName, Version: "*", Resource: "etcdclusters", Subresource: subresource, Verb: verb,
 			Namespace: cluster.Namespace, Name: cluster.Name,
 		},
 	}
-	return v.reviewed(spec, func() (bool, error) {
+	return u.cachedAccessReview(spec, func() (bool, error) {
 		review := &authorizationv1.SubjectAccessReview{Spec: spec}
-		err := v.kubernetes.Create(ctx, review)
+		err := u.kubeClient.Create(ctx, review)
 		return review.Status.Allowed && !review.Status.Denied, err
 	})
 }
 
-// mayConnect asks whether this pod may read a cluster's client certificate.
-func (d *Door) mayConnect(ctx context.Context, cluster *v1alpha1.EtcdCluster) (bool, error) {
+// canReadClientSecret reports whether this pod may read the cluster's client certificate.
+func (a *Authenticator) canReadClientSecret(ctx context.Context, cluster *v1alpha1.EtcdCluster) (bool, error) {
 	spec := authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
 		Version: "v1", Resource: "secrets", Verb: "get", Namespace: cluster.Namespace, Name: access.SecretName(cluster),
 	}}
-	return d.reviewed(spec, func() (bool, error) {
+	return a.cachedAccessReview(spec, func() (bool, error) {
 		review := &authorizationv1.SelfSubjectAccessReview{Spec: spec}
-		err := d.kubernetes.Create(ctx, review)
+		err := a.kubeClient.Create(ctx, review)
 		return review.Status.Allowed && !review.Status.Denied, err
 	})
 }
 
-func (d *Door) reviewed(spec any, ask func() (bool, error)) (bool, error) {
-	question, err := json.Marshal(spec)
+func (a *Authenticator) cachedAccessReview(spec any, review func() (bool, error)) (bool, error) {
+	request, err := json.Marshal(spec)
 	if err != nil {
 		return false, err
 	}
-	return cached(d.reviews, question, func() (bool, error) {
-		allowed, err := ask()
+	return getOrFetch(a.accessCache, request, func() (bool, error) {
+		allowed, err := review()
 		if err != nil {
 			return false, explorer.Refuse(explorer.Unavailable, "Cannot check your permissions with Kubernetes: %v", err)
 		}
@@ -96,15 +97,16 @@ func (d *Door) reviewed(spec any, ask func() (bool, error)) (bool, error) {
 	})
 }
 
-// cached keeps what the API server says while that is fresh. It keeps only the hash of a question, which may be a token, or long.
-func cached[T any](answers *cache.Expiring, question []byte, ask func() (T, error)) (T, error) {
-	key, asked := sha256.Sum256(question), time.Now()
-	if known, ok := answers.Get(key); ok {
-		return known.(T), nil
+// getOrFetch caches a successful result of fetch for reviewTTL. The cache key is a hash of request, which may be a
+// token or very long.
+func getOrFetch[T any](results *cache.Expiring, request []byte, fetch func() (T, error)) (T, error) {
+	key, start := sha256.Sum256(request), time.Now()
+	if entry, ok := results.Get(key); ok {
+		return entry.(T), nil
 	}
-	answer, err := ask()
+	result, err := fetch()
 	if err == nil {
-		answers.Set(key, answer, fresh-time.Since(asked))
+		results.Set(key, result, reviewTTL-time.Since(start))
 	}
-	return answer, err
+	return result, err
 }

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// cookieName has a prefix with which browsers take the cookie from this very host alone, and over TLS.
+// cookieName has the __Host- prefix, so browsers accept the cookie only from this exact host, and only over TLS.
 const cookieName = "__Host-quorate-explorer"
 
-// maxToken is about as long as a cookie may be.
-const maxToken = 4000
+// maxTokenBytes is approximately the size limit of a cookie.
+const maxTokenBytes = 4000
 
-var signIn = template.Must(template.New("").Parse(`<!doctype html>
+var signInTemplate = template.Must(template.New("").Parse(`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>Quorate explorer</title><meta name="viewport" content="width=device-width, initial-scale=1"></head>
 <body><main><h1>Quorate explorer</h1>
 {{with .}}<p role="alert">{{.}}</p>{{end}}
@@ -25,18 +25,19 @@ var signIn = template.Must(template.New("").Parse(`<!doctype html>
 </main></body></html>
 `))
 
-// SignIn takes the token of a browser, which keeps it where no script can read it. Behind a proxy that adds the
-// token to each request, nobody sees this.
-func (d *Door) SignIn(w http.ResponseWriter, r *http.Request) {
+// SignIn serves the sign-in form, and stores a valid token in a cookie that scripts cannot read. Users never see the
+// form behind a proxy that adds the token to each request.
+func (a *Authenticator) SignIn(w http.ResponseWriter, r *http.Request) {
 	problem, status := "", http.StatusUnauthorized
 	if r.Method == http.MethodPost {
-		r.Body = http.MaxBytesReader(w, r.Body, 2*maxToken)
+		r.Body = http.MaxBytesReader(w, r.Body, 2*maxTokenBytes)
 		token := strings.TrimSpace(r.PostFormValue("token"))
-		_, err := d.who(r.Context(), token)
-		if err == nil && len(token) > maxToken {
+		_, err := a.reviewToken(r.Context(), token)
+		if err == nil && len(token) > maxTokenBytes {
 			problem = "This token is too long for a browser cookie. Use a service account token."
 		} else if err == nil {
-			// Lax, as people send each other links: no GET writes, and no other site can read an answer or frame the page.
+			// SameSite is Lax so that shared links work. This is safe: GET requests never write, and other sites can
+			// neither read a response nor frame the page.
 			http.SetCookie(w, &http.Cookie{Name: cookieName, Value: token, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode})
 			http.Redirect(w, r, "/", http.StatusSeeOther)
 			return
@@ -47,5 +48,5 @@ func (d *Door) SignIn(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
 	w.WriteHeader(status)
-	_ = signIn.Execute(w, problem)
+	_ = signInTemplate.Execute(w, problem)
 }

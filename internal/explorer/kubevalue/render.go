@@ -9,19 +9,19 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// deepest is more than any object is nested: YAML indents each level, and what a tenant nests without
-// end would become a hundred times as long.
-const deepest = 100
+// maxNesting exceeds the depth of any real object. YAML indents each level, so a tenant's deeply nested value could
+// otherwise grow a hundredfold.
+const maxNesting = 100
 
 var errNoObject = errors.New("it is not a Kubernetes object")
 
-// show takes kind and YAML from an object in JSON.
-func (v *Value) show(plain []byte, sight Sight) error {
-	if hasTooManyElements(plain, JSON) {
+// render sets v.APIVersion, v.Kind and v.YAML from an object in JSON.
+func (v *Value) render(jsonBytes []byte, visibility SecretVisibility) error {
+	if hasTooManyElements(jsonBytes, JSON) {
 		return errTooManyElements
 	}
 	object := map[string]any{}
-	if err := json.Unmarshal(plain, &object); err != nil {
+	if err := json.Unmarshal(jsonBytes, &object); err != nil {
 		return errNoObject
 	}
 	apiVersion, _ := object["apiVersion"].(string)
@@ -30,11 +30,11 @@ func (v *Value) show(plain []byte, sight Sight) error {
 		return errNoObject
 	}
 	v.APIVersion, v.Kind = apiVersion, kind
-	if nested(object, deepest) || indentation(object, 0) > maxIndentation {
+	if isDeeperThan(object, maxNesting) || estimateIndentation(object, 0) > maxIndentation {
 		return errors.New("it is nested too deeply to be shown")
 	}
 	unstructured.RemoveNestedField(object, "metadata", "managedFields")
-	if sight == Masked {
+	if visibility == Masked {
 		maskAll(object, false)
 	}
 	text, err := yaml.Marshal(object)
@@ -42,18 +42,18 @@ func (v *Value) show(plain []byte, sight Sight) error {
 	return err
 }
 
-// nested reports whether a value has more levels than that.
-func nested(value any, levels int) bool {
+// isDeeperThan reports whether value is nested more than the given number of levels.
+func isDeeperThan(value any, levels int) bool {
 	switch value := value.(type) {
 	case map[string]any:
-		for _, below := range value {
-			if levels == 0 || nested(below, levels-1) {
+		for _, child := range value {
+			if levels == 0 || isDeeperThan(child, levels-1) {
 				return true
 			}
 		}
 	case []any:
-		for _, below := range value {
-			if levels == 0 || nested(below, levels-1) {
+		for _, child := range value {
+			if levels == 0 || isDeeperThan(child, levels-1) {
 				return true
 			}
 		}
@@ -61,8 +61,8 @@ func nested(value any, levels int) bool {
 	return false
 }
 
-// sentence makes a reason of an error.
-func sentence(err error) string {
+// toSentence formats err with an initial capital and a final period.
+func toSentence(err error) string {
 	text := strings.TrimSuffix(err.Error(), ".")
 	return strings.ToUpper(text[:1]) + text[1:] + "."
 }

@@ -1,0 +1,146 @@
+// Package shared authenticates and authorizes the users of the shared explorer pod.
+//
+// It authenticates a bearer token with a TokenReview. It authorizes with a SubjectAccessReview on subresources that
+// exist only for this purpose: etcdclusters/keys (get, update, delete) and etcdclusters/secretkeys (get). An
+// EtcdCluster is listed only if a RoleBinding lets the pod read its client certificate.
+package shared
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	authenticationv1 "k8s.io/api/authentication/v1"
+	"k8s.io/apimachinery/pkg/util/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/lib/access"
+)
+
+// Authenticator delegates authentication and authorization to the Kubernetes API server.
+type Authenticator struct {
+	// Dial connects to a member's address. If it is nil, a direct TCP connection is used.
+	Dial func(ctx context.Context, address string) (net.Conn, error)
+
+	kubeClient              client.Client
+	tokenCache, accessCache *cache.Expiring
+}
+
+// NewAuthenticator returns an Authenticator. kubeClient must read directly from the API server, without a cache.
+func NewDoor /*=>NewAuthenticator*/ (kubeClient client.Client) *Authenticator {
+	return &Authenticator{kubeClient: kubeClient, tokenCache: cache.NewExpiring(), accessCache: cache.NewExpiring()}
+}
+
+// Authenticate implements explorer.Server.Authenticate. It takes the bearer token from the Authorization header, or
+// else from the sign-in cookie.
+func (a *Authenticator) Authenticate(r *http.Request) (explorer.User, error) {
+	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	if !strings.EqualFold(scheme, "Bearer") {
+		token = ""
+		if cookie, err := r.Cookie(cookieName); err == nil {
+			token = cookie.Value
+		}
+	}
+	user, err := a.reviewToken(r.Context(), token)
+	if err != nil {
+		return nil, err
+	}
+	return kubeUser{a, user}, nil
+}
+
+// kubeUser is a user that Kubernetes has authenticated.
+type kubeUser struct {
+	*Authenticator
+	user authenticationv1.UserInfo
+}
+
+// Name implements explorer.User.
+func (u kubeUser) Name() string { return u.user.Username }
+
+// maxConcurrentReviews limits the number of clusters whose access is checked in parallel.
+const maxConcurrentReviews = 16
+
+// ListTargets implements explorer.User.
+func (u kubeUser) ListTargets(ctx context.Context) ([]explorer.Place, error) {
+	clusters := &v1alpha1.EtcdClusterList{}
+	if err := u.kubeClient.List(ctx, clusters); err != nil {
+		return nil, explorer.Refuse(explorer.Unavailable, "Cannot list the EtcdClusters: %v", err)
+	}
+	results := make([]*explorer.Place, len(clusters.Items))
+	var group errgroup.Group
+	group.SetLimit(maxConcurrentReviews)
+	for i := range clusters.Items {
+		group.Go(func() (err error) {
+			results[i], err = u.resolveCluster(ctx, &clusters.Items[i])
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	var targets []explorer.Place
+	for _, target := range results {
+		if target != nil {
+			targets = append(targets, *target)
+		}
+	}
+	return targets, nil
+}
+
+// ResolveTarget implements explorer.User. It authorizes first, so that a user without read permission cannot learn
+// whether the cluster exists.
+func (u kubeUser) ResolveTarget(ctx context.Context, target string, permission explorer.Permission) (explorer.Place, error) {
+	namespace, name, _ := strings.Cut(target, ".")
+	cluster := &v1alpha1.EtcdCluster{}
+	cluster.Namespace, cluster.Name = namespace, name
+	for _, required := range []explorer.Permission{explorer.PermissionRead, permission} {
+		allowed, err := u.hasPermission(ctx, cluster, required)
+		if err != nil {
+			return explorer.Place{}, err
+		}
+		if !allowed {
+			return explorer.Place{}, explorer.Refuse(explorer.Denied, "%s", deniedMessage(cluster, required))
+		}
+	}
+	if err := u.kubeClient.Get(ctx, client.ObjectKeyFromObject(cluster), cluster); err != nil {
+		return explorer.Place{}, explorer.Refuse(explorer.CodeNotFound, "There is no EtcdCluster %s in %s.", name, namespace)
+	}
+	resolved, err := u.resolveCluster(ctx, cluster)
+	if err != nil {
+		return explorer.Place{}, err
+	}
+	if resolved == nil {
+		return explorer.Place{}, explorer.Refuse(explorer.CodeNotFound,
+			"The explorer may not read the Secret %s in %s. A RoleBinding has to allow it.", access.SecretName(cluster), namespace)
+	}
+	return *resolved, nil
+}
+
+// resolveCluster returns the target for cluster with the user's permissions. It returns nil if the user or the pod
+// lacks read access.
+func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*explorer.Place, error) {
+	allowed := map[explorer.Permission]bool{}
+	for _, permission := range []explorer.Permission{explorer.PermissionRead, explorer.PermissionUpdate, explorer.PermissionReveal} {
+		var err error
+		if allowed[permission], err = u.hasPermission(ctx, cluster, permission); err != nil {
+			return nil, err
+		}
+		if !allowed[explorer.PermissionRead] {
+			return nil, nil
+		}
+	}
+	if podAllowed, err := u.canReadClientSecret(ctx, cluster); err != nil || !podAllowed {
+		return nil, err
+	}
+	target := &explorer.Place{Connect: u.newConnectFunc(cluster), ConfigKey: configKey(cluster), Target: explorer.Target{
+		ID: cluster.Namespace + "." + cluster.Name, Title: cluster.Name + " (" + cluster.Namespace + ")", Reveals: allowed[explorer.PermissionReveal],
+	}}
+	if !allowed[explorer.PermissionUpdate] {
+		target.ReadOnly = deniedMessage(cluster, explorer.PermissionUpdate)
+	}
+	return target, nil
+}

@@ -1,0 +1,64 @@
+//go:build page
+
+package page
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
+
+	"github.com/quorate/quorate/test/chromium"
+)
+
+// browser adds accessibility and layout checks to a Tab.
+type browser struct{ *chromium.Tab }
+
+// axePath is the path of the accessibility checker axe-core, a development dependency of the page.
+var axePath = filepath.Join("..", "..", "internal", "explorer", "page", "node_modules", "axe-core", "axe.min.js")
+
+const axeViolationsJS = `axe.run(document, {resultTypes: ['violations']}).then(r => r.violations.flatMap(v =>
+	v.nodes.map(n => v.id + ': ' + n.html.slice(0, 200) + ' ' + n.failureSummary.replace(/\s+/g, ' '))))`
+
+// editorsAlignedJS is true once all visible editors have wrapped their lines again after a resize.
+const editorsAlignedJS = `[...document.querySelectorAll('.cm-editor')].every(e => {
+	const end = selector => [...e.querySelectorAll(selector)].at(-1).getBoundingClientRect().bottom
+	return e.getBoundingClientRect().top > innerHeight || Math.abs(end('.cm-lineNumbers .cm-gutterElement') - end('.cm-line')) < 3
+})`
+
+// checkScreen checks the layout and takes screenshots in both themes and at phone width. It checks accessibility in
+// both themes.
+func (b *browser) checkScreen(name string) {
+	b.Helper()
+	if !chromium.Ask[bool](b.Tab, "'axe' in window") {
+		script, err := os.ReadFile(axePath)
+		if err != nil {
+			b.Fatal(err)
+		}
+		b.Do(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
+			_, err := chromedp.Call(ctx, runtime.Evaluate, runtime.EvaluateParams{Expression: string(script)})
+			return err
+		}))
+	}
+	for _, display := range []struct {
+		name, theme string
+		width       int64
+	}{{"-narrow", "light", 360}, {"-dark", "dark", viewportWidth}, {"", "light", viewportWidth}} {
+		b.EmulateDisplay(display.theme, display.width, viewportHeight)
+		b.Until("each line has its number beside it", editorsAlignedJS)
+		if display.width == viewportWidth { // The phone layout only rearranges the same elements.
+			for _, violation := range chromium.Ask[[]string](b.Tab, axeViolationsJS) {
+				b.Errorf("%s%s: %s", name, display.name, violation)
+			}
+		}
+		if chromium.Ask[bool](b.Tab, `[...document.querySelectorAll('.top nav a + a')].some(e => e.clientWidth < e.scrollWidth)`) {
+			b.Errorf("%s%s has a link at its top that cannot be read", name, display.name)
+		}
+		if chromium.Ask[bool](b.Tab, `innerWidth < document.documentElement.scrollWidth`) {
+			b.Errorf("%s%s is wider than the window", name, display.name)
+		}
+		b.SaveScreenshot(name + display.name)
+	}
+}
