@@ -41,11 +41,13 @@ page := internal/explorer/page
 page_modules := $(page)/node_modules/.package-lock.json
 
 .PHONY: page
-page: page-types ## Bundle the explorer's page anew from internal/explorer/page/src
+page: page-types ## Format and bundle the explorer's page in internal/explorer/page/src
+	@cd $(page) && node_modules/.bin/biome check --write
 	@GOWORK=off go -C hack/tools/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/$(page)/dist"
 
 .PHONY: page-check
 page-check: page-types
+	@cd $(page) && node_modules/.bin/biome check || { echo "fix the errors above; make page fixes the formatting" >&2; exit 1; }
 	@rm -rf dist/page
 	@GOWORK=off go -C hack/tools/page run . "$(CURDIR)/$(page)/src" "$(CURDIR)/dist/page"
 	@diff -rq $(page)/dist dist/page >&2 || { echo "the explorer's page is not the one of its sources; run: make page" >&2; exit 1; }

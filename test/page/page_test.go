@@ -428,7 +428,7 @@ func testFailover(f *fixture, b *browser) {
 	b.Sees("Answered by")
 	for _, m := range f.members {
 		address := strings.TrimPrefix(m.Client, "http://")
-		if chromium.Ask[bool](b.Tab, `document.querySelector('.answering').innerText.includes('`+address+`')`) {
+		if chromium.Ask[bool](b.Tab, `document.querySelector('.active-member').innerText.includes('`+address+`')`) {
 			m.Close()
 			b.At("demo?key=shop/logo")
 			b.Sees("89 50 4e 47", address+" does not answer")

@@ -1,45 +1,67 @@
-// A folder: what can be done there, and what happens below it.
-import {changes, again, state} from './live';
-import type {Target} from './api';
-import {show} from './keys';
-import {Path} from './parts';
-import {go, href, type Place} from './place';
+// The screen of a folder: its actions and the live changes to its keys.
 
-export function Folder({target, place}: {target: Target; place: Place}) {
-  const folder = place.folder ?? '';
-  return <section class="pane" aria-label="Folder">
-    <header>
-      <Path place={place} path={folder}/>
-      <div class="buttons">
-        {!target.readOnly && <a class="button" href={href({target: place.target, screen: 'new', folder})}>New key</a>}
-        {folder && <button onClick={() => searchBelow(place)}>Search below</button>}
-      </div>
-    </header>
-    {target.readOnly && <p class="note">{target.readOnly}</p>}
-    <Changes place={place} folder={folder}/>
-  </section>;
+import type { Target } from './api';
+import { Breadcrumbs } from './components';
+import { formatKey } from './keys';
+import { href, navigate, type Route } from './route';
+import { recentChanges, restartWatch, watchState } from './watch';
+
+export function FolderScreen({ target, route }: { target: Target; route: Route }) {
+  const folder = route.folder ?? '';
+  return (
+    <section class="pane" aria-label="Folder">
+      <header>
+        <Breadcrumbs route={route} path={folder} />
+        <div class="buttons">
+          {!target.readOnly && (
+            <a class="button" href={href({ target: route.target, screen: 'new', folder })}>
+              New key
+            </a>
+          )}
+          {folder && <button onClick={() => searchBelow(route)}>Search below</button>}
+        </div>
+      </header>
+      {target.readOnly && <p class="note">{target.readOnly}</p>}
+      <ChangeList route={route} folder={folder} />
+    </section>
+  );
 }
 
-function searchBelow(place: Place) {
-  go({...place, below: place.folder});
+function searchBelow(route: Route) {
+  navigate({ ...route, below: route.folder });
   document.getElementById('find')?.focus();
 }
 
-const states = {connecting: 'Connecting…', live: 'Live', paused: 'Paused', stopped: 'Not live'};
+const watchStateLabels = { connecting: 'Connecting…', live: 'Live', paused: 'Paused', stopped: 'Not live' };
 
-function Changes({place, folder}: {place: Place; folder: string}) {
-  return <section class="changes" aria-labelledby="changes">
-    <div class="bar">
-      <h2 id="changes">Changes</h2>
-      <span class={`live ${state.value}`} role="status">{states[state.value]}</span>
-      {state.value === 'stopped' && <button onClick={again}>Connect again</button>}
-    </div>
-    {!changes.value.length && <p class="state">Writes and deletions below {folder ? <code>{show(folder)}</code> : 'any folder'} appear here as they happen.</p>}
-    <ol aria-label="Changes, the newest first">{changes.value.map(({key, verb, deleted, modified, time, more}) => <li key={`${modified} ${key}`}>
-      <time>{time.toLocaleTimeString('en-GB')}</time>
-      <span class={`verb ${verb}`}>{verb}</span>
-      <a href={href({target: place.target, key, revision: deleted ? modified - 1 : undefined})}><bdi>{show(key.slice(folder.length))}</bdi></a>
-      {more > 0 && <small>and {more} more</small>}
-    </li>)}</ol>
-  </section>;
+function ChangeList({ route, folder }: { route: Route; folder: string }) {
+  return (
+    <section class="changes" aria-labelledby="changes">
+      <div class="bar">
+        <h2 id="changes">Changes</h2>
+        <span class={`live ${watchState.value}`} role="status">
+          {watchStateLabels[watchState.value]}
+        </span>
+        {watchState.value === 'stopped' && <button onClick={restartWatch}>Connect again</button>}
+      </div>
+      {!recentChanges.value.length && (
+        <p class="state">
+          Writes and deletions below {folder ? <code>{formatKey(folder)}</code> : 'any folder'} appear here as they
+          happen.
+        </p>
+      )}
+      <ol aria-label="Changes, the newest first">
+        {recentChanges.value.map(({ key, verb, deleted, modified, time, more }) => (
+          <li key={`${modified} ${key}`}>
+            <time>{time.toLocaleTimeString('en-GB')}</time>
+            <span class={`verb ${verb}`}>{verb}</span>
+            <a href={href({ target: route.target, key, revision: deleted ? modified - 1 : undefined })}>
+              <bdi>{formatKey(key.slice(folder.length))}</bdi>
+            </a>
+            {more > 0 && <small>and {more} more</small>}
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
 }

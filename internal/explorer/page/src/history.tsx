@@ -1,46 +1,108 @@
-// The values that a key had, and what each write changed.
-import {useAnswer} from './ask';
-import {historyOf, type Value} from './api';
-import {Difference} from './code';
-import {Loading, Problem, size} from './parts';
-import {go, href} from './place';
-import {languageOf, readable} from './text';
-import {bringBack, type OfKey} from './value';
+// The History tab: the past values of a key, and the diff of each write.
 
-export function HistoryOf({target, place, keyName, value, reveal}: OfKey) {
-  const {answer, failure, again} = useAnswer(signal =>
-    historyOf(place.target, keyName, value.until, reveal, signal), [place.target, keyName, value.until, reveal, value.modified]);
-  if (failure) return <Problem failure={failure}><button onClick={again}>Try again</button></Problem>;
-  if (!answer) return <Loading what="the history"/>;
+import { fetchHistory, type Target, type Value } from './api';
+import { ErrorPanel, formatSize, Loading } from './components';
+import { DiffViewer } from './editor';
+import type { Key } from './keys';
+import { useRequest } from './request';
+import { startRestore } from './restore';
+import { href, navigate, type Route } from './route';
+import { detectLanguage, displayText } from './text';
 
-  const {values, compacted, more} = answer;
-  const chosen = values.find(({modified}) => modified === place.revision) ?? values[0];
-  const older = values.filter(({modified}) => modified < chosen.modified);
-  const before = older.find(({modified}) => modified === place.before) ?? older.at(0);
-  const to = (revision: number, before?: number) => ({target: place.target, key: keyName, tab: 'history' as const, revision, before});
-  return <section class="history" aria-label="History">
-    <div class="revisions">
-      <ol aria-label="Revisions, the newest first">{values.map((old, i) => <li key={old.modified}>
-        <a href={href(to(old.modified))} aria-current={old === chosen ? 'true' : undefined}>
-          <strong>{old.modified}</strong> <span>{i === 0 ? value.until ? 'deleted since' : 'current' : old.writes === 1 ? 'created' : `write ${old.writes}`}</span>
-          {' '}<small>{size(old.size)}</small></a>
-      </li>)}</ol>
-      <p class="state">{compacted ? 'etcd has compacted earlier revisions.' : more ? 'Older ones are not shown.' : 'This is the full history since the key was created.'}</p>
-    </div>
-    <div class="compared">
-      <div class="bar">
-        {before ? <label>Revision {chosen.modified}, compared with <select value={before.modified}
-          onChange={event => go(to(chosen.modified, Number(event.currentTarget.value)))}>
-          {older.map(({modified}) => <option key={modified} value={modified}>{modified}</option>)}</select></label>
-          : <p>Revision {chosen.modified}{compacted || more ? ': the previous revision is not available to compare.' : ' created the key.'}</p>}
-        {canReturn(target.readOnly, chosen, values[0], !!value.until) &&
-          <button onClick={() => void bringBack(place.target, keyName, chosen)}>Bring {chosen.modified} back…</button>}
+type HistoryTabProps = { target: Target; route: Route; keyName: Key; value: Value; reveal: boolean };
+
+export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTabProps) {
+  const { result, failure, reload } = useRequest(
+    (signal) => fetchHistory(route.target, keyName, value.lastRevision, reveal, signal),
+    [route.target, keyName, value.lastRevision, reveal, value.modified],
+  );
+  if (failure)
+    return (
+      <ErrorPanel failure={failure}>
+        <button onClick={reload}>Try again</button>
+      </ErrorPanel>
+    );
+  if (!result) return <Loading subject="the history" />;
+
+  const { values, compacted, more } = result;
+  const selected = values.find(({ modified }) => modified === route.revision) ?? values[0];
+  const olderValues = values.filter(({ modified }) => modified < selected.modified);
+  const baseline = olderValues.find(({ modified }) => modified === route.before) ?? olderValues.at(0);
+  const revisionRoute = (revision: number, before?: number) => ({
+    target: route.target,
+    key: keyName,
+    tab: 'history' as const,
+    revision,
+    before,
+  });
+  return (
+    <section class="history" aria-label="History">
+      <div class="revisions">
+        <ol aria-label="Revisions, the newest first">
+          {values.map((version, i) => (
+            <li key={version.modified}>
+              <a href={href(revisionRoute(version.modified))} aria-current={version === selected ? 'true' : undefined}>
+                <strong>{version.modified}</strong>{' '}
+                <span>
+                  {i === 0
+                    ? value.lastRevision
+                      ? 'deleted since'
+                      : 'current'
+                    : version.writes === 1
+                      ? 'created'
+                      : `write ${version.writes}`}
+                </span>{' '}
+                <small>{formatSize(version.size)}</small>
+              </a>
+            </li>
+          ))}
+        </ol>
+        <p class="state">
+          {compacted
+            ? 'etcd has compacted earlier revisions.'
+            : more
+              ? 'Older ones are not shown.'
+              : 'This is the full history since the key was created.'}
+        </p>
       </div>
-      <Difference before={before ? readable(before) : compacted || more ? readable(chosen) : ''} after={readable(chosen)}
-        label={`What revision ${chosen.modified} changed`} language={languageOf(chosen)}/>
-    </div>
-  </section>;
+      <div class="compared">
+        <div class="bar">
+          {baseline ? (
+            <label>
+              Revision {selected.modified}, compared with{' '}
+              <select
+                value={baseline.modified}
+                onChange={(event) => navigate(revisionRoute(selected.modified, Number(event.currentTarget.value)))}
+              >
+                {olderValues.map(({ modified }) => (
+                  <option key={modified} value={modified}>
+                    {modified}
+                  </option>
+                ))}
+              </select>
+            </label>
+          ) : (
+            <p>
+              Revision {selected.modified}
+              {compacted || more ? ': the previous revision is not available to compare.' : ' created the key.'}
+            </p>
+          )}
+          {canRestore(target.readOnly, selected, values[0], !!value.lastRevision) && (
+            <button onClick={() => void startRestore(route.target, keyName, selected)}>
+              Bring {selected.modified} back…
+            </button>
+          )}
+        </div>
+        <DiffViewer
+          before={baseline ? displayText(baseline) : compacted || more ? displayText(selected) : ''}
+          after={displayText(selected)}
+          label={`What revision ${selected.modified} changed`}
+          language={detectLanguage(selected)}
+        />
+      </div>
+    </section>
+  );
 }
 
-const canReturn = (readOnly: string | undefined, old: Value, last: Value, isDeleted: boolean) =>
-  !readOnly && !last.refusal && (isDeleted || old !== last) && old.bytes !== undefined;
+const canRestore = (readOnly: string | undefined, version: Value, latest: Value, isDeleted: boolean) =>
+  !readOnly && !latest.refusal && (isDeleted || version !== latest) && version.bytes !== undefined;

@@ -1,92 +1,151 @@
-import {render} from 'preact';
-import {useEffect} from 'preact/hooks';
-import {said, useAnswer} from './ask';
-import {get, type Target, type TargetList} from './api';
-import {Find, Results} from './find';
-import {Folder} from './folder';
-import {Leases} from './leases';
-import {answering, memberName, start} from './live';
-import {NewKey} from './new';
-import {show} from './keys';
-import {Loading, Problem} from './parts';
-import {go, href, place, type Place} from './place';
-import {Targets} from './targets';
-import {ThemeSwitch} from './theme';
-import {treeOf} from './tree';
-import {TreeView} from './treeview';
-import {KeyScreen} from './value';
+import { render } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { getJson, type Target, type TargetList } from './api';
+import { ErrorPanel, Loading } from './components';
+import { FolderScreen } from './folder';
+import { formatKey } from './keys';
+import { LeasesScreen } from './leases';
+import { NewKeyScreen } from './newkey';
+import { notification } from './notification';
+import { useRequest } from './request';
+import { currentRoute, href, navigate, type Route } from './route';
+import { SearchBox, SearchResults } from './search';
+import { TargetsScreen } from './targets';
+import { ThemeSwitch } from './theme';
+import { getTree } from './tree';
+import { TreeView } from './treeview';
+import { KeyScreen } from './value';
+import { activeMember, memberName, startWatching } from './watch';
 
 function App() {
-  const here = place.value;
-  const {answer, failure, again} = useAnswer(signal => get<TargetList>('targets', {}, signal), []);
-  const target = answer?.targets.find(({id}) => id === here.target);
+  const route = currentRoute.value;
+  const { result, failure, reload } = useRequest((signal) => getJson<TargetList>('targets', {}, signal), []);
+  const target = result?.targets.find(({ id }) => id === route.target);
   useEffect(() => {
-    const only = answer?.targets.length === 1 ? answer.targets[0] : undefined;
-    if (only && !location.hash) go({target: only.id, folder: only.start ?? ''}, 'replace');
-  }, [answer]);
-  useEffect(() => { document.title = [show(here.key ?? here.folder ?? ''), target?.title, 'Quorate explorer'].filter(Boolean).join(' – '); }, [target, here]);
-  // What had the focus may be gone with the place before.
+    const onlyTarget = result?.targets.length === 1 ? result.targets[0] : undefined;
+    if (onlyTarget && !location.hash) navigate({ target: onlyTarget.id, folder: onlyTarget.start ?? '' }, 'replace');
+  }, [result]);
+  useEffect(() => {
+    document.title = [formatKey(route.key ?? route.folder ?? ''), target?.title, 'Quorate explorer']
+      .filter(Boolean)
+      .join(' – ');
+  }, [target, route]);
+  // Restore the focus if the navigation removed the focused element.
   useEffect(() => {
     if (document.activeElement !== document.body) return;
-    for (const next of document.querySelectorAll<HTMLElement>('#tree, main h1')) {
-      next.focus({preventScroll: true});
-      if (document.activeElement === next) return;
+    for (const candidate of document.querySelectorAll<HTMLElement>('#tree, main h1')) {
+      candidate.focus({ preventScroll: true });
+      if (document.activeElement === candidate) return;
     }
-  }, [here, answer]);
-  return <>
-    <header class="top">
-      <a class="brand" href={href({target: ''})}>Quorate <span>explorer</span></a>
-      {target && <nav aria-label="Cluster">
-        <a href={href({target: target.id, folder: target.start ?? ''})} aria-current={here.screen !== 'leases' ? 'page' : undefined}>{target.title}</a>
-        <a href={href({target: target.id, screen: 'leases'})} aria-current={here.screen === 'leases' ? 'page' : undefined}>Leases</a>
-      </nav>}
-      <ThemeSwitch/>
-    </header>
-    <main>
-      {failure ? <Problem failure={failure}><button onClick={again}>Try again</button></Problem>
-        : !answer ? <Loading what="the clusters"/>
-        : !here.target ? <Targets targets={answer.targets} user={answer.user}/>
-        : !target ? <p class="state">There is no cluster {here.target} here. <a href={href({target: ''})}>Show all</a></p>
-        : here.screen === 'leases' ? <Leases target={target.id}/>
-        : <Keys target={target} here={here}/>}
-    </main>
-    <p class={said.value ? 'said' : 'hidden'} role="status">{said.value}</p>
-  </>;
+  }, [route, result]);
+  return (
+    <>
+      <header class="top">
+        <a class="brand" href={href({ target: '' })}>
+          Quorate <span>explorer</span>
+        </a>
+        {target && (
+          <nav aria-label="Cluster">
+            <a
+              href={href({ target: target.id, folder: target.start ?? '' })}
+              aria-current={route.screen !== 'leases' ? 'page' : undefined}
+            >
+              {target.title}
+            </a>
+            <a
+              href={href({ target: target.id, screen: 'leases' })}
+              aria-current={route.screen === 'leases' ? 'page' : undefined}
+            >
+              Leases
+            </a>
+          </nav>
+        )}
+        <ThemeSwitch />
+      </header>
+      <main>
+        {failure ? (
+          <ErrorPanel failure={failure}>
+            <button onClick={reload}>Try again</button>
+          </ErrorPanel>
+        ) : !result ? (
+          <Loading subject="the clusters" />
+        ) : !route.target ? (
+          <TargetsScreen targets={result.targets} user={result.user} />
+        ) : !target ? (
+          <p class="state">
+            There is no cluster {route.target} here. <a href={href({ target: '' })}>Show all</a>
+          </p>
+        ) : route.screen === 'leases' ? (
+          <LeasesScreen target={target.id} />
+        ) : (
+          <KeyBrowser target={target} route={route} />
+        )}
+      </main>
+      <p class={notification.value ? 'notification' : 'hidden'} role="status">
+        {notification.value}
+      </p>
+    </>
+  );
 }
 
-function Keys({target, here}: {target: Target; here: Place}) {
-  const isFolder = here.key === undefined && here.screen !== 'new';
-  return <div class={isFolder ? 'keys at-folder' : 'keys at-key'}>
-    <div class="side">
-      <Find place={here}/>
-      {here.search ? <Results place={here} text={here.search}/> : <TreeView tree={treeOf(target.id)} place={here}/>}
-      <AnsweredBy/>
+function KeyBrowser({ target, route }: { target: Target; route: Route }) {
+  const isFolder = route.key === undefined && route.screen !== 'new';
+  return (
+    <div class={isFolder ? 'keys at-folder' : 'keys at-key'}>
+      <div class="side">
+        <SearchBox route={route} />
+        {route.search ? (
+          <SearchResults route={route} text={route.search} />
+        ) : (
+          <TreeView tree={getTree(target.id)} route={route} />
+        )}
+        <ActiveMemberStatus />
+      </div>
+      {route.screen === 'new' ? (
+        <NewKeyScreen key={route.key} route={route} />
+      ) : route.key !== undefined ? (
+        <KeyScreen key={route.key} target={target} route={route} keyName={route.key} />
+      ) : (
+        <FolderScreen target={target} route={route} />
+      )}
     </div>
-    {here.screen === 'new' ? <NewKey key={here.key} place={here}/>
-      : here.key !== undefined ? <KeyScreen key={here.key} target={target} place={here} keyName={here.key}/>
-      : <Folder target={target} place={here}/>}
-  </div>;
+  );
 }
 
-function AnsweredBy() {
-  if (!answering.value) return null;
-  const {member, away} = answering.value;
-  return <p class="answering">Answered by <span title={member}>{memberName(member)}</span>
-    {away && <span class="bad" title={away}>{memberName(away)} does not answer</span>}</p>;
+function ActiveMemberStatus() {
+  if (!activeMember.value) return null;
+  const { member, away: unavailable } = activeMember.value;
+  return (
+    <p class="active-member">
+      Answered by <span title={member}>{memberName(member)}</span>
+      {unavailable && (
+        <span class="bad" title={unavailable}>
+          {memberName(unavailable)} does not answer
+        </span>
+      )}
+    </p>
+  );
 }
 
-// From anywhere, / goes to the box that finds keys, and Escape back to the tree.
-addEventListener('keydown', event => {
-  const from = event.target as HTMLElement, isText = from.matches('input, select, textarea, [contenteditable=true]');
-  if (event.key === '/' && !isText && !event.ctrlKey && !event.metaKey && !event.altKey) {
+// Global shortcuts: "/" focuses the search box, and Escape focuses the tree.
+addEventListener('keydown', (event) => {
+  const element = event.target as HTMLElement;
+  const isTextInput = element.matches('input, select, textarea, [contenteditable=true]');
+  if (event.key === '/' && !isTextInput && !event.ctrlKey && !event.metaKey && !event.altKey) {
     event.preventDefault();
     document.querySelector<HTMLInputElement>('#find')?.select();
   }
-  if (event.key !== 'Escape' || event.defaultPrevented || document.querySelector('dialog') || from.matches('[contenteditable=true]')) return;
-  const {search, below, ...rest} = place.value;
-  if (search || below) go(rest);
+  if (
+    event.key !== 'Escape' ||
+    event.defaultPrevented ||
+    document.querySelector('dialog') ||
+    element.matches('[contenteditable=true]')
+  )
+    return;
+  const { search, below, ...rest } = currentRoute.value;
+  if (search || below) navigate(rest);
   requestAnimationFrame(() => document.getElementById('tree')?.focus());
 });
 
-start();
-render(<App/>, document.body);
+startWatching();
+render(<App />, document.body);

@@ -1,50 +1,112 @@
-// Every change is seen as a diff before it is made.
-import {useEffect, useRef, useState} from 'preact/hooks';
-import {say, useAnswer} from './ask';
-import {asFailure, at, type Changed, type Edit, type Failure, type Preview, send, type Value} from './api';
-import {Difference} from './code';
-import {fromBase64, toBase64, type Key} from './keys';
-import {Loading, Problem} from './parts';
-import {dump, languageOf} from './text';
-import type {Draft} from './drafts';
+// The review step, which shows an edit as a diff before it is saved.
 
-export type Change = {target: string; key: Key; draft: Draft; lease?: string; seconds?: number};
+import { useEffect, useRef, useState } from 'preact/hooks';
+import {
+  type ApiError,
+  type Edit,
+  type Preview,
+  sendJson,
+  targetPath,
+  toApiError,
+  type Value,
+  type WriteResult,
+} from './api';
+import { ErrorPanel, Loading } from './components';
+import type { Draft } from './drafts';
+import { DiffViewer } from './editor';
+import { fromBase64, type Key, toBase64 } from './keys';
+import { notify } from './notification';
+import { useRequest } from './request';
+import { detectLanguage, hexDump } from './text';
 
-const editOf = ({key, draft, lease, seconds}: Change): Edit =>
-  ({key: toBase64(key), modified: draft.read?.modified, ...(draft.bytes ? {bytes: draft.bytes} : {text: draft.text}), lease, seconds});
+export type PendingEdit = { target: string; key: Key; draft: Draft; lease?: string; seconds?: number };
 
-export function Review({change, back, saved, conflict}: {
-  change: Change; back: () => void; saved: () => void; conflict: (present?: Value) => void;
+const toEditRequest = ({ key, draft, lease, seconds }: PendingEdit): Edit => ({
+  key: toBase64(key),
+  modified: draft.original?.modified,
+  ...(draft.bytes ? { bytes: draft.bytes } : { text: draft.text }),
+  lease,
+  seconds,
+});
+
+export function Review({
+  change,
+  onBack,
+  onSaved,
+  onConflict,
+}: {
+  change: PendingEdit;
+  onBack: () => void;
+  onSaved: () => void;
+  onConflict: (present?: Value) => void;
 }) {
-  const {draft, target} = change;
-  const {answer, failure} = useAnswer(() => send<Preview>('POST', at(target, 'preview'), editOf(change)), [change]);
-  const [refused, refuse] = useState<Failure>(), [isSaving, busy] = useState(false);
-  const problem = refused ?? failure, first = useRef<HTMLButtonElement>(null);
-  useEffect(() => first.current?.focus(), [answer]);
-  useEffect(() => { if (problem?.code === 'conflict') conflict(problem.present); }, [problem]);
-  if (problem) return <Problem failure={problem}><button onClick={back}>Back to the text</button></Problem>;
-  if (!answer) return <Loading what="what would change"/>;
+  const { draft, target } = change;
+  const { result: preview, failure } = useRequest(
+    () => sendJson<Preview>('POST', targetPath(target, 'preview'), toEditRequest(change)),
+    [change],
+  );
+  const [saveError, setSaveError] = useState<ApiError>();
+  const [isSaving, setSaving] = useState(false);
+  const problem = saveError ?? failure;
+  const saveButton = useRef<HTMLButtonElement>(null);
+  useEffect(() => saveButton.current?.focus(), [preview]);
+  useEffect(() => {
+    if (problem?.code === 'conflict') onConflict(problem.present);
+  }, [problem]);
+  if (problem)
+    return (
+      <ErrorPanel failure={problem}>
+        <button onClick={onBack}>Back to the text</button>
+      </ErrorPanel>
+    );
+  if (!preview) return <Loading subject="what would change" />;
 
-  const [before, after] = answer.before || answer.after ? [answer.before, answer.after]
-    : [draft.read?.bytes, draft.bytes].map(bytes => bytes ? dump(fromBase64(bytes)) : '');
-  const isSame = !!draft.read && before === after;
+  const [before, after] =
+    preview.before || preview.after
+      ? [preview.before, preview.after]
+      : [draft.original?.bytes, draft.bytes].map((bytes) => (bytes ? hexDump(fromBase64(bytes)) : ''));
+  const isUnchanged = !!draft.original && before === after;
   const save = async () => {
-    busy(true);
+    setSaving(true);
     try {
-      const {revision} = await send<Changed>(draft.read ? 'PUT' : 'POST', at(target, 'value'), editOf(change));
-      say(`Saved as revision ${revision}.`);
-      saved();
+      const { revision } = await sendJson<WriteResult>(
+        draft.original ? 'PUT' : 'POST',
+        targetPath(target, 'value'),
+        toEditRequest(change),
+      );
+      notify(`Saved as revision ${revision}.`);
+      onSaved();
     } catch (reason) {
-      refuse(asFailure(reason));
+      setSaveError(toApiError(reason));
     }
   };
-  return <section class="review" aria-label="Review">
-    <div class="bar">
-      <p>{isSame ? 'Nothing would change.' : draft.read ? <>This changes revision {draft.read.modified}.</> : 'This key will be created.'}</p>
-      <span class="buttons"><button onClick={back}>Back to the text</button>
-        {!isSame && <button class="main" disabled={isSaving} onClick={() => void save()} ref={first}>
-          {draft.read ? 'Save' : 'Create'}</button>}</span>
-    </div>
-    <Difference before={before} after={after} label="What would change" language={draft.read ? languageOf(draft.read) : 'plain'}/>
-  </section>;
+  return (
+    <section class="review" aria-label="Review">
+      <div class="bar">
+        <p>
+          {isUnchanged ? (
+            'Nothing would change.'
+          ) : draft.original ? (
+            <>This changes revision {draft.original.modified}.</>
+          ) : (
+            'This key will be created.'
+          )}
+        </p>
+        <span class="buttons">
+          <button onClick={onBack}>Back to the text</button>
+          {!isUnchanged && (
+            <button class="main" disabled={isSaving} onClick={() => void save()} ref={saveButton}>
+              {draft.original ? 'Save' : 'Create'}
+            </button>
+          )}
+        </span>
+      </div>
+      <DiffViewer
+        before={before}
+        after={after}
+        label="What would change"
+        language={draft.original ? detectLanguage(draft.original) : 'plain'}
+      />
+    </section>
+  );
 }

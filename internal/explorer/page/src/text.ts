@@ -1,41 +1,55 @@
-// Values as texts: bytes for people, and two edits of the same text made one.
-import {diff} from '@codemirror/merge';
-import type {Value} from './api';
-import type {Language} from './code';
-import {fromBase64} from './keys';
+// Text forms of values, and the three-way merge of concurrent edits.
 
-export const languageOf = (value: Pick<Value, 'format' | 'kind'>): Language =>
+import { diff } from '@codemirror/merge';
+import type { Value } from './api';
+import type { Language } from './editor';
+import { fromBase64 } from './keys';
+
+export const detectLanguage = (value: Pick<Value, 'format' | 'kind'>): Language =>
   value.kind && value.format !== 'encrypted' ? 'yaml' : value.format === 'json' ? 'json' : 'plain';
 
-// dump writes bytes as `hexdump -C` does, in half as many columns where there is little room.
-export function dump(bytes: string) {
-  const columns = innerWidth < 700 ? 8 : 16, lines: string[] = [];
-  for (let at = 0; at < bytes.length; at += columns) {
-    const part = bytes.slice(at, at + columns), codes = Array.from(part, byte => byte.charCodeAt(0).toString(16).padStart(2, '0'));
-    lines.push(`${at.toString(16).padStart(columns / 2, '0')}  ${codes.join(' ').padEnd(columns * 3)} ${part.replace(/[^ -~]/g, '.')}`);
+// hexDump formats bytes like `hexdump -C`, with half as many columns in a narrow window.
+export function hexDump(bytes: string) {
+  const columns = innerWidth < 700 ? 8 : 16;
+  const lines: string[] = [];
+  for (let offset = 0; offset < bytes.length; offset += columns) {
+    const chunk = bytes.slice(offset, offset + columns);
+    const codes = Array.from(chunk, (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0'));
+    lines.push(
+      `${offset.toString(16).padStart(columns / 2, '0')}  ${codes.join(' ').padEnd(columns * 3)} ${chunk.replace(/[^ -~]/g, '.')}`,
+    );
   }
   return lines.join('\n');
 }
 
-// readable is what a value is compared by.
-export const readable = (value: Value) => value.text ?? (value.bytes ? dump(fromBase64(value.bytes)) : '');
+// displayText returns the text that represents a value in a diff.
+export const displayText = (value: Value) => value.text ?? (value.bytes ? hexDump(fromBase64(value.bytes)) : '');
 
-type Lines = {from: number; to: number; lines: string[]};
+type Hunk = { from: number; to: number; lines: string[] };
 
-// combine makes both changes to a text, or gives nothing where they touch each other.
-export function combine(read: string, theirs: string, mine: string): string | undefined {
-  const known = new Map<string, string>();
+// mergeThreeWay applies both edits to base. It returns undefined if they change the same or adjacent lines.
+export function mergeThreeWay(base: string, remote: string, local: string): string | undefined {
+  const lineCodes = new Map<string, string>();
   // Each line becomes one character, so that whole lines are compared.
-  const short = (text: string) => text.split('\n').map(line => {
-    if (!known.has(line)) known.set(line, String.fromCharCode(known.size + 1));
-    return known.get(line)!;
-  }).join('');
-  const changes = (to: string): Lines[] => diff(short(read), short(to)).map(({fromA, toA, fromB, toB}) =>
-    ({from: fromA, to: toA, lines: to.split('\n').slice(fromB, toB)}));
-  const [others, own] = [changes(theirs), changes(mine)];
-  const touch = others.some(a => own.some(b => a.from <= b.to && b.from <= a.to));
-  if (touch || known.size > 0xd000) return undefined;
-  const lines = read.split('\n');
-  for (const {from, to, lines: by} of [...others, ...own].sort((a, b) => b.from - a.from)) lines.splice(from, to - from, ...by);
+  const encodeLines = (text: string) =>
+    text
+      .split('\n')
+      .map((line) => {
+        if (!lineCodes.has(line)) lineCodes.set(line, String.fromCharCode(lineCodes.size + 1));
+        return lineCodes.get(line)!;
+      })
+      .join('');
+  const diffHunks = (text: string): Hunk[] =>
+    diff(encodeLines(base), encodeLines(text)).map(({ fromA, toA, fromB, toB }) => ({
+      from: fromA,
+      to: toA,
+      lines: text.split('\n').slice(fromB, toB),
+    }));
+  const [remoteHunks, localHunks] = [diffHunks(remote), diffHunks(local)];
+  const hasConflict = remoteHunks.some((a) => localHunks.some((b) => a.from <= b.to && b.from <= a.to));
+  if (hasConflict || lineCodes.size > 0xd000) return undefined;
+  const lines = base.split('\n');
+  for (const { from, to, lines: replacement } of [...remoteHunks, ...localHunks].sort((a, b) => b.from - a.from))
+    lines.splice(from, to - from, ...replacement);
   return lines.join('\n');
 }

@@ -1,131 +1,271 @@
-// A key: its value, and what can be done with it.
-import {useEffect, useRef, useState} from 'preact/hooks';
-import {say, useAnswer} from './ask';
-import {address, asFailure, at, type Failure, lastOf, type Target, type Value, valueOf} from './api';
-import {Text} from './code';
-import {draftOf, keep} from './drafts';
-import {EditValue} from './edit';
-import {HistoryOf} from './history';
-import {folderOf, fromBase64, type Key, show, toBase64} from './keys';
-import {afterMany, begun, changes} from './live';
-import {type Move, MoveDialog} from './move';
-import {Copy, count, Loading, Path, Problem, size} from './parts';
-import {go, href, type Place} from './place';
-import {dump, languageOf} from './text';
+// The screen of a key: its value, tabs and actions.
 
-export type OfKey = {target: Target; place: Place; keyName: Key; value: Value; reveal: boolean};
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { type ApiError, apiUrl, fetchLatestValue, fetchValue, type Target, targetPath, type Value } from './api';
+import { Breadcrumbs, CopyButton, ErrorPanel, formatCount, formatSize, Loading } from './components';
+import { getDraft } from './drafts';
+import { EditTab } from './edit';
+import { TextViewer } from './editor';
+import { HistoryTab } from './history';
+import { type KeyAction, KeyActionDialog } from './keyaction';
+import { formatKey, fromBase64, type Key, parentFolder, toBase64 } from './keys';
+import { useRequest } from './request';
+import { startRestore } from './restore';
+import { href, type Route } from './route';
+import { detectLanguage, hexDump } from './text';
+import { onDroppedChanges, recentChanges, watchGeneration } from './watch';
 
-export function KeyScreen({target, place, keyName}: {target: Target; place: Place; keyName: Key}) {
+type KeyProps = { target: Target; route: Route; keyName: Key; value: Value; reveal: boolean };
+
+export function KeyScreen({ target, route, keyName }: { target: Target; route: Route; keyName: Key }) {
   const [reveal, setReveal] = useState(false);
-  const revision = place.tab === 'history' || place.tab === 'edit' ? undefined : place.revision;
-  const {answer: value, failure, again} = useAnswer(
-    signal => revision ? valueOf(place.target, keyName, revision, reveal, signal) : lastOf(place.target, keyName, reveal, signal), [place.target, keyName, revision, reveal]);
-  useEffect(() => changes.subscribe(([last]) => {
-    const isKnown = last?.deleted && value?.until;
-    if (last?.key === keyName && !revision && !isKnown && last.modified > (value?.modified ?? 0)) again();
-  }), [keyName, value, revision]);
-  useEffect(() => revision ? undefined : afterMany(again), [keyName, revision]);
-  const watches = begun.value, known = useRef(watches);
+  const revision = route.tab === 'history' || route.tab === 'edit' ? undefined : route.revision;
+  const {
+    result: value,
+    failure,
+    reload,
+  } = useRequest(
+    (signal) =>
+      revision
+        ? fetchValue(route.target, keyName, revision, reveal, signal)
+        : fetchLatestValue(route.target, keyName, reveal, signal),
+    [route.target, keyName, revision, reveal],
+  );
+  useEffect(
+    () =>
+      recentChanges.subscribe(([latest]) => {
+        const isKnownDeletion = latest?.deleted && value?.lastRevision;
+        if (latest?.key === keyName && !revision && !isKnownDeletion && latest.modified > (value?.modified ?? 0))
+          reload();
+      }),
+    [keyName, value, revision],
+  );
+  useEffect(() => (revision ? undefined : onDroppedChanges(reload)), [keyName, revision]);
+  const generation = watchGeneration.value;
+  const loadedGeneration = useRef(generation);
   useEffect(() => {
-    if (watches !== known.current && !revision) again();
-    known.current = watches;
-  }, [watches]);
-  const here = {target: place.target, key: keyName, search: place.search, below: place.below};
-  if (failure) return <section class="pane" aria-label="Key"><Path place={place} path={keyName}/><Gone {...{failure, place, keyName, again}}/></section>;
-  if (!value) return <section class="pane" aria-label="Key"><Path place={place} path={keyName}/><Loading what="the value"/></section>;
-  const props = {target, place, keyName, value, reveal}, draft = draftOf(place.target, keyName);
-  const canEdit = !value.refusal && (!value.until || !!draft);
-  return <section class="pane" aria-label="Key">
-    <header>
-      <Path place={place} path={keyName}/>
-      <Facts value={value} target={place.target}/>
-      <div class="bar">
-        <nav class="tabs" aria-label="Views">
-          {value.text !== undefined && <Tab to={{...here, revision}} isHere={!place.tab}>{textName(value)}</Tab>}
-          {value.bytes && <Tab to={{...here, revision, tab: 'hex'}} isHere={place.tab === 'hex' || !place.tab && value.text === undefined}>Bytes</Tab>}
-          <Tab to={{...here, tab: 'history'}} isHere={place.tab === 'history'}>History</Tab>
-          {canEdit && value.text !== undefined && !revision && <Tab to={{...here, tab: 'edit'}} isHere={place.tab === 'edit'}>
-            Edit{draft ? ' •' : ''}</Tab>}
-        </nav>
-        {!revision && !value.until && place.tab !== 'edit' && <Actions {...props}/>}
-      </div>
-    </header>
-    <Notes {...props} show={() => setReveal(true)}/>
-    {place.tab === 'history' ? <HistoryOf {...props}/> : place.tab === 'edit' && canEdit ? <EditValue {...props} again={again}/> : <Shown {...props}/>}
-  </section>;
+    if (generation !== loadedGeneration.current && !revision) reload();
+    loadedGeneration.current = generation;
+  }, [generation]);
+  const keyRoute = { target: route.target, key: keyName, search: route.search, below: route.below };
+  if (failure)
+    return (
+      <section class="pane" aria-label="Key">
+        <Breadcrumbs route={route} path={keyName} />
+        <KeyError {...{ failure, route, keyName, reload }} />
+      </section>
+    );
+  if (!value)
+    return (
+      <section class="pane" aria-label="Key">
+        <Breadcrumbs route={route} path={keyName} />
+        <Loading subject="the value" />
+      </section>
+    );
+  const props = { target, route, keyName, value, reveal };
+  const draft = getDraft(route.target, keyName);
+  const canEdit = !value.refusal && (!value.lastRevision || !!draft);
+  return (
+    <section class="pane" aria-label="Key">
+      <header>
+        <Breadcrumbs route={route} path={keyName} />
+        <Metadata value={value} target={route.target} />
+        <div class="bar">
+          <nav class="tabs" aria-label="Views">
+            {value.text !== undefined && (
+              <Tab to={{ ...keyRoute, revision }} isCurrent={!route.tab}>
+                {textTabLabel(value)}
+              </Tab>
+            )}
+            {value.bytes && (
+              <Tab
+                to={{ ...keyRoute, revision, tab: 'hex' }}
+                isCurrent={route.tab === 'hex' || (!route.tab && value.text === undefined)}
+              >
+                Bytes
+              </Tab>
+            )}
+            <Tab to={{ ...keyRoute, tab: 'history' }} isCurrent={route.tab === 'history'}>
+              History
+            </Tab>
+            {canEdit && value.text !== undefined && !revision && (
+              <Tab to={{ ...keyRoute, tab: 'edit' }} isCurrent={route.tab === 'edit'}>
+                Edit{draft ? ' •' : ''}
+              </Tab>
+            )}
+          </nav>
+          {!revision && !value.lastRevision && route.tab !== 'edit' && <Actions {...props} />}
+        </div>
+      </header>
+      <Notes {...props} onReveal={() => setReveal(true)} />
+      {route.tab === 'history' ? (
+        <HistoryTab {...props} />
+      ) : route.tab === 'edit' && canEdit ? (
+        <EditTab route={route} keyName={keyName} value={value} reload={reload} />
+      ) : (
+        <ValueTab {...props} />
+      )}
+    </section>
+  );
 }
 
 // A kind that the server does not know is shown by the numbers of its fields.
-const textName = (value: Value) => languageOf(value) !== 'yaml' ? 'Text' : value.format === 'protobuf' && value.note ? 'Fields' : 'YAML';
+const textTabLabel = (value: Value) =>
+  detectLanguage(value) !== 'yaml' ? 'Text' : value.format === 'protobuf' && value.note ? 'Fields' : 'YAML';
 
-function Tab({to, isHere, children}: {to: Place; isHere: boolean; children: unknown}) {
-  return <a href={href(to)} aria-current={isHere ? 'page' : undefined}>{children as string}</a>;
+function Tab({ to, isCurrent, children }: { to: Route; isCurrent: boolean; children: unknown }) {
+  return (
+    <a href={href(to)} aria-current={isCurrent ? 'page' : undefined}>
+      {children as string}
+    </a>
+  );
 }
 
-function Facts({value, target}: {value: Value; target: string}) {
-  const facts: [string, unknown][] = [
-    ['Kind', value.kind && <>{value.kind} <small>{value.apiVersion}</small></>], ['Stored as', value.format], ['Size', size(value.size)],
-    ['Revision', value.modified], ['Written', count(value.writes, 'time')],
-    ['Lease', value.lease && <a href={href({target, screen: 'leases'})}>{value.lease}</a>],
+function Metadata({ value, target }: { value: Value; target: string }) {
+  const entries: [string, unknown][] = [
+    [
+      'Kind',
+      value.kind && (
+        <>
+          {value.kind} <small>{value.apiVersion}</small>
+        </>
+      ),
+    ],
+    ['Stored as', value.format],
+    ['Size', formatSize(value.size)],
+    ['Revision', value.modified],
+    ['Written', formatCount(value.writes, 'time')],
+    ['Lease', value.lease && <a href={href({ target, screen: 'leases' })}>{value.lease}</a>],
   ];
-  return <dl class="facts">{facts.filter(([, fact]) => fact).map(([name, fact]) => <div key={name}><dt>{name}</dt><dd>{fact as string}</dd></div>)}</dl>;
+  return (
+    <dl class="facts">
+      {entries
+        .filter(([, content]) => content)
+        .map(([name, content]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{content as string}</dd>
+          </div>
+        ))}
+    </dl>
+  );
 }
 
-function Actions({target, place, keyName, value, reveal}: OfKey) {
-  const [move, ask] = useState<Move>();
-  return <div class="buttons">
-    <Copy text={show(keyName)} label="Copy key"/>
-    {!value.masked && <a class="button" download href={address(at(place.target, 'download'), {key: toBase64(keyName), reveal})}>Download</a>}
-    {!target.readOnly && (['copy', 'rename', 'delete'] as const).map(verb => <button key={verb} onClick={() => ask(verb)}>
-      {{copy: 'Duplicate…', rename: 'Rename…', delete: 'Delete…'}[verb]}</button>)}
-    {move && <MoveDialog {...{move, place, keyName, value}} close={() => ask(undefined)}/>}
-  </div>;
+function Actions({ target, route, keyName, value, reveal }: KeyProps) {
+  const [action, setAction] = useState<KeyAction>();
+  return (
+    <div class="buttons">
+      <CopyButton text={formatKey(keyName)} label="Copy key" />
+      {!value.masked && (
+        <a
+          class="button"
+          download
+          href={apiUrl(targetPath(route.target, 'download'), { key: toBase64(keyName), reveal })}
+        >
+          Download
+        </a>
+      )}
+      {!target.readOnly &&
+        (['copy', 'rename', 'delete'] as const).map((verb) => (
+          <button key={verb} onClick={() => setAction(verb)}>
+            {{ copy: 'Duplicate…', rename: 'Rename…', delete: 'Delete…' }[verb]}
+          </button>
+        ))}
+      {action && <KeyActionDialog {...{ action, route, keyName, value }} onClose={() => setAction(undefined)} />}
+    </div>
+  );
 }
 
-function Notes({target, place, keyName, value, show: reveal}: OfKey & {show: () => void}) {
+function Notes({ target, route, keyName, value, onReveal: reveal }: KeyProps & { onReveal: () => void }) {
   const command = value.refusal?.match(/^(.*) Use: (kubectl .+)$/s);
-  const isEdited = place.tab === 'edit' && (!value.until || !!draftOf(place.target, keyName));
-  const old = place.tab === 'history' || isEdited ? undefined : place.revision ?? value.until;
-  return <>
-    {old && <p class="note">{value.until ? `This key was deleted. It was last written at revision ${value.modified}.` : `This is the value as of revision ${old}.`} <span class="buttons">
-      {!value.until && <a class="button" href={href({target: place.target, key: keyName})}>Show the current value</a>}
-      {!target.readOnly && value.bytes !== undefined && <button onClick={() => void bringBack(place.target, keyName, value)}>Bring it back…</button>}</span></p>}
-    {value.masked && <p class="note">Values of Secrets are masked here. {target.reveals
-      ? <><button onClick={reveal}>Show them</button> <small>The explorer logs this action.</small></> : 'They are not shown here.'}</p>}
-    {value.note && <p class="note">{value.note}</p>}
-    {value.refusal && !/masked/.test(value.refusal) && value.refusal !== value.note && place.tab !== 'history' && <p class="note quiet">
-      {command ? <>{command[1]} Use: <code>{command[2]}</code> <Copy text={command[2]} label="Copy"/></> : value.refusal}</p>}
-  </>;
+  const isEditing = route.tab === 'edit' && (!value.lastRevision || !!getDraft(route.target, keyName));
+  const oldRevision = route.tab === 'history' || isEditing ? undefined : (route.revision ?? value.lastRevision);
+  return (
+    <>
+      {oldRevision && (
+        <p class="note">
+          {value.lastRevision
+            ? `This key was deleted. It was last written at revision ${value.modified}.`
+            : `This is the value as of revision ${oldRevision}.`}{' '}
+          <span class="buttons">
+            {!value.lastRevision && (
+              <a class="button" href={href({ target: route.target, key: keyName })}>
+                Show the current value
+              </a>
+            )}
+            {!target.readOnly && value.bytes !== undefined && (
+              <button onClick={() => void startRestore(route.target, keyName, value)}>Bring it back…</button>
+            )}
+          </span>
+        </p>
+      )}
+      {value.masked && (
+        <p class="note">
+          Values of Secrets are masked here.{' '}
+          {target.reveals ? (
+            <>
+              <button onClick={reveal}>Show them</button> <small>The explorer logs this action.</small>
+            </>
+          ) : (
+            'They are not shown here.'
+          )}
+        </p>
+      )}
+      {value.note && <p class="note">{value.note}</p>}
+      {value.refusal && !/masked/.test(value.refusal) && value.refusal !== value.note && route.tab !== 'history' && (
+        <p class="note quiet">
+          {command ? (
+            <>
+              {command[1]} Use: <code>{command[2]}</code> <CopyButton text={command[2]} label="Copy" />
+            </>
+          ) : (
+            value.refusal
+          )}
+        </p>
+      )}
+    </>
+  );
 }
 
-// bringBack makes a draft of an old value. It is compared with the present one, like any edit.
-export async function bringBack(target: string, key: Key, old: Value) {
-  let read: Value | undefined;
-  try {
-    read = await valueOf(target, key, 0, old.revealed);
-  } catch (reason) {
-    const {code, message} = asFailure(reason);
-    if (code !== 'missing') return say(message);
-  }
-  keep(target, key, {read, text: old.text ?? '', bytes: old.bytes});
-  go({target, key, ...(read ? {tab: 'edit'} : {screen: 'new'})});
-}
-
-function Shown({place, value}: OfKey) {
+function ValueTab({ route, value }: KeyProps) {
   if (!value.size) return <p class="state">The value is empty.</p>;
-  if (place.tab !== 'hex' && value.text !== undefined) return <Text text={value.text} label="Value" language={languageOf(value)}/>;
+  if (route.tab !== 'hex' && value.text !== undefined)
+    return <TextViewer text={value.text} label="Value" language={detectLanguage(value)} />;
   if (value.bytes === undefined) return null;
-  return <Text text={dump(fromBase64(value.bytes))} label="Value, as bytes" language="plain"/>;
+  return <TextViewer text={hexDump(fromBase64(value.bytes))} label="Value, as bytes" language="plain" />;
 }
 
-function Gone({failure, place, keyName, again}: {failure: Failure; place: Place; keyName: Key; again: () => void}) {
-  const deleted = changes.value.find(change => change.key === keyName && change.deleted);
-  const last = failure.last ?? (deleted && deleted.modified - 1);
-  return <Problem failure={failure}>
-    {failure.code === 'compacted' && <a class="button" href={href({target: place.target, key: keyName})}>Show the current value</a>}
-    {failure.code === 'missing' && last && <a class="button" href={href({target: place.target, key: keyName, revision: last})}>
-      Show it as it was</a>}
-    {failure.code === 'missing' && <a class="button" href={href({target: place.target, folder: folderOf(keyName)})}>Show its folder</a>}
-    {failure.code !== 'compacted' && <button onClick={again}>Try again</button>}
-  </Problem>;
+function KeyError({
+  failure,
+  route,
+  keyName,
+  reload,
+}: {
+  failure: ApiError;
+  route: Route;
+  keyName: Key;
+  reload: () => void;
+}) {
+  const deletion = recentChanges.value.find((change) => change.key === keyName && change.deleted);
+  const lastRevision = failure.last ?? (deletion && deletion.modified - 1);
+  return (
+    <ErrorPanel failure={failure}>
+      {failure.code === 'compacted' && (
+        <a class="button" href={href({ target: route.target, key: keyName })}>
+          Show the current value
+        </a>
+      )}
+      {failure.code === 'missing' && lastRevision && (
+        <a class="button" href={href({ target: route.target, key: keyName, revision: lastRevision })}>
+          Show it as it was
+        </a>
+      )}
+      {failure.code === 'missing' && (
+        <a class="button" href={href({ target: route.target, folder: parentFolder(keyName) })}>
+          Show its folder
+        </a>
+      )}
+      {failure.code !== 'compacted' && <button onClick={reload}>Try again</button>}
+    </ErrorPanel>
+  );
 }

@@ -1,0 +1,114 @@
+// Components and formatters that several screens share.
+
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import type { ApiError } from './api';
+import { formatKey, type Key, parentFolder } from './keys';
+import { notify } from './notification';
+import { href, type Route } from './route';
+
+const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+
+export function formatSize(bytes: number) {
+  const unit = bytes < 1024 ? 0 : Math.min(units.length - 1, Math.floor(Math.log2(bytes) / 10));
+  const number = bytes / 1024 ** unit;
+  return `${unit && number < 10 ? number.toFixed(1) : Math.round(number)} ${units[unit]}`;
+}
+
+export const formatCount = (number: number, singular: string, plural = `${singular}s`) =>
+  `${number.toLocaleString('en')} ${number === 1 ? singular : plural}`;
+
+export function Loading({ subject }: { subject: string }) {
+  return (
+    <p class="state slow" role="status">
+      Reading {subject}…
+    </p>
+  );
+}
+
+const errorTitles: Record<string, string> = {
+  conflict: 'The key has changed',
+  compacted: 'This revision is gone',
+  denied: 'Not allowed',
+  missing: 'Not found',
+  refused: 'Refused',
+  unavailable: 'No answer',
+  invalid: 'Invalid request',
+  busy: 'Too many requests',
+  unknown: 'Not signed in',
+};
+
+export function ErrorPanel({ failure, children }: { failure: ApiError; children?: ComponentChildren }) {
+  return (
+    <div class="problem" role="alert">
+      <strong>{errorTitles[failure.code] ?? 'That did not work'}</strong>
+      <p>{failure.message}</p>
+      {children && <div class="buttons">{children}</div>}
+    </div>
+  );
+}
+
+// Breadcrumbs shows the path of a key, with a link for each folder.
+export function Breadcrumbs({ route, path }: { route: Route; path: Key }) {
+  const folders: Key[] = [];
+  for (let folder = parentFolder(path); folder; folder = parentFolder(folder)) folders.unshift(folder);
+  const baseName = formatKey(path.slice(parentFolder(path).length));
+  return (
+    <nav class="path" aria-label="Folders above">
+      <a href={href({ target: route.target, folder: '' })}>All keys</a>
+      {folders.map((folder) => (
+        <a key={folder} href={href({ target: route.target, folder })}>
+          {formatKey(folder.slice(parentFolder(folder).length))}
+        </a>
+      ))}
+      <h1 tabIndex={-1}>{baseName || (path ? '(no name)' : '')}</h1>
+    </nav>
+  );
+}
+
+// Dialog is a modal dialog. Escape closes it without a change.
+export function Dialog({
+  title,
+  onClose,
+  children,
+}: {
+  title: string;
+  onClose: () => void;
+  children: ComponentChildren;
+}) {
+  const dialogRef = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    // Open it synchronously, so that the next keystroke goes to the dialog.
+    const dialog = dialogRef.current!;
+    dialog.showModal();
+    return () => dialog.close(); // Closing restores the focus.
+  }, []);
+  return (
+    <dialog
+      ref={dialogRef}
+      aria-labelledby="dialog-title"
+      onCancel={(event) => {
+        event.preventDefault();
+        onClose();
+      }}
+    >
+      <h2 id="dialog-title">{title}</h2>
+      {children}
+    </dialog>
+  );
+}
+
+export function CopyButton({ text, label }: { text: string; label: string }) {
+  return (
+    <button
+      onClick={() =>
+        void navigator.clipboard.writeText(text).then(
+          () => notify('Copied.'),
+          () => notify('The browser does not allow copying.'),
+        )
+      }
+    >
+      {label}
+    </button>
+  );
+}
