@@ -8,25 +8,25 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestAdopt: the manifest is deleted and applied again with fewer and with more
-// replicas: the same cluster is found, and then becomes what the spec says.
+// TestAdopt verifies that an EtcdCluster that is deleted and re-created with fewer or more replicas adopts the
+// existing etcd cluster, and then scales it to the new size.
 func TestAdopt(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 3)
-	before := c.waitReady()
-	c.volumesMarked(before)
-	keys := c.write("before", 20)
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 3)
+	before := c.waitForReady()
+	c.waitForPVCsMarked(before)
+	keys := c.writeKeys("before", 20)
 	for _, n := range []int32{1, 3} {
 		c.delete()
-		after := s.readyEtcd("demo", n).waitReady()
+		after := ns.createReadyCluster("demo", n).waitForReady()
 		if after.Status.ClusterID != before.Status.ClusterID {
 			promise.Broken(t, "applied with %d replicas the cluster is %s, it was %s", n, after.Status.ClusterID, before.Status.ClusterID)
 		}
-		if id := memberIDs(after)[c.member(0)]; id != memberIDs(before)[c.member(0)] {
-			promise.Broken(t, "%s is %s, it was %s", c.member(0), id, memberIDs(before)[c.member(0)])
+		if id := memberIDs(after)[c.memberName(0)]; id != memberIDs(before)[c.memberName(0)] {
+			promise.Broken(t, "%s is %s, it was %s", c.memberName(0), id, memberIDs(before)[c.memberName(0)])
 		}
-		c.settled(after)
+		c.assertConverged(after)
 		keys.verify()
 	}
 }

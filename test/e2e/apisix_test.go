@@ -18,74 +18,74 @@ import (
 	"testing"
 )
 
-// TestAPISIX: the requests that APISIX sends, with etcd's authentication on, as docs/clients.md turns it on. One watch tells all changes;
-// after the member has restarted, the next one goes on where it ended.
+// TestAPISIX verifies the requests that APISIX sends, with etcd authentication enabled as in docs/clients.md. One
+// watch reports all changes. After the member restarts, a new watch resumes at the last revision.
 func TestAPISIX(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 1)
-	g := c.guest(places(t)[0])
-	g.mount(c.clientSecret())
-	g.shell(example(t, "passwords", g.secret()), "ROOT_PASSWORD=root-secret", "APISIX_PASSWORD=secret")
-	a := c.apisix()
-	if _, err := a.post("/kv/range", readdir("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "user name is empty") {
+	c := newNamespace(t).createReadyCluster("demo", 1)
+	pod := c.newFakePod(listLocalNodes(t)[0])
+	pod.mountSecret(c.clientSecret())
+	pod.runShell(clientExample(t, "passwords", pod.secretDir()), "ROOT_PASSWORD=root-secret", "APISIX_PASSWORD=secret")
+	a := c.newAPISIXClient()
+	if _, err := a.post("/kv/range", newRangeRequest("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "user name is empty") {
 		t.Fatalf("a certificate alone lets JSON clients in: %v", err)
 	}
 	a.authenticate()
-	a.version()
+	a.assertVersion()
 
-	revision := a.must("/kv/range", readdir("/apisix/routes")).Header.Revision
+	revision := a.mustPost("/kv/range", newRangeRequest("/apisix/routes")).Header.Revision
 	watch := a.watch("/apisix/", revision)
-	lease := a.must("/lease/grant", message{"TTL": 60, "ID": 0}).ID
-	a.must("/kv/put", message{"key": b64("/apisix/routes/1"), "value": b64(`{"uri":"/one"}`), "lease": lease, "prev_kv": true})
-	first := watch.next("/apisix/routes/1", `{"uri":"/one"}`)
-	if ttl := a.must("/lease/keepalive", message{"ID": lease}).Result.TTL; ttl != "60" {
+	lease := a.mustPost("/lease/grant", jsonObject{"TTL": 60, "ID": 0}).ID
+	a.mustPost("/kv/put", jsonObject{"key": b64("/apisix/routes/1"), "value": b64(`{"uri":"/one"}`), "lease": lease, "prev_kv": true})
+	firstRevision := watch.expectEvent("/apisix/routes/1", `{"uri":"/one"}`)
+	if ttl := a.mustPost("/lease/keepalive", jsonObject{"ID": lease}).Result.TTL; ttl != "60" {
 		t.Errorf("the lease lives %q s after it was renewed", ttl)
 	}
-	swapped := a.must("/kv/txn", message{
-		"compare": []message{{"key": b64("/apisix/routes/1"), "target": "MOD", "result": "EQUAL", "mod_revision": first}},
-		"success": []message{{"requestPut": message{"key": b64("/apisix/routes/1"), "value": b64(`{"uri":"/two"}`)}}},
+	txn := a.mustPost("/kv/txn", jsonObject{
+		"compare": []jsonObject{{"key": b64("/apisix/routes/1"), "target": "MOD", "result": "EQUAL", "mod_revision": firstRevision}},
+		"success": []jsonObject{{"requestPut": jsonObject{"key": b64("/apisix/routes/1"), "value": b64(`{"uri":"/two"}`)}}},
 	})
-	if !swapped.Succeeded {
-		t.Error("a value that nobody has changed was not replaced")
+	if !txn.Succeeded {
+		t.Error("compare-and-swap of an unchanged value failed")
 	}
-	last := watch.next("/apisix/routes/1", `{"uri":"/two"}`)
-	routes := a.must("/kv/range", readdir("/apisix/routes"))
+	lastRevision := watch.expectEvent("/apisix/routes/1", `{"uri":"/two"}`)
+	routes := a.mustPost("/kv/range", newRangeRequest("/apisix/routes"))
 	if len(routes.Kvs) != 1 || routes.Kvs[0].Value != b64(`{"uri":"/two"}`) {
 		t.Errorf("the routes are %+v", routes.Kvs)
 	}
 
-	c.deletePod(c.member(0))
-	watch.ends()
-	c.waitReady()
-	before := a.token
-	a = c.apisix()
-	a.token = before
-	if _, err := a.post("/kv/range", readdir("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "invalid auth token") {
+	c.deletePod(c.memberName(0))
+	watch.expectClose()
+	c.waitForReady()
+	oldToken := a.token
+	a = c.newAPISIXClient()
+	a.token = oldToken
+	if _, err := a.post("/kv/range", newRangeRequest("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "invalid auth token") {
 		t.Errorf("docs/clients.md says that a member forgets its tokens when it restarts: %v", err)
 	}
 	a.authenticate()
-	a.must("/kv/deleterange", message{"key": b64("/apisix/routes/1")})
-	a.watch("/apisix/", last).next("/apisix/routes/1", "")
+	a.mustPost("/kv/deleterange", jsonObject{"key": b64("/apisix/routes/1")})
+	a.watch("/apisix/", lastRevision).expectEvent("/apisix/routes/1", "")
 }
 
-// message is JSON, with the names and types that lua-resty-etcd 1.9 gives.
-type message map[string]any
+// jsonObject is a request body, with the field names and types that lua-resty-etcd 1.9 sends.
+type jsonObject map[string]any
 
 func b64(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
 
-// rangeEnd is the first key behind all that begin with a prefix.
+// rangeEnd returns the first key after all keys with the prefix.
 func rangeEnd(prefix string) string { return prefix[:len(prefix)-1] + string(prefix[len(prefix)-1]+1) }
 
-func readdir(prefix string) message {
-	return message{
+func newRangeRequest(prefix string) jsonObject {
+	return jsonObject{
 		"key": b64(prefix), "range_end": b64(rangeEnd(prefix)), "limit": 0, "revision": 0, "sort_order": 0, "sort_target": 0,
 		"serializable": false, "keys_only": false, "count_only": false,
 		"min_mod_revision": 0, "max_mod_revision": 0, "min_create_revision": 0, "max_create_revision": 0,
 	}
 }
 
-// answer has what APISIX reads of any answer. 64-bit numbers are strings.
-type answer struct {
+// gatewayResponse holds the response fields that APISIX reads. 64-bit numbers are encoded as strings.
+type gatewayResponse struct {
 	Error     json.RawMessage
 	Token, ID string
 	Header    struct{ Revision string }
@@ -105,29 +105,29 @@ type keyValue struct {
 	ModRevision string `json:"mod_revision"`
 }
 
-// apisix sends requests over HTTP/1.1, without a content type.
-type apisix struct {
+// apisixClient sends requests over HTTP/1.1, without a content type.
+type apisixClient struct {
 	t     testing.TB
 	host  string
 	http  *http.Client
 	token string
 }
 
-func (c *cluster) apisix() *apisix {
+func (c *cluster) newAPISIXClient() *apisixClient {
 	c.t.Helper()
-	address := c.forward(c.member(0), clientPort)
+	address := c.portForward(c.memberName(0), clientPort)
 	transport := &http.Transport{
-		TLSClientConfig: c.userTLS(),
+		TLSClientConfig: c.clientTLS(),
 		TLSNextProto:    map[string]func(string, *tls.Conn) http.RoundTripper{}, // no HTTP/2
 		DialContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(ctx, network, address)
 		},
 	}
 	c.t.Cleanup(transport.CloseIdleConnections)
-	return &apisix{t: c.t, host: "https://" + c.serviceHost() + ":2379", http: &http.Client{Transport: transport}}
+	return &apisixClient{t: c.t, host: "https://" + c.serviceHost() + ":2379", http: &http.Client{Transport: transport}}
 }
 
-func (a *apisix) send(ctx context.Context, method, path string, body message) (io.ReadCloser, error) {
+func (a *apisixClient) send(ctx context.Context, method, path string, body jsonObject) (io.ReadCloser, error) {
 	var content io.Reader
 	if body != nil {
 		text, err := json.Marshal(body)
@@ -155,25 +155,25 @@ func (a *apisix) send(ctx context.Context, method, path string, body message) (i
 	return response.Body, nil
 }
 
-func (a *apisix) post(path string, body message) (answer, error) {
-	var got answer
-	response, err := a.send(bounded(a.t), http.MethodPost, "/v3"+path, body)
+func (a *apisixClient) post(path string, body jsonObject) (gatewayResponse, error) {
+	var got gatewayResponse
+	response, err := a.send(callContext(a.t), http.MethodPost, "/v3"+path, body)
 	if err != nil {
 		return got, err
 	}
 	defer func() { _ = response.Close() }()
 	err = json.NewDecoder(response).Decode(&got)
-	return got, errors.Join(err, problem(got))
+	return got, errors.Join(err, responseError(got))
 }
 
-func problem(got answer) error {
+func responseError(got gatewayResponse) error {
 	if len(got.Error) > 0 {
 		return errors.New(string(got.Error))
 	}
 	return nil
 }
 
-func (a *apisix) must(path string, body message) answer {
+func (a *apisixClient) mustPost(path string, body jsonObject) gatewayResponse {
 	a.t.Helper()
 	got, err := a.post(path, body)
 	if err != nil {
@@ -182,19 +182,19 @@ func (a *apisix) must(path string, body message) answer {
 	return got
 }
 
-func (a *apisix) authenticate() {
+func (a *apisixClient) authenticate() {
 	a.t.Helper()
-	eventually(a.t, medium, "the password is accepted", func(context.Context) error {
-		got, err := a.post("/auth/authenticate", message{"name": "apisix", "password": "secret"})
+	eventually(a.t, mediumTimeout, "the password is accepted", func(context.Context) error {
+		got, err := a.post("/auth/authenticate", jsonObject{"name": "apisix", "password": "secret"})
 		a.token = got.Token
 		return err
 	})
 }
 
-func (a *apisix) version() {
+func (a *apisixClient) assertVersion() {
 	a.t.Helper()
 	var got struct{ Etcdserver, Etcdcluster string }
-	response, err := a.send(bounded(a.t), http.MethodGet, "/version", nil)
+	response, err := a.send(callContext(a.t), http.MethodGet, "/version", nil)
 	must(a.t, err)
 	defer func() { _ = response.Close() }()
 	must(a.t, json.NewDecoder(response).Decode(&got))
@@ -203,34 +203,34 @@ func (a *apisix) version() {
 	}
 }
 
-// stream is a watch: one answer that does not end, with a line for each change.
-type stream struct {
+// watchStream is the streaming response to a watch request, with one line for each change.
+type watchStream struct {
 	t     testing.TB
 	lines *bufio.Scanner
 }
 
-// watch tells what has changed after a revision.
-func (a *apisix) watch(prefix, after string) *stream {
+// watch starts a watch for changes under the prefix after the given revision.
+func (a *apisixClient) watch(prefix, afterRevision string) *watchStream {
 	a.t.Helper()
 	var revision int64
-	_, err := fmt.Sscan(after, &revision)
+	_, err := fmt.Sscan(afterRevision, &revision)
 	must(a.t, err)
-	ctx, stop := context.WithTimeout(context.Background(), long)
+	ctx, stop := context.WithTimeout(context.Background(), longTimeout)
 	a.t.Cleanup(stop)
-	response, err := a.send(ctx, http.MethodPost, "/v3/watch", message{"create_request": message{
+	response, err := a.send(ctx, http.MethodPost, "/v3/watch", jsonObject{"create_request": jsonObject{
 		"key": b64(prefix), "range_end": b64(rangeEnd(prefix)), "start_revision": revision + 1,
 	}})
 	must(a.t, err)
-	return &stream{a.t, bufio.NewScanner(response)}
+	return &watchStream{a.t, bufio.NewScanner(response)}
 }
 
-// next reads up to the next change, checks it, and returns its revision. A value of "" means deleted.
-func (s *stream) next(key, value string) string {
+// expectEvent reads the next event, checks its key and value, and returns its revision. An empty value means a deletion.
+func (s *watchStream) expectEvent(key, value string) string {
 	s.t.Helper()
 	for s.lines.Scan() {
-		var got answer
+		var got gatewayResponse
 		must(s.t, json.Unmarshal(s.lines.Bytes(), &got))
-		must(s.t, problem(got))
+		must(s.t, responseError(got))
 		for _, event := range got.Result.Events {
 			if event.Kv.Key != b64(key) || event.Kv.Value != b64(value) || (event.Type == "DELETE") != (value == "") {
 				s.t.Errorf("the watch says %+v, want %s = %s", event, key, value)
@@ -242,8 +242,8 @@ func (s *stream) next(key, value string) string {
 	return ""
 }
 
-// ends reads until the member closes the stream; nothing has changed meanwhile.
-func (s *stream) ends() {
+// expectClose reads until the member closes the stream, and checks that no event arrives.
+func (s *watchStream) expectClose() {
 	s.t.Helper()
 	for s.lines.Scan() {
 		if strings.Contains(s.lines.Text(), `"events"`) {

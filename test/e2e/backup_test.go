@@ -19,50 +19,50 @@ import (
 
 // backup is an EtcdBackup of a test.
 type backup struct {
-	*space
+	*namespace
 	name string
 }
 
-// backup applies one of a cluster into a store.
-func (c *cluster) backup(name string, where v1alpha1.BackupStore, edits ...func(*v1alpha1.EtcdBackup)) *backup {
+// createBackup creates an EtcdBackup of the cluster and does not wait for it.
+func (c *cluster) createBackup(name string, backupStore v1alpha1.BackupStore, options ...func(*v1alpha1.EtcdBackup)) *backup {
 	c.t.Helper()
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	b.Spec.ClusterName, b.Spec.Store = c.name, where
-	for _, edit := range edits {
-		edit(b)
+	b.Spec.ClusterName, b.Spec.Store = c.name, backupStore
+	for _, option := range options {
+		option(b)
 	}
 	c.create(b)
-	return &backup{c.space, name}
+	return &backup{c.namespace, name}
 }
 
-func proveByRestore(b *v1alpha1.EtcdBackup) { b.Spec.Verification = v1alpha1.VerificationRestore }
+func verifyByRestore(b *v1alpha1.EtcdBackup) { b.Spec.Verification = v1alpha1.VerificationRestore }
 
-// at is where backups go in a test's S3 server.
-func (st *store) at() v1alpha1.BackupStore {
-	return v1alpha1.BackupStore{URL: st.url("etcd"), SecretName: st.secret()}
+// backupStore returns the BackupStore that points to this S3 server.
+func (st *store) backupStore() v1alpha1.BackupStore {
+	return v1alpha1.BackupStore{URL: st.url("etcd"), SecretName: st.secretName()}
 }
 
-// waitFor waits until a condition is True, and returns the backup; a condition that
-// excludes it ends the wait.
-func (b *backup) waitFor(kind string) *v1alpha1.EtcdBackup {
+// waitFor waits until the condition is True, and returns the backup. It fails at once if the backup reaches another
+// terminal condition.
+func (b *backup) waitFor(conditionType string) *v1alpha1.EtcdBackup {
 	b.t.Helper()
 	got := &v1alpha1.EtcdBackup{}
-	eventually(b.t, 2*long, "backup "+b.name+" is "+kind, func(context.Context) error {
+	eventually(b.t, 2*longTimeout, "backup "+b.name+" is "+conditionType, func(context.Context) error {
 		b.read(b.name, got)
-		if meta.IsStatusConditionTrue(got.Status.Conditions, kind) {
+		if meta.IsStatusConditionTrue(got.Status.Conditions, conditionType) {
 			return nil
 		}
-		for _, other := range []string{v1alpha1.ConditionComplete, v1alpha1.ConditionFailed} {
-			if meta.IsStatusConditionTrue(got.Status.Conditions, other) {
-				b.t.Fatalf("backup %s is %s: %s", b.name, other, conditionsText(got.Status.Conditions))
+		for _, terminalType := range []string{v1alpha1.ConditionComplete, v1alpha1.ConditionFailed} {
+			if meta.IsStatusConditionTrue(got.Status.Conditions, terminalType) {
+				b.t.Fatalf("backup %s is %s: %s", b.name, terminalType, formatConditions(got.Status.Conditions))
 			}
 		}
-		return fmt.Errorf("%s", conditionsText(got.Status.Conditions))
+		return fmt.Errorf("%s", formatConditions(got.Status.Conditions))
 	})
 	return got
 }
 
-func (b *backup) complete() *v1alpha1.EtcdBackup {
+func (b *backup) waitForComplete() *v1alpha1.EtcdBackup {
 	b.t.Helper()
 	got := b.waitFor(v1alpha1.ConditionComplete)
 	if s := got.Status; s.Revision < 2 || s.Size == "" || s.SHA256 == "" || s.CompletedAt == nil || s.ClusterID == "" {
@@ -71,91 +71,93 @@ func (b *backup) complete() *v1alpha1.EtcdBackup {
 	return got
 }
 
-// failed waits until a backup has failed for a reason, in words.
-func (b *backup) failed(reason string, words ...string) {
+// waitForFailure waits until the backup has failed, and checks the reason and that the message contains every phrase.
+func (b *backup) waitForFailure(reason string, phrases ...string) {
 	b.t.Helper()
 	got := b.waitFor(v1alpha1.ConditionFailed)
 	c := meta.FindStatusCondition(got.Status.Conditions, v1alpha1.ConditionFailed)
 	if c.Reason != reason {
 		b.t.Errorf("backup %s failed for %s and not %s: %s", b.name, c.Reason, reason, c.Message)
 	}
-	for _, w := range words {
-		if !strings.Contains(c.Message, w) {
-			b.t.Errorf("backup %s failed with %q, which lacks %q", b.name, c.Message, w)
+	for _, phrase := range phrases {
+		if !strings.Contains(c.Message, phrase) {
+			b.t.Errorf("backup %s failed with %q, which lacks %q", b.name, c.Message, phrase)
 		}
 	}
 }
 
-// noSecrets fails where a credential stands in what people and others can read.
-func (b *backup) noSecrets(secret string) {
+// assertNoSecretLeak checks that the Secret's credentials appear in no EtcdBackup, Job, pod, Event or Job log.
+func (b *backup) assertNoSecretLeak(secret string) {
 	b.t.Helper()
 	s := &corev1.Secret{}
 	b.read(secret, s)
-	said := kubectl(b.t, "-n", b.space.name, "get", "etcdbackups,jobs,pods,events", "-o", "yaml") + b.jobLogs()
+	output := kubectl(b.t, "-n", b.namespace.name, "get", "etcdbackups,jobs,pods,events", "-o", "yaml") + b.jobLogs()
 	for _, key := range []string{secretAccessKey, "identities"} {
-		if value := string(s.Data[key]); value != "" && strings.Contains(said, value) {
-			b.t.Errorf("the key %s of Secret %s is written down somewhere", key, secret)
+		if value := string(s.Data[key]); value != "" && strings.Contains(output, value) {
+			b.t.Errorf("the key %s of Secret %s appears in an object or a log", key, secret)
 		}
 	}
 }
 
 func (b *backup) jobLogs() string {
 	b.t.Helper()
-	return kubectl(b.t, "-n", b.space.name, "logs", "--all-containers", "--prefix", "-l", v1alpha1.LabelBackup+"="+b.name)
+	return kubectl(b.t, "-n", b.namespace.name, "logs", "--all-containers", "--prefix", "-l", v1alpha1.LabelBackup+"="+b.name)
 }
 
-// stored is what the objects of a backup begin with in a test's S3 server.
-func (b *backup) stored() string {
+// objectPrefix returns the key prefix of the backup's objects in the store.
+func (b *backup) objectPrefix() string {
 	b.t.Helper()
 	o := &v1alpha1.EtcdBackup{}
 	b.read(b.name, o)
 	return fmt.Sprintf("etcd/%s/%s/%s.%s", o.Namespace, o.Spec.ClusterName, o.Name, o.UID)
 }
 
-// deleteData has the data of a backup deleted, and then the backup, as a person does.
+// deleteData requests the deletion of the backup's data by annotation, as a user does, and waits until the EtcdBackup
+// is deleted.
 func (b *backup) deleteData() {
 	b.t.Helper()
-	kubectl(b.t, "-n", b.space.name, "annotate", "etcdbackup", b.name, v1alpha1.AnnotationDeleteData+"=true")
-	kubectl(b.t, "-n", b.space.name, "wait", "etcdbackup", b.name, "--for=delete", "--timeout=2m")
+	kubectl(b.t, "-n", b.namespace.name, "annotate", "etcdbackup", b.name, v1alpha1.AnnotationDeleteData+"=true")
+	kubectl(b.t, "-n", b.namespace.name, "wait", "etcdbackup", b.name, "--for=delete", "--timeout=2m")
 }
 
-// TestBackupS3: an EtcdBackup becomes data and a manifest in an S3 store, verified by
-// reading it back. Who deletes the object deletes no data; who asks for that deletes both.
+// TestBackupS3 verifies that an EtcdBackup stores data and a manifest in S3, and verifies them by reading them back.
+// Deleting the EtcdBackup keeps the data; the delete-data annotation deletes both.
 func TestBackupS3(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	c := s.readyEtcd("demo", 3)
-	c.write("before", 50)
-	b := c.backup("nightly", st.at(), func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
-	other := c.backup("other", st.at())
-	other.complete()
-	kept := other.stored()
-	kubectl(t, "-n", s.name, "delete", "etcdbackup", "other", "--timeout=10s")
-	got := b.complete()
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	c := ns.createReadyCluster("demo", 3)
+	c.writeKeys("before", 50)
+	b := c.createBackup("nightly", st.backupStore(), func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+	other := c.createBackup("other", st.backupStore())
+	other.waitForComplete()
+	otherPrefix := other.objectPrefix()
+	kubectl(t, "-n", ns.name, "delete", "etcdbackup", "other", "--timeout=10s")
+	got := b.waitForComplete()
 	if got.Status.Verified != v1alpha1.VerificationHash || got.Status.Revision < 51 || got.Status.ConfirmedBy == "" {
 		t.Errorf("the status is %+v", got.Status)
 	}
-	folder := "etcd/" + s.name + "/demo/"
-	if have, own := st.keys(folder), b.stored(); strings.Join(have, " ") != strings.Join([]string{own + ".db.zst", own + ".json", kept + ".db.zst", kept + ".json"}, " ") {
-		t.Errorf("the store has %v", have)
+	clusterPrefix := "etcd/" + ns.name + "/demo/"
+	storedKeys, prefix := st.listKeys(clusterPrefix), b.objectPrefix()
+	if strings.Join(storedKeys, " ") != strings.Join([]string{prefix + ".db.zst", prefix + ".json", otherPrefix + ".db.zst", otherPrefix + ".json"}, " ") {
+		t.Errorf("the store has %v", storedKeys)
 	}
-	b.noSecrets(st.secret())
-	if out := kubectl(t, "-n", s.name, "get", "etcdbackup", "nightly"); !strings.Contains(out, "Complete") || !strings.Contains(out, "Hash") {
+	b.assertNoSecretLeak(st.secretName())
+	if out := kubectl(t, "-n", ns.name, "get", "etcdbackup", "nightly"); !strings.Contains(out, "Complete") || !strings.Contains(out, "Hash") {
 		t.Errorf("kubectl prints:\n%s", out)
 	}
 
 	b.deleteData()
-	if have := st.keys(folder); strings.Join(have, " ") != kept+".db.zst "+kept+".json" {
-		t.Errorf("the store has %v", have)
+	if got := st.listKeys(clusterPrefix); strings.Join(got, " ") != otherPrefix+".db.zst "+otherPrefix+".json" {
+		t.Errorf("the store has %v", got)
 	}
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }
 
-// keys are the objects of a store below a prefix.
-func (st *store) keys(prefix string) (names []string) {
+// listKeys returns the keys of the store's objects under the prefix.
+func (st *store) listKeys(prefix string) (names []string) {
 	st.t.Helper()
-	objects, err := st.client().List(bounded(st.t), prefix)
+	objects, err := st.client().List(callContext(st.t), prefix)
 	must(st.t, err)
 	for _, o := range objects {
 		names = append(names, o.Key)
@@ -163,28 +165,27 @@ func (st *store) keys(prefix string) (names []string) {
 	return names
 }
 
-// TestBackupVolume: a volume is a store, too; what is in it is verified by a restore in
-// the Job.
+// TestBackupVolume verifies that a backup can be stored on a volume, and that its Job verifies it by restoring it.
 func TestBackupVolume(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(volumeStore())
-	c := s.readyEtcd("demo", 1)
-	c.write("before", 20)
-	b := c.backup("first", intoVolume, proveByRestore)
-	got := b.complete()
+	ns := newNamespace(t)
+	ns.create(newBackupPVC())
+	c := ns.createReadyCluster("demo", 1)
+	c.writeKeys("before", 20)
+	b := c.createBackup("first", pvcStore, verifyByRestore)
+	got := b.waitForComplete()
 	if got.Status.Verified != v1alpha1.VerificationRestore {
 		t.Errorf("the status is %+v", got.Status)
 	}
 	if c := meta.FindStatusCondition(got.Status.Conditions, v1alpha1.ConditionComplete); !strings.Contains(c.Message, "No other member could confirm") {
-		t.Errorf("of a cluster of one it says: %s", c.Message)
+		t.Errorf("unexpected message for a single-member cluster: %s", c.Message)
 	}
 }
 
-// intoVolume is where backups go that volumeStore takes.
-var intoVolume = v1alpha1.BackupStore{URL: "volume://backups/etcd"}
+// pvcStore is the BackupStore on the PVC that newBackupPVC returns.
+var pvcStore = v1alpha1.BackupStore{URL: "volume://backups/etcd"}
 
-func volumeStore() *corev1.PersistentVolumeClaim {
+func newBackupPVC() *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Name: "backups"},
 		Spec: corev1.PersistentVolumeClaimSpec{
@@ -194,93 +195,92 @@ func volumeStore() *corev1.PersistentVolumeClaim {
 	}
 }
 
-// TestBackupEncrypted: nobody reads a backup without its key, and one that cannot be
-// read with the key at hand is none. What it says of a bad key names the Secret's part.
+// TestBackupEncrypted verifies that an encrypted backup contains no plaintext and leaks no key. A backup that the
+// configured key cannot decrypt fails with WrongKey and gets no manifest.
 func TestBackupEncrypted(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	c := s.readyEtcd("demo", 1)
-	keys := c.write("plain-words-to-look-for", 20)
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	c := ns.createReadyCluster("demo", 1)
+	keys := c.writeKeys("plain-words-to-look-for", 20)
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
-	other, err := age.GenerateX25519Identity()
+	otherKey, err := age.GenerateX25519Identity()
 	must(t, err)
-	s.create(ageSecret("age", key.Recipient().String(), key.String()), ageSecret("mixed", key.Recipient().String(), other.String()))
-	encrypted := func(secret string) func(*v1alpha1.EtcdBackup) {
+	ns.create(newAgeSecret("age", key.Recipient().String(), key.String()), newAgeSecret("mixed", key.Recipient().String(), otherKey.String()))
+	withEncryption := func(secret string) func(*v1alpha1.EtcdBackup) {
 		return func(b *v1alpha1.EtcdBackup) {
 			b.Spec.Encryption, b.Spec.Compression = &v1alpha1.BackupEncryption{SecretName: secret}, v1alpha1.CompressionNone
 		}
 	}
-	good := c.backup("good", st.at(), encrypted("age"), proveByRestore)
-	bad := c.backup("bad", st.at(), encrypted("mixed"))
-	good.complete()
-	good.noSecrets("age")
-	folder := "etcd/" + s.name + "/demo/"
-	data, err := st.client().Read(bounded(t), good.stored()+".db.age")
+	good := c.createBackup("good", st.backupStore(), withEncryption("age"), verifyByRestore)
+	bad := c.createBackup("bad", st.backupStore(), withEncryption("mixed"))
+	good.waitForComplete()
+	good.assertNoSecretLeak("age")
+	clusterPrefix := "etcd/" + ns.name + "/demo/"
+	data, err := st.client().Read(callContext(t), good.objectPrefix()+".db.age")
 	must(t, err)
 	if strings.Contains(string(data), "plain-words-to-look-for") {
-		t.Error("the store has what was written in plain text")
+		t.Error("the stored backup contains plaintext")
 	}
-	bad.failed("WrongKey")
-	for _, name := range st.keys(folder) {
-		if name == bad.stored()+".json" {
-			t.Error("what could not be read counts as a backup")
+	bad.waitForFailure("WrongKey")
+	for _, name := range st.listKeys(clusterPrefix) {
+		if name == bad.objectPrefix()+".json" {
+			t.Error("a backup that could not be decrypted has a manifest")
 		}
 	}
 	keys.verify()
 }
 
-func ageSecret(name, recipient, identity string) *corev1.Secret {
+func newAgeSecret(name, recipient, identity string) *corev1.Secret {
 	return &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Data:       map[string][]byte{"recipients": []byte(recipient + "\n"), "identities": []byte(identity + "\n")},
 	}
 }
 
-// TestBackupRefused: a store that refuses, in any of its ways, is a reason and a next
-// step, and no backup.
+// TestBackupRefused verifies that each kind of rejection by the store fails the backup with a specific reason.
 func TestBackupRefused(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	c := s.readyEtcd("demo", 1)
-	at := st.at()
-	wrong, bucket, stranger, nobody := at, at, at, at
-	wrong.SecretName = st.otherSecret("wrong", func(d map[string][]byte) { d[secretAccessKey] = []byte("wrong") })
-	bucket.URL = "s3://no-such-bucket"
-	stranger.SecretName = st.otherSecret("untrusted", func(d map[string][]byte) { delete(d, secretCA) })
-	nobody.SecretName = st.otherSecret("nobody", func(d map[string][]byte) {
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	c := ns.createReadyCluster("demo", 1)
+	validStore := st.backupStore()
+	badCredentials, badBucket, untrustedCA, badEndpoint := validStore, validStore, validStore, validStore
+	badCredentials.SecretName = st.createModifiedSecret("wrong", func(d map[string][]byte) { d[secretAccessKey] = []byte("wrong") })
+	badBucket.URL = "s3://no-such-bucket"
+	untrustedCA.SecretName = st.createModifiedSecret("untrusted", func(d map[string][]byte) { delete(d, secretCA) })
+	badEndpoint.SecretName = st.createModifiedSecret("nobody", func(d map[string][]byte) {
 		d["endpoint"] = []byte(strings.Replace(st.endpoint(), "store.", "nobody.", 1))
 	})
-	for name, b := range map[string]struct {
-		where  v1alpha1.BackupStore
-		reason string
+	for name, tc := range map[string]struct {
+		backupStore v1alpha1.BackupStore
+		reason      string
 	}{
-		"credentials": {wrong, "BadCredentials"}, "bucket": {bucket, "WrongBucket"},
-		"certificate": {stranger, "UntrustedCertificate"}, "address": {nobody, "Unreachable"},
+		"credentials": {badCredentials, "BadCredentials"}, "bucket": {badBucket, "WrongBucket"},
+		"certificate": {untrustedCA, "UntrustedCertificate"}, "address": {badEndpoint, "Unreachable"},
 	} {
-		failing := c.backup(name, b.where, shortly)
-		defer failing.failed(b.reason)
+		failingBackup := c.createBackup(name, tc.backupStore, withShortDeadline)
+		defer failingBackup.waitForFailure(tc.reason)
 	}
-	missing := at
-	missing.SecretName = "not-there"
-	c.backup("secret", missing).says(`no Secret "not-there"`)
-	// A ServiceAccount may be worth more than who makes the backup.
-	account := c.backup("account", at, func(o *v1alpha1.EtcdBackup) { o.Spec.Job.ServiceAccountName = "default" })
-	account.says("annotate serviceaccount default etcd.quorate.dev/backups=true")
-	kubectl(t, "-n", s.name, "annotate", "serviceaccount", "default", "etcd.quorate.dev/backups=true")
-	account.waitFor(v1alpha1.ConditionComplete)
+	missingSecret := validStore
+	missingSecret.SecretName = "not-there"
+	c.createBackup("secret", missingSecret).waitForMessage(`no Secret "not-there"`)
+	// A ServiceAccount must opt in, because it may have more permissions than the user who creates the backup.
+	accountBackup := c.createBackup("account", validStore, func(o *v1alpha1.EtcdBackup) { o.Spec.Job.ServiceAccountName = "default" })
+	accountBackup.waitForMessage("annotate serviceaccount default etcd.quorate.dev/backups=true")
+	kubectl(t, "-n", ns.name, "annotate", "serviceaccount", "default", "etcd.quorate.dev/backups=true")
+	accountBackup.waitFor(v1alpha1.ConditionComplete)
 }
 
-// says waits until a condition says something.
-func (b *backup) says(text string) {
+// waitForMessage waits until one of the backup's conditions contains the text.
+func (b *backup) waitForMessage(text string) {
 	b.t.Helper()
-	eventually(b.t, medium, fmt.Sprintf("EtcdBackup %s says %q", b.name, text), func(context.Context) error {
+	eventually(b.t, mediumTimeout, fmt.Sprintf("EtcdBackup %s says %q", b.name, text), func(context.Context) error {
 		got := &v1alpha1.EtcdBackup{}
 		b.read(b.name, got)
-		if said := conditionsText(got.Status.Conditions); !strings.Contains(said, text) {
-			return fmt.Errorf("%s", said)
+		if conditions := formatConditions(got.Status.Conditions); !strings.Contains(conditions, text) {
+			return fmt.Errorf("%s", conditions)
 		}
 		return nil
 	})

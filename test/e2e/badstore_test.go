@@ -17,98 +17,99 @@ import (
 	"github.com/quorate/quorate/test/storeserver"
 )
 
-// TestBackupBadStore: a store that is full, read-only, too slow, or gone in the middle
-// is a reason and a next step, and no backup; once it is fixed another one completes.
-// A cluster that is to begin with a backup does not begin while the store is gone, nor
-// on a volume without room. What fails does so side by side.
+// TestBackupBadStore verifies that a backup fails with a reason and advice if its store is full, read-only, too slow,
+// or goes down during the upload, and that a new backup completes after the repair. A cluster does not bootstrap from
+// a backup while the store is down, or on a volume without enough space. The failing cases run concurrently.
 func TestBackupBadStore(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(volumeStore())
-	c := s.etcd("demo", 1)
-	small := s.etcd("small", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "first"}))
-	st, slow, frozen := s.store("store"), s.store("slow"), s.store("frozen")
-	c.waitReady()
-	keys := c.write("before", 20)
-	c.writeNoise(8 << 20)
-	at := c.revision()
-	small.waitStalled(string(plan.ReasonBackupMissing), "first")
-	must(t, storeserver.Folder(small.disk(0)).Fill(4<<20))
-	good, first := c.backup("good", st.at()), c.backup("first", intoVolume)
-	frozen.change(storeReadOnly(true))
-	slow.change(storeRate(32 << 10))
-	good.complete()
-	first.complete()
-	backups := storeserver.Folder(s.volumeFolder("backups"))
-	must(t, backups.Fill(1<<20))
+	ns := newNamespace(t)
+	ns.create(newBackupPVC())
+	c := ns.createCluster("demo", 1)
+	smallCluster := ns.createCluster("small", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
+	st, slowStore, readOnlyStore := ns.startStore("store"), ns.startStore("slow"), ns.startStore("frozen")
+	c.waitForReady()
+	keys := c.writeKeys("before", 20)
+	c.writeRandomData(8 << 20)
+	revision := c.revision()
+	smallCluster.waitForStalled(string(plan.ReasonBackupMissing), "first")
+	must(t, storeserver.Folder(smallCluster.volumeDir(0)).Fill(4<<20))
+	s3Backup, pvcBackup := c.createBackup("good", st.backupStore()), c.createBackup("first", pvcStore)
+	readOnlyStore.reconfigure(withStoreReadOnly(true))
+	slowStore.reconfigure(withStoreRate(32 << 10))
+	s3Backup.waitForComplete()
+	pvcBackup.waitForComplete()
+	backupDir := storeserver.Folder(ns.pvcDir("backups"))
+	must(t, backupDir.Fill(1<<20))
 
-	st.change(storeRate(256 << 10)) // what begins now is under way when it goes
-	failing := map[string]*backup{
-		"StoreFull":    c.backup("full", intoVolume, shortly),
-		"AccessDenied": c.backup("read-only", frozen.at(), shortly),
-		"slow":         c.backup("slow", slow.at(), shortly),
-		"gone":         c.backup("gone", st.at(), shortly),
+	st.reconfigure(withStoreRate(256 << 10)) // transfers that start now are still in progress when the store goes down
+	failingBackups := map[string]*backup{
+		"StoreFull":    c.createBackup("full", pvcStore, withShortDeadline),
+		"AccessDenied": c.createBackup("read-only", readOnlyStore.backupStore(), withShortDeadline),
+		"slow":         c.createBackup("slow", slowStore.backupStore(), withShortDeadline),
+		"gone":         c.createBackup("gone", st.backupStore(), withShortDeadline),
 	}
-	restored := s.etcd("restored", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "good"}))
-	restored.waitMessage(" to the members: ")
-	st.change(storeGone(true))
-	for reason, b := range failing {
+	restored := ns.createCluster("restored", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "good"}))
+	restored.waitForMessage(" to the members: ")
+	st.reconfigure(withStoreDown(true))
+	for reason, b := range failingBackups {
 		switch reason {
-		case "AccessDenied": // who is refused in the middle of an upload may only see that the connection has ended
-			b.failedFor(reason, "Interrupted")
+		case "AccessDenied": // a client that is rejected during an upload may only see a closed connection
+			b.waitForFailureReason(reason, "Interrupted")
 		case "slow":
-			b.failedFor("DeadlineExceeded", "TimedOut", "Interrupted")
+			b.waitForFailureReason("DeadlineExceeded", "TimedOut", "Interrupted")
 		case "gone":
-			b.failedFor("DeadlineExceeded", "TimedOut", "Interrupted", "Unreachable")
+			b.waitForFailureReason("DeadlineExceeded", "TimedOut", "Interrupted", "Unreachable")
 		default:
-			b.failedFor(reason)
+			b.waitForFailureReason(reason)
 		}
 	}
-	restored.unstarted()
+	restored.assertNotBootstrapped()
 
-	st.change(storeGone(false), storeRate(0))
-	must(t, backups.Release())
-	after, again := c.backup("after", st.at()), c.backup("again", intoVolume)
-	kubectl(t, "-n", s.name, "delete", "job", "restored-restore", "--ignore-not-found") // as its condition says
-	after.complete()
-	again.complete()
-	folder := "etcd/" + s.name + "/demo/"
-	manifests := slices.DeleteFunc(slices.Concat(st.keys(folder), slow.keys(folder), frozen.keys(folder)), func(key string) bool { return !strings.HasSuffix(key, ".json") })
-	if want := []string{after.stored() + ".json", good.stored() + ".json"}; !slices.Equal(manifests, want) {
+	st.reconfigure(withStoreDown(false), withStoreRate(0))
+	must(t, backupDir.Release())
+	s3Retry, pvcRetry := c.createBackup("after", st.backupStore()), c.createBackup("again", pvcStore)
+	kubectl(t, "-n", ns.name, "delete", "job", "restored-restore", "--ignore-not-found") // as the condition recommends
+	s3Retry.waitForComplete()
+	pvcRetry.waitForComplete()
+	clusterPrefix := "etcd/" + ns.name + "/demo/"
+	manifests := slices.DeleteFunc(slices.Concat(st.listKeys(clusterPrefix), slowStore.listKeys(clusterPrefix), readOnlyStore.listKeys(clusterPrefix)),
+		func(key string) bool { return !strings.HasSuffix(key, ".json") })
+	if want := []string{s3Retry.objectPrefix() + ".json", s3Backup.objectPrefix() + ".json"}; !slices.Equal(manifests, want) {
 		t.Errorf("the stores have the manifests %v, want %v", manifests, want)
 	}
-	restored.waitReady()
-	restored.beganWith(keys, at)
-	small.waitStalled(string(plan.ReasonRestoreFailed), "no room", "No volume was changed", "then delete Job")
-	small.unstarted()
-	c.settled(c.waitReady())
+	restored.waitForReady()
+	restored.assertRestored(keys, revision)
+	smallCluster.waitForStalled(string(plan.ReasonRestoreFailed), "no room", "No volume was changed", "then delete Job")
+	smallCluster.assertNotBootstrapped()
+	c.assertConverged(c.waitForReady())
 }
 
-// unstarted checks that a cluster has not begun.
-func (c *cluster) unstarted() {
+// assertNotBootstrapped checks that the cluster's bootstrap has not started.
+func (c *cluster) assertNotBootstrapped() {
 	c.t.Helper()
 	if o := c.object(); o.Status.ClusterID != "" || o.Status.Bootstrap != nil {
 		c.t.Errorf("%s was bootstrapped without its data: %+v", o.Name, o.Status)
 	}
 }
 
-// shortly is a deadline within which a busy machine starts a pod and learns why it fails.
-func shortly(b *v1alpha1.EtcdBackup) { b.Spec.Deadline = duration("2m") }
+// withShortDeadline sets a deadline that is just long enough for a busy machine to start the pod and report its failure.
+func withShortDeadline(b *v1alpha1.EtcdBackup) { b.Spec.Deadline = mustParseDuration("2m") }
 
-// writeNoise makes a database larger by what nothing compresses.
-func (c *cluster) writeNoise(size int) {
+// writeRandomData grows the database by size bytes of incompressible data.
+func (c *cluster) writeRandomData(size int) {
 	c.t.Helper()
 	client := c.client()
 	for i := range size >> 20 {
-		noise := make([]byte, 1<<20)
-		_, _ = rand.Read(noise) // it never fails
-		_, err := client.Put(bounded(c.t), fmt.Sprintf("noise/%d", i), string(noise))
+		value := make([]byte, 1<<20)
+		_, _ = rand.Read(value) // rand.Read never fails
+		_, err := client.Put(callContext(c.t), fmt.Sprintf("noise/%d", i), string(value))
 		must(c.t, err)
 	}
 }
 
-// failedFor waits until a backup has failed for one of some reasons, with a next step.
-func (b *backup) failedFor(reasons ...string) {
+// waitForFailureReason waits until the backup has failed, and checks that it has one of the reasons and advises a new
+// backup.
+func (b *backup) waitForFailureReason(reasons ...string) {
 	b.t.Helper()
 	got := b.waitFor(v1alpha1.ConditionFailed)
 	condition := meta.FindStatusCondition(got.Status.Conditions, v1alpha1.ConditionFailed)
@@ -117,12 +118,12 @@ func (b *backup) failedFor(reasons ...string) {
 	}
 }
 
-// waitMessage waits until a cluster says so of what it waits for.
-func (c *cluster) waitMessage(words string) {
+// waitForMessage waits until one of the cluster's conditions contains the phrase.
+func (c *cluster) waitForMessage(phrase string) {
 	c.t.Helper()
-	eventually(c.t, long, c.name+" says "+words, func(context.Context) error {
-		text := conditionsText(c.object().Status.Conditions)
-		if !strings.Contains(text, words) {
+	eventually(c.t, longTimeout, c.name+" says "+phrase, func(context.Context) error {
+		text := formatConditions(c.object().Status.Conditions)
+		if !strings.Contains(text, phrase) {
 			return fmt.Errorf("%s", text)
 		}
 		return nil

@@ -20,82 +20,83 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestLateMember: one pod starts long after the others. Before the grant all
-// wait for it; after the grant the others form the cluster and it joins.
+// TestLateMember verifies the bootstrap when one pod starts late. Before status.bootstrap is recorded, all members
+// wait for that pod. Afterwards, the other members form the cluster and the late member joins it.
 func TestLateMember(t *testing.T) {
 	t.Parallel()
-	t.Run("before the grant", lateBeforeGrant)
-	t.Run("after the grant", lateAfterGrant)
+	t.Run("before the bootstrap is recorded", testLateBeforeBootstrap)
+	t.Run("after the bootstrap is recorded", testLateDuringBootstrap)
 }
 
-func lateBeforeGrant(t *testing.T) {
+func testLateBeforeBootstrap(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	quota := s.limitMembers(2)
-	c := s.etcd("demo", 3, modest)
-	late := c.waitStalled(v1alpha1.ReasonQuotaExceeded, "2 of 3 pods are up", "exceeded quota", "ResourceQuota", "annotate --overwrite statefulset demo retry=")
-	if late.Status.Bootstrap != nil || late.Status.ClusterID != "" {
-		t.Errorf("with a member missing there is a bootstrap %+v of cluster %q", late.Status.Bootstrap, late.Status.ClusterID)
+	ns := newNamespace(t)
+	quota := ns.createMemberQuota(2)
+	c := ns.createCluster("demo", 3, withSmallRequests)
+	stalledCluster := c.waitForStalled(v1alpha1.ReasonQuotaExceeded,
+		"2 of 3 pods are up", "exceeded quota", "ResourceQuota", "annotate --overwrite statefulset demo retry=")
+	if stalledCluster.Status.Bootstrap != nil || stalledCluster.Status.ClusterID != "" {
+		t.Errorf("with a member missing there is a bootstrap %+v of cluster %q", stalledCluster.Status.Bootstrap, stalledCluster.Status.ClusterID)
 	}
-	s.remove(quota)
-	s.wakeStatefulSets()
-	c.waitReady()
-	c.oneCluster()
+	ns.remove(quota)
+	ns.requeueStatefulSet()
+	c.waitForReady()
+	c.assertSingleCluster()
 }
 
-func lateAfterGrant(t *testing.T) {
+func testLateDuringBootstrap(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(diesAt("before:AuthorizeVolumes"))
-	c := s.etcd("demo", 3, modest, operatedBy(op.identity()))
-	op.awaitDeath()
-	granted := c.await("is granted", hasBootstrap)
+	ns := newNamespace(t)
+	op := ns.installOperator(withCrashAt("before:AuthorizeVolumes"))
+	c := ns.createCluster("demo", 3, withSmallRequests, withOperator(op.identity()))
+	op.waitForCrash()
+	before := c.waitFor("has a bootstrap record", checkBootstrapRecorded)
 	op.stop()
-	quota := s.limitMembers(2)
-	s.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: c.member(2)}}, client.GracePeriodSeconds(0))
-	op.heal()
-	c.await("has formed without its last member", func(o *v1alpha1.EtcdCluster) error {
+	quota := ns.createMemberQuota(2)
+	ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: c.memberName(2)}}, client.GracePeriodSeconds(0))
+	op.restartWithoutCrash()
+	c.waitFor("has formed without its last member", func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.ClusterID == "" || o.Status.Quorum != "2/3" {
 			return fmt.Errorf("cluster %q, quorum %q", o.Status.ClusterID, o.Status.Quorum)
 		}
 		return nil
 	})
-	keys := c.writeWith(c.dial(c.member(0)), "early", 10)
-	s.remove(quota)
-	s.wakeStatefulSets()
-	done := c.waitReady()
-	if bootstrap := done.Status.Bootstrap; bootstrap != nil && bootstrap.Token != granted.Status.Bootstrap.Token {
-		promise.Broken(t, "the bootstrap's token is %s, it was %s", bootstrap.Token, granted.Status.Bootstrap.Token)
+	keys := c.writeKeysWith(c.dial(c.memberName(0)), "early", 10)
+	ns.remove(quota)
+	ns.requeueStatefulSet()
+	after := c.waitForReady()
+	if bootstrap := after.Status.Bootstrap; bootstrap != nil && bootstrap.Token != before.Status.Bootstrap.Token {
+		promise.Broken(t, "the bootstrap's token is %s, it was %s", bootstrap.Token, before.Status.Bootstrap.Token)
 	}
-	keys.verifyWith(c.dial(c.member(2)))
-	c.oneCluster()
+	keys.verifyWith(c.dial(c.memberName(2)))
+	c.assertSingleCluster()
 }
 
-// modest makes members ask for an amount of memory that a quota can count.
-func modest(c *v1alpha1.EtcdCluster) {
+// withSmallRequests sets resource requests on the members, so that a memory quota can limit their number.
+func withSmallRequests(c *v1alpha1.EtcdCluster) {
 	c.Spec.PodTemplate.Resources.Requests = corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("256Mi"),
 	}
 }
 
-// limitMembers authorizes that many modest members, and beside them an operator,
-// which asks for less.
-func (s *space) limitMembers(members int64) *corev1.ResourceQuota {
-	s.t.Helper()
-	return s.limit("members", memoryFor(members))
+// createMemberQuota creates a memory quota that allows the given number of members with withSmallRequests, and one
+// operator, which requests less.
+func (ns *namespace) createMemberQuota(members int64) *corev1.ResourceQuota {
+	ns.t.Helper()
+	return ns.createQuota("members", memoryForMembers(members))
 }
 
-// limit makes a ResourceQuota, and waits until it is in force.
-func (s *space) limit(name string, hard corev1.ResourceList) *corev1.ResourceQuota {
-	s.t.Helper()
-	return s.enforce(&corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ResourceQuotaSpec{Hard: hard}})
+// createQuota creates a ResourceQuota and waits until it is enforced.
+func (ns *namespace) createQuota(name string, hard corev1.ResourceList) *corev1.ResourceQuota {
+	ns.t.Helper()
+	return ns.enforceQuota(&corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ResourceQuotaSpec{Hard: hard}})
 }
 
-func (s *space) enforce(quota *corev1.ResourceQuota) *corev1.ResourceQuota {
-	s.t.Helper()
-	s.create(quota)
-	eventually(s.t, short, "the quota is in force", func(ctx context.Context) error {
-		if err := world.Get(ctx, s.key(quota.Name), quota); err != nil {
+func (ns *namespace) enforceQuota(quota *corev1.ResourceQuota) *corev1.ResourceQuota {
+	ns.t.Helper()
+	ns.create(quota)
+	eventually(ns.t, shortTimeout, "the quota is in force", func(ctx context.Context) error {
+		if err := testEnv.Get(ctx, ns.key(quota.Name), quota); err != nil {
 			return err
 		}
 		if len(quota.Status.Hard) == 0 {
@@ -106,82 +107,82 @@ func (s *space) enforce(quota *corev1.ResourceQuota) *corev1.ResourceQuota {
 	return quota
 }
 
-// wakeStatefulSets makes their controller, which tries less and less often,
-// look again at once, in the way that the message of QuotaExceeded advises.
-func (s *space) wakeStatefulSets() {
-	s.t.Helper()
-	modify(s, "demo", &appsv1.StatefulSet{}, func(set *appsv1.StatefulSet) {
-		metav1.SetMetaDataAnnotation(&set.ObjectMeta, "retry", rand.String(6))
+// requeueStatefulSet annotates the StatefulSet "demo" so that its controller retries at once instead of backing off.
+// The QuotaExceeded message recommends the same command.
+func (ns *namespace) requeueStatefulSet() {
+	ns.t.Helper()
+	updateObject(ns, "demo", &appsv1.StatefulSet{}, func(sts *appsv1.StatefulSet) {
+		metav1.SetMetaDataAnnotation(&sts.ObjectMeta, "retry", rand.String(6))
 	})
 }
 
-// memoryFor is what that many modest members and an operator request.
-func memoryFor(members int64) corev1.ResourceList {
+// memoryForMembers returns the memory that the given number of members with withSmallRequests and one operator request.
+func memoryForMembers(members int64) corev1.ResourceList {
 	return corev1.ResourceList{corev1.ResourceRequestsMemory: *resource.NewQuantity((members*256+128)<<20, resource.BinarySI)}
 }
 
-func hasBootstrap(o *v1alpha1.EtcdCluster) error {
+func checkBootstrapRecorded(o *v1alpha1.EtcdCluster) error {
 	if o.Status.Bootstrap == nil {
-		return errors.New("there is no grant")
+		return errors.New("status.bootstrap is not set")
 	}
 	return nil
 }
 
-// oneCluster checks that every member answers as the same cluster, that the
-// record and all claims say so too, and that all hold the same keys.
-func (c *cluster) oneCluster() {
+// assertSingleCluster checks that all members, the status and all PVCs have the same cluster ID, and that all members
+// have the same data.
+func (c *cluster) assertSingleCluster() {
 	c.t.Helper()
-	o := c.waitReady()
-	for _, m := range c.members() {
+	o := c.waitForReady()
+	for _, m := range c.memberNames() {
 		client := c.dial(m)
 		if id := c.clusterID(client); id != o.Status.ClusterID {
-			promise.Broken(c.t, "%s is a member of cluster %s, the record says %s", m, id, o.Status.ClusterID)
+			promise.Broken(c.t, "%s is a member of cluster %s, the status has %s", m, id, o.Status.ClusterID)
 		}
 		if n := len(c.voters(client)); n != int(o.Spec.Replicas) {
 			c.t.Errorf("%s knows %d voters, not %d", m, n, o.Spec.Replicas)
 		}
 	}
-	c.volumesMarked(o)
-	c.writeWith(c.client(), "one", 5).verify()
-	c.sameEverywhere()
+	c.waitForPVCsMarked(o)
+	c.writeKeysWith(c.client(), "one", 5).verify()
+	c.assertHashesEqual()
 }
 
-// TestDiskLostAtBootstrap: volumes are lost after the grant and before any quorum
-// existed, while one member has started on its own. All are wiped, whoever dies
-// in the midst of it, and the cluster is bootstrapped under a fresh token.
+// TestDiskLostAtBootstrap verifies recovery when volumes are lost after the bootstrap is recorded and one member has
+// started, but before the first quorum. All volumes are wiped, even if the operator crashes meanwhile, and the cluster
+// is bootstrapped with a new token.
 func TestDiskLostAtBootstrap(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(diesAt("before:AuthorizeVolumes"))
-	c := s.etcd("demo", 3, modest, operatedBy(op.identity()))
-	op.awaitDeath()
-	first := c.await("is granted", hasBootstrap).Status.Bootstrap
+	ns := newNamespace(t)
+	op := ns.installOperator(withCrashAt("before:AuthorizeVolumes"))
+	c := ns.createCluster("demo", 3, withSmallRequests, withOperator(op.identity()))
+	op.waitForCrash()
+	firstBootstrap := c.waitFor("has a bootstrap record", checkBootstrapRecorded).Status.Bootstrap
 	op.stop()
 
-	quota := s.limitMembers(1)
-	c.loseVolume(1)
-	c.loseVolume(2)
-	op.change(diesAt("before:DiscardBootstrap"))
+	quota := ns.createMemberQuota(1)
+	c.deleteVolume(1)
+	c.deleteVolume(2)
+	op.configure(withCrashAt("before:DiscardBootstrap"))
 	op.start()
-	c.await("has one member started, and no quorum", startedAlone)
-	s.remove(quota)
-	s.wakeStatefulSets()
-	op.awaitDeath()
+	c.waitFor("has one member started, and no quorum", checkFirstMemberStarted)
+	ns.remove(quota)
+	ns.requeueStatefulSet()
+	op.waitForCrash()
 	op.stop()
-	op.change(diesAt("before:ForgetBootstrap"))
+	op.configure(withCrashAt("before:ForgetBootstrap"))
 	op.start()
-	op.awaitDeath()
-	op.heal()
+	op.waitForCrash()
+	op.restartWithoutCrash()
 
-	done := c.waitReady()
-	if bootstrap := done.Status.Bootstrap; bootstrap != nil && bootstrap.Token == first.Token {
-		promise.Broken(t, "the cluster was bootstrapped under the token %s, which was granted to a lost volume", first.Token)
+	after := c.waitForReady()
+	if bootstrap := after.Status.Bootstrap; bootstrap != nil && bootstrap.Token == firstBootstrap.Token {
+		promise.Broken(t, "the cluster was bootstrapped under the token %s, which was granted to a lost volume", firstBootstrap.Token)
 	}
-	c.oneCluster()
+	c.assertSingleCluster()
 }
 
-// startedAlone returns an error unless member 0 was authorized and has started.
-func startedAlone(o *v1alpha1.EtcdCluster) error {
+// checkFirstMemberStarted returns an error unless member 0 was authorized and has started.
+func checkFirstMemberStarted(o *v1alpha1.EtcdCluster) error {
 	for _, m := range o.Status.Members {
 		if m.Name == "demo-0" && m.ID != "" && o.Status.ClusterID == "" {
 			return nil
@@ -190,20 +191,20 @@ func startedAlone(o *v1alpha1.EtcdCluster) error {
 	return fmt.Errorf("cluster %q, members %+v", o.Status.ClusterID, o.Status.Members)
 }
 
-// loseVolume deletes a member's claim, with its volume, and its pod.
-func (c *cluster) loseVolume(ordinal int) {
+// deleteVolume deletes a member's PVC and pod, and waits until the PersistentVolume is deleted.
+func (c *cluster) deleteVolume(ordinal int) {
 	c.t.Helper()
-	claim := &corev1.PersistentVolumeClaim{}
-	c.read(c.claim(ordinal), claim)
-	pod := c.pod(c.member(ordinal))
-	c.remove(claim)
+	pvc := &corev1.PersistentVolumeClaim{}
+	c.read(c.pvcName(ordinal), pvc)
+	pod := c.pod(c.memberName(ordinal))
+	c.remove(pvc)
 	c.remove(pod, client.GracePeriodSeconds(0))
-	c.gone(claim)
-	eventually(c.t, medium, "the volume "+claim.Spec.VolumeName+" is gone", func(ctx context.Context) error {
-		err := world.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &corev1.PersistentVolume{})
+	c.waitForDeletion(pvc)
+	eventually(c.t, mediumTimeout, "the volume "+pvc.Spec.VolumeName+" is gone", func(ctx context.Context) error {
+		err := testEnv.Get(ctx, client.ObjectKey{Name: pvc.Spec.VolumeName}, &corev1.PersistentVolume{})
 		if apierrors.IsNotFound(err) {
 			return nil
 		}
-		return fmt.Errorf("it is there (%w)", err)
+		return fmt.Errorf("it still exists (%w)", err)
 	})
 }

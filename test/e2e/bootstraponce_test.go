@@ -12,42 +12,42 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestBootstrappedOnce: the EtcdCluster is deleted, one volume is lost, and the same
-// manifest is applied again. The volumes that are left are the cluster; the
-// empty one forms nothing, and joins it as a new member.
+// TestBootstrappedOnce verifies that a cluster is not bootstrapped again when its EtcdCluster is deleted, one volume
+// is lost, and the same manifest is reapplied. The remaining volumes resume the cluster, and the empty one joins as a
+// new member.
 func TestBootstrappedOnce(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 3)
-	before := c.waitReady()
-	c.volumesMarked(before)
-	keys := c.write("before", 20)
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 3)
+	before := c.waitForReady()
+	c.waitForPVCsMarked(before)
+	keys := c.writeKeys("before", 20)
 	c.delete()
-	claim := &corev1.PersistentVolumeClaim{}
-	s.read(c.claim(1), claim)
-	s.remove(claim)
-	s.gone(claim)
-	after := s.readyEtcd("demo", 3).waitReady()
+	pvc := &corev1.PersistentVolumeClaim{}
+	ns.read(c.pvcName(1), pvc)
+	ns.remove(pvc)
+	ns.waitForDeletion(pvc)
+	after := ns.createReadyCluster("demo", 3).waitForReady()
 	if after.Status.ClusterID != before.Status.ClusterID {
 		promise.Broken(t, "the cluster is %s, it was %s", after.Status.ClusterID, before.Status.ClusterID)
 	}
-	then, now := memberIDs(before), memberIDs(after)
-	for i, m := range c.members() {
-		if replaced := then[m] != now[m]; replaced != (i == 1) {
-			promise.Broken(t, "%s is %s, it was %s", m, now[m], then[m])
+	oldIDs, newIDs := memberIDs(before), memberIDs(after)
+	for i, m := range c.memberNames() {
+		if replaced := oldIDs[m] != newIDs[m]; replaced != (i == 1) {
+			promise.Broken(t, "%s is %s, it was %s", m, newIDs[m], oldIDs[m])
 		}
 	}
-	c.settled(after)
+	c.assertConverged(after)
 	keys.verify()
 }
 
-// delete deletes the EtcdCluster and waits until nothing runs any more.
+// delete deletes the EtcdCluster and waits until its pods are deleted.
 func (c *cluster) delete() {
 	c.t.Helper()
 	o := c.object()
 	c.remove(o)
-	c.gone(o)
-	eventually(c.t, long, "the pods are gone", func(context.Context) error {
+	c.waitForDeletion(o)
+	eventually(c.t, longTimeout, "the pods are gone", func(context.Context) error {
 		if n := len(c.pods()); n > 0 {
 			return fmt.Errorf("there are %d", n)
 		}

@@ -22,57 +22,57 @@ import (
 	"github.com/quorate/quorate/test/chromium"
 )
 
-// browser is a person who looks at the explorer that `kubectl quorate ui` serves. What a page shows of many keys is asked
-// for as the page does it, with its cookie.
+// browser drives the explorer that `kubectl quorate ui` serves. Tests that read many keys call the explorer's API
+// directly, with the page's cookie.
 type browser struct {
-	t    *testing.T
-	tab  *chromium.Tab
-	http *http.Client
-	base string // URL of the API
-	cmd  *exec.Cmd
-	once sync.Once
+	t        *testing.T
+	tab      *chromium.Tab
+	http     *http.Client
+	apiURL   string
+	cmd      *exec.Cmd
+	stopOnce sync.Once
 }
 
 var explorerLink = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=\S+`)
 
-// explorer runs a command of the plugin that serves the explorer, and opens its link.
-func (s *space) explorer(args ...string) *browser {
-	s.t.Helper()
+// startExplorer runs a plugin command that serves the explorer, and opens the printed link in a browser.
+func (ns *namespace) startExplorer(args ...string) *browser {
+	ns.t.Helper()
 	jar, err := cookiejar.New(nil)
-	must(s.t, err)
-	b := &browser{t: s.t, http: &http.Client{Jar: jar}, cmd: s.plugin(patiently(s.t), append(args, "--no-browser")...)}
-	var said bytes.Buffer
-	b.cmd.Stderr = &said
+	must(ns.t, err)
+	b := &browser{t: ns.t, http: &http.Client{Jar: jar}, cmd: ns.pluginCommand(longContext(ns.t), append(args, "--no-browser")...)}
+	var stderr bytes.Buffer
+	b.cmd.Stderr = &stderr
 	out, err := b.cmd.StdoutPipe()
-	must(s.t, err)
-	must(s.t, b.cmd.Start())
-	s.t.Cleanup(b.end)
+	must(ns.t, err)
+	must(ns.t, b.cmd.Start())
+	ns.t.Cleanup(b.stop)
 	link := ""
 	for lines := bufio.NewScanner(out); link == "" && lines.Scan(); {
 		link = explorerLink.FindString(lines.Text())
 	}
 	if link == "" {
-		b.end()
-		s.t.Fatalf("%v gives no link: %s", args, said.String())
+		b.stop()
+		ns.t.Fatalf("%v gives no link: %s", args, stderr.String())
 	}
-	at, err := url.Parse(link)
-	must(s.t, err)
-	b.base = "http://" + at.Host + "/api/v1/targets/"
-	b.tab = chromium.Launch(s.t, link)
-	jar.SetCookies(at, b.tab.Cookies())
+	linkURL, err := url.Parse(link)
+	must(ns.t, err)
+	b.apiURL = "http://" + linkURL.Host + "/api/v1/targets/"
+	b.tab = chromium.Launch(ns.t, link)
+	jar.SetCookies(linkURL, b.tab.Cookies())
 	return b
 }
 
-// end is Ctrl-C, while the page is open.
-func (b *browser) end() {
+// stop reports the browser's errors and interrupts the plugin, like Ctrl-C while the page is open.
+func (b *browser) stop() {
 	b.t.Helper()
-	b.once.Do(func() {
+	b.stopOnce.Do(func() {
 		if b.tab != nil {
-			for _, complaint := range b.tab.Complained() {
-				b.t.Error("the browser complains: " + complaint)
+			for _, browserError := range b.tab.Complained() {
+				b.t.Error("browser error: " + browserError)
 			}
 		}
-		// kubectl has become the plugin: it runs it in its own place.
+		// kubectl replaces itself with the plugin by exec, so the signal reaches the plugin.
 		_ = b.cmd.Process.Signal(syscall.SIGINT)
 		if err := b.cmd.Wait(); err != nil {
 			b.t.Errorf("after Ctrl-C: %v", err)
@@ -80,71 +80,72 @@ func (b *browser) end() {
 	})
 }
 
-func encoded(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
+func encodeKey(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
 
-// ask sends a request to a target. Pairs are names and values of the query: those of keys and prefixes are written as they are.
-func (b *browser) ask(ctx context.Context, method, target, what string, body any, pairs ...string) (*http.Response, error) {
+// send sends an API request for a target. params alternates query names and values; send encodes the values of "key"
+// and "prefix".
+func (b *browser) send(ctx context.Context, method, target, endpoint string, body any, params ...string) (*http.Response, error) {
 	query := url.Values{}
-	for i := 0; i < len(pairs); i += 2 {
-		if name := pairs[i]; name == "key" || name == "prefix" {
-			query.Set(name, encoded(pairs[i+1]))
+	for i := 0; i < len(params); i += 2 {
+		if name := params[i]; name == "key" || name == "prefix" {
+			query.Set(name, encodeKey(params[i+1]))
 		} else {
-			query.Set(name, pairs[i+1])
+			query.Set(name, params[i+1])
 		}
 	}
-	sent, err := json.Marshal(body)
+	payload, err := json.Marshal(body)
 	if err != nil {
 		return nil, err
 	}
-	request, err := http.NewRequestWithContext(ctx, method, b.base+target+"/"+what+"?"+query.Encode(), bytes.NewReader(sent))
+	request, err := http.NewRequestWithContext(ctx, method, b.apiURL+target+"/"+endpoint+"?"+query.Encode(), bytes.NewReader(payload))
 	if err != nil {
 		return nil, err
 	}
 	return b.http.Do(request)
 }
 
-// answer is the whole answer to a request.
-func (b *browser) answer(method, target, what string, body any, pairs ...string) (status int, text string) {
+// fetch sends a request and returns the status code and the complete body.
+func (b *browser) fetch(method, target, endpoint string, body any, params ...string) (status int, text string) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.t.Context(), medium)
+	ctx, cancel := context.WithTimeout(b.t.Context(), mediumTimeout)
 	defer cancel()
-	answer, err := b.ask(ctx, method, target, what, body, pairs...)
+	resp, err := b.send(ctx, method, target, endpoint, body, params...)
 	if err != nil {
-		b.t.Fatalf("%s %s %v: %v", method, what, pairs, err)
+		b.t.Fatalf("%s %s %v: %v", method, endpoint, params, err)
 	}
-	defer func() { _ = answer.Body.Close() }()
-	all, err := io.ReadAll(answer.Body)
+	defer func() { _ = resp.Body.Close() }()
+	content, err := io.ReadAll(resp.Body)
 	if err != nil {
-		b.t.Fatalf("%s %s %v: %v", method, what, pairs, err)
+		b.t.Fatalf("%s %s %v: %v", method, endpoint, params, err)
 	}
-	return answer.StatusCode, string(all)
+	return resp.StatusCode, string(content)
 }
 
-// read gives what must be there.
-func (b *browser) read(target, what string, pairs ...string) string {
+// mustGet returns the body of a GET request, and fails the test unless the status is 200.
+func (b *browser) mustGet(target, endpoint string, params ...string) string {
 	b.t.Helper()
-	status, text := b.answer(http.MethodGet, target, what, nil, pairs...)
+	status, text := b.fetch(http.MethodGet, target, endpoint, nil, params...)
 	if status != http.StatusOK {
-		b.t.Fatalf("%s %v answers %d: %.500s", what, pairs, status, text)
+		b.t.Fatalf("%s %v answers %d: %.500s", endpoint, params, status, text)
 	}
 	return text
 }
 
-// linesAs reads an answer that has one value a line.
-func linesAs[T any](b *browser, text string) []T {
+// parseJSONLines parses a response that has one JSON value on each line.
+func parseJSONLines[T any](b *browser, text string) []T {
 	b.t.Helper()
-	var all []T
+	var values []T
 	for line := range strings.Lines(text) {
-		all = append(all, parsed[T](b, line))
+		values = append(values, parseJSON[T](b, line))
 	}
-	return all
+	return values
 }
 
-func parsed[T any](b *browser, text string) T {
+func parseJSON[T any](b *browser, text string) T {
 	b.t.Helper()
-	var into T
-	if err := json.Unmarshal([]byte(text), &into); err != nil {
+	var value T
+	if err := json.Unmarshal([]byte(text), &value); err != nil {
 		b.t.Fatalf("%v: %.500s", err, text)
 	}
-	return into
+	return value
 }

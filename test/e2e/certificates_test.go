@@ -14,72 +14,69 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestLeafRotation: certificates that are due are issued anew, and members take
-// them without a restart. Clients that connect anew all the while never fail,
-// with the old certificate as with the new one.
+// TestLeafRotation verifies that certificates due for renewal are reissued, and that members load them without a
+// restart. New client connections never fail meanwhile, with either the old or the new client certificate.
 func TestLeafRotation(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(flag("--secret-interval=1s"))
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
-	before, old := c.identities(), c.userTLS()
-	first := map[string]string{}
-	dials := map[string]func(*tls.Config) string{}
-	for _, member := range c.members() {
-		address := c.forward(member, clientPort)
-		dials[member] = func(config *tls.Config) string { return c.serialAt(address, config) }
-		first[member] = dials[member](old)
+	ns := newNamespace(t)
+	op := ns.installOperator(withFlag("--secret-interval=1s"))
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
+	before, oldTLS := c.identities(), c.clientTLS()
+	oldSerials := map[string]string{}
+	dialers := map[string]func(*tls.Config) string{}
+	for _, member := range c.memberNames() {
+		address := c.portForward(member, clientPort)
+		dialers[member] = func(config *tls.Config) string { return c.serialAt(address, config) }
+		oldSerials[member] = dialers[member](oldTLS)
 	}
-	c.change(func(o *v1alpha1.EtcdCluster) {
-		// Both ends move so that what was issued for a year is due today.
-		o.Spec.TLS.Validity, o.Spec.TLS.RenewBefore = duration("1h"), duration("59m50s")
+	c.update(func(o *v1alpha1.EtcdCluster) {
+		// Change both durations, so that the certificates issued for a year are due for renewal now.
+		o.Spec.TLS.Validity, o.Spec.TLS.RenewBefore = mustParseDuration("1h"), mustParseDuration("59m50s")
 	})
 	handshakes := 0
-	eventually(t, long, "every member shows a new certificate", func(context.Context) error {
-		var left []string
-		for member, dial := range dials {
-			for _, config := range []*tls.Config{old, c.userTLS()} {
-				if handshakes++; dial(config) == first[member] {
-					left = append(left, member)
+	eventually(t, longTimeout, "every member shows a new certificate", func(context.Context) error {
+		var pendingMembers []string
+		for member, dial := range dialers {
+			for _, config := range []*tls.Config{oldTLS, c.clientTLS()} {
+				if handshakes++; dial(config) == oldSerials[member] {
+					pendingMembers = append(pendingMembers, member)
 				}
 			}
 		}
-		if len(left) > 0 {
-			return fmt.Errorf("%v show the old one", left)
+		if len(pendingMembers) > 0 {
+			return fmt.Errorf("%v show the old one", pendingMembers)
 		}
 		return nil
 	})
 	t.Logf("%d handshakes, none failed", handshakes)
-	c.writeWith(c.dial(c.member(0)), "renewed", 3).verify()
-	c.same(before)
+	c.writeKeysWith(c.dial(c.memberName(0)), "renewed", 3).verify()
+	c.assertUnchanged(before)
 	for name, p := range c.pods() {
 		if n := p.Status.ContainerStatuses[0].RestartCount; n != 0 {
 			t.Errorf("the container of %s has restarted %d times", name, n)
 		}
 	}
-	c.sameEverywhere() // peers have connected anew, too, or were never cut
+	c.assertHashesEqual() // the peers have reconnected too, or were never disconnected
 }
 
-// servedSerial is the serial number of the certificate that member 0 shows to
-// clients.
+// servedSerial returns the serial number of the certificate that member 0 presents to clients.
 func (c *cluster) servedSerial() string {
 	c.t.Helper()
-	return c.serialAt(c.forward(c.member(0), clientPort), c.userTLS())
+	return c.serialAt(c.portForward(c.memberName(0), clientPort), c.clientTLS())
 }
 
-// serialAt is the serial number of the certificate that is shown at an address.
-// A handshake that fails fails the test.
+// serialAt returns the serial number of the server certificate at the address. A failed handshake fails the test.
 func (c *cluster) serialAt(address string, config *tls.Config) string {
 	c.t.Helper()
 	config = config.Clone()
-	config.NextProtos = []string{"h2"} // without it etcd's server hangs up
+	config.NextProtos = []string{"h2"} // without ALPN, etcd closes the connection
 	conn, err := tls.Dial("tcp", address, config)
 	if err != nil {
 		c.t.Fatalf("connect to %s: %v", address, err)
 	}
 	defer func() { _ = conn.Close() }()
-	// The server judges a client's certificate after the client's handshake; then
-	// it speaks first.
+	// The server verifies the client certificate after the client has finished its handshake. If it accepts the
+	// certificate, it sends data first.
 	_ = conn.SetReadDeadline(time.Now().Add(callTimeout))
 	if _, err := conn.Read(make([]byte, 1)); err != nil {
 		c.t.Fatalf("%s ends the connection: %v", address, err)
@@ -87,7 +84,7 @@ func (c *cluster) serialAt(address string, config *tls.Config) string {
 	return conn.ConnectionState().PeerCertificates[0].SerialNumber.String()
 }
 
-func duration(text string) *metav1.Duration {
+func mustParseDuration(text string) *metav1.Duration {
 	d, err := time.ParseDuration(text)
 	if err != nil {
 		panic(err)

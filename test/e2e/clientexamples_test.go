@@ -13,53 +13,53 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// TestClientExamples: the programs of docs/clients.md go on while every member restarts, and after the certificate with which they
-// began has ended. CoreDNS answers a name.
+// TestClientExamples verifies that the example clients in docs/clients.md keep working after their first certificate
+// has expired and every member has restarted. It also verifies that CoreDNS resolves a name stored in etcd.
 func TestClientExamples(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	g := c.guest(places(t)[0])
-	app := filepath.Join(g.folder, "app")
-	run(t, "go", "-C", world.root, "build", "-o", app, g.write("main.go", example(t, "main.go", g.secret())))
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	p := c.newFakePod(listLocalNodes(t)[0])
+	app := filepath.Join(p.dir, "app")
+	runCommand(t, "go", "-C", testEnv.root, "build", "-o", app, p.writeFile("main.go", clientExample(t, "main.go", p.secretDir())))
 
-	end := time.Now().Add(25 * time.Second)
-	g.mount(c.shortLived(end))
-	g.start("Go", app)
-	g.start("Python", "/usr/bin/python3", "-u", g.write("app.py", example(t, "app.py", g.secret())))
+	expiry := time.Now().Add(25 * time.Second)
+	p.mountSecret(c.expiringClientSecret(expiry))
+	p.start("Go", app)
+	p.start("Python", "/usr/bin/python3", "-u", p.writeFile("app.py", clientExample(t, "app.py", p.secretDir())))
 	etcd := c.client()
-	apps := []string{"/clients/go", "/clients/python"}
-	for _, key := range apps {
-		written(t, etcd, key, 2)
+	appKeys := []string{"/clients/go", "/clients/python"}
+	for _, key := range appKeys {
+		waitForKeyWrites(t, etcd, key, 2)
 	}
-	g.mount(c.clientSecret())
+	p.mountSecret(c.clientSecret())
 
-	g.shell(example(t, "coredns", g.secret()))
-	g.start("CoreDNS", world.tool("coredns"), "-conf", g.write("Corefile", example(t, "Corefile", g.secret())))
-	g.names("example", "127.0.0.1")
-	g.resolves("web.example.org", "203.0.113.7")
+	p.runShell(clientExample(t, "coredns", p.secretDir()))
+	p.start("CoreDNS", testEnv.toolPath("coredns"), "-conf", p.writeFile("Corefile", clientExample(t, "Corefile", p.secretDir())))
+	p.writeResolvConf("example", "127.0.0.1")
+	p.waitForDNS("web.example.org", "203.0.113.7")
 
-	eventually(t, medium, "the first certificate has ended", func(context.Context) error {
-		if time.Now().Before(end) {
-			return errors.New("it has not")
+	eventually(t, mediumTimeout, "the first certificate has expired", func(context.Context) error {
+		if time.Now().Before(expiry) {
+			return errors.New("it is still valid")
 		}
 		return nil
 	})
 	before := c.identities()
-	c.change(snapshotCount(5000))
-	c.waitReady()
-	c.restartsAll(before)
+	c.update(withSnapshotCount(5000))
+	c.waitForReady()
+	c.waitForAllRestarted(before)
 	etcd = c.client()
-	for _, key := range apps {
-		written(t, etcd, key, 3)
+	for _, key := range appKeys {
+		waitForKeyWrites(t, etcd, key, 3)
 	}
-	g.resolves("web.example.org", "203.0.113.7")
+	p.waitForDNS("web.example.org", "203.0.113.7")
 }
 
-// written waits until a key has been written so many times more.
-func written(t testing.TB, etcd *clientv3.Client, key string, more int64) {
+// waitForKeyWrites waits until the key has been written count more times.
+func waitForKeyWrites(t testing.TB, etcd *clientv3.Client, key string, count int64) {
 	t.Helper()
-	first := int64(-1)
-	eventually(t, medium, fmt.Sprintf("%s is written %d times", key, more), func(ctx context.Context) error {
+	startVersion := int64(-1)
+	eventually(t, mediumTimeout, fmt.Sprintf("%s is written %d times", key, count), func(ctx context.Context) error {
 		got, err := etcd.Get(ctx, key)
 		if err != nil {
 			return err
@@ -68,26 +68,26 @@ func written(t testing.TB, etcd *clientv3.Client, key string, more int64) {
 		if len(got.Kvs) > 0 {
 			version = got.Kvs[0].Version
 		}
-		if first < 0 {
-			first = version
+		if startVersion < 0 {
+			startVersion = version
 		}
-		if version < first+more {
-			return fmt.Errorf("%d times, %d before", version, first)
+		if version < startVersion+count {
+			return fmt.Errorf("%d times, %d before", version, startVersion)
 		}
 		return nil
 	})
 }
 
-// resolves waits until the name server on the guest's own node knows a name.
-func (g *guest) resolves(name, address string) {
-	g.t.Helper()
-	eventually(g.t, short, name+" is "+address, func(context.Context) error {
-		out, err := g.command("example", "getent", "ahostsv4", name).CombinedOutput()
+// waitForDNS waits until the DNS server on the fake pod's node resolves the name to the address.
+func (p *fakePod) waitForDNS(name, address string) {
+	p.t.Helper()
+	eventually(p.t, shortTimeout, name+" is "+address, func(context.Context) error {
+		out, err := p.command("example", "getent", "ahostsv4", name).CombinedOutput()
 		if err != nil {
 			return fmt.Errorf("%w %s", err, out)
 		}
-		if found := string(out); len(found) < len(address) || found[:len(address)] != address {
-			return fmt.Errorf("it is %q", found)
+		if output := string(out); len(output) < len(address) || output[:len(address)] != address {
+			return fmt.Errorf("it is %q", output)
 		}
 		return nil
 	})

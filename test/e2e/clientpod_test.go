@@ -19,32 +19,33 @@ import (
 // clientImage is test/e2e/client, which hack/make/e2e.mk builds and loads.
 const clientImage = "quorate.dev/e2e-client:e2e"
 
-// restricted is what the restricted Pod Security level asks of a container.
-func restricted() *corev1.SecurityContext {
-	yes, no := true, false
+// restrictedSecurityContext returns a security context that satisfies the restricted Pod Security level.
+func restrictedSecurityContext() *corev1.SecurityContext {
+	enabled, disabled := true, false
 	return &corev1.SecurityContext{
-		RunAsNonRoot: &yes, AllowPrivilegeEscalation: &no, ReadOnlyRootFilesystem: &yes,
+		RunAsNonRoot: &enabled, AllowPrivilegeEscalation: &disabled, ReadOnlyRootFilesystem: &enabled,
 		Capabilities:   &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 		SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 	}
 }
 
-// someCPU is for the tests' own pods. One that requests none gets a thousandth of a busy node.
-func someCPU() corev1.ResourceRequirements {
+// smallCPURequest returns the resources of the tests' helper pods. A pod without a CPU request gets only a thousandth
+// of a busy node.
+func smallCPURequest() corev1.ResourceRequirements {
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m")}}
 }
 
-// clientPod is a pod that speaks to the cluster through its client Service.
-func (c *cluster) clientPod(name string, args ...string) *corev1.Pod {
-	no, now := false, int64(1)
+// newClientPod returns a pod that connects to the cluster through its client Service.
+func (c *cluster) newClientPod(name string, args ...string) *corev1.Pod {
+	disabled, gracePeriod := false, int64(1)
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec: corev1.PodSpec{
 			RestartPolicy:                 corev1.RestartPolicyNever,
-			AutomountServiceAccountToken:  &no,
-			TerminationGracePeriodSeconds: &now,
+			AutomountServiceAccountToken:  &disabled,
+			TerminationGracePeriodSeconds: &gracePeriod,
 			Containers: []corev1.Container{{
-				Name: "client", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
+				Name: "client", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restrictedSecurityContext(), Resources: smallCPURequest(),
 				Args:         append([]string{"--endpoint=https://" + c.serviceHost() + ":2379"}, args...),
 				VolumeMounts: []corev1.VolumeMount{{Name: "tls", MountPath: "/tls", ReadOnly: true}},
 			}},
@@ -55,17 +56,17 @@ func (c *cluster) clientPod(name string, args ...string) *corev1.Pod {
 	}
 }
 
-// throughService runs a command of the client in a pod and returns what it printed.
-func (c *cluster) throughService(name string, args ...string) string {
+// runClientPod runs a command of test/e2e/client in a pod and returns its output.
+func (c *cluster) runClientPod(name string, args ...string) string {
 	c.t.Helper()
-	c.create(c.clientPod(name, args...))
-	p := c.awaitPod(name, "has ended", func(p *corev1.Pod) error {
+	c.create(c.newClientPod(name, args...))
+	p := c.waitForPod(name, "has ended", func(p *corev1.Pod) error {
 		if p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed {
 			return nil
 		}
 		return fmt.Errorf("it has not ended")
 	})
-	out, err := c.log(bounded(c.t), name)
+	out, err := c.podLog(callContext(c.t), name)
 	if err != nil {
 		c.t.Fatalf("read the log of %s: %v", name, err)
 	}
@@ -77,29 +78,29 @@ func (c *cluster) throughService(name string, args ...string) string {
 
 // writer writes numbered keys from a pod until the test ends.
 type writer struct {
-	c         *cluster
-	pod, keys string
+	c              *cluster
+	pod, keyPrefix string
 }
 
-// writer starts one on a node, or on any where none is named. It is given the Service's
-// address, so that its view of the cluster does not hang on the DNS servers' nodes.
-func (c *cluster) writer(node string) *writer {
+// startWriter starts a writer on the given node, or on any node if node is empty. The writer uses the Service's IP
+// address, so that it does not depend on the nodes that run DNS.
+func (c *cluster) startWriter(node string) *writer {
 	c.t.Helper()
 	service := &corev1.Service{}
 	c.read(c.name+"-client", service)
 	w := &writer{c, "writer", "writer"}
-	p := c.clientPod(w.pod, "--endpoint=https://"+service.Spec.ClusterIP+":2379", "--server-name="+c.serviceHost(), "writer", w.keys)
+	p := c.newClientPod(w.pod, "--endpoint=https://"+service.Spec.ClusterIP+":2379", "--server-name="+c.serviceHost(), "writer", w.keyPrefix)
 	if node != "" {
 		p.Spec.NodeSelector = map[string]string{corev1.LabelHostname: node}
 	}
 	c.create(p)
-	w.progress(20)
+	w.waitForWrites(20)
 	return w
 }
 
-// acked are the numbers of the keys that etcd has acknowledged.
-func (w *writer) acked(ctx context.Context) (map[string]bool, error) {
-	out, err := w.c.log(ctx, w.pod)
+// ackedKeys returns the numbers of the keys that etcd has acknowledged.
+func (w *writer) ackedKeys(ctx context.Context) (map[string]bool, error) {
+	out, err := w.c.podLog(ctx, w.pod)
 	if err != nil {
 		return nil, err
 	}
@@ -112,19 +113,19 @@ func (w *writer) acked(ctx context.Context) (map[string]bool, error) {
 	return acked, nil
 }
 
-// progress waits until that many more writes than now were acknowledged.
-func (w *writer) progress(more int) {
+// waitForWrites waits until count more writes are acknowledged.
+func (w *writer) waitForWrites(count int) {
 	w.c.t.Helper()
 	start := -1
-	eventually(w.c.t, medium, fmt.Sprintf("the writer gets %d more writes acknowledged", more), func(ctx context.Context) error {
-		acked, err := w.acked(ctx)
+	eventually(w.c.t, mediumTimeout, fmt.Sprintf("the writer gets %d more writes acknowledged", count), func(ctx context.Context) error {
+		acked, err := w.ackedKeys(ctx)
 		if err != nil {
 			return err
 		}
 		if start < 0 {
 			start = len(acked)
 		}
-		if len(acked) < start+more {
+		if len(acked) < start+count {
 			return fmt.Errorf("%d acknowledged, %d before", len(acked), start)
 		}
 		return nil
@@ -134,18 +135,18 @@ func (w *writer) progress(more int) {
 // verify stops the writer and reads every acknowledged key back.
 func (w *writer) verify(client *clientv3.Client) {
 	w.c.t.Helper()
-	acked, err := w.acked(bounded(w.c.t))
+	acked, err := w.ackedKeys(callContext(w.c.t))
 	if err != nil {
 		w.c.t.Fatalf("read the writer's log: %v", err)
 	}
 	w.c.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
-	got, err := client.Get(bounded(w.c.t), w.keys+"/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
+	got, err := client.Get(callContext(w.c.t), w.keyPrefix+"/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 	if err != nil {
 		w.c.t.Fatalf("read the writer's keys: %v", err)
 	}
 	found := map[string]bool{}
 	for _, kv := range got.Kvs {
-		found[strings.TrimPrefix(string(kv.Key), w.keys+"/")] = true
+		found[strings.TrimPrefix(string(kv.Key), w.keyPrefix+"/")] = true
 	}
 	for n := range acked {
 		if !found[n] {

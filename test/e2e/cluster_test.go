@@ -20,20 +20,20 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// etcdVersion is the release that the loaded member image embeds.
+// etcdVersion is the etcd version in the default member image.
 const etcdVersion = "3.7.3"
 
 // cluster is one EtcdCluster of a test.
 type cluster struct {
-	*space
+	*namespace
 	name string
 }
 
-// edit changes a manifest before it is applied.
-type edit func(*v1alpha1.EtcdCluster)
+// clusterOption modifies an EtcdCluster before it is created or updated.
+type clusterOption func(*v1alpha1.EtcdCluster)
 
-// manifest is the smallest EtcdCluster, with edits.
-func manifest(name string, replicas int32, edits ...edit) *v1alpha1.EtcdCluster {
+// newEtcdCluster returns a minimal EtcdCluster with the options applied.
+func newEtcdCluster(name string, replicas int32, options ...clusterOption) *v1alpha1.EtcdCluster {
 	size := kresource.MustParse("1Gi")
 	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
@@ -43,36 +43,36 @@ func manifest(name string, replicas int32, edits ...edit) *v1alpha1.EtcdCluster 
 			Storage:  v1alpha1.Storage{Size: &size},
 		},
 	}
-	for _, e := range edits {
-		e(c)
+	for _, option := range options {
+		option(c)
 	}
 	return c
 }
 
-// etcd creates an EtcdCluster and returns at once.
-func (s *space) etcd(name string, replicas int32, edits ...edit) *cluster {
-	s.t.Helper()
-	s.create(manifest(name, replicas, edits...))
-	return &cluster{s, name}
+// createCluster creates an EtcdCluster and does not wait for it.
+func (ns *namespace) createCluster(name string, replicas int32, options ...clusterOption) *cluster {
+	ns.t.Helper()
+	ns.create(newEtcdCluster(name, replicas, options...))
+	return &cluster{ns, name}
 }
 
-// readyEtcd creates an EtcdCluster and waits until it serves.
-func (s *space) readyEtcd(name string, replicas int32, edits ...edit) *cluster {
-	s.t.Helper()
-	c := s.etcd(name, replicas, edits...)
-	c.waitReady()
+// createReadyCluster creates an EtcdCluster and waits until it is ready.
+func (ns *namespace) createReadyCluster(name string, replicas int32, options ...clusterOption) *cluster {
+	ns.t.Helper()
+	c := ns.createCluster(name, replicas, options...)
+	c.waitForReady()
 	return c
 }
 
-// operatedBy names the operator that shall act, "namespace/name".
-func operatedBy(identity string) edit {
+// withOperator assigns the cluster to the operator with the given identity, "namespace/name".
+func withOperator(identity string) clusterOption {
 	return func(c *v1alpha1.EtcdCluster) {
 		metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationOperator, identity)
 	}
 }
 
-// whenDeleted sets what becomes of the volumes.
-func whenDeleted(policy v1alpha1.RetentionPolicy) edit {
+// withWhenDeleted sets whether the volumes are retained when the EtcdCluster is deleted.
+func withWhenDeleted(policy v1alpha1.RetentionPolicy) clusterOption {
 	return func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = policy }
 }
 
@@ -84,110 +84,111 @@ func (c *cluster) object() *v1alpha1.EtcdCluster {
 	return o
 }
 
-// change changes the EtcdCluster.
-func (c *cluster) change(edits ...edit) {
+// update applies the options to the existing EtcdCluster.
+func (c *cluster) update(options ...clusterOption) {
 	c.t.Helper()
-	modify(c.space, c.name, &v1alpha1.EtcdCluster{}, func(o *v1alpha1.EtcdCluster) {
-		for _, e := range edits {
-			e(o)
+	updateObject(c.namespace, c.name, &v1alpha1.EtcdCluster{}, func(o *v1alpha1.EtcdCluster) {
+		for _, option := range options {
+			option(o)
 		}
 	})
 }
 
-// await waits until the EtcdCluster is as check wants it, and returns it. A change of many steps takes long on a busy machine:
-// the test fails when no step was taken for so long.
-func (c *cluster) await(what string, check func(*v1alpha1.EtcdCluster) error) *v1alpha1.EtcdCluster {
+// waitFor waits until check accepts the EtcdCluster, and returns it. An operation with many steps is slow on a busy
+// machine, so the wait is extended while the operator keeps taking actions, up to about four times longTimeout.
+func (c *cluster) waitFor(description string, check func(*v1alpha1.EtcdCluster) error) *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	o := c.object()
-	notOlder := &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: o.ResourceVersion}}
-	for began, before := time.Now(), steps(o); ; {
-		err := until(long, func(ctx context.Context) error {
-			// The API server answers from its cache, which costs it less, and never with an older state than was seen.
-			if err := world.Get(ctx, c.key(c.name), o, notOlder); err != nil {
+	getOptions := &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: o.ResourceVersion}}
+	for startTime, previousActions := time.Now(), actionCount(o); ; {
+		err := pollUntil(longTimeout, func(ctx context.Context) error {
+			// With a resource version, the API server responds from its cache. That is cheaper, and never older than
+			// the first read.
+			if err := testEnv.Get(ctx, c.key(c.name), o, getOptions); err != nil {
 				return err
 			}
 			if err := check(o); err != nil {
-				return fmt.Errorf("%w; %s", err, conditionsText(o.Status.Conditions))
+				return fmt.Errorf("%w; %s", err, formatConditions(o.Status.Conditions))
 			}
 			return nil
 		})
 		if err == nil {
 			return o
 		}
-		now := steps(o)
-		if now == before || time.Since(began) > 4*long {
-			c.t.Fatalf("not after %s: %s %s: %v", time.Since(began).Round(time.Second), c.name, what, err)
+		actions := actionCount(o)
+		if actions == previousActions || time.Since(startTime) > 4*longTimeout {
+			c.t.Fatalf("timed out after %s: %s %s: %v", time.Since(startTime).Round(time.Second), c.name, description, err)
 		}
-		before = now
+		previousActions = actions
 	}
 }
 
-// steps counts what the operator has done for a cluster.
-func steps(o *v1alpha1.EtcdCluster) int64 {
+// actionCount returns the number of actions that the operator has started for the cluster.
+func actionCount(o *v1alpha1.EtcdCluster) int64 {
 	if o.Status.Intent == nil {
 		return 0
 	}
 	return o.Status.Intent.Number
 }
 
-// waitReady waits until this generation is served and settled: every member is
-// a voter and ready, every claim is marked.
-func (c *cluster) waitReady() *v1alpha1.EtcdCluster {
+// waitForReady waits until the current generation is in steady state: every member is a ready voter, and every PVC is
+// annotated.
+func (c *cluster) waitForReady() *v1alpha1.EtcdCluster {
 	c.t.Helper()
-	return c.await("is Ready", ready)
+	return c.waitFor("is Ready", checkReady)
 }
 
-func ready(o *v1alpha1.EtcdCluster) error {
-	found := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionReady)
+func checkReady(o *v1alpha1.EtcdCluster) error {
+	condition := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionReady)
 	switch {
-	case found == nil || found.Status != metav1.ConditionTrue:
+	case condition == nil || condition.Status != metav1.ConditionTrue:
 		return fmt.Errorf("Ready is not True")
-	case found.ObservedGeneration != o.Generation:
-		return fmt.Errorf("Ready speaks of generation %d, not %d", found.ObservedGeneration, o.Generation)
+	case condition.ObservedGeneration != o.Generation:
+		return fmt.Errorf("Ready is for generation %d, not %d", condition.ObservedGeneration, o.Generation)
 	case o.Status.Quorum != fmt.Sprintf("%d/%d", o.Spec.Replicas, o.Spec.Replicas):
 		return fmt.Errorf("quorum is %q", o.Status.Quorum)
 	case o.Status.Leader == "":
 		return fmt.Errorf("no leader is known")
-	case found.Reason != string(plan.ReasonSteady):
-		return fmt.Errorf("Ready has the reason %s", found.Reason)
+	case condition.Reason != string(plan.ReasonSteady):
+		return fmt.Errorf("Ready has the reason %s", condition.Reason)
 	}
 	return nil
 }
 
-// waitCondition waits for a condition whose message contains every phrase.
-func (c *cluster) waitCondition(kind string, status metav1.ConditionStatus, reason string, phrases ...string) *v1alpha1.EtcdCluster {
+// waitForCondition waits for a condition whose message contains every phrase.
+func (c *cluster) waitForCondition(conditionType string, status metav1.ConditionStatus, reason string, phrases ...string) *v1alpha1.EtcdCluster {
 	c.t.Helper()
-	what := fmt.Sprintf("has %s=%s with reason %q saying %q", kind, status, reason, phrases)
-	return c.await(what, func(o *v1alpha1.EtcdCluster) error {
-		found := meta.FindStatusCondition(o.Status.Conditions, kind)
-		if found == nil || found.Status != status || reason != "" && found.Reason != reason {
-			return fmt.Errorf("it is not so")
+	description := fmt.Sprintf("has %s=%s with reason %q saying %q", conditionType, status, reason, phrases)
+	return c.waitFor(description, func(o *v1alpha1.EtcdCluster) error {
+		condition := meta.FindStatusCondition(o.Status.Conditions, conditionType)
+		if condition == nil || condition.Status != status || reason != "" && condition.Reason != reason {
+			return fmt.Errorf("the condition does not match")
 		}
 		for _, p := range phrases {
-			if !strings.Contains(found.Message, p) {
-				return fmt.Errorf("the message of %s lacks %q", kind, p)
+			if !strings.Contains(condition.Message, p) {
+				return fmt.Errorf("the message of %s lacks %q", conditionType, p)
 			}
 		}
 		return nil
 	})
 }
 
-// conditionAt returns an error unless the condition is so for that generation.
-func conditionAt(o *v1alpha1.EtcdCluster, generation int64, kind string, status metav1.ConditionStatus, reason string) error {
-	found := meta.FindStatusCondition(o.Status.Conditions, kind)
-	if found == nil || found.Status != status || found.Reason != reason || found.ObservedGeneration < generation {
-		return fmt.Errorf("%s is not %s with reason %s at generation %d", kind, status, reason, generation)
+// checkCondition returns an error unless the condition has the given status and reason, at the given generation or later.
+func checkCondition(o *v1alpha1.EtcdCluster, generation int64, conditionType string, status metav1.ConditionStatus, reason string) error {
+	condition := meta.FindStatusCondition(o.Status.Conditions, conditionType)
+	if condition == nil || condition.Status != status || condition.Reason != reason || condition.ObservedGeneration < generation {
+		return fmt.Errorf("%s is not %s with reason %s at generation %d", conditionType, status, reason, generation)
 	}
 	return nil
 }
 
-// waitStalled waits until the cluster says that it cannot go on, and why.
-func (c *cluster) waitStalled(reason string, phrases ...string) *v1alpha1.EtcdCluster {
+// waitForStalled waits for Stalled=True with the given reason and a message that contains every phrase.
+func (c *cluster) waitForStalled(reason string, phrases ...string) *v1alpha1.EtcdCluster {
 	c.t.Helper()
-	return c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, reason, phrases...)
+	return c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, reason, phrases...)
 }
 
-// memberIDs are the members' IDs by name, as the status tells them.
+// memberIDs returns the member IDs in the status, by member name.
 func memberIDs(o *v1alpha1.EtcdCluster) map[string]string {
 	ids := map[string]string{}
 	for _, m := range o.Status.Members {
@@ -196,34 +197,34 @@ func memberIDs(o *v1alpha1.EtcdCluster) map[string]string {
 	return ids
 }
 
-// members are the names that the members' pods have.
-func (c *cluster) members() []string {
+// memberNames returns the pod names of the members that spec.replicas requests.
+func (c *cluster) memberNames() []string {
 	c.t.Helper()
 	names := make([]string, c.object().Spec.Replicas)
 	for i := range names {
-		names[i] = c.member(i)
+		names[i] = c.memberName(i)
 	}
 	return names
 }
 
-func (c *cluster) member(ordinal int) string { return fmt.Sprintf("%s-%d", c.name, ordinal) }
+func (c *cluster) memberName(ordinal int) string { return fmt.Sprintf("%s-%d", c.name, ordinal) }
 
-func (c *cluster) claim(ordinal int) string {
-	return fmt.Sprintf("%s-%d", c.claimsBegin(), ordinal)
+func (c *cluster) pvcName(ordinal int) string {
+	return fmt.Sprintf("%s-%d", c.pvcPrefix(), ordinal)
 }
 
-// claimsBegin is what the names of the claims begin with that the cluster lives on.
-func (c *cluster) claimsBegin() string {
+// pvcPrefix returns the name prefix of the PVCs of the cluster's current epoch.
+func (c *cluster) pvcPrefix() string {
 	o := &v1alpha1.EtcdCluster{}
-	_ = world.Get(bounded(c.t), c.space.key(c.name), o) // without one it is the first epoch
+	_ = testEnv.Get(callContext(c.t), c.namespace.key(c.name), o) // if the EtcdCluster does not exist, the first epoch applies
 	return resource.ClaimName(resource.Epoch(o), etcd.PodName(c.name))
 }
 
-// pods are the member pods that exist, by name.
+// pods returns the existing member pods by name.
 func (c *cluster) pods() map[string]corev1.Pod {
 	c.t.Helper()
 	list := &corev1.PodList{}
-	if err := world.List(bounded(c.t), list, client.InNamespace(c.space.name), client.MatchingLabels(resource.Selector(c.name))); err != nil {
+	if err := testEnv.List(callContext(c.t), list, client.InNamespace(c.namespace.name), client.MatchingLabels(resource.Selector(c.name))); err != nil {
 		c.t.Fatalf("list the pods of %s: %v", c.name, err)
 	}
 	pods := map[string]corev1.Pod{}
@@ -233,17 +234,17 @@ func (c *cluster) pods() map[string]corev1.Pod {
 	return pods
 }
 
-// volumes are the names of the bound volumes, by claim.
-func (c *cluster) volumes() map[string]string {
+// volumeNames returns the names of the bound PersistentVolumes by PVC name.
+func (c *cluster) volumeNames() map[string]string {
 	c.t.Helper()
-	bound := map[string]string{}
-	for i := range c.members() {
-		claim := &corev1.PersistentVolumeClaim{}
-		c.read(c.claim(i), claim)
-		if claim.Status.Phase != corev1.ClaimBound {
-			c.t.Fatalf("claim %s is %s", claim.Name, claim.Status.Phase)
+	volumeByPVC := map[string]string{}
+	for i := range c.memberNames() {
+		pvc := &corev1.PersistentVolumeClaim{}
+		c.read(c.pvcName(i), pvc)
+		if pvc.Status.Phase != corev1.ClaimBound {
+			c.t.Fatalf("PVC %s is %s", pvc.Name, pvc.Status.Phase)
 		}
-		bound[claim.Name] = claim.Spec.VolumeName
+		volumeByPVC[pvc.Name] = pvc.Spec.VolumeName
 	}
-	return bound
+	return volumeByPVC
 }

@@ -22,83 +22,84 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestCopiedVolumes: a namespace is restored under another name from snapshots of its
-// volumes, with Secrets and all, while the original serves. No copy starts, the original
-// loses neither a member nor a write, and the way that the condition names makes a cluster
-// of its own of the data.
+// TestCopiedVolumes verifies that a copy of a cluster's volumes and Secrets in another namespace does not harm the
+// running original. No copied member starts, and the original loses no member or write. The procedure that the
+// condition recommends creates a separate cluster from the copied data.
 func TestCopiedVolumes(t *testing.T) {
 	t.Parallel()
-	folder := t.TempDir() // goes last
-	original, staging := newSpace(t), newSpace(t)
-	c := original.readyEtcd("demo", 3)
+	dir := t.TempDir() // created first, so that it is removed last
+	original, staging := newNamespace(t), newNamespace(t)
+	c := original.createReadyCluster("demo", 3)
 	before := c.identities()
-	l := c.load(relaxed)
-	l.phase("a copy comes")
-	acked := time.Now()
-	c.sameEverywhere() // so each member has what was acknowledged, and its disk soon after
-	l.progress(50)
-	c.copyTo(folder)(staging)
-	copied := staging.etcd("demo", 3)
-	copied.waitStalled(string(plan.ReasonVolumesCopied), "This volume is a copy", "demo-0.demo-peers."+original.name+".svc", "make a new cluster of it")
-	l.progress(100)
+	l := c.startLoad(lightLoad)
+	l.startPhase("copying the volumes")
+	ackedBefore := time.Now()
+	c.assertHashesEqual() // every member now has the acknowledged writes, and flushes them to disk soon after
+	l.waitForWrites(50)
+	c.copyTo(dir)(staging)
+	copiedCluster := staging.createCluster("demo", 3)
+	copiedCluster.waitForStalled(string(plan.ReasonVolumesCopied), "This volume is a copy", "demo-0.demo-peers."+original.name+".svc", "make a new cluster of it")
+	l.waitForWrites(100)
 
-	copied.delete()
-	where := v1alpha1.BackupStore{URL: "volume://data-demo-0"}
-	own := staging.etcd("own", 3, beginningWith(v1alpha1.RestoreSource{Store: &where, File: "data/member/snap/db"}))
-	own.waitReady()
-	got, err := own.client().Get(bounded(t), "", clientv3.WithPrefix())
+	copiedCluster.delete()
+	backupStore := v1alpha1.BackupStore{URL: "volume://data-demo-0"}
+	newCluster := staging.createCluster("own", 3, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, File: "data/member/snap/db"}))
+	newCluster.waitForReady()
+	got, err := newCluster.client().Get(callContext(t), "", clientv3.WithPrefix())
 	must(t, err)
-	if id := own.object().Status.ClusterID; id == c.object().Status.ClusterID {
+	if id := newCluster.object().Status.ClusterID; id == c.object().Status.ClusterID {
 		promise.Broken(t, "two clusters have the ID %s", id)
 	}
-	if own.userTLS().RootCAs.Equal(c.userTLS().RootCAs) {
+	if newCluster.clientTLS().RootCAs.Equal(c.clientTLS().RootCAs) {
 		t.Error("the new cluster has the certificate authority of the original")
 	}
-	l.finish()
-	l.foundIn(got.Kvs, acked)
-	c.same(before)
-	c.settled(c.waitReady())
+	l.stopAndVerify()
+	l.assertWritesCopied(got.Kvs, ackedBefore)
+	c.assertUnchanged(before)
+	c.assertConverged(c.waitForReady())
 }
 
-// TestRestoredUnderItsName: a namespace comes back from such snapshots under its own name, as in another
-// Kubernetes: each object is new, and the volumes are on any node. The same members start, with their data.
+// TestRestoredUnderItsName verifies a namespace that is restored from volume snapshots under its original name, as in
+// another Kubernetes cluster: all objects are new, and the volumes are on any node. The same members start with their data.
 func TestRestoredUnderItsName(t *testing.T) {
 	t.Parallel()
-	folder := t.TempDir() // goes last
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 3)
-	keys, before := c.write("before", 20), c.identities().ids
-	c.sameEverywhere()
-	restore := c.copyTo(folder)
+	dir := t.TempDir() // created first, so that it is removed last
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 3)
+	keys, before := c.writeKeys("before", 20), c.identities().memberIDs
+	c.assertHashesEqual()
+	restore := c.copyTo(dir)
 	c.delete()
-	kubectl(t, "-n", s.name, "delete", "pvc,secrets", "--all")
+	kubectl(t, "-n", ns.name, "delete", "pvc,secrets", "--all")
 
-	restore(s)
-	c = s.etcd("demo", 3)
-	if now := memberIDs(c.waitReady()); !maps.Equal(now, before) {
-		promise.Broken(t, "the members were %v, and are %v", before, now)
+	restore(ns)
+	c = ns.createCluster("demo", 3)
+	if current := memberIDs(c.waitForReady()); !maps.Equal(current, before) {
+		promise.Broken(t, "the members were %v, and are %v", before, current)
 	}
 	keys.verify()
 }
 
-// foundIn checks that a copy has every write that was acknowledged by some time, or a later one of the same key.
-func (l *load) foundIn(copied []*mvccpb.KeyValue, acked time.Time) {
+// assertWritesCopied checks that the copy contains every write acknowledged before the given time, or a later write of
+// the same key.
+func (l *load) assertWritesCopied(copiedKVs []*mvccpb.KeyValue, ackedBefore time.Time) {
 	l.c.t.Helper()
-	written, has := map[string]event{}, map[string]int64{}
+	eventByValue, copiedRevisions := map[string]event{}, map[string]int64{}
 	for _, e := range l.events {
-		written[e.Value] = e
+		eventByValue[e.Value] = e
 	}
-	for _, kv := range copied {
-		has[string(kv.Key)] = written[string(kv.Value)].Revision
+	for _, kv := range copiedKVs {
+		copiedRevisions[string(kv.Key)] = eventByValue[string(kv.Value)].Revision
 	}
 	checked := 0
 	for _, a := range l.attempts {
-		if a.Kind != "put" || a.Error != "" || a.Return > acked.UnixNano() {
+		if a.Kind != "put" || a.Error != "" || a.Return > ackedBefore.UnixNano() {
 			continue
 		}
 		checked++
-		if e := written[a.Value]; has[e.Key] < e.Revision {
-			promise.Broken(l.c.t, "%s=%s was acknowledged before the copy at revision %d, and the copy has that of %d", e.Key, e.Value, e.Revision, has[e.Key])
+		if e := eventByValue[a.Value]; copiedRevisions[e.Key] < e.Revision {
+			promise.Broken(l.c.t, "%s=%s was acknowledged before the copy at revision %d, and the copy has that of %d",
+				e.Key, e.Value, e.Revision, copiedRevisions[e.Key])
 		}
 	}
 	if checked < 20 {
@@ -106,9 +107,9 @@ func (l *load) foundIn(copied []*mvccpb.KeyValue, acked time.Time) {
 	}
 }
 
-// copyTo copies the cluster's Secrets and volumes as they are at this moment. What it returns
-// brings them into a namespace, under their names.
-func (c *cluster) copyTo(folder string) (restore func(*space)) {
+// copyTo takes a copy of the cluster's CA Secrets and volumes. The returned function restores them into a namespace
+// under their original names.
+func (c *cluster) copyTo(dir string) (restore func(*namespace)) {
 	c.t.Helper()
 	var secrets []client.Object
 	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
@@ -117,42 +118,48 @@ func (c *cluster) copyTo(folder string) (restore func(*space)) {
 		secret.ObjectMeta = metav1.ObjectMeta{Name: secret.Name, Labels: secret.Labels, Annotations: secret.Annotations}
 		secrets = append(secrets, secret)
 	}
-	claims, members := c.claims(), c.members()
+	pvcs, members := c.pvcs(), c.memberNames()
 	for i, name := range members {
-		resume := c.freeze(name)
-		to := filepath.Join(folder, name)
-		out, err := exec.Command("cp", "-a", c.disk(i), to).CombinedOutput() // owners and all
+		resume := c.freezeMember(name)
+		destination := filepath.Join(dir, name)
+		out, err := exec.Command("cp", "-a", c.volumeDir(i), destination).CombinedOutput() // -a preserves the file owners
 		resume()
 		if err != nil {
 			c.t.Fatalf("copy the volume of %s: %v: %s", name, err, out)
 		}
 	}
-	return func(s *space) {
+	return func(ns *namespace) {
 		c.t.Helper()
-		s.create(secrets...)
+		ns.create(secrets...)
 		for i, name := range members {
-			s.bind(filepath.Join(folder, name), claims[c.claim(i)])
+			ns.createLocalPVC(filepath.Join(dir, name), pvcs[c.pvcName(i)])
 		}
 	}
 }
 
-// bind makes a claim like another one's, on a volume that is a folder on this machine.
-func (s *space) bind(folder string, like corev1.PersistentVolumeClaim) {
-	s.t.Helper()
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: s.name + "-" + like.Name}}
-	volume.Spec.Capacity, volume.Spec.AccessModes, volume.Spec.StorageClassName = like.Status.Capacity, like.Spec.AccessModes, *like.Spec.StorageClassName
-	volume.Spec.Local = &corev1.LocalVolumeSource{Path: folder}
+// createLocalPVC creates a PVC from the template, bound to a new PersistentVolume that is backed by a local directory.
+func (ns *namespace) createLocalPVC(dir string, template corev1.PersistentVolumeClaim) {
+	ns.t.Helper()
+	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: ns.name + "-" + template.Name}}
+	volume.Spec.Capacity, volume.Spec.AccessModes = template.Status.Capacity, template.Spec.AccessModes
+	volume.Spec.StorageClassName = *template.Spec.StorageClassName
+	volume.Spec.Local = &corev1.LocalVolumeSource{Path: dir}
 	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{
-		{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpExists}}}, // all nodes are this machine
+		// All nodes run on this machine.
+		{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpExists}}},
 	}}}
-	volume.Spec.ClaimRef = &corev1.ObjectReference{Namespace: s.name, Name: like.Name}
+	volume.Spec.ClaimRef = &corev1.ObjectReference{Namespace: ns.name, Name: template.Name}
 	volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
-	if err := world.Create(bounded(s.t), volume); err != nil {
-		s.t.Fatalf("create volume: %v", err)
+	if err := testEnv.Create(callContext(ns.t), volume); err != nil {
+		ns.t.Fatalf("create volume: %v", err)
 	}
-	removeAtEnd(s.t, volume)
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: like.Name, Labels: like.Labels, Annotations: like.Annotations}, Spec: like.Spec}
-	maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return !strings.HasPrefix(key, v1alpha1.GroupName) }) // Kubernetes' own say that it is bound
-	claim.Spec.VolumeName = volume.Name
-	s.create(claim)
+	deleteOnCleanup(ns.t, volume)
+	pvc := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Name: template.Name, Labels: template.Labels, Annotations: template.Annotations},
+		Spec:       template.Spec,
+	}
+	// Drop the Kubernetes annotations, which mark the PVC as already bound.
+	maps.DeleteFunc(pvc.Annotations, func(key, _ string) bool { return !strings.HasPrefix(key, v1alpha1.GroupName) })
+	pvc.Spec.VolumeName = volume.Name
+	ns.create(pvc)
 }

@@ -14,37 +14,38 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestSilentCorruption: a byte flips in a value on a member's disk, which etcd does not notice. The
-// members' keys are compared now and then, and at each compaction; twice named, the member is replaced,
-// follower or leader. That the follower restarts in between does not hide it. A single member has nobody to compare with, and its backup says so.
+// TestSilentCorruption verifies that a member is replaced when a byte of a value changes on its disk, which etcd does
+// not detect. The members' hashes are compared periodically and at each compaction. A follower or leader that differs
+// twice is replaced, even if the follower restarts in between. A single member cannot be compared, and its backup
+// reports that.
 func TestSilentCorruption(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(flag("--compare-interval=5s"))
-	s.create(volumeStore())
-	single := s.etcd("single", 1)
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
-	single.waitReady()
-	single.write("before", 5)
-	alone := single.backup("alone", intoVolume).complete().Status
-	if text := conditionsText(alone.Conditions); alone.ConfirmedBy != "" || !strings.Contains(text, "No other member could confirm the keys") {
-		t.Errorf("a backup of a single member is confirmed by %q: %s", alone.ConfirmedBy, text)
+	ns := newNamespace(t)
+	op := ns.installOperator(withFlag("--compare-interval=5s"))
+	ns.create(newBackupPVC())
+	single := ns.createCluster("single", 1)
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
+	single.waitForReady()
+	single.writeKeys("before", 5)
+	backupStatus := single.createBackup("alone", pvcStore).waitForComplete().Status
+	if text := formatConditions(backupStatus.Conditions); backupStatus.ConfirmedBy != "" || !strings.Contains(text, "No other member could confirm the keys") {
+		t.Errorf("a backup of a single member is confirmed by %q: %s", backupStatus.ConfirmedBy, text)
 	}
 	single.delete()
-	keys, w := c.write("before", 20), c.writer("")
-	for round, pick := range []func(leader string) string{
-		func(leader string) string { return c.member((c.ordinal(leader) + 1) % 3) },
+	keys, w := c.writeKeys("before", 20), c.startWriter("")
+	for round, pickVictim := range []func(leader string) string{
+		func(leader string) string { return c.memberName((c.ordinal(leader) + 1) % 3) },
 		func(leader string) string { return leader },
 	} {
 		value := strings.Repeat(fmt.Sprintf("silent-%d-", round), 8)
-		_, err := c.client().Put(bounded(t), "silent", value)
+		_, err := c.client().Put(callContext(t), "silent", value)
 		must(t, err)
-		c.compared() // all agree
+		c.waitForHashComparison() // all hashes are still equal
 		before := c.identities()
-		victim := pick(c.waitReady().Status.Leader)
-		eventually(t, short, "the value lies on the disk of "+victim, func(context.Context) error {
-			defer c.freeze(victim)() // what is written meanwhile must not take the value's place
-			return flip(c.disk(c.ordinal(victim)), value)
+		victim := pickVictim(c.waitForReady().Status.Leader)
+		eventually(t, shortTimeout, "the value is stored on the disk of "+victim, func(context.Context) error {
+			defer c.freezeMember(victim)() // a concurrent write must not reuse the value's location in the file
+			return corruptValue(c.volumeDir(c.ordinal(victim)), value)
 		})
 		if round == 0 {
 			c.deletePod(victim)
@@ -52,49 +53,50 @@ func TestSilentCorruption(t *testing.T) {
 			c.compact()
 			c.compact()
 		}
-		eventually(t, long, victim+" is replaced", func(context.Context) error {
-			if now := memberIDs(c.object())[victim]; now == before.ids[victim] || now == "" {
-				return fmt.Errorf("it is %q still", now)
+		eventually(t, longTimeout, victim+" is replaced", func(context.Context) error {
+			if current := memberIDs(c.object())[victim]; current == before.memberIDs[victim] || current == "" {
+				return fmt.Errorf("it is %q still", current)
 			}
 			return nil
 		})
-		c.waitReady()
-		for name, id := range c.identities().ids {
-			if name != victim && id != before.ids[name] {
+		c.waitForReady()
+		for name, id := range c.identities().memberIDs {
+			if name != victim && id != before.memberIDs[name] {
 				promise.Broken(t, "%s was replaced, and the value has changed on %s", name, victim)
 			}
 		}
-		got, err := c.dial(victim).Get(bounded(t), "silent")
+		got, err := c.dial(victim).Get(callContext(t), "silent")
 		must(t, err)
 		if string(got.Kvs[0].Value) != value {
 			promise.Broken(t, "%s serves %q", victim, got.Kvs[0].Value)
 		}
 	}
-	w.progress(20)
+	w.waitForWrites(20)
 	w.verify(c.client())
 	keys.verify()
-	c.sameEverywhere()
-	c.settled(c.waitReady())
+	c.assertHashesEqual()
+	c.assertConverged(c.waitForReady())
 }
 
-// compared waits until the operator has begun two comparisons: the first is over then.
-func (c *cluster) compared() {
+// waitForHashComparison waits until the operator has started two hash comparisons, which implies that the first has
+// finished.
+func (c *cluster) waitForHashComparison() {
 	c.t.Helper()
 	for range 2 {
-		last := c.object().Status.Intent
-		eventually(c.t, medium, "a comparison", func(context.Context) error {
-			if now := c.object().Status.Intent; now.Number == last.Number || now.Action != "CompareKeys" {
-				return fmt.Errorf("the last thing done is %+v", now)
+		previous := c.object().Status.Intent
+		eventually(c.t, mediumTimeout, "a comparison", func(context.Context) error {
+			if current := c.object().Status.Intent; current.Number == previous.Number || current.Action != "CompareKeys" {
+				return fmt.Errorf("the last action is %+v", current)
 			}
 			return nil
 		})
 	}
 }
 
-// compact drops the history up to a new write.
+// compact writes a key and compacts the history up to that revision.
 func (c *cluster) compact() {
 	c.t.Helper()
-	eventually(c.t, medium, "a compaction", func(context.Context) error {
+	eventually(c.t, mediumTimeout, "a compaction", func(context.Context) error {
 		client := c.client()
 		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 		defer cancel()
@@ -106,9 +108,9 @@ func (c *cluster) compact() {
 	})
 }
 
-// flip changes one byte of a value wherever it lies in a member's database.
-func flip(disk, value string) error {
-	file := filepath.Join(disk, "data", "member", "snap", "db")
+// corruptValue changes one byte in every occurrence of the value in a member's database file.
+func corruptValue(volumeDir, value string) error {
+	file := filepath.Join(volumeDir, "data", "member", "snap", "db")
 	content, err := os.ReadFile(file)
 	if err != nil {
 		return err
@@ -117,19 +119,19 @@ func flip(disk, value string) error {
 	if err != nil {
 		return err
 	}
-	found := 0
-	for at := 0; ; found++ {
-		next := bytes.Index(content[at:], []byte(value))
+	occurrences := 0
+	for offset := 0; ; occurrences++ {
+		next := bytes.Index(content[offset:], []byte(value))
 		if next < 0 {
 			break
 		}
-		at += next + len(value)
-		if _, err := f.WriteAt([]byte("X"), int64(at-1)); err != nil {
+		offset += next + len(value)
+		if _, err := f.WriteAt([]byte("X"), int64(offset-1)); err != nil {
 			_ = f.Close()
 			return err
 		}
 	}
-	if found == 0 {
+	if occurrences == 0 {
 		_ = f.Close()
 		return fmt.Errorf("it is not in %s", file)
 	}

@@ -25,39 +25,38 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestCorruptLogs: one member is away while clients write, and then the logs of the two others are
-// corrupt, whose databases hold every write. The one that lacks them survives nobody, no volume is
-// deleted, and the EtcdRestore that the condition names brings every write back. The same with the only
-// member of another cluster.
+// TestCorruptLogs verifies recovery when one member misses writes and the WALs of the other two are then corrupted,
+// while their databases hold every write. The stale member is not chosen as the survivor, and no volume is deleted.
+// The EtcdRestore that the condition recommends recovers every write. The same holds for a single-member cluster.
 func TestCorruptLogs(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	three := s.etcd("demo", 3, func(c *v1alpha1.EtcdCluster) {
+	ns := newNamespace(t)
+	c := ns.createCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.QuorumLoss, c.Spec.QuorumLossAfter = v1alpha1.QuorumLossSurvivor, &metav1.Duration{Duration: 10 * time.Second}
 	})
-	one := s.readyEtcd("one", 1)
-	three.waitReady()
+	single := ns.createReadyCluster("one", 1)
+	c.waitForReady()
 
-	letGo := three.hold(0)
-	load := three.traffic(1)
+	release := c.stopMember(0)
+	load := c.startMemberLoad(1)
 	load.stop()
-	before := three.volumes()
-	three.corruptLogs(1, 2)
-	// The old processes serve on for a moment, and would let the first member catch up.
-	three.await("has found both logs corrupt", func(o *v1alpha1.EtcdCluster) error {
-		found := slices.DeleteFunc(slices.Clone(o.Status.Members), func(m v1alpha1.MemberStatus) bool {
+	before := c.volumeNames()
+	c.corruptWALs(1, 2)
+	// The old processes keep serving for a moment, and would let the first member catch up.
+	c.waitFor("has found both logs corrupt", func(o *v1alpha1.EtcdCluster) error {
+		corruptMembers := slices.DeleteFunc(slices.Clone(o.Status.Members), func(m v1alpha1.MemberStatus) bool {
 			return !strings.Contains(m.Message, "log cannot be read")
 		})
-		if len(found) < 2 {
+		if len(corruptMembers) < 2 {
 			return fmt.Errorf("the members are %+v", o.Status.Members)
 		}
 		return nil
 	})
-	letGo()
-	only := one.write("load", 20)
-	one.corruptLogs(0)
+	release()
+	singleKeys := single.writeKeys("load", 20)
+	single.corruptWALs(0)
 
-	three.await("keeps what was acknowledged", func(o *v1alpha1.EtcdCluster) error {
+	c.waitFor("keeps the acknowledged writes", func(o *v1alpha1.EtcdCluster) error {
 		if r := o.Status.Restore; r != nil && r.Survivor != "" {
 			promise.Broken(t, "%s survives, which lacks %d acknowledged writes", r.Survivor, len(load.keys.values))
 			t.FailNow()
@@ -68,71 +67,71 @@ func TestCorruptLogs(t *testing.T) {
 		}
 		return nil
 	})
-	one.waitStalled("QuorumLost", "Its database can be read")
-	back := one.restoreAsAdvised()
-	if now := three.volumes(); !maps.Equal(now, before) {
-		promise.Broken(t, "the volumes were %v and are %v", before, now)
+	single.waitForStalled("QuorumLost", "Its database can be read")
+	singleRestore := single.createAdvisedRestore()
+	if current := c.volumeNames(); !maps.Equal(current, before) {
+		promise.Broken(t, "the volumes were %v and are %v", before, current)
 	}
-	three.restoreSays(three.restoreAsAdvised(), string(plan.ReasonRestored))
-	one.restoreSays(back, string(plan.ReasonRestored))
-	only.verify()
+	c.waitForRestoreReason(c.createAdvisedRestore(), string(plan.ReasonRestored))
+	single.waitForRestoreReason(singleRestore, string(plan.ReasonRestored))
+	singleKeys.verify()
 	load.verify()
 }
 
-// corruptLogs damages the logs of members once their databases hold all that was acknowledged, and
-// deletes their pods by force.
-func (c *cluster) corruptLogs(ordinals ...int) {
+// corruptWALs waits until the members' databases hold all acknowledged writes, corrupts their WALs, and force-deletes
+// their pods.
+func (c *cluster) corruptWALs(ordinals ...int) {
 	c.t.Helper()
-	last := "the last of " + c.space.name + "/" + c.name
-	_, err := c.dial(c.member(ordinals[0])).Put(bounded(c.t), "last", last)
+	marker := "the last of " + c.namespace.name + "/" + c.name
+	_, err := c.dial(c.memberName(ordinals[0])).Put(callContext(c.t), "last", marker)
 	must(c.t, err)
 	var names []string
 	for _, i := range ordinals {
-		names = append(names, c.member(i))
-		eventually(c.t, short, "the database of "+c.member(i)+" has all", func(context.Context) error {
-			content, err := os.ReadFile(filepath.Join(c.disk(i), "data", "member", "snap", "db"))
-			if err == nil && !bytes.Contains(content, []byte(last)) {
+		names = append(names, c.memberName(i))
+		eventually(c.t, shortTimeout, "the database of "+c.memberName(i)+" has all writes", func(context.Context) error {
+			content, err := os.ReadFile(filepath.Join(c.volumeDir(i), "data", "member", "snap", "db"))
+			if err == nil && !bytes.Contains(content, []byte(marker)) {
 				err = errors.New("the last write is not there")
 			}
 			return err
 		})
 	}
 	for _, i := range ordinals {
-		must(c.t, flipInLog(c.disk(i), c.space.name))
+		must(c.t, corruptWALRecord(c.volumeDir(i), c.namespace.name))
 	}
-	c.force(names...)
+	c.forceDeletePods(names...)
 }
 
-// flipInLog changes one byte of a record that holds a text. Elsewhere, as in the length of a record, the
-// log might seem to end there.
-func flipInLog(disk, text string) error {
-	files, err := filepath.Glob(filepath.Join(disk, "data", "member", "wal", "*.wal"))
+// corruptWALRecord changes one byte of the WAL record that contains the text. A change elsewhere, such as in a
+// record's length, could look like the end of the log.
+func corruptWALRecord(volumeDir, text string) error {
+	files, err := filepath.Glob(filepath.Join(volumeDir, "data", "member", "wal", "*.wal"))
 	if err != nil || len(files) == 0 {
 		return errors.Join(errors.New("there is no log"), err)
 	}
 	content, err := os.ReadFile(files[0])
-	at := bytes.Index(content, []byte(text))
-	if err != nil || at < 0 {
+	offset := bytes.Index(content, []byte(text))
+	if err != nil || offset < 0 {
 		return errors.Join(errors.New("the text is not in the log"), err)
 	}
-	return overwrite(files[0], int64(at), 1)
+	return overwriteBytes(files[0], int64(offset), 1)
 }
 
-// advised is the source of an EtcdRestore in a message.
-var advised = regexp.MustCompile(`backup: (\{.*\})`)
+// advisedSourcePattern matches the backup source of the EtcdRestore that a condition message recommends.
+var advisedSourcePattern = regexp.MustCompile(`backup: (\{.*\})`)
 
-// restoreAsAdvised applies the EtcdRestore that the condition names.
-func (c *cluster) restoreAsAdvised() *v1alpha1.EtcdRestore {
+// createAdvisedRestore creates the EtcdRestore that the Stalled condition recommends.
+func (c *cluster) createAdvisedRestore() *v1alpha1.EtcdRestore {
 	c.t.Helper()
 	message := meta.FindStatusCondition(c.object().Status.Conditions, v1alpha1.ConditionStalled).Message
-	found := advised.FindStringSubmatch(message)
-	if found == nil {
+	match := advisedSourcePattern.FindStringSubmatch(message)
+	if match == nil {
 		c.t.Fatalf("no EtcdRestore is named: %s", message)
 	}
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: c.name + "-back"}}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreFromBackup, Backup: &v1alpha1.RestoreSource{}}
-	if err := yaml.UnmarshalStrict([]byte(found[1]), r.Spec.Backup); err != nil {
-		c.t.Fatalf("%s: %v", found[1], err)
+	if err := yaml.UnmarshalStrict([]byte(match[1]), r.Spec.Backup); err != nil {
+		c.t.Fatalf("%s: %v", match[1], err)
 	}
 	c.create(r)
 	return r

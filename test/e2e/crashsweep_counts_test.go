@@ -16,87 +16,87 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// counts are the creations and deletions in a namespace, by name.
-type counts struct {
-	mu      sync.Mutex
-	created map[string]map[types.UID]bool
-	deleted map[string]map[types.UID]bool
-	failed  map[string]string // by pod of a Job: why it failed
-	broken  error
+// objectCounter counts the creations and deletions in a namespace by object name.
+type objectCounter struct {
+	mu          sync.Mutex
+	createdUIDs map[string]map[types.UID]bool
+	deletedUIDs map[string]map[types.UID]bool
+	podFailures map[string]string // failure description by name of the Job pod
+	watchErr    error
 }
 
-// counts counts from now on until the test ends.
-func (s *space) counts() *counts {
-	s.t.Helper()
-	n := &counts{created: map[string]map[types.UID]bool{}, deleted: map[string]map[types.UID]bool{}, failed: map[string]string{}}
+// startObjectCounter watches the namespace until the test ends.
+func (ns *namespace) startObjectCounter() *objectCounter {
+	ns.t.Helper()
+	c := &objectCounter{createdUIDs: map[string]map[types.UID]bool{}, deletedUIDs: map[string]map[types.UID]bool{}, podFailures: map[string]string{}}
 	ctx, stop := context.WithCancel(context.Background())
-	s.t.Cleanup(stop)
-	for _, kind := range kinds {
-		w, err := world.Watch(ctx, kind.DeepCopyObject().(client.ObjectList), client.InNamespace(s.name))
+	ns.t.Cleanup(stop)
+	for _, kind := range trackedKinds {
+		w, err := testEnv.Watch(ctx, kind.DeepCopyObject().(client.ObjectList), client.InNamespace(ns.name))
 		if err != nil {
-			s.t.Fatalf("watch %T: %v", kind, err)
+			ns.t.Fatalf("watch %T: %v", kind, err)
 		}
-		s.t.Cleanup(w.Stop)
+		ns.t.Cleanup(w.Stop)
 		go func() {
 			for e := range w.ResultChan() {
-				n.see(e)
+				c.recordEvent(e)
 			}
-			n.mu.Lock()
-			defer n.mu.Unlock()
+			c.mu.Lock()
+			defer c.mu.Unlock()
 			if ctx.Err() == nil {
-				n.broken = fmt.Errorf("the watch of %T ended", kind)
+				c.watchErr = fmt.Errorf("the watch of %T ended", kind)
 			}
 		}()
 	}
-	return n
+	return c
 }
 
-func (n *counts) see(e watch.Event) {
+func (c *objectCounter) recordEvent(e watch.Event) {
 	o, ok := e.Object.(client.Object)
 	if !ok {
 		return
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	name := kindAndName(o)
 	switch e.Type {
 	case watch.Added:
-		note(n.created, name, o.GetUID())
+		addUID(c.createdUIDs, name, o.GetUID())
 	case watch.Deleted:
-		note(n.deleted, name, o.GetUID())
+		addUID(c.deletedUIDs, name, o.GetUID())
 	}
 	if p, ok := o.(*corev1.Pod); ok && p.Labels[batchv1.JobNameLabel] != "" {
-		if why := podFailure(p); why != "" {
-			n.failed[p.Name] = why
+		if failure := podFailure(p); failure != "" {
+			c.podFailures[p.Name] = failure
 		}
 	}
 }
 
-// failures says why pods of Jobs have failed. Each such pod is one creation more.
-func (n *counts) failures() map[string]string {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return maps.Clone(n.failed)
+// failures returns the failure descriptions of Job pods. Each failed pod causes one extra creation.
+func (c *objectCounter) failures() map[string]string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.podFailures)
 }
 
-func note(in map[string]map[types.UID]bool, name string, uid types.UID) {
-	if in[name] == nil {
-		in[name] = map[types.UID]bool{}
+func addUID(uidsByName map[string]map[types.UID]bool, name string, uid types.UID) {
+	if uidsByName[name] == nil {
+		uidsByName[name] = map[types.UID]bool{}
 	}
-	in[name][uid] = true
+	uidsByName[name][uid] = true
 }
 
-// read tells the counts by name.
-func (n *counts) read(t testing.TB) map[string]string {
+// summary returns the numbers of creations and deletions as text, by object name.
+func (c *objectCounter) summary(t testing.TB) map[string]string {
 	t.Helper()
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.broken != nil {
-		t.Fatal(n.broken)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.watchErr != nil {
+		t.Fatal(c.watchErr)
 	}
-	told := map[string]string{}
-	for name, uids := range n.created {
-		told[name] = fmt.Sprintf("created %d, deleted %d", len(uids), len(n.deleted[name]))
+	result := map[string]string{}
+	for name, uids := range c.createdUIDs {
+		result[name] = fmt.Sprintf("created %d, deleted %d", len(uids), len(c.deletedUIDs[name]))
 	}
-	return told
+	return result
 }

@@ -19,18 +19,16 @@ import (
 )
 
 const (
-	sweeperName = "sweeper"
-	// controlPlaneServer is the API server as the control plane's own network
-	// namespace sees it.
+	sweepOperatorName = "sweeper"
+	// controlPlaneServer is the API server's URL inside the control plane's network namespace.
 	controlPlaneServer = "https://127.0.0.1:6443"
 )
 
-// sweeper is an operator that runs as a process of this machine, in the network
-// of the control plane, from where pods are reached. One that dies is started
-// again at once.
-type sweeper struct {
+// sweepOperator runs the operator as a local process in the control plane's network namespace, from which pods are
+// reachable. It restarts the process immediately after an injected crash.
+type sweepOperator struct {
 	c          *cluster
-	folder     string
+	dir        string
 	fault      string
 	kubeconfig string
 	netns      string
@@ -38,15 +36,15 @@ type sweeper struct {
 	mu      sync.Mutex
 	process *exec.Cmd
 	stopped bool
-	ended   chan struct{}
+	done    chan struct{}
 }
 
-// newSweeper prepares an operator for the cluster; it ends with the test.
-func newSweeper(c *cluster, fault string) *sweeper {
+// newSweepOperator prepares an operator for the cluster without starting it. The operator is stopped when the test ends.
+func newSweepOperator(c *cluster, fault string) *sweepOperator {
 	c.t.Helper()
-	folder := c.t.TempDir()
-	op := &sweeper{c: c, folder: folder, fault: fault, netns: controlPlane(c.t), kubeconfig: filepath.Join(folder, "kubeconfig")}
-	config, err := clientcmd.LoadFromFile(world.kubeconfig)
+	dir := c.t.TempDir()
+	op := &sweepOperator{c: c, dir: dir, fault: fault, netns: controlPlaneNetNS(c.t), kubeconfig: filepath.Join(dir, "kubeconfig")}
+	config, err := clientcmd.LoadFromFile(testEnv.kubeconfig)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -59,22 +57,21 @@ func newSweeper(c *cluster, fault string) *sweeper {
 	c.t.Cleanup(func() {
 		op.stop()
 		if c.t.Failed() {
-			op.tell()
+			op.logDiagnostics()
 		}
 	})
 	return op
 }
 
-// controlPlane is the network namespace in which the local Kubernetes has its
-// control plane, told by that of a node.
-func controlPlane(t testing.TB) string {
+// controlPlaneNetNS returns the path of the control plane's network namespace, derived from that of a node.
+func controlPlaneNetNS(t testing.TB) string {
 	t.Helper()
-	status := run(t, world.tool("quorate-cluster"), "--state", world.state(), "status")
-	found := regexp.MustCompile(`--net=(\S+)-n\d+`).FindStringSubmatch(status)
-	if found == nil {
+	status := runCommand(t, testEnv.toolPath("quorate-cluster"), "--state", testEnv.stateDir(), "status")
+	match := regexp.MustCompile(`--net=(\S+)-n\d+`).FindStringSubmatch(status)
+	if match == nil {
 		t.Fatalf("no network namespace in:\n%s", status)
 	}
-	return found[1] + "-cp"
+	return match[1] + "-cp"
 }
 
 const (
@@ -82,51 +79,49 @@ const (
 	withFault = true
 )
 
-// start starts the operator. Only the writes that it sends withFault are
-// counted.
-func (op *sweeper) start(faulty bool) {
+// start starts the operator. Its writes are logged only if injectFault is set.
+func (op *sweepOperator) start(injectFault bool) {
 	op.c.t.Helper()
-	binary := world.path(".images", "bin", "operator-faults")
+	binary := testEnv.repoPath(".images", "bin", "operator-faults")
 	if _, err := os.Stat(binary); err != nil {
-		op.c.t.Fatalf("%v\nType: make e2e (it builds it)", err)
+		op.c.t.Fatalf("%v\nRun: make e2e (it builds it)", err)
 	}
 	log, err := os.OpenFile(op.path("log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		op.c.t.Fatal(err)
 	}
-	command := func() *exec.Cmd {
+	newCommand := func() *exec.Cmd {
 		cmd := exec.Command("nsenter", "--net="+op.netns, "--", binary,
-			"--namespace="+op.c.space.name, "--name="+sweeperName, "--watch-namespaces="+op.c.space.name,
+			"--namespace="+op.c.namespace.name, "--name="+sweepOperatorName, "--watch-namespaces="+op.c.namespace.name,
 			"--cluster-domain=cluster.local", "--metrics-bind-address=0", "--health-probe-bind-address=0")
 		cmd.Env = append(os.Environ(), "KUBECONFIG="+op.kubeconfig)
-		if faulty {
+		if injectFault {
 			cmd.Env = append(cmd.Env, "QUORATE_FAULT="+op.fault, "QUORATE_FAULT_ONCE="+op.path("once"), "QUORATE_WRITES="+op.path("writes"))
 		}
 		cmd.Stdout, cmd.Stderr = log, log
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		return cmd
 	}
-	op.stopped, op.ended = false, make(chan struct{})
+	op.stopped, op.done = false, make(chan struct{})
 	go func() {
-		runtime.LockOSThread() // Pdeathsig is the death of the thread that started the process
-		defer close(op.ended)
+		runtime.LockOSThread() // Pdeathsig fires when the thread that started the process exits
+		defer close(op.done)
 		defer func() { _ = log.Close() }()
-		if err := op.keep(command); err != nil {
+		if err := op.supervise(newCommand); err != nil {
 			op.c.t.Errorf("the operator: %v", err)
 		}
 	}()
 }
 
-// keep starts the process again whenever its fault has ended it, until it is
-// stopped.
-func (op *sweeper) keep(command func() *exec.Cmd) error {
+// supervise runs the process and restarts it after each injected crash, until stop is called.
+func (op *sweepOperator) supervise(newCommand func() *exec.Cmd) error {
 	for {
 		op.mu.Lock()
 		if op.stopped {
 			op.mu.Unlock()
 			return nil
 		}
-		op.process = command()
+		op.process = newCommand()
 		err := op.process.Start()
 		op.mu.Unlock()
 		if err != nil {
@@ -136,15 +131,15 @@ func (op *sweeper) keep(command func() *exec.Cmd) error {
 		op.mu.Lock()
 		stopped := op.stopped
 		op.mu.Unlock()
-		if exit := (*exec.ExitError)(nil); !stopped && (!errors.As(err, &exit) || exit.ExitCode() != 137) {
-			return fmt.Errorf("it ended by itself: %w", err)
+		if exitErr := (*exec.ExitError)(nil); !stopped && (!errors.As(err, &exitErr) || exitErr.ExitCode() != 137) {
+			return fmt.Errorf("exited unexpectedly: %w", err)
 		}
 	}
 }
 
 // stop kills the operator, if it runs.
-func (op *sweeper) stop() {
-	if op.ended == nil {
+func (op *sweepOperator) stop() {
+	if op.done == nil {
 		return
 	}
 	op.mu.Lock()
@@ -153,15 +148,15 @@ func (op *sweeper) stop() {
 		_ = op.process.Process.Kill()
 	}
 	op.mu.Unlock()
-	<-op.ended
+	<-op.done
 }
 
-func (op *sweeper) path(name string) string { return filepath.Join(op.folder, name) }
+func (op *sweepOperator) path(name string) string { return filepath.Join(op.dir, name) }
 
-// tell prints what a person wants to see of a run that failed.
-func (op *sweeper) tell() {
+// logDiagnostics logs the fault, the writes and the end of the operator's log.
+func (op *sweepOperator) logDiagnostics() {
 	log, _ := os.ReadFile(op.path("log"))
 	lines := bytes.Split(log, []byte("\n"))
 	lines = lines[max(0, len(lines)-80):]
-	op.c.t.Logf("---- fault %q\n---- writes\n%s---- operator\n%s", op.fault, op.writes(), bytes.Join(lines, []byte("\n")))
+	op.c.t.Logf("---- fault %q\n---- writes\n%s---- operator\n%s", op.fault, op.readWriteLog(), bytes.Join(lines, []byte("\n")))
 }

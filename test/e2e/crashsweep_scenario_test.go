@@ -16,183 +16,179 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// scenario is what the operator is asked to do while its writes are disturbed.
+// scenario is an operation that the operator performs while a fault is injected into one of its writes.
 type scenario struct {
 	name string
-	// before brings the cluster to where the scenario starts; what the operator
-	// writes for that is not disturbed. nil: there is no cluster yet.
-	before func(*cluster)
-	// act asks, and returns once the operator has done it.
-	act func(*cluster)
+	// setup creates the initial state, without fault injection. If it is nil, the scenario starts without a cluster.
+	setup func(*cluster)
+	// perform requests the operation and waits for its steps.
+	perform func(*cluster)
 }
 
 var scenarios = []scenario{
 	{"scale", nil, scaleOutAndIn},
-	{"replace", three, replaceTwice},
-	{"hibernate", three, sleepAndWake},
-	{"grow", threeThatGrow, growVolumes},
-	{"rollout", three, rollOut},
-	{"downgrade", three, stepBack},
-	{"space", threeThatFill, giveSpaceBack},
-	{"rotate", three, replaceAuthorities},
-	{"backup", three, backUpAndDelete},
-	{"restore", oneThatIsBackedUp, beginWithBackup},
-	{"in-place", threeThatAreBackedUp, goBackToBackup},
+	{"replace", setUpCluster, replaceTwice},
+	{"hibernate", setUpCluster, hibernateAndWake},
+	{"grow", setUpExpandableCluster, expandVolumes},
+	{"rollout", setUpCluster, rollOutConfig},
+	{"downgrade", setUpCluster, downgradeMinorVersion},
+	{"space", setUpSmallQuotaCluster, recoverFromNoSpace},
+	{"rotate", setUpCluster, rotateCAs},
+	{"backup", setUpCluster, backUpAndDelete},
+	{"restore", setUpSourceBackup, bootstrapFromBackup},
+	{"in-place", setUpClusterWithBackup, restoreInPlace},
 }
 
-// scaleOutAndIn creates a cluster of one member, scales it to three and, with
-// the highest ordinal leading, to one again.
+// scaleOutAndIn creates a single-member cluster, scales it to three, makes the highest ordinal the leader, and scales
+// it back to one.
 func scaleOutAndIn(c *cluster) {
-	c.create(manifest(c.name, 1, operatedBy(c.sweeper())))
-	c.waitReady()
+	c.create(newEtcdCluster(c.name, 1, withOperator(c.sweepOperatorID())))
+	c.waitForReady()
 	c.scaleTo(3)
-	c.waitReady()
-	c.lead(c.member(2))
+	c.waitForReady()
+	c.moveLeaderInEtcd(c.memberName(2))
 	c.scaleTo(1)
 }
 
-func three(c *cluster) { c.made() }
+func setUpCluster(c *cluster) { c.createForSweep() }
 
-// made creates a cluster of three that the sweep's operator acts on.
-func (c *cluster) made(edits ...edit) {
-	c.create(manifest(c.name, 3, append(edits, operatedBy(c.sweeper()))...))
-	c.waitReady()
+// createForSweep creates a three-member cluster that the sweep's operator manages, and waits until it is ready.
+func (c *cluster) createForSweep(options ...clusterOption) {
+	c.create(newEtcdCluster(c.name, 3, append(options, withOperator(c.sweepOperatorID()))...))
+	c.waitForReady()
 }
 
-// replaceTwice deletes the claim of one member, and then empties the volume of
-// another.
+// replaceTwice deletes the PVC of one member, and then wipes the volume of another.
 func replaceTwice(c *cluster) {
 	before := c.identities()
-	c.loseVolume(1)
-	c.awaitReplaced(1, before)
+	c.deleteVolume(1)
+	c.waitForReplacement(1, before)
 	before = c.identities()
-	release := c.hold(2)
-	if err := wipe(c.disk(2)); err != nil {
+	release := c.stopMember(2)
+	if err := wipeVolume(c.volumeDir(2)); err != nil {
 		c.t.Fatal(err)
 	}
 	release()
-	c.awaitReplaced(2, before)
+	c.waitForReplacement(2, before)
 }
 
-func sleepAndWake(c *cluster) {
-	c.change(hibernated(true))
-	c.asleep()
-	c.change(hibernated(false))
+func hibernateAndWake(c *cluster) {
+	c.update(withHibernated(true))
+	c.waitForHibernated()
+	c.update(withHibernated(false))
 }
 
-// rollOut changes what members are started with, while the one leads that would
-// restart first by its number.
-func rollOut(c *cluster) {
-	c.lead(c.member(2))
-	c.change(snapshotCount(5000))
-	c.waitReady()
+// rollOutConfig changes the etcd configuration. The leader is the member that would restart first by ordinal.
+func rollOutConfig(c *cluster) {
+	c.moveLeaderInEtcd(c.memberName(2))
+	c.update(withSnapshotCount(5000))
+	c.waitForReady()
 }
 
-// stepBack goes to the release line before, while the one leads that would
-// restart first by its number.
-func stepBack(c *cluster) {
-	c.lead(c.member(2))
-	c.change(version(line36))
-	c.runs(line36)
-	c.nothingKept()
+// downgradeMinorVersion downgrades etcd to the previous minor version. The leader is the member that would restart
+// first by ordinal.
+func downgradeMinorVersion(c *cluster) {
+	c.moveLeaderInEtcd(c.memberName(2))
+	c.update(withVersion(version36))
+	c.waitForVersion(version36)
+	c.waitForSnapshotCleanup()
 }
 
-// backUpAndDelete makes a backup into a volume, and deletes it with its data.
+// backUpAndDelete creates a backup on a volume, and deletes it with its data.
 func backUpAndDelete(c *cluster) {
-	c.create(volumeStore())
-	c.write("before", 10)
-	b := c.backup("nightly", intoVolume)
-	b.complete()
+	c.create(newBackupPVC())
+	c.writeKeys("before", 10)
+	b := c.createBackup("nightly", pvcStore)
+	b.waitForComplete()
 	b.deleteData()
 }
 
-// oneThatIsBackedUp is another cluster, with a backup.
-func oneThatIsBackedUp(c *cluster) {
-	source := &cluster{c.space, "source"}
-	c.create(volumeStore(), manifest(source.name, 1, operatedBy(c.sweeper())))
-	source.waitReady()
-	source.write("before", 10)
-	source.backup("nightly", intoVolume).complete()
+// setUpSourceBackup creates a separate single-member cluster and backs it up.
+func setUpSourceBackup(c *cluster) {
+	source := &cluster{c.namespace, "source"}
+	c.create(newBackupPVC(), newEtcdCluster(source.name, 1, withOperator(c.sweepOperatorID())))
+	source.waitForReady()
+	source.writeKeys("before", 10)
+	source.createBackup("nightly", pvcStore).waitForComplete()
 }
 
-// beginWithBackup creates a cluster of three that begins with the other's backup.
-func beginWithBackup(c *cluster) {
-	c.made(beginningWith(v1alpha1.RestoreSource{BackupName: "nightly"}))
+// bootstrapFromBackup creates a three-member cluster from the backup of setUpSourceBackup.
+func bootstrapFromBackup(c *cluster) {
+	c.createForSweep(withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nightly"}))
 }
 
-func threeThatAreBackedUp(c *cluster) {
-	c.create(volumeStore())
-	three(c)
-	c.write("before", 10)
-	c.backup("nightly", intoVolume).complete()
-	c.write("later", 5)
+func setUpClusterWithBackup(c *cluster) {
+	c.create(newBackupPVC())
+	setUpCluster(c)
+	c.writeKeys("before", 10)
+	c.createBackup("nightly", pvcStore).waitForComplete()
+	c.writeKeys("later", 5)
 }
 
-// goBackToBackup puts the backup in the place of the data.
-func goBackToBackup(c *cluster) { c.restoreFrom("nightly", "back").complete() }
+// restoreInPlace replaces the cluster's data with the backup.
+func restoreInPlace(c *cluster) { c.createRestore("nightly", "back").waitForComplete() }
 
-// replaceAuthorities gives clients no time: there are none.
-func replaceAuthorities(c *cluster) {
+// rotateCAs rotates the CAs with a minimal grace period, because the scenario has no clients.
+func rotateCAs(c *cluster) {
 	before := c.identities()
-	c.change(grace("1s"), func(o *v1alpha1.EtcdCluster) {
+	c.update(withCAGrace("1s"), func(o *v1alpha1.EtcdCluster) {
 		o.Annotations = map[string]string{v1alpha1.AnnotationRotateCA: "once"}
 	})
-	c.rotated("once")
-	c.restartsAll(before)
+	c.waitForCARotation("once")
+	c.waitForAllRestarted(before)
 }
 
-func threeThatFill(c *cluster) {
-	c.made(quota("16Mi"))
+func setUpSmallQuotaCluster(c *cluster) {
+	c.createForSweep(withBackendQuota("16Mi"))
 }
 
-// giveSpaceBack fills the database with history, and lets that go.
-func giveSpaceBack(c *cluster) {
-	c.lead(c.member(2))
-	c.fill(4)
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.CompactOnNoSpace = true })
-	c.write("again", 3).verify()
-	c.waitReady()
+// recoverFromNoSpace fills the database with old revisions, and then allows the operator to compact them.
+func recoverFromNoSpace(c *cluster) {
+	c.moveLeaderInEtcd(c.memberName(2))
+	c.fillDatabase(4)
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.CompactOnNoSpace = true })
+	c.writeKeys("again", 3).verify()
+	c.waitForReady()
 }
 
-// threeThatGrow have a quota of their own: the default follows the volumes, and
-// the StatefulSet may be made anew before or after these have grown.
-func threeThatGrow(c *cluster) {
+// setUpExpandableCluster creates a cluster with expandable volumes. It sets the backend quota explicitly, because the
+// default depends on the volume size, and the StatefulSet may be re-created before or after the expansion.
+func setUpExpandableCluster(c *cluster) {
 	quota := func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.QuotaBackend = ptr.To(resource.MustParse("256Mi")) }
-	c.made(storageClass(c.class("grows", true)), quota)
+	c.createForSweep(withStorageClass(c.createStorageClass("grows", true)), quota)
 }
 
-func growVolumes(c *cluster) {
-	c.change(size("2Gi"))
-	c.waitReady()
-	c.grown(2 << 30)
+func expandVolumes(c *cluster) {
+	c.update(withStorageSize("2Gi"))
+	c.waitForReady()
+	c.waitForVolumeSize(2 << 30)
 }
 
-// sweeper is how the operator names itself on a cluster of the sweep.
-func (c *cluster) sweeper() string { return c.space.name + "/" + sweeperName }
+// sweepOperatorID returns the identity of the sweep's operator, "namespace/name".
+func (c *cluster) sweepOperatorID() string { return c.namespace.name + "/" + sweepOperatorName }
 
-// In the end the operator must have nothing to write for so long, and may need
-// so many attempts for that.
+// At the end of a run, the operator must send no write for quietPeriod. This is checked up to maxQuietChecks times.
 const (
-	quiet    = 1500 * time.Millisecond
-	patience = 10
+	quietPeriod    = 1500 * time.Millisecond
+	maxQuietChecks = 10
 )
 
-// run goes through a scenario in a namespace of its own, with an operator that
-// meets one fault, and returns how it ends: as wanted, or the test fails.
+// run runs the scenario in a new namespace with one injected fault, and returns the outcome. If want is not nil, a
+// different outcome fails the test.
 func (s scenario) run(t *testing.T, fault string, want *outcome) outcome {
 	t.Helper()
-	space := newSpace(t)
-	c := &cluster{space, "demo"}
-	counts := space.counts()
-	op := newSweeper(c, fault)
-	if s.before != nil {
+	ns := newNamespace(t)
+	c := &cluster{ns, "demo"}
+	counter := ns.startObjectCounter()
+	op := newSweepOperator(c, fault)
+	if s.setup != nil {
 		op.start(noFault)
-		s.before(c)
+		s.setup(c)
 		op.stop()
 	}
 	op.start(withFault)
-	s.act(c)
-	c.settled(c.waitReady())
+	s.perform(c)
+	c.assertConverged(c.waitForReady())
 	var last outcome
 	defer func() {
 		if want == nil || !t.Failed() {
@@ -202,48 +198,47 @@ func (s scenario) run(t *testing.T, fault string, want *outcome) outcome {
 			promise.Broken(t, "%d members were removed, and %d had to be: a healthy one was replaced", got, needed)
 		}
 	}()
-	look := func() int {
-		eventually(t, short, "it ends as the undisturbed run", func(context.Context) error {
-			last = outcome{state: c.state(), counts: counts.read(t), writes: op.writes(), failures: counts.failures()}
+	observeOutcome := func() int {
+		eventually(t, shortTimeout, "the outcome matches the baseline", func(context.Context) error {
+			last = outcome{state: c.normalizedState(), counts: counter.summary(t), writes: op.readWriteLog(), failures: counter.failures()}
 			if want != nil {
-				return last.differs(*want)
+				return last.compare(*want)
 			}
-			return c.jobsEnded()
+			return c.checkJobsFinished()
 		})
 		return len(last.writes)
 	}
-	for range patience {
-		n := look()
-		<-time.After(quiet) // what is still to come comes now
-		if look() == n {
+	for range maxQuietChecks {
+		n := observeOutcome()
+		<-time.After(quietPeriod) // leave time for any remaining writes
+		if observeOutcome() == n {
 			return last
 		}
 	}
-	t.Fatalf("the operator never has nothing to write:\n%s", last.writes)
+	t.Fatalf("the operator does not stop writing:\n%s", last.writes)
 	return last
 }
 
-// outcome is how a run ended.
+// outcome is the result of one run.
 type outcome struct {
-	// state is all objects of the cluster, without what differs between any two
-	// runs; counts what was created and deleted on the way.
+	// state holds the normalized objects of the cluster. counts holds the creations and deletions during the run.
 	state  map[string][]string
 	counts map[string]string
-	writes writes
-	// failures are not compared: they explain a count.
+	writes writeLog
+	// failures lists the failed Job pods. They are not compared, but can explain a difference in counts.
 	failures map[string]string
 }
 
-// differs says where an outcome is not the other.
-func (o outcome) differs(want outcome) error {
+// compare returns an error that describes how the outcome differs from want, or nil.
+func (o outcome) compare(want outcome) error {
 	if diff := cmp.Diff(want.counts, o.counts); diff != "" {
-		return fmt.Errorf("other creations and deletions (-undisturbed +disturbed):\n%s\nfailed pods of Jobs: %v; undisturbed: %v", diff, o.failures, want.failures)
+		return fmt.Errorf("different creations and deletions (-baseline +with fault):\n%s\nfailed pods of Jobs: %v; baseline: %v", diff, o.failures, want.failures)
 	}
-	if got, want := o.writes.members(), want.writes.members(); got != want {
-		return fmt.Errorf("changes of the member list: %s; undisturbed: %s", got, want)
+	if got, want := o.writes.membershipChanges(), want.writes.membershipChanges(); got != want {
+		return fmt.Errorf("changes of the member list: %s; baseline: %s", got, want)
 	}
 	if diff := cmp.Diff(want.state, o.state); diff != "" {
-		return fmt.Errorf("another state (-undisturbed +disturbed):\n%s", diff)
+		return fmt.Errorf("different state (-baseline +with fault):\n%s", diff)
 	}
 	return nil
 }

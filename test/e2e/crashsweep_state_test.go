@@ -22,21 +22,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// kinds are the kinds of which a cluster has objects.
-var kinds = []client.ObjectList{
+// trackedKinds lists the kinds of objects that belong to a cluster.
+var trackedKinds = []client.ObjectList{
 	&v1alpha1.EtcdClusterList{}, &appsv1.StatefulSetList{}, &corev1.PodList{}, &corev1.PersistentVolumeClaimList{},
 	&corev1.ServiceList{}, &corev1.SecretList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{},
 	&batchv1.JobList{}, &v1alpha1.EtcdBackupList{},
 }
 
-// state is everything that there is of the cluster, object by object, in lines
-// that are the same for any two that are equally well.
-func (c *cluster) state() map[string][]string {
+// normalizedState returns all objects of the cluster as lines of text, by object. Two clusters in equivalent states
+// yield the same lines.
+func (c *cluster) normalizedState() map[string][]string {
 	c.t.Helper()
-	var all []client.Object
-	for _, kind := range kinds {
+	var objects []client.Object
+	for _, kind := range trackedKinds {
 		list := kind.DeepCopyObject().(client.ObjectList)
-		if err := world.List(bounded(c.t), list, client.InNamespace(c.space.name)); err != nil {
+		if err := testEnv.List(callContext(c.t), list, client.InNamespace(c.namespace.name)); err != nil {
 			c.t.Fatalf("list %T: %v", list, err)
 		}
 		items, err := meta.ExtractList(list)
@@ -44,16 +44,17 @@ func (c *cluster) state() map[string][]string {
 			c.t.Fatal(err)
 		}
 		for _, item := range items {
-			all = append(all, item.(client.Object))
+			objects = append(objects, item.(client.Object))
 		}
 	}
-	return linesOf(all, c.space.name)
+	return normalizeObjects(objects, c.namespace.name)
 }
 
-// jobsEnded fails while the pod of a Job is still there to end. The operator goes on when its containers have ended.
-func (c *cluster) jobsEnded() error {
+// checkJobsFinished returns an error while a Job's pod is running or terminating. The operator continues earlier, as
+// soon as the pod's containers have exited.
+func (c *cluster) checkJobsFinished() error {
 	pods := &corev1.PodList{}
-	if err := world.List(bounded(c.t), pods, client.InNamespace(c.space.name), client.HasLabels{batchv1.JobNameLabel}); err != nil {
+	if err := testEnv.List(callContext(c.t), pods, client.InNamespace(c.namespace.name), client.HasLabels{batchv1.JobNameLabel}); err != nil {
 		return err
 	}
 	for _, p := range pods.Items {
@@ -64,31 +65,30 @@ func (c *cluster) jobsEnded() error {
 	return nil
 }
 
-// linesOf writes objects in lines without what differs anyway: that is left out,
-// or bears the name of the place where it is met first. It writes JSON, as YAML
-// quotes some IDs, those that look like numbers, and others not.
-func linesOf(all []client.Object, namespace string) map[string][]string {
-	slices.SortStableFunc(all, func(a, b client.Object) int { return strings.Compare(kindAndName(a), kindAndName(b)) })
+// normalizeObjects renders objects as lines. Values that differ between runs are omitted or replaced by placeholders.
+// The format is JSON, because YAML quotes only those IDs that look like numbers.
+func normalizeObjects(items []client.Object, namespace string) map[string][]string {
+	slices.SortStableFunc(items, func(a, b client.Object) int { return strings.Compare(kindAndName(a), kindAndName(b)) })
 	var text strings.Builder
-	for _, o := range all {
-		part, err := json.MarshalIndent(essence(o), "", "  ")
+	for _, o := range items {
+		part, err := json.MarshalIndent(stableFields(o), "", "  ")
 		if err != nil {
-			panic(err) // it came as JSON
+			panic(err) // unreachable: the value was decoded from JSON
 		}
-		text.WriteString(object + kindAndName(o) + "\n" + string(part) + "\n")
+		text.WriteString(objectSeparator + kindAndName(o) + "\n" + string(part) + "\n")
 	}
 	objects := map[string][]string{}
-	for part := range strings.SplitSeq(placed(strings.ReplaceAll(text.String(), namespace, "NAMESPACE")), object) {
+	for part := range strings.SplitSeq(replaceVolatileValues(strings.ReplaceAll(text.String(), namespace, "NAMESPACE")), objectSeparator) {
 		name, content, _ := strings.Cut(part, "\n")
 		objects[name] = strings.Split(content, "\n")
 	}
 	return objects
 }
 
-// object begins an object in the text.
-const object = "--- "
+// objectSeparator precedes each object in the rendered text.
+const objectSeparator = "--- "
 
-// kindAndName names an object. The pods of a Job, whose own names are random, bear its.
+// kindAndName returns a stable name for the object. A Job's pods have random names, so they are named after the Job.
 func kindAndName(o client.Object) string {
 	name := o.GetName()
 	if job := o.GetLabels()[batchv1.JobNameLabel]; job != "" {
@@ -97,127 +97,127 @@ func kindAndName(o client.Object) string {
 	return strings.TrimPrefix(fmt.Sprintf("%T", o), "*") + " " + name
 }
 
-// essence is what of an object must be the same in every run.
-func essence(o client.Object) map[string]any {
+// stableFields returns the fields of the object that must be equal in every run.
+func stableFields(o client.Object) map[string]any {
 	content := map[string]any{}
 	encoded, err := json.Marshal(o)
 	if err == nil {
 		err = json.Unmarshal(encoded, &content)
 	}
 	if err != nil {
-		panic(err) // it came as JSON
+		panic(err) // unreachable: API objects can be encoded as JSON
 	}
-	drop(content, "metadata", "uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "generateName")
-	drop(child(content, "metadata"), "labels", "controller-revision-hash", "topology.kubernetes.io/region", "topology.kubernetes.io/zone")
-	drop(child(content, "metadata"), "annotations", "volume.kubernetes.io/selected-node")
+	deleteFields(content, "metadata", "uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "generateName")
+	deleteFields(nestedMap(content, "metadata"), "labels", "controller-revision-hash", "topology.kubernetes.io/region", "topology.kubernetes.io/zone")
+	deleteFields(nestedMap(content, "metadata"), "annotations", "volume.kubernetes.io/selected-node")
 	switch o := o.(type) {
 	case *v1alpha1.EtcdCluster:
-		drop(content, "status", "intent", "joining", "leader", "clusterID")
-		if restore, ok := child(content, "status")["restore"].(map[string]any); ok {
-			drop(content, "status", "restore")
-			child(content, "status")["restore"] = map[string]any{"name": restore["name"], "epoch": restore["epoch"], "completed": restore["completedAt"] != nil}
+		deleteFields(content, "status", "intent", "joining", "leader", "clusterID")
+		if restore, ok := nestedMap(content, "status")["restore"].(map[string]any); ok {
+			deleteFields(content, "status", "restore")
+			nestedMap(content, "status")["restore"] = map[string]any{"name": restore["name"], "epoch": restore["epoch"], "completed": restore["completedAt"] != nil}
 		}
-		members, _ := child(content, "status")["members"].([]any)
+		members, _ := nestedMap(content, "status")["members"].([]any)
 		for _, m := range members {
 			if m := m.(map[string]any); m["role"] == string(v1alpha1.RoleLeader) {
 				m["role"] = string(v1alpha1.RoleVoter)
 			}
 		}
 	case *corev1.Pod:
-		content["spec"] = podEssence(o)
-		content["status"] = map[string]any{"phase": o.Status.Phase, "ready": podReady(o) == nil}
+		content["spec"] = stablePodFields(o)
+		content["status"] = map[string]any{"phase": o.Status.Phase, "ready": checkPodReady(o) == nil}
 		if o.Labels[batchv1.JobNameLabel] != "" {
-			drop(content, "", "metadata")
+			deleteFields(content, "", "metadata")
 		}
 	case *corev1.PersistentVolumeClaim:
-		drop(content, "spec", "volumeName")
+		deleteFields(content, "spec", "volumeName")
 	case *batchv1.Job:
-		drop(content, "", "spec")
-		annotations := child(child(content, "metadata"), "annotations")
-		delete(annotations, resource.AnnotationRepeated) // a creation that failed may have taken place, for all the operator knows
-		child(content, "metadata")["annotations"] = annotations
+		deleteFields(content, "", "spec")
+		annotations := nestedMap(nestedMap(content, "metadata"), "annotations")
+		delete(annotations, resource.AnnotationRepeated) // the operator cannot know whether a failed create took effect
+		nestedMap(content, "metadata")["annotations"] = annotations
 		content["status"] = map[string]any{"succeeded": o.Status.Succeeded}
 	case *v1alpha1.EtcdBackup:
-		drop(content, "status", "size", "storedSize", "duration", "savedIn", "readBackIn", "hashKV", "confirmedBy", "conditions")
-		child(content, "status")["conditions"] = anyConfirmed(o)
+		deleteFields(content, "status", "size", "storedSize", "duration", "savedIn", "readBackIn", "hashKV", "confirmedBy", "conditions")
+		nestedMap(content, "status")["conditions"] = normalizeBackupConditions(o)
 	case *corev1.Service:
-		drop(content, "spec", "clusterIP", "clusterIPs")
+		deleteFields(content, "spec", "clusterIP", "clusterIPs")
 	case *corev1.Secret:
 		for key := range o.Data {
-			child(content, "data")[key] = "kept"
+			nestedMap(content, "data")[key] = "kept"
 		}
 	case *appsv1.StatefulSet:
 		content["status"] = map[string]any{"replicas": o.Status.Replicas, "ready": o.Status.ReadyReplicas}
 	case *policyv1.PodDisruptionBudget:
-		drop(content, "", "status")
+		deleteFields(content, "", "status")
 	}
 	return content
 }
 
-// anyConfirmed are the conditions of a backup, whoever of the other members has confirmed it.
-func anyConfirmed(b *v1alpha1.EtcdBackup) []metav1.Condition {
+// normalizeBackupConditions returns the backup's conditions without the name of the member that confirmed it.
+func normalizeBackupConditions(b *v1alpha1.EtcdBackup) []metav1.Condition {
 	conditions := slices.Clone(b.Status.Conditions)
 	for i := range conditions {
-		if by := b.Status.ConfirmedBy; by != "" {
-			conditions[i].Message = strings.ReplaceAll(conditions[i].Message, "Member "+by+" ", "Another member ")
+		if member := b.Status.ConfirmedBy; member != "" {
+			conditions[i].Message = strings.ReplaceAll(conditions[i].Message, "Member "+member+" ", "Another member ")
 		}
 	}
 	return conditions
 }
 
-// podEssence leaves out where a pod runs, the name of its token, and how often
-// it has restarted: a machine that is busy or a node that restarts do that too.
-func podEssence(p *corev1.Pod) any {
-	var all []any
+// stablePodFields returns the containers' images, arguments and environment. It omits the node, the token name and the
+// restart count, which also rises when the machine is busy or a node restarts.
+func stablePodFields(p *corev1.Pod) any {
+	var fields []any
 	for _, container := range p.Spec.Containers {
-		all = append(all, container.Image, container.Args, container.Env)
+		fields = append(fields, container.Image, container.Args, container.Env)
 	}
-	return all
+	return fields
 }
 
-// child is an object inside another; a fresh one where there is none.
-func child(parent map[string]any, name string) map[string]any {
-	found, ok := parent[name].(map[string]any)
+// nestedMap returns the map in the named field, or a new empty map if there is none.
+func nestedMap(parent map[string]any, name string) map[string]any {
+	nested, ok := parent[name].(map[string]any)
 	if !ok {
 		return map[string]any{}
 	}
-	return found
+	return nested
 }
 
-// drop deletes fields of a child, or of the object itself.
-func drop(content map[string]any, in string, fields ...string) {
-	if in != "" {
-		content = child(content, in)
+// deleteFields deletes fields from content[parent], or from content itself if parent is empty.
+func deleteFields(content map[string]any, parent string, fields ...string) {
+	if parent != "" {
+		content = nestedMap(content, parent)
 	}
 	for _, f := range fields {
 		delete(content, f)
 	}
 }
 
-// accidental is what a run has of its own: UIDs, addresses, times, and the IDs
-// and hashes that are long hexadecimal numbers.
-var accidental = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z|\b\d+\.\d+\.\d+\.\d+\b|\b[0-9a-f]{12,64}\b`)
+// volatilePattern matches values that differ between runs: UIDs, timestamps, IP addresses, and long hexadecimal IDs
+// and hashes.
+var volatilePattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z|\b\d+\.\d+\.\d+\.\d+\b|\b[0-9a-f]{12,64}\b`)
 
-// placed replaces what is accidental by the place where it is met first: the same
-// thing in two places bears the same name.
-func placed(text string) string {
-	met, taken, name := map[string]string{}, map[string]int{}, ""
+// replaceVolatileValues replaces each volatile value by a placeholder that names its first location, so that equal
+// values get equal placeholders.
+func replaceVolatileValues(text string) string {
+	placeholders, countByLocation, name := map[string]string{}, map[string]int{}, ""
 	var out strings.Builder
 	for line := range strings.Lines(text) {
-		if after, ok := strings.CutPrefix(line, object); ok {
+		if after, ok := strings.CutPrefix(line, objectSeparator); ok {
 			name = strings.TrimSpace(after)
 		}
-		first := accidental.FindStringIndex(line)
-		out.WriteString(accidental.ReplaceAllStringFunc(line, func(found string) string {
-			if strings.Contains(found, "T") {
+		firstMatch := volatilePattern.FindStringIndex(line)
+		out.WriteString(volatilePattern.ReplaceAllStringFunc(line, func(value string) string {
+			if strings.Contains(value, "T") {
 				return "TIME"
 			}
-			if met[found] == "" {
-				place := name + " " + strings.TrimSpace(line[:first[0]])
-				taken[place]++
-				met[found] = fmt.Sprintf("<%s %d>", place, taken[place])
+			if placeholders[value] == "" {
+				location := name + " " + strings.TrimSpace(line[:firstMatch[0]])
+				countByLocation[location]++
+				placeholders[value] = fmt.Sprintf("<%s %d>", location, countByLocation[location])
 			}
-			return met[found]
+			return placeholders[value]
 		}))
 	}
 	return out.String()

@@ -19,102 +19,99 @@ import (
 	"time"
 )
 
-// How the sweep is chosen and where it is told.
+// These constants control which runs the sweep selects.
 const (
-	// sweepVariable is "all", how many runs to draw, or a pattern of the runs'
-	// names.
-	sweepVariable = "QUORATE_SWEEP"
-	seedVariable  = "QUORATE_SWEEP_SEED"
-	sweepDrawn    = 6
-	// scenariosDrawn is how many scenarios a draw takes its runs from: each costs
-	// an undisturbed run.
-	scenariosDrawn = 3
+	// sweepEnvVar holds "all", the number of runs to sample, or a regular expression for the names of runs.
+	sweepEnvVar        = "QUORATE_SWEEP"
+	seedEnvVar         = "QUORATE_SWEEP_SEED"
+	defaultSampledRuns = 6
+	// sampledScenarios is the number of scenarios that runs are sampled from. Each scenario costs one baseline run.
+	sampledScenarios = 3
 )
 
-// disturbance is a scenario in which one write is disturbed.
-type disturbance struct {
+// faultCase is a scenario with a fault injected into one write.
+type faultCase struct {
 	scenario scenario
 	write    string
 	mode     string
 }
 
-func (d disturbance) String() string { return d.scenario.name + "/" + d.mode + " " + d.write }
+func (fc faultCase) String() string { return fc.scenario.name + "/" + fc.mode + " " + fc.write }
 
-// modes are what becomes of a write, and how the log of writes tells it: not
-// sent; sent and its reply lost; sent, and the operator dies at once. See
-// internal/lib/fault.
-var modes = map[string]string{"fail": "not sent", "lose": ", lost", "die": ", died"}
+// faultModes maps each fault mode to its suffix in the write log. With "fail" the write is not sent, with "lose" its
+// response is lost, and with "die" the operator crashes right after it. See internal/lib/fault.
+var faultModes = map[string]string{"fail": "not sent", "lose": ", lost", "die": ", died"}
 
-// TestCrashSweep: whichever write of the operator fails, loses its reply or is
-// its last, to Kubernetes, to etcd or to an agent, the cluster ends in the
-// state of the undisturbed run, after as many creations, deletions and members.
+// TestCrashSweep verifies that any write of the operator to Kubernetes, etcd or an agent can fail, lose its response,
+// or be followed by a crash. The cluster must reach the same state as in a baseline run without faults, with the same
+// numbers of creations, deletions and membership changes.
 func TestCrashSweep(t *testing.T) {
 	t.Parallel()
-	sweep := &sweep{undisturbed: map[string]outcome{}, seed: seed(t), wanted: cmp.Or(os.Getenv(sweepVariable), strconv.Itoa(sweepDrawn))}
+	sweep := &sweep{baselines: map[string]outcome{}, seed: sweepSeed(t), selection: cmp.Or(os.Getenv(sweepEnvVar), strconv.Itoa(defaultSampledRuns))}
 	sweep.random = rand.New(rand.NewPCG(sweep.seed, 0))
-	sweep.drawScenarios()
-	t.Run("undisturbed", func(t *testing.T) {
+	sweep.selectScenarios()
+	t.Run("baseline", func(t *testing.T) {
 		for _, s := range sweep.scenarios {
 			t.Run(s.name, func(t *testing.T) {
 				t.Parallel()
-				sweep.expect(s, s.run(t, "", nil))
+				sweep.recordBaseline(s, s.run(t, "", nil))
 			})
 		}
 	})
 	if t.Failed() {
 		t.FailNow()
 	}
-	chosen := sweep.choose(t)
-	t.Run("disturbed", func(t *testing.T) {
-		for _, d := range chosen {
-			t.Run(d.String(), func(t *testing.T) {
+	cases := sweep.selectCases(t)
+	t.Run("faults", func(t *testing.T) {
+		for _, fc := range cases {
+			t.Run(fc.String(), func(t *testing.T) {
 				t.Parallel()
-				t.Cleanup(func() { sweep.count(t.Failed()) })
-				sweep.disturb(t, d)
+				t.Cleanup(func() { sweep.recordRun(t.Failed()) })
+				sweep.runCase(t, fc)
 			})
 		}
 	})
 	sweep.report(t)
 }
 
-// sweep is what is found out meanwhile.
+// sweep holds the configuration and the results of TestCrashSweep.
 type sweep struct {
 	sync.Mutex
-	wanted      string // see sweepVariable
-	seed        uint64
-	random      *rand.Rand
-	scenarios   []scenario
-	undisturbed map[string]outcome
-	all         int
-	runs        int
-	failures    int
-	missed      []string
+	selection    string // see sweepEnvVar
+	seed         uint64
+	random       *rand.Rand
+	scenarios    []scenario
+	baselines    map[string]outcome
+	totalWrites  int
+	runs         int
+	failures     int
+	missedFaults []string
 }
 
-// expect remembers how a scenario ends undisturbed.
-func (s *sweep) expect(of scenario, o outcome) {
+// recordBaseline stores the outcome of a scenario without faults.
+func (s *sweep) recordBaseline(sc scenario, o outcome) {
 	s.Lock()
 	defer s.Unlock()
-	s.undisturbed[of.name] = o
+	s.baselines[sc.name] = o
 }
 
-// disturb makes one run, and compares how it ends.
-func (s *sweep) disturb(t *testing.T, d disturbance) {
-	want := s.undisturbed[d.scenario.name]
-	got := d.scenario.run(t, d.write+":"+d.mode, &want)
-	if !got.writes.met(d) {
-		s.miss(d)
+// runCase runs one fault case and compares its outcome with the baseline.
+func (s *sweep) runCase(t *testing.T, fc faultCase) {
+	want := s.baselines[fc.scenario.name]
+	got := fc.scenario.run(t, fc.write+":"+fc.mode, &want)
+	if !got.writes.hasFault(fc) {
+		s.recordMiss(fc)
 		t.Logf("there was no such write this time")
 	}
 }
 
-func (s *sweep) miss(d disturbance) {
+func (s *sweep) recordMiss(fc faultCase) {
 	s.Lock()
 	defer s.Unlock()
-	s.missed = append(s.missed, d.String())
+	s.missedFaults = append(s.missedFaults, fc.String())
 }
 
-func (s *sweep) count(failed bool) {
+func (s *sweep) recordRun(failed bool) {
 	s.Lock()
 	defer s.Unlock()
 	s.runs++
@@ -123,103 +120,102 @@ func (s *sweep) count(failed bool) {
 	}
 }
 
-// seed is given, or told by the clock.
-func seed(t *testing.T) uint64 {
+// sweepSeed returns the seed from the environment, or derives one from the clock.
+func sweepSeed(t *testing.T) uint64 {
 	t.Helper()
-	given := os.Getenv(seedVariable)
-	if given == "" {
+	value := os.Getenv(seedEnvVar)
+	if value == "" {
 		return uint64(time.Now().UnixNano()) % 1_000_000
 	}
-	n, err := strconv.ParseUint(given, 10, 64)
+	n, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {
-		t.Fatalf("%s: %v", seedVariable, err)
+		t.Fatalf("%s: %v", seedEnvVar, err)
 	}
 	return n
 }
 
-// drawScenarios takes all scenarios for all runs, those that a pattern names, and
-// some for some runs.
-func (s *sweep) drawScenarios() {
+// selectScenarios selects a random sample of scenarios if the selection is a number, the named scenarios if it is a
+// pattern that names any, and otherwise all.
+func (s *sweep) selectScenarios() {
 	s.scenarios = slices.Clone(scenarios)
-	if _, err := strconv.Atoi(s.wanted); err == nil {
+	if _, err := strconv.Atoi(s.selection); err == nil {
 		s.random.Shuffle(len(s.scenarios), func(i, j int) { s.scenarios[i], s.scenarios[j] = s.scenarios[j], s.scenarios[i] })
-		s.scenarios = s.scenarios[:scenariosDrawn]
+		s.scenarios = s.scenarios[:sampledScenarios]
 		return
 	}
-	named := slices.DeleteFunc(slices.Clone(scenarios), func(of scenario) bool { return !strings.Contains(s.wanted, of.name+"/") })
-	if len(named) > 0 {
-		s.scenarios = named
+	matches := slices.DeleteFunc(slices.Clone(scenarios), func(sc scenario) bool { return !strings.Contains(s.selection, sc.name+"/") })
+	if len(matches) > 0 {
+		s.scenarios = matches
 	}
 }
 
-// choose draws the runs from all that there are, in an order that the seed
-// repeats.
-func (s *sweep) choose(t *testing.T) []disturbance {
+// selectCases returns the selected fault cases, in a random order that the seed determines.
+func (s *sweep) selectCases(t *testing.T) []faultCase {
 	t.Helper()
-	var all []disturbance
-	for _, of := range s.scenarios {
-		for _, write := range s.undisturbed[of.name].writes.done() {
-			s.all++
-			for _, mode := range slices.Sorted(maps.Keys(modes)) {
-				all = append(all, disturbance{of, write, mode})
+	var cases []faultCase
+	for _, sc := range s.scenarios {
+		for _, write := range s.baselines[sc.name].writes.committedNames() {
+			s.totalWrites++
+			for _, mode := range slices.Sorted(maps.Keys(faultModes)) {
+				cases = append(cases, faultCase{sc, write, mode})
 			}
 		}
 	}
-	s.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	if s.wanted == "all" {
-		return all
+	s.random.Shuffle(len(cases), func(i, j int) { cases[i], cases[j] = cases[j], cases[i] })
+	if s.selection == "all" {
+		return cases
 	}
-	if n, err := strconv.Atoi(s.wanted); err == nil {
-		return sample(all, n)
+	if n, err := strconv.Atoi(s.selection); err == nil {
+		return sampleCases(cases, n)
 	}
-	pattern, err := regexp.Compile(s.wanted)
+	pattern, err := regexp.Compile(s.selection)
 	if err != nil {
-		t.Fatalf("%s=%s: %v", sweepVariable, s.wanted, err)
+		t.Fatalf("%s=%s: %v", sweepEnvVar, s.selection, err)
 	}
-	var some []disturbance
-	for _, d := range all {
-		if pattern.MatchString(d.String()) {
-			some = append(some, d)
+	var matches []faultCase
+	for _, fc := range cases {
+		if pattern.MatchString(fc.String()) {
+			matches = append(matches, fc)
 		}
 	}
-	return some
+	return matches
 }
 
-// sample takes n from the front, a quarter of them from those in which only the
-// shown status is at stake: there are as many of these as of all others.
-func sample(all []disturbance, n int) []disturbance {
-	var acts, shown []disturbance
-	for _, d := range all {
-		if strings.Contains(d.write, "quorate-status") {
-			shown = append(shown, d)
+// sampleCases returns up to n cases from the start of the list. Status-only writes are about half of all writes, so
+// they are limited to a quarter of the sample.
+func sampleCases(cases []faultCase, n int) []faultCase {
+	var actionCases, statusCases []faultCase
+	for _, fc := range cases {
+		if strings.Contains(fc.write, "quorate-status") {
+			statusCases = append(statusCases, fc)
 		} else {
-			acts = append(acts, d)
+			actionCases = append(actionCases, fc)
 		}
 	}
-	few := min(n/4, len(shown))
-	return slices.Concat(acts[:min(n-few, len(acts))], shown[:few])
+	statusCount := min(n/4, len(statusCases))
+	return slices.Concat(actionCases[:min(n-statusCount, len(actionCases))], statusCases[:statusCount])
 }
 
-// report tells the figures, here and in .images/crashsweep.json for make.
+// report logs the results and writes them to .images/crashsweep.json for make.
 func (s *sweep) report(t *testing.T) {
 	t.Helper()
-	for _, m := range s.missed {
-		t.Logf("not met: %s", m)
+	for _, m := range s.missedFaults {
+		t.Logf("fault not triggered: %s", m)
 	}
 	text := fmt.Sprintf("crashsweep.writes=%d crashsweep.runs=%d crashsweep.missed=%d crashsweep.failures=%d crashsweep.seed=%d",
-		s.all, s.runs, len(s.missed), s.failures, s.seed)
+		s.totalWrites, s.runs, len(s.missedFaults), s.failures, s.seed)
 	t.Log(text)
-	if len(s.missed) >= s.runs {
-		t.Errorf("none of %d runs disturbed a write", s.runs)
+	if len(s.missedFaults) >= s.runs {
+		t.Errorf("none of %d runs triggered its fault", s.runs)
 	}
-	figures, err := json.Marshal(map[string]any{
-		"crashsweep.writes": s.all, "crashsweep.runs": s.runs, "crashsweep.missed": len(s.missed),
+	results, err := json.Marshal(map[string]any{
+		"crashsweep.writes": s.totalWrites, "crashsweep.runs": s.runs, "crashsweep.missed": len(s.missedFaults),
 		"crashsweep.failures": s.failures, "crashsweep.seed": s.seed,
 	})
 	if err == nil {
-		err = os.WriteFile(world.path(filepath.Join(".images", "crashsweep.json")), figures, 0o644)
+		err = os.WriteFile(testEnv.repoPath(filepath.Join(".images", "crashsweep.json")), results, 0o644)
 	}
 	if err != nil {
-		t.Errorf("write the figures: %v", err)
+		t.Errorf("write the results: %v", err)
 	}
 }

@@ -9,72 +9,71 @@ import (
 	"strings"
 )
 
-// writes are those of the operator since it was started with its fault, in
-// their order, across its processes.
-func (op *sweeper) writes() writes {
+// readWriteLog returns the operator's writes in order, across restarts, since it was started with its fault.
+func (op *sweepOperator) readWriteLog() writeLog {
 	text, err := os.ReadFile(op.path("writes"))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		op.c.t.Errorf("read the writes: %v", err)
 	}
-	var all writes
+	var entries writeLog
 	for line := range strings.Lines(string(text)) {
 		fields := strings.SplitN(strings.TrimSuffix(line, "\n"), "\t", 3)
 		if len(fields) == 3 {
-			all = append(all, write{fields[1], fields[2]})
+			entries = append(entries, writeEntry{fields[1], fields[2]})
 		}
 	}
-	return all
+	return entries
 }
 
-// write is one write and what became of it.
-type write struct{ name, result string }
+// writeEntry is one write of the operator and its result.
+type writeEntry struct{ name, result string }
 
-type writes []write
+type writeLog []writeEntry
 
-// done are the names of those that changed something.
-func (all writes) done() []string {
+// committedNames returns the names of the writes that took effect.
+func (l writeLog) committedNames() []string {
 	var names []string
-	for _, w := range all {
-		if w.committed() {
+	for _, w := range l {
+		if w.isCommitted() {
 			names = append(names, w.name)
 		}
 	}
 	return names
 }
 
-func (w write) committed() bool {
+func (w writeEntry) isCommitted() bool {
 	return strings.HasPrefix(w.result, "2") || strings.HasPrefix(w.result, "OK")
 }
 
-// met reports whether the write that was to be disturbed came, and was.
-func (all writes) met(d disturbance) bool {
-	for _, w := range all {
-		if w.name == d.write && strings.HasSuffix(w.result, modes[d.mode]) {
-			return d.mode == "fail" || w.committed()
+// hasFault reports whether the targeted write occurred and the fault was injected into it.
+func (l writeLog) hasFault(fc faultCase) bool {
+	for _, w := range l {
+		if w.name == fc.write && strings.HasSuffix(w.result, faultModes[fc.mode]) {
+			return fc.mode == "fail" || w.isCommitted()
 		}
 	}
 	return false
 }
 
-// members counts the changes of the member list.
-func (all writes) members() string {
+// membershipChanges summarizes the changes to etcd's member list.
+func (l writeLog) membershipChanges() string {
 	return fmt.Sprintf("%d added, %d promoted, %d removed",
-		all.count("etcd MemberAdd"), all.count("etcd MemberPromote"), all.count("etcd MemberRemove"))
+		l.count("etcd MemberAdd"), l.count("etcd MemberPromote"), l.count("etcd MemberRemove"))
 }
 
-// count is how many calls of a method changed something.
-func (all writes) count(method string) (n int) {
-	for _, w := range all {
-		if name, _, _ := strings.Cut(w.name, "#"); name == method && w.committed() {
+// count returns the number of calls of the method that took effect.
+func (l writeLog) count(method string) (n int) {
+	for _, w := range l {
+		if name, _, _ := strings.Cut(w.name, "#"); name == method && w.isCommitted() {
 			n++
 		}
 	}
 	return n
 }
 
-func (all writes) String() string {
+func (l writeLog) String() string {
 	var text strings.Builder
-	for _, w := range all {
+	for _, w := range l {
 		fmt.Fprintf(&text, "%s: %s\n", w.name, w.result)
 	}
 	return text.String()

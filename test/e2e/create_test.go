@@ -20,15 +20,15 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestCreate: an EtcdCluster becomes what it says, for three members and for one.
+// TestCreate verifies that an EtcdCluster with three members or with one becomes a working etcd cluster.
 func TestCreate(t *testing.T) {
 	t.Parallel()
 	t.Run("three", func(t *testing.T) {
 		t.Parallel()
 		c := sharedCluster(t)
-		c.serves()
-		c.spread()
-		c.printed()
+		c.assertServing()
+		c.assertOnDistinctNodes()
+		c.assertPrinterColumns()
 		budget := &policyv1.PodDisruptionBudget{}
 		c.read(c.name, budget)
 		if got := budget.Spec.MinAvailable.IntValue(); got != 2 {
@@ -37,33 +37,33 @@ func TestCreate(t *testing.T) {
 	})
 	t.Run("one", func(t *testing.T) {
 		t.Parallel()
-		c := newSpace(t).readyEtcd("solo", 1)
-		c.serves()
-		err := world.Get(bounded(t), c.key(c.name), &policyv1.PodDisruptionBudget{})
+		c := newNamespace(t).createReadyCluster("solo", 1)
+		c.assertServing()
+		err := testEnv.Get(callContext(t), c.key(c.name), &policyv1.PodDisruptionBudget{})
 		if !apierrors.IsNotFound(err) {
 			t.Errorf("one member on a volume has a PodDisruptionBudget, which no drain would ever get past (%v)", err)
 		}
 	})
 }
 
-// serves checks what every fresh cluster must be.
-func (c *cluster) serves() {
+// assertServing checks the status, the PVCs, client access and the NetworkPolicy of a new cluster.
+func (c *cluster) assertServing() {
 	c.t.Helper()
-	o := c.waitReady()
+	o := c.waitForReady()
 	client := c.client()
-	c.statusTells(o, client)
-	c.volumesMarked(o)
-	c.writeWith(client, "create", 20).verify()
-	c.sameEverywhere()
-	c.throughService("put", "put", "greeting", "hello")
-	if out := c.throughService("get", "get", "greeting"); !strings.Contains(out, "value: hello") {
+	c.assertStatusMatchesEtcd(o, client)
+	c.waitForPVCsMarked(o)
+	c.writeKeysWith(client, "create", 20).verify()
+	c.assertHashesEqual()
+	c.runClientPod("put", "put", "greeting", "hello")
+	if out := c.runClientPod("get", "get", "greeting"); !strings.Contains(out, "value: hello") {
 		c.t.Errorf("through the client Service greeting reads %q", out)
 	}
 	c.read(c.name, &networkingv1.NetworkPolicy{})
 }
 
-// statusTells compares the status with what etcd says of itself.
-func (c *cluster) statusTells(o *v1alpha1.EtcdCluster, client *clientv3.Client) {
+// assertStatusMatchesEtcd compares the status with the state that etcd reports.
+func (c *cluster) assertStatusMatchesEtcd(o *v1alpha1.EtcdCluster, client *clientv3.Client) {
 	c.t.Helper()
 	s := o.Status
 	voters := c.voters(client)
@@ -84,42 +84,43 @@ func (c *cluster) statusTells(o *v1alpha1.EtcdCluster, client *clientv3.Client) 
 		c.t.Errorf("status.leader is %q and the members say %v", s.Leader, leaders)
 	}
 	if s.Version != etcdVersion || s.ServiceName != c.name+"-client" || s.Replicas != o.Spec.Replicas || s.ReadyReplicas != o.Spec.Replicas || s.Selector == "" {
-		c.t.Errorf("status: version %q, serviceName %q, replicas %d, readyReplicas %d, selector %q", s.Version, s.ServiceName, s.Replicas, s.ReadyReplicas, s.Selector)
+		c.t.Errorf("status: version %q, serviceName %q, replicas %d, readyReplicas %d, selector %q",
+			s.Version, s.ServiceName, s.Replicas, s.ReadyReplicas, s.Selector)
 	}
 	if s.Operator != systemNamespace+"/"+operatorName {
 		c.t.Errorf("status.operator is %q", s.Operator)
 	}
-	wanted := map[string]metav1.ConditionStatus{
+	wantConditions := map[string]metav1.ConditionStatus{
 		v1alpha1.ConditionReady: metav1.ConditionTrue, v1alpha1.ConditionQuorumAvailable: metav1.ConditionTrue,
 		v1alpha1.ConditionProgressing: metav1.ConditionFalse, v1alpha1.ConditionStalled: metav1.ConditionFalse,
 		v1alpha1.ConditionCertificatesValid: metav1.ConditionTrue, v1alpha1.ConditionSecured: metav1.ConditionTrue,
 	}
-	for kind, status := range wanted {
-		if !meta.IsStatusConditionPresentAndEqual(s.Conditions, kind, status) {
-			c.t.Errorf("%s is not %s: %s", kind, status, conditionsText(s.Conditions))
+	for conditionType, status := range wantConditions {
+		if !meta.IsStatusConditionPresentAndEqual(s.Conditions, conditionType, status) {
+			c.t.Errorf("%s is not %s: %s", conditionType, status, formatConditions(s.Conditions))
 		}
 	}
 }
 
-// volumesMarked waits until every claim is bound and names the cluster.
-func (c *cluster) volumesMarked(o *v1alpha1.EtcdCluster) {
+// waitForPVCsMarked waits until every PVC is bound and annotated with the cluster ID.
+func (c *cluster) waitForPVCsMarked(o *v1alpha1.EtcdCluster) {
 	c.t.Helper()
-	eventually(c.t, short, "the claims are marked", func(ctx context.Context) error {
+	eventually(c.t, shortTimeout, "the PVCs are marked", func(ctx context.Context) error {
 		for i := range int(o.Spec.Replicas) {
-			claim := &corev1.PersistentVolumeClaim{}
-			if err := world.Get(ctx, c.key(c.claim(i)), claim); err != nil {
+			pvc := &corev1.PersistentVolumeClaim{}
+			if err := testEnv.Get(ctx, c.key(c.pvcName(i)), pvc); err != nil {
 				return err
 			}
-			if got := claim.Annotations[v1alpha1.AnnotationFormed]; got != o.Status.ClusterID || claim.Status.Phase != corev1.ClaimBound {
-				return fmt.Errorf("claim %s is %s and marked %q", claim.Name, claim.Status.Phase, got)
+			if got := pvc.Annotations[v1alpha1.AnnotationFormed]; got != o.Status.ClusterID || pvc.Status.Phase != corev1.ClaimBound {
+				return fmt.Errorf("PVC %s is %s and marked %q", pvc.Name, pvc.Status.Phase, got)
 			}
 		}
 		return nil
 	})
 }
 
-// spread checks that no two members share a node.
-func (c *cluster) spread() {
+// assertOnDistinctNodes checks that no two members share a node.
+func (c *cluster) assertOnDistinctNodes() {
 	c.t.Helper()
 	nodes := map[string]string{}
 	for name, p := range c.pods() {
@@ -130,10 +131,10 @@ func (c *cluster) spread() {
 	}
 }
 
-// printed checks what `kubectl get etcd` shows.
-func (c *cluster) printed() {
+// assertPrinterColumns checks the output of `kubectl get etcd`.
+func (c *cluster) assertPrinterColumns() {
 	c.t.Helper()
-	lines := strings.Split(kubectl(c.t, "-n", c.space.name, "get", "etcd", c.name), "\n")
+	lines := strings.Split(kubectl(c.t, "-n", c.namespace.name, "get", "etcd", c.name), "\n")
 	columns := strings.Fields(lines[0])
 	if want := []string{"NAME", "READY", "QUORUM", "LEADER", "VERSION", "BACKUP", "REASON", "AGE"}; !slices.Equal(columns, want) {
 		c.t.Errorf("the columns are %v", columns)

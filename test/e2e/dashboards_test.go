@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// dashboard is what Grafana asks a Prometheus for.
+// dashboard holds the variables and the queries of a Grafana dashboard.
 type dashboard struct {
 	Templating struct {
 		List []struct {
@@ -30,51 +30,52 @@ type dashboard struct {
 	}
 }
 
-// TestDashboards: a real Prometheus collects from operator and members as config/monitoring says, through the Prometheus
-// operator's own code. Every query of the dashboard then returns data, and a cluster that waits for a person raises its alert.
+// TestDashboards verifies that every dashboard query returns data and that a stalled cluster fires its alert. A real
+// Prometheus scrapes the operator and the members, configured from config/monitoring by the Prometheus operator's code.
 func TestDashboards(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	server := s.prometheus()
-	s.etcd("stuck", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "missing"}))
-	st := s.store("store")
-	c := s.readyEtcd("demo", 3)
+	ns := newNamespace(t)
+	server := ns.startPrometheus()
+	ns.createCluster("stuck", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "missing"}))
+	st := ns.startStore("store")
+	c := ns.createReadyCluster("demo", 3)
 	etcd := c.client()
-	c.schedule("nightly", "0 0 29 2 *", st.at(), func(o *v1alpha1.EtcdBackupSchedule) {
+	c.createSchedule("nightly", "0 0 29 2 *", st.backupStore(), func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.Immediate, o.Spec.Drill = true, &v1alpha1.BackupDrill{}
 	})
 
-	text, err := os.ReadFile(world.path("config/monitoring/dashboard/quorate.json"))
+	text, err := os.ReadFile(testEnv.repoPath("config/monitoring/dashboard/quorate.json"))
 	must(t, err)
 	var d dashboard
 	must(t, json.Unmarshal(text, &d))
-	filled := server.fill(d, map[string]string{"namespace": s.name, "name": c.name})
+	variables := server.resolveVariables(d, map[string]string{"namespace": ns.name, "name": c.name})
 	queries := 0
 	for _, panel := range d.Panels {
 		for _, target := range panel.Targets {
 			queries++
-			query := filled.Replace(target.Expr)
+			query := variables.Replace(target.Expr)
 			// The backup and its drill take a while.
-			eventually(t, 2*long, panel.Title+" has data: "+query, func(ctx context.Context) error {
-				if _, err := etcd.Put(ctx, "during", query); err != nil { // rates need something that happens
+			eventually(t, 2*longTimeout, panel.Title+" has data: "+query, func(ctx context.Context) error {
+				if _, err := etcd.Put(ctx, "during", query); err != nil { // rate queries need traffic
 					return err
 				}
-				return server.hasData(ctx, query)
+				return server.checkHasData(ctx, query)
 			})
 		}
 	}
 	if queries < 12 {
 		t.Errorf("the dashboard has only %d queries", queries)
 	}
-	eventually(t, long, "the alert for the cluster that is stuck", func(ctx context.Context) error {
-		return server.hasData(ctx, fmt.Sprintf(`ALERTS{alertname="QuorateClusterStalled", alertstate="firing", namespace=%q, name="stuck"}`, s.name))
+	eventually(t, longTimeout, "the alert for the cluster that is stuck", func(ctx context.Context) error {
+		return server.checkHasData(ctx, fmt.Sprintf(`ALERTS{alertname="QuorateClusterStalled", alertstate="firing", namespace=%q, name="stuck"}`, ns.name))
 	})
 }
 
-var labelValues = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
+var labelValuesPattern = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
 
-// fill sets the dashboard's variables, each to a value that its own query offers.
-func (p *prometheus) fill(d dashboard, values map[string]string) *strings.Replacer {
+// resolveVariables returns a replacer for the dashboard's variables. It waits until each variable's query offers the
+// given value.
+func (p *prometheus) resolveVariables(d dashboard, values map[string]string) *strings.Replacer {
 	p.t.Helper()
 	pairs := []string{"$__rate_interval", "1m"}
 	for _, v := range d.Templating.List {
@@ -83,14 +84,15 @@ func (p *prometheus) fill(d dashboard, values map[string]string) *strings.Replac
 		}
 		var query struct{ Query string }
 		must(p.t, json.Unmarshal(v.Query, &query))
-		asked := labelValues.FindStringSubmatch(strings.NewReplacer(pairs...).Replace(query.Query))
-		if asked == nil || values[v.Name] == "" {
+		match := labelValuesPattern.FindStringSubmatch(strings.NewReplacer(pairs...).Replace(query.Query))
+		if match == nil || values[v.Name] == "" {
 			p.t.Fatalf("the variable %s asks for %q, which this test does not know", v.Name, query.Query)
 		}
-		eventually(p.t, medium, fmt.Sprintf("$%s offers %s", v.Name, values[v.Name]), func(ctx context.Context) error {
-			var offered []string
-			if err := p.ask(ctx, "label/"+asked[2]+"/values", url.Values{"match[]": {asked[1]}}, &offered); err != nil || !slices.Contains(offered, values[v.Name]) {
-				return fmt.Errorf("it offers %q (%w)", offered, err)
+		eventually(p.t, mediumTimeout, fmt.Sprintf("$%s offers %s", v.Name, values[v.Name]), func(ctx context.Context) error {
+			var labelValues []string
+			err := p.callAPI(ctx, "label/"+match[2]+"/values", url.Values{"match[]": {match[1]}}, &labelValues)
+			if err != nil || !slices.Contains(labelValues, values[v.Name]) {
+				return fmt.Errorf("it offers %q (%w)", labelValues, err)
 			}
 			return nil
 		})

@@ -9,50 +9,49 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-const defaultClass = "storageclass.kubernetes.io/is-default-class"
+const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 
-// TestNoDefaultStorageClass: a claim for which there is no class is said, and
-// goes on once there is one. It is not parallel: it takes the default from all.
+// TestNoDefaultStorageClass verifies that a PVC without a StorageClass is reported, and that the cluster starts once a
+// default class exists. It is not parallel, because it unsets the default class for all tests.
 func TestNoDefaultStorageClass(t *testing.T) {
-	restore := takeDefaultClass(t)
-	s := newSpace(t)
-	c := s.etcd("demo", 1)
-	c.waitStalled("NoStorageClass", "data-demo-0", "no default", "spec.storage.storageClassName")
+	restore := unsetDefaultClass(t)
+	ns := newNamespace(t)
+	c := ns.createCluster("demo", 1)
+	c.waitForStalled("NoStorageClass", "data-demo-0", "no default", "spec.storage.storageClassName")
 	restore()
-	c.waitReady()
+	c.waitForReady()
 }
 
-// takeDefaultClass makes no StorageClass the default one, until told or the
-// test ends.
-func takeDefaultClass(t *testing.T) (restore func()) {
+// unsetDefaultClass unsets the default StorageClass until restore is called or the test ends.
+func unsetDefaultClass(t *testing.T) (restore func()) {
 	t.Helper()
 	list := &storagev1.StorageClassList{}
-	if err := world.List(bounded(t), list); err != nil {
+	if err := testEnv.List(callContext(t), list); err != nil {
 		t.Fatal(err)
 	}
-	var taken []string
-	set := func(name, value string) {
+	var defaultClasses []string
+	setDefault := func(name, value string) {
 		class := &storagev1.StorageClass{}
-		if err := world.Get(bounded(t), client.ObjectKey{Name: name}, class); err != nil {
+		if err := testEnv.Get(callContext(t), client.ObjectKey{Name: name}, class); err != nil {
 			t.Fatal(err)
 		}
 		base := class.DeepCopy()
-		class.Annotations[defaultClass] = value
-		if err := world.Patch(bounded(t), class, client.MergeFrom(base)); err != nil {
+		class.Annotations[defaultClassAnnotation] = value
+		if err := testEnv.Patch(callContext(t), class, client.MergeFrom(base)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	restore = func() {
-		for _, name := range taken {
-			set(name, "true")
+		for _, name := range defaultClasses {
+			setDefault(name, "true")
 		}
-		taken = nil
+		defaultClasses = nil
 	}
 	t.Cleanup(restore)
 	for _, class := range list.Items {
-		if class.Annotations[defaultClass] == "true" {
-			set(class.Name, "false")
-			taken = append(taken, class.Name)
+		if class.Annotations[defaultClassAnnotation] == "true" {
+			setDefault(class.Name, "false")
+			defaultClasses = append(defaultClasses, class.Name)
 		}
 	}
 	return restore

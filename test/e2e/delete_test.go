@@ -18,126 +18,127 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestDelete: volumes outlive the EtcdCluster by default, and the same manifest
-// finds its data; whenDeleted: Delete removes them.
+// TestDelete verifies that volumes outlive the EtcdCluster by default, and that the same manifest finds its data
+// again. With withWhenDeleted: Delete, the volumes are deleted.
 func TestDelete(t *testing.T) {
 	t.Parallel()
-	t.Run("retain", deleteRetains)
-	t.Run("delete", deleteDeletes)
-	t.Run("applied again at once", appliedAgainAtOnce)
+	t.Run("retain", testDeleteRetainsVolumes)
+	t.Run("delete", testDeleteRemovesVolumes)
+	t.Run("applied again at once", testRecreateImmediately)
 }
 
-// The new StatefulSet cannot create its pod while the old one ends. Each failure doubles the time until it tries again.
-func appliedAgainAtOnce(t *testing.T) {
+// testRecreateImmediately re-creates an EtcdCluster while its old pod is terminating. The new StatefulSet cannot
+// create its pod yet, and each failure doubles its backoff.
+func testRecreateImmediately(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 1)
-	keys := c.write("before", 5)
-	hold := func(finalizers string) {
-		kubectl(t, "-n", s.name, "patch", "pod", c.member(0), "--type=merge", "-p", `{"metadata":{"finalizers":`+finalizers+`}}`)
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 1)
+	keys := c.writeKeys("before", 5)
+	setFinalizers := func(finalizers string) {
+		kubectl(t, "-n", ns.name, "patch", "pod", c.memberName(0), "--type=merge", "-p", `{"metadata":{"finalizers":`+finalizers+`}}`)
 	}
-	hold(`["quorate.dev/test"]`)
-	kubectl(t, "-n", s.name, "delete", "etcd", c.name)
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: s.name, Name: c.name}}
-	s.gone(set)
-	c = s.etcd("demo", 1)
+	setFinalizers(`["quorate.dev/test"]`)
+	kubectl(t, "-n", ns.name, "delete", "etcd", c.name)
+	sts := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: c.name}}
+	ns.waitForDeletion(sts)
+	c = ns.createCluster("demo", 1)
 	for n := range 40 {
-		eventually(t, medium, "the new StatefulSet is made to try again", func(ctx context.Context) error {
-			return world.Patch(ctx, set, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{"try":"%d"}}}`, n)))
+		eventually(t, mediumTimeout, "the new StatefulSet is requeued", func(ctx context.Context) error {
+			return testEnv.Patch(ctx, sts, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{"try":"%d"}}}`, n)))
 		})
 	}
-	hold("null")
-	c.waitReady()
+	setFinalizers("null")
+	c.waitForReady()
 	keys.verify()
 }
 
-func deleteRetains(t *testing.T) {
+func testDeleteRetainsVolumes(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 3)
-	before := c.waitReady()
-	c.volumesMarked(before)
-	volumes, keys, user := c.volumes(), c.write("before", 10), c.userTLS()
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 3)
+	before := c.waitForReady()
+	c.waitForPVCsMarked(before)
+	volumes, keys, oldTLS := c.volumeNames(), c.writeKeys("before", 10), c.clientTLS()
 	c.delete()
-	for claim, volume := range volumes {
+	for pvc, volume := range volumes {
 		live := &corev1.PersistentVolumeClaim{}
-		s.read(claim, live)
+		ns.read(pvc, live)
 		if live.Spec.VolumeName != volume || live.DeletionTimestamp != nil {
-			t.Errorf("claim %s is bound to %s, was to %s, deletion %v", claim, live.Spec.VolumeName, volume, live.DeletionTimestamp)
+			t.Errorf("PVC %s is bound to %s, was to %s, deletion %v", pvc, live.Spec.VolumeName, volume, live.DeletionTimestamp)
 		}
 	}
-	for _, gone := range []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"} {
-		s.gone(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: gone}})
+	for _, name := range []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"} {
+		ns.waitForDeletion(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}})
 	}
-	after := s.readyEtcd("demo", 3).waitReady()
+	after := ns.createReadyCluster("demo", 3).waitForReady()
 	if after.Status.ClusterID != before.Status.ClusterID {
 		promise.Broken(t, "the cluster is %s, it was %s", after.Status.ClusterID, before.Status.ClusterID)
 	}
 	keys.verify()
-	c.accepted(c.forward(c.member(0), clientPort), user) // a certificate of the former life
-	c.oneCluster()
+	c.waitForClientAccepted(c.portForward(c.memberName(0), clientPort), oldTLS) // a client certificate from before the deletion is still valid
+	c.assertSingleCluster()
 }
 
-func deleteDeletes(t *testing.T) {
+func testDeleteRemovesVolumes(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 1, whenDeleted(v1alpha1.RetentionDelete))
-	c.volumesMarked(c.waitReady())
-	volumes := c.volumes()
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 1, withWhenDeleted(v1alpha1.RetentionDelete))
+	c.waitForPVCsMarked(c.waitForReady())
+	volumes := c.volumeNames()
 	c.delete()
-	eventually(t, medium, "claims, volumes and Secrets are gone", func(ctx context.Context) error {
-		for claim, volume := range volumes {
-			if err := world.Get(ctx, s.key(claim), &corev1.PersistentVolumeClaim{}); !apierrors.IsNotFound(err) {
-				return fmt.Errorf("claim %s: %w", claim, err)
+	eventually(t, mediumTimeout, "PVCs, volumes and Secrets are gone", func(ctx context.Context) error {
+		for pvc, volume := range volumes {
+			if err := testEnv.Get(ctx, ns.key(pvc), &corev1.PersistentVolumeClaim{}); !apierrors.IsNotFound(err) {
+				return fmt.Errorf("PVC %s: %w", pvc, err)
 			}
-			if err := world.Get(ctx, client.ObjectKey{Name: volume}, &corev1.PersistentVolume{}); !apierrors.IsNotFound(err) {
+			if err := testEnv.Get(ctx, client.ObjectKey{Name: volume}, &corev1.PersistentVolume{}); !apierrors.IsNotFound(err) {
 				return fmt.Errorf("volume %s: %w", volume, err)
 			}
 		}
-		return s.nothingNamed(ctx, "demo")
+		return ns.checkNoSecrets(ctx, "demo")
 	})
 }
 
-// nothingNamed returns an error while there are Secrets of the cluster.
-func (s *space) nothingNamed(ctx context.Context, cluster string) error {
+// checkNoSecrets returns an error while there are Secrets of the cluster.
+func (ns *namespace) checkNoSecrets(ctx context.Context, cluster string) error {
 	list := &corev1.SecretList{}
-	if err := world.List(ctx, list, client.InNamespace(s.name), client.MatchingLabels{v1alpha1.LabelCluster: cluster}); err != nil {
+	if err := testEnv.List(ctx, list, client.InNamespace(ns.name), client.MatchingLabels{v1alpha1.LabelCluster: cluster}); err != nil {
 		return err
 	}
 	if len(list.Items) > 0 {
-		return fmt.Errorf("Secret %s is there", list.Items[0].Name)
+		return fmt.Errorf("Secret %s still exists", list.Items[0].Name)
 	}
 	return nil
 }
 
-// TestUninstall: the operator and its rights go; clusters serve on, can be
-// deleted, and hold up neither that nor their namespace.
+// TestUninstall verifies that clusters keep serving after the operator and its RBAC objects are removed, and that they
+// and their namespace can still be deleted.
 func TestUninstall(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator()
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
-	other := s.readyEtcd("other", 1, operatedBy(op.identity()))
+	ns := newNamespace(t)
+	op := ns.installOperator()
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
+	other := ns.createReadyCluster("other", 1, withOperator(op.identity()))
 	op.uninstall()
-	c.writeWith(c.dial(c.member(0)), "alone", 5).verify()
-	c.deletePod(c.member(1))
-	c.sameEverywhere()
+	c.writeKeysWith(c.dial(c.memberName(0)), "alone", 5).verify()
+	c.deletePod(c.memberName(1))
+	c.assertHashesEqual()
 	c.delete()
-	s.gone(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}})
-	// The other cluster is still there when its namespace goes.
+	ns.waitForDeletion(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}})
+	// The second cluster still exists when its namespace is deleted.
 	other.object()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.name}}
-	if err := world.Delete(bounded(t), ns); err != nil {
+	nsObject := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns.name}}
+	if err := testEnv.Delete(callContext(t), nsObject); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, long, "the namespace is gone", func(ctx context.Context) error {
-		err := world.Get(ctx, client.ObjectKeyFromObject(ns), ns)
+	eventually(t, longTimeout, "the namespace is gone", func(ctx context.Context) error {
+		err := testEnv.Get(ctx, client.ObjectKeyFromObject(nsObject), nsObject)
 		switch {
 		case apierrors.IsNotFound(err):
 			return nil
 		case err != nil:
 			return err
 		}
-		return fmt.Errorf("it is %s: %+v", ns.Status.Phase, ns.Status.Conditions)
+		return fmt.Errorf("it is %s: %+v", nsObject.Status.Phase, nsObject.Status.Conditions)
 	})
 }

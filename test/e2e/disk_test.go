@@ -15,35 +15,34 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 )
 
-// held keeps the object of a pod that has ended.
-const held = "e2e.quorate.dev/held"
+// holdFinalizer keeps the Pod object after its containers have exited.
+const holdFinalizer = "e2e.quorate.dev/held"
 
-// hold ends a member's pod and lets nothing take its place: the member is
-// absent, its name does not resolve, its volume lies still. The test's end
-// lets go, if the test did not.
-func (c *cluster) hold(ordinal int) (release func()) {
+// stopMember terminates a member's pod and blocks its replacement with a finalizer. The member is down, its DNS name
+// does not resolve, and its volume is unused until release is called or the test ends.
+func (c *cluster) stopMember(ordinal int) (release func()) {
 	c.t.Helper()
-	name, pod := c.member(ordinal), &corev1.Pod{}
-	modify(c.space, name, pod, func(p *corev1.Pod) { controllerutil.AddFinalizer(p, held) })
-	let := func(ctx context.Context) error {
+	name, pod := c.memberName(ordinal), &corev1.Pod{}
+	updateObject(c.namespace, name, pod, func(p *corev1.Pod) { controllerutil.AddFinalizer(p, holdFinalizer) })
+	removeFinalizer := func(ctx context.Context) error {
 		live := &corev1.Pod{}
-		err := world.Get(ctx, c.key(name), live)
+		err := testEnv.Get(ctx, c.key(name), live)
 		if err != nil || live.UID != pod.UID {
 			return client.IgnoreNotFound(err)
 		}
 		base := live.DeepCopy()
-		if !controllerutil.RemoveFinalizer(live, held) {
+		if !controllerutil.RemoveFinalizer(live, holdFinalizer) {
 			return nil
 		}
-		return client.IgnoreNotFound(world.Patch(ctx, live, client.MergeFrom(base)))
+		return client.IgnoreNotFound(testEnv.Patch(ctx, live, client.MergeFrom(base)))
 	}
 	c.t.Cleanup(func() {
-		if err := until(short, let); err != nil {
-			c.t.Errorf("let go of pod %s: %v", name, err)
+		if err := pollUntil(shortTimeout, removeFinalizer); err != nil {
+			c.t.Errorf("release pod %s: %v", name, err)
 		}
 	})
 	c.remove(&corev1.Pod{ObjectMeta: pod.ObjectMeta})
-	c.awaitPod(name, "has ended", func(p *corev1.Pod) error {
+	c.waitForPod(name, "has ended", func(p *corev1.Pod) error {
 		for _, s := range p.Status.ContainerStatuses {
 			if s.State.Terminated == nil {
 				return fmt.Errorf("container %s runs", s.Name)
@@ -53,91 +52,90 @@ func (c *cluster) hold(ordinal int) (release func()) {
 	})
 	return func() {
 		c.t.Helper()
-		eventually(c.t, short, "pod "+name+" is let go", let)
+		eventually(c.t, shortTimeout, "pod "+name+" is released", removeFinalizer)
 	}
 }
 
-// disk is the folder on this machine that is a member's volume.
-func (c *cluster) disk(ordinal int) string {
+// volumeDir returns the local directory that backs a member's volume.
+func (c *cluster) volumeDir(ordinal int) string {
 	c.t.Helper()
-	return c.volumeFolder(c.claim(ordinal))
+	return c.pvcDir(c.pvcName(ordinal))
 }
 
-// volumeFolder is the folder on this machine that is a claim's volume.
-func (s *space) volumeFolder(claimName string) string {
-	s.t.Helper()
-	claim, volume := &corev1.PersistentVolumeClaim{}, &corev1.PersistentVolume{}
-	s.read(claimName, claim)
-	if err := world.Get(bounded(s.t), client.ObjectKey{Name: claim.Spec.VolumeName}, volume); err != nil {
-		s.t.Fatalf("read volume %s: %v", claim.Spec.VolumeName, err)
+// pvcDir returns the local directory that backs a PVC.
+func (ns *namespace) pvcDir(pvcName string) string {
+	ns.t.Helper()
+	pvc, volume := &corev1.PersistentVolumeClaim{}, &corev1.PersistentVolume{}
+	ns.read(pvcName, pvc)
+	if err := testEnv.Get(callContext(ns.t), client.ObjectKey{Name: pvc.Spec.VolumeName}, volume); err != nil {
+		ns.t.Fatalf("read volume %s: %v", pvc.Spec.VolumeName, err)
 	}
 	if volume.Spec.Local == nil {
-		s.t.Fatalf("volume %s is not on this machine", volume.Name)
+		ns.t.Fatalf("volume %s is not on this machine", volume.Name)
 	}
 	return volume.Spec.Local.Path
 }
 
-// wipe deletes all that lies on a volume.
-func wipe(disk string) error {
-	entries, err := os.ReadDir(disk)
+// wipeVolume deletes all files on a volume.
+func wipeVolume(volumeDir string) error {
+	entries, err := os.ReadDir(volumeDir)
 	if err != nil {
 		return err
 	}
 	if len(entries) == 0 {
-		return fmt.Errorf("%s is empty already", disk)
+		return fmt.Errorf("%s is empty already", volumeDir)
 	}
 	for _, e := range entries {
-		if err := os.RemoveAll(filepath.Join(disk, e.Name())); err != nil {
+		if err := os.RemoveAll(filepath.Join(volumeDir, e.Name())); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// damageLog overwrites a few bytes amid the records of a write-ahead log.
-func damageLog(disk string) error {
-	files, err := filepath.Glob(filepath.Join(disk, "data", "member", "wal", "*.wal"))
+// damageWAL overwrites a few bytes in the middle of the write-ahead log's records.
+func damageWAL(volumeDir string) error {
+	files, err := filepath.Glob(filepath.Join(volumeDir, "data", "member", "wal", "*.wal"))
 	if err != nil || len(files) == 0 {
-		return fmt.Errorf("no write-ahead log below %s (%w)", disk, err)
+		return fmt.Errorf("no write-ahead log below %s (%w)", volumeDir, err)
 	}
 	slices.Sort(files)
 	raw, err := os.ReadFile(files[0])
 	if err != nil {
 		return err
 	}
-	used := len(raw)
-	for used > 0 && raw[used-1] == 0 { // the rest is only reserved
-		used--
+	usedBytes := len(raw)
+	for usedBytes > 0 && raw[usedBytes-1] == 0 { // trailing zeros are preallocated space
+		usedBytes--
 	}
-	return overwrite(files[0], int64(used/2), 16)
+	return overwriteBytes(files[0], int64(usedBytes/2), 16)
 }
 
-// damageDatabase makes both of bbolt's first pages unreadable.
-func damageDatabase(disk string) error {
-	return overwrite(filepath.Join(disk, "data", "member", "snap", "db"), 0, 2*os.Getpagesize())
+// damageDatabase overwrites both bbolt meta pages.
+func damageDatabase(volumeDir string) error {
+	return overwriteBytes(filepath.Join(volumeDir, "data", "member", "snap", "db"), 0, 2*os.Getpagesize())
 }
 
-func overwrite(file string, at int64, n int) error {
+func overwriteBytes(file string, offset int64, n int) error {
 	f, err := os.OpenFile(file, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteAt(slices.Repeat([]byte{0xa5}, n), at)
-	if closed := f.Close(); err == nil {
-		err = closed
+	_, err = f.WriteAt(slices.Repeat([]byte{0xa5}, n), offset)
+	if closeErr := f.Close(); err == nil {
+		err = closeErr
 	}
 	return err
 }
 
-// changeGlobal changes an object without a namespace, again when somebody was
-// faster. One that is gone stays gone.
-func changeGlobal(t testing.TB, o client.Object, change func()) {
+// updateClusterScoped applies mutate to a cluster-scoped object, and retries on conflicts. It ignores a deleted object.
+func updateClusterScoped(t testing.TB, o client.Object, mutate func()) {
 	t.Helper()
-	eventually(t, short, fmt.Sprintf("change %T %s", o, o.GetName()), func(ctx context.Context) error {
-		if err := world.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+	eventually(t, shortTimeout, fmt.Sprintf("change %T %s", o, o.GetName()), func(ctx context.Context) error {
+		if err := testEnv.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return client.IgnoreNotFound(err)
 		}
-		change()
-		return world.Update(ctx, o)
+		mutate()
+		return testEnv.Update(ctx, o)
 	})
 }

@@ -14,62 +14,62 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestWakeDisplaced: a claim is deleted while the cluster sleeps, and its new pod takes the node that
-// another member's volume is bound to. The cluster gets its quorum back by itself. All nodes are
-// cordoned while it wakes, so that the test can place that pod before the scheduler places any.
+// TestWakeDisplaced verifies that a cluster regains quorum by itself when a PVC is deleted during hibernation and the
+// new pod occupies the node that another member's volume is bound to. All nodes are cordoned during the wake-up, so
+// that the test can bind that pod before the scheduler binds any.
 func TestWakeDisplaced(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3)
-	keys, before, taken := c.write("before", 20), c.identities(), c.pod(c.member(1)).Spec.NodeName
-	c.change(hibernated(true))
-	c.asleep()
-	old := &corev1.PersistentVolumeClaim{}
-	c.read(c.claim(0), old)
-	c.remove(old)
-	c.gone(old)
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	keys, before, contestedNode := c.writeKeys("before", 20), c.identities(), c.pod(c.memberName(1)).Spec.NodeName
+	c.update(withHibernated(true))
+	c.waitForHibernated()
+	oldPVC := &corev1.PersistentVolumeClaim{}
+	c.read(c.pvcName(0), oldPVC)
+	c.remove(oldPVC)
+	c.waitForDeletion(oldPVC)
 
 	nodes := &corev1.NodeList{}
-	must(t, world.List(bounded(t), nodes, ordinary))
+	must(t, testEnv.List(callContext(t), nodes, workerNodes))
 	for _, n := range nodes.Items {
 		kubectl(t, "cordon", n.Name)
 		t.Cleanup(func() { kubectl(t, "uncordon", n.Name) })
 	}
-	c.change(hibernated(false))
-	misplaced := c.place(0, taken)
+	c.update(withHibernated(false))
+	misplacedPVC := c.bindPodToNode(0, contestedNode)
 	for _, n := range nodes.Items {
 		kubectl(t, "uncordon", n.Name)
 	}
 
-	c.gone(misplaced)
-	o := c.await("has a new demo-0", func(o *v1alpha1.EtcdCluster) error {
-		if id := memberIDs(o)[c.member(0)]; id == before.ids[c.member(0)] {
+	c.waitForDeletion(misplacedPVC)
+	o := c.waitFor("has a new demo-0", func(o *v1alpha1.EtcdCluster) error {
+		if id := memberIDs(o)[c.memberName(0)]; id == before.memberIDs[c.memberName(0)] {
 			return fmt.Errorf("its ID is still %s", id)
 		}
-		return ready(o)
+		return checkReady(o)
 	})
-	now := c.identities()
+	current := c.identities()
 	for _, i := range []int{1, 2} {
-		if name := c.member(i); memberIDs(o)[name] != before.ids[name] || now.claims[c.claim(i)] != before.claims[c.claim(i)] {
+		if name := c.memberName(i); memberIDs(o)[name] != before.memberIDs[name] || current.pvcUIDs[c.pvcName(i)] != before.pvcUIDs[c.pvcName(i)] {
 			promise.Broken(t, "%s, which had its data, was replaced", name)
 		}
 	}
-	c.apart()
+	c.waitForSpread()
 	keys.verify()
 }
 
-// place does the scheduler's work for a pod with a new claim, and returns the claim.
-func (c *cluster) place(ordinal int, node string) *corev1.PersistentVolumeClaim {
+// bindPodToNode assigns a pod and its new PVC to a node, as the scheduler would, and returns the PVC.
+func (c *cluster) bindPodToNode(ordinal int, node string) *corev1.PersistentVolumeClaim {
 	c.t.Helper()
-	pod, claim := &corev1.Pod{}, &corev1.PersistentVolumeClaim{}
-	eventually(c.t, medium, "the new pod exists", func(ctx context.Context) error {
-		return world.Get(ctx, c.key(c.member(ordinal)), pod)
+	pod, pvc := &corev1.Pod{}, &corev1.PersistentVolumeClaim{}
+	eventually(c.t, mediumTimeout, "the new pod exists", func(ctx context.Context) error {
+		return testEnv.Get(ctx, c.key(c.memberName(ordinal)), pod)
 	})
-	modify(c.space, c.claim(ordinal), claim, func(claim *corev1.PersistentVolumeClaim) {
-		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "volume.kubernetes.io/selected-node", node)
+	updateObject(c.namespace, c.pvcName(ordinal), pvc, func(pvc *corev1.PersistentVolumeClaim) {
+		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, "volume.kubernetes.io/selected-node", node)
 	})
 	binding := &corev1.Binding{
 		ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
 		Target:     corev1.ObjectReference{Kind: "Node", Name: node},
 	}
-	must(c.t, world.SubResource("binding").Create(bounded(c.t), pod, binding))
-	return claim
+	must(c.t, testEnv.SubResource("binding").Create(callContext(c.t), pod, binding))
+	return pvc
 }

@@ -1,13 +1,9 @@
-// Package e2e shows on a real Kubernetes that Quorate does what it promises.
-// `make e2e` brings everything up and runs it; `make e2e RUN=TestName` runs
-// one test.
+// Package e2e tests Quorate's promises on a real Kubernetes cluster. `make e2e` starts the cluster and runs the suite;
+// `make e2e RUN=TestName` runs one test.
 //
-// Each test has a namespace of its own and talks to etcd as a user does: with
-// the Secret <name>-client-tls, through a forwarded port, or from a pod
-// through the client Service. Tests that stop nodes or change what all share
-// are not parallel: go test runs those first, one by one, and the parallel
-// ones afterwards.
+// Each test has its own namespace and connects to etcd as a user does: with the Secret <name>-client-tls, either
+// through a forwarded port or from a pod through the client Service. Tests that stop nodes or change shared resources
+// are not parallel: go test runs them first, one by one, and the parallel tests afterwards.
 //
-// The suite speaks to the kubeconfig of this checkout's local cluster, or to
-// E2E_KUBECONFIG, and never to the user's own.
+// The suite uses E2E_KUBECONFIG or the kubeconfig of this checkout's local cluster, never the user's own kubeconfig.
 package e2e

@@ -22,16 +22,15 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestDrift: whatever is deleted comes back and whatever is changed is put
-// right, without touching a member; a lost authority of a formed cluster is
-// never replaced, and the Secret put back fixes it.
+// TestDrift verifies that deleted objects are re-created and modified objects are reverted, without restarting a
+// member. A lost CA of a formed cluster is never replaced, and restoring its Secret resolves the problem.
 func TestDrift(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(flag("--secret-interval=1s"))
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
-	id, pods, keys := c.waitReady().Status.ClusterID, c.pods(), c.write("before", 5)
-	for _, owned := range []client.Object{
+	ns := newNamespace(t)
+	op := ns.installOperator(withFlag("--secret-interval=1s"))
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
+	id, pods, keys := c.waitForReady().Status.ClusterID, c.pods(), c.writeKeys("before", 5)
+	for _, object := range []client.Object{
 		&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "demo"}},
 		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-peers"}},
 		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}},
@@ -41,34 +40,33 @@ func TestDrift(t *testing.T) {
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-operator-tls"}},
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}},
 	} {
-		s.comesBack(owned)
+		ns.assertRecreated(object)
 	}
-	c.changesAreReverted()
-	c.waitReady()
+	c.assertEditsReverted()
+	c.waitForReady()
 	for name, p := range c.pods() {
 		if pods[name].UID != p.UID {
-			t.Errorf("repairing objects made the pod %s anew", name)
+			t.Errorf("repairing objects re-created pod %s", name)
 		}
 	}
-	for _, authority := range []string{"demo-peer-ca", "demo-client-ca", "demo-control-ca"} {
-		c.authorityIsNotReplaced(authority)
+	for _, caSecretName := range []string{"demo-peer-ca", "demo-client-ca", "demo-control-ca"} {
+		c.assertCANotReplaced(caSecretName)
 	}
-	if now := c.waitReady().Status.ClusterID; now != id {
-		promise.Broken(t, "the cluster is %s, it was %s", now, id)
+	if current := c.waitForReady().Status.ClusterID; current != id {
+		promise.Broken(t, "the cluster is %s, it was %s", current, id)
 	}
 	keys.verify()
 }
 
-// comesBack deletes an object, orphaning what belongs to it, and waits for
-// another in its place.
-func (s *space) comesBack(o client.Object) {
-	s.t.Helper()
-	s.read(o.GetName(), o)
+// assertRecreated deletes an object, orphaning its dependents, and waits until it is re-created.
+func (ns *namespace) assertRecreated(o client.Object) {
+	ns.t.Helper()
+	ns.read(o.GetName(), o)
 	uid := o.GetUID()
-	s.remove(o, client.PropagationPolicy(metav1.DeletePropagationOrphan))
-	eventually(s.t, medium, fmt.Sprintf("%T %s comes back", o, o.GetName()), func(ctx context.Context) error {
+	ns.remove(o, client.PropagationPolicy(metav1.DeletePropagationOrphan))
+	eventually(ns.t, mediumTimeout, fmt.Sprintf("%T %s comes back", o, o.GetName()), func(ctx context.Context) error {
 		live := o.DeepCopyObject().(client.Object)
-		if err := world.Get(ctx, s.key(o.GetName()), live); err != nil {
+		if err := testEnv.Get(ctx, ns.key(o.GetName()), live); err != nil {
 			return err
 		}
 		if live.GetUID() == uid {
@@ -78,64 +76,65 @@ func (s *space) comesBack(o client.Object) {
 	})
 }
 
-// changesAreReverted changes a field of each kind by hand.
-func (c *cluster) changesAreReverted() {
+// assertEditsReverted edits one field in each kind of object and waits until the operator reverts it.
+func (c *cluster) assertEditsReverted() {
 	c.t.Helper()
-	reverted(c, "demo-client", &corev1.Service{},
+	assertReverted(c, "demo-client", &corev1.Service{},
 		func(o *corev1.Service) { o.Spec.Ports[0].Port = 2390 },
 		func(o *corev1.Service) bool { return o.Spec.Ports[0].Port == clientPort })
-	reverted(c, "demo-peers", &corev1.Service{},
+	assertReverted(c, "demo-peers", &corev1.Service{},
 		func(o *corev1.Service) { o.Spec.PublishNotReadyAddresses = false },
 		func(o *corev1.Service) bool { return o.Spec.PublishNotReadyAddresses })
-	reverted(c, "demo", &policyv1.PodDisruptionBudget{},
+	assertReverted(c, "demo", &policyv1.PodDisruptionBudget{},
 		func(o *policyv1.PodDisruptionBudget) { one := intstr.FromInt32(1); o.Spec.MinAvailable = &one },
 		func(o *policyv1.PodDisruptionBudget) bool { return o.Spec.MinAvailable.IntValue() == 2 })
-	reverted(c, "demo", &networkingv1.NetworkPolicy{},
+	assertReverted(c, "demo", &networkingv1.NetworkPolicy{},
 		func(o *networkingv1.NetworkPolicy) {
 			o.Spec.Ingress = append(o.Spec.Ingress, networkingv1.NetworkPolicyIngressRule{})
 		},
 		func(o *networkingv1.NetworkPolicy) bool {
 			return !slices.ContainsFunc(o.Spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool {
-				return len(r.From)+len(r.Ports) == 0 // everybody, everywhere
+				return len(r.From)+len(r.Ports) == 0 // an empty rule allows all sources and ports
 			})
 		})
-	reverted(c, "demo", &appsv1.StatefulSet{},
+	assertReverted(c, "demo", &appsv1.StatefulSet{},
 		func(o *appsv1.StatefulSet) { delete(o.Labels, v1alpha1.LabelCluster) },
 		func(o *appsv1.StatefulSet) bool { return o.Labels[v1alpha1.LabelCluster] == "demo" })
 }
 
-// reverted changes an object and waits until it is right again.
-func reverted[T client.Object](c *cluster, name string, o T, change func(T), right func(T) bool) {
+// assertReverted mutates an object and waits until isDesired holds again.
+func assertReverted[T client.Object](c *cluster, name string, o T, mutate func(T), isDesired func(T) bool) {
 	c.t.Helper()
-	modify(c.space, name, o, change)
-	if right(o) {
+	updateObject(c.namespace, name, o, mutate)
+	if isDesired(o) {
 		c.t.Fatalf("the change of %T %s changes nothing", o, name)
 	}
-	eventually(c.t, medium, fmt.Sprintf("%T %s is put right", o, name), func(ctx context.Context) error {
-		if err := world.Get(ctx, c.key(name), o); err != nil {
+	eventually(c.t, mediumTimeout, fmt.Sprintf("%T %s is reverted", o, name), func(ctx context.Context) error {
+		if err := testEnv.Get(ctx, c.key(name), o); err != nil {
 			return err
 		}
-		if !right(o) {
-			return errors.New("it is as it was changed")
+		if !isDesired(o) {
+			return errors.New("the edit is still present")
 		}
 		return nil
 	})
 }
 
-// authorityIsNotReplaced loses an authority, sees it said, and puts it back.
-func (c *cluster) authorityIsNotReplaced(name string) {
+// assertCANotReplaced deletes a CA Secret, checks that the operator reports the loss and creates no new CA, and
+// restores the Secret.
+func (c *cluster) assertCANotReplaced(name string) {
 	c.t.Helper()
 	secret := &corev1.Secret{}
 	c.read(name, secret)
-	saved := secret.DeepCopy()
+	original := secret.DeepCopy()
 	c.remove(secret)
-	c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost, name, "See condition Ready")
-	c.waitStalled(v1alpha1.ReasonCertificateAuthorityLost, name)
-	if err := world.Get(bounded(c.t), c.key(name), &corev1.Secret{}); !apierrors.IsNotFound(err) {
-		c.t.Errorf("a formed cluster has a new authority %s (%v)", name, err)
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost, name, "See condition Ready")
+	c.waitForStalled(v1alpha1.ReasonCertificateAuthorityLost, name)
+	if err := testEnv.Get(callContext(c.t), c.key(name), &corev1.Secret{}); !apierrors.IsNotFound(err) {
+		c.t.Errorf("a formed cluster has a new CA %s (%v)", name, err)
 	}
-	c.accepted(c.forward(c.member(0), clientPort), c.userTLS()) // without it the cluster serves on
-	saved.ResourceVersion, saved.UID = "", ""
-	c.create(saved)
-	c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "")
+	c.waitForClientAccepted(c.portForward(c.memberName(0), clientPort), c.clientTLS()) // the cluster keeps serving without the CA Secret
+	original.ResourceVersion, original.UID = "", ""
+	c.create(original)
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "")
 }

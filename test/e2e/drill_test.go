@@ -18,99 +18,99 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestDrill: the newest backup of a schedule is restored into a throw-away cluster; its
-// data is found to be equal, how long it took is told, and nothing of it is left. One
-// whose data was damaged in the store behind our back fails and says so, and so does one
-// that has become another backup, manifest and all.
+// TestDrill verifies that a drill restores a schedule's newest backup into a temporary cluster, finds the data equal,
+// reports the duration, and deletes the cluster. The drill fails with an explanation if the stored data is damaged, or
+// if data and manifest were replaced by another backup.
 func TestDrill(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	c := s.readyEtcd("demo", 1)
-	keys := c.write("before", 20)
-	cl := c.client()
-	if _, err := cl.Compact(bounded(t), c.revision()-5); err != nil {
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	c := ns.createReadyCluster("demo", 1)
+	keys := c.writeKeys("before", 20)
+	etcdClient := c.client()
+	if _, err := etcdClient.Compact(callContext(t), c.revision()-5); err != nil {
 		t.Fatal(err)
 	}
 	names := map[string]string{}
 	for _, name := range []string{"sound", "damaged", "swapped"} {
-		c.write(name, 3)
-		c.schedule(name, "0 0 29 2 *", st.at(), func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Immediate = true })
-		names[name] = s.firstBackup(name)
+		c.writeKeys(name, 3)
+		c.createSchedule(name, "0 0 29 2 *", st.backupStore(), func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Immediate = true })
+		names[name] = ns.waitForFirstBackup(name)
 	}
 	for _, name := range names {
-		(&backup{s, name}).complete()
+		(&backup{ns, name}).waitForComplete()
 	}
-	stored := func(name string) string { return (&backup{s, names[name]}).stored() }
-	must(t, st.client().Tamper(bounded(t), stored("damaged")+".db.zst", 200, 2))
-	s.swap(st, stored("sound"), stored("swapped"))
+	objectPrefix := func(name string) string { return (&backup{ns, names[name]}).objectPrefix() }
+	must(t, st.client().Tamper(callContext(t), objectPrefix("damaged")+".db.zst", 200, 2))
+	ns.overwriteBackup(st, objectPrefix("sound"), objectPrefix("swapped"))
 
 	for name := range names {
-		modify(s, name, &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Drill = &v1alpha1.BackupDrill{} })
+		updateObject(ns, name, &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Drill = &v1alpha1.BackupDrill{} })
 	}
-	end := s.drilled("sound", v1alpha1.DrillEqual, metav1.ConditionTrue)
-	if took, err := time.ParseDuration(end.Duration); err != nil || took <= 0 || end.Backup != names["sound"] {
-		t.Errorf("the drill ended as %+v (%v)", end, err)
+	result := ns.waitForDrill("sound", v1alpha1.DrillEqual, metav1.ConditionTrue)
+	if elapsed, err := time.ParseDuration(result.Duration); err != nil || elapsed <= 0 || result.Backup != names["sound"] {
+		t.Errorf("the drill ended as %+v (%v)", result, err)
 	}
-	if end := s.drilled("damaged", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(end.Message, "damaged") {
-		t.Errorf("of damaged data it says %q", end.Message)
+	if result := ns.waitForDrill("damaged", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(result.Message, "damaged") {
+		t.Errorf("the message for damaged data is %q", result.Message)
 	}
-	if end := s.drilled("swapped", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(end.Message, "somebody has replaced it") {
-		t.Errorf("of another backup in its place it says %q", end.Message)
+	if result := ns.waitForDrill("swapped", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(result.Message, "somebody has replaced it") {
+		t.Errorf("the message for a replaced backup is %q", result.Message)
 	}
-	c.waitCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, v1alpha1.ReasonDrillFailed, `EtcdBackupSchedule "damaged"`)
-	keys.verify() // the cluster itself is what it was
+	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, v1alpha1.ReasonDrillFailed, `EtcdBackupSchedule "damaged"`)
+	keys.verify() // the drills did not change the source cluster
 }
 
-// firstBackup waits for the first backup of a schedule.
-func (s *space) firstBackup(schedule string) (name string) {
-	s.t.Helper()
-	eventually(s.t, short, "a backup of "+schedule+" is made", func(context.Context) error {
-		made := s.backupsOf(schedule)
-		if len(made) != 1 {
-			return fmt.Errorf("there are %v", made)
+// waitForFirstBackup waits for the first backup of a schedule.
+func (ns *namespace) waitForFirstBackup(schedule string) (name string) {
+	ns.t.Helper()
+	eventually(ns.t, shortTimeout, "a backup of "+schedule+" is created", func(context.Context) error {
+		backups := ns.listBackups(schedule)
+		if len(backups) != 1 {
+			return fmt.Errorf("there are %v", backups)
 		}
-		name = made[0]
+		name = backups[0]
 		return nil
 	})
 	return name
 }
 
-// swap puts one backup into the place of another, as whoever may write into the store can.
-func (s *space) swap(st *store, from, to string) {
-	s.t.Helper()
-	content, err := st.client().Read(bounded(s.t), from+".db.zst")
-	must(s.t, err)
-	manifest, err := st.client().Read(bounded(s.t), from+".json")
-	must(s.t, err)
-	must(s.t, st.client().Write(bounded(s.t), to+".db.zst", content))
-	must(s.t, st.client().Write(bounded(s.t), to+".json", []byte(strings.ReplaceAll(string(manifest), path.Base(from), path.Base(to)))))
+// overwriteBackup replaces one backup with another, as an attacker with write access to the store could.
+func (ns *namespace) overwriteBackup(st *store, from, to string) {
+	ns.t.Helper()
+	content, err := st.client().Read(callContext(ns.t), from+".db.zst")
+	must(ns.t, err)
+	manifest, err := st.client().Read(callContext(ns.t), from+".json")
+	must(ns.t, err)
+	must(ns.t, st.client().Write(callContext(ns.t), to+".db.zst", content))
+	must(ns.t, st.client().Write(callContext(ns.t), to+".json", []byte(strings.ReplaceAll(string(manifest), path.Base(from), path.Base(to)))))
 }
 
-// drilled waits until a drill has ended and nothing of its cluster is left, and checks
-// what it showed.
-func (s *space) drilled(schedule string, result v1alpha1.DrillResult, status metav1.ConditionStatus) *v1alpha1.BackupDrillEnd {
-	s.t.Helper()
+// waitForDrill waits until a drill has finished and its cluster is deleted, and checks its result.
+func (ns *namespace) waitForDrill(schedule string, result v1alpha1.DrillResult, status metav1.ConditionStatus) *v1alpha1.BackupDrillEnd {
+	ns.t.Helper()
 	o := &v1alpha1.EtcdBackupSchedule{}
-	eventually(s.t, long, "the drill of "+schedule+" has ended, and its cluster is gone", func(ctx context.Context) error {
-		s.read(schedule, o)
+	eventually(ns.t, longTimeout, "the drill of "+schedule+" has ended, and its cluster is gone", func(ctx context.Context) error {
+		ns.read(schedule, o)
 		if o.Status.LastDrill == nil {
-			return fmt.Errorf("%s", conditionsText(o.Status.Conditions))
+			return fmt.Errorf("%s", formatConditions(o.Status.Conditions))
 		}
 		clusters := &v1alpha1.EtcdClusterList{}
-		if err := world.List(ctx, clusters, client.InNamespace(s.name), client.MatchingLabels{v1alpha1.LabelDrill: schedule}); err != nil || len(clusters.Items) > 0 {
+		err := testEnv.List(ctx, clusters, client.InNamespace(ns.name), client.MatchingLabels{v1alpha1.LabelDrill: schedule})
+		if err != nil || len(clusters.Items) > 0 {
 			return fmt.Errorf("%d clusters are left (%w)", len(clusters.Items), err)
 		}
 		for _, list := range []client.ObjectList{&corev1.PersistentVolumeClaimList{}, &corev1.PodList{}} {
-			if err := world.List(ctx, list, client.InNamespace(s.name), client.MatchingLabels{v1alpha1.LabelCluster: o.Status.LastDrill.Name}); err != nil || meta.LenList(list) > 0 {
+			err := testEnv.List(ctx, list, client.InNamespace(ns.name), client.MatchingLabels{v1alpha1.LabelCluster: o.Status.LastDrill.Name})
+			if err != nil || meta.LenList(list) > 0 {
 				return fmt.Errorf("%d of %T are left (%w)", meta.LenList(list), list, err)
 			}
 		}
 		return nil
 	})
-	drilled := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionDrillSucceeded)
-	if end := o.Status.LastDrill; end.Result != result || drilled == nil || drilled.Status != status {
-		s.t.Fatalf("the drill of %s ended as %s: %s; %s", schedule, end.Result, end.Message, conditionsText(o.Status.Conditions))
+	condition := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionDrillSucceeded)
+	if lastDrill := o.Status.LastDrill; lastDrill.Result != result || condition == nil || condition.Status != status {
+		ns.t.Fatalf("the drill of %s ended as %s: %s; %s", schedule, lastDrill.Result, lastDrill.Message, formatConditions(o.Status.Conditions))
 	}
 	return o.Status.LastDrill
 }

@@ -20,15 +20,15 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// dump prints what a person wants to see of a failed test's namespace.
-func dump(t testing.TB, namespace string) {
-	ctx, cancel := context.WithTimeout(context.Background(), medium)
+// dumpNamespace logs the objects, Events and pod logs of a failed test's namespace.
+func dumpNamespace(t testing.TB, namespace string) {
+	ctx, cancel := context.WithTimeout(context.Background(), mediumTimeout)
 	defer cancel()
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "======== namespace %s ========\n", namespace)
 	dumpClusters(ctx, &out, namespace)
 	dumpEvents(ctx, &out, namespace)
-	dumpClaims(ctx, &out, namespace)
+	dumpPVCs(ctx, &out, namespace)
 	dumpPods(ctx, &out, namespace)
 	if namespace != systemNamespace {
 		dumpOperator(ctx, &out, namespace)
@@ -38,7 +38,7 @@ func dump(t testing.TB, namespace string) {
 
 func dumpClusters(ctx context.Context, out *bytes.Buffer, namespace string) {
 	list := &v1alpha1.EtcdClusterList{}
-	if err := world.List(ctx, list, client.InNamespace(namespace)); err != nil {
+	if err := testEnv.List(ctx, list, client.InNamespace(namespace)); err != nil {
 		fmt.Fprintf(out, "EtcdClusters: %v\n", err)
 	}
 	for _, c := range list.Items {
@@ -50,7 +50,7 @@ func dumpClusters(ctx context.Context, out *bytes.Buffer, namespace string) {
 
 func dumpEvents(ctx context.Context, out *bytes.Buffer, namespace string) {
 	list := &corev1.EventList{}
-	if err := world.List(ctx, list, client.InNamespace(namespace)); err != nil {
+	if err := testEnv.List(ctx, list, client.InNamespace(namespace)); err != nil {
 		fmt.Fprintf(out, "Events: %v\n", err)
 	}
 	slices.SortFunc(list.Items, func(a, b corev1.Event) int { return eventTime(a).Compare(eventTime(b)) })
@@ -67,19 +67,19 @@ func eventTime(e corev1.Event) time.Time {
 	return e.EventTime.Time
 }
 
-func dumpClaims(ctx context.Context, out *bytes.Buffer, namespace string) {
+func dumpPVCs(ctx context.Context, out *bytes.Buffer, namespace string) {
 	list := &corev1.PersistentVolumeClaimList{}
-	if err := world.List(ctx, list, client.InNamespace(namespace)); err != nil {
-		fmt.Fprintf(out, "Claims: %v\n", err)
+	if err := testEnv.List(ctx, list, client.InNamespace(namespace)); err != nil {
+		fmt.Fprintf(out, "PVCs: %v\n", err)
 	}
 	for _, c := range list.Items {
-		fmt.Fprintf(out, "---- Claim %s: %s, volume %q, annotations %v\n", c.Name, c.Status.Phase, c.Spec.VolumeName, c.Annotations)
+		fmt.Fprintf(out, "---- PVC %s: %s, volume %q, annotations %v\n", c.Name, c.Status.Phase, c.Spec.VolumeName, c.Annotations)
 	}
 }
 
 func dumpPods(ctx context.Context, out *bytes.Buffer, namespace string) {
 	list := &corev1.PodList{}
-	if err := world.List(ctx, list, client.InNamespace(namespace)); err != nil {
+	if err := testEnv.List(ctx, list, client.InNamespace(namespace)); err != nil {
 		fmt.Fprintf(out, "Pods: %v\n", err)
 	}
 	for _, p := range list.Items {
@@ -92,9 +92,9 @@ func dumpPods(ctx context.Context, out *bytes.Buffer, namespace string) {
 		for _, c := range p.Status.ContainerStatuses {
 			fmt.Fprintf(out, "  container %s: restarts %d, state %+v\n", c.Name, c.RestartCount, c.State)
 			if c.RestartCount > 0 {
-				fmt.Fprintf(out, "%s", tail(ctx, namespace, p.Name, c.Name, true, 25, ""))
+				fmt.Fprintf(out, "%s", tailLog(ctx, namespace, p.Name, c.Name, true, 25, ""))
 			}
-			fmt.Fprintf(out, "%s", tail(ctx, namespace, p.Name, c.Name, false, 40, ""))
+			fmt.Fprintf(out, "%s", tailLog(ctx, namespace, p.Name, c.Name, false, 40, ""))
 		}
 	}
 }
@@ -102,34 +102,34 @@ func dumpPods(ctx context.Context, out *bytes.Buffer, namespace string) {
 // dumpOperator prints the lines of the operator's log that name the namespace.
 func dumpOperator(ctx context.Context, out *bytes.Buffer, namespace string) {
 	list := &corev1.PodList{}
-	if err := world.List(ctx, list, client.InNamespace(systemNamespace)); err != nil {
+	if err := testEnv.List(ctx, list, client.InNamespace(systemNamespace)); err != nil {
 		fmt.Fprintf(out, "Operator: %v\n", err)
 	}
 	for _, p := range list.Items {
-		fmt.Fprintf(out, "---- Operator %s/%s\n%s", systemNamespace, p.Name, tail(ctx, systemNamespace, p.Name, "", false, 4000, namespace))
+		fmt.Fprintf(out, "---- Operator %s/%s\n%s", systemNamespace, p.Name, tailLog(ctx, systemNamespace, p.Name, "", false, 4000, namespace))
 	}
 }
 
-// tail returns the last lines of a log, at most 60 of those that contain match.
-func tail(ctx context.Context, namespace, pod, container string, previous bool, lines int64, match string) string {
-	raw, err := world.clientset.CoreV1().Pods(namespace).GetLogs(pod, &corev1.PodLogOptions{
+// tailLog returns the last lines of a log, at most 60 of those that contain match.
+func tailLog(ctx context.Context, namespace, pod, container string, previous bool, lines int64, match string) string {
+	raw, err := testEnv.clientset.CoreV1().Pods(namespace).GetLogs(pod, &corev1.PodLogOptions{
 		Container: container, Previous: previous, TailLines: &lines,
 	}).DoRaw(ctx)
 	if err != nil {
 		return fmt.Sprintf("  (no log: %v)\n", err)
 	}
-	var kept []string
+	var matchingLines []string
 	for scanner := bufio.NewScanner(bytes.NewReader(raw)); scanner.Scan(); {
 		if strings.Contains(scanner.Text(), match) {
-			kept = append(kept, "  | "+scanner.Text())
+			matchingLines = append(matchingLines, "  | "+scanner.Text())
 		}
 	}
-	kept = kept[max(0, len(kept)-60):]
-	return strings.Join(append(kept, ""), "\n")
+	matchingLines = matchingLines[max(0, len(matchingLines)-60):]
+	return strings.Join(append(matchingLines, ""), "\n")
 }
 
-// conditionsText prints conditions for an error.
-func conditionsText(conditions []metav1.Condition) string {
+// formatConditions formats conditions for an error message.
+func formatConditions(conditions []metav1.Condition) string {
 	if len(conditions) == 0 {
 		return "no conditions"
 	}

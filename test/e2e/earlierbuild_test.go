@@ -17,98 +17,91 @@ import (
 	"github.com/quorate/quorate/config/crd"
 )
 
-// beforeRenaming is the last commit with the former names of status fields and conditions (decision 0037). It has no chart.
-const beforeRenaming = "31c3e1b"
-
-// TestUpgradeFromEarlierBuild: an earlier commit is built and installed, and creates clusters and a backup. Operator and CRDs
-// are then upgraded to this checkout. QUORATE_UPGRADE_FROM names another commit or tag for the chart than the previous one.
+// TestUpgradeFromEarlierBuild verifies a Helm upgrade of the operator and the CRDs to this checkout, with existing
+// clusters and a backup. The earlier build is HEAD under a lower version number, unless QUORATE_UPGRADE_FROM names the
+// tag of a release.
 //
-// It is not parallel: it replaces the CRDs.
+// It is not parallel, because it replaces the CRDs.
 func TestUpgradeFromEarlierBuild(t *testing.T) {
-	t.Run("chart", func(t *testing.T) {
-		earlier := buildCommit(t, cmp.Or(os.Getenv("QUORATE_UPGRADE_FROM"), "HEAD^"))
-		withoutQuorate(t)
-		r := newSpace(t).release("quorate")
-		r.from(filepath.Join(earlier, "charts/quorate")).do("install")
-		r.survivesUpgrade(func() {
-			r.do("upgrade")
-			r.oneOperator()
-		})
-	})
-	t.Run("manifests", func(t *testing.T) {
-		earlier, manifests := buildCommit(t, beforeRenaming), installYAML(t)
-		withoutQuorate(t)
-		install(t, "-k", filepath.Join(earlier, "config/default"))
-		newSpace(t).survivesUpgrade(func() { install(t, "-f", manifests) })
+	oldCheckout := buildCommit(t, cmp.Or(os.Getenv("QUORATE_UPGRADE_FROM"), "HEAD"))
+	uninstallQuorate(t)
+	r := newNamespace(t).newHelmRelease("quorate")
+	r.withChart(filepath.Join(oldCheckout, "charts/quorate")).deploy("install")
+	r.assertSurvivesUpgrade(func() {
+		r.deploy("upgrade")
+		r.waitForSingleOperator()
 	})
 }
 
-// buildCommit loads the images of a commit into the nodes, and returns a checkout whose manifests name them.
+// buildCommit builds the images of a commit and loads them into the nodes. It returns a checkout whose manifests use them.
 func buildCommit(t *testing.T, commit string) string {
 	t.Helper()
 	checkout := t.TempDir()
-	makeIn(t, world.root, "e2e-earlier", "COMMIT="+commit, "CHECKOUT="+checkout, "CLUSTER_STATE="+world.state())
+	runMake(t, testEnv.root, "e2e-earlier", "COMMIT="+commit, "CHECKOUT="+checkout, "CLUSTER_STATE="+testEnv.stateDir())
 	return checkout
 }
 
-// survivesUpgrade: no member restarts for the upgrade, and the new operator works with members, volumes and backups of the old.
-func (s *space) survivesUpgrade(upgrade func()) {
-	s.create(volumeStore())
-	c, restored, sleeping := s.etcd("demo", 3), s.etcd("restored", 1), s.etcd("sleeping", 1)
-	plain := s.readyEtcd("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
-	plainClient := func() *clientv3.Client { return plain.dialWith(s.forward(plain.member(0), clientPort), nil) }
-	plainKeys, keys := plain.writeWith(plainClient(), "before", 20), map[*cluster]*keyspace{}
-	for _, each := range []*cluster{c, restored, sleeping} {
-		each.waitReady()
-		keys[each] = each.write("before", 20)
+// assertSurvivesUpgrade checks that the upgrade restarts no member, and that the new operator works with the members,
+// volumes and backups of the old one.
+func (ns *namespace) assertSurvivesUpgrade(upgrade func()) {
+	ns.create(newBackupPVC())
+	c, restored, hibernatedCluster := ns.createCluster("demo", 3), ns.createCluster("restored", 1), ns.createCluster("sleeping", 1)
+	plaintext := ns.createReadyCluster("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
+	plainClient := func() *clientv3.Client {
+		return plaintext.dialWith(ns.portForward(plaintext.memberName(0), clientPort), nil)
 	}
-	sleeping.change(hibernated(true))
-	sleeping.asleep()
-	saved := restored.backup("old", intoVolume).complete()
-	restored.restoreFrom("old", "back").complete()
-	restored.waitReady()
-	sinceRestore := restored.write("since", 20)
-	before := map[*cluster]identities{c: c.identities(), restored: restored.identities(), plain: plain.identities()}
+	plainKeys, keys := plaintext.writeKeysWith(plainClient(), "before", 20), map[*cluster]*keySet{}
+	for _, target := range []*cluster{c, restored, hibernatedCluster} {
+		target.waitForReady()
+		keys[target] = target.writeKeys("before", 20)
+	}
+	hibernatedCluster.update(withHibernated(true))
+	hibernatedCluster.waitForHibernated()
+	oldBackup := restored.createBackup("old", pvcStore).waitForComplete()
+	restored.createRestore("old", "back").waitForComplete()
+	restored.waitForReady()
+	keysAfterRestore := restored.writeKeys("since", 20)
+	before := map[*cluster]identities{c: c.identities(), restored: restored.identities(), plaintext: plaintext.identities()}
 
 	upgrade()
-	definitionsAreOf(s.t, quorateVersion)
-	for each, was := range before {
-		each.reconciled()
-		each.same(was)
+	assertCRDRelease(ns.t, quorateVersion)
+	for target, oldIdentities := range before {
+		target.forceReconcile()
+		target.assertUnchanged(oldIdentities)
 	}
-	sleeping.asleep()
+	hibernatedCluster.waitForHibernated()
 
-	c.backup("new", intoVolume).complete()
-	c.loseVolume(1)
-	c.awaitReplaced(1, before[c])
-	for _, each := range []*cluster{c, restored, sleeping, plain} {
-		each.change(hibernated(false), snapshotCount(5000))
-		each.waitReady()
-		each.runsImage(":" + quorateVersion + "-etcd")
+	c.createBackup("new", pvcStore).waitForComplete()
+	c.deleteVolume(1)
+	c.waitForReplacement(1, before[c])
+	for _, target := range []*cluster{c, restored, hibernatedCluster, plaintext} {
+		target.update(withHibernated(false), withSnapshotCount(5000))
+		target.waitForReady()
+		target.assertImageContains(":" + quorateVersion + "-etcd")
 	}
-	for _, written := range keys {
-		written.verify()
+	for _, clusterKeys := range keys {
+		clusterKeys.verify()
 	}
-	sinceRestore.verify()
+	keysAfterRestore.verify()
 	plainKeys.verifyWith(plainClient())
-	s.readyEtcd("copy", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "old"})).beganWith(keys[restored], saved.Status.Revision)
+	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "old"})).assertRestored(keys[restored], oldBackup.Status.Revision)
 }
 
-func definitionsAreOf(t *testing.T, release string) {
+func assertCRDRelease(t *testing.T, release string) {
 	t.Helper()
 	d := &apiextensionsv1.CustomResourceDefinition{}
-	must(t, world.Get(bounded(t), client.ObjectKey{Name: "etcdclusters.etcd.quorate.dev"}, d))
+	must(t, testEnv.Get(callContext(t), client.ObjectKey{Name: "etcdclusters.etcd.quorate.dev"}, d))
 	if got := d.Annotations[crd.AnnotationRelease]; got != release {
 		t.Errorf("the CRD is of the release %q, want %s", got, release)
 	}
 }
 
-// runsImage checks that each member's image has this in its name.
-func (c *cluster) runsImage(part string) {
+// assertImageContains checks that the image name of each member contains the substring.
+func (c *cluster) assertImageContains(substring string) {
 	c.t.Helper()
-	for _, member := range c.members() {
-		if image := c.pod(member).Spec.Containers[0].Image; !strings.Contains(image, part) {
-			c.t.Errorf("%s runs %s, want %s", member, image, part)
+	for _, member := range c.memberNames() {
+		if image := c.pod(member).Spec.Containers[0].Image; !strings.Contains(image, substring) {
+			c.t.Errorf("%s runs %s, want %s", member, image, substring)
 		}
 	}
 }

@@ -21,13 +21,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Where config/default puts the operator.
+// These constants are the namespace and name of the operator that config/default installs.
 const (
 	systemNamespace = "quorate-system"
 	operatorName    = "quorate-operator"
 )
 
-// environment is one Kubernetes and the checkout that the tests run from.
+// environment holds the clients of the Kubernetes cluster and the path of the checkout that the tests run from.
 type environment struct {
 	client.WithWatch
 	clientset  kubernetes.Interface
@@ -36,10 +36,10 @@ type environment struct {
 	root       string
 }
 
-// connect reads E2E_KUBECONFIG, or the kubeconfig of this checkout's local
-// cluster; never KUBECONFIG and never the home folder.
-func connect() (*environment, error) {
-	root, err := checkout()
+// newEnvironment connects with E2E_KUBECONFIG, or with the kubeconfig of this checkout's local cluster. It never reads
+// KUBECONFIG or the home directory.
+func newEnvironment() (*environment, error) {
+	root, err := findRepoRoot()
 	if err != nil {
 		return nil, err
 	}
@@ -48,13 +48,13 @@ func connect() (*environment, error) {
 		path = filepath.Join(root, ".cluster", "kubeconfig")
 	}
 	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("there is no %s\nType: make e2e (it brings a local Kubernetes up)", path)
+		return nil, fmt.Errorf("there is no %s\nRun: make e2e (it brings a local Kubernetes up)", path)
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", path)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
-	config.QPS = -1 // the suite's polls are its own bound
+	config.QPS = -1 // no client-side rate limit: pollInterval already limits the requests
 	config.WarningHandler = rest.NoWarnings{}
 	scheme := apiruntime.NewScheme()
 	for _, add := range []func(*apiruntime.Scheme) error{kscheme.AddToScheme, apiextensionsv1.AddToScheme, v1alpha1.AddToScheme} {
@@ -64,7 +64,7 @@ func connect() (*environment, error) {
 	}
 	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
 	if err != nil {
-		return nil, fmt.Errorf("no Kubernetes answers at %s: %w\nType: make e2e (it brings one up)", config.Host, err)
+		return nil, fmt.Errorf("no Kubernetes answers at %s: %w\nRun: make e2e (it brings one up)", config.Host, err)
 	}
 	clientset, err := kubernetes.NewForConfig(config)
 	if err != nil {
@@ -73,29 +73,28 @@ func connect() (*environment, error) {
 	return &environment{c, clientset, config, path, root}, nil
 }
 
-// checkout is the repository's root: `go test` runs a package's tests in its folder.
-func checkout() (string, error) {
-	folder, err := os.Getwd()
+// findRepoRoot returns the repository's root. It relies on `go test` running tests in their package directory.
+func findRepoRoot() (string, error) {
+	dir, err := os.Getwd()
 	if err != nil {
 		return "", err
 	}
-	root := filepath.Dir(filepath.Dir(folder))
+	root := filepath.Dir(filepath.Dir(dir))
 	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil {
-		return "", fmt.Errorf("%s is not this package's folder in a checkout: %w\nType: make e2e", folder, err)
+		return "", fmt.Errorf("%s is not this package's directory in a checkout: %w\nRun: make e2e", dir, err)
 	}
 	return root, nil
 }
 
-// tool returns a program of the local Kubernetes, which keeps them beside its
-// kubeconfig.
-func (e *environment) tool(name string) string {
-	return filepath.Join(e.state(), "bin", name)
+// toolPath returns the path of a binary of the local Kubernetes cluster. The binaries are stored next to its kubeconfig.
+func (e *environment) toolPath(name string) string {
+	return filepath.Join(e.stateDir(), "bin", name)
 }
 
-// state is the folder of the local Kubernetes.
-func (e *environment) state() string { return filepath.Dir(e.kubeconfig) }
+// stateDir returns the state directory of the local Kubernetes cluster.
+func (e *environment) stateDir() string { return filepath.Dir(e.kubeconfig) }
 
-// path returns a path inside the checkout.
-func (e *environment) path(elements ...string) string {
+// repoPath returns a path inside the checkout.
+func (e *environment) repoPath(elements ...string) string {
 	return filepath.Join(append([]string{e.root}, elements...)...)
 }

@@ -23,15 +23,15 @@ const (
 	controlPort = 2382
 )
 
-// callTimeout bounds one call to etcd.
+// callTimeout is the timeout of one etcd request.
 const callTimeout = 5 * time.Second
 
-// userTLS is what a user makes of the Secret <name>-client-tls.
-func (c *cluster) userTLS() *tls.Config {
+// clientTLS returns the TLS configuration that an application builds from the Secret <name>-client-tls.
+func (c *cluster) clientTLS() *tls.Config {
 	c.t.Helper()
 	secret := &corev1.Secret{}
 	c.read(c.name+"-client-tls", secret)
-	config, err := tlsOf(secret)
+	config, err := tlsConfigFromSecret(secret)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func (c *cluster) userTLS() *tls.Config {
 	return config
 }
 
-func tlsOf(secret *corev1.Secret) (*tls.Config, error) {
+func tlsConfigFromSecret(secret *corev1.Secret) (*tls.Config, error) {
 	pair, err := tls.X509KeyPair(secret.Data["tls.crt"], secret.Data["tls.key"])
 	if err != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", secret.Name, err)
@@ -51,17 +51,17 @@ func tlsOf(secret *corev1.Secret) (*tls.Config, error) {
 	return &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}, RootCAs: roots}, nil
 }
 
-// serviceHost is the name under which clients reach the cluster.
-func (c *cluster) serviceHost() string { return c.name + "-client." + c.space.name + ".svc" }
+// serviceHost returns the DNS name of the client Service.
+func (c *cluster) serviceHost() string { return c.name + "-client." + c.namespace.name + ".svc" }
 
 // dial returns a client of one member, through a forwarded port.
 func (c *cluster) dial(pod string) *clientv3.Client {
 	c.t.Helper()
-	config := c.userTLS()
-	return c.dialWith(c.forward(pod, clientPort), config)
+	config := c.clientTLS()
+	return c.dialWith(c.portForward(pod, clientPort), config)
 }
 
-// dialWith returns a client of an address; nil means plain text.
+// dialWith returns an etcd client for the address. A nil config means plaintext.
 func (c *cluster) dialWith(address string, config *tls.Config) *clientv3.Client {
 	c.t.Helper()
 	client, err := newClient(address, config)
@@ -76,30 +76,29 @@ func newClient(address string, config *tls.Config) (*clientv3.Client, error) {
 	c := clientv3.Config{Endpoints: []string{"http://" + address}, TLS: config, DialTimeout: callTimeout, Logger: zap.NewNop()}
 	if config != nil {
 		c.Endpoints = []string{"https://" + address}
-		// clientv3 expects the certificate to bear the endpoint's host, whatever TLS.ServerName says.
+		// clientv3 verifies the certificate against the endpoint's host and ignores TLS.ServerName.
 		c.DialOptions = []grpc.DialOption{grpc.WithAuthority(config.ServerName)}
 	}
 	return clientv3.New(c)
 }
 
-// client returns a client of some member that is ready.
+// client returns an etcd client connected to any ready member.
 func (c *cluster) client() *clientv3.Client {
 	c.t.Helper()
-	var chosen string
-	eventually(c.t, medium, "a member is ready", func(context.Context) error {
+	var readyPod string
+	eventually(c.t, mediumTimeout, "a member is ready", func(context.Context) error {
 		for name, p := range c.pods() {
-			if podReady(&p) == nil {
-				chosen = name
+			if checkPodReady(&p) == nil {
+				readyPod = name
 				return nil
 			}
 		}
-		return fmt.Errorf("none of %d pods is", len(c.pods()))
+		return fmt.Errorf("none of %d pods is ready", len(c.pods()))
 	})
-	return c.dial(chosen)
+	return c.dial(readyPod)
 }
 
-// voters asks the cluster itself, and returns the names of its started voters
-// by ID; it fails the test when there is a learner.
+// voters returns the names in etcd's member list by ID. It fails the test if a member is a learner or has never started.
 func (c *cluster) voters(client *clientv3.Client) map[uint64]string {
 	c.t.Helper()
 	names := map[uint64]string{}
@@ -118,11 +117,10 @@ func (c *cluster) clusterID(client *clientv3.Client) string {
 	return fmt.Sprintf("%x", c.memberList(client).Header.GetClusterId())
 }
 
-// memberList asks until there is an answer: on a machine that is overloaded a
-// single call may find an election.
+// memberList returns etcd's member list. It retries, because on an overloaded machine a request may hit a leader election.
 func (c *cluster) memberList(client *clientv3.Client) (list *clientv3.MemberListResponse) {
 	c.t.Helper()
-	eventually(c.t, medium, "the cluster answers with its members", func(ctx context.Context) (err error) {
+	eventually(c.t, mediumTimeout, "the cluster answers with its members", func(ctx context.Context) (err error) {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 		list, err = client.MemberList(ctx)

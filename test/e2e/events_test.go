@@ -4,10 +4,10 @@ package e2e
 
 import "sigs.k8s.io/controller-runtime/pkg/client"
 
-// inSpace lists what is in the namespace.
-func inSpace(s *space) client.ListOption { return client.InNamespace(s.name) }
+// inNamespace restricts a list to the namespace.
+func inNamespace(ns *namespace) client.ListOption { return client.InNamespace(ns.name) }
 
-// onObject lists the Events on objects of that name.
-func onObject(name string) client.ListOption {
+// involvingObject restricts a list of Events to those about objects with the given name.
+func involvingObject(name string) client.ListOption {
 	return client.MatchingFields{"involvedObject.name": name}
 }

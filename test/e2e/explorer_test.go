@@ -24,74 +24,75 @@ import (
 	"github.com/quorate/quorate/test/chromium"
 )
 
-// ownEtcd is how the explorer calls the etcd of Kubernetes itself.
-const ownEtcd = "control-plane"
+// controlPlaneTarget is the explorer's name for the etcd of the Kubernetes control plane.
+const controlPlaneTarget = "control-plane"
 
-// TestExplorerControlPlane: a pod on the control plane's node shows the etcd of this very Kubernetes. All of it can be read
-// but Secrets, nothing can be written, and a Deployment's life is seen as it happens.
+// TestExplorerControlPlane verifies the explorer against the control plane's etcd, from a pod on the control plane
+// node. All values except Secrets are readable, writes are rejected, and a Deployment's changes appear live.
 func TestExplorerControlPlane(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	// The pod is that of config/explorer/kubeadm, as internal/plugin tests: only the folder is another one.
-	b := s.explorer("ui", "--control-plane", "--certificates", world.state()+"/pki")
-	secret := b.keepsSecrets(s)
-	if keys := b.readsAll("/registry/"); !slices.Contains(keys, secret) {
-		t.Errorf("%s is not among the %d keys", secret, len(keys))
+	ns := newNamespace(t)
+	// The pod equals the one in config/explorer/kubeadm except for the certificate directory; the plugin's tests check
+	// that.
+	b := ns.startExplorer("ui", "--control-plane", "--certificates", testEnv.stateDir()+"/pki")
+	secretKey := b.assertSecretProtected(ns)
+	if keys := b.readAllKeys("/registry/"); !slices.Contains(keys, secretKey) {
+		t.Errorf("%s is not among the %d keys", secretKey, len(keys))
 	}
-	b.seesDeployment(s)
-	b.end()
-	eventually(t, medium, "the explorer's pod is gone", func(ctx context.Context) error {
+	b.assertDeploymentWatched(ns)
+	b.stop()
+	eventually(t, mediumTimeout, "the explorer's pod is gone", func(ctx context.Context) error {
 		pods := &corev1.PodList{}
-		err := world.List(ctx, pods, client.InNamespace("kube-system"), client.MatchingLabels{"app.kubernetes.io/component": "control-plane-explorer"})
+		err := testEnv.List(ctx, pods, client.InNamespace("kube-system"), client.MatchingLabels{"app.kubernetes.io/component": "control-plane-explorer"})
 		if err == nil && len(pods.Items) > 0 {
-			err = fmt.Errorf("%s is there", pods.Items[0].Name)
+			err = fmt.Errorf("%s still exists", pods.Items[0].Name)
 		}
 		return err
 	})
 }
 
-// keepsSecrets tries to see a Secret's value, and to change it. It returns the Secret's key.
-func (b *browser) keepsSecrets(s *space) (key string) {
+// assertSecretProtected checks that the explorer neither reveals nor modifies a Secret. It returns the Secret's etcd key.
+func (b *browser) assertSecretProtected(ns *namespace) (key string) {
 	b.t.Helper()
 	const value = "nobody may read this"
-	s.create(&corev1.Secret{
+	ns.create(&corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: "hidden", Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: value}},
 		StringData: map[string]string{"password": value},
 	})
-	key = "/registry/secrets/" + s.name + "/hidden"
-	before := b.read(ownEtcd, "value", "key", key)
-	seen := parsed[explorer.Value](b, before)
-	if !seen.Masked || seen.Kind != "Secret" || !strings.Contains(seen.Text, "password:") || seen.Refusal == "" {
-		b.t.Errorf("the Secret is shown as %+v", seen)
+	key = "/registry/secrets/" + ns.name + "/hidden"
+	before := b.mustGet(controlPlaneTarget, "value", "key", key)
+	got := parseJSON[explorer.Value](b, before)
+	if !got.Masked || got.Kind != "Secret" || !strings.Contains(got.Text, "password:") || got.Refusal == "" {
+		b.t.Errorf("the Secret is shown as %+v", got)
 	}
-	history := b.read(ownEtcd, "history", "key", key)
-	for _, secret := range []string{value, base64.StdEncoding.EncodeToString([]byte(value)), encoded(value)} {
+	history := b.mustGet(controlPlaneTarget, "history", "key", key)
+	for _, secret := range []string{value, base64.StdEncoding.EncodeToString([]byte(value)), encodeKey(value)} {
 		if strings.Contains(before+history, secret) {
 			b.t.Errorf("the Secret's value is shown as %q", secret)
 		}
 	}
-	refused := func(method, what string, body any, pairs ...string) {
+	assertRejected := func(method, endpoint string, body any, params ...string) {
 		b.t.Helper()
-		status, text := b.answer(method, ownEtcd, what, body, pairs...)
-		if e := parsed[explorer.Error](b, text); status < 400 || e.Code != explorer.Refused && e.Code != explorer.Denied {
-			b.t.Errorf("%s %s %v is not refused: %d %.500s", method, what, pairs, status, text)
+		status, text := b.fetch(method, controlPlaneTarget, endpoint, body, params...)
+		if e := parseJSON[explorer.Error](b, text); status < 400 || e.Code != explorer.Refused && e.Code != explorer.Denied {
+			b.t.Errorf("%s %s %v is not refused: %d %.500s", method, endpoint, params, status, text)
 		}
 	}
-	for _, what := range []string{"value", "history", "download"} {
-		refused(http.MethodGet, what, nil, "key", key, "reveal", "true")
+	for _, endpoint := range []string{"value", "history", "download"} {
+		assertRejected(http.MethodGet, endpoint, nil, "key", key, "reveal", "true")
 	}
-	refused(http.MethodGet, "download", nil, "key", key)
-	edit := explorer.Edit{Key: encoded(key), Modified: seen.Modified, Text: "changed"}
-	move := explorer.Move{Key: encoded(key), Modified: seen.Modified, Name: encoded(key + "-2")}
-	refused(http.MethodPut, "value", edit)
-	refused(http.MethodPost, "value", explorer.Edit{Key: move.Name, Text: "new"})
-	refused(http.MethodPost, "copy", move)
-	refused(http.MethodPost, "rename", move)
-	refused(http.MethodDelete, "value", nil, "key", key, "modified", fmt.Sprint(seen.Modified))
-	if after := b.read(ownEtcd, "value", "key", key); after != before {
+	assertRejected(http.MethodGet, "download", nil, "key", key)
+	edit := explorer.Edit{Key: encodeKey(key), Modified: got.Modified, Text: "changed"}
+	move := explorer.Move{Key: encodeKey(key), Modified: got.Modified, Name: encodeKey(key + "-2")}
+	assertRejected(http.MethodPut, "value", edit)
+	assertRejected(http.MethodPost, "value", explorer.Edit{Key: move.Name, Text: "new"})
+	assertRejected(http.MethodPost, "copy", move)
+	assertRejected(http.MethodPost, "rename", move)
+	assertRejected(http.MethodDelete, "value", nil, "key", key, "modified", fmt.Sprint(got.Modified))
+	if after := b.mustGet(controlPlaneTarget, "value", "key", key); after != before {
 		b.t.Errorf("the Secret was %s, and is %s", before, after)
 	}
-	b.tab.At(ownEtcd + "?key=" + key)
+	b.tab.At(controlPlaneTarget + "?key=" + key)
 	b.tab.Sees("kind: Secret", "masked")
 	if page := chromium.Ask[string](b.tab, "document.body.innerText"); strings.Contains(page, value) || strings.Contains(page, "Show them") {
 		b.t.Errorf("the page shows the Secret, or offers to:\n%s", page)
@@ -99,133 +100,137 @@ func (b *browser) keepsSecrets(s *space) (key string) {
 	return key
 }
 
-// readsAll reads each key below a folder: it is shown, or it is said why not. Of all Events that other tests make some will do.
-func (b *browser) readsAll(folder string) (keys []string) {
+// readAllKeys calls assertReadable for every key under the prefix, and returns the keys. Other tests create many
+// Events, so it reads only their first page.
+func (b *browser) readAllKeys(prefix string) (keys []string) {
 	b.t.Helper()
-	for from := ""; ; {
+	for cursor := ""; ; {
 		end := explorer.LevelEnd{}
-		for _, line := range linesAs[explorer.LevelLine](b, b.read(ownEtcd, "level", "prefix", folder, "from", from)) {
+		for _, line := range parseJSONLines[explorer.LevelLine](b, b.mustGet(controlPlaneTarget, "level", "prefix", prefix, "from", cursor)) {
 			switch {
 			case line.Error != nil:
-				b.t.Fatalf("%s: %s", folder, line.Error.Message)
+				b.t.Fatalf("%s: %s", prefix, line.Error.Message)
 			case line.End != nil:
 				end = *line.End
 			case line.Row.Folder:
-				keys = append(keys, b.readsAll(folder+plain(b, line.Row.Name)+"/")...)
+				keys = append(keys, b.readAllKeys(prefix+decodeKey(b, line.Row.Name)+"/")...)
 			default:
-				key := folder + plain(b, line.Row.Name)
-				b.readable(key)
+				key := prefix + decodeKey(b, line.Row.Name)
+				b.assertReadable(key)
 				keys = append(keys, key)
 			}
 		}
-		if from = end.Next; from == "" || strings.HasPrefix(folder, "/registry/events/") {
+		if cursor = end.Next; cursor == "" || strings.HasPrefix(prefix, "/registry/events/") {
 			return keys
 		}
 	}
 }
 
-func plain(b *browser, name string) string {
+func decodeKey(b *browser, name string) string {
 	b.t.Helper()
 	text, err := base64.RawURLEncoding.DecodeString(name)
 	must(b.t, err)
 	return string(text)
 }
 
-func (b *browser) readable(key string) {
+func (b *browser) assertReadable(key string) {
 	b.t.Helper()
-	status, text := b.answer(http.MethodGet, ownEtcd, "value", nil, "key", key)
-	if status == http.StatusNotFound { // it was deleted meanwhile
+	status, text := b.fetch(http.MethodGet, controlPlaneTarget, "value", nil, "key", key)
+	if status == http.StatusNotFound { // the key was deleted after it was listed
 		return
 	}
-	seen := parsed[explorer.Value](b, text)
+	got := parseJSON[explorer.Value](b, text)
 	switch {
-	case status != http.StatusOK || seen.Text == "" && seen.Note == "":
+	case status != http.StatusOK || got.Text == "" && got.Note == "":
 		b.t.Errorf("%s is not shown, and nothing says why: %d %.500s", key, status, text)
-	case seen.Kind != "" && !strings.Contains(seen.Text, "kind: "+seen.Kind+"\n"):
-		b.t.Errorf("%s, a %s, is not shown as YAML: %.500s", key, seen.Kind, seen.Text)
-	case seen.Format == "protobuf" && !seen.Masked && seen.Bytes != "":
-		stored, err := base64.RawURLEncoding.DecodeString(seen.Bytes)
+	case got.Kind != "" && !strings.Contains(got.Text, "kind: "+got.Kind+"\n"):
+		b.t.Errorf("%s, a %s, is not shown as YAML: %.500s", key, got.Kind, got.Text)
+	case got.Format == "protobuf" && !got.Masked && got.Bytes != "":
+		original, err := base64.RawURLEncoding.DecodeString(got.Bytes)
 		must(b.t, err)
-		if again, err := kubevalue.Edit(stored, seen.Text); err != nil || !bytes.Equal(again, stored) {
-			b.t.Errorf("%s, a %s, does not come back unchanged: %v", key, seen.Kind, err)
+		if reencoded, err := kubevalue.Edit(original, got.Text); err != nil || !bytes.Equal(reencoded, original) {
+			b.t.Errorf("%s, a %s, does not come back unchanged: %v", key, got.Kind, err)
 		}
 	}
-	if seen.Kind == "Secret" && (!seen.Masked || seen.Bytes != "") {
+	if got.Kind == "Secret" && (!got.Masked || got.Bytes != "") {
 		b.t.Errorf("the Secret %s is not masked", key)
 	}
 }
 
-// seesDeployment watches the keys of a Deployment and of all that comes of it, from the first to the last.
-func (b *browser) seesDeployment(s *space) {
+// assertDeploymentWatched checks that watches report the creation and deletion of a Deployment, its ReplicaSet and its
+// pods.
+func (b *browser) assertDeploymentWatched(ns *namespace) {
 	b.t.Helper()
-	folders := []string{"/registry/deployments/" + s.name + "/", "/registry/replicasets/" + s.name + "/", "/registry/pods/" + s.name + "/"}
+	prefixes := []string{"/registry/deployments/" + ns.name + "/", "/registry/replicasets/" + ns.name + "/", "/registry/pods/" + ns.name + "/"}
 	var watches []*keyWatch
-	for _, folder := range folders {
-		watches = append(watches, b.watch(folder))
+	for _, prefix := range prefixes {
+		watches = append(watches, b.watch(prefix))
 	}
-	b.tab.At(ownEtcd + "?folder=" + folders[0])
+	b.tab.At(controlPlaneTarget + "?folder=" + prefixes[0])
 	b.tab.Sees("Live")
 	labels := map[string]string{"app": "hello"}
-	replicas, now := int32(2), int64(1)
+	replicas, gracePeriod := int32(2), int64(1)
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "hello"}, Spec: appsv1.DeploymentSpec{
 		Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{
-			TerminationGracePeriodSeconds: &now,
-			Containers:                    []corev1.Container{{Name: "pause", Image: "quorate.local/pause:1", ImagePullPolicy: corev1.PullNever, SecurityContext: restricted()}},
+			TerminationGracePeriodSeconds: &gracePeriod,
+			Containers: []corev1.Container{{
+				Name: "pause", Image: "quorate.local/pause:1", ImagePullPolicy: corev1.PullNever, SecurityContext: restrictedSecurityContext(),
+			}},
 		}},
 	}}
-	s.create(d)
+	ns.create(d)
 	want := []int{1, 1, 2}
 	for i, w := range watches {
-		w.await(want[i], func(c explorer.Change) bool { return c.Created })
+		w.waitForChanges(want[i], func(c explorer.Change) bool { return c.Created })
 	}
-	if seen := parsed[explorer.Value](b, b.read(ownEtcd, "value", "key", folders[0]+"hello")); !strings.Contains(seen.Text, "replicas: 2") {
-		b.t.Errorf("the Deployment is shown as %+v", seen)
+	if got := parseJSON[explorer.Value](b, b.mustGet(controlPlaneTarget, "value", "key", prefixes[0]+"hello")); !strings.Contains(got.Text, "replicas: 2") {
+		b.t.Errorf("the Deployment is shown as %+v", got)
 	}
 	b.tab.Click("hello")
 	b.tab.Sees("kind: Deployment", "replicas: 2")
-	b.tab.At(ownEtcd + "?folder=" + folders[0])
+	b.tab.At(controlPlaneTarget + "?folder=" + prefixes[0])
 	b.tab.Sees("Live")
-	s.remove(d, client.PropagationPolicy(metav1.DeletePropagationBackground))
+	ns.remove(d, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	for i, w := range watches {
-		w.await(want[i], func(c explorer.Change) bool { return c.Deleted })
+		w.waitForChanges(want[i], func(c explorer.Change) bool { return c.Deleted })
 	}
-	b.tab.Until("the page tells it", `/deleted\s+hello/.test(document.querySelector('.changes li')?.innerText)`)
+	b.tab.Until("the page shows the deletion", `/deleted\s+hello/.test(document.querySelector('.changes li')?.innerText)`)
 }
 
-// keyWatch is the list of changes that the page shows of a folder.
+// keyWatch is the stream of changes that the explorer's page shows for a prefix.
 type keyWatch struct {
 	b       *browser
-	folder  string
+	prefix  string
 	changes *bufio.Scanner
 }
 
-func (b *browser) watch(folder string) *keyWatch {
+func (b *browser) watch(prefix string) *keyWatch {
 	b.t.Helper()
-	now := linesAs[explorer.LevelLine](b, b.read(ownEtcd, "level", "prefix", folder))
-	revision := fmt.Sprint(now[len(now)-1].End.Revision)
-	answer, err := b.ask(patiently(b.t), http.MethodGet, ownEtcd, "watch", nil, "prefix", folder, "revision", revision)
+	lines := parseJSONLines[explorer.LevelLine](b, b.mustGet(controlPlaneTarget, "level", "prefix", prefix))
+	revision := fmt.Sprint(lines[len(lines)-1].End.Revision)
+	resp, err := b.send(longContext(b.t), http.MethodGet, controlPlaneTarget, "watch", nil, "prefix", prefix, "revision", revision)
 	must(b.t, err)
-	b.t.Cleanup(func() { _ = answer.Body.Close() })
-	return &keyWatch{b, folder, bufio.NewScanner(answer.Body)}
+	b.t.Cleanup(func() { _ = resp.Body.Close() })
+	return &keyWatch{b, prefix, bufio.NewScanner(resp.Body)}
 }
 
-// await reads on until so many keys have seen such a change.
-func (w *keyWatch) await(keys int, such func(explorer.Change) bool) {
+// waitForChanges reads the stream until count different keys have had a matching change.
+func (w *keyWatch) waitForChanges(count int, matches func(explorer.Change) bool) {
 	w.b.t.Helper()
-	var found []string
-	for len(found) < keys && w.changes.Scan() {
+	var changedKeys []string
+	for len(changedKeys) < count && w.changes.Scan() {
 		text, isData := strings.CutPrefix(w.changes.Text(), "data: ")
 		if !isData {
 			continue
 		}
 		var change explorer.Change
 		must(w.b.t, json.Unmarshal([]byte(text), &change))
-		if change.Key != "" && such(change) && !slices.Contains(found, change.Key) {
-			found = append(found, change.Key)
+		if change.Key != "" && matches(change) && !slices.Contains(changedKeys, change.Key) {
+			changedKeys = append(changedKeys, change.Key)
 		}
 	}
-	if len(found) < keys {
-		w.b.t.Fatalf("%s: %d of %d keys were seen, then the watch ended: %v", w.folder, len(found), keys, w.changes.Err())
+	if len(changedKeys) < count {
+		w.b.t.Fatalf("%s: %d of %d keys were seen, then the watch ended: %v", w.prefix, len(changedKeys), count, w.changes.Err())
 	}
 }

@@ -15,45 +15,46 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// TestForeignBackups: clusters of one name are backed up into one place by schedules of one name: another Kubernetes cluster's
-// with the same manifests, whose backups differ by their UIDs alone, and one of another namespace. What retention
-// deletes of the one leaves the others' as they were. One that comes later under the name of a former one is another cluster: a
-// restore by place takes neither until it is told which, and names them.
+// TestForeignBackups verifies that clusters and schedules with equal names can share a store. Retention does not
+// delete the backups of another namespace, or of another Kubernetes cluster with the same manifests, which differ only
+// by UID. A cluster that is re-created under the same name is a different cluster: a restore by location lists both
+// UIDs and requires a choice.
 func TestForeignBackups(t *testing.T) {
 	t.Parallel()
-	s, other := newSpace(t), newSpace(t)
-	st := s.store("store")
-	own := &corev1.Secret{}
-	s.read(st.secret(), own)
-	other.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: own.Name}, Data: own.Data})
-	at := st.at()
-	c, foreign := s.etcd("demo", 1), other.etcd("demo", 1)
-	c.waitReady()
-	foreign.waitReady()
-	w := c.writer("")
-	keys, seen := foreign.write("before", 20), foreign.revision()
-	ofYearly := func(b *v1alpha1.EtcdBackup) { // as the schedule makes them
+	ns, otherNS := newNamespace(t), newNamespace(t)
+	st := ns.startStore("store")
+	credentials := &corev1.Secret{}
+	ns.read(st.secretName(), credentials)
+	otherNS.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: credentials.Name}, Data: credentials.Data})
+	backupStore := st.backupStore()
+	c, foreign := ns.createCluster("demo", 1), otherNS.createCluster("demo", 1)
+	c.waitForReady()
+	foreign.waitForReady()
+	w := c.startWriter("")
+	keys, lastRevision := foreign.writeKeys("before", 20), foreign.revision()
+	asScheduled := func(b *v1alpha1.EtcdBackup) { // set the fields that the schedule would set
 		b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: "yearly"}, v1alpha1.DeletionDelete
 	}
-	elsewhere := c.backup("yearly-202001010000", at, ofYearly)
-	theirs := foreign.backup("yearly-202001010000", at, ofYearly)
-	elsewhere.complete()
-	theirs.complete()
-	stay := []string{elsewhere.stored(), theirs.stored()}
-	kubectl(t, "-n", s.name, "delete", "etcdbackup", elsewhere.name, "--timeout=10s") // its data stay, as those that nobody here has an object of
+	orphanedBackup := c.createBackup("yearly-202001010000", backupStore, asScheduled)
+	foreignBackup := foreign.createBackup("yearly-202001010000", backupStore, asScheduled)
+	orphanedBackup.waitForComplete()
+	foreignBackup.waitForComplete()
+	keptPrefixes := []string{orphanedBackup.objectPrefix(), foreignBackup.objectPrefix()}
+	// The data remains without an EtcdBackup, like that of another Kubernetes cluster.
+	kubectl(t, "-n", ns.name, "delete", "etcdbackup", orphanedBackup.name, "--timeout=10s")
 
-	c.backup("yearly-202001010000", at, ofYearly).complete()
-	last := c.backup("yearly-202101010000", at, ofYearly)
-	last.complete()
-	c.schedule("yearly", "0 0 1 1 *", at, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	c.createBackup("yearly-202001010000", backupStore, asScheduled).waitForComplete()
+	newestBackup := c.createBackup("yearly-202101010000", backupStore, asScheduled)
+	newestBackup.waitForComplete()
+	c.createSchedule("yearly", "0 0 1 1 *", backupStore, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	var want []string
-	for _, name := range append(stay, last.stored()) {
+	for _, name := range append(keptPrefixes, newestBackup.objectPrefix()) {
 		want = append(want, name+".db.zst", name+".json")
 	}
 	slices.Sort(want)
-	eventually(t, long, "the older backup is deleted, and no other", func(context.Context) error {
-		if have := st.keys("etcd/"); !slices.Equal(have, want) {
-			return fmt.Errorf("the store has %v, want %v", have, want)
+	eventually(t, longTimeout, "the older backup is deleted, and no other", func(context.Context) error {
+		if got := st.listKeys("etcd/"); !slices.Equal(got, want) {
+			return fmt.Errorf("the store has %v, want %v", got, want)
 		}
 		return nil
 	})
@@ -62,14 +63,14 @@ func TestForeignBackups(t *testing.T) {
 
 	uid := foreign.object().UID
 	foreign.delete()
-	foreign = other.readyEtcd("demo", 1)
-	foreign.backup("again", at).complete()
-	from := v1alpha1.RestoreSource{Store: &at, ClusterName: "demo"}
-	restored := other.etcd("restored", 1, beginningWith(from))
-	restored.waitStalled(string(plan.ReasonRestoreFailed), "2 clusters", string(uid), string(foreign.object().UID))
+	foreign = otherNS.createReadyCluster("demo", 1)
+	foreign.createBackup("again", backupStore).waitForComplete()
+	source := v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "demo"}
+	restored := otherNS.createCluster("restored", 1, withBootstrapFrom(source))
+	restored.waitForStalled(string(plan.ReasonRestoreFailed), "2 clusters", string(uid), string(foreign.object().UID))
 	restored.delete()
-	from.ClusterUID = string(uid)
-	restored = other.etcd("restored", 1, beginningWith(from))
-	restored.waitReady()
-	restored.beganWith(keys, seen)
+	source.ClusterUID = string(uid)
+	restored = otherNS.createCluster("restored", 1, withBootstrapFrom(source))
+	restored.waitForReady()
+	restored.assertRestored(keys, lastRevision)
 }

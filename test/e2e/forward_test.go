@@ -13,16 +13,15 @@ import (
 	"k8s.io/client-go/transport/spdy"
 )
 
-// forward opens a port of a pod on 127.0.0.1 until the test ends, and returns
-// its address there.
-func (s *space) forward(pod string, port int) string {
-	s.t.Helper()
-	return forward(s.t, s.name, pod, port)
+// portForward forwards a pod's port to 127.0.0.1 until the test ends, and returns the local address.
+func (ns *namespace) portForward(pod string, port int) string {
+	ns.t.Helper()
+	return portForward(ns.t, ns.name, pod, port)
 }
 
-func forward(t testing.TB, namespace, pod string, port int) string {
+func portForward(t testing.TB, namespace, pod string, port int) string {
 	t.Helper()
-	address, stop, err := openForward(namespace, pod, port)
+	address, stop, err := startPortForward(namespace, pod, port)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,34 +29,34 @@ func forward(t testing.TB, namespace, pod string, port int) string {
 	return address
 }
 
-// openForward does the same for as long as the caller likes.
-func openForward(namespace, pod string, port int) (address string, stop func(), err error) {
+// startPortForward forwards a pod's port to 127.0.0.1 until stop is called.
+func startPortForward(namespace, pod string, port int) (address string, stop func(), err error) {
 	fail := func(err error) (string, func(), error) {
 		return "", nil, fmt.Errorf("forward port %d of pod %s: %w", port, pod, err)
 	}
-	transport, upgrader, err := spdy.RoundTripperFor(world.config)
+	transport, upgrader, err := spdy.RoundTripperFor(testEnv.config)
 	if err != nil {
 		return fail(err)
 	}
-	url := world.clientset.CoreV1().RESTClient().Post().Namespace(namespace).Resource("pods").Name(pod).SubResource("portforward").URL()
+	url := testEnv.clientset.CoreV1().RESTClient().Post().Namespace(namespace).Resource("pods").Name(pod).SubResource("portforward").URL()
 	dialer := spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
 	done, ready, out := make(chan struct{}), make(chan struct{}), &bytes.Buffer{}
-	to := func(local uint16, ready chan struct{}) (*portforward.PortForwarder, error) {
-		return portforward.NewOnAddresses(dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf("%d:%d", local, port)}, done, ready, nil, nil)
+	newForwarder := func(localPort uint16, ready chan struct{}) (*portforward.PortForwarder, error) {
+		return portforward.NewOnAddresses(dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf("%d:%d", localPort, port)}, done, ready, nil, nil)
 	}
-	forwarder, err := to(0, ready)
+	forwarder, err := newForwarder(0, ready)
 	if err != nil {
 		return fail(err)
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- forwarder.ForwardPorts() }()
+	forwardErr := make(chan error, 1)
+	go func() { forwardErr <- forwarder.ForwardPorts() }()
 	select {
 	case <-ready:
-	case err := <-ended:
+	case err := <-forwardErr:
 		return fail(fmt.Errorf("%w %s", err, out))
-	case <-time.After(short):
+	case <-time.After(shortTimeout):
 		close(done)
-		return fail(fmt.Errorf("no answer within %s", short))
+		return fail(fmt.Errorf("no answer within %s", shortTimeout))
 	}
 	ports, err := forwarder.GetPorts()
 	if err != nil {
@@ -65,13 +64,13 @@ func openForward(namespace, pod string, port int) (address string, stop func(), 
 		return fail(err)
 	}
 	go func() {
-		for err := <-ended; err != nil; { // with the first connection that the pod refuses, which may only not listen yet
+		for err := <-forwardErr; err != nil; { // Forwarding stops when the pod refuses a connection. The pod may not be listening yet, so start it again.
 			select {
 			case <-done:
-				return // or it would dial a pod that is gone, for as long as the suite runs
+				return // otherwise the loop would dial a deleted pod until the suite exits
 			case <-time.After(200 * time.Millisecond):
 			}
-			if forwarder, err = to(ports[0].Local, make(chan struct{})); err == nil {
+			if forwarder, err = newForwarder(ports[0].Local, make(chan struct{})); err == nil {
 				err = forwarder.ForwardPorts()
 			}
 		}

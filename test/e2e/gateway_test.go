@@ -12,69 +12,71 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestGateway: curl speaks to clusters of all release lines through their client Services, in TLS and in plain text, over HTTP/1.1 and 2. A watch ends in
-// good order while its member is drained, and the next one begins. With etcd's authentication on, a token lets curl in.
+// TestGateway verifies that curl can use clusters of every etcd minor version through the client Service, with TLS and
+// in plaintext, over HTTP/1.1 and HTTP/2. A watch closes cleanly when its member is drained, and later requests
+// succeed. With etcd authentication enabled, curl authenticates with a token.
 func TestGateway(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	secure := s.etcd("demo", 1)
-	older := s.etcd("older", 1, version(line36))
-	s.readyEtcd("plain", 1, version(line35), func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
-	older.waitReady()
-	secure.waitReady()
-	g := secure.guest(places(t)[0])
-	g.mount(secure.clientSecret())
-	certificate := []string{"--cacert", g.secret() + "/ca.crt", "--cert", g.secret() + "/tls.crt", "--key", g.secret() + "/tls.key"}
-	inTLS := curl{g, "https://demo-client:2379", etcdVersion, certificate}
-	inPlainText := curl{g, "http://plain-client:2379", line35, nil}
+	ns := newNamespace(t)
+	tlsCluster := ns.createCluster("demo", 1)
+	olderCluster := ns.createCluster("older", 1, withVersion(version36))
+	ns.createReadyCluster("plain", 1, withVersion(version35), func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
+	olderCluster.waitForReady()
+	tlsCluster.waitForReady()
+	pod := tlsCluster.newFakePod(listLocalNodes(t)[0])
+	pod.mountSecret(tlsCluster.clientSecret())
+	tlsFlags := []string{"--cacert", pod.secretDir() + "/ca.crt", "--cert", pod.secretDir() + "/tls.crt", "--key", pod.secretDir() + "/tls.key"}
+	tlsCurl := curl{pod, "https://demo-client:2379", etcdVersion, tlsFlags}
+	plainCurl := curl{pod, "http://plain-client:2379", version35, nil}
 
-	inTLS.speaks("--http2", "2")
-	inTLS.speaks("--http1.1", "1.1")
-	g.write(".curlrc", "retry = 30\nretry-delay = 1\nretry-connrefused\n")
-	g.shell(example(t, "curl", g.secret()), "CURL_HOME="+g.folder)
-	inPlainText.speaks("--http2", "1.1") // as etcd: HTTP/2 in plain text is gRPC's alone
-	g.mount(older.clientSecret())
-	curl{g, "https://older-client:2379", line36, certificate}.speaks("--http2", "2")
-	g.mount(secure.clientSecret())
-	if out, err := g.command("cluster", "curl", "-sS", "--insecure", inTLS.url+"/version").CombinedOutput(); err == nil {
+	tlsCurl.assertProtocol("--http2", "2")
+	tlsCurl.assertProtocol("--http1.1", "1.1")
+	pod.writeFile(".curlrc", "retry = 30\nretry-delay = 1\nretry-connrefused\n")
+	pod.runShell(clientExample(t, "curl", pod.secretDir()), "CURL_HOME="+pod.dir)
+	plainCurl.assertProtocol("--http2", "1.1") // as in etcd, plaintext HTTP/2 is only for gRPC
+	pod.mountSecret(olderCluster.clientSecret())
+	curl{pod, "https://older-client:2379", version36, tlsFlags}.assertProtocol("--http2", "2")
+	pod.mountSecret(tlsCluster.clientSecret())
+	if out, err := pod.command("cluster", "curl", "-sS", "--insecure", tlsCurl.url+"/version").CombinedOutput(); err == nil {
 		t.Errorf("it answers without a certificate: %s", out)
 	}
 
-	lines, ended := inTLS.watch()
-	secure.change(snapshotCount(5000))
-	rest, err := io.ReadAll(lines)
-	if err != nil || !strings.Contains(string(rest), "member is stopping") {
-		t.Errorf("the watch ended with %s %v", rest, err)
+	lines, wait := tlsCurl.watch()
+	tlsCluster.update(withSnapshotCount(5000))
+	remainder, err := io.ReadAll(lines)
+	if err != nil || !strings.Contains(string(remainder), "member is stopping") {
+		t.Errorf("the watch ended with %s %v", remainder, err)
 	}
-	if err := ended(); err != nil {
+	if err := wait(); err != nil {
 		t.Errorf("the watch was cut off: %v", err)
 	}
-	secure.waitReady()
-	inTLS.wants("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`)
+	tlsCluster.waitForReady()
+	tlsCurl.assertResponse("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`)
 
-	inPlainText.wants("/v3/auth/user/add", `{"name":"root","password":"secret"}`, "revision")
-	inPlainText.wants("/v3/auth/role/add", `{"name":"root"}`, "revision")
-	inPlainText.wants("/v3/auth/user/grant", `{"user":"root","role":"root"}`, "revision")
-	inPlainText.wants("/v3/auth/enable", `{}`, "revision")
-	inPlainText.wants("/v3/kv/range", `{"key":"aw=="}`, "user name is empty")
-	var answer struct{ Token string }
-	must(t, json.Unmarshal([]byte(inPlainText.wants("/v3/auth/authenticate", `{"name":"root","password":"secret"}`, "token")), &answer))
-	inPlainText.wants("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`, "--header", "Authorization: "+answer.Token)
+	plainCurl.assertResponse("/v3/auth/user/add", `{"name":"root","password":"secret"}`, "revision")
+	plainCurl.assertResponse("/v3/auth/role/add", `{"name":"root"}`, "revision")
+	plainCurl.assertResponse("/v3/auth/user/grant", `{"user":"root","role":"root"}`, "revision")
+	plainCurl.assertResponse("/v3/auth/enable", `{}`, "revision")
+	plainCurl.assertResponse("/v3/kv/range", `{"key":"aw=="}`, "user name is empty")
+	var resp struct{ Token string }
+	must(t, json.Unmarshal([]byte(plainCurl.assertResponse("/v3/auth/authenticate", `{"name":"root","password":"secret"}`, "token")), &resp))
+	plainCurl.assertResponse("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`, "--header", "Authorization: "+resp.Token)
 }
 
-// curl is the program, with what it needs for one cluster.
+// curl runs the curl command against one cluster.
 type curl struct {
-	*guest
-	url     string
-	release string // of etcd
-	options []string
+	*fakePod
+	url         string
+	etcdVersion string
+	options     []string
 }
 
-// wants asks, and fails unless the answer contains the text. A body makes it a POST. While a cluster of one member is not
-// ready, its Service refuses connections.
-func (c curl) wants(path, body, text string, options ...string) string {
+// assertResponse sends a request, checks that the response contains the text, and returns it. A request with a body is
+// a POST. curl retries, because the Service of a single-member cluster refuses connections while the member is not ready.
+func (c curl) assertResponse(path, body, text string, options ...string) string {
 	c.t.Helper()
-	args := append([]string{"curl", "--silent", "--show-error", "--max-time", "20", "--retry", "30", "--retry-delay", "1", "--retry-connrefused", c.url + path}, append(options, c.options...)...)
+	args := append([]string{"curl", "--silent", "--show-error", "--max-time", "20", "--retry", "30", "--retry-delay", "1", "--retry-connrefused", c.url + path},
+		append(options, c.options...)...)
 	if body != "" {
 		args = append(args, "--data", body)
 	}
@@ -85,29 +87,29 @@ func (c curl) wants(path, body, text string, options ...string) string {
 	return string(out)
 }
 
-// speaks makes each kind of request with an option for the protocol, which is then that version of HTTP.
-func (c curl) speaks(option, version string) {
+// assertProtocol sends each kind of request with the given curl option, and checks the negotiated HTTP version.
+func (c curl) assertProtocol(option, version string) {
 	c.t.Helper()
-	c.wants("/version", "", `"etcdserver":"`+c.release+`"`, option)
-	c.wants("/health", "", "}HTTP "+version+".", option, "--write-out", "HTTP %{http_version}.")
-	c.wants("/v3/kv/put", `{"key":"aw==","value":"djE="}`, "revision", option)
-	c.wants("/v3/kv/txn", `{"compare":[{"key":"aw==","target":"VALUE","result":"EQUAL","value":"djE="}],
+	c.assertResponse("/version", "", `"etcdserver":"`+c.etcdVersion+`"`, option)
+	c.assertResponse("/health", "", "}HTTP "+version+".", option, "--write-out", "HTTP %{http_version}.")
+	c.assertResponse("/v3/kv/put", `{"key":"aw==","value":"djE="}`, "revision", option)
+	c.assertResponse("/v3/kv/txn", `{"compare":[{"key":"aw==","target":"VALUE","result":"EQUAL","value":"djE="}],
 		"success":[{"request_put":{"key":"aw==","value":"djI="}}]}`, `"succeeded":true`, option)
-	c.wants("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`, option)
+	c.assertResponse("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`, option)
 }
 
-// watch begins one and returns what it says from then on, and whether curl found that it ended well.
-func (c curl) watch() (lines *bufio.Reader, ended func() error) {
+// watch starts a watch. It returns the output after the confirmation, and a function that waits for curl's exit status.
+func (c curl) watch() (lines *bufio.Reader, wait func() error) {
 	c.t.Helper()
 	args := append([]string{"curl", "--silent", "--no-buffer", "--data", `{"create_request":{"key":"aw=="}}`, c.url + "/v3/watch"}, c.options...)
-	program := c.command("cluster", args...)
-	out, err := program.StdoutPipe()
+	cmd := c.command("cluster", args...)
+	out, err := cmd.StdoutPipe()
 	must(c.t, err)
-	must(c.t, program.Start())
-	c.t.Cleanup(func() { _ = program.Process.Kill() })
+	must(c.t, cmd.Start())
+	c.t.Cleanup(func() { _ = cmd.Process.Kill() })
 	lines = bufio.NewReader(out)
 	if first, err := lines.ReadString('\n'); err != nil || !strings.Contains(first, `"created":true`) {
 		c.t.Fatalf("the watch begins with %s %v", first, err)
 	}
-	return lines, program.Wait
+	return lines, cmd.Wait
 }

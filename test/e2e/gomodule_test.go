@@ -10,18 +10,18 @@ import (
 	"testing"
 )
 
-// TestCreateFromGo: the program of docs/go.md creates a cluster, and ends when it is ready.
+// TestCreateFromGo verifies that the example in docs/go.md creates a cluster and exits when the cluster is ready.
 func TestCreateFromGo(t *testing.T) {
 	t.Parallel()
-	s, folder := newSpace(t), t.TempDir()
-	source, program := filepath.Join(folder, "create.go"), filepath.Join(folder, "create")
-	text := strings.ReplaceAll(printed(t, "docs/go.md", "create.go"), `"default"`, `"`+s.name+`"`)
+	ns, dir := newNamespace(t), t.TempDir()
+	source, binary := filepath.Join(dir, "create.go"), filepath.Join(dir, "create")
+	text := strings.ReplaceAll(readCodeBlock(t, "docs/go.md", "create.go"), `"default"`, `"`+ns.name+`"`)
 	must(t, os.WriteFile(source, []byte(text), 0o644))
-	run(t, "go", "-C", world.root, "build", "-o", program, source)
+	runCommand(t, "go", "-C", testEnv.root, "build", "-o", binary, source)
 
-	create := exec.CommandContext(t.Context(), program)
-	create.Env = append(os.Environ(), "KUBECONFIG="+world.kubeconfig)
-	out, err := create.CombinedOutput()
+	cmd := exec.CommandContext(t.Context(), binary)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+testEnv.kubeconfig)
+	out, err := cmd.CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "demo is ready: quorum 3/3, etcd 3.7.3") {
 		t.Fatalf("%v\n%s", err, out)
 	}

@@ -13,116 +13,121 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// TestHelm: the chart is installed beside another operator, upgraded, interrupted, uninstalled and installed again under
-// another name. The cluster that it looks after serves on, its backup stays, and everything else is left alone.
+// TestHelm verifies the chart's lifecycle next to another operator: install, upgrade, interrupted upgrade, uninstall,
+// and reinstall under another name. The managed cluster keeps serving without a restart, and its backup is unchanged.
 func TestHelm(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	first := s.release("first")
-	if out, err := first.try("install", "--set", "replica=2"); err == nil || !strings.Contains(out, "additional properties 'replica' not allowed") {
+	ns := newNamespace(t)
+	first := ns.newHelmRelease("first")
+	if out, err := first.tryDeploy("install", "--set", "replica=2"); err == nil || !strings.Contains(out, "additional properties 'replica' not allowed") {
 		t.Errorf("a wrong key is not refused by name: %v\n%s", err, out)
 	}
-	first.do("install")
-	prints(t, first.helm("test", first.name, "--logs"), "is managing clusters")
-	c := s.readyEtcd("demo", 1, operatedBy(s.name+"/"+operatorName))
-	keys, before := c.write("before", 20), c.identities()
-	s.create(volumeStore())
-	b := c.backup("nightly", intoVolume)
-	b.complete()
-	kept := stored{s.volumeFolder("backups"), b.stored()}
-	saved := kept.read(t)
+	first.deploy("install")
+	assertContains(t, first.runHelm("test", first.name, "--logs"), "is managing clusters")
+	c := ns.createReadyCluster("demo", 1, withOperator(ns.name+"/"+operatorName))
+	keys, before := c.writeKeys("before", 20), c.identities()
+	ns.create(newBackupPVC())
+	b := c.createBackup("nightly", pvcStore)
+	b.waitForComplete()
+	files := backupFiles{ns.pvcDir("backups"), b.objectPrefix()}
+	original := files.read(t)
 
-	first.do("upgrade", "--set", "replicas=2", "--set", "podLabels.team=storage")
-	first.interrupted()
-	first.helm("rollback", first.name, "--wait")
-	first.do("upgrade")
+	first.deploy("upgrade", "--set", "replicas=2", "--set", "podLabels.team=storage")
+	first.interruptUpgrade()
+	first.runHelm("rollback", first.name, "--wait")
+	first.deploy("upgrade")
 
-	first.helm("uninstall", first.name, "--wait")
+	first.runHelm("uninstall", first.name, "--wait")
 	keys.verify()
-	second := s.release("second")
-	second.do("install")
-	prints(t, second.helm("test", second.name, "--logs"), "is managing clusters")
-	if n := c.restarted(before); n != 0 {
+	second := ns.newHelmRelease("second")
+	second.deploy("install")
+	assertContains(t, second.runHelm("test", second.name, "--logs"), "is managing clusters")
+	if n := c.countRestarted(before); n != 0 {
 		t.Errorf("%d members have restarted", n)
 	}
-	c.change(snapshotCount(5000))
-	c.waitReady()
+	c.update(withSnapshotCount(5000))
+	c.waitForReady()
 	keys.verify()
-	if b.complete(); kept.read(t) != saved {
+	if b.waitForComplete(); files.read(t) != original {
 		t.Error("the backup has changed in its store")
 	}
 }
 
-// TestWatchedNamespaceLost: a tenant deletes the operator's RoleBinding, and leaves it one right. The operator starts all the
-// same and acts in the other namespaces. It acts there again once Helm has brought the RoleBinding back.
+// TestWatchedNamespaceLost verifies that the operator starts and manages its other namespaces when a tenant deletes
+// its RoleBinding and leaves it a single permission. It manages the tenant's namespace again once Helm restores the
+// RoleBinding.
 func TestWatchedNamespaceLost(t *testing.T) {
 	t.Parallel()
-	s, tenant := newSpace(t), newSpace(t)
-	r, ours := s.release("quorate"), operatedBy(s.name+"/"+operatorName)
-	values := []string{"--set", "watchNamespaces={" + s.name + "," + tenant.name + "}", "--set", "crds.install=false"}
-	r.do("install", values...)
-	kubectl(t, "-n", tenant.name, "delete", "rolebinding", operatorName+"-"+s.name)
+	ns, tenant := newNamespace(t), newNamespace(t)
+	r, withChartOperator := ns.newHelmRelease("quorate"), withOperator(ns.name+"/"+operatorName)
+	values := []string{"--set", "watchNamespaces={" + ns.name + "," + tenant.name + "}", "--set", "crds.install=false"}
+	r.deploy("install", values...)
+	kubectl(t, "-n", tenant.name, "delete", "rolebinding", operatorName+"-"+ns.name)
 	kubectl(t, "-n", tenant.name, "create", "role", "little", "--verb=list", "--resource=statefulsets")
-	kubectl(t, "-n", tenant.name, "create", "rolebinding", "little", "--role=little", "--serviceaccount="+s.name+":"+operatorName)
-	kubectl(t, "-n", s.name, "delete", "pod", "-l", "app.kubernetes.io/component=operator")
-	s.readyEtcd("demo", 1, ours)
+	kubectl(t, "-n", tenant.name, "create", "rolebinding", "little", "--role=little", "--serviceaccount="+ns.name+":"+operatorName)
+	kubectl(t, "-n", ns.name, "delete", "pod", "-l", "app.kubernetes.io/component=operator")
+	ns.createReadyCluster("demo", 1, withChartOperator)
 
-	r.do("upgrade", values...)
-	tenant.readyEtcd("demo", 1, ours)
+	r.deploy("upgrade", values...)
+	tenant.createReadyCluster("demo", 1, withChartOperator)
 }
 
-// release is an installation of the chart that looks after this namespace.
-type release struct {
-	*space
-	name, source string
+// helmRelease is an installation of the chart that manages one namespace.
+type helmRelease struct {
+	*namespace
+	name, chartRef string
 }
 
-func (s *space) release(name string) *release {
-	r := &release{s, name, world.path("charts/quorate")}
-	s.t.Cleanup(func() { _, _ = tryRun(world.path("bin/helm"), r.arguments("uninstall", name, "--ignore-not-found")...) })
+func (ns *namespace) newHelmRelease(name string) *helmRelease {
+	r := &helmRelease{ns, name, testEnv.repoPath("charts/quorate")}
+	ns.t.Cleanup(func() {
+		_, _ = tryCommand(testEnv.repoPath("bin/helm"), r.helmArgs("uninstall", name, "--ignore-not-found")...)
+	})
 	return r
 }
 
-// from is the same release with another chart than that of this checkout.
-func (r *release) from(source string) *release { return &release{r.space, r.name, source} }
-
-func (r *release) arguments(args ...string) []string {
-	return append(args, "--kubeconfig", world.kubeconfig, "-n", r.space.name, "--timeout", medium.String())
+// withChart returns a copy of the release that uses another chart than this checkout's.
+func (r *helmRelease) withChart(chartRef string) *helmRelease {
+	return &helmRelease{r.namespace, r.name, chartRef}
 }
 
-func (r *release) helm(args ...string) string {
+func (r *helmRelease) helmArgs(args ...string) []string {
+	return append(args, "--kubeconfig", testEnv.kubeconfig, "-n", r.namespace.name, "--timeout", mediumTimeout.String())
+}
+
+func (r *helmRelease) runHelm(args ...string) string {
 	r.t.Helper()
-	return run(r.t, world.path("bin/helm"), r.arguments(args...)...)
+	return runCommand(r.t, testEnv.repoPath("bin/helm"), r.helmArgs(args...)...)
 }
 
-// chart are the arguments to install or upgrade.
-func (r *release) chart(verb string, args ...string) []string {
-	return r.arguments(append([]string{verb, r.name, r.source, "--wait", "--set", "watchNamespaces={" + r.space.name + "}"}, args...)...)
+// deployArgs returns the arguments for helm install or helm upgrade.
+func (r *helmRelease) deployArgs(verb string, args ...string) []string {
+	return r.helmArgs(append([]string{verb, r.name, r.chartRef, "--wait", "--set", "watchNamespaces={" + r.namespace.name + "}"}, args...)...)
 }
 
-func (r *release) try(verb string, args ...string) (string, error) {
-	return tryRun(world.path("bin/helm"), r.chart(verb, args...)...)
+func (r *helmRelease) tryDeploy(verb string, args ...string) (string, error) {
+	return tryCommand(testEnv.repoPath("bin/helm"), r.deployArgs(verb, args...)...)
 }
 
-func (r *release) do(verb string, args ...string) {
+func (r *helmRelease) deploy(verb string, args ...string) {
 	r.t.Helper()
-	if out, err := r.try(verb, args...); err != nil {
+	if out, err := r.tryDeploy(verb, args...); err != nil {
 		r.t.Fatalf("helm %s: %v\n%s", verb, err, out)
 	}
 }
 
-// interrupted ends an upgrade in its middle, while it waits for an image that nobody has.
-func (r *release) interrupted() {
+// interruptUpgrade starts an upgrade to a nonexistent image, and kills Helm while it waits for that image.
+func (r *helmRelease) interruptUpgrade() {
 	r.t.Helper()
-	ctx, end := context.WithCancel(context.Background())
-	defer end()
-	upgrade := exec.CommandContext(ctx, world.path("bin/helm"), r.chart("upgrade", "--set", "image.tag=missing")...)
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	upgrade := exec.CommandContext(ctx, testEnv.repoPath("bin/helm"), r.deployArgs("upgrade", "--set", "image.tag=missing")...)
 	if err := upgrade.Start(); err != nil {
 		r.t.Fatal(err)
 	}
-	eventually(r.t, medium, "the upgrade begins", func(ctx context.Context) error {
+	eventually(r.t, mediumTimeout, "the upgrade begins", func(ctx context.Context) error {
 		jobs := &batchv1.JobList{}
-		if err := world.List(ctx, jobs, client.InNamespace(r.space.name)); err != nil {
+		if err := testEnv.List(ctx, jobs, client.InNamespace(r.namespace.name)); err != nil {
 			return err
 		}
 		for _, j := range jobs.Items {
@@ -132,6 +137,6 @@ func (r *release) interrupted() {
 		}
 		return fmt.Errorf("%d jobs, none of the upgrade", len(jobs.Items))
 	})
-	end()
+	cancel()
 	_ = upgrade.Wait()
 }

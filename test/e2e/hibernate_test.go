@@ -18,91 +18,90 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestHibernate: all pods go together, claims and Secrets stay, and the same
-// cluster wakes with the same keys; what the spec asked for meanwhile is done
-// then.
+// TestHibernate verifies that hibernation stops all pods together and keeps the PVCs and Secrets, and that the same
+// cluster wakes up with the same data. Spec changes made during hibernation are applied after the wake-up.
 func TestHibernate(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	keys, before, o := c.write("before", 20), c.identities(), c.waitReady()
-	hash := c.sameEverywhere()
-	secrets := c.secrets()
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	keys, before, o := c.writeKeys("before", 20), c.identities(), c.waitForReady()
+	hash := c.assertHashesEqual()
+	secrets := c.secretUIDs()
 
-	c.change(hibernated(true))
-	c.leaveTogether()
-	c.asleep()
-	if now := c.identities(); !maps.Equal(now.claims, before.claims) {
-		t.Errorf("the claims are %v, they were %v", now.claims, before.claims)
+	c.update(withHibernated(true))
+	c.assertPodsStopTogether()
+	c.waitForHibernated()
+	if current := c.identities(); !maps.Equal(current.pvcUIDs, before.pvcUIDs) {
+		t.Errorf("the PVCs are %v, they were %v", current.pvcUIDs, before.pvcUIDs)
 	}
-	if now := c.secrets(); !maps.Equal(now, secrets) {
-		t.Errorf("the Secrets are %v, they were %v", now, secrets)
+	if current := c.secretUIDs(); !maps.Equal(current, secrets) {
+		t.Errorf("the Secrets are %v, they were %v", current, secrets)
 	}
-	c.change(hibernated(false))
-	awake := c.waitReady()
-	if awake.Status.ClusterID != o.Status.ClusterID || !maps.Equal(memberIDs(awake), before.ids) {
-		promise.Broken(t, "the cluster %s with %v woke as %s with %v", o.Status.ClusterID, before.ids, awake.Status.ClusterID, memberIDs(awake))
+	c.update(withHibernated(false))
+	after := c.waitForReady()
+	if after.Status.ClusterID != o.Status.ClusterID || !maps.Equal(memberIDs(after), before.memberIDs) {
+		promise.Broken(t, "the cluster %s with %v woke as %s with %v", o.Status.ClusterID, before.memberIDs, after.Status.ClusterID, memberIDs(after))
 	}
-	if now := c.sameEverywhere(); now != hash {
-		promise.Broken(t, "the hash of the key space is %x, it was %x", now, hash)
+	if current := c.assertHashesEqual(); current != hash {
+		promise.Broken(t, "the hash of the key space is %x, it was %x", current, hash)
 	}
 
-	c.change(hibernated(true))
-	c.asleep()
+	c.update(withHibernated(true))
+	c.waitForHibernated()
 	c.scaleTo(1)
-	c.asleep()
-	c.change(hibernated(false))
-	c.settled(c.waitReady())
+	c.waitForHibernated()
+	c.update(withHibernated(false))
+	c.assertConverged(c.waitForReady())
 	keys.verify()
 }
 
-func hibernated(yes bool) edit {
-	return func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = yes }
+func withHibernated(hibernated bool) clusterOption {
+	return func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = hibernated }
 }
 
-// asleep waits until this generation is known to be hibernated, without a pod,
-// and checks that nothing calls that healthy.
-func (c *cluster) asleep() {
+// waitForHibernated waits until the current generation is reported as hibernated and no pod is left. It checks that
+// the status reports no quorum and no ready replica.
+func (c *cluster) waitForHibernated() {
 	c.t.Helper()
 	generation := c.object().Generation
-	o := c.await("is hibernated", func(o *v1alpha1.EtcdCluster) error {
+	o := c.waitFor("is hibernated", func(o *v1alpha1.EtcdCluster) error {
 		if n := len(c.pods()); n > 0 {
 			return fmt.Errorf("there are %d pods", n)
 		}
-		return conditionAt(o, generation, v1alpha1.ConditionReady, metav1.ConditionFalse, "Hibernated")
+		return checkCondition(o, generation, v1alpha1.ConditionReady, metav1.ConditionFalse, "Hibernated")
 	})
 	if meta.IsStatusConditionTrue(o.Status.Conditions, v1alpha1.ConditionQuorumAvailable) || o.Status.ReadyReplicas != 0 {
-		c.t.Errorf("asleep it says %s, %d ready", conditionsText(o.Status.Conditions), o.Status.ReadyReplicas)
+		c.t.Errorf("the hibernated cluster reports %s, %d ready", formatConditions(o.Status.Conditions), o.Status.ReadyReplicas)
 	}
 }
 
-// leaveTogether waits until every pod is told to leave, and checks that no one
-// was told long after another.
-func (c *cluster) leaveTogether() {
+// assertPodsStopTogether waits until every pod is being deleted, and checks that the deletions are at most two seconds
+// apart.
+func (c *cluster) assertPodsStopTogether() {
 	c.t.Helper()
-	told, all := map[string]time.Time{}, slices.Sorted(maps.Keys(c.pods()))
-	eventually(c.t, long, "all pods leave", func(context.Context) error {
+	deletedAt, podNames := map[string]time.Time{}, slices.Sorted(maps.Keys(c.pods()))
+	eventually(c.t, longTimeout, "all pods terminate", func(context.Context) error {
 		live := c.pods()
-		for _, name := range all {
-			if p, there := live[name]; (!there || p.DeletionTimestamp != nil) && told[name].IsZero() {
-				told[name] = time.Now()
+		for _, name := range podNames {
+			if p, exists := live[name]; (!exists || p.DeletionTimestamp != nil) && deletedAt[name].IsZero() {
+				deletedAt[name] = time.Now()
 			}
 		}
-		if len(told) < len(all) {
-			return fmt.Errorf("of %v only %v do", all, slices.Sorted(maps.Keys(told)))
+		if len(deletedAt) < len(podNames) {
+			return fmt.Errorf("of %v only %v do", podNames, slices.Sorted(maps.Keys(deletedAt)))
 		}
 		return nil
 	})
-	times := slices.SortedFunc(maps.Values(told), time.Time.Compare)
-	if apart := times[len(times)-1].Sub(times[0]); apart > 2*time.Second {
-		c.t.Errorf("the pods were told to leave %s apart", apart)
+	times := slices.SortedFunc(maps.Values(deletedAt), time.Time.Compare)
+	if interval := times[len(times)-1].Sub(times[0]); interval > 2*time.Second {
+		c.t.Errorf("the pods were deleted %s apart", interval)
 	}
 }
 
-// secrets are the UIDs of the cluster's Secrets, by name.
-func (c *cluster) secrets() map[string]string {
+// secretUIDs returns the UIDs of the Secrets in the cluster's namespace by name.
+func (c *cluster) secretUIDs() map[string]string {
 	c.t.Helper()
 	list := &corev1.SecretList{}
-	if err := world.List(bounded(c.t), list, inSpace(c.space)); err != nil {
+	if err := testEnv.List(callContext(c.t), list, inNamespace(c.namespace)); err != nil {
 		c.t.Fatal(err)
 	}
 	uids := map[string]string{}

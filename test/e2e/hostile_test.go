@@ -16,102 +16,104 @@ import (
 	"github.com/quorate/quorate/test/hostile"
 )
 
-// TestHostileMember: in one namespace the tenant puts another image into the members' pods. It
-// speaks the agent's protocol and etcd's with the members' certificates, and lies in every way that
-// test/hostile knows. Beside them another tenant's cluster is created, scaled and healed while it is
-// written to; the operator neither dies nor grows, nor connects to where it is led. It is not parallel, so that the
-// operator's memory tells of this alone.
+// TestHostileMember verifies that malicious members cannot harm the operator or other tenants. One tenant replaces the
+// image in its member pods. That image serves the agent and etcd protocols with the members' certificates, and sends
+// every malicious response in test/hostile. Meanwhile another tenant's cluster is created, scaled and repaired under
+// load. The operator must not crash, grow in memory, or follow a redirect.
+//
+// It is not parallel, so that other tests do not affect the operator's memory.
 func TestHostileMember(t *testing.T) {
-	tenant, other := newSpace(t), newSpace(t)
-	other.mayCollect("collector")
-	token := other.account("collector")
-	memory := func() int { return metric(t, token, "process_resident_memory_bytes") >> 20 }
-	hostiles := &betrayed{tenant.etcd("demo", 3), map[string]bool{}}
-	alone, calm := newSpace(t).careFor("alone")
-	alone.verify(alone.c.client())
-	alone.c.delete()
-	hostiles.waitReady()
-	before, restarts := memory(), operatorRestarts(t)
-	eventually(t, long, "the first lie is told", hostiles.tell(1))
+	tenant, otherTenant := newNamespace(t), newNamespace(t)
+	otherTenant.grantMetricsAccess("collector")
+	token := otherTenant.createServiceAccount("collector")
+	memoryMiB := func() int { return readMetric(t, token, "process_resident_memory_bytes") >> 20 }
+	attacker := &hostileCluster{tenant.createCluster("demo", 3), map[string]bool{}}
+	baselineWriter, baseline := newNamespace(t).runClusterLifecycle("alone")
+	baselineWriter.verify(baselineWriter.c.client())
+	baselineWriter.c.delete()
+	attacker.waitForReady()
+	before, restarts := memoryMiB(), operatorRestarts(t)
+	eventually(t, longTimeout, "the first malicious response is sent", attacker.checkAttacksSent(1))
 
-	w, took := other.careFor("demo")
-	t.Logf("a cluster was created, scaled and healed in %s, and beside hostile members in %s", calm, took)
-	if took > 3*calm+time.Minute { // the machine may have become busier, but an operator that waits for liars takes minutes
-		t.Errorf("beside hostile members a cluster was created, scaled and healed in %s, without them in %s", took, calm)
+	w, elapsed := otherTenant.runClusterLifecycle("demo")
+	t.Logf("a cluster was created, scaled and healed in %s, and beside hostile members in %s", baseline, elapsed)
+	if elapsed > 3*baseline+time.Minute { // The machine may have become busier, but an operator that blocks on hostile members takes minutes longer.
+		t.Errorf("beside hostile members a cluster was created, scaled and healed in %s, without them in %s", elapsed, baseline)
 	}
-	w.progress(50)
+	w.waitForWrites(50)
 
-	eventually(t, long, "every lie is told over both protocols", hostiles.tell(2*len(hostile.Lies)))
+	eventually(t, longTimeout, "every malicious response is sent over both protocols", attacker.checkAttacksSent(2*len(hostile.Lies)))
 	w.verify(w.c.client())
-	after := memory()
+	after := memoryMiB()
 	t.Logf("the operator takes %d MiB, before %d MiB", after, before)
 	if after > before+64 {
 		t.Errorf("the operator has grown from %d to %d MiB", before, after)
 	}
-	if now := operatorRestarts(t); now != restarts {
-		t.Errorf("the operator's pods with their restarts were %s, and are %s", restarts, now)
+	if current := operatorRestarts(t); current != restarts {
+		t.Errorf("the operator's pods with their restarts were %s, and are %s", restarts, current)
 	}
 }
 
-// careFor has a cluster created, scaled and healed under a writer, and says how long that took.
-func (s *space) careFor(name string) (*writer, time.Duration) {
-	s.t.Helper()
-	began := time.Now()
-	c := s.readyEtcd(name, 1)
-	w := c.writer("")
+// runClusterLifecycle creates a cluster, scales it and replaces a member while a writer runs. It returns the writer
+// and the elapsed time.
+func (ns *namespace) runClusterLifecycle(name string) (*writer, time.Duration) {
+	ns.t.Helper()
+	startTime := time.Now()
+	c := ns.createReadyCluster(name, 1)
+	w := c.startWriter("")
 	c.scaleTo(3)
-	c.waitReady()
+	c.waitForReady()
 	before := c.identities()
-	c.loseVolume(1)
-	c.awaitReplaced(1, before)
-	c.settled(c.waitReady())
-	return w, time.Since(began)
+	c.deleteVolume(1)
+	c.waitForReplacement(1, before)
+	c.assertConverged(c.waitForReady())
+	return w, time.Since(startTime)
 }
 
-// betrayed is a cluster whose pods lie.
-type betrayed struct {
+// hostileCluster is a cluster whose pods send malicious responses.
+type hostileCluster struct {
 	*cluster
-	told map[string]bool // by protocol and lie
+	attacksSent map[string]bool // keyed by the log line, which names the protocol and the attack
 }
 
-// tell returns a check that the operator has asked often enough to be told so many different lies,
-// and that it was led nowhere. Whatever honest pod is there gets the tenant's image.
-func (b *betrayed) tell(lies int) func(context.Context) error {
+// checkAttacksSent returns a check that the pods have sent at least count different malicious responses, and that the
+// operator followed no redirect. The check also sets the hostile image on every pod that lacks it.
+func (c *hostileCluster) checkAttacksSent(count int) func(context.Context) error {
 	return func(ctx context.Context) error {
-		for name, pod := range b.pods() {
+		for name, pod := range c.pods() {
 			if pod.Spec.Containers[0].Image != clientImage {
 				base := pod.DeepCopy()
 				pod.Spec.Containers[0].Image = clientImage
-				if err := world.Patch(ctx, &pod, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+				if err := testEnv.Patch(ctx, &pod, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
 					return err
 				}
 				continue
 			}
-			out, err := b.log(ctx, name)
+			out, err := c.podLog(ctx, name)
 			if err != nil {
-				continue // it has not started
+				continue // the container has not started yet
 			}
 			for line := range strings.Lines(out) {
 				if strings.HasPrefix(line, "misled") {
-					b.t.Fatalf("somebody followed %s elsewhere: %s", name, line)
+					c.t.Fatalf("a client followed a redirect from %s: %s", name, line)
 				}
 				if strings.HasPrefix(line, "told") {
-					b.told[line] = true
+					c.attacksSent[line] = true
 				}
 			}
 		}
-		if len(b.told) < lies {
-			return fmt.Errorf("only these were told: %v", b.told)
+		if len(c.attacksSent) < count {
+			return fmt.Errorf("only these were sent: %v", c.attacksSent)
 		}
 		return nil
 	}
 }
 
-// operatorRestarts names the operator's pods, each with how often its container was started again.
+// operatorRestarts returns the names and restart counts of the operator's pods.
 func operatorRestarts(t *testing.T) string {
 	t.Helper()
 	list := &corev1.PodList{}
-	if err := world.List(bounded(t), list, client.InNamespace(systemNamespace)); err != nil {
+	if err := testEnv.List(callContext(t), list, client.InNamespace(systemNamespace)); err != nil {
 		t.Fatal(err)
 	}
 	var restarts []string
@@ -123,10 +125,10 @@ func operatorRestarts(t *testing.T) string {
 	return strings.Join(restarts, " ")
 }
 
-// metric reads one number of the operator's that bears no labels.
-func metric(t *testing.T, token, name string) int {
+// readMetric returns the value of an operator metric that has no labels.
+func readMetric(t *testing.T, token, name string) int {
 	t.Helper()
-	_, text := scrape(t, operatorMetrics(t), token)
+	_, text := scrapeMetrics(t, forwardMetricsPort(t), token)
 	for line := range strings.Lines(text) {
 		if value, ok := strings.CutPrefix(strings.TrimSpace(line), name+" "); ok {
 			n, err := strconv.ParseFloat(value, 64)
@@ -136,6 +138,6 @@ func metric(t *testing.T, token, name string) int {
 			return int(n)
 		}
 	}
-	t.Fatalf("the operator tells no %s: %.200s", name, text)
+	t.Fatalf("the operator has no metric %s: %.200s", name, text)
 	return 0
 }

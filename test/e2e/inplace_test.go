@@ -12,108 +12,110 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestResizeInPlace: resources and labels change on the pods as they run. What
-// no node can give restarts nobody, and the spec's way back is the way on.
+// TestResizeInPlace verifies that resources and labels are changed on running pods. A request that no node can satisfy
+// restarts no member, and reverting the spec resolves the problem.
 func TestResizeInPlace(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
+	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.identities()
-	c.change(requests("150m", "192Mi"), podLabel("team", "storage"))
-	c.waitReady()
+	c.update(withRequests("150m", "192Mi"), withPodLabel("team", "storage"))
+	c.waitForReady()
 	for name, p := range c.pods() {
-		given := p.Status.ContainerStatuses[0].Resources
-		if given == nil || given.Requests.Cpu().String() != "150m" || given.Requests.Memory().String() != "192Mi" {
-			t.Errorf("%s has %+v", name, given)
+		resources := p.Status.ContainerStatuses[0].Resources
+		if resources == nil || resources.Requests.Cpu().String() != "150m" || resources.Requests.Memory().String() != "192Mi" {
+			t.Errorf("%s has %+v", name, resources)
 		}
 		if p.Labels["team"] != "storage" || p.Status.ContainerStatuses[0].RestartCount != 0 {
-			t.Errorf("%s has the labels %v, and was started %d times more", name, p.Labels, p.Status.ContainerStatuses[0].RestartCount)
+			t.Errorf("%s has the labels %v, and restarted %d times", name, p.Labels, p.Status.ContainerStatuses[0].RestartCount)
 		}
 	}
-	c.same(before)
+	c.assertUnchanged(before)
 
-	c.change(requests("5000", "192Mi"), podLabel("team", ""))
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "Unschedulable", "than any node has")
-	c.same(before)
-	c.remove(c.pod("demo-2")) // as for an autoscaler
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "Unschedulable", "correct or revert it")
-	if n := c.restarted(before); n != 1 {
-		t.Errorf("%d members have restarted for what no node can give", n)
+	c.update(withRequests("5000", "192Mi"), withPodLabel("team", ""))
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "Unschedulable", "than any node has")
+	c.assertUnchanged(before)
+	c.remove(c.pod("demo-2")) // as a user would to trigger a node autoscaler
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "Unschedulable", "correct or revert it")
+	if n := c.countRestarted(before); n != 1 {
+		t.Errorf("%d members have restarted for an unschedulable request", n)
 	}
-	c.write("meanwhile", 10).verify()
-	c.change(requests("100m", "256Mi"))
-	c.waitReady()
-	if n := c.restarted(before); n != 1 {
+	c.writeKeys("meanwhile", 10).verify()
+	c.update(withRequests("100m", "256Mi"))
+	c.waitForReady()
+	if n := c.countRestarted(before); n != 1 {
 		t.Errorf("%d members have restarted in the end", n)
 	}
 	for name, p := range c.pods() {
-		if team, there := p.Labels["team"]; there {
+		if team, ok := p.Labels["team"]; ok {
 			t.Errorf("%s still has the label team=%s", name, team)
 		}
 	}
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }
 
-// TestResizeBeyondQuota: a new pod would be refused too, so the member keeps the one that it has.
+// TestResizeBeyondQuota verifies that a member keeps its pod when a quota rejects the resize, because it would reject
+// a new pod too.
 func TestResizeBeyondQuota(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.limitMembers(1)
-	c := s.readyEtcd("demo", 1, modest)
+	ns := newNamespace(t)
+	ns.createMemberQuota(1)
+	c := ns.createReadyCluster("demo", 1, withSmallRequests)
 	before := c.identities()
-	c.change(requests("50m", "1Gi"))
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "revert the spec")
-	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "The rollout is on hold")
-	c.write("meanwhile", 10).verify()
-	c.change(modest)
-	c.waitReady()
-	c.same(before)
+	c.update(withRequests("50m", "1Gi"))
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "revert the spec")
+	c.update(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "The rollout is on hold")
+	c.writeKeys("meanwhile", 10).verify()
+	c.update(withSmallRequests)
+	c.waitForReady()
+	c.assertUnchanged(before)
 }
 
-// TestQuotaAfterThePod: a quota that came later than the member's pod would refuse the next one, though that does not grow.
+// TestQuotaAfterThePod verifies that a member keeps its pod when a quota created later would reject the next pod, even
+// one that is no larger.
 func TestQuotaAfterThePod(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 1, modest)
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 1, withSmallRequests)
 	before := c.identities()
-	s.limit("small", corev1.ResourceList{corev1.ResourceRequestsMemory: kresource.MustParse("100Mi")})
-	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "allows requests.memory=100Mi")
-	s.limit("limits", corev1.ResourceList{corev1.ResourceLimitsCPU: kresource.MustParse("20")})
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "requires each pod to set limits.cpu")
-	c.change(modest)
-	c.waitReady()
-	c.same(before)
+	ns.createQuota("small", corev1.ResourceList{corev1.ResourceRequestsMemory: kresource.MustParse("100Mi")})
+	c.update(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "allows requests.memory=100Mi")
+	ns.createQuota("limits", corev1.ResourceList{corev1.ResourceLimitsCPU: kresource.MustParse("20")})
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "requires each pod to set limits.cpu")
+	c.update(withSmallRequests)
+	c.waitForReady()
+	c.assertUnchanged(before)
 }
 
-// TestResizeBeyondLimitRange: the maximum of a LimitRange is also its default limit. The member keeps its pod
-// when its request is above that, and when its own limit is.
+// TestResizeBeyondLimitRange verifies that a member keeps its pod when its new request or limit exceeds a LimitRange's
+// maximum, which is also the default limit.
 func TestResizeBeyondLimitRange(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(&corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "small"}, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
+	ns := newNamespace(t)
+	ns.create(&corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "small"}, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
 		{Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("512Mi")}},
 	}}})
-	c := s.readyEtcd("demo", 1, modest)
+	c := ns.createReadyCluster("demo", 1, withSmallRequests)
 	before := c.identities()
-	c.change(requests("50m", "1Gi"))
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "memory limit of 512Mi")
-	c.change(func(o *v1alpha1.EtcdCluster) {
+	c.update(withRequests("50m", "1Gi"))
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "memory limit of 512Mi")
+	c.update(func(o *v1alpha1.EtcdCluster) {
 		o.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("1Gi")}
 	})
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "keep their resources, because a LimitRange")
-	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "The rollout is on hold")
-	c.write("meanwhile", 10).verify()
-	c.change(func(o *v1alpha1.EtcdCluster) {
-		modest(o)
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "keep their resources, because a LimitRange")
+	c.update(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "PodRejected", "The rollout is on hold")
+	c.writeKeys("meanwhile", 10).verify()
+	c.update(func(o *v1alpha1.EtcdCluster) {
+		withSmallRequests(o)
 		o.Spec.PodTemplate.Resources.Limits = nil
 	})
-	c.waitReady()
-	c.same(before)
+	c.waitForReady()
+	c.assertUnchanged(before)
 }
 
-func requests(cpu, memory string) edit {
+func withRequests(cpu, memory string) clusterOption {
 	return func(o *v1alpha1.EtcdCluster) {
 		o.Spec.PodTemplate.Resources.Requests = corev1.ResourceList{
 			corev1.ResourceCPU: kresource.MustParse(cpu), corev1.ResourceMemory: kresource.MustParse(memory),
@@ -121,7 +123,7 @@ func requests(cpu, memory string) edit {
 	}
 }
 
-func podLabel(key, value string) edit {
+func withPodLabel(key, value string) clusterOption {
 	return func(o *v1alpha1.EtcdCluster) {
 		o.Spec.PodTemplate.Metadata.Labels = map[string]string{key: value}
 		if value == "" {

@@ -15,18 +15,18 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// namespaced is config/namespaced as kustomize renders it.
-var namespaced = sync.OnceValues(func() ([]client.Object, error) { return render("config", "namespaced") })
+// namespacedManifests returns the objects of config/namespaced, rendered once by kustomize.
+var namespacedManifests = sync.OnceValues(func() ([]client.Object, error) { return renderKustomization("config", "namespaced") })
 
-// render builds a kustomization of this checkout.
-func render(folder ...string) ([]client.Object, error) {
-	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), world.path(folder...))
+// renderKustomization builds a kustomization of this checkout.
+func renderKustomization(dir ...string) ([]client.Object, error) {
+	resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), testEnv.repoPath(dir...))
 	if err != nil {
-		return nil, fmt.Errorf("kustomize build %v: %w", folder, err)
+		return nil, fmt.Errorf("kustomize build %v: %w", dir, err)
 	}
-	decoder := serializer.NewCodecFactory(world.Scheme()).UniversalDeserializer()
+	decoder := serializer.NewCodecFactory(testEnv.Scheme()).UniversalDeserializer()
 	var objects []client.Object
-	for _, r := range built.Resources() {
+	for _, r := range resources.Resources() {
 		text, err := r.AsYAML()
 		if err != nil {
 			return nil, err
@@ -44,40 +44,40 @@ func render(folder ...string) ([]client.Object, error) {
 	return objects, nil
 }
 
-// installation is config/namespaced for this namespace, with rights in the
-// namespace that the operator watches. What has no namespace gets its name.
-func (s *space) installation(watch string) []client.Object {
-	s.t.Helper()
-	rendered, err := namespaced()
+// operatorManifests returns config/namespaced for this namespace, with permissions in watchNamespace. Objects outside
+// this namespace get its name as a suffix.
+func (ns *namespace) operatorManifests(watchNamespace string) []client.Object {
+	ns.t.Helper()
+	rendered, err := namespacedManifests()
 	if err != nil {
-		s.t.Fatal(err)
+		ns.t.Fatal(err)
 	}
 	var objects []client.Object
 	for _, r := range rendered {
 		o := r.DeepCopyObject().(client.Object)
 		switch o := o.(type) {
 		case *rbacv1.ClusterRole:
-			o.Name += "-" + s.name
+			o.Name += "-" + ns.name
 		case *rbacv1.ClusterRoleBinding:
 			if o.RoleRef.Name == o.Name {
-				o.RoleRef.Name += "-" + s.name
+				o.RoleRef.Name += "-" + ns.name
 			}
-			o.Name += "-" + s.name
-			s.subjects(o.Subjects)
+			o.Name += "-" + ns.name
+			ns.setSubjectNamespace(o.Subjects)
 		case *rbacv1.RoleBinding:
-			o.Namespace = watch
-			s.subjects(o.Subjects)
+			o.Namespace = watchNamespace
+			ns.setSubjectNamespace(o.Subjects)
 		case *rbacv1.Role:
-			o.Namespace = watch
+			o.Namespace = watchNamespace
 		default:
-			o.SetNamespace(s.name)
+			o.SetNamespace(ns.name)
 		}
 		if o.GetNamespace() == "" {
-			removeAtEnd(s.t, o)
-		} else if o.GetNamespace() != s.name {
-			o.SetName(o.GetName() + "-" + s.name)
+			deleteOnCleanup(ns.t, o)
+		} else if o.GetNamespace() != ns.name {
+			o.SetName(o.GetName() + "-" + ns.name)
 			if b, ok := o.(*rbacv1.RoleBinding); ok {
-				b.RoleRef.Name += "-" + s.name
+				b.RoleRef.Name += "-" + ns.name
 			}
 		}
 		objects = append(objects, o)
@@ -85,18 +85,18 @@ func (s *space) installation(watch string) []client.Object {
 	return objects
 }
 
-func (s *space) subjects(all []rbacv1.Subject) {
-	for i := range all {
-		all[i].Namespace = s.name
+func (ns *namespace) setSubjectNamespace(subjects []rbacv1.Subject) {
+	for i := range subjects {
+		subjects[i].Namespace = ns.name
 	}
 }
 
-// removeAtEnd deletes what no namespace takes with it.
-func removeAtEnd(t testing.TB, o client.Object) {
+// deleteOnCleanup deletes a cluster-scoped object when the test ends.
+func deleteOnCleanup(t testing.TB, o client.Object) {
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), short)
+		ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 		defer cancel()
-		if err := world.Delete(ctx, o); client.IgnoreNotFound(err) != nil {
+		if err := testEnv.Delete(ctx, o); client.IgnoreNotFound(err) != nil {
 			t.Errorf("delete %T %s: %v", o, o.GetName(), err)
 		}
 	})

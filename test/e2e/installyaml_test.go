@@ -11,56 +11,56 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestInstallYAML: one file installs Quorate on a Kubernetes that has nothing of it. Applying it again changes nothing.
-// The operator is uninstalled and installed again, and no member restarts.
+// TestInstallYAML verifies that install.yaml alone installs Quorate, and that applying it again changes nothing.
+// Uninstalling and reinstalling the operator restarts no member.
 //
-// It is not parallel: no other test has an operator meanwhile.
+// It is not parallel, because it removes the operator that other tests use.
 func TestInstallYAML(t *testing.T) {
-	manifests := installYAML(t)
-	withoutQuorate(t)
-	install(t, "-f", manifests)
-	c := newSpace(t).readyEtcd("demo", 1)
-	keys, before := c.write("before", 20), c.identities()
+	manifests := buildInstallYAML(t)
+	uninstallQuorate(t)
+	installQuorate(t, "-f", manifests)
+	c := newNamespace(t).createReadyCluster("demo", 1)
+	keys, before := c.writeKeys("before", 20), c.identities()
 	kubectl(t, "diff", "--server-side", "-f", manifests)
 
 	kubectl(t, "delete", "-f", manifests, "-l", "app.kubernetes.io/component=operator", "--cascade=foreground")
 	kubectl(t, "get", "namespace", systemNamespace)
 	keys.verify()
-	install(t, "-f", manifests)
-	c.reconciled()
-	c.same(before)
+	installQuorate(t, "-f", manifests)
+	c.forceReconcile()
+	c.assertUnchanged(before)
 	keys.verify()
 }
 
-// installYAML writes the file, and returns its path.
-func installYAML(t *testing.T) string {
+// buildInstallYAML generates install.yaml and returns its path.
+func buildInstallYAML(t *testing.T) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "install.yaml")
-	makeIn(t, world.root, "install-yaml", "INSTALL_YAML="+file)
+	runMake(t, testEnv.root, "install-yaml", "INSTALL_YAML="+file)
 	return file
 }
 
-// withoutQuorate removes the suite's installation, CRDs included, until the test ends.
-func withoutQuorate(t *testing.T) {
+// uninstallQuorate removes the suite's installation, CRDs included, until the test ends.
+func uninstallQuorate(t *testing.T) {
 	t.Helper()
-	t.Cleanup(func() { install(t, "--force-conflicts", "-k", world.path("config/default")) })
-	kubectl(t, "delete", "-k", world.path("config/default"))
+	t.Cleanup(func() { installQuorate(t, "--force-conflicts", "-k", testEnv.repoPath("config/default")) })
+	kubectl(t, "delete", "-k", testEnv.repoPath("config/default"))
 }
 
-// install applies manifests of Quorate, and waits until no other operator than theirs runs.
-func install(t *testing.T, manifests ...string) {
+// installQuorate runs kubectl apply with the arguments, and waits until only the new operator pod exists.
+func installQuorate(t *testing.T, applyArgs ...string) {
 	t.Helper()
-	kubectl(t, append([]string{"apply", "--server-side"}, manifests...)...)
-	kubectl(t, "wait", "crd", "-l", "app.kubernetes.io/name=quorate", "--for=condition=Established", "--timeout", medium.String())
-	kubectl(t, "-n", systemNamespace, "rollout", "status", "deployment", operatorName, "--timeout", medium.String())
-	(&space{t, systemNamespace}).oneOperator()
+	kubectl(t, append([]string{"apply", "--server-side"}, applyArgs...)...)
+	kubectl(t, "wait", "crd", "-l", "app.kubernetes.io/name=quorate", "--for=condition=Established", "--timeout", mediumTimeout.String())
+	kubectl(t, "-n", systemNamespace, "rollout", "status", "deployment", operatorName, "--timeout", mediumTimeout.String())
+	(&namespace{t, systemNamespace}).waitForSingleOperator()
 }
 
-// oneOperator waits until the operator's former pod is gone. It may act until then.
-func (s *space) oneOperator() {
-	s.t.Helper()
-	eventually(s.t, medium, "the operator has one pod", func(ctx context.Context) error {
-		pods, err := (&operator{space: s}).ownPods(ctx)
+// waitForSingleOperator waits until the operator's previous pod is deleted, because that pod may still reconcile.
+func (ns *namespace) waitForSingleOperator() {
+	ns.t.Helper()
+	eventually(ns.t, mediumTimeout, "the operator has one pod", func(ctx context.Context) error {
+		pods, err := (&operator{namespace: ns}).listPods(ctx)
 		if err == nil && len(pods) != 1 {
 			err = fmt.Errorf("it has %d", len(pods))
 		}
@@ -68,11 +68,12 @@ func (s *space) oneOperator() {
 	})
 }
 
-// reconciled waits until the operator that runs now calls the cluster Ready: the status may still be that of another one.
-func (c *cluster) reconciled() {
+// forceReconcile increments the generation and waits for Ready. This ensures that the running operator wrote the
+// status, not its predecessor.
+func (c *cluster) forceReconcile() {
 	c.t.Helper()
 	for _, paused := range []bool{true, false} {
-		c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = paused })
+		c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = paused })
 	}
-	c.waitReady()
+	c.waitForReady()
 }

@@ -11,25 +11,25 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// keyspace is what a test wrote and was told to be written.
-type keyspace struct {
+// keySet holds the keys and values that a test wrote and etcd acknowledged.
+type keySet struct {
 	c      *cluster
 	prefix string
 	values map[string]string
 }
 
-// write writes keys through one member and remembers them.
-func (c *cluster) write(prefix string, n int) *keyspace {
+// writeKeys writes n keys under the prefix through one member, and returns them for later verification.
+func (c *cluster) writeKeys(prefix string, n int) *keySet {
 	c.t.Helper()
-	return c.writeWith(c.client(), prefix, n)
+	return c.writeKeysWith(c.client(), prefix, n)
 }
 
-func (c *cluster) writeWith(client *clientv3.Client, prefix string, n int) *keyspace {
+func (c *cluster) writeKeysWith(client *clientv3.Client, prefix string, n int) *keySet {
 	c.t.Helper()
-	k := &keyspace{c, prefix, map[string]string{}}
+	k := &keySet{c, prefix, map[string]string{}}
 	for i := range n {
-		key, value := fmt.Sprintf("%s/%03d", prefix, i), fmt.Sprintf("%s-%d", c.space.name, i)
-		eventually(c.t, medium, "write "+key, func(context.Context) error {
+		key, value := fmt.Sprintf("%s/%03d", prefix, i), fmt.Sprintf("%s-%d", c.namespace.name, i)
+		eventually(c.t, mediumTimeout, "write "+key, func(context.Context) error {
 			ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 			defer cancel()
 			_, err := client.Put(ctx, key, value)
@@ -40,16 +40,16 @@ func (c *cluster) writeWith(client *clientv3.Client, prefix string, n int) *keys
 	return k
 }
 
-// verify reads everything back, linearizably.
-func (k *keyspace) verify() {
+// verify checks with a linearizable read that etcd has exactly these keys and values under the prefix.
+func (k *keySet) verify() {
 	k.c.t.Helper()
 	k.verifyWith(k.c.client())
 }
 
-func (k *keyspace) verifyWith(client *clientv3.Client) {
+func (k *keySet) verifyWith(client *clientv3.Client) {
 	k.c.t.Helper()
 	var got *clientv3.GetResponse
-	eventually(k.c.t, medium, "read "+k.prefix, func(context.Context) error {
+	eventually(k.c.t, mediumTimeout, "read "+k.prefix, func(context.Context) error {
 		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 		defer cancel()
 		var err error
@@ -70,12 +70,11 @@ func (k *keyspace) verifyWith(client *clientv3.Client) {
 	}
 }
 
-// sameEverywhere asks every member for the hash of its key space at one
-// revision, and fails the test unless all are equal. It returns the hash.
-func (c *cluster) sameEverywhere() uint32 {
+// assertHashesEqual checks that all members have the same key-value hash at one revision, and returns that hash.
+func (c *cluster) assertHashesEqual() uint32 {
 	c.t.Helper()
 	clients := map[string]*clientv3.Client{}
-	for _, m := range c.members() {
+	for _, m := range c.memberNames() {
 		clients[m] = c.dial(m)
 	}
 	var revision int64
@@ -90,29 +89,29 @@ func (c *cluster) sameEverywhere() uint32 {
 			revision = got.Header.Revision
 		}
 		cancel()
-		hashes[member] = c.hash(client, member, revision)
+		hashes[member] = c.hashAtRevision(client, member, revision)
 	}
-	first := hashes[c.member(0)]
+	first := hashes[c.memberName(0)]
 	for member, h := range hashes {
 		if h != first {
-			promise.Broken(c.t, "at revision %d %s has the hash %x and %s %x", revision, member, h, c.member(0), first)
+			promise.Broken(c.t, "at revision %d %s has the hash %x and %s %x", revision, member, h, c.memberName(0), first)
 		}
 	}
 	return first
 }
 
-// hash waits until the member has reached the revision, and returns its hash.
-func (c *cluster) hash(client *clientv3.Client, member string, revision int64) uint32 {
+// hashAtRevision waits until the member has reached the revision, and returns its hash.
+func (c *cluster) hashAtRevision(client *clientv3.Client, member string, revision int64) uint32 {
 	c.t.Helper()
 	var hash uint32
-	eventually(c.t, medium, "hash of "+member, func(context.Context) error {
+	eventually(c.t, mediumTimeout, "hash of "+member, func(context.Context) error {
 		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 		defer cancel()
 		got, err := client.HashKV(ctx, client.Endpoints()[0], revision)
 		if err != nil {
 			return err
 		}
-		if got.HashRevision != revision && got.HashRevision != 0 { // 3.5 does not say
+		if got.HashRevision != revision && got.HashRevision != 0 { // etcd 3.5 does not report the revision
 			return fmt.Errorf("it hashed revision %d, not %d", got.HashRevision, revision)
 		}
 		hash = got.Hash

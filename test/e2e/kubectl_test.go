@@ -11,34 +11,34 @@ import (
 // kubectl runs the kubectl of this checkout against the suite's Kubernetes.
 func kubectl(t testing.TB, args ...string) string {
 	t.Helper()
-	return run(t, world.tool("kubectl"), append([]string{"--kubeconfig", world.kubeconfig}, args...)...)
+	return runCommand(t, testEnv.toolPath("kubectl"), append([]string{"--kubeconfig", testEnv.kubeconfig}, args...)...)
 }
 
-// tryKubectl runs it where it may fail.
+// tryKubectl is like kubectl, but returns the error instead of failing the test.
 func tryKubectl(t testing.TB, args ...string) (out string, err error) {
 	t.Helper()
-	return tryRun(world.tool("kubectl"), append([]string{"--kubeconfig", world.kubeconfig}, args...)...)
+	return tryCommand(testEnv.toolPath("kubectl"), append([]string{"--kubeconfig", testEnv.kubeconfig}, args...)...)
 }
 
-// run runs a program and returns its output.
-func run(t testing.TB, program string, args ...string) string {
+// runCommand runs a command and returns its combined output. It fails the test if the command fails.
+func runCommand(t testing.TB, binary string, args ...string) string {
 	t.Helper()
-	out, err := tryRun(program, args...)
+	out, err := tryCommand(binary, args...)
 	if err != nil {
-		t.Fatalf("%s %v: %v\n%s", program, args, err, out)
+		t.Fatalf("%s %v: %v\n%s", binary, args, err, out)
 	}
 	return out
 }
 
-func tryRun(program string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), long)
+func tryCommand(binary string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), longTimeout)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
+	out, err := exec.CommandContext(ctx, binary, args...).CombinedOutput()
 	return string(out), err
 }
 
-// makeIn runs make in a checkout, for as long as it has to compile.
-func makeIn(t testing.TB, checkout string, args ...string) {
+// runMake runs make in a checkout. It has no timeout, because compiling can take long.
+func runMake(t testing.TB, checkout string, args ...string) {
 	t.Helper()
 	if out, err := exec.CommandContext(t.Context(), "make", append([]string{"-C", checkout}, args...)...).CombinedOutput(); err != nil {
 		t.Fatalf("make %v: %v\n%s", args, err, out)

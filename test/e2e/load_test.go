@@ -26,16 +26,15 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// load is a pod that writes and reads steadily through the client Service, and
-// remembers each attempt. It must be the only writer of a cluster that was
-// never written to: then the whole history can be judged.
+// load is a pod that writes and reads at a constant rate through the client Service, and records each attempt. It must
+// be the only client that ever writes to the cluster, so that the complete history can be checked.
 type load struct {
 	c       *cluster
 	address string
 	phases  []phase
-	// lost counts the acknowledged writes that were not there in the end.
-	lost int
-	// attempts and events are what it has found in the end.
+	// lostWrites is the number of acknowledged writes that were missing at the end.
+	lostWrites int
+	// attempts and events are set by stopAndVerify.
 	attempts []attempt
 	events   []event
 }
@@ -48,50 +47,51 @@ type phase struct {
 
 const loadPort = 8080
 
-// pace is how a client writes, and what it waits for.
-type pace struct{ interval, attempt, patience time.Duration }
+// loadProfile holds the interval between writes, the timeout of one attempt, and the timeout of a write including its
+// retries.
+type loadProfile struct{ interval, attemptTimeout, writeTimeout time.Duration }
 
-// relaxed is for a client that shares two processors and a disk with other
-// tests: a queue that grows while the machine stalls would not end by itself.
-var relaxed = pace{50 * time.Millisecond, time.Second, 10 * time.Second}
+// lightLoad suits a client that shares two CPUs and a disk with other tests. At a higher rate, the backlog from a
+// stall of the machine would never drain.
+var lightLoad = loadProfile{50 * time.Millisecond, time.Second, 10 * time.Second}
 
-// election is how long no write succeeds when a leader is lost without having
-// handed over: etcd's election timeout, at least.
-const election = time.Second
+// electionTimeout is etcd's election timeout. No write succeeds for at least this long when a leader stops without
+// transferring leadership.
+const electionTimeout = time.Second
 
-// load starts one: a write each interval, each attempt under a deadline, each
-// write given up when its patience ends.
-func (c *cluster) load(p pace) *load {
+// startLoad starts a load pod and waits until its first writes are acknowledged.
+func (c *cluster) startLoad(profile loadProfile) *load {
 	c.t.Helper()
 	const pod = "load"
-	client := c.clientPod(pod, "--pause="+p.interval.String(), "--attempt="+p.attempt.String(), "--patience="+p.patience.String(),
+	client := c.newClientPod(pod, "--pause="+profile.interval.String(), "--attempt="+profile.attemptTimeout.String(), "--patience="+profile.writeTimeout.String(),
 		"--connections=4", "steady", fmt.Sprintf(":%d", loadPort))
-	// It uses 30m, and twice that when it retries. With a request of 50m, a busy node gives it as little as 10m.
+	// The client uses 30m CPU, and twice that when it retries. With a request of 50m, a busy node gives it as little
+	// as 10m.
 	client.Spec.Containers[0].Resources.Requests[corev1.ResourceCPU] = resource.MustParse("200m")
 	c.create(client)
-	c.awaitPod(pod, "is ready", podReady)
-	l := &load{c: c, address: c.forward(pod, loadPort)}
-	l.progress(20)
-	l.phase("start")
+	c.waitForPod(pod, "is ready", checkPodReady)
+	l := &load{c: c, address: c.portForward(pod, loadPort)}
+	l.waitForWrites(20)
+	l.startPhase("start")
 	return l
 }
 
-// phase begins the next part of the history, with fresh connections: what was
-// dialed while there was one member would go to that one for ever.
-func (l *load) phase(name string) {
+// startPhase starts the next phase of the history with new connections. Otherwise, connections opened while there was
+// one member would stay on that member.
+func (l *load) startPhase(name string) {
 	l.c.t.Helper()
-	if _, err := l.ask(bounded(l.c.t), http.MethodPost, "/redial"); err != nil {
-		l.c.t.Fatalf("dial anew: %v", err)
+	if _, err := l.sendRequest(callContext(l.c.t), http.MethodPost, "/redial"); err != nil {
+		l.c.t.Fatalf("reconnect: %v", err)
 	}
 	l.phases = append(l.phases, phase{name, time.Now().UnixNano()})
 }
 
-// progress waits until that many more writes than now are acknowledged.
-func (l *load) progress(more int) {
+// waitForWrites waits until count more writes are acknowledged.
+func (l *load) waitForWrites(count int) {
 	l.c.t.Helper()
 	start := -1
-	eventually(l.c.t, medium, fmt.Sprintf("%d more writes are acknowledged", more), func(ctx context.Context) error {
-		body, err := l.ask(ctx, http.MethodGet, "/acked")
+	eventually(l.c.t, mediumTimeout, fmt.Sprintf("%d more writes are acknowledged", count), func(ctx context.Context) error {
+		body, err := l.sendRequest(ctx, http.MethodGet, "/acked")
 		if err != nil {
 			return err
 		}
@@ -102,30 +102,30 @@ func (l *load) progress(more int) {
 		if start < 0 {
 			start = acked
 		}
-		if acked < start+more {
-			return fmt.Errorf("%d are, %d were at first", acked, start)
+		if acked < start+count {
+			return fmt.Errorf("%d acknowledged, %d before", acked, start)
 		}
 		return nil
 	})
 }
 
-func (l *load) ask(ctx context.Context, method, path string) ([]byte, error) {
+func (l *load) sendRequest(ctx context.Context, method, path string) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+l.address+path, nil)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := http.DefaultClient.Do(request)
+	resp, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = answer.Body.Close() }()
-	if answer.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s %s: %s", method, path, answer.Status)
+	defer func() { _ = resp.Body.Close() }()
+	if resp.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s %s: %s", method, path, resp.Status)
 	}
-	return io.ReadAll(answer.Body)
+	return io.ReadAll(resp.Body)
 }
 
-// attempt is one operation of the history; test/e2e/client says more.
+// attempt is one operation of the history. The type operation in test/e2e/client documents the fields.
 type attempt struct {
 	Kind   string `json:"kind"`
 	Write  int    `json:"write"`
@@ -135,7 +135,7 @@ type attempt struct {
 	Error  string `json:"error"`
 }
 
-// event is one write as a member tells it afterwards.
+// event is one write as an etcd watch reports it.
 type event struct {
 	Key      string `json:"key"`
 	Value    string `json:"value"`
@@ -143,18 +143,17 @@ type event struct {
 	Version  int64  `json:"version"`
 }
 
-// history is what the pod remembers, and the events of a member.
+// history holds the operations that the load pod recorded and the watch events of one member.
 type history struct {
 	Skipped    int               `json:"skipped"`
 	Operations []json.RawMessage `json:"operations"`
 	Events     []event           `json:"events"`
 }
 
-// finish stops the load and fails the test when a write was given up, when an
-// acknowledged one is not there, or when the history is not linearizable. It
-// returns the longest time in which no write succeeded, which says much of the
-// machine that all tests share: make bench judges it.
-func (l *load) finish() (gap time.Duration) {
+// stopAndVerify stops the load. It fails the test if a write failed on every attempt, an acknowledged write is
+// missing, or the history is not linearizable. It returns the longest interval without a successful write. That
+// interval depends heavily on the shared machine, so make bench evaluates it.
+func (l *load) stopAndVerify() (gap time.Duration) {
 	l.c.t.Helper()
 	h := l.stop()
 	attempts := make([]attempt, len(h.Operations))
@@ -163,22 +162,22 @@ func (l *load) finish() (gap time.Duration) {
 			l.c.t.Fatalf("read the history: %v", err)
 		}
 	}
-	if given := givenUp(attempts); len(given) > 0 || h.Skipped > 0 {
-		l.c.t.Errorf("%d writes were given up and %d never begun: %v", len(given), h.Skipped, given)
+	if failures := failedWrites(attempts); len(failures) > 0 || h.Skipped > 0 {
+		l.c.t.Errorf("%d writes failed and %d were skipped: %v", len(failures), h.Skipped, failures)
 	}
-	gap = l.report(attempts)
-	h.Events = l.c.events()
+	gap = l.logPhases(attempts)
+	h.Events = l.c.readAllEvents()
 	l.attempts, l.events = attempts, h.Events
-	if l.lost = lost(attempts, h.Events); l.lost > 0 {
-		promise.Broken(l.c.t, "%d writes were acknowledged and are not there", l.lost)
+	if l.lostWrites = countLostWrites(attempts, h.Events); l.lostWrites > 0 {
+		promise.Broken(l.c.t, "%d writes were acknowledged and are not there", l.lostWrites)
 	}
-	l.judge(h)
+	l.assertLinearizable(h)
 	return gap
 }
 
 func (l *load) stop() history {
 	l.c.t.Helper()
-	body, err := l.ask(bounded(l.c.t), http.MethodPost, "/stop")
+	body, err := l.sendRequest(callContext(l.c.t), http.MethodPost, "/stop")
 	if err != nil {
 		l.c.t.Fatalf("fetch the history: %v", err)
 	}
@@ -189,38 +188,37 @@ func (l *load) stop() history {
 	return h
 }
 
-// lost counts the attempts that were acknowledged and that no member tells of. Each has a
-// value of its own.
-func lost(attempts []attempt, events []event) (n int) {
-	there := map[string]bool{}
+// countLostWrites counts the acknowledged puts that have no watch event. Each attempt writes a unique value.
+func countLostWrites(attempts []attempt, events []event) (n int) {
+	storedValues := map[string]bool{}
 	for _, e := range events {
-		there[e.Value] = true
+		storedValues[e.Value] = true
 	}
 	for _, a := range attempts {
-		if a.Kind == "put" && a.Error == "" && !there[a.Value] {
+		if a.Kind == "put" && a.Error == "" && !storedValues[a.Value] {
 			n++
 		}
 	}
 	return n
 }
 
-// givenUp are the writes of which no attempt succeeded, with the last error.
-func givenUp(attempts []attempt) []string {
-	failed := map[int]string{}
-	done := map[int]bool{}
+// failedWrites describes the writes for which no attempt succeeded, each with its last error.
+func failedWrites(attempts []attempt) []string {
+	lastErrors := map[int]string{}
+	succeeded := map[int]bool{}
 	for _, a := range attempts {
 		switch {
 		case a.Kind != "put":
 		case a.Error == "":
-			done[a.Write] = true
+			succeeded[a.Write] = true
 		default:
-			failed[a.Write] = a.Error
+			lastErrors[a.Write] = a.Error
 		}
 	}
-	maps.DeleteFunc(failed, func(n int, _ string) bool { return done[n] })
+	maps.DeleteFunc(lastErrors, func(n int, _ string) bool { return succeeded[n] })
 	var lines []string
-	for _, n := range slices.Sorted(maps.Keys(failed)) {
-		lines = append(lines, fmt.Sprintf("%d (%s)", n, failed[n]))
+	for _, n := range slices.Sorted(maps.Keys(lastErrors)) {
+		lines = append(lines, fmt.Sprintf("%d (%s)", n, lastErrors[n]))
 	}
 	if len(lines) > 10 {
 		lines = append(lines[:10], "...")
@@ -228,17 +226,16 @@ func givenUp(attempts []attempt) []string {
 	return lines
 }
 
-// report logs for each phase how many attempts there were, how many failed,
-// the longest time between two successful writes, and the longest that one
-// write took with all its attempts. How late the client itself was tells whose gap it is.
-func (l *load) report(attempts []attempt) (longest time.Duration) {
+// logPhases logs for each phase the attempts, the failures, the longest gap between successful writes, and the slowest
+// write including retries. It also logs the client's longest pause, which shows whether the client caused the gap.
+func (l *load) logPhases(attempts []attempt) (longestGap time.Duration) {
 	l.c.t.Helper()
 	puts := slices.DeleteFunc(slices.Clone(attempts), func(a attempt) bool { return a.Kind != "put" })
 	slices.SortFunc(puts, func(a, b attempt) int { return cmp.Compare(a.Return, b.Return) })
-	began := map[int]int64{}
+	startTimes := map[int]int64{}
 	for _, a := range puts {
-		if first, found := began[a.Write]; !found || a.Call < first {
-			began[a.Write] = a.Call
+		if first, found := startTimes[a.Write]; !found || a.Call < first {
+			startTimes[a.Write] = a.Call
 		}
 	}
 	for i, p := range l.phases {
@@ -246,83 +243,83 @@ func (l *load) report(attempts []attempt) (longest time.Duration) {
 		if i+1 < len(l.phases) {
 			end = l.phases[i+1].start
 		}
-		n, failures, gap, at, last := 0, map[string]int{}, int64(0), int64(0), int64(0)
-		slowest, late := int64(0), int64(0)
+		n, failures, gap, gapStart, lastSuccess := 0, map[string]int{}, int64(0), int64(0), int64(0)
+		slowestWrite, clientPause := int64(0), int64(0)
 		for _, a := range puts {
 			if a.Return < p.start || a.Return >= end {
 				continue
 			}
 			n++
-			if before, found := began[a.Write-1]; found {
-				late = max(late, began[a.Write]-before)
+			if previousStart, found := startTimes[a.Write-1]; found {
+				clientPause = max(clientPause, startTimes[a.Write]-previousStart)
 			}
 			if a.Error != "" {
 				failures[a.Error]++
 				continue
 			}
-			if last > 0 && a.Return-last > gap {
-				gap, at = a.Return-last, last
+			if lastSuccess > 0 && a.Return-lastSuccess > gap {
+				gap, gapStart = a.Return-lastSuccess, lastSuccess
 			}
-			last = a.Return
-			slowest = max(slowest, a.Return-began[a.Write])
+			lastSuccess = a.Return
+			slowestWrite = max(slowestWrite, a.Return-startTimes[a.Write])
 		}
 		l.c.t.Logf("load, %s: %d attempts, longest gap %d ms at %s, longest write %d ms, longest pause of the client %d ms, failed attempts %v",
-			p.name, n, time.Duration(gap).Milliseconds(), time.Unix(0, at).UTC().Format("15:04:05.000"), time.Duration(slowest).Milliseconds(),
-			time.Duration(late).Milliseconds(), failures)
-		longest = max(longest, time.Duration(gap))
+			p.name, n, time.Duration(gap).Milliseconds(), time.Unix(0, gapStart).UTC().Format("15:04:05.000"), time.Duration(slowestWrite).Milliseconds(),
+			time.Duration(clientPause).Milliseconds(), failures)
+		longestGap = max(longestGap, time.Duration(gap))
 	}
-	return longest
+	return longestGap
 }
 
-// events asks a member for every write since the cluster was bootstrapped.
-func (c *cluster) events() []event {
+// readAllEvents asks a member for every write since the cluster was bootstrapped.
+func (c *cluster) readAllEvents() []event {
 	c.t.Helper()
 	client := c.client()
-	var all []event
-	eventually(c.t, medium, "a member tells all that was written", func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, short)
+	var events []event
+	eventually(c.t, mediumTimeout, "a member reports all writes", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, shortTimeout)
 		defer cancel()
 		head, err := client.Get(ctx, "\x00", clientv3.WithCountOnly())
 		if err != nil {
 			return err
 		}
-		all = nil
-		for answer := range client.Watch(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(1)) {
-			if err := answer.Err(); err != nil {
+		events = nil
+		for resp := range client.Watch(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(1)) {
+			if err := resp.Err(); err != nil {
 				return err
 			}
-			for _, e := range answer.Events {
-				all = append(all, event{string(e.Kv.Key), string(e.Kv.Value), e.Kv.ModRevision, e.Kv.Version})
+			for _, e := range resp.Events {
+				events = append(events, event{string(e.Kv.Key), string(e.Kv.Value), e.Kv.ModRevision, e.Kv.Version})
 			}
-			if len(all) > 0 && all[len(all)-1].Revision >= head.Header.Revision {
+			if len(events) > 0 && events[len(events)-1].Revision >= head.Header.Revision {
 				return nil
 			}
 		}
 		return errors.New("the watch ended early")
 	})
-	return all
+	return events
 }
 
-// judge runs test/linearizability, a module of its own, over the history.
-func (l *load) judge(h history) {
+// assertLinearizable checks the history with the command in test/linearizability.
+func (l *load) assertLinearizable(h history) {
 	l.c.t.Helper()
 	raw, err := json.Marshal(h)
 	if err != nil {
 		l.c.t.Fatal(err)
 	}
-	folder, err := os.MkdirTemp("", "quorate-history-")
+	dir, err := os.MkdirTemp("", "quorate-history-")
 	if err != nil {
 		l.c.t.Fatal(err)
 	}
-	file := filepath.Join(folder, "history.json")
+	file := filepath.Join(dir, "history.json")
 	if err := os.WriteFile(file, raw, 0o600); err != nil {
 		l.c.t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 2*long)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*longTimeout)
 	defer cancel()
-	judge := exec.CommandContext(ctx, "go", "run", "-C", world.path("test", "linearizability"), ".", file)
-	judge.Env = append(os.Environ(), "GOWORK=off") // a module of its own
-	out, err := judge.CombinedOutput()
+	cmd := exec.CommandContext(ctx, "go", "run", "-C", testEnv.repoPath("test", "linearizability"), ".", file)
+	cmd.Env = append(os.Environ(), "GOWORK=off") // the checker is a separate Go module
+	out, err := cmd.CombinedOutput()
 	switch {
 	case strings.Contains(string(out), "counterexample: "):
 		promise.Broken(l.c.t, "the history in %s: %v\n%s", file, err, out)
@@ -333,6 +330,6 @@ func (l *load) judge(h history) {
 	}
 	l.c.t.Logf("%s", strings.TrimSpace(string(out)))
 	if os.Getenv("E2E_KEEP") == "" {
-		_ = os.RemoveAll(folder)
+		_ = os.RemoveAll(dir)
 	}
 }

@@ -17,43 +17,43 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// world is the Kubernetes that all tests share.
-var world *environment
+// testEnv is the Kubernetes cluster that all tests share.
+var testEnv *environment
 
 func TestMain(m *testing.M) {
 	var err error
-	utilruntime.ErrorHandlers = nil // client-go prints each forwarded connection that its other end closed
-	if world, err = connect(); err == nil {
-		err = prerequisites(world)
+	utilruntime.ErrorHandlers = nil // client-go would log every forwarded connection that the pod closes
+	if testEnv, err = newEnvironment(); err == nil {
+		err = checkPrerequisites(testEnv)
 	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "e2e: %v\n", err)
 		os.Exit(2)
 	}
 	code := m.Run()
-	removeShared()
+	deleteSharedCluster()
 	os.Exit(code)
 }
 
-// prerequisites says what to type when something is missing.
-func prerequisites(e *environment) error {
+// checkPrerequisites checks that Kubernetes, the CRDs and the operator are available. Its error names the command to run.
+func checkPrerequisites(e *environment) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 	defer cancel()
 	if _, err := e.clientset.Discovery().ServerVersion(); err != nil {
-		return fmt.Errorf("no Kubernetes answers at %s: %w\nType: make e2e (it brings one up)", e.config.Host, err)
+		return fmt.Errorf("no Kubernetes answers at %s: %w\nRun: make e2e (it brings one up)", e.config.Host, err)
 	}
 	if err := e.List(ctx, &v1alpha1.EtcdClusterList{}, client.Limit(1)); err != nil {
-		return fmt.Errorf("the kind EtcdCluster is not installed: %w\nType: make e2e (it installs config/default)", err)
+		return fmt.Errorf("the kind EtcdCluster is not installed: %w\nRun: make e2e (it installs config/default)", err)
 	}
 	operator := &appsv1.Deployment{}
 	key := client.ObjectKey{Namespace: systemNamespace, Name: operatorName}
 	switch err := e.Get(ctx, key, operator); {
 	case apierrors.IsNotFound(err):
-		return fmt.Errorf("there is no Deployment %s\nType: make e2e (it installs config/default)", key)
+		return fmt.Errorf("there is no Deployment %s\nRun: make e2e (it installs config/default)", key)
 	case err != nil:
 		return fmt.Errorf("read Deployment %s: %w", key, err)
 	case operator.Status.AvailableReplicas == 0:
-		return fmt.Errorf("the Deployment %s has no available pod\nType: make e2e, or look: kubectl -n %s describe pods", key, systemNamespace)
+		return fmt.Errorf("the Deployment %s has no available pod\nRun: make e2e, or check: kubectl -n %s describe pods", key, systemNamespace)
 	}
 	return nil
 }

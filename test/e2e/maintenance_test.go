@@ -19,32 +19,31 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestNoSpace: a database is full of history. The condition says so; once the
-// spec allows it history goes, and etcd writes again, without a restart. Then it
-// is full of keys, and a larger quota helps.
+// TestNoSpace verifies recovery from a full database. If old revisions fill it, the condition reports that, and once
+// the spec allows compaction, etcd accepts writes again without a restart. If live keys fill it, a larger quota
+// resolves the problem.
 func TestNoSpace(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3, quota("16Mi"))
+	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"))
 	before := c.identities()
-	c.fillUntil("spec.maintenance.compactOnNoSpace", func(n int64) string { return fmt.Sprintf("filled/%d", n%4) })
-	c.waitStalled("NoSpace", "spec.maintenance.compactOnNoSpace", "spec.etcd.quotaBackend")
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.CompactOnNoSpace = true })
-	c.write("again", 3).verify()
-	c.waitReady()
-	c.same(before)
+	c.fillUntilMessage("spec.maintenance.compactOnNoSpace", func(n int64) string { return fmt.Sprintf("filled/%d", n%4) })
+	c.waitForStalled("NoSpace", "spec.maintenance.compactOnNoSpace", "spec.etcd.quotaBackend")
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.CompactOnNoSpace = true })
+	c.writeKeys("again", 3).verify()
+	c.waitForReady()
+	c.assertUnchanged(before)
 
-	c.fillUntil("Delete keys and compact, or raise", func(n int64) string { return fmt.Sprintf("key/%d", n) })
-	c.change(quota("64Mi"))
-	c.waitReady()
-	c.write("larger", 3).verify()
-	c.sameEverywhere()
+	c.fillUntilMessage("Delete keys and compact, or raise", func(n int64) string { return fmt.Sprintf("key/%d", n) })
+	c.update(withBackendQuota("64Mi"))
+	c.waitForReady()
+	c.writeKeys("larger", 3).verify()
+	c.assertHashesEqual()
 }
 
-// TestDefragment: what was deleted and compacted is given back on every member,
-// one after the other, the leader last, while clients write.
+// TestDefragment verifies that the members are defragmented one at a time, the leader last, while clients write.
 func TestDefragment(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3, func(o *v1alpha1.EtcdCluster) {
+	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
 		o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{FreePercent: ptr.To[int32](50), MinFree: ptr.To(resource.MustParse("8Mi")), Disabled: true}
 	})
 	client := c.client()
@@ -52,18 +51,18 @@ func TestDefragment(t *testing.T) {
 	for i := range 80 {
 		c.put(client, fmt.Sprintf("filled/%d", i), value)
 	}
-	if _, err := client.Delete(bounded(t), "filled/", clientv3.WithPrefix()); err != nil {
+	if _, err := client.Delete(callContext(t), "filled/", clientv3.WithPrefix()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := client.Compact(bounded(t), c.revision(), clientv3.WithCompactPhysical()); err != nil {
+	if _, err := client.Compact(callContext(t), c.revision(), clientv3.WithCompactPhysical()); err != nil {
 		t.Fatal(err)
 	}
-	before, leader := c.identities(), c.waitReady().Status.Leader
-	w := c.writer(c.pod(leader).Spec.NodeName)
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Disabled = false })
-	for _, member := range c.members() {
+	before, leader := c.identities(), c.waitForReady().Status.Leader
+	w := c.startWriter(c.pod(leader).Spec.NodeName)
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Disabled = false })
+	for _, member := range c.memberNames() {
 		member := c.dial(member)
-		eventually(t, medium, "the database shrinks", func(ctx context.Context) error {
+		eventually(t, mediumTimeout, "the database shrinks", func(ctx context.Context) error {
 			s, err := member.Status(ctx, member.Endpoints()[0])
 			if err == nil && s.DbSize > 12<<20 {
 				return fmt.Errorf("it has %d bytes, of which %d are in use", s.DbSize, s.DbSizeInUse)
@@ -71,44 +70,44 @@ func TestDefragment(t *testing.T) {
 			return err
 		})
 	}
-	c.waitReady()
-	w.progress(20)
+	c.waitForReady()
+	w.waitForWrites(20)
 	w.verify(c.client())
-	c.same(before)
-	if done := c.defragmented(); len(done) != 3 || done[2] != leader {
-		t.Errorf("defragmented were %v, and %s led", done, leader)
+	c.assertUnchanged(before)
+	if order := c.defragmentationOrder(); len(order) != 3 || order[2] != leader {
+		t.Errorf("the defragmentation order was %v, and %s was the leader", order, leader)
 	}
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }
 
-// TestCordon: leadership leaves a node that is cordoned, and comes to none.
+// TestCordon verifies that leadership moves away from a cordoned node without a restart.
 func TestCordon(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3)
-	before, leader := c.identities(), c.waitReady().Status.Leader
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	before, leader := c.identities(), c.waitForReady().Status.Leader
 	node := c.pod(leader).Spec.NodeName
 	t.Cleanup(func() { c.uncordon(node) })
 	kubectl(t, "cordon", node)
-	c.await("another member leads", func(o *v1alpha1.EtcdCluster) error {
+	c.waitFor("another member leads", func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.Leader == leader || o.Status.Leader == "" {
 			return fmt.Errorf("%q leads", o.Status.Leader)
 		}
 		return nil
 	})
-	c.told("MoveLeader", "is cordoned")
-	c.waitReady()
-	c.same(before)
+	c.waitForEvent("MoveLeader", "is cordoned")
+	c.waitForReady()
+	c.assertUnchanged(before)
 }
 
-func quota(size string) edit {
+func withBackendQuota(size string) clusterOption {
 	return func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.QuotaBackend = ptr.To(resource.MustParse(size)) }
 }
 
-// fill writes to so many keys, over and over, until etcd has no space left.
-func (c *cluster) fill(keys int) {
+// fillDatabase overwrites keyCount keys repeatedly until etcd has no space left.
+func (c *cluster) fillDatabase(keyCount int) {
 	c.t.Helper()
 	client, value := c.client(), strings.Repeat("v", 256<<10)
 	for i := range 1000 {
-		_, err := client.Put(bounded(c.t), fmt.Sprintf("filled/%d", i%keys), value)
+		_, err := client.Put(callContext(c.t), fmt.Sprintf("filled/%d", i%keyCount), value)
 		if errors.Is(err, rpctypes.ErrNoSpace) {
 			return
 		}
@@ -119,18 +118,18 @@ func (c *cluster) fill(keys int) {
 	c.t.Fatal("the database is not full after 250 MiB")
 }
 
-// fillUntil writes on until the conditions say so: some space may be given back first, and etcd
-// refuses more than once.
-func (c *cluster) fillUntil(says string, key func(n int64) string) {
+// fillUntilMessage writes until a condition contains the phrase. It continues after a rejected write, because the
+// operator may reclaim some space first.
+func (c *cluster) fillUntilMessage(phrase string, key func(n int64) string) {
 	c.t.Helper()
 	client, value, n := c.client(), strings.Repeat("v", 256<<10), int64(0)
-	c.await("etcd is full, and says "+says, func(o *v1alpha1.EtcdCluster) error {
-		if strings.Contains(conditionsText(o.Status.Conditions), says) {
+	c.waitFor("etcd is full, and says "+phrase, func(o *v1alpha1.EtcdCluster) error {
+		if strings.Contains(formatConditions(o.Status.Conditions), phrase) {
 			return nil
 		}
 		for range 16 {
 			n++
-			if _, err := client.Put(bounded(c.t), key(n), value); err != nil {
+			if _, err := client.Put(callContext(c.t), key(n), value); err != nil {
 				return err
 			}
 		}
@@ -138,26 +137,26 @@ func (c *cluster) fillUntil(says string, key func(n int64) string) {
 	})
 }
 
-// put writes a key, and again while etcd says no.
+// put writes a key and retries on errors.
 func (c *cluster) put(client *clientv3.Client, key, value string) {
 	c.t.Helper()
-	eventually(c.t, medium, "write "+key, func(ctx context.Context) error {
+	eventually(c.t, mediumTimeout, "write "+key, func(ctx context.Context) error {
 		_, err := client.Put(ctx, key, value)
 		return err
 	})
 }
 
-// defragmented are the members by the order of the Events.
-func (c *cluster) defragmented() []string {
+// defragmentationOrder returns the member names in the Defragment Events, oldest first.
+func (c *cluster) defragmentationOrder() []string {
 	c.t.Helper()
 	list := &eventsv1.EventList{}
-	if err := world.List(bounded(c.t), list, inSpace(c.space)); err != nil {
+	if err := testEnv.List(callContext(c.t), list, inNamespace(c.namespace)); err != nil {
 		c.t.Fatal(err)
 	}
-	all := slices.DeleteFunc(list.Items, func(e eventsv1.Event) bool { return e.Action != "Defragment" })
-	slices.SortFunc(all, func(a, b eventsv1.Event) int { return a.EventTime.Compare(b.EventTime.Time) })
+	events := slices.DeleteFunc(list.Items, func(e eventsv1.Event) bool { return e.Action != "Defragment" })
+	slices.SortFunc(events, func(a, b eventsv1.Event) int { return a.EventTime.Compare(b.EventTime.Time) })
 	var names []string
-	for _, e := range all {
+	for _, e := range events {
 		name, _, _ := strings.Cut(e.Note, " ")
 		names = append(names, name)
 	}

@@ -23,47 +23,47 @@ import (
 // metricsPort is where the operator serves its metrics, over TLS.
 const metricsPort = 8443
 
-// TestMetrics: the operator's metrics go to those alone whom the API server
-// authenticates and authorizes, and tell of each cluster.
+// TestMetrics verifies that the operator serves metrics only to clients that the API server authenticates and
+// authorizes, and that they include each cluster's series.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	c := sharedCluster(t)
-	s := newSpace(t)
-	address := operatorMetrics(t)
-	stranger, collector := s.account("stranger"), s.account("collector")
-	s.mayCollect("collector")
+	ns := newNamespace(t)
+	address := forwardMetricsPort(t)
+	unauthorizedToken, collectorToken := ns.createServiceAccount("stranger"), ns.createServiceAccount("collector")
+	ns.grantMetricsAccess("collector")
 	for _, caller := range []struct {
 		name, token string
-		gets        int
+		wantStatus  int
 	}{
-		{"nobody", "", http.StatusUnauthorized},
+		{"no token", "", http.StatusUnauthorized},
 		{"a forged token", "forged", http.StatusUnauthorized},
-		{"a stranger", stranger, http.StatusForbidden},
+		{"an unauthorized account", unauthorizedToken, http.StatusForbidden},
 		{"a long header", strings.Repeat("a", 2*bounds.MaxHeader), http.StatusRequestHeaderFieldsTooLarge},
 	} {
-		if status, text := scrape(t, address, caller.token); status != caller.gets || strings.Contains(text, "quorate_cluster") {
-			t.Errorf("%s gets %d from /metrics, want %d: %.80s", caller.name, status, caller.gets, text)
+		if status, text := scrapeMetrics(t, address, caller.token); status != caller.wantStatus || strings.Contains(text, "quorate_cluster") {
+			t.Errorf("%s gets %d from /metrics, want %d: %.80s", caller.name, status, caller.wantStatus, text)
 		}
 	}
-	mine := fmt.Sprintf(`name="%s",namespace="%s"`, c.name, c.space.name)
-	wanted := []string{
-		"quorate_cluster_ready{" + mine + "} 1",
-		"quorate_cluster_stalled{" + mine + "} 0",
-		"quorate_cluster_quorum_margin{" + mine + "} 1",
-		"quorate_cluster_certificate_expiry_timestamp_seconds{" + mine + "}",
-		`quorate_cluster_members{healthy="true",` + mine + `,role="Leader"} 1`,
-		`quorate_cluster_members{healthy="true",` + mine + `,role="Voter"} 2`,
+	labels := fmt.Sprintf(`name="%s",namespace="%s"`, c.name, c.namespace.name)
+	wantSeries := []string{
+		"quorate_cluster_ready{" + labels + "} 1",
+		"quorate_cluster_stalled{" + labels + "} 0",
+		"quorate_cluster_quorum_margin{" + labels + "} 1",
+		"quorate_cluster_certificate_expiry_timestamp_seconds{" + labels + "}",
+		`quorate_cluster_members{healthy="true",` + labels + `,role="Leader"} 1`,
+		`quorate_cluster_members{healthy="true",` + labels + `,role="Voter"} 2`,
 		"quorate_cluster_database_size_bytes{member=",
 		"quorate_cluster_database_in_use_bytes{member=",
 		"quorate_cluster_database_quota_bytes{member=",
 		"quorate_cluster_actions_total{",
 	}
-	eventually(t, medium, "the collector sees the cluster", func(context.Context) error {
-		status, text := scrape(t, address, collector)
+	eventually(t, mediumTimeout, "the collector sees the cluster", func(context.Context) error {
+		status, text := scrapeMetrics(t, address, collectorToken)
 		if status != http.StatusOK {
 			return fmt.Errorf("status %d: %s", status, text)
 		}
-		for _, series := range wanted {
+		for _, series := range wantSeries {
 			if !strings.Contains(text, series) {
 				return fmt.Errorf("there is no %s", series)
 			}
@@ -72,69 +72,69 @@ func TestMetrics(t *testing.T) {
 	})
 }
 
-// operatorMetrics forwards the metrics port of the operator that leads.
-func operatorMetrics(t *testing.T) string {
+// forwardMetricsPort forwards the metrics port of a ready operator pod and returns the local address.
+func forwardMetricsPort(t *testing.T) string {
 	t.Helper()
 	list := &corev1.PodList{}
-	if err := world.List(bounded(t), list, client.InNamespace(systemNamespace)); err != nil {
+	if err := testEnv.List(callContext(t), list, client.InNamespace(systemNamespace)); err != nil {
 		t.Fatal(err)
 	}
 	for i := range list.Items {
-		if podReady(&list.Items[i]) == nil {
-			return forward(t, systemNamespace, list.Items[i].Name, metricsPort)
+		if checkPodReady(&list.Items[i]) == nil {
+			return portForward(t, systemNamespace, list.Items[i].Name, metricsPort)
 		}
 	}
 	t.Fatal("no operator pod is ready")
 	return ""
 }
 
-// account makes a ServiceAccount and returns a token of its.
-func (s *space) account(name string) string {
-	s.t.Helper()
-	s.create(&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: name}})
+// createServiceAccount creates a ServiceAccount and returns a token for it.
+func (ns *namespace) createServiceAccount(name string) string {
+	ns.t.Helper()
+	ns.create(&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: name}})
 	request := &authenticationv1.TokenRequest{}
-	made, err := world.clientset.CoreV1().ServiceAccounts(s.name).CreateToken(bounded(s.t), name, request, metav1.CreateOptions{})
+	response, err := testEnv.clientset.CoreV1().ServiceAccounts(ns.name).CreateToken(callContext(ns.t), name, request, metav1.CreateOptions{})
 	if err != nil {
-		s.t.Fatalf("make a token for %s: %v", name, err)
+		ns.t.Fatalf("create a token for %s: %v", name, err)
 	}
-	return made.Status.Token
+	return response.Status.Token
 }
 
-// mayCollect binds the role that config/rbac makes for collectors.
-func (s *space) mayCollect(account string) {
-	s.t.Helper()
+// grantMetricsAccess binds the ServiceAccount to the metrics reader role from config/rbac.
+func (ns *namespace) grantMetricsAccess(account string) {
+	ns.t.Helper()
 	binding := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: s.name},
+		ObjectMeta: metav1.ObjectMeta{Name: ns.name},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "quorate-metrics-reader"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: s.name}},
+		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: ns.name}},
 	}
-	if err := world.Create(bounded(s.t), binding); err != nil {
-		s.t.Fatal(err)
+	if err := testEnv.Create(callContext(ns.t), binding); err != nil {
+		ns.t.Fatal(err)
 	}
-	removeAtEnd(s.t, binding)
+	deleteOnCleanup(ns.t, binding)
 }
 
-// scrape asks for the metrics with a token, or without.
-func scrape(t *testing.T, address, token string) (status int, text string) {
+// scrapeMetrics requests /metrics. With an empty token it sends no Authorization header.
+func scrapeMetrics(t *testing.T, address, token string) (status int, text string) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(bounded(t), http.MethodGet, "https://"+address+"/metrics", nil)
+	request, err := http.NewRequestWithContext(callContext(t), http.MethodGet, "https://"+address+"/metrics", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)
 	}
-	// The operator makes its own serving certificate at each start.
-	browser := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}} //nolint:gosec // a self-signed certificate: who may read is what is tested
-	defer browser.CloseIdleConnections()
-	answer, err := browser.Do(request)
+	// The operator generates a self-signed serving certificate at each start.
+	httpClient := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}} //nolint:gosec // self-signed certificate
+	defer httpClient.CloseIdleConnections()
+	resp, err := httpClient.Do(request)
 	if err != nil {
 		t.Fatalf("ask for metrics: %v", err)
 	}
-	defer func() { _ = answer.Body.Close() }()
-	body, err := io.ReadAll(answer.Body)
+	defer func() { _ = resp.Body.Close() }()
+	body, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatalf("read metrics: %v", err)
 	}
-	return answer.StatusCode, string(body)
+	return resp.StatusCode, string(body)
 }

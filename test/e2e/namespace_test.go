@@ -16,36 +16,35 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// space is a test's own namespace.
-type space struct {
+// namespace is a Kubernetes namespace that belongs to one test.
+type namespace struct {
 	t    *testing.T
 	name string
 }
 
-// newSpace makes a namespace that enforces the restricted Pod Security level.
-// It is deleted after the test; when the test failed, what is in it is printed
-// first. E2E_KEEP=1 keeps the namespaces of failed tests.
-func newSpace(t *testing.T) *space {
+// newNamespace creates a namespace that enforces the restricted Pod Security level, and deletes it after the test. If
+// the test failed, the contents are logged first. E2E_KEEP=1 keeps the namespaces of failed tests.
+func newNamespace(t *testing.T) *namespace {
 	t.Helper()
-	s := &space{t, spaceName(t.Name())}
-	if err := createNamespace(bounded(t), s.name); err != nil {
+	ns := &namespace{t, namespaceName(t.Name())}
+	if err := createNamespace(callContext(t), ns.name); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			dump(t, s.name)
+			dumpNamespace(t, ns.name)
 			if os.Getenv("E2E_KEEP") != "" {
 				return
 			}
 		}
-		deleteNamespace(t, s.name)
+		deleteNamespace(t, ns.name)
 	})
-	return s
+	return ns
 }
 
-// spaceName makes a short name of a test's, so that DNS names stay in bounds.
-func spaceName(test string) string {
-	name := strings.ToLower(strings.TrimPrefix(test, "Test"))
+// namespaceName derives a name from the test's name. It is truncated so that DNS names stay within their length limit.
+func namespaceName(testName string) string {
+	name := strings.ToLower(strings.TrimPrefix(testName, "Test"))
 	name = strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' {
 			return r
@@ -63,7 +62,7 @@ func createNamespace(ctx context.Context, name string) error {
 		"pod-security.kubernetes.io/enforce": "restricted",
 		"e2e.quorate.dev/suite":              "true",
 	}}}
-	if err := world.Create(ctx, ns); err != nil {
+	if err := testEnv.Create(ctx, ns); err != nil {
 		return fmt.Errorf("create namespace: %w", err)
 	}
 	return nil
@@ -71,46 +70,46 @@ func createNamespace(ctx context.Context, name string) error {
 
 func deleteNamespace(t testing.TB, name string) {
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if err := world.Delete(bounded(t), ns); client.IgnoreNotFound(err) != nil {
+	if err := testEnv.Delete(callContext(t), ns); client.IgnoreNotFound(err) != nil {
 		t.Errorf("delete namespace %s: %v", name, err)
 	}
 }
 
 // create creates objects in the namespace.
-func (s *space) create(objects ...client.Object) {
-	s.t.Helper()
+func (ns *namespace) create(objects ...client.Object) {
+	ns.t.Helper()
 	for _, o := range objects {
-		o.SetNamespace(s.name)
-		if err := world.Create(bounded(s.t), o); err != nil {
-			s.t.Fatalf("create %T %s: %v", o, o.GetName(), err)
+		o.SetNamespace(ns.name)
+		if err := testEnv.Create(callContext(ns.t), o); err != nil {
+			ns.t.Fatalf("create %T %s: %v", o, o.GetName(), err)
 		}
 	}
 }
 
 // read reads an object of the namespace by its name.
-func (s *space) read(name string, into client.Object) {
-	s.t.Helper()
-	if err := world.Get(bounded(s.t), s.key(name), into); err != nil {
-		s.t.Fatalf("read %T %s: %v", into, name, err)
+func (ns *namespace) read(name string, into client.Object) {
+	ns.t.Helper()
+	if err := testEnv.Get(callContext(ns.t), ns.key(name), into); err != nil {
+		ns.t.Fatalf("read %T %s: %v", into, name, err)
 	}
 }
 
 // remove deletes an object of the namespace.
-func (s *space) remove(o client.Object, options ...client.DeleteOption) {
-	s.t.Helper()
-	o.SetNamespace(s.name)
-	if err := world.Delete(bounded(s.t), o, options...); err != nil {
-		s.t.Fatalf("delete %T %s: %v", o, o.GetName(), err)
+func (ns *namespace) remove(o client.Object, options ...client.DeleteOption) {
+	ns.t.Helper()
+	o.SetNamespace(ns.name)
+	if err := testEnv.Delete(callContext(ns.t), o, options...); err != nil {
+		ns.t.Fatalf("delete %T %s: %v", o, o.GetName(), err)
 	}
 }
 
-// gone waits until the object does not exist, or another of its name does.
-func (s *space) gone(o client.Object) {
-	s.t.Helper()
+// waitForDeletion waits until the object no longer exists, or has been re-created with another UID.
+func (ns *namespace) waitForDeletion(o client.Object) {
+	ns.t.Helper()
 	uid := o.GetUID()
-	eventually(s.t, medium, fmt.Sprintf("%T %s is gone", o, o.GetName()), func(ctx context.Context) error {
+	eventually(ns.t, mediumTimeout, fmt.Sprintf("%T %s is gone", o, o.GetName()), func(ctx context.Context) error {
 		live := o.DeepCopyObject().(client.Object)
-		err := world.Get(ctx, s.key(o.GetName()), live)
+		err := testEnv.Get(ctx, ns.key(o.GetName()), live)
 		switch {
 		case apierrors.IsNotFound(err), err == nil && uid != "" && live.GetUID() != uid:
 			return nil
@@ -121,18 +120,18 @@ func (s *space) gone(o client.Object) {
 	})
 }
 
-// modify changes an object of the namespace, again when somebody was faster.
-func modify[T client.Object](s *space, name string, object T, change func(T)) {
-	s.t.Helper()
-	eventually(s.t, short, fmt.Sprintf("change %T %s", object, name), func(ctx context.Context) error {
-		if err := world.Get(ctx, s.key(name), object); err != nil {
+// updateObject applies mutate to an object in the namespace, and retries on conflicts.
+func updateObject[T client.Object](ns *namespace, name string, object T, mutate func(T)) {
+	ns.t.Helper()
+	eventually(ns.t, shortTimeout, fmt.Sprintf("change %T %s", object, name), func(ctx context.Context) error {
+		if err := testEnv.Get(ctx, ns.key(name), object); err != nil {
 			return err
 		}
-		change(object)
-		return world.Update(ctx, object)
+		mutate(object)
+		return testEnv.Update(ctx, object)
 	})
 }
 
-func (s *space) key(name string) client.ObjectKey {
-	return client.ObjectKey{Namespace: s.name, Name: name}
+func (ns *namespace) key(name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: ns.name, Name: name}
 }

@@ -19,158 +19,157 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestNodeRemoved: a node goes for good, with its volumes and its Node object.
-// The leader that stood on it is replaced elsewhere under a new ID.
+// TestNodeRemoved verifies that the leader is replaced on another node under a new ID when its node is removed
+// permanently, with its volumes and its Node object.
 func TestNodeRemoved(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3, sharing)
+	c := newNamespace(t).createReadyCluster("demo", 3, withNodeSharing)
 	v := c.chooseVictim()
 	before := c.identities()
-	w := c.writer(v.otherNode)
+	w := c.startWriter(v.otherNode)
 	removeNode(t, v.node)
 	start := time.Now()
-	c.awaitReplaced(c.ordinal(v.pod), before)
+	c.waitForReplacement(c.ordinal(v.pod), before)
 	t.Logf("all voters back after %.1f s", time.Since(start).Seconds())
-	w.progress(50)
+	w.waitForWrites(50)
 	w.verify(c.dial(v.pod))
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }
 
-// removeNode removes a node for good; the test's end adds one in its place.
+// removeNode removes a node permanently. A new node is added when the test ends.
 func removeNode(t *testing.T, node string) {
 	t.Helper()
 	list := &corev1.NodeList{}
-	if err := world.List(bounded(t), list, ordinary); err != nil {
+	if err := testEnv.List(callContext(t), list, workerNodes); err != nil {
 		t.Fatal(err)
 	}
-	tell := func(args ...string) {
-		run(t, world.tool("quorate-cluster"), append([]string{"--state", world.state()}, args...)...)
+	runClusterTool := func(args ...string) {
+		runCommand(t, testEnv.toolPath("quorate-cluster"), append([]string{"--state", testEnv.stateDir()}, args...)...)
 	}
 	t.Cleanup(func() {
-		tell("up", "--nodes", fmt.Sprint(len(list.Items)))
-		images, err := filepath.Glob(world.path(".images", "*.tar"))
+		runClusterTool("up", "--nodes", fmt.Sprint(len(list.Items)))
+		images, err := filepath.Glob(testEnv.repoPath(".images", "*.tar"))
 		if err != nil || len(images) == 0 {
 			t.Errorf("no images to load into the new node (%v)", err)
 			return
 		}
-		tell(append([]string{"load"}, images...)...)
-		nodesReady(t)
+		runClusterTool(append([]string{"load"}, images...)...)
+		waitForNodesReady(t)
 	})
-	tell("remove-node", node, "--delete-object")
+	runClusterTool("remove-node", node, "--delete-object")
 }
 
 func (c *cluster) ordinal(member string) int {
 	c.t.Helper()
-	i := slices.Index(c.members(), member)
+	i := slices.Index(c.memberNames(), member)
 	if i < 0 {
 		c.t.Fatalf("%s is no member", member)
 	}
 	return i
 }
 
-// TestUnreachableIsNotDead: the leader is cut off. Writes go on among the
-// others, it is left alone, and the condition names the annotation by which a
-// person can declare it lost. Healed it is who it was, and catches up; declared
-// lost it is removed, and comes back as another.
+// TestUnreachableIsNotDead verifies that a partitioned leader is not replaced automatically. The other members keep
+// accepting writes, and the condition names the annotation that declares the member lost. When the partition heals,
+// the member catches up under its old ID. When it is declared lost, it is removed and returns under a new ID.
 func TestUnreachableIsNotDead(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3)
+	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
 	before := c.identities()
-	w := c.writer(v.otherNode)
-	heal := nodeTrouble(t, v.node, "cut", "heal")
-	w.progress(100)
-	declare := v1alpha1.AnnotationReplace + "=" + before.ids[v.pod]
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "", v.pod, declare)
-	c.survives(v)
-	c.waitCondition(v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, "")
-	w.progress(100)
-	c.same(before)
+	w := c.startWriter(v.otherNode)
+	heal := disruptNode(t, v.node, "cut", "heal")
+	w.waitForWrites(100)
+	replaceAnnotation := v1alpha1.AnnotationReplace + "=" + before.memberIDs[v.pod]
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "", v.pod, replaceAnnotation)
+	c.waitForFailover(v)
+	c.waitForCondition(v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, "")
+	w.waitForWrites(100)
+	c.assertUnchanged(before)
 	heal()
-	c.waitReady()
-	c.same(before)
+	c.waitForReady()
+	c.assertUnchanged(before)
 	w.verify(c.dial(v.pod))
 
-	heal = nodeTrouble(t, v.node, "cut", "heal")
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "", v.pod, declare)
-	kubectl(t, "-n", c.space.name, "annotate", "etcd", c.name, declare)
-	c.await("has removed the member that was declared lost", func(o *v1alpha1.EtcdCluster) error {
-		if slices.Contains(slices.Collect(maps.Values(memberIDs(o))), before.ids[v.pod]) {
+	heal = disruptNode(t, v.node, "cut", "heal")
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "", v.pod, replaceAnnotation)
+	kubectl(t, "-n", c.namespace.name, "annotate", "etcd", c.name, replaceAnnotation)
+	c.waitFor("has removed the member that was declared lost", func(o *v1alpha1.EtcdCluster) error {
+		if slices.Contains(slices.Collect(maps.Values(memberIDs(o))), before.memberIDs[v.pod]) {
 			return fmt.Errorf("members %v", memberIDs(o))
 		}
 		return nil
 	})
 	heal()
-	c.awaitReplaced(c.ordinal(v.pod), before)
-	c.settled(c.waitReady())
+	c.waitForReplacement(c.ordinal(v.pod), before)
+	c.assertConverged(c.waitForReady())
 }
 
-// same checks that nobody was replaced, restarted or removed.
-func (c *cluster) same(before identities) {
+// assertUnchanged checks that no member was replaced, restarted or removed.
+func (c *cluster) assertUnchanged(before identities) {
 	c.t.Helper()
-	c.othersUntouched(-1, before)
+	c.assertUnchangedExcept(-1, before)
 }
 
-// TestQuorumLost: two of three nodes lose their power. The cluster says so and
-// what to do, and nothing is deleted, removed or restarted until they return.
+// TestQuorumLost verifies that the cluster reports the loss of quorum when two of three nodes lose power, and that the
+// operator deletes, removes and restarts nothing until they return.
 func TestQuorumLost(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3)
-	keys := c.write("before", 20)
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	keys := c.writeKeys("before", 20)
 	before := c.identities()
-	survivor := operatorNode(t)
-	var lost []string
+	survivingNode := operatorNode(t)
+	var lostNodes []string
 	for _, p := range c.pods() {
-		if p.Spec.NodeName != survivor {
-			lost = append(lost, p.Spec.NodeName)
+		if p.Spec.NodeName != survivingNode {
+			lostNodes = append(lostNodes, p.Spec.NodeName)
 		}
 	}
-	if len(lost) != 2 {
-		t.Fatalf("beside %s the members stand on %v", survivor, lost)
+	if len(lostNodes) != 2 {
+		t.Fatalf("beside %s the members run on %v", survivingNode, lostNodes)
 	}
-	start := nodesTrouble(t, lost, "stop-node", "start-node")
-	nodesUnready(t, lost)
-	o := c.waitStalled("QuorumLost")
-	t.Logf("what it says: %s", conditionsText(o.Status.Conditions))
-	c.waitCondition(v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, "QuorumLost")
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "QuorumLost")
-	restarts := c.restarts(survivor)
-	c.saveOne()
-	start()
-	c.waitReady()
-	c.same(before)
-	if now := c.restarts(survivor); now != restarts {
-		t.Errorf("the member on %s was restarted", survivor)
+	startNodes := disruptNodes(t, lostNodes, "stop-node", "start-node")
+	waitForNodesNotReady(t, lostNodes)
+	o := c.waitForStalled("QuorumLost")
+	t.Logf("conditions: %s", formatConditions(o.Status.Conditions))
+	c.waitForCondition(v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, "QuorumLost")
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "QuorumLost")
+	restarts := c.restartCountOnNode(survivingNode)
+	c.backUpWithoutQuorum()
+	startNodes()
+	c.waitForReady()
+	c.assertUnchanged(before)
+	if current := c.restartCountOnNode(survivingNode); current != restarts {
+		t.Errorf("the member on %s was restarted", survivingNode)
 	}
 	keys.verify()
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }
 
-// saveOne backs up, without a quorum, what one member has: when a person says so.
-func (c *cluster) saveOne() {
+// backUpWithoutQuorum checks that a backup waits for quorum, and saves one member's data once spec.withoutQuorum is set.
+func (c *cluster) backUpWithoutQuorum() {
 	c.t.Helper()
-	c.create(volumeStore())
-	b := c.backup("survivor", intoVolume)
-	eventually(c.t, medium, "the backup waits for a quorum", func(context.Context) error {
+	c.create(newBackupPVC())
+	b := c.createBackup("survivor", pvcStore)
+	eventually(c.t, mediumTimeout, "the backup waits for a quorum", func(context.Context) error {
 		got := &v1alpha1.EtcdBackup{}
 		b.read(b.name, got)
-		if text := conditionsText(got.Status.Conditions); !strings.Contains(text, "spec.withoutQuorum") {
+		if text := formatConditions(got.Status.Conditions); !strings.Contains(text, "spec.withoutQuorum") {
 			return fmt.Errorf("%s", text)
 		}
 		return nil
 	})
-	kubectl(c.t, "-n", c.space.name, "patch", "etcdbackup", b.name, "--type=merge", "-p", `{"spec":{"withoutQuorum":true}}`)
-	if got := b.complete(); got.Status.Revision < 21 {
+	kubectl(c.t, "-n", c.namespace.name, "patch", "etcdbackup", b.name, "--type=merge", "-p", `{"spec":{"withoutQuorum":true}}`)
+	if got := b.waitForComplete(); got.Status.Revision < 21 {
 		c.t.Errorf("the backup has revision %d, and 20 keys were written", got.Status.Revision)
 	}
 }
 
-// operatorNode is where the operator of all runs.
+// operatorNode returns the node on which the shared operator runs.
 func operatorNode(t *testing.T) string {
 	t.Helper()
 	list := &corev1.PodList{}
-	if err := world.List(bounded(t), list, client.InNamespace(systemNamespace)); err != nil {
+	if err := testEnv.List(callContext(t), list, client.InNamespace(systemNamespace)); err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range list.Items {
-		if strings.HasPrefix(p.Name, operatorName) && podReady(&p) == nil {
+		if strings.HasPrefix(p.Name, operatorName) && checkPodReady(&p) == nil {
 			return p.Spec.NodeName
 		}
 	}
@@ -178,8 +177,8 @@ func operatorNode(t *testing.T) string {
 	return ""
 }
 
-// restarts tells how often the members on a node were restarted.
-func (c *cluster) restarts(node string) (n int32) {
+// restartCountOnNode returns the total container restart count of the members on a node.
+func (c *cluster) restartCountOnNode(node string) (n int32) {
 	c.t.Helper()
 	for _, p := range c.pods() {
 		for _, s := range p.Status.ContainerStatuses {

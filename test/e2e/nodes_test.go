@@ -18,103 +18,103 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// ordinary nodes are all but that of the control plane, where no member can stand.
-var ordinary = client.MatchingLabelsSelector{Selector: notControlPlane()}
+// workerNodes selects all nodes except the control plane node, on which members cannot run.
+var workerNodes = client.MatchingLabelsSelector{Selector: newWorkerSelector()}
 
-func notControlPlane() labels.Selector {
-	absent, err := labels.NewRequirement("node-role.kubernetes.io/control-plane", selection.DoesNotExist, nil)
+func newWorkerSelector() labels.Selector {
+	requirement, err := labels.NewRequirement("node-role.kubernetes.io/control-plane", selection.DoesNotExist, nil)
 	if err != nil {
 		panic(err)
 	}
-	return labels.NewSelector().Add(*absent)
+	return labels.NewSelector().Add(*requirement)
 }
 
-// nodeTrouble makes trouble with a node of the local Kubernetes, and returns
-// what fixes it; the test's end does, if the test did not.
-func nodeTrouble(t *testing.T, node, trouble, remedy string) (fix func()) {
+// disruptNode runs the quorate-cluster subcommand disruptVerb on a node. The returned function runs repairVerb; it is
+// also called when the test ends.
+func disruptNode(t *testing.T, node, disruptVerb, repairVerb string) (repair func()) {
 	t.Helper()
-	return nodesTrouble(t, []string{node}, trouble, remedy)
+	return disruptNodes(t, []string{node}, disruptVerb, repairVerb)
 }
 
-func nodesTrouble(t *testing.T, nodes []string, trouble, remedy string) (fix func()) {
+func disruptNodes(t *testing.T, nodes []string, disruptVerb, repairVerb string) (repair func()) {
 	t.Helper()
-	tell := func(verb string) {
+	runOnNodes := func(verb string) {
 		for _, node := range nodes {
-			run(t, world.tool("quorate-cluster"), "--state", world.state(), verb, node)
+			runCommand(t, testEnv.toolPath("quorate-cluster"), "--state", testEnv.stateDir(), verb, node)
 		}
 	}
-	fixed := false
-	fix = func() {
-		if !fixed {
-			fixed = true
-			tell(remedy)
-			nodesReady(t)
+	isRepaired := false
+	repair = func() {
+		if !isRepaired {
+			isRepaired = true
+			runOnNodes(repairVerb)
+			waitForNodesReady(t)
 		}
 	}
-	t.Cleanup(fix)
-	tell(trouble)
-	return fix
+	t.Cleanup(repair)
+	runOnNodes(disruptVerb)
+	return repair
 }
 
-// victim is the member that a test takes its node from, and where the others are.
+// victim is the member whose node a test disrupts. otherNode is the node of another member.
 type victim struct{ pod, node, otherNode string }
 
-// chooseVictim picks a member whose node the operator does not run on, and
-// makes it the leader: the worst one to lose.
+// chooseVictim picks a member whose node does not run the operator. It makes that member the leader, because losing
+// the leader is the worst case.
 func (c *cluster) chooseVictim() victim {
 	c.t.Helper()
-	busy := map[string]bool{}
+	operatorNodes := map[string]bool{}
 	list := &corev1.PodList{}
-	if err := world.List(bounded(c.t), list, client.InNamespace(systemNamespace)); err != nil {
+	if err := testEnv.List(callContext(c.t), list, client.InNamespace(systemNamespace)); err != nil {
 		c.t.Fatal(err)
 	}
 	for _, p := range list.Items {
-		busy[p.Spec.NodeName] = true
+		operatorNodes[p.Spec.NodeName] = true
 	}
 	var v victim
 	for name, p := range c.pods() {
-		if v.pod == "" && !busy[p.Spec.NodeName] {
+		if v.pod == "" && !operatorNodes[p.Spec.NodeName] {
 			v.pod, v.node = name, p.Spec.NodeName
 		} else {
 			v.otherNode = p.Spec.NodeName
 		}
 	}
 	if v.pod == "" || v.otherNode == "" {
-		c.t.Fatalf("no member stands on a node without an operator: %v", busy)
+		c.t.Fatalf("no member runs on a node without an operator: %v", operatorNodes)
 	}
 	c.moveLeader(v.pod)
 	return v
 }
 
-// moveLeader hands leadership to a member.
-func (c *cluster) moveLeader(to string) {
+// moveLeader transfers leadership to a member and waits until the status reports it.
+func (c *cluster) moveLeader(member string) {
 	c.t.Helper()
-	leader := c.waitReady().Status.Leader
-	if leader == to {
+	leader := c.waitForReady().Status.Leader
+	if leader == member {
 		return
 	}
 	client := c.dial(leader)
 	for id, name := range c.voters(client) {
-		if name != to {
+		if name != member {
 			continue
 		}
-		if _, err := client.MoveLeader(bounded(c.t), id); err != nil {
-			c.t.Fatalf("move leadership to %s: %v", to, err)
+		if _, err := client.MoveLeader(callContext(c.t), id); err != nil {
+			c.t.Fatalf("move leadership to %s: %v", member, err)
 		}
 	}
-	c.wakeStatefulSets() // and the operator, which asks a cluster at rest only every ten seconds
-	c.await("is led by "+to, func(o *v1alpha1.EtcdCluster) error {
-		if o.Status.Leader != to {
+	c.requeueStatefulSet() // also triggers the operator, which polls a cluster in steady state only every ten seconds
+	c.waitFor("is led by "+member, func(o *v1alpha1.EtcdCluster) error {
+		if o.Status.Leader != member {
 			return fmt.Errorf("%q leads", o.Status.Leader)
 		}
 		return nil
 	})
 }
 
-// survives waits until the cluster is known to go on without the victim.
-func (c *cluster) survives(v victim) *v1alpha1.EtcdCluster {
+// waitForFailover waits until the status reports a quorum and a leader without the victim.
+func (c *cluster) waitForFailover(v victim) *v1alpha1.EtcdCluster {
 	c.t.Helper()
-	return c.await("goes on without "+v.pod, func(o *v1alpha1.EtcdCluster) error {
+	return c.waitFor("continues without "+v.pod, func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.Quorum != "2/3" || o.Status.Leader == v.pod || o.Status.Leader == "" {
 			return fmt.Errorf("quorum %q, led by %q", o.Status.Quorum, o.Status.Leader)
 		}
@@ -127,57 +127,58 @@ func (c *cluster) survives(v victim) *v1alpha1.EtcdCluster {
 	})
 }
 
-// TestNodeStopped: the leader's node loses its power. The cluster goes on, says
-// which node is missing, and takes nothing from the member; it returns as it was.
+// TestNodeStopped verifies that the cluster keeps serving and reports the missing node when the leader's node loses
+// power. The member returns with the same ID and volume.
 func TestNodeStopped(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3)
-	before := c.waitReady()
-	volumes := c.volumes()
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	before := c.waitForReady()
+	volumes := c.volumeNames()
 	v := c.chooseVictim()
-	w := c.writer(v.otherNode)
-	start := nodeTrouble(t, v.node, "stop-node", "start-node")
-	w.progress(100)
-	c.survives(v)
-	c.waitStalled("NodeNotReady", v.pod, v.node)
-	start()
-	after := c.waitReady()
-	if !maps.Equal(memberIDs(before), memberIDs(after)) || !maps.Equal(volumes, c.volumes()) {
-		promise.Broken(t, "the members are %v on %v, they were %v on %v", memberIDs(after), c.volumes(), memberIDs(before), volumes)
+	w := c.startWriter(v.otherNode)
+	startNode := disruptNode(t, v.node, "stop-node", "start-node")
+	w.waitForWrites(100)
+	c.waitForFailover(v)
+	c.waitForStalled("NodeNotReady", v.pod, v.node)
+	startNode()
+	after := c.waitForReady()
+	if !maps.Equal(memberIDs(before), memberIDs(after)) || !maps.Equal(volumes, c.volumeNames()) {
+		promise.Broken(t, "the members are %v on %v, they were %v on %v", memberIDs(after), c.volumeNames(), memberIDs(before), volumes)
 	}
 	w.verify(c.dial(v.pod))
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }
 
-// nodesReady waits until every node is.
-func nodesReady(t testing.TB) {
+// waitForNodesReady waits until every worker node is ready and has no taint.
+func waitForNodesReady(t testing.TB) {
 	t.Helper()
-	eventually(t, long, "all nodes are ready", func(ctx context.Context) error {
+	eventually(t, longTimeout, "all nodes are ready", func(ctx context.Context) error {
 		list := &corev1.NodeList{}
-		if err := world.List(ctx, list, ordinary); err != nil {
+		if err := testEnv.List(ctx, list, workerNodes); err != nil {
 			return err
 		}
 		for _, n := range list.Items {
 			if len(n.Spec.Taints) > 0 {
 				return fmt.Errorf("%s has the taints %v", n.Name, n.Spec.Taints)
 			}
-			if !nodeReady(n) {
-				return errors.New(n.Name + " is not")
+			if !isNodeReady(n) {
+				return errors.New(n.Name + " is not ready")
 			}
 		}
 		return nil
 	})
 }
 
-// nodesUnready waits until Kubernetes knows that these nodes are: until then it sends pods there.
-func nodesUnready(t testing.TB, names []string) {
+// waitForNodesNotReady waits until the nodes are not ready and tainted. Until then, Kubernetes still schedules pods on
+// them.
+func waitForNodesNotReady(t testing.TB, names []string) {
 	t.Helper()
-	eventually(t, medium, fmt.Sprintf("%v are known to be away", names), func(ctx context.Context) error {
+	eventually(t, mediumTimeout, fmt.Sprintf("%v are not ready", names), func(ctx context.Context) error {
 		for _, name := range names {
 			n := corev1.Node{}
-			if err := world.Get(ctx, client.ObjectKey{Name: name}, &n); err != nil {
+			if err := testEnv.Get(ctx, client.ObjectKey{Name: name}, &n); err != nil {
 				return err
 			}
-			if nodeReady(n) || len(n.Spec.Taints) == 0 {
+			if isNodeReady(n) || len(n.Spec.Taints) == 0 {
 				return fmt.Errorf("%s is ready, or not tainted yet", name)
 			}
 		}
@@ -185,7 +186,7 @@ func nodesUnready(t testing.TB, names []string) {
 	})
 }
 
-func nodeReady(n corev1.Node) bool {
+func isNodeReady(n corev1.Node) bool {
 	for _, c := range n.Status.Conditions {
 		if c.Type == corev1.NodeReady {
 			return c.Status == corev1.ConditionTrue

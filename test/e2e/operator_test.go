@@ -14,97 +14,103 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// operator is an operator of a test's own, installed from config/namespaced.
+// operator is an operator that one test installs from config/namespaced.
 type operator struct {
-	*space
-	wish    wish
+	*namespace
+	config  operatorConfig
 	objects []client.Object
 }
 
-// wish is how an operator shall run.
-type wish struct {
-	dieAt string
-	image string // empty: the one that the suite installs
-	flags []string
-	watch string
+// operatorConfig configures the Deployment of a test's operator.
+type operatorConfig struct {
+	crashPoint     string
+	image          string // empty means operatorImage
+	flags          []string
+	watchNamespace string
 }
 
-type option func(*wish)
+type operatorOption func(*operatorConfig)
 
-// diesAt makes the operator exit at a point of an act, such as "after:BeginBootstrap".
-func diesAt(point string) option { return func(w *wish) { w.dieAt = point } }
+// withCrashAt makes the operator exit before or after an action, for example "after:BeginBootstrap".
+func withCrashAt(point string) operatorOption {
+	return func(c *operatorConfig) { c.crashPoint = point }
+}
 
-// runs makes the operator another image.
-func runs(image string) option { return func(w *wish) { w.image = image } }
+// withImage sets the operator's image.
+func withImage(image string) operatorOption { return func(c *operatorConfig) { c.image = image } }
 
-// flag adds a flag.
-func flag(f string) option { return func(w *wish) { w.flags = append(w.flags, f) } }
+// withFlag adds a command-line flag to the operator.
+func withFlag(f string) operatorOption {
+	return func(c *operatorConfig) { c.flags = append(c.flags, f) }
+}
 
-// watches makes the operator act in another namespace than its own.
-func watches(namespace string) option { return func(w *wish) { w.watch = namespace } }
+// withWatchNamespace makes the operator manage another namespace than its own.
+func withWatchNamespace(namespace string) operatorOption {
+	return func(c *operatorConfig) { c.watchNamespace = namespace }
+}
 
 const (
 	quorateVersion = "v0.1.0"
 	operatorImage  = "ghcr.io/quorate/operator:" + quorateVersion
 	faultsImage    = operatorImage + "-faults"
-	dieVariable    = "QUORATE_DIE"
+	crashEnvVar    = "QUORATE_DIE"
 )
 
-// operator installs an operator that acts in this namespace only.
-func (s *space) operator(options ...option) *operator {
-	s.t.Helper()
-	op := &operator{space: s, wish: wish{watch: s.name}}
-	op.change(options...)
-	op.objects = s.installation(op.wish.watch)
+// installOperator installs an operator that by default manages only this namespace.
+func (ns *namespace) installOperator(options ...operatorOption) *operator {
+	ns.t.Helper()
+	op := &operator{namespace: ns, config: operatorConfig{watchNamespace: ns.name}}
+	op.configure(options...)
+	op.objects = ns.operatorManifests(op.config.watchNamespace)
 	for _, o := range op.objects {
 		if d, ok := o.(*appsv1.Deployment); ok {
-			op.shape(d)
+			op.applyConfig(d)
 		}
-		if err := world.Create(bounded(s.t), o); err != nil {
-			s.t.Fatalf("install %T %s: %v", o, o.GetName(), err)
+		if err := testEnv.Create(callContext(ns.t), o); err != nil {
+			ns.t.Fatalf("install %T %s: %v", o, o.GetName(), err)
 		}
 	}
 	return op
 }
 
-// identity is how the operator names itself on a cluster.
-func (op *operator) identity() string { return op.space.name + "/" + operatorName }
+// identity returns the operator's name in status.operator, "namespace/name".
+func (op *operator) identity() string { return op.namespace.name + "/" + operatorName }
 
-// change changes how the operator shall run when it is started next.
-func (op *operator) change(options ...option) {
+// configure applies options that take effect at the operator's next start.
+func (op *operator) configure(options ...operatorOption) {
 	for _, o := range options {
-		o(&op.wish)
+		o(&op.config)
 	}
 }
 
-// shape makes the Deployment run as wished. It needs no leader election: the
-// old pod is gone before there is a new one.
-func (op *operator) shape(d *appsv1.Deployment) {
+// applyConfig applies the configuration to the Deployment. Leader election is disabled, because the old pod is deleted
+// before a new one is created.
+func (op *operator) applyConfig(d *appsv1.Deployment) {
 	d.Spec.Strategy = appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType}
 	c := &d.Spec.Template.Spec.Containers[0]
 	c.Args = slices.DeleteFunc(c.Args, func(arg string) bool {
-		return arg == "--leader-elect" || strings.HasPrefix(arg, "--watch-namespaces=") || slices.Contains(op.wish.flags, arg)
+		return arg == "--leader-elect" || strings.HasPrefix(arg, "--watch-namespaces=") || slices.Contains(op.config.flags, arg)
 	})
-	c.Args = append(append(c.Args, "--watch-namespaces="+op.wish.watch), op.wish.flags...)
-	c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == dieVariable })
+	c.Args = append(append(c.Args, "--watch-namespaces="+op.config.watchNamespace), op.config.flags...)
+	c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == crashEnvVar })
 	c.Image = operatorImage
-	if op.wish.image != "" {
-		c.Image = op.wish.image
+	if op.config.image != "" {
+		c.Image = op.config.image
 	}
-	if op.wish.dieAt != "" {
+	if op.config.crashPoint != "" {
 		c.Image = faultsImage
-		c.Env = append(c.Env, corev1.EnvVar{Name: dieVariable, Value: op.wish.dieAt})
+		c.Env = append(c.Env, corev1.EnvVar{Name: crashEnvVar, Value: op.config.crashPoint})
 	}
 }
 
-// start starts the operator as wished.
+// start starts the operator and waits until it is ready, unless it is configured to crash.
 func (op *operator) start() {
 	op.t.Helper()
 	op.scale(1)
-	if op.wish.dieAt != "" {
+	if op.config.crashPoint != "" {
 		return
 	}
-	eventually(op.t, long, op.identity()+" runs", func(ctx context.Context) error {
+	eventually(op.t, longTimeout, op.identity()+" runs", func(ctx context.Context) error {
 		_, err := op.runningPod(ctx)
 		return err
 	})
@@ -114,10 +120,10 @@ func (op *operator) start() {
 func (op *operator) stop() {
 	op.t.Helper()
 	op.scale(0)
-	eventually(op.t, medium, op.identity()+" is gone", func(ctx context.Context) error {
-		pods, err := op.ownPods(ctx)
+	eventually(op.t, mediumTimeout, op.identity()+" is gone", func(ctx context.Context) error {
+		pods, err := op.listPods(ctx)
 		if err == nil && len(pods) > 0 {
-			err = fmt.Errorf("pod %s is there", pods[0].Name)
+			err = fmt.Errorf("pod %s still exists", pods[0].Name)
 		}
 		return err
 	})
@@ -129,27 +135,27 @@ func (op *operator) restart() {
 	op.start()
 }
 
-// heal puts an operator that lives in the place of one that dies.
-func (op *operator) heal() {
+// restartWithoutCrash clears the crash point and restarts the operator.
+func (op *operator) restartWithoutCrash() {
 	op.t.Helper()
 	op.stop()
-	op.change(diesAt(""))
+	op.configure(withCrashAt(""))
 	op.start()
 }
 
 func (op *operator) scale(replicas int32) {
 	op.t.Helper()
-	modify(op.space, operatorName, &appsv1.Deployment{}, func(d *appsv1.Deployment) {
+	updateObject(op.namespace, operatorName, &appsv1.Deployment{}, func(d *appsv1.Deployment) {
 		d.Spec.Replicas = &replicas
-		op.shape(d)
+		op.applyConfig(d)
 	})
 }
 
-// awaitDeath waits until the operator has died where it was told to.
-func (op *operator) awaitDeath() {
+// waitForCrash waits until the operator has exited at its crash point.
+func (op *operator) waitForCrash() {
 	op.t.Helper()
-	eventually(op.t, long, "the operator dies "+op.wish.dieAt, func(ctx context.Context) error {
-		pods, err := op.ownPods(ctx)
+	eventually(op.t, longTimeout, "the operator dies "+op.config.crashPoint, func(ctx context.Context) error {
+		pods, err := op.listPods(ctx)
 		if err != nil {
 			return err
 		}
@@ -162,41 +168,41 @@ func (op *operator) awaitDeath() {
 				}
 			}
 		}
-		return errors.New("it lives")
+		return errors.New("it has not crashed")
 	})
 }
 
 // runningPod returns the operator's pod once it is ready.
 func (op *operator) runningPod(ctx context.Context) (*corev1.Pod, error) {
-	pods, err := op.ownPods(ctx)
+	pods, err := op.listPods(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for i := range pods {
-		if podReady(&pods[i]) == nil {
+		if checkPodReady(&pods[i]) == nil {
 			return &pods[i], nil
 		}
 	}
 	return nil, fmt.Errorf("none of %d pods is ready", len(pods))
 }
 
-func (op *operator) ownPods(ctx context.Context) ([]corev1.Pod, error) {
+func (op *operator) listPods(ctx context.Context) ([]corev1.Pod, error) {
 	list := &corev1.PodList{}
-	err := world.List(ctx, list, client.InNamespace(op.space.name), client.MatchingLabels{
+	err := testEnv.List(ctx, list, client.InNamespace(op.namespace.name), client.MatchingLabels{
 		"app.kubernetes.io/name": "quorate", "app.kubernetes.io/component": "operator",
 	})
 	return list.Items, err
 }
 
-// uninstall removes the operator with all its rights.
+// uninstall deletes the operator and its RBAC objects.
 func (op *operator) uninstall() {
 	op.t.Helper()
 	for _, o := range slices.Backward(op.objects) {
-		if err := world.Delete(bounded(op.t), o, client.PropagationPolicy("Foreground")); client.IgnoreNotFound(err) != nil {
+		if err := testEnv.Delete(callContext(op.t), o, client.PropagationPolicy("Foreground")); client.IgnoreNotFound(err) != nil {
 			op.t.Fatalf("uninstall %T %s: %v", o, o.GetName(), err)
 		}
 	}
 	for _, o := range op.objects {
-		op.gone(o)
+		op.waitForDeletion(o)
 	}
 }

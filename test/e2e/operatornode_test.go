@@ -11,30 +11,30 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestOperatorNodeLost: the node of the operator loses its power, and a member with it. The
-// status says so within a minute, by the operator that has started elsewhere. Clients go on.
+// TestOperatorNodeLost verifies that the operator starts on another node and updates the status within a minute when
+// the node that runs it and a member loses power. Clients keep writing.
 func TestOperatorNodeLost(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3)
-	before, lost := c.identities(), operatorNode(t)
-	w := c.writer(c.nodeBeside(lost))
-	began := time.Now()
-	start := nodeTrouble(t, lost, "stop-node", "start-node")
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "")
-	took := time.Since(began)
-	t.Logf("the status told of it after %.0f s", took.Seconds())
-	if took > time.Minute {
-		t.Errorf("the status went on saying Ready for %s", took)
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	before, lostNode := c.identities(), operatorNode(t)
+	w := c.startWriter(c.otherMemberNode(lostNode))
+	startTime := time.Now()
+	startNode := disruptNode(t, lostNode, "stop-node", "start-node")
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "")
+	elapsed := time.Since(startTime)
+	t.Logf("the status reported the failure after %.0f s", elapsed.Seconds())
+	if elapsed > time.Minute {
+		t.Errorf("the status remained Ready for %s", elapsed)
 	}
-	w.progress(50)
-	start()
-	c.waitReady()
-	c.same(before)
-	w.progress(50)
+	w.waitForWrites(50)
+	startNode()
+	c.waitForReady()
+	c.assertUnchanged(before)
+	w.waitForWrites(50)
 	w.verify(c.client())
 }
 
-// nodeBeside is a node with a member, and not this one.
-func (c *cluster) nodeBeside(node string) string {
+// otherMemberNode returns a node that runs a member and differs from the given node.
+func (c *cluster) otherMemberNode(node string) string {
 	c.t.Helper()
 	for _, p := range c.pods() {
 		if p.Spec.NodeName != node {

@@ -19,13 +19,13 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestNameTaken: an object of a needed name that is somebody else's is never
-// touched; the cluster says which, and goes on once it is gone.
+// TestNameTaken verifies that the operator never modifies an object that has a required name but that it does not own.
+// The condition names the object, and the cluster starts once the object is deleted.
 func TestNameTaken(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
+	ns := newNamespace(t)
 	label := map[string]string{"app": "theirs"}
-	for cluster, taken := range map[string]client.Object{
+	for cluster, foreignObject := range map[string]client.Object{
 		"a": &corev1.Service{
 			ObjectMeta: metav1.ObjectMeta{Name: "a-client", Labels: label},
 			Spec:       corev1.ServiceSpec{Selector: label, Ports: []corev1.ServicePort{{Port: 80}}},
@@ -39,54 +39,55 @@ func TestNameTaken(t *testing.T) {
 				Replicas: new(int32), Selector: &metav1.LabelSelector{MatchLabels: label},
 				Template: corev1.PodTemplateSpec{
 					ObjectMeta: metav1.ObjectMeta{Labels: label},
-					Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "theirs", SecurityContext: restricted()}}},
+					Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "theirs", SecurityContext: restrictedSecurityContext()}}},
 				},
 			},
 		},
 	} {
 		t.Run(cluster, func(t *testing.T) {
 			t.Parallel()
-			nameTaken(&space{t, s.name}, cluster, taken)
+			testNameConflict(&namespace{t, ns.name}, cluster, foreignObject)
 		})
 	}
 }
 
-func nameTaken(s *space, name string, taken client.Object) {
-	s.t.Helper()
-	kind := strings.TrimPrefix(fmt.Sprintf("%T", taken), "*v1.")
-	s.create(taken)
-	c := s.etcd(name, 1)
-	c.waitStalled("NameTaken", kind+"/"+taken.GetName(), "another name")
-	live := taken.DeepCopyObject().(client.Object)
-	s.read(taken.GetName(), live)
-	if live.GetGeneration() != taken.GetGeneration() || live.GetUID() != taken.GetUID() || live.GetLabels()["app"] != "theirs" || len(live.GetOwnerReferences()) > 0 {
-		s.t.Errorf("the user's %s was changed: %+v", kind, live)
+func testNameConflict(ns *namespace, name string, foreignObject client.Object) {
+	ns.t.Helper()
+	kind := strings.TrimPrefix(fmt.Sprintf("%T", foreignObject), "*v1.")
+	ns.create(foreignObject)
+	c := ns.createCluster(name, 1)
+	c.waitForStalled("NameTaken", kind+"/"+foreignObject.GetName(), "another name")
+	live := foreignObject.DeepCopyObject().(client.Object)
+	ns.read(foreignObject.GetName(), live)
+	if live.GetGeneration() != foreignObject.GetGeneration() || live.GetUID() != foreignObject.GetUID() ||
+		live.GetLabels()["app"] != "theirs" || len(live.GetOwnerReferences()) > 0 {
+		ns.t.Errorf("the user's %s was changed: %+v", kind, live)
 	}
-	s.remove(taken)
-	c.waitReady()
+	ns.remove(foreignObject)
+	c.waitForReady()
 }
 
-// TestSecondOperator: of two operators that see a cluster one acts, whatever
-// becomes of it and is asked of it, until the annotation hands the cluster over.
+// TestSecondOperator verifies that only one of two operators manages a cluster, even when that operator is down and
+// work is pending, until the annotation assigns the cluster to the second one.
 func TestSecondOperator(t *testing.T) {
 	t.Parallel()
-	s, elsewhere := newSpace(t), newSpace(t)
-	first := s.operator()
-	c := s.readyEtcd("demo", 3, operatedBy(first.identity()))
-	// From here on the record alone says who is in charge.
-	c.change(func(o *v1alpha1.EtcdCluster) { delete(o.Annotations, v1alpha1.AnnotationOperator) })
-	before, pods := c.waitReady(), c.pods()
-	second := elsewhere.operator(watches(s.name))
-	c.standsBack(second)
+	ns, otherNS := newNamespace(t), newNamespace(t)
+	first := ns.installOperator()
+	c := ns.createReadyCluster("demo", 3, withOperator(first.identity()))
+	// Without the annotation, status.operator alone determines the managing operator.
+	c.update(func(o *v1alpha1.EtcdCluster) { delete(o.Annotations, v1alpha1.AnnotationOperator) })
+	before, pods := c.waitForReady(), c.pods()
+	second := otherNS.installOperator(withWatchNamespace(ns.name))
+	c.waitForOtherOperatorEvent(second)
 	first.stop()
 
 	service := &corev1.Service{}
-	s.read("demo-client", service)
-	s.remove(service)
+	ns.read("demo-client", service)
+	ns.remove(service)
 	c.scaleTo(1)
-	second.restart() // it looks at every cluster anew, and so at this one
-	c.standsBack(second)
-	if err := world.Get(bounded(t), s.key("demo-client"), &corev1.Service{}); !apierrors.IsNotFound(err) {
+	second.restart() // a restart makes the operator reconcile every cluster
+	c.waitForOtherOperatorEvent(second)
+	if err := testEnv.Get(callContext(t), ns.key("demo-client"), &corev1.Service{}); !apierrors.IsNotFound(err) {
 		t.Errorf("an operator that is not in charge repaired the cluster (%v)", err)
 	}
 	if n := len(c.pods()); n != 3 {
@@ -96,38 +97,37 @@ func TestSecondOperator(t *testing.T) {
 		t.Errorf("status.operator is %q", got)
 	}
 
-	c.change(operatedBy(second.identity()))
-	after := c.await("is taken over and repaired", func(o *v1alpha1.EtcdCluster) error {
+	c.update(withOperator(second.identity()))
+	after := c.waitFor("is taken over and repaired", func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.Operator != second.identity() {
 			return fmt.Errorf("%s is in charge", o.Status.Operator)
 		}
-		return ready(o)
+		return checkReady(o)
 	})
-	eventually(t, medium, "the Service is back", func(ctx context.Context) error {
-		return world.Get(ctx, s.key("demo-client"), &corev1.Service{})
+	eventually(t, mediumTimeout, "the Service is back", func(ctx context.Context) error {
+		return testEnv.Get(ctx, ns.key("demo-client"), &corev1.Service{})
 	})
 	if after.Status.ClusterID != before.Status.ClusterID {
 		promise.Broken(t, "the cluster is %s, it was %s", after.Status.ClusterID, before.Status.ClusterID)
 	}
-	c.settled(after)
+	c.assertConverged(after)
 	for name, p := range c.pods() {
 		if pods[name].UID != p.UID {
-			t.Errorf("handing the cluster over made the pod %s anew", name)
+			t.Errorf("handing the cluster over re-created pod %s", name)
 		}
 	}
 }
 
-// standsBack waits until that operator, in the pod that runs now, has said
-// that it leaves the cluster alone.
-func (c *cluster) standsBack(op *operator) {
+// waitForOtherOperatorEvent waits until the operator's current pod has reported that another operator manages the cluster.
+func (c *cluster) waitForOtherOperatorEvent(op *operator) {
 	c.t.Helper()
-	eventually(c.t, medium, op.identity()+" stands back", func(ctx context.Context) error {
+	eventually(c.t, mediumTimeout, op.identity()+" reports the other operator", func(ctx context.Context) error {
 		pod, err := op.runningPod(ctx)
 		if err != nil {
 			return err
 		}
 		list := &corev1.EventList{}
-		if err := world.List(ctx, list, inSpace(c.space), onObject(c.name)); err != nil {
+		if err := testEnv.List(ctx, list, inNamespace(c.namespace), involvingObject(c.name)); err != nil {
 			return err
 		}
 		for _, e := range list.Items {

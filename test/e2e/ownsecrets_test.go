@@ -20,155 +20,164 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// theirs is a person's own authority for one cluster, and what they issue.
-type theirs struct {
-	c    *cluster
-	plan pki.Plan
-	made map[pki.Kind]pki.Content
+// userPKI holds user-provided CAs for one cluster and issues certificates from them.
+type userPKI struct {
+	c        *cluster
+	plan     pki.Plan
+	caByKind map[pki.Kind]pki.Content
 }
 
-func (s *space) theirs(c *cluster) *theirs {
-	s.t.Helper()
-	o := manifest(c.name, 3)
-	o.Namespace = s.name
-	a := &theirs{c, resource.PKIPlan(o, nil), map[pki.Kind]pki.Content{}}
-	lately := time.Now().Add(-24 * time.Hour)
+func (ns *namespace) newUserPKI(c *cluster) *userPKI {
+	ns.t.Helper()
+	o := newEtcdCluster(c.name, 3)
+	o.Namespace = ns.name
+	u := &userPKI{c, resource.PKIPlan(o, nil), map[pki.Kind]pki.Content{}}
+	yesterday := time.Now().Add(-24 * time.Hour)
 	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
-		content, err := pki.NewCA(a.plan, kind, lately)
+		content, err := pki.NewCA(u.plan, kind, yesterday)
 		if err != nil {
-			s.t.Fatal(err)
+			ns.t.Fatal(err)
 		}
-		a.made[kind] = content
+		u.caByKind[kind] = content
 	}
-	return a
+	return u
 }
 
-// issue returns the three Secrets, with certificates of that moment.
-func (a *theirs) issue(now time.Time, change ...func(*pki.Plan)) map[string]map[string][]byte {
-	a.c.t.Helper()
-	p := a.plan
-	for _, f := range change {
+// issueSecrets returns the data of the peer, server and client Secrets by name, with certificates issued at the given time.
+func (u *userPKI) issueSecrets(issuedAt time.Time, options ...func(*pki.Plan)) map[string]map[string][]byte {
+	u.c.t.Helper()
+	p := u.plan
+	for _, f := range options {
 		f(&p)
 	}
-	made := maps.Clone(a.made)
+	contents := maps.Clone(u.caByKind)
 	for _, kind := range []pki.Kind{pki.MemberTLS, pki.OperatorTLS} {
-		content, err := pki.Issue(p, kind, made, now)
+		content, err := pki.Issue(p, kind, contents, issuedAt)
 		if err != nil {
-			a.c.t.Fatal(err)
+			u.c.t.Fatal(err)
 		}
-		made[kind] = content
+		contents[kind] = content
 	}
-	source := func(kind pki.Kind, cert, ca string) map[string][]byte {
-		return map[string][]byte{"tls.crt": made[kind][cert+".crt"], "tls.key": made[kind][cert+".key"], "ca.crt": made[kind][ca]}
+	secretData := func(kind pki.Kind, cert, ca string) map[string][]byte {
+		return map[string][]byte{"tls.crt": contents[kind][cert+".crt"], "tls.key": contents[kind][cert+".key"], "ca.crt": contents[kind][ca]}
 	}
 	return map[string]map[string][]byte{
-		"my-peer":   source(pki.MemberTLS, "peer", "peer-ca.crt"),
-		"my-server": source(pki.MemberTLS, "server", "client-ca.crt"),
-		"my-client": source(pki.OperatorTLS, "client", "client-ca.crt"),
+		"my-peer":   secretData(pki.MemberTLS, "peer", "peer-ca.crt"),
+		"my-server": secretData(pki.MemberTLS, "server", "client-ca.crt"),
+		"my-client": secretData(pki.OperatorTLS, "client", "client-ca.crt"),
 	}
 }
 
-func (s *space) put(name string, content map[string][]byte) {
-	s.t.Helper()
-	modify(s, name, &corev1.Secret{}, func(secret *corev1.Secret) { secret.Data = content })
+func (ns *namespace) setSecretData(name string, content map[string][]byte) {
+	ns.t.Helper()
+	updateObject(ns, name, &corev1.Secret{}, func(secret *corev1.Secret) { secret.Data = content })
 }
 
-// mounted waits until the members' Secret has this server certificate.
-func (c *cluster) mounted(cert []byte) {
+// waitForServerCert waits until the members' Secret contains the given server certificate.
+func (c *cluster) waitForServerCert(cert []byte) {
 	c.t.Helper()
-	eventually(c.t, long, "the members' Secret follows", func(ctx context.Context) error {
-		member := &corev1.Secret{}
-		if err := world.Get(ctx, c.key(c.name+"-member-tls"), member); err != nil {
+	eventually(c.t, longTimeout, "the members' Secret is updated", func(ctx context.Context) error {
+		secret := &corev1.Secret{}
+		if err := testEnv.Get(ctx, c.key(c.name+"-member-tls"), secret); err != nil {
 			return err
 		}
-		if !bytes.Equal(member.Data["server.crt"], cert) {
+		if !bytes.Equal(secret.Data["server.crt"], cert) {
 			return errors.New("it has another server certificate")
 		}
 		return nil
 	})
 }
 
-// TestBringYourOwnTLS: a cluster forms with a person's own certificates. A
-// renewed one is followed without a restart; one that is bad, in each way, is
-// said with its Secret, its field and its key, and the cluster serves on.
+// TestBringYourOwnTLS verifies that a cluster forms with user-provided certificates and loads renewed ones without a
+// restart. Each kind of invalid certificate is reported with its Secret, spec field and key, and the cluster keeps serving.
 func TestBringYourOwnTLS(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(flag("--secret-interval=1s"))
-	c := s.etcd("demo", 3, operatedBy(op.identity()), func(o *v1alpha1.EtcdCluster) {
+	ns := newNamespace(t)
+	op := ns.installOperator(withFlag("--secret-interval=1s"))
+	c := ns.createCluster("demo", 3, withOperator(op.identity()), func(o *v1alpha1.EtcdCluster) {
 		o.Spec.TLS.SecretRefs = &v1alpha1.SecretReferences{Peer: "my-peer", Server: "my-server", Client: "my-client"}
 	})
-	c.waitStalled(string(plan.ReasonSecretInvalid), "my-peer", "spec.tls.secretRefs.peer", "does not exist")
-	own := s.theirs(c)
-	good := own.issue(time.Now())
-	for _, name := range slices.Sorted(maps.Keys(good)) {
-		s.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Type: corev1.SecretTypeTLS, Data: good[name]})
+	c.waitForStalled(string(plan.ReasonSecretInvalid), "my-peer", "spec.tls.secretRefs.peer", "does not exist")
+	issuer := ns.newUserPKI(c)
+	validSecrets := issuer.issueSecrets(time.Now())
+	for _, name := range slices.Sorted(maps.Keys(validSecrets)) {
+		ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Type: corev1.SecretTypeTLS, Data: validSecrets[name]})
 	}
-	// Users have what the person gives them: here the operator's own.
-	s.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}, Type: corev1.SecretTypeTLS, Data: good["my-client"]})
-	c.waitReady()
-	keys, before := c.write("before", 10), c.identities()
+	// The user must also provide certificates for applications. This test reuses the operator's client certificate.
+	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}, Type: corev1.SecretTypeTLS, Data: validSecrets["my-client"]})
+	c.waitForReady()
+	keys, before := c.writeKeys("before", 10), c.identities()
 
-	served := c.servedSerial()
-	good = own.issue(time.Now())
-	for name, content := range good {
-		s.put(name, content)
+	oldSerial := c.servedSerial()
+	validSecrets = issuer.issueSecrets(time.Now())
+	for name, content := range validSecrets {
+		ns.setSecretData(name, content)
 	}
-	c.mounted(good["my-server"]["tls.crt"])
-	eventually(t, long, "the member serves the renewed certificate", func(context.Context) error {
-		if c.servedSerial() == served {
+	c.waitForServerCert(validSecrets["my-server"]["tls.crt"])
+	eventually(t, longTimeout, "the member serves the renewed certificate", func(context.Context) error {
+		if c.servedSerial() == oldSerial {
 			return errors.New("it serves the old one")
 		}
 		return nil
 	})
-	c.badSecrets(own, good)
-	c.waitReady()
-	c.same(before)
+	c.assertInvalidSecretsReported(issuer, validSecrets)
+	c.waitForReady()
+	c.assertUnchanged(before)
 	keys.verify()
 }
 
-// badSecrets puts what is wrong into the Secrets, one after the other.
-func (c *cluster) badSecrets(own *theirs, good map[string]map[string][]byte) {
+// assertInvalidSecretsReported tries each kind of invalid Secret in turn, and checks that it is reported while the
+// cluster keeps serving.
+func (c *cluster) assertInvalidSecretsReported(issuer *userPKI, validSecrets map[string]map[string][]byte) {
 	c.t.Helper()
-	stranger := c.space.theirs(c)
-	for _, bad := range []struct {
+	untrustedIssuer := c.namespace.newUserPKI(c)
+	for _, tc := range []struct {
 		secret  string
 		content map[string][]byte
 		reason  plan.Reason
 		phrases []string
 	}{
-		{"my-server", without(good["my-server"], "tls.key"), plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.server", "tls.key is missing"}},
-		{"my-server", own.issue(time.Now(), func(p *pki.Plan) { p.ClientService = "other" })["my-server"], plan.ReasonSecretInvalid, []string{"tls.crt: is not valid for demo-client." + c.space.name + ".svc"}},
-		{"my-peer", own.issue(time.Now().Add(-2*time.Hour), func(p *pki.Plan) { p.Validity = time.Hour })["my-peer"], plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.peer", "tls.crt: expired at"}},
-		{"my-client", with(good["my-client"], "ca.crt", stranger.made[pki.ClientCA]["tls.crt"]), plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.client", "not signed by an authority in ca.crt"}},
-		{"my-peer", stranger.issue(time.Now())["my-peer"], plan.ReasonAuthorityChanged, []string{"spec.tls.secretRefs.peer", "spec.hibernated"}},
+		{"my-server", withoutKey(validSecrets["my-server"], "tls.key"), plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.server", "tls.key is missing"}},
+		{
+			"my-server", issuer.issueSecrets(time.Now(), func(p *pki.Plan) { p.ClientService = "other" })["my-server"],
+			plan.ReasonSecretInvalid, []string{"tls.crt: is not valid for demo-client." + c.namespace.name + ".svc"},
+		},
+		{
+			"my-peer", issuer.issueSecrets(time.Now().Add(-2*time.Hour), func(p *pki.Plan) { p.Validity = time.Hour })["my-peer"],
+			plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.peer", "tls.crt: expired at"},
+		},
+		{
+			"my-client", withKey(validSecrets["my-client"], "ca.crt", untrustedIssuer.caByKind[pki.ClientCA]["tls.crt"]),
+			plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.client", "not signed by an authority in ca.crt"},
+		},
+		{"my-peer", untrustedIssuer.issueSecrets(time.Now())["my-peer"], plan.ReasonAuthorityChanged, []string{"spec.tls.secretRefs.peer", "spec.hibernated"}},
 	} {
-		recreate(c.space, bad.secret, bad.content)
-		c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(bad.reason), append(bad.phrases, bad.secret)...)
-		c.waitStalled(string(bad.reason), bad.secret)
-		c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, "")
-		c.write("beside", 3).verify()
-		recreate(c.space, bad.secret, good[bad.secret])
-		c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "")
+		recreateSecret(c.namespace, tc.secret, tc.content)
+		c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(tc.reason), append(tc.phrases, tc.secret)...)
+		c.waitForStalled(string(tc.reason), tc.secret)
+		c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, "")
+		c.writeKeys("beside", 3).verify()
+		recreateSecret(c.namespace, tc.secret, validSecrets[tc.secret])
+		c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "")
 	}
 }
 
-// recreate makes a Secret anew: one of type kubernetes.io/tls may not lack a key.
-func recreate(s *space, name string, content map[string][]byte) {
-	s.t.Helper()
+// recreateSecret re-creates a Secret with type Opaque, because a Secret of type kubernetes.io/tls cannot lack a key.
+func recreateSecret(ns *namespace, name string, content map[string][]byte) {
+	ns.t.Helper()
 	old := &corev1.Secret{}
-	s.read(name, old)
-	s.remove(old)
-	s.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: content})
+	ns.read(name, old)
+	ns.remove(old)
+	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: content})
 }
 
-func without(content map[string][]byte, key string) map[string][]byte {
+func withoutKey(content map[string][]byte, key string) map[string][]byte {
 	content = maps.Clone(content)
 	delete(content, key)
 	return content
 }
 
-func with(content map[string][]byte, key string, value []byte) map[string][]byte {
+func withKey(content map[string][]byte, key string, value []byte) map[string][]byte {
 	content = maps.Clone(content)
 	content[key] = value
 	return content

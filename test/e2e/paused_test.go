@@ -17,65 +17,68 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestPaused: while paused nothing is made, nothing is repaired, nothing is
-// scaled, and the status stays true; afterwards all of it happens.
+// TestPaused verifies that the operator does not create, repair or scale a paused cluster but keeps its status
+// accurate, and does the pending work after the pause.
 func TestPaused(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.etcd("demo", 1, paused(true))
-	c.waitPaused()
-	if err := world.Get(bounded(t), s.key("demo"), &appsv1.StatefulSet{}); !apierrors.IsNotFound(err) {
-		t.Errorf("a paused cluster was made (%v)", err)
+	ns := newNamespace(t)
+	c := ns.createCluster("demo", 1, withPaused(true))
+	c.waitForPaused()
+	if err := testEnv.Get(callContext(t), ns.key("demo"), &appsv1.StatefulSet{}); !apierrors.IsNotFound(err) {
+		t.Errorf("a paused cluster was created (%v)", err)
 	}
-	c.change(paused(false))
-	c.waitReady()
+	c.update(withPaused(false))
+	c.waitForReady()
 
-	c.change(paused(true))
-	c.waitPaused()
-	s.remove(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}})
+	c.update(withPaused(true))
+	c.waitForPaused()
+	ns.remove(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}})
 	c.scaleTo(3)
-	// A new generation that the status speaks of was looked at after the deletion.
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete })
-	c.waitPaused()
-	if err := world.Get(bounded(t), s.key("demo-client"), &corev1.Service{}); !apierrors.IsNotFound(err) {
+	// Once the status reports this new generation, the operator has reconciled after the deletion.
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete })
+	c.waitForPaused()
+	if err := testEnv.Get(callContext(t), ns.key("demo-client"), &corev1.Service{}); !apierrors.IsNotFound(err) {
 		t.Errorf("a paused cluster was repaired (%v)", err)
 	}
 	if n := len(c.pods()); n != 1 {
 		t.Errorf("while paused there are %d pods", n)
 	}
-	// On a busy machine one look may miss the member; the next one does not.
-	c.await("says that 1 of 3 members serves, and that nothing is amiss", func(o *v1alpha1.EtcdCluster) error {
-		said := o.Status.Conditions
-		if o.Status.Quorum != "1/1" || meta.IsStatusConditionTrue(said, v1alpha1.ConditionReady) || !meta.IsStatusConditionTrue(said, v1alpha1.ConditionQuorumAvailable) ||
-			meta.IsStatusConditionTrue(said, v1alpha1.ConditionStalled) {
-			return fmt.Errorf("quorum %s; %s", o.Status.Quorum, conditionsText(said))
+	// On a busy machine, one observation may miss the member, so wait for the next one.
+	c.waitFor("says that 1 of 3 members serves, and that it is not stalled", func(o *v1alpha1.EtcdCluster) error {
+		conditions := o.Status.Conditions
+		if o.Status.Quorum != "1/1" || meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionReady) ||
+			!meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionQuorumAvailable) ||
+			meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionStalled) {
+			return fmt.Errorf("quorum %s; %s", o.Status.Quorum, formatConditions(conditions))
 		}
 		return nil
 	})
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = false })
-	c.settled(c.waitReady())
-	s.read("demo-client", &corev1.Service{})
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = false })
+	c.assertConverged(c.waitForReady())
+	ns.read("demo-client", &corev1.Service{})
 
-	// What a person wants to keep is kept at once: the next thing may be a deletion.
-	c.change(paused(true), func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionRetain })
-	c.waitPaused()
+	// A change to Retain takes effect even while paused, because a deletion may follow immediately.
+	c.update(withPaused(true), func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionRetain })
+	c.waitForPaused()
 	c.delete()
 	for ordinal := range 3 {
-		claim := &corev1.PersistentVolumeClaim{}
-		s.read(c.claim(ordinal), claim)
-		if claim.DeletionTimestamp != nil || len(claim.OwnerReferences) > 0 {
-			promise.Broken(t, "claim %s goes with a paused EtcdCluster that retains its volumes: %v", claim.Name, claim.OwnerReferences)
+		pvc := &corev1.PersistentVolumeClaim{}
+		ns.read(c.pvcName(ordinal), pvc)
+		if pvc.DeletionTimestamp != nil || len(pvc.OwnerReferences) > 0 {
+			promise.Broken(t, "PVC %s is deleted with a paused EtcdCluster that retains its volumes: %v", pvc.Name, pvc.OwnerReferences)
 		}
 	}
 }
 
-func paused(yes bool) edit { return func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = yes } }
+func withPaused(paused bool) clusterOption {
+	return func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = paused }
+}
 
-// waitPaused waits until this generation's status says that it is paused.
-func (c *cluster) waitPaused() *v1alpha1.EtcdCluster {
+// waitForPaused waits until the status reports the current generation as paused.
+func (c *cluster) waitForPaused() *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	generation := c.object().Generation
-	return c.await("is paused", func(o *v1alpha1.EtcdCluster) error {
-		return conditionAt(o, generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(plan.ReasonPaused))
+	return c.waitFor("is paused", func(o *v1alpha1.EtcdCluster) error {
+		return checkCondition(o, generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(plan.ReasonPaused))
 	})
 }

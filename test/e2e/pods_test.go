@@ -13,40 +13,39 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// deletePod deletes a pod and waits until another has its name and is ready.
-func (s *space) deletePod(name string, options ...client.DeleteOption) {
-	s.t.Helper()
-	old := s.pod(name)
-	s.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}, options...)
-	s.replaced(name, old.UID)
+// deletePod deletes a pod and waits until its replacement is ready.
+func (ns *namespace) deletePod(name string, options ...client.DeleteOption) {
+	ns.t.Helper()
+	old := ns.pod(name)
+	ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}, options...)
+	ns.waitForNewPod(name, old.UID)
 }
 
-// replaced waits until another pod than the one of that UID is ready.
-func (s *space) replaced(name string, old types.UID) {
-	s.t.Helper()
-	s.awaitPod(name, "is another and ready", func(p *corev1.Pod) error {
-		if p.UID == old {
+// waitForNewPod waits until the pod has a new UID and is ready.
+func (ns *namespace) waitForNewPod(name string, oldUID types.UID) {
+	ns.t.Helper()
+	ns.waitForPod(name, "is re-created and ready", func(p *corev1.Pod) error {
+		if p.UID == oldUID {
 			return fmt.Errorf("it is still the old one")
 		}
-		return podReady(p)
+		return checkPodReady(p)
 	})
 }
 
-// pod reads a pod.
-func (s *space) pod(name string) *corev1.Pod {
-	s.t.Helper()
+func (ns *namespace) pod(name string) *corev1.Pod {
+	ns.t.Helper()
 	p := &corev1.Pod{}
-	s.read(name, p)
+	ns.read(name, p)
 	return p
 }
 
-// awaitPod waits until a pod is as check wants it.
-func (s *space) awaitPod(name, what string, check func(*corev1.Pod) error) *corev1.Pod {
-	s.t.Helper()
+// waitForPod waits until check accepts the pod, and returns it.
+func (ns *namespace) waitForPod(name, description string, check func(*corev1.Pod) error) *corev1.Pod {
+	ns.t.Helper()
 	p := &corev1.Pod{}
-	eventually(s.t, long, "pod "+name+" "+what, func(ctx context.Context) error {
+	eventually(ns.t, longTimeout, "pod "+name+" "+description, func(ctx context.Context) error {
 		p = &corev1.Pod{}
-		if err := world.Get(ctx, s.key(name), p); err != nil {
+		if err := testEnv.Get(ctx, ns.key(name), p); err != nil {
 			return err
 		}
 		if err := check(p); err != nil {
@@ -57,7 +56,7 @@ func (s *space) awaitPod(name, what string, check func(*corev1.Pod) error) *core
 	return p
 }
 
-func podReady(p *corev1.Pod) error {
+func checkPodReady(p *corev1.Pod) error {
 	if p.DeletionTimestamp != nil {
 		return fmt.Errorf("it is being deleted")
 	}
@@ -69,17 +68,17 @@ func podReady(p *corev1.Pod) error {
 	return fmt.Errorf("it is not ready")
 }
 
-// log returns what a pod has written so far.
-func (s *space) log(ctx context.Context, pod string) (string, error) {
-	raw, err := world.clientset.CoreV1().Pods(s.name).GetLogs(pod, &corev1.PodLogOptions{}).DoRaw(ctx)
+// podLog returns the pod's log so far.
+func (ns *namespace) podLog(ctx context.Context, pod string) (string, error) {
+	raw, err := testEnv.clientset.CoreV1().Pods(ns.name).GetLogs(pod, &corev1.PodLogOptions{}).DoRaw(ctx)
 	return string(raw), err
 }
 
-// podFailure says why a pod or one of its containers has failed; empty if none has.
+// podFailure describes why a pod or one of its containers failed. It returns "" if there is no failure.
 func podFailure(p *corev1.Pod) string {
 	for _, c := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
-		if end := c.State.Terminated; end != nil && end.ExitCode != 0 {
-			return fmt.Sprintf("container %s ended with %d (%s): %s", c.Name, end.ExitCode, end.Reason, end.Message)
+		if terminated := c.State.Terminated; terminated != nil && terminated.ExitCode != 0 {
+			return fmt.Sprintf("container %s ended with %d (%s): %s", c.Name, terminated.ExitCode, terminated.Reason, terminated.Message)
 		}
 	}
 	if p.Status.Phase == corev1.PodFailed {

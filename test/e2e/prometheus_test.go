@@ -23,49 +23,50 @@ import (
 
 const prometheusPort = 9090
 
-// prometheus is a real one, in a pod.
+// prometheus is a client of a Prometheus server that runs in a pod.
 type prometheus struct {
 	t       *testing.T
 	address string
 }
 
-// prometheus starts one with what hack/tools/prometheus makes of config/monitoring.
-func (s *space) prometheus() *prometheus {
-	s.t.Helper()
-	s.privileged()
-	s.account("prometheus")
-	s.mayCollect("prometheus")
-	s.maySee("prometheus")
-	for name, text := range prometheusConfig(s.t) {
-		s.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{name + ".yaml": text}})
+// startPrometheus starts Prometheus with the configuration that hack/tools/prometheus generates from config/monitoring.
+func (ns *namespace) startPrometheus() *prometheus {
+	ns.t.Helper()
+	ns.allowPrivilegedPods()
+	ns.createServiceAccount("prometheus")
+	ns.grantMetricsAccess("prometheus")
+	ns.grantDiscoveryAccess("prometheus")
+	for name, text := range prometheusConfig(ns.t) {
+		ns.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{name + ".yaml": text}})
 	}
-	s.create(prometheusPod(s.t))
-	s.awaitPod("prometheus", "is ready", podReady)
-	return &prometheus{s.t, s.forward("prometheus", prometheusPort)}
+	ns.create(newPrometheusPod(ns.t))
+	ns.waitForPod("prometheus", "is ready", checkPodReady)
+	return &prometheus{ns.t, ns.portForward("prometheus", prometheusPort)}
 }
 
 // prometheusConfig returns the contents of prometheus.yaml and rules.yaml.
 func prometheusConfig(t *testing.T) map[string]string {
 	t.Helper()
-	folder := t.TempDir()
-	tool := exec.Command(world.path("dist/prometheus-config"), folder)
-	tool.Stdin = strings.NewReader(kubectl(t, "kustomize", world.path("config/monitoring")))
+	dir := t.TempDir()
+	tool := exec.Command(testEnv.repoPath("dist/prometheus-config"), dir)
+	tool.Stdin = strings.NewReader(kubectl(t, "kustomize", testEnv.repoPath("config/monitoring")))
 	if out, err := tool.CombinedOutput(); err != nil {
-		t.Fatalf("configure Prometheus: %v; make dist/prometheus-config builds what does it\n%s", err, out)
+		t.Fatalf("configure Prometheus: %v; make dist/prometheus-config builds the generator\n%s", err, out)
 	}
 	files := map[string]string{}
 	for _, name := range []string{"prometheus", "rules"} {
-		text, err := os.ReadFile(filepath.Join(folder, name+".yaml"))
+		text, err := os.ReadFile(filepath.Join(dir, name+".yaml"))
 		must(t, err)
 		files[name] = string(text)
 	}
 	return files
 }
 
-// prometheusPod runs this checkout's program, as nodes share the machine's files, in an image that has next to nothing.
-func prometheusPod(t *testing.T) *corev1.Pod {
+// newPrometheusPod returns a pod that mounts this checkout's Prometheus binary into a minimal image. The nodes share
+// this machine's filesystem.
+func newPrometheusPod(t *testing.T) *corev1.Pod {
 	t.Helper()
-	program, err := filepath.EvalSymlinks(world.path("bin/prometheus"))
+	binary, err := filepath.EvalSymlinks(testEnv.repoPath("bin/prometheus"))
 	if err != nil {
 		t.Fatalf("there is no Prometheus: %v; make bin/prometheus brings it", err)
 	}
@@ -74,7 +75,7 @@ func prometheusPod(t *testing.T) *corev1.Pod {
 		Spec: corev1.PodSpec{
 			ServiceAccountName: "prometheus",
 			Containers: []corev1.Container{{
-				Name: "prometheus", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(),
+				Name: "prometheus", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restrictedSecurityContext(),
 				Command: []string{"/prometheus", "--config.file=/etc/prometheus/config/prometheus.yaml", "--storage.tsdb.path=/data"},
 				ReadinessProbe: &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{
 					HTTPGet: &corev1.HTTPGetAction{Path: "/-/ready", Port: intstr.FromInt32(prometheusPort)},
@@ -87,7 +88,7 @@ func prometheusPod(t *testing.T) *corev1.Pod {
 		mounts := &pod.Spec.Containers[0].VolumeMounts
 		*mounts = append(*mounts, corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: name != "data"})
 	}
-	mount("program", "/prometheus", corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: program}})
+	mount("program", "/prometheus", corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: binary}})
 	config := func(name string) corev1.VolumeSource {
 		return corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: name}}}
 	}
@@ -97,54 +98,55 @@ func prometheusPod(t *testing.T) *corev1.Pod {
 	return pod
 }
 
-// privileged lets pods of this namespace see files of the node.
-func (s *space) privileged() {
-	s.t.Helper()
-	ns := &corev1.Namespace{}
-	must(s.t, world.Get(bounded(s.t), client.ObjectKey{Name: s.name}, ns))
-	ns.Labels["pod-security.kubernetes.io/enforce"] = "privileged"
-	must(s.t, world.Update(bounded(s.t), ns))
+// allowPrivilegedPods sets the privileged Pod Security level, so that pods can use hostPath volumes.
+func (ns *namespace) allowPrivilegedPods() {
+	ns.t.Helper()
+	nsObject := &corev1.Namespace{}
+	must(ns.t, testEnv.Get(callContext(ns.t), client.ObjectKey{Name: ns.name}, nsObject))
+	nsObject.Labels["pod-security.kubernetes.io/enforce"] = "privileged"
+	must(ns.t, testEnv.Update(callContext(ns.t), nsObject))
 }
 
-// maySee lets an account find what to collect from, as the Prometheus operator's documentation asks for.
-func (s *space) maySee(account string) {
-	s.t.Helper()
-	name := s.name + "-discovery"
-	see := []string{"get", "list", "watch"}
+// grantDiscoveryAccess lets the ServiceAccount discover scrape targets, as the Prometheus operator's documentation
+// requires.
+func (ns *namespace) grantDiscoveryAccess(account string) {
+	ns.t.Helper()
+	name := ns.name + "-discovery"
+	readVerbs := []string{"get", "list", "watch"}
 	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: []rbacv1.PolicyRule{
-		{APIGroups: []string{""}, Resources: []string{"services", "endpoints", "pods"}, Verbs: see},
-		{APIGroups: []string{"discovery.k8s.io"}, Resources: []string{"endpointslices"}, Verbs: see},
+		{APIGroups: []string{""}, Resources: []string{"services", "endpoints", "pods"}, Verbs: readVerbs},
+		{APIGroups: []string{"discovery.k8s.io"}, Resources: []string{"endpointslices"}, Verbs: readVerbs},
 	}}
 	binding := &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: s.name}},
+		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: ns.name}},
 	}
 	for _, o := range []client.Object{role, binding} {
-		must(s.t, world.Create(bounded(s.t), o))
-		removeAtEnd(s.t, o)
+		must(ns.t, testEnv.Create(callContext(ns.t), o))
+		deleteOnCleanup(ns.t, o)
 	}
 }
 
-// hasData returns an error unless a query has a result, and a number in it.
-func (p *prometheus) hasData(ctx context.Context, query string) error {
-	var found struct {
+// checkHasData returns an error unless the query returns at least one value that is not NaN.
+func (p *prometheus) checkHasData(ctx context.Context, query string) error {
+	var data struct {
 		Result []struct{ Value [2]any }
 	}
-	if err := p.ask(ctx, "query", url.Values{"query": {query}}, &found); err != nil {
+	if err := p.callAPI(ctx, "query", url.Values{"query": {query}}, &data); err != nil {
 		return err
 	}
-	for _, series := range found.Result {
+	for _, series := range data.Result {
 		if series.Value[1] != "NaN" {
 			return nil
 		}
 	}
-	return fmt.Errorf("%d series, none with a number", len(found.Result))
+	return fmt.Errorf("%d series, none with a number", len(data.Result))
 }
 
-// ask speaks Prometheus' HTTP API.
-func (p *prometheus) ask(ctx context.Context, what string, values url.Values, data any) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+p.address+"/api/v1/"+what+"?"+values.Encode(), nil)
+// callAPI calls the Prometheus HTTP API and decodes the response's data field into data.
+func (p *prometheus) callAPI(ctx context.Context, endpoint string, values url.Values, data any) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+p.address+"/api/v1/"+endpoint+"?"+values.Encode(), nil)
 	if err != nil {
 		return err
 	}
@@ -153,15 +155,15 @@ func (p *prometheus) ask(ctx context.Context, what string, values url.Values, da
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	answer := struct {
+	body := struct {
 		Error string
 		Data  any
 	}{Data: data}
-	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil {
+	if err := json.NewDecoder(response.Body).Decode(&body); err != nil {
 		return fmt.Errorf("read the answer: %w", err)
 	}
-	if answer.Error != "" {
-		return fmt.Errorf("Prometheus says: %s", answer.Error)
+	if body.Error != "" {
+		return fmt.Errorf("Prometheus says: %s", body.Error)
 	}
 	return nil
 }

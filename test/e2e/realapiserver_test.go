@@ -36,40 +36,40 @@ const (
 	apiserverToken = "e2e-second-kubernetes"
 )
 
-// TestRealAPIServer: a second kube-apiserver keeps all it has in an
-// EtcdCluster, over mTLS, with the flags of docs/clients.md. What real controllers write through it is there
-// after the leader was killed, also for an API server that starts afresh.
+// TestRealAPIServer verifies that a second kube-apiserver can use an EtcdCluster over mTLS, with the flags in
+// docs/clients.md. The objects that real controllers create survive a kill of the etcd leader and a restart of that
+// API server.
 func TestRealAPIServer(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("store", 3)
-	s.create(s.apiserverFiles(), c.apiserver())
-	second := s.secondKubernetes()
-	s.runControllers(second)
-	s.deploy(second)
-	before := listing(t, second)
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("store", 3)
+	ns.create(ns.newAPIServerSecret(), c.newAPIServerPod())
+	config := ns.waitForAPIServer()
+	ns.runControllers(config)
+	ns.createDeployment(config)
+	before := listDeploymentUIDs(t, config)
 
-	c.deletePod(c.waitReady().Status.Leader, client.GracePeriodSeconds(0))
-	s.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: apiserverPod}}, client.GracePeriodSeconds(0))
-	s.gone(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: apiserverPod}})
-	s.create(c.apiserver())
-	second = s.secondKubernetes()
-	after := listing(t, second)
+	c.deletePod(c.waitForReady().Status.Leader, client.GracePeriodSeconds(0))
+	ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: apiserverPod}}, client.GracePeriodSeconds(0))
+	ns.waitForDeletion(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: apiserverPod}})
+	ns.create(c.newAPIServerPod())
+	config = ns.waitForAPIServer()
+	after := listDeploymentUIDs(t, config)
 	for name, uid := range before {
 		if after[name] != uid {
 			promise.Broken(t, "%s had the UID %s and has %q", name, uid, after[name])
 		}
 	}
-	c.waitReady()
-	c.sameEverywhere()
+	c.waitForReady()
+	c.assertHashesEqual()
 }
 
-// apiserverFiles holds what a kube-apiserver wants to read.
-func (s *space) apiserverFiles() *corev1.Secret {
-	s.t.Helper()
+// newAPIServerSecret returns a Secret with the service account key and the token file for kube-apiserver.
+func (ns *namespace) newAPIServerSecret() *corev1.Secret {
+	ns.t.Helper()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
-		s.t.Fatal(err)
+		ns.t.Fatal(err)
 	}
 	return &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: "apiserver"},
@@ -80,32 +80,33 @@ func (s *space) apiserverFiles() *corev1.Secret {
 	}
 }
 
-// apiserver is a kube-apiserver whose only store is the cluster.
-func (c *cluster) apiserver() *corev1.Pod {
-	no, files, store := false, "/etc/apiserver/", "/etc/store"
+// newAPIServerPod returns a kube-apiserver pod that stores its data in the cluster.
+func (c *cluster) newAPIServerPod() *corev1.Pod {
+	disabled, configDir, etcdTLSDir := false, "/etc/apiserver/", "/etc/store"
 	mount := func(name, path string) corev1.VolumeMount { return corev1.VolumeMount{Name: name, MountPath: path} }
 	secret := func(name string) corev1.VolumeSource {
 		return corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: name}}
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: apiserverPod, Namespace: c.space.name},
+		ObjectMeta: metav1.ObjectMeta{Name: apiserverPod, Namespace: c.namespace.name},
 		Spec: corev1.PodSpec{
-			AutomountServiceAccountToken: &no,
-			EnableServiceLinks:           &no,
+			AutomountServiceAccountToken: &disabled,
+			EnableServiceLinks:           &disabled,
 			Containers: []corev1.Container{{
-				Name: "kube-apiserver", Image: apiserverImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
-				Args: append(strings.Fields(strings.ReplaceAll(example(c.t, "kube-apiserver", store), "demo-client", c.name+"-client")),
+				Name: "kube-apiserver", Image: apiserverImage, ImagePullPolicy: corev1.PullNever,
+				SecurityContext: restrictedSecurityContext(), Resources: smallCPURequest(),
+				Args: append(strings.Fields(strings.ReplaceAll(clientExample(c.t, "kube-apiserver", etcdTLSDir), "demo-client", c.name+"-client")),
 					"--secure-port=6443", "--cert-dir=/tmp/certificates", "--service-cluster-ip-range=10.0.0.0/24",
-					"--token-auth-file="+files+"tokens.csv", "--authorization-mode=RBAC",
-					"--service-account-issuer=https://second.example", "--service-account-key-file="+files+"service-account.key",
-					"--service-account-signing-key-file="+files+"service-account.key",
+					"--token-auth-file="+configDir+"tokens.csv", "--authorization-mode=RBAC",
+					"--service-account-issuer=https://second.example", "--service-account-key-file="+configDir+"service-account.key",
+					"--service-account-signing-key-file="+configDir+"service-account.key",
 					"--disable-admission-plugins=ServiceAccount", "--profiling=false",
 				),
 				ReadinessProbe: &corev1.Probe{
 					PeriodSeconds: 1, FailureThreshold: 60,
 					ProbeHandler: corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(apiserverPort)}},
 				},
-				VolumeMounts: []corev1.VolumeMount{mount("files", files), mount("store", store), mount("tmp", "/tmp")},
+				VolumeMounts: []corev1.VolumeMount{mount("files", configDir), mount("store", etcdTLSDir), mount("tmp", "/tmp")},
 			}},
 			Volumes: []corev1.Volume{
 				{Name: "files", VolumeSource: secret("apiserver")},
@@ -116,69 +117,69 @@ func (c *cluster) apiserver() *corev1.Pod {
 	}
 }
 
-// secondKubernetes waits until the second API server is ready by its own word.
-func (s *space) secondKubernetes() *rest.Config {
-	s.t.Helper()
-	s.awaitPod(apiserverPod, "listens", podReady)
+// waitForAPIServer waits until /readyz of the second API server succeeds, and returns a client configuration for it.
+func (ns *namespace) waitForAPIServer() *rest.Config {
+	ns.t.Helper()
+	ns.waitForPod(apiserverPod, "listens", checkPodReady)
 	config := &rest.Config{
-		Host:            "https://" + s.forward(apiserverPod, apiserverPort),
+		Host:            "https://" + ns.portForward(apiserverPod, apiserverPort),
 		BearerToken:     apiserverToken,
-		TLSClientConfig: rest.TLSClientConfig{Insecure: true}, // it signed its own certificate
+		TLSClientConfig: rest.TLSClientConfig{Insecure: true}, // the certificate is self-signed
 	}
-	k := clientsetFor(s.t, config)
-	eventually(s.t, long, "the second API server is ready", func(ctx context.Context) error {
-		return k.RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
+	clientset := clientsetFor(ns.t, config)
+	eventually(ns.t, longTimeout, "the second API server is ready", func(ctx context.Context) error {
+		return clientset.RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
 	})
 	return config
 }
 
 func clientsetFor(t testing.TB, config *rest.Config) *kubernetes.Clientset {
 	t.Helper()
-	k, err := kubernetes.NewForConfig(config)
+	clientset, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return k
+	return clientset
 }
 
 // runControllers runs the controllers of Deployments against the second API
 // server, until the test ends.
-func (s *space) runControllers(config *rest.Config) {
-	s.t.Helper()
-	file := filepath.Join(s.t.TempDir(), "kubeconfig")
+func (ns *namespace) runControllers(config *rest.Config) {
+	ns.t.Helper()
+	file := filepath.Join(ns.t.TempDir(), "kubeconfig")
 	content := api.NewConfig()
 	content.Clusters["second"] = &api.Cluster{Server: config.Host, InsecureSkipTLSVerify: true}
 	content.AuthInfos["admin"] = &api.AuthInfo{Token: config.BearerToken}
 	content.Contexts["second"] = &api.Context{Cluster: "second", AuthInfo: "admin"}
 	content.CurrentContext = "second"
 	if err := clientcmd.WriteToFile(*content, file); err != nil {
-		s.t.Fatal(err)
+		ns.t.Fatal(err)
 	}
-	log, err := os.Create(filepath.Join(s.t.TempDir(), "log"))
+	log, err := os.Create(filepath.Join(ns.t.TempDir(), "log"))
 	if err != nil {
-		s.t.Fatal(err)
+		ns.t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	command := exec.CommandContext(ctx, world.tool("kube-controller-manager"),
+	command := exec.CommandContext(ctx, testEnv.toolPath("kube-controller-manager"),
 		"--kubeconfig="+file, "--leader-elect=false", "--secure-port=0", "--controllers=deployment-controller,replicaset-controller")
 	command.Stdout, command.Stderr = log, log
 	if err := command.Start(); err != nil {
-		s.t.Fatalf("start the controllers: %v", err)
+		ns.t.Fatalf("start the controllers: %v", err)
 	}
-	s.t.Cleanup(func() {
+	ns.t.Cleanup(func() {
 		stop()
 		_ = command.Wait()
-		if text, err := os.ReadFile(log.Name()); err == nil && s.t.Failed() {
-			s.t.Logf("the controllers said:\n%s", text[max(0, len(text)-3000):])
+		if text, err := os.ReadFile(log.Name()); err == nil && ns.t.Failed() {
+			ns.t.Logf("the controllers logged:\n%s", text[max(0, len(text)-3000):])
 		}
 	})
 }
 
-// deploy creates a Deployment and waits until its pods are there. They stay
+// createDeployment creates a Deployment and waits until its pods are there. They stay
 // pending: the second Kubernetes has no node.
-func (s *space) deploy(config *rest.Config) {
-	s.t.Helper()
-	k, labels, replicas := clientsetFor(s.t, config), map[string]string{"app": "web"}, int32(3)
+func (ns *namespace) createDeployment(config *rest.Config) {
+	ns.t.Helper()
+	clientset, labels, replicas := clientsetFor(ns.t, config), map[string]string{"app": "web"}, int32(3)
 	deployment := &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{Name: "web"},
 		Spec: appsv1.DeploymentSpec{
@@ -189,12 +190,12 @@ func (s *space) deploy(config *rest.Config) {
 			},
 		},
 	}
-	eventually(s.t, medium, "a Deployment is created", func(ctx context.Context) error {
-		_, err := k.AppsV1().Deployments("default").Create(ctx, deployment, metav1.CreateOptions{})
+	eventually(ns.t, mediumTimeout, "a Deployment is created", func(ctx context.Context) error {
+		_, err := clientset.AppsV1().Deployments("default").Create(ctx, deployment, metav1.CreateOptions{})
 		return err
 	})
-	eventually(s.t, long, "the Deployment has its pods", func(ctx context.Context) error {
-		pods, err := k.CoreV1().Pods("default").List(ctx, metav1.ListOptions{LabelSelector: "app=web"})
+	eventually(ns.t, longTimeout, "the Deployment has its pods", func(ctx context.Context) error {
+		pods, err := clientset.CoreV1().Pods("default").List(ctx, metav1.ListOptions{LabelSelector: "app=web"})
 		if err != nil {
 			return err
 		}
@@ -205,27 +206,27 @@ func (s *space) deploy(config *rest.Config) {
 	})
 }
 
-// listing is the UID of each object of the Deployment, by kind and name.
-func listing(t *testing.T, config *rest.Config) map[string]string {
+// listDeploymentUIDs returns the UIDs of the Deployment, its ReplicaSet and its pods, by kind and name.
+func listDeploymentUIDs(t *testing.T, config *rest.Config) map[string]string {
 	t.Helper()
-	k, all, found := clientsetFor(t, config), metav1.ListOptions{}, map[string]string{}
-	deployments, err1 := k.AppsV1().Deployments("default").List(bounded(t), all)
-	sets, err2 := k.AppsV1().ReplicaSets("default").List(bounded(t), all)
-	pods, err3 := k.CoreV1().Pods("default").List(bounded(t), all)
+	clientset, options, uids := clientsetFor(t, config), metav1.ListOptions{}, map[string]string{}
+	deployments, err1 := clientset.AppsV1().Deployments("default").List(callContext(t), options)
+	sets, err2 := clientset.AppsV1().ReplicaSets("default").List(callContext(t), options)
+	pods, err3 := clientset.CoreV1().Pods("default").List(callContext(t), options)
 	if err := errors.Join(err1, err2, err3); err != nil {
 		t.Fatalf("read back: %v", err)
 	}
 	for _, d := range deployments.Items {
-		found["Deployment/"+d.Name] = string(d.UID)
+		uids["Deployment/"+d.Name] = string(d.UID)
 	}
 	for _, r := range sets.Items {
-		found["ReplicaSet/"+r.Name] = string(r.UID)
+		uids["ReplicaSet/"+r.Name] = string(r.UID)
 	}
 	for _, p := range pods.Items {
-		found["Pod/"+p.Name] = string(p.UID)
+		uids["Pod/"+p.Name] = string(p.UID)
 	}
-	if len(found) != 5 {
-		t.Errorf("one Deployment, one ReplicaSet and three pods are %v", found)
+	if len(uids) != 5 {
+		t.Errorf("want one Deployment, one ReplicaSet and three pods, got %v", uids)
 	}
-	return found
+	return uids
 }

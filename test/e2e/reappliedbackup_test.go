@@ -20,84 +20,84 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestReappliedBackup: an EtcdBackup that is deleted and applied again under its name is a new backup. Somebody who can write to the store
-// puts the old one in its place: a restore by name refuses that, and so does one by place that was given the public key. Deleting the
-// data of the new one leaves those of the old.
+// TestReappliedBackup verifies that an EtcdBackup that is deleted and re-created under the same name is a new backup.
+// If an attacker with write access to the store substitutes the old backup, a restore by name rejects it, and so does
+// a restore by location with the public key. Deleting the new backup's data keeps the old backup's data.
 func TestReappliedBackup(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(volumeStore())
-	public := s.signingKey("signing")
-	c := s.readyEtcd("demo", 1)
-	w := c.writer("")
-	old := c.backup("nightly", intoVolume)
-	first := old.complete()
-	kept := stored{s.volumeFolder("backups"), old.stored()}
-	kubectl(t, "-n", s.name, "delete", "etcdbackup", "nightly", "--timeout=10s")
-	keys, at := c.write("since", 20), c.revision()
-	b := c.backup("nightly", intoVolume, func(b *v1alpha1.EtcdBackup) { b.Spec.Signing = &v1alpha1.BackupSigning{SecretName: "signing"} })
-	again := b.complete()
-	if again.Status.Revision < at || again.Status.SHA256 == first.Status.SHA256 {
-		promise.Broken(t, "at revision %d the second backup is complete with %+v", at, again.Status)
+	ns := newNamespace(t)
+	ns.create(newBackupPVC())
+	publicKey := ns.createSigningKey("signing")
+	c := ns.createReadyCluster("demo", 1)
+	w := c.startWriter("")
+	oldBackup := c.createBackup("nightly", pvcStore)
+	first := oldBackup.waitForComplete()
+	oldFiles := backupFiles{ns.pvcDir("backups"), oldBackup.objectPrefix()}
+	kubectl(t, "-n", ns.name, "delete", "etcdbackup", "nightly", "--timeout=10s")
+	keys, revision := c.writeKeys("since", 20), c.revision()
+	b := c.createBackup("nightly", pvcStore, func(b *v1alpha1.EtcdBackup) { b.Spec.Signing = &v1alpha1.BackupSigning{SecretName: "signing"} })
+	second := b.waitForComplete()
+	if second.Status.Revision < revision || second.Status.SHA256 == first.Status.SHA256 {
+		promise.Broken(t, "at revision %d the second backup is complete with %+v", revision, second.Status)
 	}
 	w.verify(c.client())
 
-	own := stored{kept.folder, b.stored()}
-	genuine, forged := own.read(t), kept.read(t)
-	forged.manifest = strings.ReplaceAll(forged.manifest, path.Base(kept.name), path.Base(own.name))
-	own.write(t, forged)
-	store := intoVolume
-	byName := s.etcd("by-name", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "nightly"}))
-	byPlace := s.etcd("by-place", 1, beginningWith(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo", PublicKey: public}))
-	byName.waitStalled(string(plan.ReasonRestoreFailed), "somebody has replaced it", "Restore another backup")
-	byPlace.waitStalled(string(plan.ReasonRestoreFailed), "is not signed with the key", "Restore another backup")
-	own.write(t, genuine)
-	kubectl(t, "-n", s.name, "delete", "job", "by-name-restore", "by-place-restore")
-	for _, restored := range []*cluster{byName, byPlace} {
-		restored.waitReady()
-		restored.beganWith(keys, at)
+	newFiles := backupFiles{oldFiles.dir, b.objectPrefix()}
+	genuine, forged := newFiles.read(t), oldFiles.read(t)
+	forged.manifest = strings.ReplaceAll(forged.manifest, path.Base(oldFiles.name), path.Base(newFiles.name))
+	newFiles.write(t, forged)
+	store := pvcStore
+	byName := ns.createCluster("by-name", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nightly"}))
+	byLocation := ns.createCluster("by-place", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo", PublicKey: publicKey}))
+	byName.waitForStalled(string(plan.ReasonRestoreFailed), "somebody has replaced it", "Restore another backup")
+	byLocation.waitForStalled(string(plan.ReasonRestoreFailed), "is not signed with the key", "Restore another backup")
+	newFiles.write(t, genuine)
+	kubectl(t, "-n", ns.name, "delete", "job", "by-name-restore", "by-place-restore")
+	for _, restored := range []*cluster{byName, byLocation} {
+		restored.waitForReady()
+		restored.assertRestored(keys, revision)
 	}
 
 	b.deleteData()
-	if _, err := os.Stat(own.file(".json")); err == nil {
-		t.Errorf("%s is still there", own.file(".json"))
+	if _, err := os.Stat(newFiles.file(".json")); err == nil {
+		t.Errorf("%s is still there", newFiles.file(".json"))
 	}
-	kept.read(t)
+	oldFiles.read(t)
 }
 
-// stored is a backup in a volume, as whoever can write there sees it.
-type stored struct{ folder, name string }
+// backupFiles gives direct access to the files of a backup on a volume.
+type backupFiles struct{ dir, name string }
 
-type content struct{ data, manifest string }
+type backupContent struct{ data, manifest string }
 
-func (s stored) file(suffix string) string { return filepath.Join(s.folder, s.name+suffix) }
+func (s backupFiles) file(suffix string) string { return filepath.Join(s.dir, s.name+suffix) }
 
-func (s stored) read(t *testing.T) content {
+func (s backupFiles) read(t *testing.T) backupContent {
 	t.Helper()
 	data, err := os.ReadFile(s.file(".db.zst"))
 	must(t, err)
 	manifest, err := os.ReadFile(s.file(".json"))
 	must(t, err)
-	return content{string(data), string(manifest)}
+	return backupContent{string(data), string(manifest)}
 }
 
-func (s stored) write(t *testing.T, c content) {
+func (s backupFiles) write(t *testing.T, c backupContent) {
 	t.Helper()
 	must(t, os.WriteFile(s.file(".db.zst"), []byte(c.data), 0o600))
 	must(t, os.WriteFile(s.file(".json"), []byte(c.manifest), 0o600))
 }
 
-// signingKey makes a Secret that backups are signed with, and returns the public half.
-func (s *space) signingKey(name string) string {
-	s.t.Helper()
+// createSigningKey creates a Secret with a key for signing backups, and returns the public key as PEM.
+func (ns *namespace) createSigningKey(name string) string {
+	ns.t.Helper()
 	public, private, err := ed25519.GenerateKey(nil)
-	must(s.t, err)
-	secret, err := x509.MarshalPKCS8PrivateKey(private)
-	must(s.t, err)
-	told, err := x509.MarshalPKIXPublicKey(public)
-	must(s.t, err)
-	s.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{
-		"private-key": string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})),
+	must(ns.t, err)
+	privateDER, err := x509.MarshalPKCS8PrivateKey(private)
+	must(ns.t, err)
+	publicDER, err := x509.MarshalPKIXPublicKey(public)
+	must(ns.t, err)
+	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{
+		"private-key": string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER})),
 	}})
-	return string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: told}))
+	return string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER}))
 }

@@ -17,96 +17,98 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// refusal is something that cannot work, and what the object must say of it.
-type refusal struct {
+// stalledCase is a configuration that cannot work, with the expected Stalled condition.
+type stalledCase struct {
 	name    string
-	arrange func(*space) edit
+	setup   func(*namespace) clusterOption
 	reason  string
-	phrases []string // cause and next step
+	phrases []string // parts of the message that give the cause and the advice
 }
 
-var refusals = []refusal{
+var stalledCases = []stalledCase{
 	{
 		name:    "image that cannot be pulled",
-		arrange: func(*space) edit { return version("3.7.99") },
+		setup:   func(*namespace) clusterOption { return withVersion("3.7.99") },
 		reason:  "ImagePullFailed",
 		phrases: []string{"ghcr.io/quorate/member:v0.1.0-etcd3.7.99", "spec.version"},
 	},
 	{
 		name:    "unknown version",
-		arrange: func(*space) edit { return version("9.9.9") },
+		setup:   func(*namespace) clusterOption { return withVersion("9.9.9") },
 		reason:  "VersionUnsupported",
 		phrases: []string{"9.9.9", "3.7.3"},
 	},
 	{
 		name:    "StorageClass that does not exist",
-		arrange: func(*space) edit { return storageClass("nowhere") },
+		setup:   func(*namespace) clusterOption { return withStorageClass("nowhere") },
 		reason:  "NoStorageClass",
 		phrases: []string{`"nowhere"`, "data-demo-0", "spec.storage.storageClassName"},
 	},
 	{
-		name:    "volume that never binds, for want of a provisioner",
-		arrange: func(s *space) edit { return s.brokenClass("example.com/nobody", storagev1.VolumeBindingImmediate) },
+		name: "volume that never binds, without a provisioner",
+		setup: func(ns *namespace) clusterOption {
+			return ns.createBrokenClass("example.com/nobody", storagev1.VolumeBindingImmediate)
+		},
 		reason:  "VolumePending",
 		phrases: []string{"data-demo-0", "unbound", "StorageClass"},
 	},
 	{
-		name: "volume that never binds, for want of a volume",
-		arrange: func(s *space) edit {
-			return s.brokenClass("kubernetes.io/no-provisioner", storagev1.VolumeBindingWaitForFirstConsumer)
+		name: "volume that never binds, without a PersistentVolume",
+		setup: func(ns *namespace) clusterOption {
+			return ns.createBrokenClass("kubernetes.io/no-provisioner", storagev1.VolumeBindingWaitForFirstConsumer)
 		},
 		reason:  "VolumePending",
 		phrases: []string{"data-demo-0", "persistent volumes to bind", "StorageClass"},
 	},
 	{
 		name:    "quota exceeded",
-		arrange: func(s *space) edit { s.limitMembers(0); return modest },
+		setup:   func(ns *namespace) clusterOption { ns.createMemberQuota(0); return withSmallRequests },
 		reason:  "QuotaExceeded",
 		phrases: []string{"exceeded quota: members", "ResourceQuota"},
 	},
 	{
-		name:    "quota of claims exceeded",
-		arrange: func(s *space) edit { s.limitClaims(); return version(etcdVersion) },
+		name:    "PVC quota exceeded",
+		setup:   func(ns *namespace) clusterOption { ns.createZeroPVCQuota(); return withVersion(etcdVersion) },
 		reason:  "QuotaExceeded",
 		phrases: []string{"exceeded quota: claims", "ResourceQuota"},
 	},
 }
 
-// TestRefusals: what cannot work says why and what to do, on the object itself.
+// TestRefusals verifies that an EtcdCluster that cannot work reports the cause and advice in its conditions.
 func TestRefusals(t *testing.T) {
 	t.Parallel()
-	for _, r := range refusals {
-		t.Run(r.name, func(t *testing.T) {
+	for _, tc := range stalledCases {
+		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			s := newSpace(t)
-			c := s.etcd("demo", 1, r.arrange(s))
-			o := c.waitStalled(r.reason, r.phrases...)
-			c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, r.reason, r.phrases...)
+			ns := newNamespace(t)
+			c := ns.createCluster("demo", 1, tc.setup(ns))
+			o := c.waitForStalled(tc.reason, tc.phrases...)
+			c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, tc.reason, tc.phrases...)
 			if o.Status.ClusterID != "" {
 				t.Errorf("there is a cluster %s", o.Status.ClusterID)
 			}
-			warned(c)
+			waitForWarningEvent(c)
 		})
 	}
-	t.Run("node that does not exist", noNode)
-	t.Run("Secret with the wrong keys", wrongKeys)
-	t.Run("name too long", nameTooLong)
+	t.Run("node that does not exist", testMissingNode)
+	t.Run("Secret with the wrong keys", testInvalidSecretData)
+	t.Run("name too long", testNameTooLong)
 }
 
-// noNode: a node may be on its way, so that it is no refusal at first.
-func noNode(t *testing.T) {
+// testMissingNode verifies that an unschedulable cluster is not Stalled at first, because a node may still be added.
+func testMissingNode(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).etcd("demo", 1, nodeSelector("kubernetes.io/hostname", "nowhere"))
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "Unschedulable", "demo-0", "spec.podTemplate")
-	c.waitCondition(v1alpha1.ConditionStalled, metav1.ConditionFalse, "Unschedulable")
+	c := newNamespace(t).createCluster("demo", 1, withNodeSelector("kubernetes.io/hostname", "nowhere"))
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "Unschedulable", "demo-0", "spec.podTemplate")
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionFalse, "Unschedulable")
 }
 
-// warned waits for the Event that goes with a refusal.
-func warned(c *cluster) {
+// waitForWarningEvent waits for a Warning Event about the EtcdCluster.
+func waitForWarningEvent(c *cluster) {
 	c.t.Helper()
-	eventually(c.t, medium, "a Warning is told", func(ctx context.Context) error {
+	eventually(c.t, mediumTimeout, "a Warning Event is recorded", func(ctx context.Context) error {
 		list := &corev1.EventList{}
-		if err := world.List(ctx, list, inSpace(c.space), onObject(c.name)); err != nil {
+		if err := testEnv.List(ctx, list, inNamespace(c.namespace), involvingObject(c.name)); err != nil {
 			return err
 		}
 		for _, e := range list.Items {
@@ -118,33 +120,33 @@ func warned(c *cluster) {
 	})
 }
 
-func version(v string) edit { return func(c *v1alpha1.EtcdCluster) { c.Spec.Version = v } }
+func withVersion(v string) clusterOption { return func(c *v1alpha1.EtcdCluster) { c.Spec.Version = v } }
 
-func storageClass(name string) edit {
+func withStorageClass(name string) clusterOption {
 	return func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = &name }
 }
 
-func nodeSelector(key, value string) edit {
+func withNodeSelector(key, value string) clusterOption {
 	return func(c *v1alpha1.EtcdCluster) { c.Spec.PodTemplate.NodeSelector = map[string]string{key: value} }
 }
 
-// brokenClass makes a StorageClass that gives no volumes.
-func (s *space) brokenClass(provisioner string, mode storagev1.VolumeBindingMode) edit {
-	s.t.Helper()
+// createBrokenClass creates a StorageClass that provides no volumes, and returns the option that selects it.
+func (ns *namespace) createBrokenClass(provisioner string, mode storagev1.VolumeBindingMode) clusterOption {
+	ns.t.Helper()
 	class := &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{Name: s.name},
+		ObjectMeta:  metav1.ObjectMeta{Name: ns.name},
 		Provisioner: provisioner, VolumeBindingMode: &mode,
 	}
-	if err := world.Create(bounded(s.t), class); err != nil {
-		s.t.Fatalf("create StorageClass: %v", err)
+	if err := testEnv.Create(callContext(ns.t), class); err != nil {
+		ns.t.Fatalf("create StorageClass: %v", err)
 	}
-	removeAtEnd(s.t, class)
-	return storageClass(class.Name)
+	deleteOnCleanup(ns.t, class)
+	return withStorageClass(class.Name)
 }
 
-func (s *space) limitClaims() {
-	s.t.Helper()
-	s.create(&corev1.ResourceQuota{
+func (ns *namespace) createZeroPVCQuota() {
+	ns.t.Helper()
+	ns.create(&corev1.ResourceQuota{
 		ObjectMeta: metav1.ObjectMeta{Name: "claims"},
 		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
 			corev1.ResourcePersistentVolumeClaims: *resource.NewQuantity(0, resource.DecimalSI),
@@ -152,41 +154,41 @@ func (s *space) limitClaims() {
 	})
 }
 
-// wrongKeys: a Secret that lost a key is named. The leaf is issued anew, the
-// authority is not.
-func wrongKeys(t *testing.T) {
+// testInvalidSecretData verifies that an invalid CA Secret is reported but not replaced, and that an invalid leaf
+// certificate is reissued.
+func testInvalidSecretData(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(flag("--secret-interval=1s"))
-	c := s.readyEtcd("demo", 1, operatedBy(op.identity()))
+	ns := newNamespace(t)
+	op := ns.installOperator(withFlag("--secret-interval=1s"))
+	c := ns.createReadyCluster("demo", 1, withOperator(op.identity()))
 	var key []byte
-	modify(s, "demo-client-ca", &corev1.Secret{}, func(o *corev1.Secret) {
+	updateObject(ns, "demo-client-ca", &corev1.Secret{}, func(o *corev1.Secret) {
 		key = o.Data["tls.key"]
 		o.Data["tls.key"] = []byte("not a key")
 	})
-	c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost, "demo-client-ca")
-	c.waitStalled(v1alpha1.ReasonCertificateAuthorityLost, "demo-client-ca", "estore")
-	modify(s, "demo-client-ca", &corev1.Secret{}, func(o *corev1.Secret) { o.Data["tls.key"] = key })
-	c.waitReady()
-	broken := &corev1.Secret{}
-	modify(s, "demo-client-tls", broken, func(o *corev1.Secret) { o.Data["tls.crt"] = []byte("not a certificate") })
-	eventually(t, medium, "the users' certificate is issued anew", func(ctx context.Context) error {
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost, "demo-client-ca")
+	c.waitForStalled(v1alpha1.ReasonCertificateAuthorityLost, "demo-client-ca", "estore")
+	updateObject(ns, "demo-client-ca", &corev1.Secret{}, func(o *corev1.Secret) { o.Data["tls.key"] = key })
+	c.waitForReady()
+	clientSecret := &corev1.Secret{}
+	updateObject(ns, "demo-client-tls", clientSecret, func(o *corev1.Secret) { o.Data["tls.crt"] = []byte("not a certificate") })
+	eventually(t, mediumTimeout, "the users' certificate is reissued", func(ctx context.Context) error {
 		live := &corev1.Secret{}
-		if err := world.Get(ctx, s.key("demo-client-tls"), live); err != nil {
+		if err := testEnv.Get(ctx, ns.key("demo-client-tls"), live); err != nil {
 			return err
 		}
-		_, err := tlsOf(live)
+		_, err := tlsConfigFromSecret(live)
 		return err
 	})
-	c.accepted(c.forward(c.member(0), clientPort), c.userTLS())
+	c.waitForClientAccepted(c.portForward(c.memberName(0), clientPort), c.clientTLS())
 }
 
-func nameTooLong(t *testing.T) {
+func testNameTooLong(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	o := manifest(strings.Repeat("n", 53), 1)
-	o.Namespace = s.name
-	err := world.Create(bounded(t), o)
+	ns := newNamespace(t)
+	o := newEtcdCluster(strings.Repeat("n", 53), 1)
+	o.Namespace = ns.name
+	err := testEnv.Create(callContext(t), o)
 	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "at most 52 characters") || !strings.Contains(err.Error(), "choose a shorter name") {
 		t.Errorf("a name of 53 characters: %v", err)
 	}

@@ -13,14 +13,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestRefusedActionStopsNothing: a change of the spec needs a pod that a ResourceQuota does not
-// allow, and a restore a Job. The conditions say so, a member that is lost meanwhile is replaced, and the change is
-// made once the quota is raised. Then larger volumes are refused, and a lost member still gets one of the former size.
+// TestRefusedActionStopsNothing verifies that a lost member is still replaced while a ResourceQuota rejects the Job of
+// a restore or the extra pod of a spec change. The conditions report the quota, and the change is applied once the
+// quota is removed. When a quota rejects larger volumes, a lost member gets a volume of the previous size.
 func TestRefusedActionStopsNothing(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("demo", 3)
-	w := c.writer("")
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 3)
+	w := c.startWriter("")
 	quota := &corev1.ResourceQuota{
 		ObjectMeta: metav1.ObjectMeta{Name: "pods"},
 		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
@@ -28,47 +28,47 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 			"count/jobs.batch":  resource.MustParse("0"),
 		}},
 	}
-	s.enforce(quota)
-	s.create(&corev1.ResourceQuota{ // early: it counts only once Kubernetes has written its status
+	ns.enforceQuota(quota)
+	ns.create(&corev1.ResourceQuota{ // created early, because it is enforced only once Kubernetes has written its status
 		ObjectMeta: metav1.ObjectMeta{Name: "storage"},
 		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("50Gi")}},
 	})
-	s.awaitDryRun(s.gatedPod("any", replacement{}), "exceeded quota")
-	refused := c.restoreFrom("", "back", func(r *v1alpha1.EtcdRestore) {
+	ns.waitForDryRun(ns.newGatedPod("any", admissionCase{}), "exceeded quota")
+	blockedRestore := c.createRestore("", "back", func(r *v1alpha1.EtcdRestore) {
 		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
-	}).says("QuotaExceeded", "The Job that verifies the backup", "count/jobs.batch")
-	c.loseAndAwaitAnother(0)
+	}).waitForReason("QuotaExceeded", "The Job that verifies the backup", "count/jobs.batch")
+	c.deleteVolumeAndWait(0)
 	count := int64(5000)
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = &count })
-	c.waitStalled("QuotaExceeded", "exceeded quota: pods", "is still replaced")
-	c.loseAndAwaitAnother(1)
-	w.progress(50)
-	s.remove(refused)
-	s.gone(refused)
-	s.remove(quota)
-	c.settled(c.waitReady())
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = &count })
+	c.waitForStalled("QuotaExceeded", "exceeded quota: pods", "is still replaced")
+	c.deleteVolumeAndWait(1)
+	w.waitForWrites(50)
+	ns.remove(blockedRestore)
+	ns.waitForDeletion(blockedRestore)
+	ns.remove(quota)
+	c.assertConverged(c.waitForReady())
 
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.Size = new(resource.MustParse("100Gi")) })
-	c.waitStalled("QuotaExceeded", "cannot be expanded to 100Gi", "exceeded quota: storage")
-	c.loseAndAwaitAnother(2)
-	w.progress(50)
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.Size = new(resource.MustParse("100Gi")) })
+	c.waitForStalled("QuotaExceeded", "cannot be expanded to 100Gi", "exceeded quota: storage")
+	c.deleteVolumeAndWait(2)
+	w.waitForWrites(50)
 	w.verify(c.client())
 }
 
-// loseAndAwaitAnother loses the volume of one of three members, and waits until another member votes in its place.
-func (c *cluster) loseAndAwaitAnother(ordinal int) {
+// deleteVolumeAndWait deletes the volume of one of three members, and waits until its replacement is a voter.
+func (c *cluster) deleteVolumeAndWait(ordinal int) {
 	c.t.Helper()
-	name := c.member(ordinal)
-	before := memberIDs(c.object())[name]
-	c.loseVolume(ordinal)
-	c.awaitAnother(name, before)
+	name := c.memberName(ordinal)
+	oldID := memberIDs(c.object())[name]
+	c.deleteVolume(ordinal)
+	c.waitForNewMemberID(name, oldID)
 }
 
-// awaitAnother waits until one of three members votes under a new ID.
-func (c *cluster) awaitAnother(name, before string) {
+// waitForNewMemberID waits until one of three members votes under a new ID.
+func (c *cluster) waitForNewMemberID(name, oldID string) {
 	c.t.Helper()
-	c.await("has another member in place of "+name, func(o *v1alpha1.EtcdCluster) error {
-		if id := memberIDs(o)[name]; id == "" || id == before || o.Status.Quorum != "3/3" {
+	c.waitFor("has another member in place of "+name, func(o *v1alpha1.EtcdCluster) error {
+		if id := memberIDs(o)[name]; id == "" || id == oldID || o.Status.Quorum != "3/3" {
 			return fmt.Errorf("it is %q, quorum %s", id, o.Status.Quorum)
 		}
 		return nil

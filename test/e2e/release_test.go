@@ -22,56 +22,58 @@ import (
 	"github.com/quorate/quorate/test/freeport"
 )
 
-// TestRelease: a whole release is made and pushed to a registry. Helm takes the chart from there, and the nodes pull the images by
-// their digests. A cluster of each release line is backed up with them. TestRelease of hack/tools/release is the short form, with small programs.
+// TestRelease verifies a complete release that is built and pushed to a registry. Helm installs the chart from there,
+// the nodes pull the images by digest, and a cluster of each etcd minor version is backed up. TestRelease in
+// hack/tools/release is a faster variant with small binaries.
 //
-// It is not parallel: it compiles for five platforms, and replaces the CRDs.
+// It is not parallel, because it compiles for five platforms and replaces the CRDs.
 func TestRelease(t *testing.T) {
 	const version = quorateVersion + "-rc.1"
-	folder := t.TempDir()
-	makeIn(t, world.root, "release", "VERSION="+version, "release_dir="+folder)
+	dir := t.TempDir()
+	runMake(t, testEnv.root, "release", "VERSION="+version, "release_dir="+dir)
 	registry := serveRegistry(t) + "/quorate"
-	makeIn(t, world.root, "release-publish", "VERSION="+version, "release_dir="+folder, "REGISTRY="+registry)
+	runMake(t, testEnv.root, "release-publish", "VERSION="+version, "release_dir="+dir, "REGISTRY="+registry)
 
-	withoutQuorate(t)
-	s := newSpace(t)
-	r := s.release("quorate").from("oci://" + registry + "/charts/quorate")
-	r.do("install", "--version", version[1:], "--plain-http", "--set", "image.registry="+registry, "--values", filepath.Join(folder, "digests.yaml"))
-	prints(t, r.helm("test", r.name, "--logs"), "is managing clusters")
-	definitionsAreOf(t, version)
+	uninstallQuorate(t)
+	ns := newNamespace(t)
+	r := ns.newHelmRelease("quorate").withChart("oci://" + registry + "/charts/quorate")
+	r.deploy("install", "--version", version[1:], "--plain-http", "--set", "image.registry="+registry, "--values", filepath.Join(dir, "digests.yaml"))
+	assertContains(t, r.runHelm("test", r.name, "--logs"), "is managing clusters")
+	assertCRDRelease(t, version)
 
-	s.create(volumeStore())
-	for _, etcd := range []string{"3.5.35", "3.6.16", etcdVersion} {
-		c := s.readyEtcd("etcd-"+strings.ReplaceAll(etcd, ".", "-"), 1, func(c *v1alpha1.EtcdCluster) { c.Spec.Version = etcd })
-		c.write("before", 20).verify()
-		c.backup(c.name, intoVolume).complete()
+	ns.create(newBackupPVC())
+	for _, etcdRelease := range []string{"3.5.35", "3.6.16", etcdVersion} {
+		c := ns.createReadyCluster("etcd-"+strings.ReplaceAll(etcdRelease, ".", "-"), 1, func(c *v1alpha1.EtcdCluster) { c.Spec.Version = etcdRelease })
+		c.writeKeys("before", 20).verify()
+		c.createBackup(c.name, pvcStore).waitForComplete()
 	}
-	listed, err := os.ReadFile(filepath.Join(folder, "images.txt"))
+	imageList, err := os.ReadFile(filepath.Join(dir, "images.txt"))
 	must(t, err)
-	for image := range strings.FieldsSeq(kubectl(t, "-n", s.name, "get", "pods", "-o", "jsonpath={.items[*].spec.containers[*].image}")) {
-		if name, digest, pinned := strings.Cut(image, "@"); !pinned || !strings.HasPrefix(name, registry) || !strings.Contains(string(listed), digest) {
-			t.Errorf("a pod runs %s; the release has:\n%s", image, listed)
+	for image := range strings.FieldsSeq(kubectl(t, "-n", ns.name, "get", "pods", "-o", "jsonpath={.items[*].spec.containers[*].image}")) {
+		if name, digest, pinned := strings.Cut(image, "@"); !pinned || !strings.HasPrefix(name, registry) || !strings.Contains(string(imageList), digest) {
+			t.Errorf("a pod runs %s; the release has:\n%s", image, imageList)
 		}
 	}
 }
 
-// serveRegistry starts a registry at one loopback address of this machine and of each node. There nobody expects TLS.
+// serveRegistry serves a registry at the same loopback address on this machine and on each node. Clients do not
+// require TLS for loopback addresses.
 func serveRegistry(t *testing.T) string {
 	t.Helper()
 	address := freeport.Address(t)
-	crane := exec.CommandContext(t.Context(), world.path("bin/.release/bin/crane"), "registry", "serve", "--address", address)
+	crane := exec.CommandContext(t.Context(), testEnv.repoPath("bin/.release/bin/crane"), "registry", "serve", "--address", address)
 	must(t, crane.Start())
 	t.Cleanup(func() { _ = crane.Wait() })
-	eventually(t, short, "the registry listens", func(ctx context.Context) error {
+	eventually(t, shortTimeout, "the registry listens", func(ctx context.Context) error {
 		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 		if err != nil {
 			return err
 		}
 		return conn.Close()
 	})
-	proxy := &http.Server{Handler: httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: address}), ReadHeaderTimeout: short}
+	proxy := &http.Server{Handler: httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: address}), ReadHeaderTimeout: shortTimeout}
 	t.Cleanup(func() { _ = proxy.Close() })
-	for _, node := range places(t) {
+	for _, node := range listLocalNodes(t) {
 		l, err := node.listen(address)
 		must(t, err)
 		go func() { _ = proxy.Serve(l) }()
@@ -80,8 +82,8 @@ func serveRegistry(t *testing.T) string {
 }
 
 // listen opens a port in the node's network namespace.
-func (p place) listen(address string) (l net.Listener, err error) {
-	network, err := os.Open(p.network)
+func (p localNode) listen(address string) (l net.Listener, err error) {
+	network, err := os.Open(p.netns)
 	if err != nil {
 		return nil, err
 	}

@@ -14,59 +14,57 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestPodDeleted: a follower's pod and the leader's come back as the members
-// that they were, and nothing is lost.
+// TestPodDeleted verifies that a follower and the leader keep their member IDs and data when their pods are deleted.
 func TestPodDeleted(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	before := c.waitReady()
-	keys := c.write("before", 20)
-	follower := c.member(0)
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	before := c.waitForReady()
+	keys := c.writeKeys("before", 20)
+	follower := c.memberName(0)
 	if before.Status.Leader == follower {
-		follower = c.member(1)
+		follower = c.memberName(1)
 	}
 	for _, pod := range []string{follower, before.Status.Leader} {
 		c.deletePod(pod)
-		after := c.waitReady()
+		after := c.waitForReady()
 		if !maps.Equal(memberIDs(before), memberIDs(after)) {
 			promise.Broken(t, "after %s was deleted the members are %v, before %v", pod, memberIDs(after), memberIDs(before))
 		}
 		keys.verifyWith(c.dial(pod))
 	}
-	if after := c.waitReady(); after.Status.ClusterID != before.Status.ClusterID {
+	if after := c.waitForReady(); after.Status.ClusterID != before.Status.ClusterID {
 		promise.Broken(t, "the cluster is %s, it was %s", after.Status.ClusterID, before.Status.ClusterID)
 	}
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }
 
-// TestAllPodsDeleted: all pods die at once, while no operator runs; the
-// cluster comes back by itself.
+// TestAllPodsDeleted verifies that the cluster recovers without an operator when all its pods are force-deleted at once.
 func TestAllPodsDeleted(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator()
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
-	before := c.waitReady()
-	c.volumesMarked(before)
-	volumes := c.volumes()
-	keys := c.write("before", 20)
+	ns := newNamespace(t)
+	op := ns.installOperator()
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
+	before := c.waitForReady()
+	c.waitForPVCsMarked(before)
+	volumes := c.volumeNames()
+	keys := c.writeKeys("before", 20)
 	op.stop()
-	old := map[string]types.UID{}
+	oldUIDs := map[string]types.UID{}
 	for name, p := range c.pods() {
-		old[name] = p.UID
-		s.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.GracePeriodSeconds(0))
+		oldUIDs[name] = p.UID
+		ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.GracePeriodSeconds(0))
 	}
-	for name, uid := range old {
-		s.replaced(name, uid)
+	for name, uid := range oldUIDs {
+		ns.waitForNewPod(name, uid)
 	}
 	keys.verify()
-	if !maps.Equal(volumes, c.volumes()) {
-		promise.Broken(t, "the volumes are %v, they were %v", c.volumes(), volumes)
+	if !maps.Equal(volumes, c.volumeNames()) {
+		promise.Broken(t, "the volumes are %v, they were %v", c.volumeNames(), volumes)
 	}
 	op.start()
-	after := c.waitReady()
+	after := c.waitForReady()
 	if !maps.Equal(memberIDs(before), memberIDs(after)) || before.Status.ClusterID != after.Status.ClusterID {
 		promise.Broken(t, "the cluster is %s with %v, it was %s with %v", after.Status.ClusterID, memberIDs(after), before.Status.ClusterID, memberIDs(before))
 	}
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }

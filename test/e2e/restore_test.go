@@ -18,59 +18,61 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func beginningWith(source v1alpha1.RestoreSource) edit {
+func withBootstrapFrom(source v1alpha1.RestoreSource) clusterOption {
 	return func(o *v1alpha1.EtcdCluster) { o.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} }
 }
 
-// beganWith checks that a cluster was bootstrapped with what another had: every key, its own
-// identity, no alarm, and a history that begins above all that clients have seen.
-func (c *cluster) beganWith(keys *keyspace, seen int64) {
+// assertRestored checks that a restored cluster has all the keys, accepts writes and has converged. Its history must
+// start far above lastRevision, the highest revision that clients saw before the restore.
+func (c *cluster) assertRestored(keys *keySet, lastRevision int64) {
 	c.t.Helper()
 	client := c.client()
 	keys.verifyWith(client)
-	answer := <-client.Watch(bounded(c.t), keys.prefix+"/", clientv3.WithPrefix(), clientv3.WithRev(seen))
-	if !errors.Is(answer.Err(), rpctypes.ErrCompacted) {
-		c.t.Errorf("%s: a watch since revision %d gets %v, want that it was compacted", c.name, seen, answer.Err())
+	resp := <-client.Watch(callContext(c.t), keys.prefix+"/", clientv3.WithPrefix(), clientv3.WithRev(lastRevision))
+	if !errors.Is(resp.Err(), rpctypes.ErrCompacted) {
+		c.t.Errorf("%s: a watch since revision %d gets %v, want that it was compacted", c.name, lastRevision, resp.Err())
 	}
-	put, err := client.Put(bounded(c.t), "after the restore", "the same in all")
+	put, err := client.Put(callContext(c.t), "after the restore", "the same in all")
 	must(c.t, err)
-	if put.Header.Revision < seen+1_000_000_000 {
-		c.t.Errorf("%s: the next revision is %d, and %d was seen", c.name, put.Header.Revision, seen)
+	if put.Header.Revision < lastRevision+1_000_000_000 {
+		c.t.Errorf("%s: the next revision is %d, and %d was seen", c.name, put.Header.Revision, lastRevision)
 	}
-	_, err = client.Delete(bounded(c.t), "after the restore")
+	_, err = client.Delete(callContext(c.t), "after the restore")
 	must(c.t, err)
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }
 
-// TestRestoreNewCluster: clusters of one, three and five members begin with one backup,
-// by its name, as the newest of a store, and as the newest until a moment; they are
-// clusters of their own with the same keys.
+// TestRestoreNewCluster verifies that clusters of one, three and five members bootstrap from the same backup, selected
+// by name, as the newest in a store, and as the newest up to a given time. They have the same keys and distinct
+// cluster IDs.
 func TestRestoreNewCluster(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	old := s.readyEtcd("old", 3)
-	keys, at := old.write("before", 100), old.revision()
-	first := old.backup("first", st.at(), proveByRestore).complete()
-	where := st.at()
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	source := ns.createReadyCluster("old", 3)
+	keys, revision := source.writeKeys("before", 100), source.revision()
+	firstBackup := source.createBackup("first", st.backupStore(), verifyByRestore).waitForComplete()
+	backupStore := st.backupStore()
 
-	one := s.etcd("one", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "first"}))
-	three := s.etcd("three", 3, beginningWith(v1alpha1.RestoreSource{Store: &where, ClusterName: "old"}))
-	one.waitReady()
-	three.waitReady()
-	// What comes later is not in what was until then.
-	old.write("later", 5)
-	old.backup("second", st.at()).complete()
-	five := s.etcd("five", 5, beginningWith(v1alpha1.RestoreSource{Store: &where, ClusterName: "old", At: first.Status.CompletedAt.UTC().Format(time.RFC3339)}))
-	five.waitReady()
+	byName := ns.createCluster("one", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
+	byNewest := ns.createCluster("three", 3, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "old"}))
+	byName.waitForReady()
+	byNewest.waitForReady()
+	// A restore up to the time of the first backup must not contain these later writes.
+	source.writeKeys("later", 5)
+	source.createBackup("second", st.backupStore()).waitForComplete()
+	byTime := ns.createCluster("five", 5, withBootstrapFrom(v1alpha1.RestoreSource{
+		Store: &backupStore, ClusterName: "old", At: firstBackup.Status.CompletedAt.UTC().Format(time.RFC3339),
+	}))
+	byTime.waitForReady()
 
 	hashes, ids := map[uint32]string{}, map[string]string{}
-	for _, c := range []*cluster{old, one, three, five} {
-		if c != old {
-			c.beganWith(keys, at)
-			(&keyspace{c, "later", nil}).verify()
-			c.told("BeginBootstrap", "Forming a cluster from it")
-			hashes[c.sameEverywhere()] = c.name
+	for _, c := range []*cluster{source, byName, byNewest, byTime} {
+		if c != source {
+			c.assertRestored(keys, revision)
+			(&keySet{c, "later", nil}).verify()
+			c.waitForEvent("BeginBootstrap", "Forming a cluster from it")
+			hashes[c.assertHashesEqual()] = c.name
 		}
 		ids[c.object().Status.ClusterID] = c.name
 	}
@@ -78,79 +80,78 @@ func TestRestoreNewCluster(t *testing.T) {
 		t.Errorf("the restored clusters have different keys: %v", hashes)
 	}
 	if len(ids) != 4 {
-		t.Errorf("some clusters have one ID: %v", ids)
+		t.Errorf("some clusters have the same ID: %v", ids)
 	}
 }
 
-// TestRestoreForeignSnapshot: a cluster begins with a file that etcdctl snapshot save
-// wrote of a cluster that was none of ours, once that lies in a store. One with a bit
-// flipped is refused, and no volume is touched.
+// TestRestoreForeignSnapshot verifies that a cluster bootstraps from a plain snapshot file in a store, as etcdctl
+// snapshot save writes it for any etcd. A file with a flipped bit is rejected, and no volume is changed.
 func TestRestoreForeignSnapshot(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	source := s.readyEtcd("source", 1)
-	keys, at := source.write("before", 50), source.revision()
-	stream, err := source.client().Snapshot(bounded(t))
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	source := ns.createReadyCluster("source", 1)
+	keys, revision := source.writeKeys("before", 50), source.revision()
+	stream, err := source.client().Snapshot(callContext(t))
 	must(t, err)
-	file, err := io.ReadAll(stream)
+	snapshot, err := io.ReadAll(stream)
 	must(t, err)
-	must(t, st.client().Write(bounded(t), "by-hand/snapshot.db", file))
-	damaged := bytes.Clone(file)
-	damaged[len(damaged)/2] ^= 4
-	must(t, st.client().Write(bounded(t), "by-hand/damaged.db", damaged))
-	where := st.at()
-	where.URL = st.url("")
+	must(t, st.client().Write(callContext(t), "by-hand/snapshot.db", snapshot))
+	damagedSnapshot := bytes.Clone(snapshot)
+	damagedSnapshot[len(damagedSnapshot)/2] ^= 4
+	must(t, st.client().Write(callContext(t), "by-hand/damaged.db", damagedSnapshot))
+	backupStore := st.backupStore()
+	backupStore.URL = st.url("")
 
-	good := s.etcd("good", 3, beginningWith(v1alpha1.RestoreSource{Store: &where, File: "by-hand/snapshot.db"}))
-	bad := s.etcd("bad", 1, beginningWith(v1alpha1.RestoreSource{Store: &where, File: "by-hand/damaged.db"}))
-	good.waitReady()
-	good.beganWith(keys, at)
-	bad.waitStalled(string(plan.ReasonRestoreFailed), "No volume was changed", "then delete Job")
-	// The fix that the condition names is enough.
-	must(t, st.client().Write(bounded(t), "by-hand/damaged.db", file))
-	kubectl(t, "-n", s.name, "delete", "job", "bad-restore")
-	bad.waitReady()
-	bad.beganWith(keys, at)
+	good := ns.createCluster("good", 3, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, File: "by-hand/snapshot.db"}))
+	bad := ns.createCluster("bad", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, File: "by-hand/damaged.db"}))
+	good.waitForReady()
+	good.assertRestored(keys, revision)
+	bad.waitForStalled(string(plan.ReasonRestoreFailed), "No volume was changed", "then delete Job")
+	// The fix that the condition recommends is sufficient.
+	must(t, st.client().Write(callContext(t), "by-hand/damaged.db", snapshot))
+	kubectl(t, "-n", ns.name, "delete", "job", "bad-restore")
+	bad.waitForReady()
+	bad.assertRestored(keys, revision)
 
-	// In place, the members get the very file that was verified.
-	at = bad.revision()
-	bad.restoreFrom("", "again", func(r *v1alpha1.EtcdRestore) {
-		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &where, File: "by-hand/snapshot.db"}
-	}).complete()
-	bad.beganWith(keys, at)
-	if got, want := bad.object().Status.Restore.SHA256, fmt.Sprintf("%x", sha256.Sum256(file)); got != want {
+	// In an in-place restore, the members receive exactly the file that was verified.
+	revision = bad.revision()
+	bad.createRestore("", "again", func(r *v1alpha1.EtcdRestore) {
+		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &backupStore, File: "by-hand/snapshot.db"}
+	}).waitForComplete()
+	bad.assertRestored(keys, revision)
+	if got, want := bad.object().Status.Restore.SHA256, fmt.Sprintf("%x", sha256.Sum256(snapshot)); got != want {
 		t.Errorf("the restore was for SHA-256 %q, and the file has %s", got, want)
 	}
 }
 
-// TestRestoreMissing: what cannot be restored says why, and starts nothing, least of
-// all empty.
+// TestRestoreMissing verifies that a cluster whose backup does not exist reports the cause and does not bootstrap empty.
 func TestRestoreMissing(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.etcd("demo", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "nowhere"}))
-	c.waitStalled(string(plan.ReasonBackupMissing), fmt.Sprintf("There is no EtcdBackup %q", "nowhere"))
+	ns := newNamespace(t)
+	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nowhere"}))
+	c.waitForStalled(string(plan.ReasonBackupMissing), fmt.Sprintf("There is no EtcdBackup %q", "nowhere"))
 	if o := c.object(); o.Status.ClusterID != "" || o.Status.Bootstrap != nil {
-		t.Errorf("it was bootstrapped all the same: %+v", o.Status)
+		t.Errorf("the cluster was bootstrapped without its backup: %+v", o.Status)
 	}
 }
 
-// TestRestoreFromVolume restores a verified backup into a new cluster, and then in place. It needs no store server.
+// TestRestoreFromVolume verifies that a backup on a volume can be restored into a new cluster and in place. It needs
+// no S3 server.
 func TestRestoreFromVolume(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(volumeStore())
-	c := s.readyEtcd("demo", 3)
-	keys, revision := c.write("before", 20), c.revision()
-	c.backup("first", intoVolume, proveByRestore).complete()
-	c.write("later", 5)
+	ns := newNamespace(t)
+	ns.create(newBackupPVC())
+	c := ns.createReadyCluster("demo", 3)
+	keys, revision := c.writeKeys("before", 20), c.revision()
+	c.createBackup("first", pvcStore, verifyByRestore).waitForComplete()
+	c.writeKeys("later", 5)
 
-	clone := s.etcd("clone", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "first"}))
-	c.restoreFrom("first", "back").complete()
+	clone := ns.createCluster("clone", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
+	c.createRestore("first", "back").waitForComplete()
 	for _, restored := range []*cluster{clone, c} {
-		restored.waitReady()
-		restored.beganWith(keys, revision)
-		(&keyspace{restored, "later", nil}).verify()
+		restored.waitForReady()
+		restored.assertRestored(keys, revision)
+		(&keySet{restored, "later", nil}).verify()
 	}
 }

@@ -14,87 +14,86 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// TestRestoredAPIServer: the store of a second kube-apiserver is restored in place.
-// Its informers see no object that is gone, none at a version from before, and time
-// goes on: the API server needs no restart.
+// TestRestoredAPIServer verifies that a second kube-apiserver needs no restart after its etcd is restored in place. An
+// informer converges to the restored objects, and the resource version keeps increasing.
 func TestRestoredAPIServer(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("store", 3)
-	s.create(volumeStore(), s.apiserverFiles(), c.apiserver())
-	config := s.secondKubernetes()
-	k := clientsetFor(t, config)
-	maps := k.CoreV1().ConfigMaps("default")
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("store", 3)
+	ns.create(newBackupPVC(), ns.newAPIServerSecret(), c.newAPIServerPod())
+	config := ns.waitForAPIServer()
+	clientset := clientsetFor(t, config)
+	configMaps := clientset.CoreV1().ConfigMaps("default")
 	put := func(name, value string) {
 		t.Helper()
-		eventually(t, long, "write "+name, func(ctx context.Context) error {
+		eventually(t, longTimeout, "write "+name, func(ctx context.Context) error {
 			m := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{"value": value}}
-			if _, err := maps.Update(ctx, m, metav1.UpdateOptions{}); err == nil {
+			if _, err := configMaps.Update(ctx, m, metav1.UpdateOptions{}); err == nil {
 				return nil
 			}
-			_, err := maps.Create(ctx, m, metav1.CreateOptions{})
+			_, err := configMaps.Create(ctx, m, metav1.CreateOptions{})
 			return err
 		})
 	}
 	put("stays", "before")
 	put("changes", "before")
-	c.backup("first", intoVolume).complete()
+	c.createBackup("first", pvcStore).waitForComplete()
 	put("changes", "later")
 	put("goes", "later")
 
-	seen := watching(t, informers.NewSharedInformerFactory(k, 0).Core().V1().ConfigMaps().Informer())
-	eventually(t, long, "the informer has seen all", func(context.Context) error {
-		return seen.shows(map[string]string{"stays": "before", "changes": "later", "goes": "later"})
+	informer := startInformer(t, informers.NewSharedInformerFactory(clientset, 0).Core().V1().ConfigMaps().Informer())
+	eventually(t, longTimeout, "the informer has all ConfigMaps", func(context.Context) error {
+		return informer.checkConfigMaps(map[string]string{"stays": "before", "changes": "later", "goes": "later"})
 	})
-	highest := seen.version()
+	oldVersion := informer.resourceVersion()
 
-	c.restoreFrom("first", "back").complete()
-	eventually(t, long, "the informer shows what was restored", func(context.Context) error {
-		return seen.shows(map[string]string{"stays": "before", "changes": "before"})
+	c.createRestore("first", "back").waitForComplete()
+	eventually(t, longTimeout, "the informer shows the restored ConfigMaps", func(context.Context) error {
+		return informer.checkConfigMaps(map[string]string{"stays": "before", "changes": "before"})
 	})
-	if now := seen.version(); now <= highest {
-		t.Errorf("the informer is at version %d, it was at %d", now, highest)
+	if current := informer.resourceVersion(); current <= oldVersion {
+		t.Errorf("the informer is at version %d, it was at %d", current, oldVersion)
 	}
 	put("after", "now")
-	eventually(t, long, "the informer goes on", func(context.Context) error {
-		return seen.shows(map[string]string{"stays": "before", "changes": "before", "after": "now"})
+	eventually(t, longTimeout, "the informer receives new writes", func(context.Context) error {
+		return informer.checkConfigMaps(map[string]string{"stays": "before", "changes": "before", "after": "now"})
 	})
 }
 
-// informed is an informer that runs until the test ends.
-type informed struct{ cache.SharedIndexInformer }
+// testInformer is an informer that runs until the test ends.
+type testInformer struct{ cache.SharedIndexInformer }
 
-func watching(t *testing.T, informer cache.SharedIndexInformer) informed {
+func startInformer(t *testing.T, informer cache.SharedIndexInformer) testInformer {
 	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
 		informer.Run(ctx.Done())
-		close(ended)
+		close(done)
 	}()
 	t.Cleanup(func() {
 		stop()
-		<-ended
+		<-done
 	})
-	return informed{informer}
+	return testInformer{informer}
 }
 
-// version is the one that the informer is at: that of all it shows together.
-func (w informed) version() uint64 {
+// resourceVersion returns the resource version that the informer last synced.
+func (w testInformer) resourceVersion() uint64 {
 	version, _ := strconv.ParseUint(w.LastSyncResourceVersion(), 10, 64)
 	return version
 }
 
-// shows compares what the informer holds of the test's objects.
-func (w informed) shows(want map[string]string) error {
-	have := map[string]string{}
+// checkConfigMaps returns an error unless the informer's cache holds exactly the wanted values, by ConfigMap name.
+func (w testInformer) checkConfigMaps(want map[string]string) error {
+	got := map[string]string{}
 	for _, o := range w.GetStore().List() {
 		if m := o.(*corev1.ConfigMap); m.Namespace == "default" && m.Name != "kube-root-ca.crt" {
-			have[m.Name] = m.Data["value"]
+			got[m.Name] = m.Data["value"]
 		}
 	}
-	if fmt.Sprint(have) != fmt.Sprint(want) {
-		return fmt.Errorf("it shows %v at %s", have, w.LastSyncResourceVersion())
+	if fmt.Sprint(got) != fmt.Sprint(want) {
+		return fmt.Errorf("it shows %v at %s", got, w.LastSyncResourceVersion())
 	}
 	return nil
 }

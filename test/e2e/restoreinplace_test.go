@@ -22,40 +22,40 @@ import (
 
 // restore is an EtcdRestore of a test.
 type restore struct {
-	*space
+	*namespace
 	name string
 }
 
-// restoreFrom applies one that puts a backup in the place of the cluster's data.
-func (c *cluster) restoreFrom(backup, name string, edits ...func(*v1alpha1.EtcdRestore)) *restore {
+// createRestore creates an EtcdRestore that restores the named backup in place.
+func (c *cluster) createRestore(backupName, name string, options ...func(*v1alpha1.EtcdRestore)) *restore {
 	c.t.Helper()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	r.Spec.ClusterName, r.Spec.Source = c.name, v1alpha1.RestoreFromBackup
-	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: backup}
-	for _, edit := range edits {
-		edit(r)
+	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: backupName}
+	for _, option := range options {
+		option(r)
 	}
 	c.create(r)
-	return &restore{c.space, name}
+	return &restore{c.namespace, name}
 }
 
-func keepOldFor(d time.Duration) func(*v1alpha1.EtcdRestore) {
+func withKeepOldFor(d time.Duration) func(*v1alpha1.EtcdRestore) {
 	return func(r *v1alpha1.EtcdRestore) { r.Spec.KeepOldFor = &metav1.Duration{Duration: d} }
 }
 
-// says waits until the restore's condition has a reason and its message these words.
-func (r *restore) says(reason plan.Reason, words ...string) *v1alpha1.EtcdRestore {
+// waitForReason waits until the Complete condition has the reason and its message contains every phrase.
+func (r *restore) waitForReason(reason plan.Reason, phrases ...string) *v1alpha1.EtcdRestore {
 	r.t.Helper()
 	got := &v1alpha1.EtcdRestore{}
-	eventually(r.t, 2*long, fmt.Sprintf("EtcdRestore %s says %s", r.name, reason), func(context.Context) error {
+	eventually(r.t, 2*longTimeout, fmt.Sprintf("EtcdRestore %s says %s", r.name, reason), func(context.Context) error {
 		r.read(r.name, got)
 		c := meta.FindStatusCondition(got.Status.Conditions, v1alpha1.ConditionComplete)
 		if c == nil || c.Reason != string(reason) {
-			return fmt.Errorf("%s", conditionsText(got.Status.Conditions))
+			return fmt.Errorf("%s", formatConditions(got.Status.Conditions))
 		}
-		for _, word := range words {
-			if !strings.Contains(c.Message, word) {
-				return fmt.Errorf("its message lacks %q: %s", word, c.Message)
+		for _, phrase := range phrases {
+			if !strings.Contains(c.Message, phrase) {
+				return fmt.Errorf("its message lacks %q: %s", phrase, c.Message)
 			}
 		}
 		return nil
@@ -63,134 +63,135 @@ func (r *restore) says(reason plan.Reason, words ...string) *v1alpha1.EtcdRestor
 	return got
 }
 
-func (r *restore) complete() *v1alpha1.EtcdRestore {
+func (r *restore) waitForComplete() *v1alpha1.EtcdRestore {
 	r.t.Helper()
-	got := r.says(plan.ReasonRestored)
+	got := r.waitForReason(plan.ReasonRestored)
 	if s := got.Status; s.StartedAt == nil || s.CompletedAt == nil || s.KeptUntil == nil || s.ClusterID == "" || s.ClusterID == s.FormerClusterID {
 		r.t.Errorf("the status of %s is %+v", r.name, s)
 	}
 	return got
 }
 
-// claimAnnotations are the cluster's claims by name, with the annotations they bear.
-func (c *cluster) claimAnnotations() map[string]map[string]string {
+// pvcAnnotations returns the annotations of the cluster's PVCs of all epochs, by PVC name.
+func (c *cluster) pvcAnnotations() map[string]map[string]string {
 	c.t.Helper()
 	list := &corev1.PersistentVolumeClaimList{}
-	must(c.t, world.List(bounded(c.t), list, client.InNamespace(c.space.name), client.MatchingLabels{v1alpha1.LabelCluster: c.name}))
-	found := map[string]map[string]string{}
-	for _, claim := range list.Items {
-		found[claim.Name] = claim.Annotations
+	must(c.t, testEnv.List(callContext(c.t), list, client.InNamespace(c.namespace.name), client.MatchingLabels{v1alpha1.LabelCluster: c.name}))
+	annotations := map[string]map[string]string{}
+	for _, pvc := range list.Items {
+		annotations[pvc.Name] = pvc.Annotations
 	}
-	return found
+	return annotations
 }
 
-// TestRestoreInPlace: a cluster of three gets the data of its backup back under the
-// same name, Service and certificates, on volumes of its own; those from before are
-// kept as long as was asked for. One that is no good does not stop the cluster, and one
-// that is deleted in time takes everything back.
+// TestRestoreInPlace verifies that a three-member cluster is restored onto new volumes with the same name, Service and
+// certificates. The old volumes are kept for the requested time. A restore of a damaged backup does not stop the cluster.
 func TestRestoreInPlace(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	c := s.readyEtcd("demo", 3)
-	clients, secrets := c.userTLS(), c.secrets()
-	keys := c.write("before", 50)
-	c.backup("first", st.at()).complete()
-	damaged := c.backup("damaged", st.at())
-	damaged.complete()
-	must(t, st.client().Tamper(bounded(t), damaged.stored()+".db.zst", 1000, 3))
-	later := c.write("later", 20)
-	seen, id := c.revision(), c.object().Status.ClusterID
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	c := ns.createReadyCluster("demo", 3)
+	oldTLS, secrets := c.clientTLS(), c.secretUIDs()
+	keys := c.writeKeys("before", 50)
+	c.createBackup("first", st.backupStore()).waitForComplete()
+	damagedBackup := c.createBackup("damaged", st.backupStore())
+	damagedBackup.waitForComplete()
+	must(t, st.client().Tamper(callContext(t), damagedBackup.objectPrefix()+".db.zst", 1000, 3))
+	laterKeys := c.writeKeys("later", 20)
+	lastRevision, id := c.revision(), c.object().Status.ClusterID
 
-	c.survivesDryAndDamagedRestore(seen)
-	later.verify()
+	c.testDryRunAndDamagedRestore(lastRevision)
+	laterKeys.verify()
 
-	r := c.restoreFrom("first", "back", keepOldFor(time.Hour))
-	done := r.complete()
-	if done.Status.FormerClusterID != id || done.Status.LastRevision < seen {
-		t.Errorf("of the cluster before, %s at revision %d, the status has %+v", id, seen, done.Status)
+	r := c.createRestore("first", "back", withKeepOldFor(time.Hour))
+	result := r.waitForComplete()
+	if result.Status.FormerClusterID != id || result.Status.LastRevision < lastRevision {
+		t.Errorf("the previous cluster was %s at revision %d, but the status is %+v", id, lastRevision, result.Status)
 	}
-	c.settled(c.waitReady())
-	c.beganWith(keys, seen)
-	(&keyspace{c, "later", nil}).verify()
-	if now := c.secrets(); !sameKeys(now, secrets) {
-		t.Errorf("the Secrets are %v, they were %v", now, secrets)
+	c.assertConverged(c.waitForReady())
+	c.assertRestored(keys, lastRevision)
+	(&keySet{c, "later", nil}).verify()
+	if current := c.secretUIDs(); !hasSameSecrets(current, secrets) {
+		t.Errorf("the Secrets are %v, they were %v", current, secrets)
 	}
-	must(t, c.reads(c.forward(c.member(0), clientPort), clients))
-	c.sameEverywhere()
+	must(t, c.tryRead(c.portForward(c.memberName(0), clientPort), oldTLS))
+	c.assertHashesEqual()
 	for i := range 3 {
-		old, fresh := c.claimAnnotations()["data-"+c.member(i)], c.claimAnnotations()["data-2-"+c.member(i)]
-		if old[v1alpha1.AnnotationKeptUntil] == "" || old[v1alpha1.AnnotationFormed] != id || fresh[v1alpha1.AnnotationFormed] != done.Status.ClusterID {
-			t.Errorf("the claims of %s: before %v, now %v", c.member(i), old, fresh)
+		oldAnnotations, newAnnotations := c.pvcAnnotations()["data-"+c.memberName(i)], c.pvcAnnotations()["data-2-"+c.memberName(i)]
+		if oldAnnotations[v1alpha1.AnnotationKeptUntil] == "" || oldAnnotations[v1alpha1.AnnotationFormed] != id ||
+			newAnnotations[v1alpha1.AnnotationFormed] != result.Status.ClusterID {
+			t.Errorf("the PVCs of %s: before %v, now %v", c.memberName(i), oldAnnotations, newAnnotations)
 		}
 	}
 
-	c.restoresAgain(keys)
+	c.testSecondRestore(keys)
 
-	// Applied again, as GitOps does with what is gone, the first of them does nothing.
-	after := c.write("after", 10)
-	kubectl(t, "-n", s.name, "delete", "etcdrestore", "back")
-	c.restoreFrom("first", "back", keepOldFor(time.Hour)).says(plan.ReasonRepeated, "give it another name")
-	after.verify()
+	// The first EtcdRestore does nothing when it is re-created, as a GitOps tool would do after its deletion.
+	newKeys := c.writeKeys("after", 10)
+	kubectl(t, "-n", ns.name, "delete", "etcdrestore", "back")
+	c.createRestore("first", "back", withKeepOldFor(time.Hour)).waitForReason(plan.ReasonRepeated, "give it another name")
+	newKeys.verify()
 
-	c.returnsToLatestVolumes()
-	after.verify()
+	c.testAdoptsLatestEpoch()
+	newKeys.verify()
 }
 
-func (c *cluster) survivesDryAndDamagedRestore(seen int64) {
+func (c *cluster) testDryRunAndDamagedRestore(lastRevision int64) {
 	c.t.Helper()
 	before := c.identities()
-	dry := c.restoreFrom("first", "dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
-	dry.says(plan.ReasonDryRun, "all members would stop", "spec.replicas 3", "Writes since the backup would be lost", fmt.Sprintf("revision %d", seen))
-	bad := c.restoreFrom("damaged", "bad")
-	bad.says(plan.ReasonRestoreFailed, "The cluster was not changed")
-	c.waitReady()
-	c.same(before)
-	kubectl(c.t, "-n", c.space.name, "delete", "etcdrestore", "bad", "dry")
+	dryRun := c.createRestore("first", "dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
+	dryRun.waitForReason(plan.ReasonDryRun,
+		"all members would stop", "spec.replicas 3", "Writes since the backup would be lost", fmt.Sprintf("revision %d", lastRevision))
+	damagedRestore := c.createRestore("damaged", "bad")
+	damagedRestore.waitForReason(plan.ReasonRestoreFailed, "The cluster was not changed")
+	c.waitForReady()
+	c.assertUnchanged(before)
+	kubectl(c.t, "-n", c.namespace.name, "delete", "etcdrestore", "bad", "dry")
 }
 
-// restoresAgain restores the same backup once more. No revision is seen twice, the old volumes go at once where
-// that is asked for, and a PVC that has the next name already is left alone.
-func (c *cluster) restoresAgain(keys *keyspace) {
+// testSecondRestore restores the same backup again. No revision is reused, withKeepOldFor: 0 deletes the old volumes
+// immediately, and an existing PVC with the next epoch's name is not touched.
+func (c *cluster) testSecondRestore(keys *keySet) {
 	c.t.Helper()
-	stray := volumeStore()
-	stray.Name, stray.Annotations = "data-3-demo-0", map[string]string{v1alpha1.AnnotationFormed: "abc"}
-	c.create(stray)
-	seen := c.revision()
-	c.restoreFrom("first", "again", keepOldFor(0)).complete()
-	c.beganWith(keys, seen)
-	eventually(c.t, long, "the volumes of epochs 1 and 4 are left", func(context.Context) error {
-		if claims := c.claimAnnotations(); len(claims) != 6 || claims["data-demo-0"] == nil || claims["data-4-demo-0"] == nil {
-			return fmt.Errorf("the claims are %v", claims)
+	strayPVC := newBackupPVC()
+	strayPVC.Name, strayPVC.Annotations = "data-3-demo-0", map[string]string{v1alpha1.AnnotationFormed: "abc"}
+	c.create(strayPVC)
+	lastRevision := c.revision()
+	c.createRestore("first", "again", withKeepOldFor(0)).waitForComplete()
+	c.assertRestored(keys, lastRevision)
+	eventually(c.t, longTimeout, "the volumes of epochs 1 and 4 are left", func(context.Context) error {
+		if pvcs := c.pvcAnnotations(); len(pvcs) != 6 || pvcs["data-demo-0"] == nil || pvcs["data-4-demo-0"] == nil {
+			return fmt.Errorf("the PVCs are %v", pvcs)
 		}
 		return nil
 	})
-	kubectl(c.t, "-n", c.space.name, "delete", "pvc", stray.Name)
+	kubectl(c.t, "-n", c.namespace.name, "delete", "pvc", strayPVC.Name)
 }
 
-// returnsToLatestVolumes: all PVCs lose their annotations and labels while the EtcdCluster is away. It comes back on the latest, and not on the first.
-func (c *cluster) returnsToLatestVolumes() {
+// testAdoptsLatestEpoch deletes the EtcdCluster and strips the annotations and labels from all PVCs. The re-created
+// cluster must use the volumes of the latest epoch, not the first.
+func (c *cluster) testAdoptsLatestEpoch() {
 	c.t.Helper()
-	kubectl(c.t, "-n", c.space.name, "delete", "etcdrestore", "--all")
+	kubectl(c.t, "-n", c.namespace.name, "delete", "etcdrestore", "--all")
 	id := c.object().Status.ClusterID
 	c.delete()
-	for name := range c.claimAnnotations() {
-		modify(c.space, name, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
-			maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupName) })
-			claim.Labels = nil
+	for name := range c.pvcAnnotations() {
+		updateObject(c.namespace, name, &corev1.PersistentVolumeClaim{}, func(pvc *corev1.PersistentVolumeClaim) {
+			maps.DeleteFunc(pvc.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupName) })
+			pvc.Labels = nil
 		})
 	}
-	stalled := c.etcd("demo", 3).waitStalled(string(plan.ReasonVolumeMismatch), "data-4-demo-0", "labels are missing")
+	stalled := c.createCluster("demo", 3).waitForStalled(string(plan.ReasonVolumeMismatch), "data-4-demo-0", "labels are missing")
 	_, advice, _ := strings.Cut(meta.FindStatusCondition(stalled.Status.Conditions, v1alpha1.ConditionStalled).Message, "kubectl ")
-	kubectl(c.t, append([]string{"-n", c.space.name}, strings.Fields(advice)...)...)
-	if now := c.waitReady().Status.ClusterID; now != id {
-		promise.Broken(c.t, "cluster %s is served in the place of %s", now, id)
+	kubectl(c.t, append([]string{"-n", c.namespace.name}, strings.Fields(advice)...)...)
+	if current := c.waitForReady().Status.ClusterID; current != id {
+		promise.Broken(c.t, "cluster %s is served in the place of %s", current, id)
 	}
 }
 
-func sameKeys(a, b map[string]string) bool {
-	for name, content := range a {
-		if b[name] != content && !strings.HasSuffix(name, "-operator-tls") {
+func hasSameSecrets(a, b map[string]string) bool {
+	for name, uid := range a {
+		if b[name] != uid && !strings.HasSuffix(name, "-operator-tls") {
 			return false
 		}
 	}

@@ -14,64 +14,66 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// TestRestoreOntoOldVolumes: the PVCs of a deleted cluster are still there. Nobody is told that a backup was restored onto them.
+// TestRestoreOntoOldVolumes verifies that neither the plugin nor the status reports a successful restore into a new
+// cluster when the PVCs of a deleted cluster with that name still exist.
 func TestRestoreOntoOldVolumes(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(volumeStore())
-	source, old := s.readyEtcd("source", 1), s.readyEtcd("copy", 1, whenDeleted("Retain"))
-	wanted, kept := source.write("wanted", 10), old.write("old", 10)
-	source.backup("first", intoVolume).complete()
-	kubectl(t, "-n", s.name, "delete", "etcd", "copy", "--cascade=foreground")
+	ns := newNamespace(t)
+	ns.create(newBackupPVC())
+	source, oldCluster := ns.createReadyCluster("source", 1), ns.createReadyCluster("copy", 1, withWhenDeleted("Retain"))
+	sourceKeys, oldKeys := source.writeKeys("wanted", 10), oldCluster.writeKeys("old", 10)
+	source.createBackup("first", pvcStore).waitForComplete()
+	kubectl(t, "-n", ns.name, "delete", "etcd", "copy", "--cascade=foreground")
 
-	out, err := s.plugin(patiently(t), "restore", "source", "--backup", "first", "--into", "copy", "--dry-run").CombinedOutput()
+	out, err := ns.pluginCommand(longContext(t), "restore", "source", "--backup", "first", "--into", "copy", "--dry-run").CombinedOutput()
 	if err == nil {
 		t.Errorf("restore --into would go ahead: %s", out)
 	}
-	prints(t, string(out), "PVCs of an earlier EtcdCluster copy", "-n "+s.name+" pvc")
+	assertContains(t, string(out), "PVCs of an earlier EtcdCluster copy", "-n "+ns.name+" pvc")
 
-	c := s.etcd("copy", 1, beginningWith(v1alpha1.RestoreSource{BackupName: "first"}))
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonRestoreSkipped), "apply an EtcdRestore")
-	kept.verifyWith(c.client())
-	c.restoreFrom("first", "back").complete()
-	c.waitReady()
-	wanted.verifyWith(c.client())
+	c := ns.createCluster("copy", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonRestoreSkipped), "apply an EtcdRestore")
+	oldKeys.verifyWith(c.client())
+	c.createRestore("first", "back").waitForComplete()
+	c.waitForReady()
+	sourceKeys.verifyWith(c.client())
 }
 
-// TestRestoreWithForeignCertificates: a foreign certificate is issued again before a restore. With a foreign
-// bundle too, the restore stops no member. While it waits, somebody asks to delete its backup.
+// TestRestoreWithForeignCertificates verifies that a certificate from another CA is reissued before a restore. If the
+// CA bundle was replaced too, the restore waits and stops no member. A request to delete its backup is deferred until
+// the restore completes.
 func TestRestoreWithForeignCertificates(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(volumeStore())
-	c := s.readyEtcd("demo", 3)
-	keys := c.write("before", 10)
-	b := c.backup("first", intoVolume)
-	b.complete()
-	peer := s.theirs(c).issue(time.Now())["my-peer"]
-	foreign := map[string][]byte{"peer.crt": peer["tls.crt"], "peer.key": peer["tls.key"]}
+	ns := newNamespace(t)
+	ns.create(newBackupPVC())
+	c := ns.createReadyCluster("demo", 3)
+	keys := c.writeKeys("before", 10)
+	b := c.createBackup("first", pvcStore)
+	b.waitForComplete()
+	peer := ns.newUserPKI(c).issueSecrets(time.Now())["my-peer"]
+	foreignCert := map[string][]byte{"peer.crt": peer["tls.crt"], "peer.key": peer["tls.key"]}
 	restoreWith := func(name string, content map[string][]byte) *restore {
-		modify(s, "demo-member-tls", &corev1.Secret{}, func(secret *corev1.Secret) { maps.Copy(secret.Data, content) })
-		return c.restoreFrom("first", name) // before the operator has read the Secret again
+		updateObject(ns, "demo-member-tls", &corev1.Secret{}, func(secret *corev1.Secret) { maps.Copy(secret.Data, content) })
+		return c.createRestore("first", name) // before the operator has read the Secret again
 	}
-	restoreWith("repaired", foreign).complete()
-	c.waitReady()
+	restoreWith("repaired", foreignCert).waitForComplete()
+	c.waitForReady()
 
 	pods := c.pods()
-	r := restoreWith("back", with(foreign, "peer-ca.crt", peer["ca.crt"]))
-	r.says(plan.ReasonAuthorityLost, `If Secret "demo-peer-ca" is unchanged, delete Secret "demo-member-tls"`)
-	c.waitStalled(v1alpha1.ReasonCertificateAuthorityLost)
-	out, _ := s.plugin(patiently(t), "restart", "demo").CombinedOutput()
-	prints(t, string(out), "the certificates are not valid")
-	kubectl(t, "-n", s.name, "annotate", "etcdbackup", "first", v1alpha1.AnnotationDeleteData+"=true")
-	b.says(`EtcdRestore "back" may need it`)
+	r := restoreWith("back", withKey(foreignCert, "peer-ca.crt", peer["ca.crt"]))
+	r.waitForReason(plan.ReasonAuthorityLost, `If Secret "demo-peer-ca" is unchanged, delete Secret "demo-member-tls"`)
+	c.waitForStalled(v1alpha1.ReasonCertificateAuthorityLost)
+	out, _ := ns.pluginCommand(longContext(t), "restart", "demo").CombinedOutput()
+	assertContains(t, string(out), "the certificates are not valid")
+	kubectl(t, "-n", ns.name, "annotate", "etcdbackup", "first", v1alpha1.AnnotationDeleteData+"=true")
+	b.waitForMessage(`EtcdRestore "back" may need it`)
 	if !maps.EqualFunc(pods, c.pods(), func(a, b corev1.Pod) bool { return a.UID == b.UID }) {
 		t.Error("a member was restarted")
 	}
 
-	kubectl(t, "-n", s.name, "delete", "secret", "demo-member-tls")
-	r.complete()
-	c.waitReady()
+	kubectl(t, "-n", ns.name, "delete", "secret", "demo-member-tls")
+	r.waitForComplete()
+	c.waitForReady()
 	keys.verifyWith(c.client())
-	s.gone(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: s.name, Name: "first"}})
+	ns.waitForDeletion(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: "first"}})
 }

@@ -21,216 +21,215 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestConfigChange: a setting of etcd reaches every member, one at a time and
-// the leader last, under a load that notices nothing; what has changed is told.
+// TestConfigChange verifies that an etcd setting is rolled out to one member at a time, the leader last, without a
+// failed write. Events describe the change.
 func TestConfigChange(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	c.moveLeader(c.member(2)) // the one that would be the first by its number
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	c.moveLeader(c.memberName(2)) // this member would restart first by ordinal
 	before := c.identities()
-	l := c.load(relaxed)
-	l.phase("rollout")
-	c.change(snapshotCount(5000))
-	c.waitReady()
-	c.rolledOut(before, c.member(2))
+	l := c.startLoad(lightLoad)
+	l.startPhase("rollout")
+	c.update(withSnapshotCount(5000))
+	c.waitForReady()
+	c.assertRolledOut(before, c.memberName(2))
 	for name, p := range c.pods() {
 		if !slices.Contains(p.Spec.Containers[0].Args, "--etcd=snapshot-count=5000") {
 			t.Errorf("%s runs with %v", name, p.Spec.Containers[0].Args)
 		}
 	}
-	c.told("ValidateSpec", "spec.etcd.snapshotCount default -> 5000")
-	c.told("UpdateTemplate", "spec.etcd.snapshotCount default -> 5000")
-	c.told("RestartMember", "spec.etcd.snapshotCount default -> 5000")
-	l.progress(20)
-	l.finish()
-	c.settled(c.waitReady())
+	c.waitForEvent("ValidateSpec", "spec.etcd.snapshotCount default -> 5000")
+	c.waitForEvent("UpdateTemplate", "spec.etcd.snapshotCount default -> 5000")
+	c.waitForEvent("RestartMember", "spec.etcd.snapshotCount default -> 5000")
+	l.waitForWrites(20)
+	l.stopAndVerify()
+	c.assertConverged(c.waitForReady())
 }
 
-// TestOnlyMemberRestarts: with one member there is nobody to hand over to; it
-// comes back as who it was.
+// TestOnlyMemberRestarts verifies that a rollout restarts a single member, which cannot transfer leadership, and that
+// it keeps its ID and data.
 func TestOnlyMemberRestarts(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 1)
-	keys := c.write("before", 20)
+	c := newNamespace(t).createReadyCluster("demo", 1)
+	keys := c.writeKeys("before", 20)
 	before := c.identities()
-	c.change(snapshotCount(5000))
-	c.waitReady()
-	c.rolledOut(before, c.member(0))
+	c.update(withSnapshotCount(5000))
+	c.waitForReady()
+	c.assertRolledOut(before, c.memberName(0))
 	keys.verify()
 }
 
-// TestSupervised: before each member the rollout stops, and goes on with the
-// annotation that the condition gives; one that names another change does nothing.
+// TestSupervised verifies that a supervised rollout pauses before each member and continues with the annotation that
+// the condition gives. An approval for a different change has no effect.
 func TestSupervised(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3, supervised)
+	c := newNamespace(t).createReadyCluster("demo", 3, withSupervisedUpdates)
 	before := c.identities()
-	leader := c.waitReady().Status.Leader
-	c.change(snapshotCount(5000))
+	leader := c.waitForReady().Status.Leader
+	c.update(withSnapshotCount(5000))
 	c.approve("demo-0@00000000")
-	for restarted := range 3 {
-		o := c.waitCondition(v1alpha1.ConditionStalled, "True", "AwaitingApproval", "spec.etcd.snapshotCount default -> 5000", "etcd.quorate.dev/approve=")
-		if n := c.restarted(before); n != restarted {
-			t.Fatalf("%d members have restarted, and %d were approved", n, restarted)
+	for approvals := range 3 {
+		o := c.waitForCondition(v1alpha1.ConditionStalled, "True", "AwaitingApproval", "spec.etcd.snapshotCount default -> 5000", "etcd.quorate.dev/approve=")
+		if n := c.countRestarted(before); n != approvals {
+			t.Fatalf("%d members have restarted, and %d were approved", n, approvals)
 		}
-		member := c.approve(approval(t, o))
-		if last := restarted == 2; last != (member == leader) {
-			t.Errorf("the approval number %d is for %s, and %s led at first", restarted+1, member, leader)
+		member := c.approve(requestedApproval(t, o))
+		if isLast := approvals == 2; isLast != (member == leader) {
+			t.Errorf("the approval number %d is for %s, and %s led at first", approvals+1, member, leader)
 		}
-		c.await(member+" is another", func(o *v1alpha1.EtcdCluster) error {
-			if c.identities().pods[member] == before.pods[member] {
-				return errors.New("it is not")
+		c.waitFor(member+" has a new pod", func(o *v1alpha1.EtcdCluster) error {
+			if c.identities().podUIDs[member] == before.podUIDs[member] {
+				return errors.New("it still has its old pod")
 			}
-			if strings.Contains(conditionsText(o.Status.Conditions), "approve="+member) {
-				return errors.New("it is still asked for")
+			if strings.Contains(formatConditions(o.Status.Conditions), "approve="+member) {
+				return errors.New("its approval is still requested")
 			}
 			return nil
 		})
 	}
-	c.waitReady()
-	c.rolledOut(before, leader)
+	c.waitForReady()
+	c.assertRolledOut(before, leader)
 }
 
-// TestUpgradeBadImage: of a version that does not exist no member learns, and
-// the cause is told. The version goes back, and nobody has restarted.
+// TestUpgradeBadImage verifies that a nonexistent version is reported and reaches no member. After the version is
+// reverted, no member has restarted.
 func TestUpgradeBadImage(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	keys := c.write("before", 20)
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	keys := c.writeKeys("before", 20)
 	before := c.identities()
-	c.change(version("3.7.999"))
-	c.waitStalled("ImagePullFailed", "3.7.999", "correct or revert it")
-	c.write("meanwhile", 20).verify()
-	c.change(version(etcdVersion))
-	c.waitReady()
-	c.same(before)
+	c.update(withVersion("3.7.999"))
+	c.waitForStalled("ImagePullFailed", "3.7.999", "correct or revert it")
+	c.writeKeys("meanwhile", 20).verify()
+	c.update(withVersion(etcdVersion))
+	c.waitForReady()
+	c.assertUnchanged(before)
 	keys.verify()
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }
 
-// TestBadConfigRefused: a value that etcd refuses restarts nobody, and etcd's own
-// words say why; a corrected one goes to all.
+// TestBadConfigRefused verifies that a setting that etcd rejects restarts no member and is reported with etcd's error.
+// A corrected value is rolled out to all members.
 func TestBadConfigRefused(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
+	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.identities()
-	extra := func(key, value string) edit {
+	withExtraConfig := func(key, value string) clusterOption {
 		return func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.ExtraConfig = map[string]string{key: value} }
 	}
-	for _, bad := range [][2]string{{"max-concurrent-streams", "many"}, {"no-such-setting", "1"}} {
-		c.change(extra(bad[0], bad[1]))
-		c.await("says that "+bad[0]+" is refused", func(o *v1alpha1.EtcdCluster) error {
-			return conditionAt(o, o.Generation, v1alpha1.ConditionStalled, metav1.ConditionTrue, "BadConfig")
+	for _, setting := range [][2]string{{"max-concurrent-streams", "many"}, {"no-such-setting", "1"}} {
+		c.update(withExtraConfig(setting[0], setting[1]))
+		c.waitFor("says that "+setting[0]+" is refused", func(o *v1alpha1.EtcdCluster) error {
+			return checkCondition(o, o.Generation, v1alpha1.ConditionStalled, metav1.ConditionTrue, "BadConfig")
 		})
-		c.waitStalled("BadConfig", bad[0], "does not accept", "Correct spec.etcd")
-		if n := c.restarted(before); n > 0 {
-			t.Errorf("%d members have restarted for %s", n, bad[0])
+		c.waitForStalled("BadConfig", setting[0], "does not accept", "Correct spec.etcd")
+		if n := c.countRestarted(before); n > 0 {
+			t.Errorf("%d members have restarted for %s", n, setting[0])
 		}
-		c.write("with "+bad[0], 10).verify()
+		c.writeKeys("with "+setting[0], 10).verify()
 	}
-	c.change(extra("max-concurrent-streams", "1000"))
-	c.waitReady()
-	if n := c.restarted(before); n != 3 {
+	c.update(withExtraConfig("max-concurrent-streams", "1000"))
+	c.waitForReady()
+	if n := c.countRestarted(before); n != 3 {
 		t.Errorf("%d members have restarted, want all for the good value", n)
 	}
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }
 
-// TestRolloutWithOneMemberAway: a member is away for a cause of its own; nobody
-// restarts meanwhile, and once it is back the change reaches all.
+// TestRolloutWithOneMemberAway verifies that a rollout restarts no member while one is down for an unrelated reason,
+// and completes once that member returns.
 func TestRolloutWithOneMemberAway(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 3)
+	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
-	w := c.writer(v.otherNode)
-	start := nodeTrouble(t, v.node, "cut", "heal")
-	c.survives(v)
+	w := c.startWriter(v.otherNode)
+	heal := disruptNode(t, v.node, "cut", "heal")
+	c.waitForFailover(v)
 	before := c.identities()
-	c.change(snapshotCount(5000))
-	c.await("waits for "+v.pod, func(o *v1alpha1.EtcdCluster) error {
-		if text := conditionsText(o.Status.Conditions); !strings.Contains(text, "must restart") || !strings.Contains(text, v.pod) {
-			return errors.New("it does not say so")
+	c.update(withSnapshotCount(5000))
+	c.waitFor("waits for "+v.pod, func(o *v1alpha1.EtcdCluster) error {
+		if text := formatConditions(o.Status.Conditions); !strings.Contains(text, "must restart") || !strings.Contains(text, v.pod) {
+			return errors.New("no condition reports it")
 		}
 		return nil
 	})
-	w.progress(100)
-	c.same(before)
-	start()
-	c.waitReady()
-	if n := c.restarted(before); n != 3 {
+	w.waitForWrites(100)
+	c.assertUnchanged(before)
+	heal()
+	c.waitForReady()
+	if n := c.countRestarted(before); n != 3 {
 		t.Errorf("%d members have restarted, want all", n)
 	}
 	w.verify(c.dial(v.pod))
-	c.sameEverywhere()
+	c.assertHashesEqual()
 }
 
-func snapshotCount(n int64) edit {
+func withSnapshotCount(n int64) clusterOption {
 	return func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = ptr.To(n) }
 }
 
-func supervised(o *v1alpha1.EtcdCluster) { o.Spec.Update.Mode = v1alpha1.UpdateSupervised }
+func withSupervisedUpdates(o *v1alpha1.EtcdCluster) { o.Spec.Update.Mode = v1alpha1.UpdateSupervised }
 
-// approval is what the condition asks a person to write.
-func approval(t *testing.T, o *v1alpha1.EtcdCluster) string {
+// requestedApproval returns the value of the approval annotation that the condition requests.
+func requestedApproval(t *testing.T, o *v1alpha1.EtcdCluster) string {
 	t.Helper()
-	_, after, found := strings.Cut(conditionsText(o.Status.Conditions), v1alpha1.AnnotationApprove+"=")
+	_, after, found := strings.Cut(formatConditions(o.Status.Conditions), v1alpha1.AnnotationApprove+"=")
 	if !found {
-		t.Fatalf("no condition tells how to approve: %s", conditionsText(o.Status.Conditions))
+		t.Fatalf("no condition requests an approval: %s", formatConditions(o.Status.Conditions))
 	}
 	return strings.TrimRight(strings.Fields(after)[0], `.");`)
 }
 
-// approve annotates the EtcdCluster as a person would, and returns the member.
+// approve sets the approval annotation with kubectl, and returns the name of the approved member.
 func (c *cluster) approve(value string) string {
 	c.t.Helper()
-	kubectl(c.t, "-n", c.space.name, "annotate", "--overwrite", "etcd/"+c.name, v1alpha1.AnnotationApprove+"="+value)
+	kubectl(c.t, "-n", c.namespace.name, "annotate", "--overwrite", "etcd/"+c.name, v1alpha1.AnnotationApprove+"="+value)
 	member, _, _ := strings.Cut(value, "@")
 	return member
 }
 
-// restarted counts the members whose pod is another one than before.
-func (c *cluster) restarted(before identities) (count int) {
+// countRestarted returns the number of members whose pod has been deleted or re-created.
+func (c *cluster) countRestarted(before identities) (count int) {
 	c.t.Helper()
-	now := c.pods()
-	for name, uid := range before.pods {
-		if now[name].UID != uid {
+	current := c.pods()
+	for name, uid := range before.podUIDs {
+		if current[name].UID != uid {
 			count++
 		}
 	}
 	return count
 }
 
-// rolledOut checks that every member was restarted, as who it was, one after the
-// other, and the one that led at first as the last.
-func (c *cluster) rolledOut(before identities, leader string) {
+// assertRolledOut checks that all members restarted one at a time, the original leader last, and kept their IDs and PVCs.
+func (c *cluster) assertRolledOut(before identities, leader string) {
 	c.t.Helper()
-	if n := c.restarted(before); n != len(before.pods) {
-		c.t.Errorf("%d of %d members have restarted", n, len(before.pods))
+	if n := c.countRestarted(before); n != len(before.podUIDs) {
+		c.t.Errorf("%d of %d members have restarted", n, len(before.podUIDs))
 	}
-	if now := c.identities(); !maps.Equal(before.ids, now.ids) || !maps.Equal(before.claims, now.claims) {
-		promise.Broken(c.t, "the members are %v on %v, they were %v on %v", now.ids, now.claims, before.ids, before.claims)
+	if current := c.identities(); !maps.Equal(before.memberIDs, current.memberIDs) || !maps.Equal(before.pvcUIDs, current.pvcUIDs) {
+		promise.Broken(c.t, "the members are %v on %v, they were %v on %v", current.memberIDs, current.pvcUIDs, before.memberIDs, before.pvcUIDs)
 	}
 	pods := slices.SortedFunc(maps.Values(c.pods()), func(a, b corev1.Pod) int {
-		return cmp.Compare(began(a), began(b))
+		return cmp.Compare(createdAt(a), createdAt(b))
 	})
 	if last := pods[len(pods)-1].Name; last != leader {
 		c.t.Errorf("%s was the last to restart, and %s led", last, leader)
 	}
 	for i := 1; i < len(pods); i++ {
-		if ready := readySince(pods[i-1]); ready > began(pods[i]) {
-			c.t.Errorf("%s began at %d, before %s was ready at %d", pods[i].Name, began(pods[i]), pods[i-1].Name, ready)
+		if readyAt := readySince(pods[i-1]); readyAt > createdAt(pods[i]) {
+			c.t.Errorf("%s began at %d, before %s was ready at %d", pods[i].Name, createdAt(pods[i]), pods[i-1].Name, readyAt)
 		}
 	}
 	for _, p := range pods {
 		if n := p.Status.ContainerStatuses[0].RestartCount; n != 0 {
-			c.t.Errorf("the container of %s was started %d times more", p.Name, n)
+			c.t.Errorf("the container of %s restarted %d times", p.Name, n)
 		}
 	}
 }
 
-// began is when a pod was made, in whole seconds.
-func began(p corev1.Pod) int64 { return p.CreationTimestamp.Unix() }
+// createdAt returns the pod's creation time in Unix seconds.
+func createdAt(p corev1.Pod) int64 { return p.CreationTimestamp.Unix() }
 
-// readySince is when a pod became ready, in whole seconds.
+// readySince returns the time at which the pod became ready, in Unix seconds.
 func readySince(p corev1.Pod) int64 {
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.PodReady {
@@ -240,12 +239,12 @@ func readySince(p corev1.Pod) int64 {
 	return 0
 }
 
-// told waits for an Event of an action that says something.
-func (c *cluster) told(action, phrase string) {
+// waitForEvent waits for an Event with the given action whose note contains the phrase.
+func (c *cluster) waitForEvent(action, phrase string) {
 	c.t.Helper()
-	eventually(c.t, short, fmt.Sprintf("an Event of %s says %q", action, phrase), func(ctx context.Context) error {
+	eventually(c.t, shortTimeout, fmt.Sprintf("an Event of %s says %q", action, phrase), func(ctx context.Context) error {
 		list := &eventsv1.EventList{}
-		if err := world.List(ctx, list, inSpace(c.space)); err != nil {
+		if err := testEnv.List(ctx, list, inNamespace(c.namespace)); err != nil {
 			return err
 		}
 		for _, e := range list.Items {
@@ -253,6 +252,6 @@ func (c *cluster) told(action, phrase string) {
 				return nil
 			}
 		}
-		return fmt.Errorf("none of %d does", len(list.Items))
+		return fmt.Errorf("none of %d Events matches", len(list.Items))
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,107 +18,142 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-var authorities = []string{"demo-peer-ca", "demo-client-ca", "demo-control-ca"}
+var caSecretNames = []string{"demo-peer-ca", "demo-client-ca", "demo-control-ca"}
 
-// TestCARotation: all authorities are replaced while clients read and write, who
-// take up what is new when they are told to. Members restart twice; in the end
-// nobody trusts the old ones, nor takes what they have signed.
+// TestCARotation verifies that all CAs are rotated under load, with clients that reload their certificates when the
+// condition asks for it. Members restart twice. Afterwards they reject certificates that the old CAs signed.
 func TestCARotation(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(flag("--secret-interval=1s"))
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()), grace("1h"))
-	before, old, oldControl := c.identities(), c.userTLS(), c.secretPair("operator-tls", "control")
-	first := c.signing()
-	l := c.load(relaxed)
-	l.phase("old and new trusted")
-	kubectl(t, "-n", s.name, "annotate", "etcd/demo", v1alpha1.AnnotationRotateCA+"=once")
+	ns := newNamespace(t)
+	op := ns.installOperator(withFlag("--secret-interval=1s"))
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()), withCAGrace("1h"))
+	before, oldTLS, oldControlCert := c.identities(), c.clientTLS(), c.readKeyPair("operator-tls", "control")
+	oldCAs := c.signingCAs()
+	l := c.startLoad(lightLoad)
+	l.startPhase("old and new trusted")
+	kubectl(t, "-n", ns.name, "annotate", "etcd/demo", v1alpha1.AnnotationRotateCA+"=once")
 
-	c.waitCondition(v1alpha1.ConditionCertificatesValid, "True", "", "load ca.crt")
-	c.restartsAll(before)
-	once := c.identities()
-	if now := c.signing(); !slices.Equal(now, first) {
-		t.Error("a new authority signs before clients had their time")
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "", "load ca.crt")
+	c.waitForAllRestarted(before)
+	afterFirstRestart := c.identities()
+	if current := c.signingCAs(); !slices.Equal(current, oldCAs) {
+		t.Error("a new CA signs before the grace period has passed")
 	}
-	l.takeUp("new ones sign")
-	// Of the first stage it has passed; the next one lasts as long as it takes to be seen.
-	c.change(grace("30s"))
-	c.waitCondition(v1alpha1.ConditionCertificatesValid, "True", "", "load the certificate")
-	c.change(grace("1h"))
-	l.takeUp("new ones alone")
-	c.waitReady()
-	if n := c.restarted(once); n != 0 {
+	l.reloadCertificates("new ones sign")
+	// The first stage has already lasted 30s. For the next stage, 30s is long enough for the test to observe it.
+	c.update(withCAGrace("30s"))
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "", "load the certificate")
+	c.update(withCAGrace("1h"))
+	l.reloadCertificates("new ones alone")
+	c.waitForReady()
+	if n := c.countRestarted(afterFirstRestart); n != 0 {
 		t.Errorf("%d members have restarted for certificates", n)
 	}
-	c.change(grace("1s"))
+	c.update(withCAGrace("1s"))
 
-	c.rotated("once")
-	for i, now := range c.signing() {
-		if now == first[i] {
-			t.Errorf("%s still has the old one", authorities[i])
+	c.waitForCARotation("once")
+	for i, cert := range c.signingCAs() {
+		if cert == oldCAs[i] {
+			t.Errorf("%s still has the old one", caSecretNames[i])
 		}
 	}
-	c.told("RotateAuthorities", "no longer trusted")
-	c.restartsAll(once)
-	c.settled(c.waitReady())
-	l.progress(20)
-	l.finish()
+	c.waitForEvent("RotateAuthorities", "no longer trusted")
+	c.waitForAllRestarted(afterFirstRestart)
+	c.assertConverged(c.waitForReady())
+	l.waitForWrites(20)
+	l.stopAndVerify()
 
-	for _, member := range c.members() {
-		c.accepted(c.forward(member, clientPort), c.userTLS())
-		// A refused handshake can end a forwarded port: each has its own.
-		if err := c.reads(c.forward(member, clientPort), old); err == nil {
-			t.Errorf("%s and a client of the old authority take each other", member)
+	for _, member := range c.memberNames() {
+		c.waitForClientAccepted(c.portForward(member, clientPort), c.clientTLS())
+		// A rejected handshake can close a port-forward, so each check uses a new one.
+		if err := c.tryRead(c.portForward(member, clientPort), oldTLS); err == nil {
+			t.Errorf("%s and a client of the old CA accept each other", member)
 		}
-		believer := c.userTLS() // trusts the new one, and shows what the old one has signed
-		believer.Certificates = old.Certificates
-		if err := c.reads(c.forward(member, clientPort), believer); err == nil {
-			t.Errorf("%s still takes what the old authority has signed", member)
+		oldCertTLS := c.clientTLS() // trusts the new CA, but presents a certificate from the old CA
+		oldCertTLS.Certificates = oldTLS.Certificates
+		if err := c.tryRead(c.portForward(member, clientPort), oldCertTLS); err == nil {
+			t.Errorf("%s still accepts a certificate from the old CA", member)
 		}
 	}
-	c.controlPortRefuses("the old operator's certificate", oldControl)
-	c.sameEverywhere()
+	c.assertControlPortRejects("the old operator's certificate", oldControlCert)
+	c.assertHashesEqual()
 }
 
-// rotated waits until the authorities have been through a rotation, the old ones
-// are gone, and every member has loaded that.
-func (c *cluster) rotated(name string) {
+// TestApproveCARotation verifies that `kubectl quorate approve` alone completes a supervised CA rotation. The member
+// restarts once for each approval and never without one. A single member keeps the test short.
+func TestApproveCARotation(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 1, withSupervisedUpdates, withCAGrace("1s"))
+	keys, oldCAs := c.writeKeys("before", 10), c.signingCAs()
+	member := c.memberName(0)
+	podUID := c.pod(member).UID
+	requireNoRestart := func(stage string) {
+		t.Helper()
+		if p := c.pod(member); p.UID != podUID || p.DeletionTimestamp != nil || p.Status.ContainerStatuses[0].RestartCount != 0 {
+			t.Fatalf("%s restarted without approval %s", member, stage)
+		}
+	}
+	kubectl(t, "-n", ns.name, "annotate", "etcd/"+c.name, v1alpha1.AnnotationRotateCA+"=once")
+
+	for _, stage := range []string{"to trust the new CAs", "to stop trusting the old CAs"} {
+		c.waitForStalled("AwaitingApproval")
+		time.Sleep(time.Second) // leave time for an unapproved restart to start
+		requireNoRestart(stage)
+		c.runPlugin("approve", c.name)
+		c.waitForNewPod(member, podUID)
+		podUID = c.pod(member).UID
+	}
+
+	c.waitForCARotation("once")
+	c.waitForReady()
+	requireNoRestart("after the rotation")
+	for i, cert := range c.signingCAs() {
+		if cert == oldCAs[i] {
+			t.Errorf("Secret %s still has the old CA", caSecretNames[i])
+		}
+	}
+	keys.verify()
+}
+
+// waitForCARotation waits until the named rotation has removed the old CAs and every member has loaded the result.
+func (c *cluster) waitForCARotation(name string) {
 	c.t.Helper()
-	eventually(c.t, 2*long, "the old authorities are gone", func(context.Context) error {
-		for _, authority := range authorities {
+	eventually(c.t, 2*longTimeout, "the old CAs are removed", func(context.Context) error {
+		for _, secretName := range caSecretNames {
 			secret := &corev1.Secret{}
-			c.read(authority, secret)
+			c.read(secretName, secret)
 			if string(secret.Data[pki.KeyRotation]) != name || string(secret.Data[pki.KeyBundle]) != string(secret.Data[pki.KeyCert]) {
-				return fmt.Errorf("%s is not that far: %s", authority, conditionsText(c.object().Status.Conditions))
+				return fmt.Errorf("%s is not rotated yet: %s", secretName, formatConditions(c.object().Status.Conditions))
 			}
 		}
 		return nil
 	})
-	c.await("is at rest", func(o *v1alpha1.EtcdCluster) error {
-		return conditionAt(o, o.Generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(plan.ReasonSteady))
+	c.waitFor("is in steady state", func(o *v1alpha1.EtcdCluster) error {
+		return checkCondition(o, o.Generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(plan.ReasonSteady))
 	})
 }
 
-// restartsAll waits until every member's pod is another one, and the cluster Ready.
-func (c *cluster) restartsAll(before identities) {
+// waitForAllRestarted waits until every member has a new pod and the cluster is ready.
+func (c *cluster) waitForAllRestarted(before identities) {
 	c.t.Helper()
-	eventually(c.t, 2*long, "every member has restarted", func(context.Context) error {
-		if n := c.restarted(before); n != len(before.pods) {
-			return fmt.Errorf("%d of %d have: %s", n, len(before.pods), conditionsText(c.object().Status.Conditions))
+	eventually(c.t, 2*longTimeout, "every member has restarted", func(context.Context) error {
+		if n := c.countRestarted(before); n != len(before.podUIDs) {
+			return fmt.Errorf("%d of %d have: %s", n, len(before.podUIDs), formatConditions(c.object().Status.Conditions))
 		}
 		return nil
 	})
-	c.waitReady()
+	c.waitForReady()
 }
 
-func grace(text string) edit {
-	return func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.AuthorityGrace = duration(text) }
+func withCAGrace(text string) clusterOption {
+	return func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.AuthorityGrace = mustParseDuration(text) }
 }
 
-// signing are the certificates of the authorities that sign.
-func (c *cluster) signing() (certs []string) {
+// signingCAs returns the certificates of the CAs that currently sign, in the order of caSecretNames.
+func (c *cluster) signingCAs() (certs []string) {
 	c.t.Helper()
-	for _, name := range authorities {
+	for _, name := range caSecretNames {
 		secret := &corev1.Secret{}
 		c.read(name, secret)
 		certs = append(certs, string(secret.Data[pki.KeyCert]))
@@ -125,20 +161,20 @@ func (c *cluster) signing() (certs []string) {
 	return certs
 }
 
-// takeUp does what a user does with clients: it waits until their node has brought
-// the Secret, and lets them connect anew. A new phase of the history begins.
-func (l *load) takeUp(phase string) {
+// reloadCertificates waits until the kubelet has updated the client Secret in the load pod. It then starts a new
+// phase, which makes the clients reconnect.
+func (l *load) reloadCertificates(phase string) {
 	l.c.t.Helper()
 	secret := &corev1.Secret{}
 	l.c.read(l.c.name+"-client-tls", secret)
 	for _, file := range []string{"ca.crt", "tls.crt"} {
-		eventually(l.c.t, long, "the clients' node has brought "+file, func(ctx context.Context) error {
-			mounted, err := l.ask(ctx, http.MethodGet, "/tls/"+file)
-			if err == nil && string(mounted) != string(secret.Data[file]) {
-				err = fmt.Errorf("it is the one before")
+		eventually(l.c.t, longTimeout, "the kubelet has updated "+file, func(ctx context.Context) error {
+			content, err := l.sendRequest(ctx, http.MethodGet, "/tls/"+file)
+			if err == nil && string(content) != string(secret.Data[file]) {
+				err = fmt.Errorf("the file is unchanged")
 			}
 			return err
 		})
 	}
-	l.phase(phase)
+	l.startPhase(phase)
 }

@@ -8,12 +8,12 @@ import (
 	"testing"
 )
 
-// TestSampleManifests: the API server accepts every sample, and the first one
-// becomes a cluster as it is.
+// TestSampleManifests verifies that the API server accepts every sample, and that etcdcluster.yaml creates a working
+// cluster unmodified.
 func TestSampleManifests(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	files, err := filepath.Glob(world.path("config", "samples", "*.yaml"))
+	ns := newNamespace(t)
+	files, err := filepath.Glob(testEnv.repoPath("config", "samples", "*.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,17 +23,17 @@ func TestSampleManifests(t *testing.T) {
 			continue
 		}
 		checked++
-		kubectl(t, "-n", s.name, "apply", "--dry-run=server", "-f", file)
+		kubectl(t, "-n", ns.name, "apply", "--dry-run=server", "-f", file)
 	}
 	if checked < 4 {
 		t.Errorf("there are only %d samples in %v", checked, files)
 	}
-	first := world.path("config", "samples", "etcdcluster.yaml")
-	if _, err := os.Stat(first); err != nil {
+	clusterSample := testEnv.repoPath("config", "samples", "etcdcluster.yaml")
+	if _, err := os.Stat(clusterSample); err != nil {
 		t.Fatal(err)
 	}
-	kubectl(t, "-n", s.name, "apply", "-f", first)
-	c := &cluster{s, "demo"}
-	c.waitReady()
-	c.write("sample", 3).verify()
+	kubectl(t, "-n", ns.name, "apply", "-f", clusterSample)
+	c := &cluster{ns, "demo"}
+	c.waitForReady()
+	c.writeKeys("sample", 3).verify()
 }

@@ -12,21 +12,21 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestScale: 1 -> 3 -> 5 -> 3 -> 1 under a steady load, by the spec and by
-// kubectl scale. Before each scaling in, the highest ordinal leads. No write is
-// given up, none is lost, there is no election without a leader, and the history
-// is linearizable. It is not parallel, so that what it measures is its own.
-// With -short it shares the machine with other tests, and so does not judge latency.
+// TestScale verifies scaling 1 -> 3 -> 5 -> 3 -> 1 under constant load, through the spec and through kubectl scale.
+// Before each scale-in, the highest ordinal is made the leader. No write fails or is lost, the cluster always has a
+// leader, and the history is linearizable.
+//
+// It is not parallel, so that other tests do not affect its latency. With -short it is parallel and does not check latency.
 func TestScale(t *testing.T) {
-	writes := pace{10 * time.Millisecond, 300 * time.Millisecond, 3 * time.Second}
+	profile := loadProfile{10 * time.Millisecond, 300 * time.Millisecond, 3 * time.Second}
 	if testing.Short() {
 		t.Parallel()
-		writes = relaxed
+		profile = lightLoad
 	}
-	c := newSpace(t).readyEtcd("demo", 1)
-	id := c.waitReady().Status.ClusterID
-	l := c.load(writes)
-	l.progress(200) // for comparison
+	c := newNamespace(t).createReadyCluster("demo", 1)
+	id := c.waitForReady().Status.ClusterID
+	l := c.startLoad(profile)
+	l.waitForWrites(200) // record a baseline before scaling
 	for _, step := range []struct {
 		name     string
 		replicas int32
@@ -39,63 +39,64 @@ func TestScale(t *testing.T) {
 	} {
 		before := c.object().Spec.Replicas
 		if step.replicas < before {
-			l.phase("leader to the highest")
-			c.lead(c.member(int(before) - 1))
+			l.startPhase("leader to the highest")
+			c.moveLeaderInEtcd(c.memberName(int(before) - 1))
 		}
-		l.phase(step.name)
+		l.startPhase(step.name)
 		step.scale(step.replicas)
-		o := c.waitReady()
+		o := c.waitForReady()
 		if o.Status.ClusterID != id {
 			promise.Broken(t, "after %s the cluster is %s, it was %s", step.name, o.Status.ClusterID, id)
 		}
-		c.settled(o)
+		c.assertConverged(o)
 	}
-	if gap := l.finish(); gap >= election && !testing.Short() {
+	if gap := l.stopAndVerify(); gap >= electionTimeout && !testing.Short() {
 		t.Errorf("no write succeeded for %s: a leader was lost", gap)
 	}
 }
 
-// TestScaleToNine: the largest size that there is, and back. Each time all members
-// hold the same, and what was written before. It is not parallel: nine members
-// want two processors for themselves.
+// TestScaleToNine verifies scaling to the maximum size and back. At each size, all members have the same data,
+// including the earlier writes. It is not parallel, because nine members need two full CPUs.
 func TestScaleToNine(t *testing.T) {
-	c := newSpace(t).readyEtcd("demo", 5, anywhere)
-	id := c.waitReady().Status.ClusterID
-	keys := c.write("before", 20)
+	c := newNamespace(t).createReadyCluster("demo", 5, withSoftSpread)
+	id := c.waitForReady().Status.ClusterID
+	keys := c.writeKeys("before", 20)
 	for _, step := range []struct {
 		replicas int32
 		scale    func(int32)
 	}{{7, c.scaleTo}, {9, c.kubectlScale}, {7, c.scaleTo}, {3, c.kubectlScale}} {
 		step.scale(step.replicas)
-		o := c.waitReady()
+		o := c.waitForReady()
 		if o.Status.ClusterID != id {
 			promise.Broken(t, "with %d members the cluster is %s, it was %s", step.replicas, o.Status.ClusterID, id)
 		}
-		c.settled(o)
+		c.assertConverged(o)
 		keys.verify()
-		c.sameEverywhere()
+		c.assertHashesEqual()
 	}
 }
 
-func replicas(n int32) edit { return func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = n } }
+func withReplicas(n int32) clusterOption {
+	return func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = n }
+}
 
 // scaleTo changes spec.replicas.
 func (c *cluster) scaleTo(n int32) {
 	c.t.Helper()
-	c.change(replicas(n))
+	c.update(withReplicas(n))
 }
 
-// kubectlScale does it through the scale subresource.
+// kubectlScale changes spec.replicas through the scale subresource.
 func (c *cluster) kubectlScale(n int32) {
 	c.t.Helper()
-	kubectl(c.t, "-n", c.space.name, "scale", "etcd/"+c.name, "--replicas", fmt.Sprint(n))
+	kubectl(c.t, "-n", c.namespace.name, "scale", "etcd/"+c.name, "--replicas", fmt.Sprint(n))
 }
 
-// lead makes a member the leader, without waiting for the operator to notice.
-func (c *cluster) lead(member string) {
+// moveLeaderInEtcd makes a member the leader, without waiting for the operator to notice.
+func (c *cluster) moveLeaderInEtcd(member string) {
 	c.t.Helper()
 	target := c.dial(member)
-	eventually(c.t, medium, member+" leads", func(ctx context.Context) error {
+	eventually(c.t, mediumTimeout, member+" leads", func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 		status, err := target.Status(ctx, target.Endpoints()[0])

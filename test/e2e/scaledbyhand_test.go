@@ -13,49 +13,49 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestScaledByHand: somebody scales the StatefulSet, as tools do that save money at night. The
-// members that were stopped start again on their volumes, with a quorum and without.
+// TestScaledByHand verifies that stopped members restart on their volumes when the StatefulSet is scaled down
+// directly, as cost-saving tools do at night. It covers cases with and without a remaining quorum.
 func TestScaledByHand(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	keys, before, w := c.write("before", 20), c.identities(), c.writer("")
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	keys, before, w := c.writeKeys("before", 20), c.identities(), c.startWriter("")
 	for _, replicas := range []string{"1", "0", "2"} {
-		last := c.member(2)
-		old := c.pods()[last].UID
-		kubectl(t, "-n", c.space.name, "scale", "statefulset", c.name, "--replicas="+replicas)
-		c.awaitPod(last, "is another", func(p *corev1.Pod) error {
-			if p.UID == old {
+		lastMember := c.memberName(2)
+		oldUID := c.pods()[lastMember].UID
+		kubectl(t, "-n", c.namespace.name, "scale", "statefulset", c.name, "--replicas="+replicas)
+		c.waitForPod(lastMember, "is re-created", func(p *corev1.Pod) error {
+			if p.UID == oldUID {
 				return errors.New("it is still the old one")
 			}
 			return nil
 		})
-		o := c.waitReady()
+		o := c.waitForReady()
 		for name, id := range memberIDs(o) {
-			if id != before.ids[name] {
-				t.Errorf("scaled to %s, %s is %s and was %s", replicas, name, id, before.ids[name])
+			if id != before.memberIDs[name] {
+				t.Errorf("scaled to %s, %s is %s and was %s", replicas, name, id, before.memberIDs[name])
 			}
 		}
 	}
-	w.progress(20)
+	w.waitForWrites(20)
 	w.verify(c.client())
 	keys.verify()
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }
 
-// TestUnlabelled: somebody takes its labels off a member's pod. Its StatefulSet lets go of it, and
-// cannot make another of its name. It gets them back, and runs on.
+// TestUnlabelled verifies that the operator restores a label that was removed from a member's pod, without a restart.
+// Without the label, the StatefulSet orphans the pod and cannot create another with the same name.
 func TestUnlabelled(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 1)
-	keys, name := c.write("before", 20), c.member(0)
-	old := c.pods()[name].UID
-	kubectl(t, "-n", c.space.name, "label", "pod", string(name), v1alpha1.LabelCluster+"-")
-	c.awaitPod(name, "is found again", func(p *corev1.Pod) error {
-		if p.UID != old || p.Labels[v1alpha1.LabelCluster] != c.name || metav1.GetControllerOf(p) == nil {
+	c := newNamespace(t).createReadyCluster("demo", 1)
+	keys, name := c.writeKeys("before", 20), c.memberName(0)
+	oldUID := c.pods()[name].UID
+	kubectl(t, "-n", c.namespace.name, "label", "pod", string(name), v1alpha1.LabelCluster+"-")
+	c.waitForPod(name, "is found again", func(p *corev1.Pod) error {
+		if p.UID != oldUID || p.Labels[v1alpha1.LabelCluster] != c.name || metav1.GetControllerOf(p) == nil {
 			return fmt.Errorf("pod %s has labels %v and owners %v", p.UID, p.Labels, p.OwnerReferences)
 		}
 		return nil
 	})
 	keys.verify()
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }

@@ -12,41 +12,40 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestScaleWhileDown: while a member is down nobody is added, and the condition
-// names whom that waits for; scaled in so far that it leaves anyway, the member
-// that is down is the first to go, so that the others are never too few.
+// TestScaleWhileDown verifies that no member is added while one is down, and that the condition names that member. If
+// a scale-in would remove it anyway, it is removed first, so that the remaining members keep quorum.
 func TestScaleWhileDown(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	keys, before := c.write("before", 20), c.identities()
-	down := c.member(1)
-	release := c.hold(1)
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	keys, before := c.writeKeys("before", 20), c.identities()
+	downMember := c.memberName(1)
+	release := c.stopMember(1)
 
 	c.scaleTo(5)
 	generation := c.object().Generation
-	c.waitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "", down)
-	c.await("has a quorum without "+down, func(o *v1alpha1.EtcdCluster) error {
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "", downMember)
+	c.waitFor("has a quorum without "+downMember, func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.Quorum != "2/3" {
 			return fmt.Errorf("quorum %s", o.Status.Quorum)
 		}
-		return conditionAt(o, generation, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, v1alpha1.ReasonQuorumHealthy)
+		return checkCondition(o, generation, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, v1alpha1.ReasonQuorumHealthy)
 	})
-	if voters := c.voters(c.dial(c.member(0))); len(voters) != 3 {
-		t.Errorf("with %s down the voters are %v", down, voters)
+	if voters := c.voters(c.dial(c.memberName(0))); len(voters) != 3 {
+		t.Errorf("with %s down the voters are %v", downMember, voters)
 	}
 
 	c.scaleTo(1)
-	c.await("goes on without "+down, func(o *v1alpha1.EtcdCluster) error {
+	c.waitFor("continues without "+downMember, func(o *v1alpha1.EtcdCluster) error {
 		if n := voterCount(o); n == 3 || o.Status.Quorum != fmt.Sprintf("%d/%d", n, n) {
 			return fmt.Errorf("quorum %s of %d", o.Status.Quorum, n)
 		}
 		return nil
 	})
 	release()
-	o := c.waitReady()
-	if now := memberIDs(o)[c.member(0)]; now != before.ids[c.member(0)] {
-		promise.Broken(t, "%s is %s, it was %s", c.member(0), now, before.ids[c.member(0)])
+	o := c.waitForReady()
+	if current := memberIDs(o)[c.memberName(0)]; current != before.memberIDs[c.memberName(0)] {
+		promise.Broken(t, "%s is %s, it was %s", c.memberName(0), current, before.memberIDs[c.memberName(0)])
 	}
-	c.settled(o)
+	c.assertConverged(o)
 	keys.verify()
 }

@@ -25,77 +25,74 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestPlaintextRefused: nobody without a certificate of this cluster's own CA
-// gets an answer, on the client port or on the control port.
+// TestPlaintextRefused verifies that the client port and the control port reject clients without a certificate from
+// the cluster's CA.
 func TestPlaintextRefused(t *testing.T) {
 	t.Parallel()
 	c := sharedCluster(t)
-	address := c.forward(c.member(0), clientPort)
-	trusted := c.userTLS()
-	c.accepted(address, trusted)
-	bare := trusted.Clone()
-	bare.Certificates = nil
-	foreign := trusted.Clone()
-	foreign.Certificates = []tls.Certificate{strangersCertificate(t)}
-	for name, config := range map[string]*tls.Config{"plaintext": nil, "no certificate": bare, "another CA": foreign} {
-		if err := c.reads(c.forward(c.member(0), clientPort), config); err == nil { // what is refused ends the forward
+	address := c.portForward(c.memberName(0), clientPort)
+	trustedTLS := c.clientTLS()
+	c.waitForClientAccepted(address, trustedTLS)
+	noCertTLS := trustedTLS.Clone()
+	noCertTLS.Certificates = nil
+	foreignTLS := trustedTLS.Clone()
+	foreignTLS.Certificates = []tls.Certificate{newSelfSignedCert(t)}
+	for name, config := range map[string]*tls.Config{"plaintext": nil, "no certificate": noCertTLS, "another CA": foreignTLS} {
+		if err := c.tryRead(c.portForward(c.memberName(0), clientPort), config); err == nil { // a rejected connection closes the port-forward
 			t.Errorf("%s: etcd answered", name)
 		}
 	}
-	c.controlPortRefuses("no certificate", nil)
-	c.controlPortRefuses("a user's certificate", trusted.Certificates)
-	c.controlPortRefuses("another CA", foreign.Certificates)
-	if status := c.controlPort(c.secretPair("operator-tls", "control")); status != http.StatusOK {
+	c.assertControlPortRejects("no certificate", nil)
+	c.assertControlPortRejects("a user's certificate", trustedTLS.Certificates)
+	c.assertControlPortRejects("another CA", foreignTLS.Certificates)
+	if status := c.controlPortStatus(c.readKeyPair("operator-tls", "control")); status != http.StatusOK {
 		t.Errorf("the operator's own certificate gets %d from the control port", status)
 	}
 }
 
-// refusalTimeout is how long a client tries before it counts as refused: etcd
-// clients try again for as long as they may.
-const refusalTimeout = 2 * time.Second
+// rejectionTimeout is how long a client tries before it counts as rejected. etcd clients retry until their deadline.
+const rejectionTimeout = 2 * time.Second
 
-// reads asks for a key, for a moment.
-func (c *cluster) reads(address string, config *tls.Config) error {
+// tryRead reads a key within rejectionTimeout.
+func (c *cluster) tryRead(address string, config *tls.Config) error {
 	c.t.Helper()
 	client := c.dialWith(address, config)
-	ctx, cancel := context.WithTimeout(context.Background(), refusalTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), rejectionTimeout)
 	defer cancel()
 	_, err := client.Get(ctx, "any")
 	return err
 }
 
-// accepted waits until a client gets its answer.
-func (c *cluster) accepted(address string, config *tls.Config) {
+// waitForClientAccepted waits until a read with the TLS configuration succeeds.
+func (c *cluster) waitForClientAccepted(address string, config *tls.Config) {
 	c.t.Helper()
-	eventually(c.t, short, "the users' certificate is accepted", func(context.Context) error { return c.reads(address, config) })
+	eventually(c.t, shortTimeout, "the users' certificate is accepted", func(context.Context) error { return c.tryRead(address, config) })
 }
 
-func (c *cluster) controlPortRefuses(name string, certificates []tls.Certificate) {
+func (c *cluster) assertControlPortRejects(name string, certificates []tls.Certificate) {
 	c.t.Helper()
-	if status := c.controlPort(certificates); status == http.StatusOK {
+	if status := c.controlPortStatus(certificates); status == http.StatusOK {
 		c.t.Errorf("%s: the control port answered", name)
 	}
 }
 
-// controlPort asks an agent for its report, and returns the status of the
-// answer; zero when the connection was refused.
-func (c *cluster) controlPort(certificates []tls.Certificate) int {
+// controlPortStatus requests the report of member 0's agent and returns the HTTP status, or zero if the connection failed.
+func (c *cluster) controlPortStatus(certificates []tls.Certificate) int {
 	c.t.Helper()
-	address := c.forward(c.member(0), controlPort)
-	// Whom we speak to is not the question here, only whether it answers.
-	config := &tls.Config{Certificates: certificates, InsecureSkipVerify: true} //nolint:gosec // the server is not what is tested: the client is
+	address := c.portForward(c.memberName(0), controlPort)
+	config := &tls.Config{Certificates: certificates, InsecureSkipVerify: true} //nolint:gosec // only client authentication is tested
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: config}, Timeout: callTimeout}
 	defer client.CloseIdleConnections()
-	answer, err := client.Get("https://" + address + "/v1/report")
+	resp, err := client.Get("https://" + address + "/v1/report")
 	if err != nil {
 		return 0
 	}
-	defer answer.Body.Close()
-	return answer.StatusCode
+	defer resp.Body.Close()
+	return resp.StatusCode
 }
 
-// secretPair reads a certificate and its key out of one of the cluster's Secrets.
-func (c *cluster) secretPair(secret, name string) []tls.Certificate {
+// readKeyPair reads a certificate and its key out of one of the cluster's Secrets.
+func (c *cluster) readKeyPair(secret, name string) []tls.Certificate {
 	c.t.Helper()
 	s := &corev1.Secret{}
 	c.read(c.name+"-"+secret, s)
@@ -106,8 +103,8 @@ func (c *cluster) secretPair(secret, name string) []tls.Certificate {
 	return []tls.Certificate{pair}
 }
 
-// strangersCertificate is a client certificate that signed itself.
-func strangersCertificate(t *testing.T) tls.Certificate {
+// newSelfSignedCert returns a self-signed client certificate.
+func newSelfSignedCert(t *testing.T) tls.Certificate {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -125,38 +122,38 @@ func strangersCertificate(t *testing.T) tls.Certificate {
 	return tls.Certificate{Certificate: [][]byte{raw}, PrivateKey: key}
 }
 
-// TestTLSDisabled: the explicit wish works, shows, and leaves the control port
-// as closed as ever.
+// TestTLSDisabled verifies that a cluster with spec.tls.disabled serves plaintext and reports it, and that its control
+// port still requires a certificate.
 func TestTLSDisabled(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	c := s.readyEtcd("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
-	c.waitCondition(v1alpha1.ConditionSecured, metav1.ConditionFalse, v1alpha1.ReasonTLSDisabled)
-	client := c.dialWith(c.forward(c.member(0), clientPort), nil)
-	c.writeWith(client, "plain", 3).verifyWith(client)
-	c.controlPortRefuses("no certificate", nil)
-	err := world.Get(bounded(t), s.key("plain-client-tls"), &corev1.Secret{})
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
+	c.waitForCondition(v1alpha1.ConditionSecured, metav1.ConditionFalse, v1alpha1.ReasonTLSDisabled)
+	client := c.dialWith(c.portForward(c.memberName(0), clientPort), nil)
+	c.writeKeysWith(client, "plain", 3).verifyWith(client)
+	c.assertControlPortRejects("no certificate", nil)
+	err := testEnv.Get(callContext(t), ns.key("plain-client-tls"), &corev1.Secret{})
 	if !apierrors.IsNotFound(err) {
 		t.Errorf("a cluster in plain text has a Secret for its clients (%v)", err)
 	}
-	if err := probe(s, c.member(0), "/readyz"); err != nil {
+	if err := checkProbe(ns, c.memberName(0), "/readyz"); err != nil {
 		t.Error(err)
 	}
 }
 
-// probe asks the plain probe port of a member.
-func probe(s *space, pod, path string) error {
-	s.t.Helper()
+// checkProbe returns an error unless the path on a member's plaintext probe port responds with 200.
+func checkProbe(ns *namespace, pod, path string) error {
+	ns.t.Helper()
 	client := &http.Client{Timeout: callTimeout}
 	defer client.CloseIdleConnections()
-	answer, err := client.Get("http://" + s.forward(pod, probePort) + path)
+	resp, err := client.Get("http://" + ns.portForward(pod, probePort) + path)
 	if err != nil {
 		return err
 	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(answer.Body)
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s of %s answers %d: %s", path, pod, answer.StatusCode, body)
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if resp.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s of %s answers %d: %s", path, pod, resp.StatusCode, body)
 	}
 	return errors.Join(err)
 }

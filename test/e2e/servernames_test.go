@@ -17,37 +17,37 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestServerNames: clients outside reach the members by a Service of the user's, once its address is in their certificate.
-// No member restarts for that.
+// TestServerNames verifies that external clients can connect through a user's Service once its address is in
+// spec.tls.serverNames. No member restarts for the new certificate.
 func TestServerNames(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	op := s.operator(flag("--secret-interval=1s"))
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
+	ns := newNamespace(t)
+	op := ns.installOperator(withFlag("--secret-interval=1s"))
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
 	before := c.identities()
 
-	outside := &corev1.Service{}
-	text, err := os.ReadFile(world.path("config/samples/outside.yaml"))
+	service := &corev1.Service{}
+	text, err := os.ReadFile(testEnv.repoPath("config/samples/outside.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := yaml.UnmarshalStrict(text, outside); err != nil {
+	if err := yaml.UnmarshalStrict(text, service); err != nil {
 		t.Fatal(err)
 	}
-	outside.Spec.Type = corev1.ServiceTypeNodePort
-	s.create(outside)
-	if err := world.Get(bounded(t), client.ObjectKeyFromObject(outside), outside); err != nil {
+	service.Spec.Type = corev1.ServiceTypeNodePort
+	ns.create(service)
+	if err := testEnv.Get(callContext(t), client.ObjectKeyFromObject(service), service); err != nil {
 		t.Fatal(err)
 	}
 
-	node := c.nodeOf(c.member(0))
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.ServerNames = []string{node, "etcd.example.com"} })
-	c.waitReady()
-	config := c.userTLS()
-	config.ServerName = node
-	for _, member := range c.members() {
-		address := c.forward(member, clientPort)
-		eventually(t, long, member+" shows a certificate for "+node, func(ctx context.Context) error {
+	nodeIP := c.nodeIP(c.memberName(0))
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.ServerNames = []string{nodeIP, "etcd.example.com"} })
+	c.waitForReady()
+	config := c.clientTLS()
+	config.ServerName = nodeIP
+	for _, member := range c.memberNames() {
+		address := c.portForward(member, clientPort)
+		eventually(t, longTimeout, member+" shows a certificate for "+nodeIP, func(ctx context.Context) error {
 			conn, err := (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", address)
 			if err == nil {
 				_ = conn.Close()
@@ -55,14 +55,14 @@ func TestServerNames(t *testing.T) {
 			return err
 		})
 	}
-	through := "--endpoint=https://" + net.JoinHostPort(node, strconv.Itoa(int(outside.Spec.Ports[0].NodePort)))
-	c.throughService("writes", through, "put", "greeting", "hello")
-	prints(t, c.throughService("reads", through, "get", "greeting"), "hello")
-	c.same(before)
+	endpointFlag := "--endpoint=https://" + net.JoinHostPort(nodeIP, strconv.Itoa(int(service.Spec.Ports[0].NodePort)))
+	c.runClientPod("writes", endpointFlag, "put", "greeting", "hello")
+	assertContains(t, c.runClientPod("reads", endpointFlag, "get", "greeting"), "hello")
+	c.assertUnchanged(before)
 }
 
-// nodeOf returns the address of the node that a member runs on.
-func (c *cluster) nodeOf(member string) string {
+// nodeIP returns the address of the node that a member runs on.
+func (c *cluster) nodeIP(member string) string {
 	c.t.Helper()
 	return c.pods()[member].Status.HostIP
 }

@@ -13,47 +13,47 @@ import (
 	"k8s.io/apimachinery/pkg/util/rand"
 )
 
-// shared is one cluster of three members for tests that only look at it.
-var shared struct {
+// sharedFixture tracks a three-member cluster that is shared by tests that do not reconfigure or disrupt it.
+var sharedFixture struct {
 	once sync.Once
 	ns   string
 	err  error
 }
 
-// sharedCluster returns the shared cluster, ready; whoever comes first makes it.
+// sharedCluster returns the shared cluster once it is ready. The first caller creates it.
 func sharedCluster(t *testing.T) *cluster {
 	t.Helper()
-	shared.once.Do(func() {
-		shared.ns = "e2e-shared-" + rand.String(4)
-		ctx, cancel := context.WithTimeout(context.Background(), short)
+	sharedFixture.once.Do(func() {
+		sharedFixture.ns = "e2e-shared-" + rand.String(4)
+		ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 		defer cancel()
-		if shared.err = createNamespace(ctx, shared.ns); shared.err != nil {
+		if sharedFixture.err = createNamespace(ctx, sharedFixture.ns); sharedFixture.err != nil {
 			return
 		}
-		o := manifest("demo", 3)
-		o.Namespace = shared.ns
-		shared.err = world.Create(ctx, o)
+		o := newEtcdCluster("demo", 3)
+		o.Namespace = sharedFixture.ns
+		sharedFixture.err = testEnv.Create(ctx, o)
 	})
-	if shared.err != nil {
-		t.Fatalf("make the shared cluster: %v", shared.err)
+	if sharedFixture.err != nil {
+		t.Fatalf("create the shared cluster: %v", sharedFixture.err)
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			dump(t, shared.ns)
+			dumpNamespace(t, sharedFixture.ns)
 		}
 	})
-	c := &cluster{&space{t, shared.ns}, "demo"}
-	c.waitReady()
+	c := &cluster{&namespace{t, sharedFixture.ns}, "demo"}
+	c.waitForReady()
 	return c
 }
 
-// removeShared ends the shared cluster after the last test.
-func removeShared() {
-	if shared.ns == "" || os.Getenv("E2E_KEEP") != "" {
+// deleteSharedCluster deletes the shared cluster's namespace after the last test.
+func deleteSharedCluster() {
+	if sharedFixture.ns == "" || os.Getenv("E2E_KEEP") != "" {
 		return
 	}
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: shared.ns}}
-	ctx, cancel := context.WithTimeout(context.Background(), short)
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: sharedFixture.ns}}
+	ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 	defer cancel()
-	_ = world.Delete(ctx, ns)
+	_ = testEnv.Delete(ctx, ns)
 }

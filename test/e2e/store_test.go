@@ -25,105 +25,107 @@ const (
 	secretCA          = "ca.crt"
 )
 
-// storeLabel is on a store's pods.
+// storeLabel selects the pods of a store.
 const storeLabel = "e2e.quorate.dev/store"
 
-// store is an S3 server of a test's own, in the test's namespace, with one
-// bucket. Its volume outlives its pods.
+// store is an S3 server with one bucket in a test's namespace. Its volume outlives its pods.
 type store struct {
-	*space
-	name string
-	wish storeWish
+	*namespace
+	name   string
+	config storeConfig
 }
 
-// storeWish is how a store shall run.
-type storeWish struct {
-	gone     bool
+// storeConfig holds the faults that a store simulates.
+type storeConfig struct {
+	down     bool
 	readOnly bool
-	rate     int // bytes per second to and from the Service; 0: as fast as it goes
+	rate     int // bytes per second to and from the Service; 0 means unlimited
 }
 
-type storeOption func(*storeWish)
+type storeOption func(*storeConfig)
 
-// storeReadOnly makes a store refuse, or take again, all that writes.
-func storeReadOnly(yes bool) storeOption { return func(w *storeWish) { w.readOnly = yes } }
+// withStoreReadOnly sets whether the store rejects writes.
+func withStoreReadOnly(readOnly bool) storeOption {
+	return func(c *storeConfig) { c.readOnly = readOnly }
+}
 
-// storeRate makes a store slow for all but the test's own client: so many bytes
-// per second, both ways and all connections together; 0 for no bound.
-func storeRate(bytesPerSecond int) storeOption { return func(w *storeWish) { w.rate = bytesPerSecond } }
+// withStoreRate limits the store's total bandwidth over all connections and both directions. 0 means unlimited. The
+// test's direct client is not limited.
+func withStoreRate(bytesPerSecond int) storeOption {
+	return func(c *storeConfig) { c.rate = bytesPerSecond }
+}
 
-// storeGone takes a store's pod away, or brings it back.
-func storeGone(yes bool) storeOption { return func(w *storeWish) { w.gone = yes } }
+// withStoreDown sets whether the store is scaled to zero.
+func withStoreDown(down bool) storeOption { return func(c *storeConfig) { c.down = down } }
 
-// store starts a store and waits until its bucket is there.
-func (s *space) store(name string) *store {
-	s.t.Helper()
-	st := &store{space: s, name: name}
-	made, err := storeserver.NewCertificate(st.host())
+// startStore starts an S3 server and creates its bucket.
+func (ns *namespace) startStore(name string) *store {
+	ns.t.Helper()
+	st := &store{namespace: ns, name: name}
+	cert, err := storeserver.NewCertificate(st.host())
 	if err != nil {
-		s.t.Fatal(err)
+		ns.t.Fatal(err)
 	}
-	s.create(
+	ns.create(
 		&corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Name: st.secret()},
+			ObjectMeta: metav1.ObjectMeta{Name: st.secretName()},
 			Data: map[string][]byte{
-				secretAccessKeyID: []byte("E2E" + rand.String(12)), secretAccessKey: []byte("secret-" + rand.String(24)), secretCA: made.CA,
+				secretAccessKeyID: []byte("E2E" + rand.String(12)), secretAccessKey: []byte("secret-" + rand.String(24)), secretCA: cert.CA,
 				"endpoint": []byte(st.endpoint()),
 			},
 		},
 		&corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Name: st.name + "-tls"}, Type: corev1.SecretTypeTLS,
-			Data: map[string][]byte{corev1.TLSCertKey: made.Cert, corev1.TLSPrivateKeyKey: made.Key},
+			Data: map[string][]byte{corev1.TLSCertKey: cert.Cert, corev1.TLSPrivateKeyKey: cert.Key},
 		},
-		st.claim(), st.service(), st.deployment(),
+		st.pvc(), st.service(), st.deployment(),
 	)
-	st.change()
+	st.reconfigure()
 	c := st.client()
-	eventually(s.t, medium, "the bucket is created", c.CreateBucket)
+	eventually(ns.t, mediumTimeout, "the bucket is created", c.CreateBucket)
 	return st
 }
 
-// host is the store's name in DNS and in its certificate.
-func (st *store) host() string { return st.name + "." + st.space.name + ".svc" }
+// host returns the store's DNS name, which is also in its certificate.
+func (st *store) host() string { return st.name + "." + st.namespace.name + ".svc" }
 
-// endpoint is where pods reach the store.
+// endpoint returns the URL at which pods reach the store.
 func (st *store) endpoint() string { return fmt.Sprintf("https://%s:%d", st.host(), storeserver.Port) }
 
-// url names a place in the store's bucket: a prefix is "" or ends with a slash.
+// url returns the s3:// URL of a prefix in the store's bucket.
 func (st *store) url(prefix string) string { return "s3://" + storeBucket + "/" + prefix }
 
-// secret is the name of the Secret with the keys and the CA.
-func (st *store) secret() string { return st.name + "-keys" }
+// secretName returns the name of the Secret with the store's credentials and CA.
+func (st *store) secretName() string { return st.name + "-keys" }
 
-// otherSecret makes a Secret like the store's, changed, and returns its name:
-// a wrong key, an unknown member's CA.
-func (st *store) otherSecret(suffix string, change func(map[string][]byte)) string {
+// createModifiedSecret creates a modified copy of the store's Secret, for example with a wrong key or an untrusted CA,
+// and returns its name.
+func (st *store) createModifiedSecret(suffix string, mutate func(map[string][]byte)) string {
 	st.t.Helper()
-	own := &corev1.Secret{}
-	st.read(st.secret(), own)
-	change(own.Data)
-	st.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: st.name + "-" + suffix}, Data: own.Data})
+	secret := &corev1.Secret{}
+	st.read(st.secretName(), secret)
+	mutate(secret.Data)
+	st.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: st.name + "-" + suffix}, Data: secret.Data})
 	return st.name + "-" + suffix
 }
 
-// change makes the store run otherwise and waits until it does, or is gone.
-// What is in its volume stays; connections do not. The Service follows within a
-// moment.
-func (st *store) change(options ...storeOption) {
+// reconfigure applies the options and waits for the rollout. The data is kept, but connections are closed. The
+// Service's endpoints are updated shortly afterwards.
+func (st *store) reconfigure(options ...storeOption) {
 	st.t.Helper()
 	for _, o := range options {
-		o(&st.wish)
+		o(&st.config)
 	}
 	d := &appsv1.Deployment{}
-	modify(st.space, st.name, d, func(d *appsv1.Deployment) { d.Spec = st.deployment().Spec })
-	eventually(st.t, long, "store "+st.name+" runs as asked for", func(ctx context.Context) error { return st.settled(ctx, d.Generation) })
+	updateObject(st.namespace, st.name, d, func(d *appsv1.Deployment) { d.Spec = st.deployment().Spec })
+	eventually(st.t, longTimeout, "store "+st.name+" runs as asked for", func(ctx context.Context) error { return st.checkRolledOut(ctx, d.Generation) })
 }
 
-// settled returns an error until the pods of that generation, and no others,
-// are there and ready. Those that are ending count.
-func (st *store) settled(ctx context.Context, generation int64) error {
+// checkRolledOut returns an error unless only pods of the given generation exist and they are ready. Terminating pods
+// count as existing.
+func (st *store) checkRolledOut(ctx context.Context, generation int64) error {
 	d := &appsv1.Deployment{}
-	if err := world.Get(ctx, st.key(st.name), d); err != nil {
+	if err := testEnv.Get(ctx, st.key(st.name), d); err != nil {
 		return err
 	}
 	if d.Status.ObservedGeneration < generation || d.Status.UpdatedReplicas != *d.Spec.Replicas {
@@ -137,7 +139,7 @@ func (st *store) settled(ctx context.Context, generation int64) error {
 		return fmt.Errorf("it has %d pods, not %d", len(pods), *d.Spec.Replicas)
 	}
 	for i := range pods {
-		if err := podReady(&pods[i]); err != nil {
+		if err := checkPodReady(&pods[i]); err != nil {
 			return fmt.Errorf("pod %s: %w (containers %+v)", pods[i].Name, err, pods[i].Status.ContainerStatuses)
 		}
 	}
@@ -146,36 +148,35 @@ func (st *store) settled(ctx context.Context, generation int64) error {
 
 func (st *store) pods(ctx context.Context) ([]corev1.Pod, error) {
 	list := &corev1.PodList{}
-	err := world.List(ctx, list, client.InNamespace(st.space.name), client.MatchingLabels{storeLabel: st.name})
+	err := testEnv.List(ctx, list, client.InNamespace(st.namespace.name), client.MatchingLabels{storeLabel: st.name})
 	return list.Items, err
 }
 
-// folder is the store's volume on this machine, behind the server's back.
-func (st *store) folder() storeserver.Folder {
+// dataDir returns the local directory of the store's volume, for access that bypasses the server.
+func (st *store) dataDir() storeserver.Folder {
 	st.t.Helper()
-	return storeserver.Folder(st.volumeFolder(st.name))
+	return storeserver.Folder(st.pvcDir(st.name))
 }
 
-// fill leaves so many bytes of room in the store, and returns what makes it as
-// it was.
-func (st *store) fill(leave int64) (release func()) {
+// fillVolume fills the store's volume until freeBytes are left. The returned function frees the space again.
+func (st *store) fillVolume(freeBytes int64) (release func()) {
 	st.t.Helper()
-	folder := st.folder()
-	if err := folder.Fill(leave); err != nil {
+	dir := st.dataDir()
+	if err := dir.Fill(freeBytes); err != nil {
 		st.t.Fatal(err)
 	}
 	return func() {
 		st.t.Helper()
-		if err := folder.Release(); err != nil {
+		if err := dir.Release(); err != nil {
 			st.t.Fatal(err)
 		}
 	}
 }
 
-// refusedWith fails the test unless the error is S3's, with that code.
-func refusedWith(t testing.TB, what, code string, err error) {
+// assertS3Error checks that err is an S3 error with the given code.
+func assertS3Error(t testing.TB, description, code string, err error) {
 	t.Helper()
 	if storeserver.Code(err) != code {
-		t.Errorf("%s: want the code %s: %v", what, code, err)
+		t.Errorf("%s: want the code %s: %v", description, code, err)
 	}
 }

@@ -12,48 +12,46 @@ import (
 	"github.com/quorate/quorate/test/storeserver"
 )
 
-// client is the test's own client of the store. It speaks to the server itself
-// and is never slow.
+// client returns a client that connects directly to the S3 server and bypasses the rate limit.
 func (st *store) client() *storeserver.Client {
 	st.t.Helper()
-	return st.clientWith(st.secret())
+	return st.clientWithSecret(st.secretName())
 }
 
-// clientWith has the keys and the CA of another Secret.
-func (st *store) clientWith(secret string) *storeserver.Client {
+// clientWithSecret is like client, but uses the credentials and the CA in the named Secret.
+func (st *store) clientWithSecret(secret string) *storeserver.Client {
 	st.t.Helper()
-	return st.clientBy(st.line(storeserver.Port, st.present), secret)
+	return st.newClient(st.newPodDialer(storeserver.Port, st.currentPod), secret)
 }
 
-// podsClient reaches the store as pods do, by its name in DNS and through its
-// Service, from a pod that passes on what the test sends. There is one for each
-// store.
-func (st *store) podsClient() *storeserver.Client {
+// inClusterClient returns a client that reaches the store through a relay pod, by DNS name and Service, as pods do. It
+// can be called once for each store.
+func (st *store) inClusterClient() *storeserver.Client {
 	st.t.Helper()
-	name, port, no, now := st.name+"-user", int32(8080), false, int64(1)
+	name, port, disabled, gracePeriod := st.name+"-user", int32(8080), false, int64(1)
 	relay := relayContainer(port, fmt.Sprintf("%s:%d", st.host(), storeserver.Port), 1<<30)
 	st.create(&corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec: corev1.PodSpec{
-			AutomountServiceAccountToken: &no, TerminationGracePeriodSeconds: &now,
+			AutomountServiceAccountToken: &disabled, TerminationGracePeriodSeconds: &gracePeriod,
 			Containers: []corev1.Container{relay},
 		},
 	})
-	st.awaitPod(name, "passes on", podReady)
-	l := st.line(int(port), func(ctx context.Context) (*corev1.Pod, error) {
+	st.waitForPod(name, "is ready", checkPodReady)
+	dialer := st.newPodDialer(int(port), func(ctx context.Context) (*corev1.Pod, error) {
 		p := &corev1.Pod{}
-		return p, world.Get(ctx, st.key(name), p)
+		return p, testEnv.Get(ctx, st.key(name), p)
 	})
-	return st.clientBy(l, st.secret())
+	return st.newClient(dialer, st.secretName())
 }
 
-func (st *store) clientBy(l *line, secret string) *storeserver.Client {
+func (st *store) newClient(dialer *podDialer, secret string) *storeserver.Client {
 	st.t.Helper()
-	keys := &corev1.Secret{}
-	st.read(secret, keys)
+	credentials := &corev1.Secret{}
+	st.read(secret, credentials)
 	c, err := storeserver.NewClient(storeserver.Access{
-		Endpoint: st.endpoint(), Bucket: storeBucket, Dial: l.dial,
-		AccessKeyID: string(keys.Data[secretAccessKeyID]), SecretAccessKey: string(keys.Data[secretAccessKey]), CA: keys.Data[secretCA],
+		Endpoint: st.endpoint(), Bucket: storeBucket, Dial: dialer.dial,
+		AccessKeyID: string(credentials.Data[secretAccessKeyID]), SecretAccessKey: string(credentials.Data[secretAccessKey]), CA: credentials.Data[secretCA],
 	})
 	if err != nil {
 		st.t.Fatalf("Secret %s: %v", secret, err)
@@ -61,8 +59,8 @@ func (st *store) clientBy(l *line, secret string) *storeserver.Client {
 	return c
 }
 
-// present is the one pod that the store has now.
-func (st *store) present(ctx context.Context) (*corev1.Pod, error) {
+// currentPod returns the store's pod, or an error unless there is exactly one.
+func (st *store) currentPod(ctx context.Context) (*corev1.Pod, error) {
 	pods, err := st.pods(ctx)
 	switch {
 	case err != nil:

@@ -14,21 +14,20 @@ import (
 	"github.com/quorate/quorate/test/storeserver"
 )
 
-// Built and loaded by hack/make/e2e.mk.
+// storeImage is built and loaded by hack/make/e2e.mk.
 const storeImage = "quorate.dev/e2e-versitygw:e2e"
 
 const (
-	// storePort is the port of the container that the Service leads to.
+	// storePort is the name of the container port that the Service targets.
 	storePort = "s3"
-	// storeRelayPort is that of the one that is slow.
+	// storeRelayPort is the port of the rate-limiting relay.
 	storeRelayPort = 7071
-	// storeUser is the user that every image of ours runs as.
+	// storeUser is the user ID that all of the project's images run as.
 	storeUser = 65532
 )
 
-// claim is the store's volume: a filesystem of its own, which fills up truly.
-// Some 220 MiB of it are to be had.
-func (st *store) claim() *corev1.PersistentVolumeClaim {
+// pvc returns the store's PVC. Its volume is a separate filesystem that can really fill up, with about 220 MiB usable.
+func (st *store) pvc() *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Name: st.name},
 		Spec: corev1.PersistentVolumeClaimSpec{
@@ -48,22 +47,22 @@ func (st *store) service() *corev1.Service {
 	}
 }
 
-// deployment runs the store as wished.
+// deployment returns the Deployment for the store's current configuration.
 func (st *store) deployment() *appsv1.Deployment {
-	replicas, no, now, group := int32(1), false, int64(1), int64(storeUser)
-	if st.wish.gone {
+	replicas, disabled, gracePeriod, group := int32(1), false, int64(1), int64(storeUser)
+	if st.config.down {
 		replicas = 0
 	}
 	containers := []corev1.Container{st.container()}
-	if st.wish.rate > 0 {
-		slow := relayContainer(storeRelayPort, fmt.Sprintf("127.0.0.1:%d", storeserver.Port), st.wish.rate)
-		slow.Ports = []corev1.ContainerPort{{Name: storePort, ContainerPort: storeRelayPort}}
+	if st.config.rate > 0 {
+		relay := relayContainer(storeRelayPort, fmt.Sprintf("127.0.0.1:%d", storeserver.Port), st.config.rate)
+		relay.Ports = []corev1.ContainerPort{{Name: storePort, ContainerPort: storeRelayPort}}
 		containers[0].Ports = nil
-		containers = append(containers, slow)
+		containers = append(containers, relay)
 	}
 	labels := map[string]string{storeLabel: st.name}
 	secret := &corev1.SecretVolumeSource{SecretName: st.name + "-tls"}
-	claim := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: st.name}
+	pvc := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: st.name}
 	return &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{Name: st.name},
 		Spec: appsv1.DeploymentSpec{
@@ -73,11 +72,11 @@ func (st *store) deployment() *appsv1.Deployment {
 			Template: corev1.PodTemplateSpec{
 				ObjectMeta: metav1.ObjectMeta{Labels: labels},
 				Spec: corev1.PodSpec{
-					AutomountServiceAccountToken: &no, EnableServiceLinks: &no, TerminationGracePeriodSeconds: &now,
+					AutomountServiceAccountToken: &disabled, EnableServiceLinks: &disabled, TerminationGracePeriodSeconds: &gracePeriod,
 					SecurityContext: &corev1.PodSecurityContext{FSGroup: &group},
 					Containers:      containers,
 					Volumes: []corev1.Volume{
-						{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: claim}},
+						{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: pvc}},
 						{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: secret}},
 					},
 				},
@@ -86,22 +85,22 @@ func (st *store) deployment() *appsv1.Deployment {
 	}
 }
 
-// container is the server itself. It takes its keys from the environment.
+// container returns the S3 server's container, which reads its credentials from the environment.
 func (st *store) container() corev1.Container {
-	key := func(variable, key string) corev1.EnvVar {
-		from := &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: st.secret()}, Key: key}
-		return corev1.EnvVar{Name: variable, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: from}}
+	secretEnvVar := func(variable, key string) corev1.EnvVar {
+		selector := &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: st.secretName()}, Key: key}
+		return corev1.EnvVar{Name: variable, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: selector}}
 	}
 	options := storeserver.Options{
 		Listen: fmt.Sprintf(":%d", storeserver.Port), Folder: "/data",
-		CertFile: "/tls/" + corev1.TLSCertKey, KeyFile: "/tls/" + corev1.TLSPrivateKeyKey, ReadOnly: st.wish.readOnly,
+		CertFile: "/tls/" + corev1.TLSCertKey, KeyFile: "/tls/" + corev1.TLSPrivateKeyKey, ReadOnly: st.config.readOnly,
 	}
 	health := &corev1.HTTPGetAction{Path: storeserver.HealthPath, Port: intstr.FromInt32(storeserver.Port), Scheme: corev1.URISchemeHTTPS}
 	return corev1.Container{
-		Name: "versitygw", Image: storeImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
+		Name: "versitygw", Image: storeImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restrictedSecurityContext(), Resources: smallCPURequest(),
 		Args: options.Args(),
 		Env: []corev1.EnvVar{
-			key(storeserver.AccessKeyVariable, secretAccessKeyID), key(storeserver.SecretKeyVariable, secretAccessKey),
+			secretEnvVar(storeserver.AccessKeyVariable, secretAccessKeyID), secretEnvVar(storeserver.SecretKeyVariable, secretAccessKey),
 		},
 		Ports:          []corev1.ContainerPort{{Name: storePort, ContainerPort: storeserver.Port}},
 		ReadinessProbe: &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{HTTPGet: health}},
@@ -111,12 +110,12 @@ func (st *store) container() corev1.Container {
 	}
 }
 
-// relayContainer passes connections on, so many bytes per second.
+// relayContainer returns a container that proxies TCP connections to the target at a limited rate.
 func relayContainer(port int32, target string, bytesPerSecond int) corev1.Container {
-	listens := &corev1.TCPSocketAction{Port: intstr.FromInt32(port)}
+	tcpProbe := &corev1.TCPSocketAction{Port: intstr.FromInt32(port)}
 	return corev1.Container{
-		Name: "relay", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restricted(), Resources: someCPU(),
+		Name: "relay", Image: clientImage, ImagePullPolicy: corev1.PullNever, SecurityContext: restrictedSecurityContext(), Resources: smallCPURequest(),
 		Args:           []string{"--tls=", fmt.Sprintf("--rate=%d", bytesPerSecond), "relay", fmt.Sprintf(":%d", port), target},
-		ReadinessProbe: &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{TCPSocket: listens}},
+		ReadinessProbe: &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{TCPSocket: tcpProbe}},
 	}
 }

@@ -14,77 +14,76 @@ import (
 	"github.com/quorate/quorate/test/storeserver"
 )
 
-// TestStoreServer: the store that backups are tested with is a real one. Pods
-// reach it by its name, under its certificate; it refuses, fills up, slows down
-// and goes away as told, and keeps what it has.
+// TestStoreServer verifies the S3 fixture of the backup tests. Pods reach it by name over TLS. It can reject requests,
+// fill up, slow down and go down, and it keeps its data throughout.
 func TestStoreServer(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	st := s.store("store")
-	own, user := st.client(), st.podsClient()
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	directClient, podClient := st.client(), st.inClusterClient()
 	content := bytes.Repeat([]byte("quorate "), 32<<10) // 256 KiB
 
-	eventually(t, medium, "a pod writes", func(ctx context.Context) error { return user.Write(ctx, "daily/a.db", content) })
-	must(t, own.Write(bounded(t), "other", content))
-	must(t, own.Delete(bounded(t), "other"))
-	st.holds(own, "daily/a.db", content)
+	eventually(t, mediumTimeout, "a pod writes", func(ctx context.Context) error { return podClient.Write(ctx, "daily/a.db", content) })
+	must(t, directClient.Write(callContext(t), "other", content))
+	must(t, directClient.Delete(callContext(t), "other"))
+	st.assertOnlyObject(directClient, "daily/a.db", content)
 
-	must(t, st.folder().FlipBit(storeBucket, "daily/a.db", 100, 0))
-	damaged := slices.Clone(content)
-	damaged[100] ^= 1
-	st.holds(own, "daily/a.db", damaged)
-	must(t, own.Tamper(bounded(t), "daily/a.db", 100, 0))
-	st.holds(user, "daily/a.db", content)
+	must(t, st.dataDir().FlipBit(storeBucket, "daily/a.db", 100, 0))
+	damagedContent := slices.Clone(content)
+	damagedContent[100] ^= 1
+	st.assertOnlyObject(directClient, "daily/a.db", damagedContent)
+	must(t, directClient.Tamper(callContext(t), "daily/a.db", 100, 0))
+	st.assertOnlyObject(podClient, "daily/a.db", content)
 
-	wrong := st.otherSecret("wrong", func(d map[string][]byte) { d[secretAccessKey] = []byte("wrong") })
-	refusedWith(t, "a wrong key", "SignatureDoesNotMatch", st.clientWith(wrong).Write(bounded(t), "new", nil))
-	stranger, err := storeserver.NewCertificate("stranger")
+	wrongKeySecret := st.createModifiedSecret("wrong", func(d map[string][]byte) { d[secretAccessKey] = []byte("wrong") })
+	assertS3Error(t, "a wrong key", "SignatureDoesNotMatch", st.clientWithSecret(wrongKeySecret).Write(callContext(t), "new", nil))
+	untrustedCert, err := storeserver.NewCertificate("stranger")
 	must(t, err)
-	untrusted := st.otherSecret("untrusted", func(d map[string][]byte) { d[secretCA] = stranger.CA })
-	err = st.clientWith(untrusted).Write(bounded(t), "new", nil)
+	untrustedSecret := st.createModifiedSecret("untrusted", func(d map[string][]byte) { d[secretCA] = untrustedCert.CA })
+	err = st.clientWithSecret(untrustedSecret).Write(callContext(t), "new", nil)
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); !ok {
-		t.Errorf("with a stranger's CA: %v", err)
+		t.Errorf("with an untrusted CA: %v", err)
 	}
 
-	release := st.fill(1 << 20)
-	refusedWith(t, "a full store", "InsufficientStorage", own.Write(bounded(t), "large", make([]byte, 8<<20)))
+	release := st.fillVolume(1 << 20)
+	assertS3Error(t, "a full store", "InsufficientStorage", directClient.Write(callContext(t), "large", make([]byte, 8<<20)))
 	release()
-	must(t, own.Write(bounded(t), "large", make([]byte, 8<<20)))
-	must(t, own.Delete(bounded(t), "large"))
+	must(t, directClient.Write(callContext(t), "large", make([]byte, 8<<20)))
+	must(t, directClient.Delete(callContext(t), "large"))
 
-	st.change(storeReadOnly(true))
-	refusedWith(t, "a read-only store", "AccessDenied", st.client().Write(bounded(t), "new", nil))
-	st.holds(st.client(), "daily/a.db", content)
+	st.reconfigure(withStoreReadOnly(true))
+	assertS3Error(t, "a read-only store", "AccessDenied", st.client().Write(callContext(t), "new", nil))
+	st.assertOnlyObject(st.client(), "daily/a.db", content)
 
-	st.change(storeGone(true))
-	if err := user.Write(bounded(t), "new", nil); err == nil {
-		t.Error("a store that is gone takes a write")
+	st.reconfigure(withStoreDown(true))
+	if err := podClient.Write(callContext(t), "new", nil); err == nil {
+		t.Error("a store that is down accepts a write")
 	}
 	const rate = 128 << 10
-	st.change(storeGone(false), storeReadOnly(false), storeRate(rate))
-	var began time.Time
-	eventually(t, medium, "a pod writes slowly", func(ctx context.Context) error {
-		began = time.Now()
-		return user.Write(ctx, "slow", content)
+	st.reconfigure(withStoreDown(false), withStoreReadOnly(false), withStoreRate(rate))
+	var startTime time.Time
+	eventually(t, mediumTimeout, "a pod writes slowly", func(ctx context.Context) error {
+		startTime = time.Now()
+		return podClient.Write(ctx, "slow", content)
 	})
-	// All but the first 16 KiB have to wait their turn.
-	if took, least := time.Since(began), time.Second*(256-16)/128; took < least {
-		t.Errorf("256 KiB at 128 KiB per second took %s", took)
+	// The rate limit applies after a burst of 16 KiB.
+	if elapsed, minDuration := time.Since(startTime), time.Second*(256-16)/128; elapsed < minDuration {
+		t.Errorf("256 KiB at 128 KiB per second took %s", elapsed)
 	}
-	st.change(storeRate(0))
-	must(t, st.client().Delete(bounded(t), "slow"))
-	st.holds(st.client(), "daily/a.db", content)
+	st.reconfigure(withStoreRate(0))
+	must(t, st.client().Delete(callContext(t), "slow"))
+	st.assertOnlyObject(st.client(), "daily/a.db", content)
 }
 
-// holds checks that the store has that object, so, and no other.
-func (st *store) holds(c *storeserver.Client, key string, content []byte) {
+// assertOnlyObject checks that the store has exactly one object, with the given key and content.
+func (st *store) assertOnlyObject(c *storeserver.Client, key string, content []byte) {
 	st.t.Helper()
-	listed, err := c.List(bounded(st.t), "")
+	objects, err := c.List(callContext(st.t), "")
 	must(st.t, err)
-	if len(listed) != 1 || listed[0].Key != key || listed[0].Size != int64(len(content)) {
-		st.t.Errorf("%s has %+v", st.url(""), listed)
+	if len(objects) != 1 || objects[0].Key != key || objects[0].Size != int64(len(content)) {
+		st.t.Errorf("%s has %+v", st.url(""), objects)
 	}
-	got, err := c.Read(bounded(st.t), key)
+	got, err := c.Read(callContext(st.t), key)
 	must(st.t, err)
 	if !bytes.Equal(got, content) {
 		st.t.Errorf("%s is not as it should be: %d bytes", key, len(got))

@@ -19,124 +19,125 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestRecoverFromSurvivor: under load one member's volume is destroyed, and another
-// one's process ends and a person declares it lost. One EtcdRestore brings the cluster
-// back, not before that process can be no member any more, and with every write that
-// the survivor has acknowledged. The lost one's data comes back, and finds no quorum.
+// TestRecoverFromSurvivor verifies recovery when, under load, one member's volume is wiped and another member stops
+// and is declared lost. One EtcdRestore recovers the cluster with every write that the survivor acknowledged, but only
+// after the lost member's pod is deleted. When the lost member's old data reappears, it forms no quorum and the member
+// is replaced.
 func TestRecoverFromSurvivor(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3)
-	bootstrapped, before := c.object().Status.ClusterID, c.identities()
-	lost := before.ids[c.member(2)]
-	load := c.traffic(0)
-	letGo := c.hold(2)
-	old := t.TempDir()
-	run(t, "cp", "-a", c.disk(2)+"/.", old)
-	load.progress(100)
-	emptied := c.hold(1)
-	if err := wipe(c.disk(1)); err != nil {
+	c := newNamespace(t).createReadyCluster("demo", 3)
+	clusterID, before := c.object().Status.ClusterID, c.identities()
+	lostID := before.memberIDs[c.memberName(2)]
+	load := c.startMemberLoad(0)
+	release := c.stopMember(2)
+	oldDataDir := t.TempDir()
+	runCommand(t, "cp", "-a", c.volumeDir(2)+"/.", oldDataDir)
+	load.waitForWrites(100)
+	releaseWiped := c.stopMember(1)
+	if err := wipeVolume(c.volumeDir(1)); err != nil {
 		t.Fatal(err)
 	}
-	emptied()
+	releaseWiped()
 	load.stop()
 
-	dry := c.survivor("dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
-	c.restoreSays(dry, "DryRun", "could not begin", lost)
-	back := c.survivor("back")
-	c.restoreSays(back, "QuorumLost", "lostMembers: ["+lost+"]")
-	kubectl(t, "-n", c.space.name, "patch", "etcdrestore", "back", "--type=merge", "-p", `{"spec":{"lostMembers":["`+lost+`"]}}`)
-	c.restoreSays(back, "RecoveringFromSurvivor", c.member(2), "have stopped")
+	dryRun := c.createSurvivorRestore("dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
+	c.waitForRestoreReason(dryRun, "DryRun", "could not begin", lostID)
+	recovery := c.createSurvivorRestore("back")
+	c.waitForRestoreReason(recovery, "QuorumLost", "lostMembers: ["+lostID+"]")
+	kubectl(t, "-n", c.namespace.name, "patch", "etcdrestore", "back", "--type=merge", "-p", `{"spec":{"lostMembers":["`+lostID+`"]}}`)
+	c.waitForRestoreReason(recovery, "RecoveringFromSurvivor", c.memberName(2), "have stopped")
 	if r := c.object().Status.Restore; r == nil || r.Survivor != "" {
-		promise.Broken(t, "somebody survives while a pod of the lost member is there: %+v", r)
+		promise.Broken(t, "a survivor was chosen while a pod of the lost member is there: %+v", r)
 	}
-	letGo()
+	release()
 	start := time.Now()
-	c.restoreSays(back, "Complete")
-	o := c.waitReady()
+	c.waitForRestoreReason(recovery, "Complete")
+	o := c.waitForReady()
 	t.Logf("all voters back %.1f s after the lost member was out of reach", time.Since(start).Seconds())
-	now := c.identities()
-	if o.Status.ClusterID != bootstrapped || now.ids[c.member(0)] != before.ids[c.member(0)] || now.ids[c.member(1)] == before.ids[c.member(1)] || now.ids[c.member(2)] == lost {
-		promise.Broken(t, "cluster %s, members %v; before: %s, %v", o.Status.ClusterID, now.ids, bootstrapped, before.ids)
+	current := c.identities()
+	if o.Status.ClusterID != clusterID || current.memberIDs[c.memberName(0)] != before.memberIDs[c.memberName(0)] ||
+		current.memberIDs[c.memberName(1)] == before.memberIDs[c.memberName(1)] || current.memberIDs[c.memberName(2)] == lostID {
+		promise.Broken(t, "cluster %s, members %v; before: %s, %v", o.Status.ClusterID, current.memberIDs, clusterID, before.memberIDs)
 	}
 	load.verify()
 
-	again := c.hold(2)
-	if err := wipe(c.disk(2)); err != nil {
+	releaseStale := c.stopMember(2)
+	if err := wipeVolume(c.volumeDir(2)); err != nil {
 		t.Fatal(err)
 	}
-	run(t, "cp", "-a", old+"/.", c.disk(2))
-	again()
-	c.awaitReplaced(2, now)
+	runCommand(t, "cp", "-a", oldDataDir+"/.", c.volumeDir(2))
+	releaseStale()
+	c.waitForReplacement(2, current)
 	load.verify()
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }
 
-// TestQuorumLossSurvivor: by policy the same is done without a person, where the
-// evidence is there; where it is not, nothing is.
+// TestQuorumLossSurvivor verifies that spec.quorumLoss: Survivor recovers the cluster automatically, but only with
+// evidence that the other members' data is lost.
 func TestQuorumLossSurvivor(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3, func(c *v1alpha1.EtcdCluster) {
+	c := newNamespace(t).createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.QuorumLoss, c.Spec.QuorumLossAfter = v1alpha1.QuorumLossSurvivor, &metav1.Duration{Duration: 10 * time.Second}
 	})
-	keys, before := c.write("before", 20), c.identities()
-	letGo := c.hold(2)
-	// Emptied and not deleted: a new volume could take the node that demo-2 comes back to.
-	emptied := c.hold(1)
-	if err := wipe(c.disk(1)); err != nil {
+	keys, before := c.writeKeys("before", 20), c.identities()
+	release := c.stopMember(2)
+	// Wipe the volume instead of deleting it, because a new volume could occupy the node that demo-2 returns to.
+	releaseWiped := c.stopMember(1)
+	if err := wipeVolume(c.volumeDir(1)); err != nil {
 		t.Fatal(err)
 	}
-	emptied()
-	c.waitStalled("QuorumLost", "lostMembers: ["+before.ids[c.member(2)]+"]")
-	if list := c.restores(); len(list) > 0 {
+	releaseWiped()
+	c.waitForStalled("QuorumLost", "lostMembers: ["+before.memberIDs[c.memberName(2)]+"]")
+	if list := c.listRestores(); len(list) > 0 {
 		t.Errorf("without the evidence there are %d EtcdRestores", len(list))
 	}
-	if err := wipe(c.disk(2)); err != nil {
+	if err := wipeVolume(c.volumeDir(2)); err != nil {
 		t.Fatal(err)
 	}
-	letGo()
-	c.await("is back", func(o *v1alpha1.EtcdCluster) error {
-		if r := o.Status.Restore; r == nil || r.CompletedAt == nil || r.Survivor != before.ids[c.member(0)] {
+	release()
+	c.waitFor("is back", func(o *v1alpha1.EtcdCluster) error {
+		if r := o.Status.Restore; r == nil || r.CompletedAt == nil || r.Survivor != before.memberIDs[c.memberName(0)] {
 			return fmt.Errorf("restore %+v", r)
 		}
-		return ready(o)
+		return checkReady(o)
 	})
-	list := c.restores()
+	list := c.listRestores()
 	if len(list) != 1 || !metav1.IsControlledBy(&list[0], c.object()) {
 		t.Fatalf("there are %d EtcdRestores", len(list))
 	}
-	c.restoreSays(&list[0], "Complete")
+	c.waitForRestoreReason(&list[0], "Complete")
 	keys.verify()
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }
 
-func (c *cluster) restores() []v1alpha1.EtcdRestore {
+func (c *cluster) listRestores() []v1alpha1.EtcdRestore {
 	c.t.Helper()
 	list := &v1alpha1.EtcdRestoreList{}
-	if err := world.List(bounded(c.t), list, client.InNamespace(c.space.name)); err != nil {
+	if err := testEnv.List(callContext(c.t), list, client.InNamespace(c.namespace.name)); err != nil {
 		c.t.Fatal(err)
 	}
 	return list.Items
 }
 
-// survivor applies an EtcdRestore with that source.
-func (c *cluster) survivor(name string, change ...func(*v1alpha1.EtcdRestore)) *v1alpha1.EtcdRestore {
+// createSurvivorRestore creates an EtcdRestore that recovers the cluster from a surviving member.
+func (c *cluster) createSurvivorRestore(name string, options ...func(*v1alpha1.EtcdRestore)) *v1alpha1.EtcdRestore {
 	c.t.Helper()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreFromSurvivor}
-	for _, f := range change {
+	for _, f := range options {
 		f(r)
 	}
 	c.create(r)
 	return r
 }
 
-// restoreSays waits until an EtcdRestore's condition has that reason and says these
-// phrases.
-func (c *cluster) restoreSays(r *v1alpha1.EtcdRestore, reason string, phrases ...string) {
+// waitForRestoreReason waits until the EtcdRestore's Complete condition has the reason and its message contains every
+// phrase.
+func (c *cluster) waitForRestoreReason(r *v1alpha1.EtcdRestore, reason string, phrases ...string) {
 	c.t.Helper()
-	eventually(c.t, long, r.Name+" says "+reason, func(ctx context.Context) error {
+	eventually(c.t, longTimeout, r.Name+" says "+reason, func(ctx context.Context) error {
 		live := &v1alpha1.EtcdRestore{}
-		if err := world.Get(ctx, c.key(r.Name), live); err != nil {
+		if err := testEnv.Get(ctx, c.key(r.Name), live); err != nil {
 			return err
 		}
 		got := meta.FindStatusCondition(live.Status.Conditions, v1alpha1.ConditionComplete)
@@ -152,67 +153,67 @@ func (c *cluster) restoreSays(r *v1alpha1.EtcdRestore, reason string, phrases ..
 	})
 }
 
-// traffic is what clients write through one member, until it is stopped.
-type traffic struct {
-	keys   *keyspace
-	cancel context.CancelFunc
-	done   sync.WaitGroup
-	mu     sync.Mutex
+// memberLoad writes concurrently through one member until it is stopped, and records the acknowledged writes.
+type memberLoad struct {
+	keys    *keySet
+	cancel  context.CancelFunc
+	writers sync.WaitGroup
+	mu      sync.Mutex
 }
 
-func (c *cluster) traffic(ordinal int) *traffic {
+func (c *cluster) startMemberLoad(ordinal int) *memberLoad {
 	c.t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &traffic{keys: &keyspace{c, "load", map[string]string{}}, cancel: cancel}
-	etcd := c.dial(c.member(ordinal))
+	l := &memberLoad{keys: &keySet{c, "load", map[string]string{}}, cancel: cancel}
+	etcd := c.dial(c.memberName(ordinal))
 	for w := range 4 {
-		l.done.Go(func() {
+		l.writers.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
-				key, value := fmt.Sprintf("load/%d-%d", w, i), fmt.Sprintf("%s-%d", c.space.name, i)
-				attempt, end := context.WithTimeout(ctx, time.Second)
-				if _, err := etcd.Put(attempt, key, value); err == nil {
+				key, value := fmt.Sprintf("load/%d-%d", w, i), fmt.Sprintf("%s-%d", c.namespace.name, i)
+				putCtx, cancelPut := context.WithTimeout(ctx, time.Second)
+				if _, err := etcd.Put(putCtx, key, value); err == nil {
 					l.mu.Lock()
 					l.keys.values[key] = value
 					l.mu.Unlock()
 				}
-				end()
+				cancelPut()
 			}
 		})
 	}
 	c.t.Cleanup(func() { l.stop() })
-	l.progress(100)
+	l.waitForWrites(100)
 	return l
 }
 
-func (l *traffic) count() int {
+func (l *memberLoad) count() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return len(l.keys.values)
 }
 
-// progress waits until that many more writes were acknowledged.
-func (l *traffic) progress(more int) {
+// waitForWrites waits until count more writes are acknowledged.
+func (l *memberLoad) waitForWrites(count int) {
 	l.keys.c.t.Helper()
 	start := l.count()
-	eventually(l.keys.c.t, medium, fmt.Sprintf("%d more writes are acknowledged", more), func(context.Context) error {
-		if n := l.count(); n < start+more {
+	eventually(l.keys.c.t, mediumTimeout, fmt.Sprintf("%d more writes are acknowledged", count), func(context.Context) error {
+		if n := l.count(); n < start+count {
 			return fmt.Errorf("%d, and %d before", n, start)
 		}
 		return nil
 	})
 }
 
-func (l *traffic) stop() {
+func (l *memberLoad) stop() {
 	l.cancel()
-	l.done.Wait()
+	l.writers.Wait()
 }
 
-// verify reads back all that was acknowledged. What was not may be there too.
-func (l *traffic) verify() {
+// verify checks that etcd has every acknowledged write. Unacknowledged writes may be present too.
+func (l *memberLoad) verify() {
 	c := l.keys.c
 	c.t.Helper()
 	var got *clientv3.GetResponse
-	eventually(c.t, medium, "read what was written", func(context.Context) (err error) {
+	eventually(c.t, mediumTimeout, "read the written keys", func(context.Context) (err error) {
 		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 		defer cancel()
 		got, err = c.client().Get(ctx, "load/", clientv3.WithPrefix())

@@ -18,65 +18,64 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestTwoTenantsOneIssuer: a cluster that serves goes from its own authority to an Issuer, to a
-// ClusterIssuer and back, and no client that takes up ca.crt in time notices.
-// Another tenant, for whom the same issuer signs whatever is asked, is let in
-// neither as a client nor as a peer.
+// TestTwoTenantsOneIssuer verifies that a running cluster can switch from its own CA to an Issuer, to a ClusterIssuer
+// and back, without errors for clients that reload ca.crt in time. Another tenant that can get any certificate from
+// the same issuer is rejected both as a client and as a peer.
 func TestTwoTenantsOneIssuer(t *testing.T) {
 	t.Parallel()
-	s, neighbour := newSpace(t), newSpace(t)
-	op := s.operator(flag("--secret-interval=1s"))
-	c := s.readyEtcd("demo", 3, operatedBy(op.identity()))
+	ns, otherTenant := newNamespace(t), newNamespace(t)
+	op := ns.installOperator(withFlag("--secret-interval=1s"))
+	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
 	before := c.identities()
-	s.create(authority(t, "ours"), certManagers("Issuer", "ours", signsWith("ours")))
-	issuer := clusterIssuer(t, s.name)
-	l := c.load(relaxed)
+	ns.create(newCASecret(t, "ours"), newCertManagerObject("Issuer", "ours", caIssuerSpec("ours")))
+	issuer := createClusterIssuer(t, ns.name)
+	l := c.startLoad(lightLoad)
 
-	for _, next := range []v1alpha1.IssuerReference{{Kind: "Issuer", Name: "ours"}, {Kind: "ClusterIssuer", Name: issuer}} {
-		old := c.servedSerial()
-		c.change(func(o *v1alpha1.EtcdCluster) {
-			grace("1h")(o)
-			o.Spec.TLS.IssuerRef = &next
+	for _, issuerRef := range []v1alpha1.IssuerReference{{Kind: "Issuer", Name: "ours"}, {Kind: "ClusterIssuer", Name: issuer}} {
+		oldSerial := c.servedSerial()
+		c.update(func(o *v1alpha1.EtcdCluster) {
+			withCAGrace("1h")(o)
+			o.Spec.TLS.IssuerRef = &issuerRef
 		})
-		c.waitCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "", "clients must load ca.crt")
-		l.takeUp("the " + next.Kind + " is trusted too")
-		if c.servedSerial() != old {
-			t.Errorf("members show the %s's certificate before clients had their time", next.Kind)
+		c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "", "clients must load ca.crt")
+		l.reloadCertificates("the " + issuerRef.Kind + " is trusted too")
+		if c.servedSerial() != oldSerial {
+			t.Errorf("members show the %s's certificate before the grace period has passed", issuerRef.Kind)
 		}
-		c.change(grace("1s"))
-		c.showsAnother(old)
-		l.phase("the " + next.Kind + "'s certificate")
+		c.update(withCAGrace("1s"))
+		c.waitForNewSerial(oldSerial)
+		l.startPhase("the " + issuerRef.Kind + "'s certificate")
 	}
 
-	stolen := neighbour.issued(c, issuer)
+	impostorCert := otherTenant.issueImpostorCert(c, issuer)
 	for _, port := range []int{clientPort, peerPort} {
-		if err := c.authorizes(port, stolen); err == nil {
+		if err := c.checkCertAccepted(port, impostorCert); err == nil {
 			t.Errorf("port %d lets another tenant of the issuer in", port)
 		}
 	}
-	if err := c.authorizes(peerPort, c.secretPair("member-tls", "peer")); err != nil {
+	if err := c.checkCertAccepted(peerPort, c.readKeyPair("member-tls", "peer")); err != nil {
 		t.Errorf("a peer of the cluster is refused: %v", err)
 	}
 
-	issued := c.servedSerial()
-	c.change(func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.IssuerRef = nil })
-	c.showsAnother(issued)
-	l.phase("its own certificate")
-	l.finish()
-	c.same(before)
+	issuerSerial := c.servedSerial()
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.IssuerRef = nil })
+	c.waitForNewSerial(issuerSerial)
+	l.startPhase("its own certificate")
+	l.stopAndVerify()
+	c.assertUnchanged(before)
 }
 
-// clusterIssuer makes a ClusterIssuer with an authority of the test.
-func clusterIssuer(t *testing.T, name string) string {
+// createClusterIssuer creates a ClusterIssuer with a new CA and returns its name.
+func createClusterIssuer(t *testing.T, name string) string {
 	t.Helper()
-	secret, issuer := authority(t, name), certManagers("ClusterIssuer", name, signsWith(name))
+	secret, issuer := newCASecret(t, name), newCertManagerObject("ClusterIssuer", name, caIssuerSpec(name))
 	secret.Namespace = "cert-manager"
 	for _, o := range []client.Object{secret, issuer} {
-		if err := world.Create(bounded(t), o); err != nil {
+		if err := testEnv.Create(callContext(t), o); err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() {
-			if err := world.Delete(context.Background(), o); err != nil && !apierrors.IsNotFound(err) {
+			if err := testEnv.Delete(context.Background(), o); err != nil && !apierrors.IsNotFound(err) {
 				t.Error(err)
 			}
 		})
@@ -84,19 +83,19 @@ func clusterIssuer(t *testing.T, name string) string {
 	return name
 }
 
-// issued is what the issuer signs for a tenant who claims to be root, and a
-// member of somebody else's cluster.
-func (s *space) issued(victim *cluster, issuer string) []tls.Certificate {
-	s.t.Helper()
-	s.create(certManagers("Certificate", "stolen", map[string]any{
+// issueImpostorCert obtains a certificate from the issuer with the common name root and the peer DNS names of another
+// tenant's cluster.
+func (ns *namespace) issueImpostorCert(victim *cluster, issuer string) []tls.Certificate {
+	ns.t.Helper()
+	ns.create(newCertManagerObject("Certificate", "stolen", map[string]any{
 		"secretName": "stolen", "commonName": "root", "usages": []any{"client auth", "server auth"},
-		"dnsNames":  []any{fmt.Sprintf("*.%s-peers.%s.svc", victim.name, victim.space.name)},
+		"dnsNames":  []any{fmt.Sprintf("*.%s-peers.%s.svc", victim.name, victim.namespace.name)},
 		"issuerRef": map[string]any{"kind": "ClusterIssuer", "name": issuer},
 	}))
 	var pair tls.Certificate
-	eventually(s.t, medium, "the issuer signs for the other tenant", func(ctx context.Context) error {
+	eventually(ns.t, mediumTimeout, "the issuer signs for the other tenant", func(ctx context.Context) error {
 		secret := &corev1.Secret{}
-		if err := world.Get(ctx, s.key("stolen"), secret); err != nil {
+		if err := testEnv.Get(ctx, ns.key("stolen"), secret); err != nil {
 			return err
 		}
 		var err error
@@ -106,17 +105,17 @@ func (s *space) issued(victim *cluster, issuer string) []tls.Certificate {
 	return []tls.Certificate{pair}
 }
 
-// authorizes reports whether a port takes a client's certificate: a server that does
-// not hangs up at once, one that does waits to be asked, or speaks.
-func (c *cluster) authorizes(port int, certificates []tls.Certificate) error {
+// checkCertAccepted returns an error if the port rejects the client certificate. A server that rejects it closes the
+// connection immediately. A server that accepts it waits for a request or sends data.
+func (c *cluster) checkCertAccepted(port int, certificates []tls.Certificate) error {
 	c.t.Helper()
-	config := &tls.Config{Certificates: certificates, InsecureSkipVerify: true, NextProtos: []string{"h2"}} //nolint:gosec // whoever attacks checks nothing
-	conn, err := tls.Dial("tcp", c.forward(c.member(0), port), config)
+	config := &tls.Config{Certificates: certificates, InsecureSkipVerify: true, NextProtos: []string{"h2"}} //nolint:gosec // simulates an attacker
+	conn, err := tls.Dial("tcp", c.portForward(c.memberName(0), port), config)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	_ = conn.SetReadDeadline(time.Now().Add(refusalTimeout))
+	_ = conn.SetReadDeadline(time.Now().Add(rejectionTimeout))
 	var timeout interface{ Timeout() bool }
 	if _, err = conn.Read(make([]byte, 1)); errors.As(err, &timeout) && timeout.Timeout() {
 		return nil
@@ -124,14 +123,14 @@ func (c *cluster) authorizes(port int, certificates []tls.Certificate) error {
 	return err
 }
 
-// showsAnother waits until every member shows clients another certificate.
-func (c *cluster) showsAnother(serial string) {
+// waitForNewSerial waits until every member presents a server certificate with a different serial number.
+func (c *cluster) waitForNewSerial(oldSerial string) {
 	c.t.Helper()
-	for _, member := range c.members() {
-		address := c.forward(member, clientPort)
-		eventually(c.t, long, member+" shows another certificate", func(context.Context) error {
-			if c.serialAt(address, c.userTLS()) == serial {
-				return errors.New("it shows the one before")
+	for _, member := range c.memberNames() {
+		address := c.portForward(member, clientPort)
+		eventually(c.t, longTimeout, member+" shows another certificate", func(context.Context) error {
+			if c.serialAt(address, c.clientTLS()) == oldSerial {
+				return errors.New("it presents the old certificate")
 			}
 			return nil
 		})

@@ -9,85 +9,84 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Releases that the suite has member images of: hack/make/e2e.mk.
+// hack/make/e2e.mk builds member images for these additional etcd versions.
 const (
-	patchBefore = "3.7.2"
-	line36      = "3.6.16"
-	line35      = "3.5.35"
+	previousPatchVersion = "3.7.2"
+	version36            = "3.6.16"
+	version35            = "3.5.35"
 )
 
-// TestUpgradePatch: to the next patch release and back, under a load that
-// notices nothing.
+// TestUpgradePatch verifies an upgrade to the next patch release and back, without a failed write.
 func TestUpgradePatch(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 3, version(patchBefore))
-	l := c.load(relaxed)
-	for _, to := range []string{etcdVersion, patchBefore} {
-		before, leader := c.identities(), c.waitReady().Status.Leader
-		l.phase("to " + to)
-		c.change(version(to))
-		c.runs(to)
-		c.rolledOut(before, leader)
+	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(previousPatchVersion))
+	l := c.startLoad(lightLoad)
+	for _, targetVersion := range []string{etcdVersion, previousPatchVersion} {
+		before, leader := c.identities(), c.waitForReady().Status.Leader
+		l.startPhase("to " + targetVersion)
+		c.update(withVersion(targetVersion))
+		c.waitForVersion(targetVersion)
+		c.assertRolledOut(before, leader)
 	}
-	l.progress(20)
-	l.finish()
-	c.settled(c.waitReady())
+	l.waitForWrites(20)
+	l.stopAndVerify()
+	c.assertConverged(c.waitForReady())
 }
 
-// TestOlderLines: clusters of the older lines are bootstrapped, grow, follow a change of
-// their settings, replace a member and shrink, as those of the newest one.
-func TestOlderLines(t *testing.T) {
+// TestOlderMinorVersions verifies that clusters of the older etcd minor versions can bootstrap, scale out, roll out a
+// setting, replace a member and scale in.
+func TestOlderMinorVersions(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{line35, line36} {
+	for _, release := range []string{version35, version36} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			c := newSpace(t).readyEtcd("demo", 1, version(release))
-			keys := c.write("before", 20)
+			c := newNamespace(t).createReadyCluster("demo", 1, withVersion(release))
+			keys := c.writeKeys("before", 20)
 			c.scaleTo(3)
-			c.runs(release)
-			before, leader := c.identities(), c.waitReady().Status.Leader
-			c.change(snapshotCount(5000))
-			c.waitReady()
-			c.rolledOut(before, leader)
+			c.waitForVersion(release)
+			before, leader := c.identities(), c.waitForReady().Status.Leader
+			c.update(withSnapshotCount(5000))
+			c.waitForReady()
+			c.assertRolledOut(before, leader)
 			before = c.identities()
-			c.loseVolume(1)
-			c.awaitReplaced(1, before)
+			c.deleteVolume(1)
+			c.waitForReplacement(1, before)
 			keys.verify()
-			c.sameEverywhere()
+			c.assertHashesEqual()
 			c.scaleTo(1)
-			c.settled(c.waitReady())
+			c.assertConverged(c.waitForReady())
 			keys.verify()
 		})
 	}
 }
 
-// TestUpgradeSkipRefused: a step that etcd does not survive is refused with the
-// way to go, and nobody restarts.
+// TestUpgradeSkipRefused verifies that an upgrade that skips a minor version is rejected with advice, and restarts no
+// member.
 func TestUpgradeSkipRefused(t *testing.T) {
 	t.Parallel()
-	c := newSpace(t).readyEtcd("demo", 1, version(line35))
-	keys := c.write("before", 10)
+	c := newNamespace(t).createReadyCluster("demo", 1, withVersion(version35))
+	keys := c.writeKeys("before", 10)
 	before := c.identities()
-	c.change(version(etcdVersion))
-	c.waitStalled("IncompatibleVersion", "members run "+line35, "Set spec.version to a release of 3.6 first")
-	c.change(version(line35))
-	c.waitReady()
-	c.same(before)
+	c.update(withVersion(etcdVersion))
+	c.waitForStalled("IncompatibleVersion", "members run "+version35, "Set spec.version to a release of 3.6 first")
+	c.update(withVersion(version35))
+	c.waitForReady()
+	c.assertUnchanged(before)
 	keys.verify()
 }
 
-// runs waits until every member runs a release, by its own word.
-func (c *cluster) runs(release string) {
+// waitForVersion waits until every member reports the etcd version and the cluster is ready.
+func (c *cluster) waitForVersion(version string) {
 	c.t.Helper()
-	c.await("runs "+release, func(o *v1alpha1.EtcdCluster) error {
-		if o.Status.Version != release {
+	c.waitFor("runs "+version, func(o *v1alpha1.EtcdCluster) error {
+		if o.Status.Version != version {
 			return fmt.Errorf("status.version is %q", o.Status.Version)
 		}
 		for _, m := range o.Status.Members {
-			if m.Version != release {
+			if m.Version != version {
 				return fmt.Errorf("%s runs %q", m.Name, m.Version)
 			}
 		}
-		return ready(o)
+		return checkReady(o)
 	})
 }

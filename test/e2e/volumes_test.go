@@ -19,115 +19,114 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestVolumeGrows: volumes grow under running members; a lower size changes nothing;
-// another StorageClass is moved to by way of one member more; where the class
-// cannot grow volumes, a condition says so, and the former size is the way back.
+// TestVolumeGrows verifies that volumes are expanded while members run, and that a smaller size changes nothing. A
+// change of StorageClass migrates the members with one extra member. If the class cannot expand volumes, a condition
+// reports that, and reverting the size resolves it.
 func TestVolumeGrows(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	grows, fixed := s.class("grows", true), s.class("fixed", false)
-	c := s.readyEtcd("demo", 3, storageClass(grows))
-	l := c.load(relaxed)
+	ns := newNamespace(t)
+	expandableClass, fixedClass := ns.createStorageClass("grows", true), ns.createStorageClass("fixed", false)
+	c := ns.createReadyCluster("demo", 3, withStorageClass(expandableClass))
+	l := c.startLoad(lightLoad)
 	before := c.identities()
 
-	l.phase("volumes grow")
-	c.change(size("2Gi"))
-	c.waitReady()
-	c.grown(2 << 30)
-	c.same(before)
+	l.startPhase("volumes grow")
+	c.update(withStorageSize("2Gi"))
+	c.waitForReady()
+	c.waitForVolumeSize(2 << 30)
+	c.assertUnchanged(before)
 
-	c.change(size("1Gi"))
-	c.waitReady()
-	c.same(before)
+	c.update(withStorageSize("1Gi"))
+	c.waitForReady()
+	c.assertUnchanged(before)
 
-	l.phase("to another class")
-	fewest, watched := c.fewestVoters()
-	c.change(storageClass(fixed))
-	o := c.waitReady()
-	watched()
-	if n := fewest.Load(); n < 3 {
+	l.startPhase("to another class")
+	minVoters, stopWatch := c.watchMinVoters()
+	c.update(withStorageClass(fixedClass))
+	o := c.waitForReady()
+	stopWatch()
+	if n := minVoters.Load(); n < 3 {
 		t.Errorf("there were only %d voters at a time", n)
 	}
-	c.onClass(fixed)
-	c.grown(2 << 30) // the new volumes too, although the spec says 1Gi
-	c.settled(o)
-	if now := memberIDs(o); sharesValue(now, before.ids) {
-		t.Errorf("the members are %v, they were %v", now, before.ids)
+	c.assertStorageClass(fixedClass)
+	c.waitForVolumeSize(2 << 30) // the new volumes also have 2Gi, although the spec requests 1Gi
+	c.assertConverged(o)
+	if current := memberIDs(o); hasCommonValue(current, before.memberIDs) {
+		t.Errorf("the members are %v, they were %v", current, before.memberIDs)
 	}
 
-	l.phase("cannot grow")
+	l.startPhase("cannot grow")
 	before = c.identities()
-	c.change(size("3Gi"))
-	c.waitStalled("VolumeNotExpandable", fixed, "spec.storage.size back to 2Gi")
-	c.change(size("2Gi"))
-	c.waitReady()
-	c.grown(2 << 30)
-	c.same(before)
-	l.finish()
+	c.update(withStorageSize("3Gi"))
+	c.waitForStalled("VolumeNotExpandable", fixedClass, "spec.storage.size back to 2Gi")
+	c.update(withStorageSize("2Gi"))
+	c.waitForReady()
+	c.waitForVolumeSize(2 << 30)
+	c.assertUnchanged(before)
+	l.stopAndVerify()
 }
 
-// class makes a StorageClass like the default one, and returns its name.
-func (s *space) class(name string, expandable bool) string {
-	s.t.Helper()
-	model := &storagev1.StorageClass{}
-	if err := world.Get(bounded(s.t), client.ObjectKey{Name: "standard"}, model); err != nil {
-		s.t.Fatal(err)
+// createStorageClass creates a copy of the default StorageClass and returns its name.
+func (ns *namespace) createStorageClass(name string, expandable bool) string {
+	ns.t.Helper()
+	template := &storagev1.StorageClass{}
+	if err := testEnv.Get(callContext(ns.t), client.ObjectKey{Name: "standard"}, template); err != nil {
+		ns.t.Fatal(err)
 	}
 	class := &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{Name: s.name + "-" + name},
-		Provisioner: model.Provisioner, ReclaimPolicy: model.ReclaimPolicy, VolumeBindingMode: model.VolumeBindingMode,
+		ObjectMeta:  metav1.ObjectMeta{Name: ns.name + "-" + name},
+		Provisioner: template.Provisioner, ReclaimPolicy: template.ReclaimPolicy, VolumeBindingMode: template.VolumeBindingMode,
 		AllowVolumeExpansion: &expandable,
 	}
-	if err := world.Create(bounded(s.t), class); err != nil {
-		s.t.Fatalf("create StorageClass: %v", err)
+	if err := testEnv.Create(callContext(ns.t), class); err != nil {
+		ns.t.Fatalf("create StorageClass: %v", err)
 	}
-	removeAtEnd(s.t, class)
+	deleteOnCleanup(ns.t, class)
 	return class.Name
 }
 
-func size(q string) edit {
+func withStorageSize(q string) clusterOption {
 	return func(c *v1alpha1.EtcdCluster) {
 		quantity := resource.MustParse(q)
 		c.Spec.Storage.Size = &quantity
 	}
 }
 
-// grown waits until every member's filesystem has grown, below a StatefulSet
-// that asks for as much from the next one.
-func (c *cluster) grown(bytes int64) {
+// waitForVolumeSize waits until every member's filesystem and PVC, and the StatefulSet's PVC template, have the given size.
+func (c *cluster) waitForVolumeSize(bytes int64) {
 	c.t.Helper()
-	eventually(c.t, medium, "filesystems and StatefulSet have grown", func(ctx context.Context) error {
-		for i := range c.members() {
+	eventually(c.t, mediumTimeout, "filesystems and StatefulSet have grown", func(ctx context.Context) error {
+		for i := range c.memberNames() {
 			var fs syscall.Statfs_t
-			if err := syscall.Statfs(c.disk(i), &fs); err != nil {
+			if err := syscall.Statfs(c.volumeDir(i), &fs); err != nil {
 				return err
 			}
-			if have := int64(fs.Blocks) * fs.Bsize; have < bytes*9/10 { // XFS keeps some for its log
-				return fmt.Errorf("the filesystem of %s has %d bytes", c.member(i), have)
+			if got := int64(fs.Blocks) * fs.Bsize; got < bytes*9/10 { // XFS reserves some space for its log
+				return fmt.Errorf("the filesystem of %s has %d bytes", c.memberName(i), got)
 			}
-			claim := c.claims()[c.claim(i)]
-			if have := claim.Status.Capacity.Storage().Value(); have != bytes {
-				return fmt.Errorf("%s has %d bytes", claim.Name, have)
+			pvc := c.pvcs()[c.pvcName(i)]
+			if got := pvc.Status.Capacity.Storage().Value(); got != bytes {
+				return fmt.Errorf("%s has %d bytes", pvc.Name, got)
 			}
 		}
-		set := &appsv1.StatefulSet{}
-		if err := world.Get(ctx, c.key(c.name), set); err != nil {
+		sts := &appsv1.StatefulSet{}
+		if err := testEnv.Get(ctx, c.key(c.name), sts); err != nil {
 			return err
 		}
-		if asks := set.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests.Storage().Value(); asks != bytes {
-			return fmt.Errorf("the StatefulSet asks for %d bytes", asks)
+		if requestedBytes := sts.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests.Storage().Value(); requestedBytes != bytes {
+			return fmt.Errorf("the StatefulSet asks for %d bytes", requestedBytes)
 		}
 		return nil
 	})
 }
 
-// fewestVoters watches how many voters the status shows, until told.
-func (c *cluster) fewestVoters() (fewest *atomic.Int32, end func()) {
+// watchMinVoters tracks the lowest number of voters in the status until stopWatch is called.
+func (c *cluster) watchMinVoters() (minVoters *atomic.Int32, stopWatch func()) {
 	c.t.Helper()
-	fewest = &atomic.Int32{}
-	fewest.Store(100)
+	minVoters = &atomic.Int32{}
+	minVoters.Store(100)
 	ctx, stop := context.WithCancel(context.Background())
-	w, err := world.Watch(ctx, &v1alpha1.EtcdClusterList{}, client.InNamespace(c.space.name))
+	w, err := testEnv.Watch(ctx, &v1alpha1.EtcdClusterList{}, client.InNamespace(c.namespace.name))
 	if err != nil {
 		stop()
 		c.t.Fatalf("watch %s: %v", c.name, err)
@@ -140,34 +139,34 @@ func (c *cluster) fewestVoters() (fewest *atomic.Int32, end func()) {
 			if !ok {
 				continue
 			}
-			fewest.Store(min(fewest.Load(), int32(voterCount(o))))
+			minVoters.Store(min(minVoters.Load(), int32(voterCount(o))))
 		}
 	}()
-	end = func() {
+	stopWatch = func() {
 		stop()
 		w.Stop()
 		<-done
 	}
 	c.t.Cleanup(stop)
-	return fewest, end
+	return minVoters, stopWatch
 }
 
-// onClass checks that every claim is of that StorageClass.
-func (c *cluster) onClass(name string) {
+// assertStorageClass checks that every PVC and the StatefulSet's PVC template use the StorageClass.
+func (c *cluster) assertStorageClass(name string) {
 	c.t.Helper()
-	for _, claim := range c.claims() {
-		if claim.Spec.StorageClassName == nil || *claim.Spec.StorageClassName != name {
-			c.t.Errorf("%s is of the class %v, not %s", claim.Name, claim.Spec.StorageClassName, name)
+	for _, pvc := range c.pvcs() {
+		if pvc.Spec.StorageClassName == nil || *pvc.Spec.StorageClassName != name {
+			c.t.Errorf("%s is of the class %v, not %s", pvc.Name, pvc.Spec.StorageClassName, name)
 		}
 	}
-	set := &appsv1.StatefulSet{}
-	c.read(c.name, set)
-	if class := set.Spec.VolumeClaimTemplates[0].Spec.StorageClassName; class == nil || *class != name {
-		c.t.Errorf("the StatefulSet makes claims of the class %v, not %s", class, name)
+	sts := &appsv1.StatefulSet{}
+	c.read(c.name, sts)
+	if class := sts.Spec.VolumeClaimTemplates[0].Spec.StorageClassName; class == nil || *class != name {
+		c.t.Errorf("the StatefulSet creates PVCs of the class %v, not %s", class, name)
 	}
 }
 
-func sharesValue(a, b map[string]string) bool {
+func hasCommonValue(a, b map[string]string) bool {
 	for v := range maps.Values(a) {
 		for w := range maps.Values(b) {
 			if v == w {

@@ -8,53 +8,50 @@ import (
 	"time"
 )
 
-// Deadlines. They are generous: a test ends when its condition holds, and
-// these only bound how long a failure takes to show.
+// The timeouts are generous. A wait returns as soon as its condition holds, so they only limit how long a failure takes.
 const (
-	short  = 20 * time.Second  // an answer of the API server or of a controller
-	medium = 60 * time.Second  // a pod, a condition
-	long   = 150 * time.Second // a whole cluster on a busy machine
+	shortTimeout  = 20 * time.Second  // for a response from the API server or a controller
+	mediumTimeout = 60 * time.Second  // for a pod or a condition
+	longTimeout   = 150 * time.Second // for an entire cluster on a busy machine
 )
 
 const pollInterval = 200 * time.Millisecond
 
-// eventually asks until check returns nil, and fails the test with the last
-// answer when it does not within the limit.
-func eventually(t testing.TB, limit time.Duration, what string, check func(ctx context.Context) error) {
+// eventually polls check until it returns nil. After the timeout it fails the test with the last error.
+func eventually(t testing.TB, timeout time.Duration, description string, check func(ctx context.Context) error) {
 	t.Helper()
-	if err := until(limit, check); err != nil {
-		t.Fatalf("not within %s: %s: %v", limit, what, err)
+	if err := pollUntil(timeout, check); err != nil {
+		t.Fatalf("timed out after %s: %s: %v", timeout, description, err)
 	}
 }
 
-// until asks until check returns nil, and returns the last answer when it
-// does not within the limit.
-func until(limit time.Duration, check func(ctx context.Context) error) error {
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
+// pollUntil polls check until it returns nil. After the timeout it returns the last error.
+func pollUntil(timeout time.Duration, check func(ctx context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
-	var last error
+	var lastErr error
 	for {
 		err := check(ctx)
 		if err == nil {
 			return nil
 		}
-		if ctx.Err() == nil || last == nil {
-			last = err // an answer that the deadline cut off says less
+		if ctx.Err() == nil || lastErr == nil {
+			lastErr = err // keep the earlier error if the deadline interrupted this check
 		}
 		select {
 		case <-ctx.Done():
-			return last
+			return lastErr
 		case <-ticker.C:
 		}
 	}
 }
 
-// bounded is a context for one call.
-func bounded(t testing.TB) context.Context {
+// callContext returns a context with a timeout for one API call.
+func callContext(t testing.TB) context.Context {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), short)
+	ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 	t.Cleanup(cancel)
 	return ctx
 }

@@ -13,34 +13,33 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestWrongVolume: a person makes the claim of a member to come, and binds it to a volume that is
-// another pod's. That one may have no other copy: nothing starts on it, and it is not deleted
-// before the person deletes the claim.
+// TestWrongVolume verifies the case in which a user binds a future member's PVC to a volume with another member's
+// data. That volume may be the only copy, so no member starts on it, and the operator waits until the user deletes the PVC.
 func TestWrongVolume(t *testing.T) {
 	t.Parallel()
-	folder := filepath.Join(t.TempDir(), "copy")
-	c := newSpace(t).readyEtcd("demo", 1)
-	keys := c.write("before", 20)
-	resume := c.freeze(c.member(0))
-	out, err := exec.Command("cp", "-a", c.disk(0), folder).CombinedOutput()
+	dir := filepath.Join(t.TempDir(), "copy")
+	c := newNamespace(t).createReadyCluster("demo", 1)
+	keys := c.writeKeys("before", 20)
+	resume := c.freezeMember(c.memberName(0))
+	out, err := exec.Command("cp", "-a", c.volumeDir(0), dir).CombinedOutput()
 	resume()
 	if err != nil {
 		t.Fatalf("copy the volume: %v: %s", err, out)
 	}
-	like := c.claims()[c.claim(0)]
-	like.Name, like.Labels, like.Annotations = c.claim(1), nil, nil
-	c.space.bind(folder, like)
-	made := c.claims()[c.claim(1)].UID
+	template := c.pvcs()[c.pvcName(0)]
+	template.Name, template.Labels, template.Annotations = c.pvcName(1), nil, nil
+	c.namespace.createLocalPVC(dir, template)
+	pvcUID := c.pvcs()[c.pvcName(1)].UID
 	c.scaleTo(3)
-	c.waitStalled(string(plan.ReasonMemberCannotStart), "This volume is a copy", fmt.Sprintf("Delete PVC %q", c.claim(1)))
-	if now := c.claims()[c.claim(1)]; now.UID != made || now.DeletionTimestamp != nil {
-		promise.Broken(t, "claim %s was deleted: %+v", c.claim(1), now.ObjectMeta)
+	c.waitForStalled(string(plan.ReasonMemberCannotStart), "This volume is a copy", fmt.Sprintf("Delete PVC %q", c.pvcName(1)))
+	if current := c.pvcs()[c.pvcName(1)]; current.UID != pvcUID || current.DeletionTimestamp != nil {
+		promise.Broken(t, "PVC %s was deleted: %+v", c.pvcName(1), current.ObjectMeta)
 	}
-	kubectl(t, "-n", c.space.name, "delete", "pvc", c.claim(1), "--wait=false")
-	c.waitReady()
-	if _, err := os.Stat(filepath.Join(folder, "data", "member", "snap", "db")); err != nil {
+	kubectl(t, "-n", c.namespace.name, "delete", "pvc", c.pvcName(1), "--wait=false")
+	c.waitForReady()
+	if _, err := os.Stat(filepath.Join(dir, "data", "member", "snap", "db")); err != nil {
 		promise.Broken(t, "the data of the other's volume: %v", err)
 	}
 	keys.verify()
-	c.settled(c.waitReady())
+	c.assertConverged(c.waitForReady())
 }

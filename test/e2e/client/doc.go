@@ -1,8 +1,6 @@
-// Command client is a user of etcd in a pod: it puts, gets, or writes without
-// end, through the client Service, with the credentials of the Secret
-// <name>-client-tls mounted at /tls. Tests read what it prints.
+// Command client is the etcd client that end-to-end tests run in a pod. It puts a key, gets a key, or writes
+// continuously through the client Service, with the Secret <name>-client-tls mounted at /tls. Tests read its output.
 //
-// It is also what a slow line to a store is made of: relay passes connections
-// on, no faster than --rate. And with a member's
-// arguments it is one whose owner means harm.
+// The relay subcommand simulates a slow link to a store: it proxies connections at no more than --rate. When the
+// command is started with a member's arguments, it acts as a malicious member.
 package main

@@ -26,29 +26,29 @@ const usage = "usage: client [flags] put KEY VALUE | get KEY | writer PREFIX | s
 
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == "run" {
-		fmt.Println("error:", betray())
+		fmt.Println("error:", runHostileMember())
 		os.Exit(1)
 	}
 	endpoint := flag.String("endpoint", "", "URL of the client Service")
-	serverName := flag.String("server-name", "", "name that the certificate must bear; empty: the endpoint's host")
-	folder := flag.String("tls", "/tls", "folder with ca.crt, tls.crt and tls.key; empty: plain text")
-	attempt := flag.Duration("attempt", time.Second, "deadline of one attempt")
-	patience := flag.Duration("patience", time.Second, "after which steady gives a write up")
-	connections := flag.Int("connections", 1, "over how many connections steady writes")
+	serverName := flag.String("server-name", "", "name that the certificate must contain; empty: the endpoint's host")
+	dir := flag.String("tls", "/tls", "directory with ca.crt, tls.crt and tls.key; empty: plain text")
+	attemptTimeout := flag.Duration("attempt", time.Second, "deadline of one attempt")
+	writeTimeout := flag.Duration("patience", time.Second, "timeout of one write of steady, including retries")
+	connections := flag.Int("connections", 1, "number of connections that steady writes through")
 	pause := flag.Duration("pause", 50*time.Millisecond, "pause between two writes of writer")
-	rate := flag.Int("rate", 1<<30, "bytes per second that relay lets pass")
+	rate := flag.Int("rate", 1<<30, "bytes per second that relay forwards")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	u := &user{
-		endpoint: *endpoint, folder: *folder, serverName: *serverName,
-		attempt: *attempt, patience: *patience, pause: *pause, connections: *connections,
+	r := &runner{
+		endpoint: *endpoint, tlsDir: *dir, serverName: *serverName,
+		attemptTimeout: *attemptTimeout, writeTimeout: *writeTimeout, pause: *pause, connections: *connections,
 	}
 	var err error
 	if flag.NArg() == 3 && flag.Arg(0) == "relay" {
-		err = pass(ctx, flag.Arg(1), flag.Arg(2), *rate)
+		err = runRelay(ctx, flag.Arg(1), flag.Arg(2), *rate)
 	} else {
-		err = u.run(ctx, flag.Args())
+		err = r.run(ctx, flag.Args())
 	}
 	if err != nil {
 		fmt.Println("error:", err)
@@ -56,34 +56,34 @@ func main() {
 	}
 }
 
-// betray takes the place of a member, whose arguments the pod still has.
-func betray() error {
+// runHostileMember runs a malicious member in a member's pod whose image was replaced.
+func runHostileMember() error {
 	member := os.Getenv("POD_NAME")
-	addresses, err := net.LookupHost(member) // the kubelet writes them into /etc/hosts
+	addresses, err := net.LookupHost(member) // the kubelet writes the pod's addresses into /etc/hosts
 	if err != nil {
 		return err
 	}
 	return hostile.Pod("/etc/quorate/tls", addresses[0], etcd.MemberName(member))
 }
 
-// pass relays connections until it is told to stop.
-func pass(ctx context.Context, listen, target string, bytesPerSecond int) error {
-	listener, err := net.Listen("tcp", listen)
+// runRelay proxies connections until the context is canceled.
+func runRelay(ctx context.Context, listenAddress, target string, bytesPerSecond int) error {
+	listener, err := net.Listen("tcp", listenAddress)
 	if err != nil {
 		return err
 	}
 	return relay.Serve(ctx, listener, target, bytesPerSecond)
 }
 
-func load(folder, serverName string) (*tls.Config, error) {
-	if folder == "" {
+func loadTLSConfig(dir, serverName string) (*tls.Config, error) {
+	if dir == "" {
 		return nil, nil
 	}
-	pair, err := tls.LoadX509KeyPair(folder+"/tls.crt", folder+"/tls.key")
+	pair, err := tls.LoadX509KeyPair(dir+"/tls.crt", dir+"/tls.key")
 	if err != nil {
 		return nil, err
 	}
-	bundle, err := os.ReadFile(folder + "/ca.crt")
+	bundle, err := os.ReadFile(dir + "/ca.crt")
 	if err != nil {
 		return nil, err
 	}
@@ -94,29 +94,29 @@ func load(folder, serverName string) (*tls.Config, error) {
 	return &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}, RootCAs: roots, ServerName: serverName}, nil
 }
 
-// user speaks to one endpoint, and connects anew after each failure: one
-// address may stand for several members, of which one hangs.
-type user struct {
-	endpoint                 string
-	folder, serverName       string
-	attempt, patience, pause time.Duration
-	connections              int
-	client                   *clientv3.Client
+// runner runs the subcommands against one endpoint. It reconnects after each failure, because a Service address covers
+// several members, and one of them may hang.
+type runner struct {
+	endpoint                            string
+	tlsDir, serverName                  string
+	attemptTimeout, writeTimeout, pause time.Duration
+	connections                         int
+	client                              *clientv3.Client
 }
 
-func (u *user) run(ctx context.Context, args []string) error {
+func (r *runner) run(ctx context.Context, args []string) error {
 	switch {
 	case len(args) == 3 && args[0] == "put":
-		return u.patiently(ctx, func(ctx context.Context, c *clientv3.Client) error {
+		return r.retry(ctx, func(ctx context.Context, c *clientv3.Client) error {
 			_, err := c.Put(ctx, args[1], args[2])
 			return err
 		})
 	case len(args) == 2 && args[0] == "get":
-		return u.patiently(ctx, func(ctx context.Context, c *clientv3.Client) error { return get(ctx, c, args[1]) })
+		return r.retry(ctx, func(ctx context.Context, c *clientv3.Client) error { return get(ctx, c, args[1]) })
 	case len(args) == 2 && args[0] == "writer":
-		return u.write(ctx, args[1])
+		return r.runWriter(ctx, args[1])
 	case len(args) == 2 && args[0] == "steady":
-		return u.steadily(ctx, args[1])
+		return r.runSteadyLoad(ctx, args[1])
 	default:
 		return errors.New(usage)
 	}
@@ -134,25 +134,25 @@ func get(ctx context.Context, c *clientv3.Client, key string) error {
 	return nil
 }
 
-// patiently tries for half a minute.
-func (u *user) patiently(ctx context.Context, do func(context.Context, *clientv3.Client) error) error {
+// retry repeats the call until it succeeds, for up to 30 seconds.
+func (r *runner) retry(ctx context.Context, call func(context.Context, *clientv3.Client) error) error {
 	deadline := time.Now().Add(30 * time.Second)
 	for {
-		err := u.try(ctx, do)
+		err := r.callOnce(ctx, call)
 		if err == nil || ctx.Err() != nil || time.Now().After(deadline) {
 			return err
 		}
 		fmt.Println("again after:", err)
-		u.rest(ctx)
+		r.sleep(ctx)
 	}
 }
 
-// write puts numbered keys until it is told to stop. "acked N" means that etcd
-// said so; "failed N" that nobody knows.
-func (u *user) write(ctx context.Context, prefix string) error {
+// runWriter puts numbered keys until the context is canceled. It prints "acked N" if etcd acknowledged a write, and
+// "failed N" if the outcome is unknown.
+func (r *runner) runWriter(ctx context.Context, prefix string) error {
 	for n := 1; ctx.Err() == nil; n++ {
 		key, value := fmt.Sprintf("%s/%d", prefix, n), fmt.Sprint(n)
-		err := u.try(ctx, func(ctx context.Context, c *clientv3.Client) error {
+		err := r.callOnce(ctx, func(ctx context.Context, c *clientv3.Client) error {
 			_, err := c.Put(ctx, key, value)
 			return err
 		})
@@ -161,67 +161,66 @@ func (u *user) write(ctx context.Context, prefix string) error {
 		} else {
 			fmt.Println("acked", n)
 		}
-		u.rest(ctx)
+		r.sleep(ctx)
 	}
 	return nil
 }
 
-// steadily writes and reads until it is told to stop, and keeps the history
-// for whoever asks for it.
-func (u *user) steadily(ctx context.Context, listen string) error {
-	s := &steady{
-		interval: u.pause, attempt: u.attempt, patience: u.patience, inFlight: 1000,
-		reader: &connection{dial: u.dial}, record: &record{start: time.Now()},
+// runSteadyLoad writes and reads until it is stopped, and serves the history over HTTP.
+func (r *runner) runSteadyLoad(ctx context.Context, listenAddress string) error {
+	s := &steadyLoad{
+		interval: r.pause, attemptTimeout: r.attemptTimeout, writeTimeout: r.writeTimeout, maxInFlight: 1000,
+		reader: &connection{dial: r.dial}, recorder: &recorder{start: time.Now()},
 	}
-	for range u.connections {
-		s.writers = append(s.writers, &connection{dial: u.dial})
+	for range r.connections {
+		s.writers = append(s.writers, &connection{dial: r.dial})
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	ended := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(ended)
+		defer close(done)
 		s.run(ctx)
 	}()
-	return s.record.serve(listen, u.folder, s.redial, func() {
+	return s.recorder.serve(listenAddress, r.tlsDir, s.redial, func() {
 		cancel()
-		<-ended
+		<-done
 	})
 }
 
-func (u *user) rest(ctx context.Context) { rest(ctx, u.pause) }
+func (r *runner) sleep(ctx context.Context) { sleep(ctx, r.pause) }
 
-func (u *user) try(ctx context.Context, do func(context.Context, *clientv3.Client) error) error {
-	ctx, cancel := context.WithTimeout(ctx, u.attempt)
+func (r *runner) callOnce(ctx context.Context, call func(context.Context, *clientv3.Client) error) error {
+	ctx, cancel := context.WithTimeout(ctx, r.attemptTimeout)
 	defer cancel()
-	if u.client == nil {
-		c, err := u.dial()
+	if r.client == nil {
+		c, err := r.dial()
 		if err != nil {
 			return err
 		}
-		u.client = c
+		r.client = c
 	}
-	err := do(ctx, u.client)
+	err := call(ctx, r.client)
 	if err != nil {
-		_ = u.client.Close()
-		u.client = nil
+		_ = r.client.Close()
+		r.client = nil
 	}
 	return err
 }
 
-// dial reads the certificates each time: they are replaced in between.
-func (u *user) dial() (*clientv3.Client, error) {
-	secure, err := load(u.folder, u.serverName)
+// dial creates an etcd client. It reads the certificates each time, because they may have been rotated.
+func (r *runner) dial() (*clientv3.Client, error) {
+	tlsConfig, err := loadTLSConfig(r.tlsDir, r.serverName)
 	if err != nil {
 		return nil, err
 	}
 	config := clientv3.Config{
-		Endpoints: []string{u.endpoint}, TLS: secure, DialTimeout: u.attempt, Logger: zap.NewNop(),
+		Endpoints: []string{r.endpoint}, TLS: tlsConfig, DialTimeout: r.attemptTimeout, Logger: zap.NewNop(),
 		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 3 * time.Second,
 	}
-	if secure != nil && secure.ServerName != "" {
-		// clientv3 expects the certificate to bear the endpoint's host, whatever TLS.ServerName says.
-		config.DialOptions = []grpc.DialOption{grpc.WithAuthority(secure.ServerName)}
+	if tlsConfig != nil && tlsConfig.ServerName != "" {
+		// clientv3 verifies the certificate against the endpoint's host and ignores TLS.ServerName.
+		config.DialOptions = []grpc.DialOption{grpc.WithAuthority(tlsConfig.ServerName)}
 	}
 	return clientv3.New(config)
 }

@@ -10,96 +10,94 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// steady is an open-loop writer: a write begins each interval, whether the
-// earlier ones are done or not. A write is tried anew until its patience ends,
-// each attempt under a deadline and with a value of its own, so that the
-// history tells them apart. A reader reads the same keys beside it.
-type steady struct {
-	interval time.Duration // between two writes
-	attempt  time.Duration // deadline of one attempt
-	patience time.Duration // after which a write has failed
-	inFlight int           // writes at most
+// steadyLoad is an open-loop writer: it starts a write at each interval, even if earlier writes are still in flight. A
+// write is retried until writeTimeout. Each attempt has its own deadline and a unique value, so that the history
+// distinguishes the attempts. A reader reads the same keys concurrently.
+type steadyLoad struct {
+	interval       time.Duration // between two writes
+	attemptTimeout time.Duration
+	writeTimeout   time.Duration // includes all retries
+	maxInFlight    int           // maximum number of concurrent writes
 
-	writers []*connection // each write takes the next one
-	reader  *connection
-	record  *record
+	writers  []*connection // used round-robin
+	reader   *connection
+	recorder *recorder
 }
 
-// keys are few: the model that judges the history holds them all at each step.
-const keys = 5
+// keyCount is small because the linearizability model holds all keys at each step.
+const keyCount = 5
 
 const readInterval = 50 * time.Millisecond
 
-// retryPause keeps attempts that fail at once from following each other without end.
+// retryPause prevents a busy loop when attempts fail immediately.
 const retryPause = 25 * time.Millisecond
 
-// run reads until a read of the empty key space was answered, and then writes
-// and reads until the context ends.
-func (s *steady) run(ctx context.Context) {
+// run waits for one successful read of the empty key space, and then writes and reads until the context is canceled.
+func (s *steadyLoad) run(ctx context.Context) {
 	for n := 0; !s.read(ctx, n); n++ {
-		if !rest(ctx, readInterval) {
+		if !sleep(ctx, readInterval) {
 			return
 		}
 	}
-	var all sync.WaitGroup
-	all.Go(func() {
-		for n := 0; rest(ctx, readInterval); n++ {
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for n := 0; sleep(ctx, readInterval); n++ {
 			s.read(ctx, n)
 		}
 	})
-	slots := make(chan struct{}, s.inFlight)
-	beat := time.NewTicker(s.interval)
-	defer beat.Stop()
+	slots := make(chan struct{}, s.maxInFlight)
+	ticker := time.NewTicker(s.interval)
+	defer ticker.Stop()
 	for n := 1; ; n++ {
 		select {
 		case <-ctx.Done():
-			all.Wait()
+			wg.Wait()
 			return
-		case <-beat.C:
+		case <-ticker.C:
 		}
 		select {
 		case slots <- struct{}{}:
-			all.Go(func() {
+			wg.Go(func() {
 				s.write(n)
 				<-slots
 			})
 		default:
-			s.record.skip()
+			s.recorder.recordSkip()
 		}
 	}
 }
 
-// write tries until it is done or its patience ends. It outlives the order to
-// stop: an attempt that was cut off would be one of which nobody knows the end.
-func (s *steady) write(n int) {
-	ctx, cancel := context.WithTimeout(context.Background(), s.patience)
+// write retries until it succeeds or writeTimeout expires. Stopping the load does not cancel it, because a canceled
+// attempt would have an unknown outcome.
+func (s *steadyLoad) write(n int) {
+	ctx, cancel := context.WithTimeout(context.Background(), s.writeTimeout)
 	defer cancel()
-	key, connection := fmt.Sprintf("steady/%d", n%keys), s.writers[n%len(s.writers)]
+	key, connection := fmt.Sprintf("steady/%d", n%keyCount), s.writers[n%len(s.writers)]
 	for attempt := 1; ; attempt++ {
 		o := operation{Kind: "put", Write: n, Key: key, Value: fmt.Sprintf("%d.%d", n, attempt)}
-		err := connection.do(ctx, s.attempt, func(ctx context.Context, c *clientv3.Client) error {
-			o.Call = s.record.now()
+		err := connection.do(ctx, s.attemptTimeout, func(ctx context.Context, c *clientv3.Client) error {
+			o.Call = s.recorder.nowNanos()
 			got, err := c.Put(ctx, o.Key, o.Value)
-			o.Return = s.record.now()
+			o.Return = s.recorder.nowNanos()
 			if err == nil {
 				o.Revision, o.Member = got.Header.Revision, got.Header.MemberId
 			}
 			return err
 		})
-		s.record.add(o, err)
-		if err == nil || !rest(ctx, retryPause) {
+		s.recorder.add(o, err)
+		if err == nil || !sleep(ctx, retryPause) {
 			return
 		}
 	}
 }
 
 // read reads one key, linearizably, and reports whether it was answered.
-func (s *steady) read(ctx context.Context, n int) bool {
-	o := operation{Kind: "get", Key: fmt.Sprintf("steady/%d", n%keys)}
-	err := s.reader.do(context.WithoutCancel(ctx), s.attempt, func(ctx context.Context, c *clientv3.Client) error {
-		o.Call = s.record.now()
+func (s *steadyLoad) read(ctx context.Context, n int) bool {
+	o := operation{Kind: "get", Key: fmt.Sprintf("steady/%d", n%keyCount)}
+	err := s.reader.do(context.WithoutCancel(ctx), s.attemptTimeout, func(ctx context.Context, c *clientv3.Client) error {
+		o.Call = s.recorder.nowNanos()
 		got, err := c.Get(ctx, o.Key)
-		o.Return = s.record.now()
+		o.Return = s.recorder.nowNanos()
 		if err != nil {
 			return err
 		}
@@ -109,72 +107,70 @@ func (s *steady) read(ctx context.Context, n int) bool {
 		}
 		return nil
 	})
-	s.record.add(o, err)
+	s.recorder.add(o, err)
 	return err == nil
 }
 
-// rest reports whether the pause ended before the context did.
-func rest(ctx context.Context, pause time.Duration) bool {
+// sleep waits for the duration. It returns false if the context is canceled.
+func sleep(ctx context.Context, duration time.Duration) bool {
 	select {
 	case <-ctx.Done():
 		return false
-	case <-time.After(pause):
+	case <-time.After(duration):
 		return ctx.Err() == nil
 	}
 }
 
-// connection is a client of the one endpoint. It is made anew when an attempt
-// hung and nothing else was heard through it since: one address stands for
-// several members, and the one that was chosen may be cut off. What fails at
-// once is left to gRPC, which waits a second before it dials again.
+// connection wraps an etcd client. It reconnects when an attempt times out and no other request has succeeded since
+// that attempt started: the Service address covers several members, and the chosen one may be partitioned. Immediate
+// failures are left to gRPC, which waits a second before it reconnects.
 type connection struct {
 	dial func() (*clientv3.Client, error)
 
-	mu     sync.Mutex
-	client *clientv3.Client
-	heard  time.Time
+	mu          sync.Mutex
+	client      *clientv3.Client
+	lastSuccess time.Time
 }
 
-func (c *connection) do(ctx context.Context, limit time.Duration, call func(context.Context, *clientv3.Client) error) error {
-	client, err := c.current()
+func (c *connection) do(ctx context.Context, timeout time.Duration, call func(context.Context, *clientv3.Client) error) error {
+	client, err := c.getOrDial()
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	began := time.Now()
+	startTime := time.Now()
 	err = call(ctx, client)
-	c.judge(client, began, err)
+	c.recordResult(client, startTime, err)
 	return err
 }
 
-func (c *connection) current() (*clientv3.Client, error) {
+func (c *connection) getOrDial() (*clientv3.Client, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.client == nil {
-		fresh, err := c.dial()
+		client, err := c.dial()
 		if err != nil {
 			return nil, err
 		}
-		c.client = fresh
+		c.client = client
 	}
 	return c.client, nil
 }
 
-func (c *connection) judge(client *clientv3.Client, began time.Time, err error) {
+func (c *connection) recordResult(client *clientv3.Client, startTime time.Time, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case err == nil:
-		c.heard = time.Now()
-	case client == c.client && hung(err) && c.heard.Before(began):
-		c.drop()
+		c.lastSuccess = time.Now()
+	case client == c.client && isDeadlineOrTimeout(err) && c.lastSuccess.Before(startTime):
+		c.discardClient()
 	}
 }
 
-// drop lets the next call dial. Others may still wait for an answer through
-// the old client.
-func (c *connection) drop() {
+// discardClient makes the next call reconnect. The old client is closed later, because other calls may still be using it.
+func (c *connection) discardClient() {
 	if old := c.client; old != nil {
 		c.client = nil
 		time.AfterFunc(5*time.Second, func() { _ = old.Close() })
@@ -184,12 +180,14 @@ func (c *connection) drop() {
 func (c *connection) redial() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.drop()
+	c.discardClient()
 }
 
-func hung(err error) bool { return errors.Is(err, context.DeadlineExceeded) || isTimeout(err) }
+func isDeadlineOrTimeout(err error) bool {
+	return errors.Is(err, context.DeadlineExceeded) || isTimeout(err)
+}
 
-func (s *steady) redial() {
+func (s *steadyLoad) redial() {
 	for _, c := range append([]*connection{s.reader}, s.writers...) {
 		c.redial()
 	}

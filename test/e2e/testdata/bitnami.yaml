@@ -1,8 +1,8 @@
 # A stand-in for what Bitnami's chart for etcd 12.0.20 installs under the release name my-release, with three members. It has
-# the same names, labels, ports, Secret, password file, volume claims and data folder, and authentication with JWT.
+# the same names, labels, ports, Secret, password file, PVCs and data directory, and authentication with JWT.
 #
-# It does not have Bitnami's image, which cannot be had here, nor the scripts in it: the test makes the users that they would
-# make, and /health says what their health check would say. JWT are signed with HS256 and not with an RSA key.
+# It does not use Bitnami's image, which is not available to the tests, or its scripts. The test creates the users instead,
+# and /health replaces their health check. JWTs are signed with HS256 and not with an RSA key.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,4 +1,4 @@
-# An etcd as people run it without a chart: one member, TLS for clients, and no users. The test makes the Secrets.
+# A typical etcd deployed without a chart: one member, TLS for clients, and no users. The test creates the Secrets.
 apiVersion: v1
 kind: Service
 metadata: {name: etcd}

@@ -1,0 +1,82 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/test/docs"
+)
+
+// docPage runs the commands of a documentation page that depend on a test's fixtures.
+type docPage struct {
+	ns            *namespace
+	path          string
+	kubeconfig    string
+	pendingBlocks []docs.Block
+}
+
+func (ns *namespace) loadDocPage(path string) *docPage {
+	ns.t.Helper()
+	pages, err := docs.Pages(testEnv.repoPath())
+	must(ns.t, err)
+	i := slices.IndexFunc(pages, func(p docs.Page) bool { return p.Path == path })
+	if i < 0 {
+		ns.t.Fatalf("there is no page %s", path)
+	}
+	config, err := os.ReadFile(testEnv.kubeconfig)
+	must(ns.t, err)
+	p := &docPage{ns: ns, path: path, kubeconfig: filepath.Join(ns.t.TempDir(), "kubeconfig")}
+	must(ns.t, os.WriteFile(p.kubeconfig, config, 0o600))
+	runCommand(ns.t, testEnv.toolPath("kubectl"), "--kubeconfig", p.kubeconfig, "config", "set-context", "--current", "--namespace="+ns.name)
+	p.pendingBlocks = slices.DeleteFunc(pages[i].Blocks, func(b docs.Block) bool { return !b.Run() })
+	return p
+}
+
+// runBlock runs the next code block that contains the substring, and returns its output. It adds --yes to import commands.
+func (p *docPage) runBlock(substring string) string {
+	p.ns.t.Helper()
+	i := slices.IndexFunc(p.pendingBlocks, func(b docs.Block) bool { return strings.Contains(b.Text, substring) })
+	if i < 0 {
+		p.ns.t.Fatalf("%s has no more commands with %q", p.path, substring)
+	}
+	text := strings.ReplaceAll(p.pendingBlocks[i].Text, "kubectl quorate import ", "kubectl quorate import --yes ")
+	p.pendingBlocks = slices.Delete(p.pendingBlocks, i, i+1)
+	var out []byte
+	for tries := 1; ; tries++ {
+		var err error
+		if out, err = p.runShell(text); err == nil {
+			break
+		}
+		if tries == 3 || !bytes.Contains(out, []byte(context.DeadlineExceeded.Error())) { // retry if etcd is busy, as a user would
+			p.ns.t.Fatalf("%s: %v\n%s\n%s", p.path, err, text, out)
+		}
+	}
+	p.ns.t.Logf("%s\n%s", text, out)
+	return string(out)
+}
+
+func (p *docPage) runShell(text string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), 2*longTimeout)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", text)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+p.kubeconfig,
+		"PATH="+strings.Join([]string{testEnv.repoPath("bin"), filepath.Dir(testEnv.toolPath("kubectl")), os.Getenv("PATH")}, ":"))
+	cmd.WaitDelay = 5 * time.Second
+	return cmd.CombinedOutput()
+}
+
+// assertAllBlocksRun fails the test if the page has a runnable block that was not run.
+func (p *docPage) assertAllBlocksRun() {
+	p.ns.t.Helper()
+	for _, b := range p.pendingBlocks {
+		p.ns.t.Errorf("%s:%d is marked to be run, and this test does not", p.path, b.Line)
+	}
+}
