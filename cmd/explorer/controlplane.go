@@ -54,7 +54,7 @@ func setUpControlPlane(flags *flag.FlagSet) func(context.Context, io.Writer, *sl
 
 func (e controlPlaneEtcd) connect(ctx context.Context) (*keyspace.Client, error) {
 	content := pki.Content{}
-	for name, file := range map[string]string{pki.KeyBundle: e.caFile, pki.KeyCert: e.certFile, pki.KeyKey: e.keyFile} {
+	for name, file := range map[string]string{pki.KeyBundle: e.caFile, pki.KeyCert: e.certFile, pki.KeyPrivateKey: e.keyFile} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			return nil, fmt.Errorf("read etcd's certificates: %w", err)

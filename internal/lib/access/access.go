@@ -1,5 +1,5 @@
-// Package access says how people and applications speak to a cluster's etcd: which certificate they show, and
-// whose they trust.
+// Package access builds the TLS configuration with which users and applications connect to a cluster's etcd: the
+// client certificate and the trusted CAs.
 package access
 
 import (
@@ -16,46 +16,48 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// SecretName names the Secret with the certificate for clients.
+// SecretName returns the name of the Secret that holds the client certificate.
 func SecretName(c *v1alpha1.EtcdCluster) string {
-	if own := c.Spec.TLS.SecretRefs; own != nil {
-		return own.Client
+	if refs := c.Spec.TLS.SecretRefs; refs != nil {
+		return refs.Client
 	}
 	return pki.ClientTLS.SecretName(c.Name)
 }
 
-// TLS reads that certificate, and the authority of the members; nil for a cluster without TLS. Nothing is kept
-// but in memory.
-func TLS(ctx context.Context, from client.Reader, c *v1alpha1.EtcdCluster) (*tls.Config, error) {
+// TLS returns a configuration with the client certificate and the CA of the members' certificates. It returns nil for
+// a cluster without TLS. The key is kept only in memory.
+func TLS(ctx context.Context, reader client.Reader, c *v1alpha1.EtcdCluster) (*tls.Config, error) {
 	if c.Spec.TLS.Disabled {
 		return nil, nil
 	}
-	mine, err := read(ctx, from, c, SecretName(c))
+	clientSecret, err := readSecret(ctx, reader, c, SecretName(c))
 	if err != nil {
 		return nil, err
 	}
-	if own := c.Spec.TLS.SecretRefs; own != nil {
-		// What signed the members' certificates lies beside those. Who may not read them needs a copy beside the clients' one.
-		members, err := read(ctx, from, c, own.Server)
+	if refs := c.Spec.TLS.SecretRefs; refs != nil {
+		// The members' CA is stored in the server Secret. A user who cannot read that Secret needs a copy of the CA in
+		// the client Secret.
+		serverSecret, err := readSecret(ctx, reader, c, refs.Server)
 		switch {
-		case err == nil && len(members[pki.KeyBundle]) > 0:
-			mine[pki.KeyBundle] = members[pki.KeyBundle]
+		case err == nil && len(serverSecret[pki.KeyBundle]) > 0:
+			clientSecret[pki.KeyBundle] = serverSecret[pki.KeyBundle]
 		case err != nil && !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err):
 			return nil, err
-		case len(mine[pki.KeyBundle]) == 0:
-			return nil, fmt.Errorf("the CA of the members' certificates is unknown: add it as %s to the Secret %s, or get read access to the Secret %s", pki.KeyBundle, own.Client, own.Server)
+		case len(clientSecret[pki.KeyBundle]) == 0:
+			return nil, fmt.Errorf("the CA of the members' certificates is unknown: add it as %s to the Secret %s, or get read access to the Secret %s",
+				pki.KeyBundle, refs.Client, refs.Server)
 		}
 	}
-	config, err := pki.UserTLS(mine)
+	config, err := pki.UserTLS(clientSecret)
 	if err != nil {
 		return nil, fmt.Errorf("the Secret %s has no usable certificate: %w", SecretName(c), err)
 	}
 	return config, nil
 }
 
-func read(ctx context.Context, from client.Reader, c *v1alpha1.EtcdCluster, name string) (pki.Content, error) {
+func readSecret(ctx context.Context, reader client.Reader, c *v1alpha1.EtcdCluster, name string) (pki.Content, error) {
 	secret := &corev1.Secret{}
-	if err := from.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, secret); err != nil {
+	if err := reader.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, secret); err != nil {
 		return nil, fmt.Errorf("read the cluster's TLS Secret %s: %w", name, err)
 	}
 	content := pki.Content{}

@@ -4,34 +4,32 @@ import (
 	"time"
 )
 
-// Finding is what is wrong with a Secret, the worst first.
+// Finding classifies the state of a Secret. A lower value is a more severe problem.
 type Finding int
 
 const (
-	// Missing: the Secret does not exist.
+	// Missing means that the Secret does not exist.
 	Missing Finding = iota
-	// Malformed: a key is missing, does not parse, or does not fit another.
+	// Malformed means that an entry is missing, cannot be parsed, or does not match another entry.
 	Malformed
-	// ForeignIssuer: a leaf is not signed by the present CA. In a formed
-	// cluster this means that the CA was replaced behind our back: members
-	// that run trust the old one, so issuing from the new one would cut them
-	// off from each other.
+	// ForeignIssuer means that a leaf is not signed by the current CA. In a bootstrapped cluster, the CA was replaced
+	// outside the operator. Running members trust the old CA, so issuing from the new one would disconnect them from
+	// each other.
 	ForeignIssuer
-	// Untrusted: a leaf is not signed by the present CA, although the bundle beside it
-	// is that CA's. So the leaf was replaced, and not the CA: it can be issued again.
+	// Untrusted means that a leaf is not signed by the current CA, although its trust bundle is that of the current
+	// CA. The leaf was replaced, not the CA, so it is safe to reissue it.
 	Untrusted
-	// AuthorityChanged: a Secret from elsewhere is in order by itself, but rests
-	// on another authority than the one that running members have loaded.
+	// AuthorityChanged means that an external Secret is valid, but chains to a CA that the running members have not loaded.
 	AuthorityChanged
-	// WrongNames: a leaf's names or usages are not the planned ones.
+	// WrongNames means that a leaf's names or usages differ from the plan.
 	WrongNames
-	// Superseded: a leaf is signed by a CA that the present one is replacing.
+	// Superseded means that a leaf is signed by a CA that the current one is replacing.
 	Superseded
-	// StaleBundle: the CAs trusted beside a leaf are not the present ones.
+	// StaleBundle means that the trust bundle stored with a leaf, or the copy of an external certificate, is out of date.
 	StaleBundle
-	// RenewDue: the time to renew has come, or the certificate has expired.
+	// RenewDue means that a certificate is due for renewal, has expired, or is not valid yet.
 	RenewDue
-	// Current: nothing is wrong.
+	// Current means that the Secret needs no change.
 	Current
 )
 
@@ -39,44 +37,40 @@ var findingNames = [...]string{
 	"Missing", "Malformed", "ForeignIssuer", "Untrusted", "AuthorityChanged", "WrongNames", "Superseded", "StaleBundle", "RenewDue", "Current",
 }
 
-// String returns the finding's name, CamelCase, fit for a condition's reason.
+// String returns the finding's name in CamelCase, suitable as the reason of a condition.
 func (f Finding) String() string { return findingNames[f] }
 
-// Report says how one Secret stands.
+// Report is the assessment of one Secret.
 type Report struct {
 	Kind    Kind
-	Finding Finding // the worst of its certificates
+	Finding Finding // the most severe finding among the Secret's certificates
 	Message string  // names the key and the cause; empty when Current
-	// Usable, of a CA: it can sign. Of a leaf Secret: Issue would fix at least
-	// one of its certificates now. False beside a finding means that a
-	// CA has to be fixed first.
+	// Usable is true for a CA that can sign, and for a leaf Secret in which Issue would now fix at least one
+	// certificate. If it is false for a leaf Secret with a problem, a CA must be fixed first.
 	Usable bool
-	// Authority is the CA that should have signed a leaf of a ForeignIssuer.
-	Authority Kind
+	// ExpectedCA is the CA that should have signed the leaf, if Finding is ForeignIssuer or Untrusted.
+	Authority/*=>ExpectedCA*/ Kind
 	// Fingerprint is the SHA-256 of a CA's certificate, in hexadecimal.
 	Fingerprint string
-	// RenewAt and NotAfter are the earliest of the Secret's certificates;
-	// zero when none could be read.
+	// RenewAt and NotAfter are the earliest renewal and expiry times among the Secret's certificates. They are zero if
+	// no certificate could be parsed.
 	RenewAt, NotAfter time.Time
 }
 
-// Expired reports whether a certificate of the Secret is past its end.
+// Expired reports whether any certificate in the Secret has expired.
 func (r Report) Expired(now time.Time) bool { return !r.NotAfter.IsZero() && now.After(r.NotAfter) }
 
-// Assessment says how all Secrets of a cluster stand: those that others fill,
-// then CAs, then leaves.
+// Assessment holds the reports for all Secrets of a cluster: first the external sources, then the CAs, then the leaves.
 type Assessment struct {
 	Reports []Report
-	// NextCheck is the next time at which the assessment changes by itself;
-	// zero when it never does.
+	// NextCheck is the next time at which the assessment changes even if no Secret does, or zero if there is none.
 	NextCheck time.Time
-	// EarliestExpiry is the first end of any certificate; zero when none
-	// could be read.
+	// EarliestExpiry is the earliest expiry time of any certificate, or zero if none could be parsed.
 	EarliestExpiry time.Time
 }
 
-// Of returns the report of one Secret. One that is not planned is Current.
-func (a Assessment) Of(kind Kind) Report {
+// ReportFor returns the report for one Secret. A Secret that is not in the plan is reported as Current.
+func (a Assessment) Of /*=>ReportFor*/ (kind Kind) Report {
 	for _, r := range a.Reports {
 		if r.Kind == kind {
 			return r
@@ -85,8 +79,8 @@ func (a Assessment) Of(kind Kind) Report {
 	return Report{Kind: kind, Finding: Current}
 }
 
-// With returns the reports with that finding.
-func (a Assessment) With(finding Finding) []Report {
+// ReportsWith returns the reports that have the given finding.
+func (a Assessment) With /*=>ReportsWith*/ (finding Finding) []Report {
 	var found []Report
 	for _, r := range a.Reports {
 		if r.Finding == finding {
@@ -96,17 +90,16 @@ func (a Assessment) With(finding Finding) []Report {
 	return found
 }
 
-// Assess compares what the Secrets hold (nil or absent: there is no such
-// Secret) with the plan. It decides nothing: whether a missing CA may be
-// created, and whether a foreign issuer may be followed, depends on whether
-// the cluster was formed.
+// Assess compares the contents of the Secrets with the plan. A nil or absent entry means that the Secret does not
+// exist. The caller decides whether to create a missing CA or to accept a foreign issuer, because that depends on
+// whether the cluster has been bootstrapped.
 func Assess(p Plan, secrets map[Kind]Content, now time.Time) Assessment {
-	p.shown = p.show(secrets, now)
-	a := Assessment{NextCheck: p.shown.next}
+	p.serverCert = p.decideServerCert(secrets, now)
+	a := Assessment{NextCheck: p.serverCert.nextChange}
 	for _, kind := range p.Sources.Kinds() {
-		r := p.source(kind, secrets, now)
+		r := p.assessSourceForAdoption(kind, secrets, now)
 		a.Reports = append(a.Reports, r)
-		a.NextCheck = earliest(a.NextCheck, after(now, r.RenewAt), after(now, r.NotAfter))
+		a.NextCheck = earliestTime(a.NextCheck, futureOrZero(now, r.RenewAt), futureOrZero(now, r.NotAfter))
 	}
 	for _, kind := range p.Kinds() {
 		var r Report
@@ -116,8 +109,8 @@ func Assess(p Plan, secrets map[Kind]Content, now time.Time) Assessment {
 			r = p.assessLeaves(kind, secrets, now)
 		}
 		a.Reports = append(a.Reports, r)
-		a.EarliestExpiry = earliest(a.EarliestExpiry, r.NotAfter)
-		a.NextCheck = earliest(a.NextCheck, after(now, r.RenewAt), after(now, r.NotAfter))
+		a.EarliestExpiry = earliestTime(a.EarliestExpiry, r.NotAfter)
+		a.NextCheck = earliestTime(a.NextCheck, futureOrZero(now, r.RenewAt), futureOrZero(now, r.NotAfter))
 	}
 	return a
 }
@@ -128,14 +121,13 @@ func assessCA(kind Kind, content Content, now time.Time) Report {
 		r.Finding, r.Message = Missing, "the Secret does not exist"
 		return r
 	}
-	// A CA that cannot sign is still described as far as it can be read: when
-	// its time is over matters even when its key is lost.
-	if certs, err := content.certificates(KeyCert); err == nil {
+	// Report the certificate even if the CA cannot sign, because its expiry still matters when its key is lost.
+	if certs, err := content.parseCertificates(KeyCert); err == nil {
 		r.Fingerprint = fingerprint(certs[0])
 		r.NotAfter = certs[0].NotAfter
 		r.RenewAt = renewAt(certs[0], CAValidity, 0)
 	}
-	_, err := parseAuthority(content, now)
+	_, err := parseCA(content, now)
 	r.Usable = err == nil
 	switch {
 	case r.Expired(now):
@@ -143,7 +135,7 @@ func assessCA(kind Kind, content Content, now time.Time) Report {
 	case err != nil:
 		r.Finding, r.Message = Malformed, err.Error()
 	case !now.Before(r.RenewAt):
-		r.Finding, r.Message = RenewDue, dueMessage(KeyCert, r.NotAfter)
+		r.Finding, r.Message = RenewDue, renewalDueMessage(KeyCert, r.NotAfter)
 	}
 	return r
 }
@@ -153,33 +145,33 @@ func (p Plan) assessLeaves(kind Kind, secrets map[Kind]Content, now time.Time) R
 	r := Report{Kind: kind, Finding: Current}
 	content := secrets[kind]
 	blocked := false
-	for _, l := range p.leaves(kind) {
+	for _, l := range p.leafSpecs(kind) {
 		if l.source != "" {
-			found := p.assessCopy(l, content, secrets, now)
-			r = r.worse(found)
-			r.Usable = r.Usable || found.Usable
-			blocked = blocked || (found.Finding != Current && !found.Usable)
+			leafReport := p.assessCopy(l, content, secrets, now)
+			r = r.merge(leafReport)
+			r.Usable = r.Usable || leafReport.Usable
+			blocked = blocked || (leafReport.Finding != Current && !leafReport.Usable)
 			continue
 		}
-		ca, caErr := parseAuthority(secrets[l.ca], now)
-		found := p.assessLeaf(l, content, secrets[l.ca], ca, now)
-		r = r.worse(found)
-		r.Usable = r.Usable || found.Finding != Current && (caErr == nil || found.Finding == StaleBundle)
-		blocked = blocked || (caErr != nil && content.require(l.certKey, l.keyKey, l.bundle) != nil)
+		ca, caErr := parseCA(secrets[l.ca], now)
+		leafReport := p.assessLeaf(l, content, secrets[l.ca], ca, now)
+		r = r.merge(leafReport)
+		r.Usable = r.Usable || leafReport.Finding != Current && (caErr == nil || leafReport.Finding == StaleBundle)
+		blocked = blocked || (caErr != nil && content.requireKeys(l.certKey, l.privateKeyKey, l.bundleKey) != nil)
 	}
-	if kind == OperatorTLS && content != nil && !p.shown.recordedIn(content) {
-		r = r.worse(Report{Finding: StaleBundle, Message: keyIssuer + ": the issuer that clients trust has changed"})
+	if kind == OperatorTLS && content != nil && !p.serverCert.isRecordedIn(content) {
+		r = r.merge(Report{Finding: StaleBundle, Message: keyIssuerCA + ": the issuer that clients trust has changed"})
 		r.Usable = true
 	}
-	r.Usable = r.Usable && !blocked // as Issue would fail
+	r.Usable = r.Usable && !blocked // Issue would fail
 	return r
 }
 
-// worse adds what was found of one more certificate.
-func (r Report) worse(found Report) Report {
-	if found.Finding < r.Finding {
-		r.Finding, r.Message, r.Authority = found.Finding, found.Message, found.Authority
+// merge adds the report of one more certificate. It keeps the more severe finding and the earlier times.
+func (r Report) merge(other Report) Report {
+	if other.Finding < r.Finding {
+		r.Finding, r.Message, r.Authority = other.Finding, other.Message, other.Authority
 	}
-	r.RenewAt, r.NotAfter = earliest(r.RenewAt, found.RenewAt), earliest(r.NotAfter, found.NotAfter)
+	r.RenewAt, r.NotAfter = earliestTime(r.RenewAt, other.RenewAt), earliestTime(r.NotAfter, other.NotAfter)
 	return r
 }

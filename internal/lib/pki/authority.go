@@ -6,50 +6,49 @@ import (
 	"slices"
 )
 
-// inUse is what members and operator have of a source: its certificate, and
-// its authorities as the other side has them.
-func (p Plan) inUse(kind Kind, secrets map[Kind]Content) (chain, trusted []*x509.Certificate, ok bool) {
+// certificatesInUse returns the chain that the members or the operator currently use for a source, and the CAs with
+// which the other end of the connection verifies it.
+func (p Plan) certificatesInUse(kind Kind, secrets map[Kind]Content) (chain, trusted []*x509.Certificate, ok bool) {
 	member, operator := secrets[MemberTLS], secrets[OperatorTLS]
 	var err, trustErr error
 	switch kind {
 	case PeerSource:
-		chain, err = member.certificates("peer.crt")
-		trusted, trustErr = member.certificates("peer-ca.crt")
+		chain, err = member.parseCertificates("peer.crt")
+		trusted, trustErr = member.parseCertificates("peer-ca.crt")
 	case ServerSource:
-		chain, err = member.certificates("server.crt")
-		trusted, trustErr = operator.certificates("client-ca.crt")
+		chain, err = member.parseCertificates("server.crt")
+		trusted, trustErr = operator.parseCertificates("client-ca.crt")
 	default:
-		chain, err = operator.certificates("client.crt")
-		trusted, trustErr = member.certificates("client-ca.crt")
+		chain, err = operator.parseCertificates("client.crt")
+		trusted, trustErr = member.parseCertificates("client-ca.crt")
 	}
 	return chain, trusted, err == nil && trustErr == nil
 }
 
-// sameAuthority reports whether a source still rests on an authority that those
-// who run have loaded: etcd reads certificates at each handshake, and whom it
-// trusts only as it starts. One that signed what is in use was there from the
-// first start on, and nothing is ever adopted that another one signed, or that
-// does not trust that one any more: so it holds by induction, without asking
-// any process what it has loaded. A renewed certificate of an authority, with
-// the same name and key, is the same one.
-func (p Plan) sameAuthority(kind Kind, secrets map[Kind]Content) bool {
-	chain, trusted, ok := p.inUse(kind, secrets)
+// chainsToLoadedCA reports whether a source still chains to a CA that the running processes have loaded. etcd reloads
+// its certificate for each handshake, but loads its trusted CAs only at startup.
+//
+// No process needs to be queried, by induction: the CA that signed the certificate in use has been loaded since the
+// first start, because a source is never adopted if another CA signed it or if its bundle drops that CA. A renewed CA
+// certificate with the same subject and key counts as the same CA.
+func (p Plan) chainsToLoadedCA(kind Kind, secrets map[Kind]Content) bool {
+	chain, trusted, ok := p.certificatesInUse(kind, secrets)
 	if !ok {
-		return true // nothing is in use, or nothing that could be compared
+		return true // there is no readable certificate in use to compare with
 	}
-	fresh, bundle, err := secrets[kind].chain()
+	sourceChain, bundle, err := secrets[kind].parseChain()
 	if err != nil {
 		return false
 	}
 	return slices.ContainsFunc(trusted, func(root *x509.Certificate) bool {
-		only := []*x509.Certificate{root}
-		// At a time at which each was valid: whether it is now is not the question.
-		return verify(chain, only, chain[0].NotBefore, x509.ExtKeyUsageAny) == nil &&
-			verify(fresh, only, fresh[0].NotBefore, x509.ExtKeyUsageAny) == nil &&
-			slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return sameKey(c, root) })
+		roots := []*x509.Certificate{root}
+		// Verify each chain at the start of its validity, because expiry is checked elsewhere.
+		return verifyChain(chain, roots, chain[0].NotBefore, x509.ExtKeyUsageAny) == nil &&
+			verifyChain(sourceChain, roots, sourceChain[0].NotBefore, x509.ExtKeyUsageAny) == nil &&
+			slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return hasSameSubjectAndKey(c, root) })
 	})
 }
 
-func sameKey(a, b *x509.Certificate) bool {
+func hasSameSubjectAndKey(a, b *x509.Certificate) bool {
 	return bytes.Equal(a.RawSubject, b.RawSubject) && bytes.Equal(a.RawSubjectPublicKeyInfo, b.RawSubjectPublicKeyInfo)
 }

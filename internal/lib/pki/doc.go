@@ -1,19 +1,14 @@
-// Package pki holds each cluster's own PKI: three CAs (peer, client, control),
-// the leaf certificates under them, and the decision when to issue them anew.
-// It imports the standard library only, reads no clock and knows no API
-// server: time, and what the Secrets hold, are inputs.
+// Package pki manages each cluster's own PKI: three CAs (peer, client, control), their leaf certificates, and the
+// decision when to reissue them. It imports only the standard library, and uses neither the clock nor the API server:
+// the time and the contents of the Secrets are inputs.
 //
-// Keys come from crypto/rand: since Go 1.26 crypto/ecdsa ignores any other
-// source that it is given.
+// Keys come from crypto/rand, because since Go 1.26 crypto/ecdsa ignores any other source.
 //
-// Three rules shape it:
+// The package follows three rules:
 //
-//   - It never creates a CA by itself. NewCA is its own function, because a
-//     formed cluster never gets a newly created CA: whoever knows whether the
-//     cluster was formed calls it.
-//   - A leaf whose CA cannot sign is left as it is. Issue renews what it can
-//     and keeps the rest byte for byte.
-//   - No certificate for users, and none for members, is a client certificate
-//     with the common name root. Only the operator's is: with etcd's own
-//     authentication on, that name is the administrator.
+//   - It never creates a CA implicitly. A bootstrapped cluster must not get a new CA outside a rotation,
+//     so NewCA is a separate function, for a caller that knows the cluster's state.
+//   - A leaf whose CA cannot sign is left unchanged. Issue renews the other leaves and keeps this one byte for byte.
+//   - Only the operator has a client certificate with the common name root; users and members do not.
+//     With etcd authentication enabled, that name is the administrator.
 package pki

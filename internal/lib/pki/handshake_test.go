@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-func parse(t *testing.T, certPEM []byte) *x509.Certificate {
+func parseCertificate(t *testing.T, certPEM []byte) *x509.Certificate {
 	t.Helper()
 	block, _ := pem.Decode(certPEM)
 	if block == nil {
@@ -21,7 +21,7 @@ func parse(t *testing.T, certPEM []byte) *x509.Certificate {
 	return must(x509.ParseCertificate(block.Bytes))(t)
 }
 
-func pool(t *testing.T, bundle []byte) *x509.CertPool {
+func newCertPool(t *testing.T, bundle []byte) *x509.CertPool {
 	t.Helper()
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(bundle) {
@@ -30,22 +30,22 @@ func pool(t *testing.T, bundle []byte) *x509.CertPool {
 	return roots
 }
 
-// server is what a member serves: mutual TLS, as etcd and the agent do it.
-func server(t *testing.T, c pki.Content, name, ca string) *tls.Config {
+// newServerConfig returns a mutual TLS configuration like that of etcd and the agent.
+func newServerConfig(t *testing.T, c pki.Content, name, ca string) *tls.Config {
 	t.Helper()
 	cert := must(tls.X509KeyPair(c[name+".crt"], c[name+".key"]))(t)
 	return &tls.Config{
 		Certificates: []tls.Certificate{cert}, ClientAuth: tls.RequireAndVerifyClientCert,
-		ClientCAs: pool(t, c[ca]), Time: func() time.Time { return bootstrap },
+		ClientCAs: newCertPool(t, c[ca]), Time: func() time.Time { return startTime },
 	}
 }
 
-// question is long enough for a TLS server to see that it is no TLS.
-const question = "GET / HTTP/1.1\r\n\r\n"
+// probeRequest is long enough for a TLS server to recognize it as plaintext.
+const probeRequest = "GET / HTTP/1.1\r\n\r\n"
 
-// exchange sends the question and reads one byte of its echo, over loopback:
-// with TLS 1.3 a client learns that it was refused only when it reads.
-func exchange(t *testing.T, serverConfig *tls.Config, dial func(net.Conn) net.Conn) (accepted bool) {
+// canConnect sends probeRequest over loopback and reads one echoed byte. The read is needed because a TLS 1.3 client
+// only then learns that it was rejected.
+func canConnect(t *testing.T, serverConfig *tls.Config, dial func(net.Conn) net.Conn) (accepted bool) {
 	t.Helper()
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 	defer func() { _ = listener.Close() }()
@@ -65,38 +65,38 @@ func exchange(t *testing.T, serverConfig *tls.Config, dial func(net.Conn) net.Co
 	conn := dial(raw)
 	defer func() { _ = conn.Close() }()
 	_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
-	if _, err := conn.Write([]byte(question)); err != nil {
+	if _, err := conn.Write([]byte(probeRequest)); err != nil {
 		return false
 	}
-	answer := make([]byte, 1)
-	n, err := conn.Read(answer)
-	return err == nil && n == 1 && answer[0] == question[0]
+	response := make([]byte, 1)
+	n, err := conn.Read(response)
+	return err == nil && n == 1 && response[0] == probeRequest[0]
 }
 
 func tlsDialer(config *tls.Config, serverName string) func(net.Conn) net.Conn {
 	config = config.Clone()
 	config.ServerName = serverName
-	config.Time = func() time.Time { return bootstrap }
+	config.Time = func() time.Time { return startTime }
 	return func(raw net.Conn) net.Conn { return tls.Client(raw, config) }
 }
 
 func TestHandshakes(t *testing.T) {
-	p := plan()
-	ours, theirs := newPKI(t, p, bootstrap), newPKI(t, p, bootstrap)
-	member := ours[pki.MemberTLS]
-	client := must(pki.EtcdTLS(ours[pki.OperatorTLS]))(t)
-	control := must(pki.ControlTLS(ours[pki.OperatorTLS]))(t)
-	user := must(pki.UserTLS(ours[pki.ClientTLS]))(t)
-	stranger := must(pki.UserTLS(theirs[pki.ClientTLS]))(t)
-	stranger.RootCAs = user.RootCAs // trusts our server, holds another CA's certificate
+	p := newPlan()
+	secrets, otherSecrets := newPKI(t, p, startTime), newPKI(t, p, startTime)
+	member := secrets[pki.MemberTLS]
+	client := must(pki.EtcdTLS(secrets[pki.OperatorTLS]))(t)
+	control := must(pki.ControlTLS(secrets[pki.OperatorTLS]))(t)
+	user := must(pki.UserTLS(secrets[pki.ClientTLS]))(t)
+	untrustedClient := must(pki.UserTLS(otherSecrets[pki.ClientTLS]))(t)
+	untrustedClient.RootCAs = user.RootCAs // trusts the server, but has a certificate from another CA
 	anonymous := &tls.Config{RootCAs: user.RootCAs}
-	asClient := func(name, ca string) *tls.Config { // a member's own certificate in a client's hand
+	asClient := func(name, ca string) *tls.Config { // uses a member's certificate as a client certificate
 		cert := must(tls.X509KeyPair(member[name+".crt"], member[name+".key"]))(t)
-		return &tls.Config{RootCAs: pool(t, member[ca]), Certificates: []tls.Certificate{cert}}
+		return &tls.Config{RootCAs: newCertPool(t, member[ca]), Certificates: []tls.Certificate{cert}}
 	}
-	etcdPort := server(t, member, "server", "client-ca.crt")
-	peerPort := server(t, member, "peer", "peer-ca.crt")
-	controlPort := server(t, member, "control", "control-ca.crt")
+	etcdPort := newServerConfig(t, member, "server", "client-ca.crt")
+	peerPort := newServerConfig(t, member, "peer", "peer-ca.crt")
+	controlPort := newServerConfig(t, member, "control", "control-ca.crt")
 	const pod = "demo-0.demo-peers.prod.svc"
 
 	for _, tc := range []struct {
@@ -113,57 +113,57 @@ func TestHandshakes(t *testing.T) {
 		{"user at another cluster's name", etcdPort, tlsDialer(user, "other-client"), false},
 		{"plaintext", etcdPort, func(raw net.Conn) net.Conn { return raw }, false},
 		{"no client certificate", etcdPort, tlsDialer(anonymous, "demo-client"), false},
-		{"client certificate of another CA", etcdPort, tlsDialer(stranger, "demo-client"), false},
+		{"client certificate of another CA", etcdPort, tlsDialer(untrustedClient, "demo-client"), false},
 		{"a server's certificate is no client's", etcdPort, tlsDialer(asClient("server", "client-ca.crt"), pod), false},
-		{"a user's certificate is no server's", userAsServer(t, ours), tlsDialer(user, "demo-client"), false},
+		{"a user's certificate is no server's", userAsServer(t, secrets), tlsDialer(user, "demo-client"), false},
 		{"peer at a peer", peerPort, tlsDialer(asClient("peer", "peer-ca.crt"), pod), true},
-		{"user at a peer", peerPort, tlsDialer(withRoots(user, pool(t, member["peer-ca.crt"])), pod), false},
+		{"user at a peer", peerPort, tlsDialer(withRoots(user, newCertPool(t, member["peer-ca.crt"])), pod), false},
 		{"operator at the control port", controlPort, tlsDialer(control, pod), true},
 		{"member at the control port", controlPort, tlsDialer(asClient("control", "control-ca.crt"), pod), false},
-		{"user at the control port", controlPort, tlsDialer(withRoots(user, pool(t, member["control-ca.crt"])), pod), false},
+		{"user at the control port", controlPort, tlsDialer(withRoots(user, newCertPool(t, member["control-ca.crt"])), pod), false},
 		{"operator's etcd identity at the control port", controlPort, tlsDialer(withRoots(client, control.RootCAs), pod), false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if got := exchange(t, tc.server, tc.dial); got != tc.want {
+			if got := canConnect(t, tc.server, tc.dial); got != tc.want {
 				t.Errorf("accepted: %t, want %t", got, tc.want)
 			}
 		})
 	}
 }
 
-// Renewed certificates and old ones accept each other: members reload theirs
+// TestRenewedAndOldTrustEachOther verifies that old and renewed certificates interoperate, because members reload them
 // at different times.
 func TestRenewedAndOldTrustEachOther(t *testing.T) {
-	p := plan()
-	secrets := newPKI(t, p, bootstrap.Add(-60*day))
+	p := newPlan()
+	secrets := newPKI(t, p, startTime.Add(-60*day))
 	old := secrets[pki.OperatorTLS]
-	member := issue(t, p, pki.MemberTLS, secrets, bootstrap)
+	member := mustIssue(t, p, pki.MemberTLS, secrets, startTime)
 	config := must(pki.EtcdTLS(old))(t)
-	if !exchange(t, server(t, member, "server", "client-ca.crt"), tlsDialer(config, "demo-1.demo-peers.prod.svc")) {
+	if !canConnect(t, newServerConfig(t, member, "server", "client-ca.crt"), tlsDialer(config, "demo-1.demo-peers.prod.svc")) {
 		t.Error("the old client certificate was refused by a renewed member")
 	}
 }
 
-func TestClientConfigsSayWhatIsWrong(t *testing.T) {
-	c := newPKI(t, plan(), bootstrap)[pki.OperatorTLS]
-	for _, spoil := range []func(pki.Content){
+func TestClientConfigRejectsInvalidSecret(t *testing.T) {
+	c := newPKI(t, newPlan(), startTime)[pki.OperatorTLS]
+	for _, mutate := range []func(pki.Content){
 		func(c pki.Content) { delete(c, "client.key") },
 		func(c pki.Content) { c["client.key"] = c["control.key"] },
 		func(c pki.Content) { c["client-ca.crt"] = []byte("none") },
 	} {
 		broken := maps.Clone(c)
-		spoil(broken)
+		mutate(broken)
 		if _, err := pki.EtcdTLS(broken); err == nil {
 			t.Error("no error")
 		}
 		if _, err := pki.ControlTLS(broken); err != nil {
-			t.Errorf("the control identity is whole, yet: %v", err)
+			t.Errorf("the control identity is intact, but was rejected: %v", err)
 		}
 	}
 }
 
 func TestMinimumVersions(t *testing.T) {
-	secrets := newPKI(t, plan(), bootstrap)
+	secrets := newPKI(t, newPlan(), startTime)
 	if got := must(pki.EtcdTLS(secrets[pki.OperatorTLS]))(t).MinVersion; got != tls.VersionTLS12 {
 		t.Errorf("etcd: %x", got)
 	}
@@ -174,7 +174,7 @@ func TestMinimumVersions(t *testing.T) {
 
 func userAsServer(t *testing.T, secrets secretsMap) *tls.Config {
 	user := secrets[pki.ClientTLS]
-	return server(t, pki.Content{"user.crt": user["tls.crt"], "user.key": user["tls.key"], "ca.crt": user["ca.crt"]}, "user", "ca.crt")
+	return newServerConfig(t, pki.Content{"user.crt": user["tls.crt"], "user.key": user["tls.key"], "ca.crt": user["ca.crt"]}, "user", "ca.crt")
 }
 
 func withRoots(config *tls.Config, roots *x509.CertPool) *tls.Config {

@@ -9,49 +9,48 @@ import (
 	"time"
 )
 
-// Issue returns the new content of one leaf Secret, given all Secrets of the
-// cluster as they are. Each leaf whose CA can sign is issued anew, with the
-// CA's present bundle beside it. A leaf whose CA cannot sign keeps its bytes;
-// if it has none, there is nothing to mount and Issue fails.
+// Issue returns the new content of one leaf Secret, given the current contents of all the cluster's Secrets. It
+// reissues each leaf whose CA can sign, and stores the CA's current bundle with it. A leaf whose CA cannot sign is
+// kept unchanged. If that leaf is missing, Issue returns an error.
 func Issue(p Plan, kind Kind, secrets map[Kind]Content, now time.Time) (Content, error) {
-	p.shown = p.show(secrets, now)
-	leaves := p.leaves(kind)
+	p.serverCert = p.decideServerCert(secrets, now)
+	leaves := p.leafSpecs(kind)
 	if len(leaves) == 0 {
 		return nil, fmt.Errorf("issue %s: holds no leaf certificate", kind.SecretName(p.Cluster))
 	}
 	issued := Content{}
 	for _, l := range leaves {
-		part, err := p.issueLeaf(l, secrets, secrets[kind], now)
+		entries, err := p.issueLeaf(l, secrets, secrets[kind], now)
 		if err != nil {
 			return nil, fmt.Errorf("issue %s in %s: %w", l.certKey, kind.SecretName(p.Cluster), err)
 		}
-		maps.Copy(issued, part)
+		maps.Copy(issued, entries)
 	}
 	if kind == OperatorTLS {
-		maps.Copy(issued, p.shown.record())
+		maps.Copy(issued, p.serverCert.secretEntries())
 	}
 	return issued, nil
 }
 
-func (p Plan) issueLeaf(l leaf, secrets map[Kind]Content, present Content, now time.Time) (Content, error) {
+func (p Plan) issueLeaf(l leafSpec, secrets map[Kind]Content, existing Content, now time.Time) (Content, error) {
 	if l.source != "" {
-		return p.copyLeaf(l, secrets, present, now)
+		return p.copyLeaf(l, secrets, existing, now)
 	}
-	ca, caErr := parseAuthority(secrets[l.ca], now)
+	ca, caErr := parseCA(secrets[l.ca], now)
 	if caErr != nil {
-		if present.require(l.certKey, l.keyKey, l.bundle) != nil {
+		if existing.requireKeys(l.certKey, l.privateKeyKey, l.bundleKey) != nil {
 			return nil, fmt.Errorf("%s cannot sign: %w", l.ca.SecretName(p.Cluster), caErr)
 		}
 		return Content{
-			l.certKey: present[l.certKey], l.keyKey: present[l.keyKey],
-			l.bundle: bytes.Clone(presentBundle(nil, secrets[l.ca], present[l.bundle], l.also)),
+			l.certKey: existing[l.certKey], l.privateKeyKey: existing[l.privateKeyKey],
+			l.bundleKey: bytes.Clone(desiredBundle(nil, secrets[l.ca], existing[l.bundleKey], l.extraCAs)),
 		}, nil
 	}
-	certPEM, keyPEM, err := sign(&x509.Certificate{
+	certPEM, keyPEM, err := createCertificate(&x509.Certificate{
 		Subject:               pkix.Name{CommonName: l.commonName},
 		NotBefore:             now.Add(-Backdate),
-		NotAfter:              p.notAfter(ca.cert, now),
-		DNSNames:              l.dns,
+		NotAfter:              p.leafNotAfter(ca.cert, now),
+		DNSNames:              l.dnsNames,
 		IPAddresses:           l.ips,
 		KeyUsage:              x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:           l.usages,
@@ -60,15 +59,15 @@ func (p Plan) issueLeaf(l leaf, secrets map[Kind]Content, present Content, now t
 	if err != nil {
 		return nil, err
 	}
-	return Content{l.certKey: certPEM, l.keyKey: keyPEM, l.bundle: bytes.Clone(join(ca.bundle, l.also))}, nil
+	return Content{l.certKey: certPEM, l.privateKeyKey: keyPEM, l.bundleKey: bytes.Clone(mergeBundles(ca.bundle, l.extraCAs))}, nil
 }
 
-// notAfter ends a leaf no later than its CA: a longer one would be refused
-// from that day on while it claims to be valid.
-func (p Plan) notAfter(ca *x509.Certificate, now time.Time) time.Time {
-	end := now.Add(p.validity())
-	if end.After(ca.NotAfter) {
+// leafNotAfter returns the expiry time for a new leaf. It is capped at the CA's expiry, because after that the leaf
+// would be rejected although it looks valid.
+func (p Plan) leafNotAfter(ca *x509.Certificate, now time.Time) time.Time {
+	expiry := now.Add(p.validity())
+	if expiry.After(ca.NotAfter) {
 		return ca.NotAfter
 	}
-	return end
+	return expiry
 }

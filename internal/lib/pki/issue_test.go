@@ -8,13 +8,14 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// A leaf of which the CA cannot sign keeps its bytes while others are renewed.
+// TestIssueKeepsWhatItCannotSign verifies that a leaf whose CA cannot sign stays unchanged while the other leaves are
+// renewed.
 func TestIssueKeepsWhatItCannotSign(t *testing.T) {
-	p := plan()
-	secrets := newPKI(t, p, bootstrap)
+	p := newPlan()
+	secrets := newPKI(t, p, startTime)
 	delete(secrets[pki.PeerCA], "tls.key")
-	later := bootstrap.Add(70 * day)
-	renewed := issue(t, p, pki.MemberTLS, secrets, later)
+	later := startTime.Add(70 * day)
+	renewed := mustIssue(t, p, pki.MemberTLS, secrets, later)
 	for _, key := range []string{"peer.crt", "peer.key", "peer-ca.crt"} {
 		if !bytes.Equal(renewed[key], secrets[pki.MemberTLS][key]) {
 			t.Errorf("%s changed", key)
@@ -29,17 +30,17 @@ func TestIssueKeepsWhatItCannotSign(t *testing.T) {
 	}
 }
 
-// In the last months of a CA its leaves end with it, and are not renewed over
-// and over for a life that cannot grow.
+// TestLeafEndsWithItsCA verifies that a leaf issued in the last months of a CA expires with the CA, and is not renewed
+// repeatedly.
 func TestLeafEndsWithItsCA(t *testing.T) {
-	p := plan()
-	secrets := newPKI(t, p, bootstrap)
-	late := bootstrap.Add(pki.CAValidity - 30*day)
-	secrets[pki.ClientTLS] = issue(t, p, pki.ClientTLS, secrets, late)
-	if got, want := parse(t, secrets[pki.ClientTLS]["tls.crt"]).NotAfter, bootstrap.Add(pki.CAValidity); !got.Equal(want) {
+	p := newPlan()
+	secrets := newPKI(t, p, startTime)
+	nearExpiry := startTime.Add(pki.CAValidity - 30*day)
+	secrets[pki.ClientTLS] = mustIssue(t, p, pki.ClientTLS, secrets, nearExpiry)
+	if got, want := parseCertificate(t, secrets[pki.ClientTLS]["tls.crt"]).NotAfter, startTime.Add(pki.CAValidity); !got.Equal(want) {
 		t.Errorf("ends %s, want %s", got, want)
 	}
-	if r := pki.Assess(p, secrets, late.Add(29*day)).Of(pki.ClientTLS); r.Finding != pki.Current {
+	if r := pki.Assess(p, secrets, nearExpiry.Add(29*day)).Of(pki.ClientTLS); r.Finding != pki.Current {
 		t.Errorf("a day before the CA's end: %s", r.Finding)
 	}
 }

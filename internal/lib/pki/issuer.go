@@ -8,171 +8,170 @@ import (
 	"time"
 )
 
-// An issuer of cert-manager signs what members show to clients, and nothing else:
-// whoever else it signs for is let into no cluster. Clients trust its authority
-// beside the client authority, which is this cluster's alone. So members go from
-// one certificate to another while they serve, once clients have had the time to
-// take up the new authority.
+// A cert-manager issuer signs only the members' server certificate, so its other certificates grant no access to any
+// cluster. Clients trust the issuer's CA in addition to the cluster's own client CA. Members can therefore switch
+// certificates without a restart, once clients have had time to load the new CA.
 
-// Keys of OperatorTLS: whose signature clients accept on the members' certificate,
-// beside the client authority's. Absent where there never was an issuer.
+// These keys of the OperatorTLS Secret record the issuer CAs that clients trust in addition to the client CA. They are
+// absent if the cluster never had an issuer.
 const (
-	keyIssuer      = "issuer-ca.crt"
-	keyFormer      = "issuer-former-ca.crt"
-	keyIssuerSince = "issuer-since" // of the last change, RFC 3339
+	keyIssuerCA         = "issuer-ca.crt"
+	keyPreviousIssuerCA = "issuer-former-ca.crt"
+	keyIssuerSince      = "issuer-since" // time of the last change, in RFC 3339
 )
 
-// propagation is how long a node may take to bring members a changed Secret.
-const propagation = 5 * time.Minute
+// secretPropagationDelay is how long a kubelet may take to update a mounted Secret.
+const secretPropagationDelay = 5 * time.Minute
 
-// issuers are authorities, PEM, and when they changed.
-type issuers struct {
-	present, former []byte
-	since           time.Time
+// issuerTrust holds the CAs of the current issuer and of previous issuers in PEM, and the time of the last change.
+type issuerTrust struct {
+	current, previous []byte
+	changedAt         time.Time
 }
 
-// shown is what members show to clients.
-type shown struct {
-	issuers
-	// issued: it is the issuer's certificate, or is to stay the one that was.
-	issued bool
-	// leaving: it is an issuer's, and is to be Quorate's own.
-	leaving bool
-	// next is when this changes by itself.
-	next time.Time
+// serverCertState describes which server certificate the members present to clients.
+type serverCertState struct {
+	issuerTrust
+	// useIssuer is true if the members use the issuer's certificate, or keep their existing one.
+	useIssuer bool
+	// revertToOwnCA is true if the certificate is from an issuer and must be replaced by one from the client CA.
+	revertToOwnCA bool
+	// nextChange is the next time at which this state changes even if no Secret does.
+	nextChange time.Time
 }
 
-// HasIssuer reports whether somebody else signs what members show to clients,
-// and nothing else.
+// HasIssuer reports whether the server certificate, and no other, comes from an external issuer.
 func (p Plan) HasIssuer() bool { return p.Sources[ServerSource] != "" && p.Sources[PeerSource] == "" }
 
-// HadIssuer reports whether clients trust an issuer still, by what the Secrets
-// hold.
+// HadIssuer reports whether the Secrets record an issuer that clients still trust.
 func HadIssuer(secrets map[Kind]Content) bool {
 	return len(secrets[OperatorTLS][keyIssuerSince]) > 0
 }
 
-func recordedIssuers(operator Content) issuers {
-	since, _ := time.Parse(time.RFC3339, string(operator[keyIssuerSince]))
-	return issuers{operator[keyIssuer], operator[keyFormer], since}
+func readIssuerTrust(operator Content) issuerTrust {
+	changedAt, _ := time.Parse(time.RFC3339, string(operator[keyIssuerSince]))
+	return issuerTrust{operator[keyIssuerCA], operator[keyPreviousIssuerCA], changedAt}
 }
 
-// record is what OperatorTLS is to say of them.
-func (i issuers) record() Content {
-	if i.since.IsZero() {
+// secretEntries returns the entries that record i in the OperatorTLS Secret.
+func (i issuerTrust) secretEntries() Content {
+	if i.changedAt.IsZero() {
 		return nil
 	}
-	record := Content{keyIssuer: i.present, keyFormer: i.former, keyIssuerSince: []byte(i.since.UTC().Format(time.RFC3339))}
-	maps.DeleteFunc(record, func(_ string, value []byte) bool { return len(value) == 0 })
-	return record
+	entries := Content{keyIssuerCA: i.current, keyPreviousIssuerCA: i.previous, keyIssuerSince: []byte(i.changedAt.UTC().Format(time.RFC3339))}
+	maps.DeleteFunc(entries, func(_ string, value []byte) bool { return len(value) == 0 })
+	return entries
 }
 
-func (i issuers) recordedIn(operator Content) bool {
-	want := i.record()
-	return !slices.ContainsFunc([]string{keyIssuer, keyFormer, keyIssuerSince}, func(key string) bool {
+func (i issuerTrust) isRecordedIn(operator Content) bool {
+	want := i.secretEntries()
+	return !slices.ContainsFunc([]string{keyIssuerCA, keyPreviousIssuerCA, keyIssuerSince}, func(key string) bool {
 		return !bytes.Equal(want[key], operator[key])
 	})
 }
 
-func (i issuers) all() []byte { return join(i.present, i.former) }
+func (i issuerTrust) allCAs() []byte { return mergeBundles(i.current, i.previous) }
 
-// besideIssuer ties the members' certificate to the issuer's Secret, and tells
-// clients of the issuer.
-func (p Plan) besideIssuer(l leaf) leaf {
+// applyIssuer makes the issuer's Secret the source of the server certificate, and adds the issuer's CAs to the
+// clients' trust bundles.
+func (p Plan) applyIssuer(l leafSpec) leafSpec {
 	switch {
-	case l.certKey == "server.crt" && p.shown.issued:
+	case l.certKey == "server.crt" && p.serverCert.useIssuer:
 		l.source = ServerSource
 	case l.ca == ClientCA && l.certKey != "server.crt":
-		l.also = p.shown.all()
+		l.extraCAs = p.serverCert.allCAs()
 	}
 	return l
 }
 
-// show decides what members show to clients now.
-func (p Plan) show(secrets map[Kind]Content, now time.Time) shown {
-	s := shown{issuers: p.follow(secrets, now)}
-	if s.since.IsZero() && !p.HasIssuer() {
+// decideServerCert decides which server certificate the members should present now.
+func (p Plan) decideServerCert(secrets map[Kind]Content, now time.Time) serverCertState {
+	s := serverCertState{issuerTrust: p.updateIssuerTrust(secrets, now)}
+	if s.changedAt.IsZero() && !p.HasIssuer() {
 		return s
 	}
-	chain, err := secrets[MemberTLS].certificates("server.crt")
-	own := err == nil && signedByAny(chain, secrets[ClientCA][KeyBundle])
+	chain, err := secrets[MemberTLS].parseCertificates("server.crt")
+	signedByOwnCA := err == nil && chainsToBundle(chain, secrets[ClientCA][KeyBundle])
 	if p.HasIssuer() {
-		source := p.source(ServerSource, secrets, now)
-		fresh := source.Finding == Current && now.Before(source.NotAfter.Add(-propagation))
-		// Rather Quorate's own than one that is over: clients trust both.
-		s.issued = fresh || err != nil || !own && now.Before(chain[0].NotAfter.Add(-propagation))
+		source := p.assessSourceForAdoption(ServerSource, secrets, now)
+		sourceUsable := source.Finding == Current && now.Before(source.NotAfter.Add(-secretPropagationDelay))
+		// Fall back to the client CA before the issuer's certificate expires. Clients trust both CAs.
+		s.useIssuer = sourceUsable || err != nil || !signedByOwnCA && now.Before(chain[0].NotAfter.Add(-secretPropagationDelay))
 	}
-	s.leaving = !s.issued && err == nil && !own && signedByAny(chain, s.all())
-	if len(s.former) > 0 {
-		s.next = after(now, p.forgotten(s.since))
+	s.revertToOwnCA = !s.useIssuer && err == nil && !signedByOwnCA && chainsToBundle(chain, s.allCAs())
+	if len(s.previous) > 0 {
+		s.nextChange = futureOrZero(now, p.previousIssuerDeadline(s.changedAt))
 	}
-	if s.issued && err == nil {
-		s.next = earliest(s.next, after(now, chain[0].NotAfter.Add(-propagation)))
+	if s.useIssuer && err == nil {
+		s.nextChange = earliestTime(s.nextChange, futureOrZero(now, chain[0].NotAfter.Add(-secretPropagationDelay)))
 	}
 	return s
 }
 
-// follow takes up the authorities of the issuer, and forgets those of the ones
-// before once no member shows their certificates.
-func (p Plan) follow(secrets map[Kind]Content, now time.Time) issuers {
-	i := recordedIssuers(secrets[OperatorTLS])
-	var wanted []byte
+// updateIssuerTrust adds the CAs of the current issuer. It drops the CAs of previous issuers once no member presents
+// their certificates.
+func (p Plan) updateIssuerTrust(secrets map[Kind]Content, now time.Time) issuerTrust {
+	trust := readIssuerTrust(secrets[OperatorTLS])
+	var desiredCAs []byte
 	if p.HasIssuer() {
-		wanted = i.present // until there is something better
+		desiredCAs = trust.current // keep the recorded CAs until the source is valid
 		if p.assessSource(ServerSource, secrets[ServerSource], now).Finding == Current {
-			if trusted, err := secrets[ServerSource].certificates(KeyBundle); err == nil {
-				wanted = encode(trusted)
+			if trusted, err := secrets[ServerSource].parseCertificates(KeyBundle); err == nil {
+				desiredCAs = encodeCertificates(trusted)
 			}
 		}
 	}
-	if !bytes.Equal(wanted, i.present) {
-		return issuers{present: wanted, former: join(i.former, i.present), since: now}
+	if !bytes.Equal(desiredCAs, trust.current) {
+		return issuerTrust{current: desiredCAs, previous: mergeBundles(trust.previous, trust.current), changedAt: now}
 	}
-	if i.since.IsZero() || now.Before(p.forgotten(i.since)) {
-		return i
+	if trust.changedAt.IsZero() || now.Before(p.previousIssuerDeadline(trust.changedAt)) {
+		return trust
 	}
-	chain, err := secrets[MemberTLS].certificates("server.crt")
-	if _, lost := parseAuthority(secrets[ClientCA], now); lost != nil || err != nil || !signedByAny(chain, join(secrets[ClientCA][KeyBundle], i.present)) {
-		return i // somebody needs them, or nobody could be told
+	chain, err := secrets[MemberTLS].parseCertificates("server.crt")
+	_, caErr := parseCA(secrets[ClientCA], now)
+	if caErr != nil || err != nil || !chainsToBundle(chain, mergeBundles(secrets[ClientCA][KeyBundle], trust.current)) {
+		return trust // the previous CAs are still needed, or the clients' bundles cannot be updated
 	}
-	if i.former = nil; len(i.present) == 0 {
-		return issuers{}
+	if trust.previous = nil; len(trust.current) == 0 {
+		return issuerTrust{}
 	}
-	return i
+	return trust
 }
 
-// forgotten is when former issuers are not trusted any more: clients have had
-// their time before members changed, and again after.
-func (p Plan) forgotten(since time.Time) time.Time { return since.Add(2*p.Grace + propagation) }
+// previousIssuerDeadline returns the time at which previous issuers are no longer trusted. Clients get one grace
+// period before the members switch, and another one after.
+func (p Plan) previousIssuerDeadline(changedAt time.Time) time.Time {
+	return changedAt.Add(2*p.Grace + secretPropagationDelay)
+}
 
-// awaitsClients is until when an issuer's certificate is not shown, because
-// clients take up its authority; zero when it can be.
-func (p Plan) awaitsClients(secrets map[Kind]Content, now time.Time) time.Time {
-	chain, err := secrets[MemberTLS].certificates("server.crt")
-	if err != nil || !now.Before(chain[0].NotAfter) || p.sameAuthority(ServerSource, secrets) {
+// clientGraceDeadline returns the time until which members must not present the issuer's certificate, so that clients
+// can load its CA first. It returns zero if there is no need to wait.
+func (p Plan) clientGraceDeadline(secrets map[Kind]Content, now time.Time) time.Time {
+	chain, err := secrets[MemberTLS].parseCertificates("server.crt")
+	if err != nil || !now.Before(chain[0].NotAfter) || p.chainsToLoadedCA(ServerSource, secrets) {
 		return time.Time{}
 	}
-	fresh, _, err := secrets[ServerSource].chain()
-	if err != nil || !signedByAny(fresh, secrets[ClientTLS][KeyBundle]) {
-		return now.Add(p.Grace) // they have not been told yet
+	sourceChain, _, err := secrets[ServerSource].parseChain()
+	if err != nil || !chainsToBundle(sourceChain, secrets[ClientTLS][KeyBundle]) {
+		return now.Add(p.Grace) // the clients' bundle does not contain the CA yet
 	}
-	return after(now, p.follow(secrets, now).since.Add(p.Grace))
+	return futureOrZero(now, p.updateIssuerTrust(secrets, now).changedAt.Add(p.Grace))
 }
 
-// signedByAny reports whether a chain leads to one of the authorities, whatever
-// has ended since.
-func signedByAny(chain []*x509.Certificate, authorities []byte) bool {
-	trusted, err := parseBundle(authorities)
-	return err == nil && verify(chain, trusted, chain[0].NotBefore, x509.ExtKeyUsageAny) == nil
+// chainsToBundle reports whether chain leads to a CA in the PEM bundle. It ignores whether a certificate has expired
+// since the leaf was issued.
+func chainsToBundle(chain []*x509.Certificate, bundle []byte) bool {
+	trusted, err := parseBundle(bundle)
+	return err == nil && verifyChain(chain, trusted, chain[0].NotBefore, x509.ExtKeyUsageAny) == nil
 }
 
-// join adds to a bundle what it lacks of another one.
-func join(bundle, more []byte) []byte {
-	have, _ := parseBundle(bundle)
-	added, err := parseBundle(more)
+// mergeBundles appends the certificates of extra that bundle does not contain yet.
+func mergeBundles(bundle, extra []byte) []byte {
+	existing, _ := parseBundle(bundle)
+	added, err := parseBundle(extra)
 	if err != nil {
 		return bundle
 	}
-	added = slices.DeleteFunc(added, func(c *x509.Certificate) bool { return slices.ContainsFunc(have, c.Equal) })
-	return slices.Concat(bundle, encode(added))
+	added = slices.DeleteFunc(added, func(c *x509.Certificate) bool { return slices.ContainsFunc(existing, c.Equal) })
+	return slices.Concat(bundle, encodeCertificates(added))
 }

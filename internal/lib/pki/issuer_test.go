@@ -9,163 +9,163 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-const host = "demo-0.demo-peers.prod.svc"
+const memberHost = "demo-0.demo-peers.prod.svc"
 
-// issued is a plan whose members show clients a certificate of an issuer.
-func issued() pki.Plan {
-	p := plan()
+// newIssuerPlan returns a plan whose server certificate comes from an issuer.
+func newIssuerPlan() pki.Plan {
+	p := newPlan()
 	p.Members, p.Grace = 3, time.Minute
 	p.Sources = pki.Sources{pki.ServerSource: "demo-server-cert"}
 	return p
 }
 
-// signs puts into the source what an issuer makes for the members.
-func (i issuer) signs(t *testing.T, into secretsMap, now time.Time) {
+// issueServerCert stores a new certificate from the issuer in the server source.
+func (i fakeIssuer) issueServerCert(t *testing.T, secrets secretsMap, now time.Time) {
 	t.Helper()
-	made := secretsMap{}
-	i.fill(t, made, now)
-	into[pki.ServerSource] = made[pki.ServerSource]
+	sources := secretsMap{}
+	i.fillSources(t, sources, now)
+	secrets[pki.ServerSource] = sources[pki.ServerSource]
 }
 
-// authorizes reports whether a member lets a client in, and the client trusts it.
-func authorizes(t *testing.T, members, clients secretsMap) bool {
+// canClientsConnect reports whether a member and its clients accept each other's certificates.
+func canClientsConnect(t *testing.T, members, clients secretsMap) bool {
 	t.Helper()
-	member := server(t, members[pki.MemberTLS], "server", "client-ca.crt")
-	user := exchange(t, member, tlsDialer(must(pki.UserTLS(clients[pki.ClientTLS]))(t), host))
-	operator := exchange(t, member, tlsDialer(must(pki.EtcdTLS(clients[pki.OperatorTLS]))(t), host))
-	if user != operator {
-		t.Errorf("a user is authorized: %t, the operator: %t", user, operator)
+	member := newServerConfig(t, members[pki.MemberTLS], "server", "client-ca.crt")
+	userOK := canConnect(t, member, tlsDialer(must(pki.UserTLS(clients[pki.ClientTLS]))(t), memberHost))
+	operatorOK := canConnect(t, member, tlsDialer(must(pki.EtcdTLS(clients[pki.OperatorTLS]))(t), memberHost))
+	if userOK != operatorOK {
+		t.Errorf("a user is authorized: %t, the operator: %t", userOK, operatorOK)
 	}
-	return user
+	return userOK
 }
 
-// refuses fails if a member lets in whoever has a certificate of the issuer.
-func (i issuer) refused(t *testing.T, members secretsMap) {
+// assertOtherCertsRejected checks that a member rejects the issuer's other certificates on its client and peer ports.
+func (i fakeIssuer) assertOtherCertsRejected(t *testing.T, members secretsMap) {
 	t.Helper()
 	member := members[pki.MemberTLS]
-	for _, stolen := range []struct {
-		from                       pki.Content
-		name, port, trust, members string
+	for _, tc := range []struct {
+		secret                             pki.Content
+		name, port, bundleKey, description string
 	}{
 		{i.secrets[pki.OperatorTLS], "client", "server", "client-ca.crt", "etcd"},
 		{i.secrets[pki.MemberTLS], "peer", "peer", "peer-ca.crt", "the peers"},
 	} {
-		cert := must(tls.X509KeyPair(stolen.from[stolen.name+".crt"], stolen.from[stolen.name+".key"]))(t)
-		config := &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{cert}} //nolint:gosec // whoever attacks checks nothing
-		if exchange(t, server(t, member, stolen.port, stolen.trust), tlsDialer(config, host)) {
-			t.Errorf("another's certificate of the issuer is good for %s", stolen.members)
+		cert := must(tls.X509KeyPair(tc.secret[tc.name+".crt"], tc.secret[tc.name+".key"]))(t)
+		config := &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{cert}} //nolint:gosec // an attacker does not verify the server
+		if canConnect(t, newServerConfig(t, member, tc.port, tc.bundleKey), tlsDialer(config, memberHost)) {
+			t.Errorf("another certificate from the issuer is accepted by %s", tc.description)
 		}
 	}
 }
 
-// TestIssuerOfServers: a new cluster shows the issuer's certificate at once, its
-// clients trust it, and nobody else whom the issuer signs for is let in.
+// TestIssuerOfServers verifies that a new cluster presents the issuer's certificate immediately, that its clients
+// trust it, and that the issuer's other certificates grant no access.
 func TestIssuerOfServers(t *testing.T) {
-	p, i := issued(), newIssuer(t)
-	s := newCAs(t, p, bootstrap)
-	if r := pki.Assess(p, s, bootstrap).Of(pki.MemberTLS); r.Usable {
+	p, i := newIssuerPlan(), newIssuer(t)
+	s := newCAs(t, p, startTime)
+	if r := pki.Assess(p, s, startTime).Of(pki.MemberTLS); r.Usable {
 		t.Errorf("members could start without the issuer: %+v", r)
 	}
-	i.signs(t, s, bootstrap)
-	reissue(t, p, s, bootstrap)
-	wantCurrent(t, p, s, bootstrap)
+	i.issueServerCert(t, s, startTime)
+	reissueLeaves(t, p, s, startTime)
+	assertAllCurrent(t, p, s, startTime)
 	if !bytes.Equal(s[pki.MemberTLS]["server.crt"], s[pki.ServerSource]["tls.crt"]) {
 		t.Error("members show another certificate than the issuer's")
 	}
-	if !authorizes(t, s, s) {
+	if !canClientsConnect(t, s, s) {
 		t.Error("a client is refused")
 	}
-	i.refused(t, s)
+	i.assertOtherCertsRejected(t, s)
 }
 
-// TestChangeOfIssuer: from Quorate's own authority to one issuer, another, and
-// back, while all serve. Whoever is one step behind, member or client, is
-// understood; in the end no issuer of the past is.
+// TestChangeOfIssuer verifies that a running cluster can switch from its own CA to an issuer, to a second issuer, and
+// back. A member or client that is one step behind can always connect, and previous issuers are no longer trusted at
+// the end.
 func TestChangeOfIssuer(t *testing.T) {
-	now := bootstrap.Add(-2 * time.Hour)
-	p, first, second := issued(), newIssuer(t), newIssuer(t)
-	own := p
-	own.Sources = nil
-	s := newPKI(t, own, now)
-	before := clone(s)
-	step := func(p pki.Plan) {
+	now := startTime.Add(-2 * time.Hour)
+	p, first, second := newIssuerPlan(), newIssuer(t), newIssuer(t)
+	ownCAPlan := p
+	ownCAPlan.Sources = nil
+	s := newPKI(t, ownCAPlan, now)
+	before := cloneSecrets(s)
+	reconcile := func(p pki.Plan) {
 		t.Helper()
-		reissue(t, p, s, now)
+		reissueLeaves(t, p, s, now)
 		for _, members := range []secretsMap{before, s} {
 			for _, clients := range []secretsMap{before, s} {
-				if !authorizes(t, members, clients) {
-					t.Fatal("a client and a member part")
+				if !canClientsConnect(t, members, clients) {
+					t.Fatal("a client cannot connect to a member")
 				}
 			}
 		}
-		before = clone(s)
+		before = cloneSecrets(s)
 	}
-	shows := func(want []byte) bool { return bytes.Equal(s[pki.MemberTLS]["server.crt"], want) }
+	hasServerCert := func(want []byte) bool { return bytes.Equal(s[pki.MemberTLS]["server.crt"], want) }
 
-	for _, i := range []issuer{first, second} {
-		i.signs(t, s, now)
-		served := s[pki.MemberTLS]["server.crt"]
-		step(p)
+	for _, i := range []fakeIssuer{first, second} {
+		i.issueServerCert(t, s, now)
+		oldCert := s[pki.MemberTLS]["server.crt"]
+		reconcile(p)
 		r := pki.Assess(p, s, now).Of(pki.ServerSource)
-		if !shows(served) || r.Finding != pki.AuthorityChanged || !r.RenewAt.Equal(now.Add(p.Grace)) {
+		if !hasServerCert(oldCert) || r.Finding != pki.AuthorityChanged || !r.RenewAt.Equal(now.Add(p.Grace)) {
 			t.Fatalf("members changed before clients could: %+v", r)
 		}
 		if next := pki.Assess(p, s, now).NextCheck; !next.Equal(now.Add(p.Grace)) {
-			t.Errorf("looked at again at %s", next)
+			t.Errorf("unexpected next check: %s", next)
 		}
 		now = now.Add(p.Grace)
-		step(p)
-		if !shows(s[pki.ServerSource]["tls.crt"]) {
-			t.Fatal("members do not show what the issuer has signed")
+		reconcile(p)
+		if !hasServerCert(s[pki.ServerSource]["tls.crt"]) {
+			t.Fatal("members do not present the issuer's certificate")
 		}
-		i.refused(t, s)
+		i.assertOtherCertsRejected(t, s)
 		now = now.Add(10 * time.Minute)
-		step(p)
+		reconcile(p)
 	}
-	ofFirst := server(t, first.secrets[pki.MemberTLS], "server", "client-ca.crt")
-	ofFirst.ClientAuth = tls.NoClientCert
-	if exchange(t, ofFirst, tlsDialer(must(pki.UserTLS(s[pki.ClientTLS]))(t), host)) {
-		t.Error("clients still trust the issuer before")
+	firstIssuerServer := newServerConfig(t, first.secrets[pki.MemberTLS], "server", "client-ca.crt")
+	firstIssuerServer.ClientAuth = tls.NoClientCert
+	if canConnect(t, firstIssuerServer, tlsDialer(must(pki.UserTLS(s[pki.ClientTLS]))(t), memberHost)) {
+		t.Error("clients still trust the previous issuer")
 	}
 
-	ofIssuer := s[pki.ServerSource]["tls.crt"]
+	issuerCert := s[pki.ServerSource]["tls.crt"]
 	delete(s, pki.ServerSource)
-	step(own)
-	if shows(ofIssuer) || !bytes.Equal(s[pki.MemberTLS]["client-ca.crt"], s[pki.ClientCA]["ca.crt"]) {
+	reconcile(ownCAPlan)
+	if hasServerCert(issuerCert) || !bytes.Equal(s[pki.MemberTLS]["client-ca.crt"], s[pki.ClientCA]["ca.crt"]) {
 		t.Error("members still show the issuer's certificate")
 	}
 	now = now.Add(10 * time.Minute)
-	step(own)
+	reconcile(ownCAPlan)
 	if !bytes.Equal(s[pki.ClientTLS]["ca.crt"], s[pki.ClientCA]["ca.crt"]) || len(s[pki.OperatorTLS]["issuer-since"]) > 0 {
 		t.Error("clients still trust an issuer")
 	}
-	wantCurrent(t, own, s, now)
+	assertAllCurrent(t, ownCAPlan, s, now)
 }
 
-// TestIssuerThatIsGone: members keep its certificate until the end is near, and
-// then show one of Quorate's own, which clients have trusted all along.
+// TestIssuerThatIsGone verifies that members keep a removed issuer's certificate until shortly before it expires. They
+// then switch to one from the client CA, which clients have always trusted.
 func TestIssuerThatIsGone(t *testing.T) {
-	now := bootstrap.Add(-2 * time.Hour)
-	p, i := issued(), newIssuer(t)
+	now := startTime.Add(-2 * time.Hour)
+	p, i := newIssuerPlan(), newIssuer(t)
 	i.plan.Validity = time.Hour
 	s := newCAs(t, p, now)
-	i.signs(t, s, now)
-	reissue(t, p, s, now)
-	before := clone(s)
+	i.issueServerCert(t, s, now)
+	reissueLeaves(t, p, s, now)
+	before := cloneSecrets(s)
 	delete(s, pki.ServerSource)
 
 	now = now.Add(50 * time.Minute)
-	reissue(t, p, s, now)
+	reissueLeaves(t, p, s, now)
 	if !bytes.Equal(s[pki.MemberTLS]["server.crt"], before[pki.MemberTLS]["server.crt"]) {
 		t.Error("the certificate was given up while it was good")
 	}
 	now = now.Add(6 * time.Minute)
-	reissue(t, p, s, now)
-	if !authorizes(t, s, before) {
+	reissueLeaves(t, p, s, now)
+	if !canClientsConnect(t, s, before) {
 		t.Error("clients are refused once the issuer's certificate has ended")
 	}
-	i.signs(t, s, now)
-	reissue(t, p, s, now)
+	i.issueServerCert(t, s, now)
+	reissueLeaves(t, p, s, now)
 	if !bytes.Equal(s[pki.MemberTLS]["server.crt"], s[pki.ServerSource]["tls.crt"]) {
 		t.Error("members do not go back to the issuer's")
 	}

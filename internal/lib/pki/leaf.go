@@ -7,68 +7,67 @@ import (
 	"strings"
 )
 
-// leaf is one certificate of a Secret: what it says, and the keys under which
-// it, its private key and the CAs to trust beside it lie.
-type leaf struct {
-	ca                      Kind
-	commonName              string
-	dns                     []string
-	ips                     []net.IP
-	usages                  []x509.ExtKeyUsage
-	certKey, keyKey, bundle string
-	// source and trust are the Secrets that certificate and bundle are copied
-	// from, when they come from elsewhere.
-	source, trust Kind
-	// also are authorities that are trusted beside the CA's bundle.
-	also []byte
+// leafSpec describes one leaf certificate: its names and usages, and the Secret keys for the certificate, its private
+// key and its trust bundle.
+type leafSpec struct {
+	ca                                Kind
+	commonName                        string
+	dnsNames                          []string
+	ips                               []net.IP
+	usages                            []x509.ExtKeyUsage
+	certKey, privateKeyKey, bundleKey string
+	// source and bundleSource are the external Secrets from which the certificate and the bundle are copied, if any.
+	source, bundleSource Kind
+	// extraCAs holds CAs, in PEM, that are trusted in addition to the CA's bundle.
+	extraCAs []byte
 }
 
-// leaves returns the certificates that a Secret should hold.
-func (p Plan) leaves(kind Kind) []leaf {
-	var all []leaf
+// leafSpecs returns the certificates that a Secret should hold.
+func (p Plan) leafSpecs(kind Kind) []leafSpec {
+	var specs []leafSpec
 	switch kind {
 	case MemberTLS:
-		all = []leaf{p.peerLeaf(), p.serverLeaf(), p.memberControlLeaf()}
+		specs = []leafSpec{p.peerLeaf(), p.serverLeaf(), p.memberControlLeaf()}
 	case OperatorTLS:
-		all = []leaf{
+		specs = []leafSpec{
 			clientLeaf(ClientCA, rootCommonName, "client-ca.crt", "client.crt", "client.key"),
 			clientLeaf(ControlCA, operatorCommonName, "control-ca.crt", "control.crt", "control.key"),
 		}
 		if p.Restores {
-			all = append(all, clientLeaf(ControlCA, restoreCommonName, "control-ca.crt", "restore.crt", "restore.key"))
+			specs = append(specs, clientLeaf(ControlCA, restoreCommonName, "control-ca.crt", "restore.crt", "restore.key"))
 		}
 	case ClientTLS:
-		all = []leaf{clientLeaf(ClientCA, p.Cluster+"-client", KeyBundle, KeyCert, KeyKey)}
+		specs = []leafSpec{clientLeaf(ClientCA, p.Cluster+"-client", KeyBundle, KeyCert, KeyPrivateKey)}
 	}
-	for i := range all {
-		all[i] = p.origin(all[i])
+	for i := range specs {
+		specs[i] = p.applySources(specs[i])
 	}
-	return slices.DeleteFunc(all, func(l leaf) bool { return p.Disabled && l.ca != ControlCA })
+	return slices.DeleteFunc(specs, func(l leafSpec) bool { return p.Disabled && l.ca != ControlCA })
 }
 
-func (p Plan) peerLeaf() leaf {
-	return leaf{
-		ca: PeerCA, commonName: p.Cluster + "-peer", dns: p.memberNames(),
+func (p Plan) peerLeaf() leafSpec {
+	return leafSpec{
+		ca: PeerCA, commonName: p.Cluster + "-peer", dnsNames: p.memberNames(),
 		usages:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-		certKey: "peer.crt", keyKey: "peer.key", bundle: "peer-ca.crt",
+		certKey: "peer.crt", privateKeyKey: "peer.key", bundleKey: "peer-ca.crt",
 	}
 }
 
-// serverLeaf has no client usage: a member's certificate is nobody's login.
-func (p Plan) serverLeaf() leaf {
-	short := []string{p.ClientService, p.ClientService + "." + p.Namespace, "localhost"}
-	l := leaf{
+// serverLeaf omits the client auth usage, so that a member's server certificate cannot be used to log in.
+func (p Plan) serverLeaf() leafSpec {
+	shortNames := []string{p.ClientService, p.ClientService + "." + p.Namespace, "localhost"}
+	l := leafSpec{
 		ca: ClientCA, commonName: p.Cluster + "-server",
-		dns:     slices.Concat(p.memberNames(), p.serviceNames(p.ClientService), short),
-		ips:     []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
-		usages:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-		certKey: "server.crt", keyKey: "server.key", bundle: "client-ca.crt",
+		dnsNames: slices.Concat(p.memberNames(), p.serviceNames(p.ClientService), shortNames),
+		ips:      []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
+		usages:   []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+		certKey:  "server.crt", privateKeyKey: "server.key", bundleKey: "client-ca.crt",
 	}
 	for _, name := range p.ServerNames {
 		ip := net.ParseIP(name)
 		switch {
-		case ip == nil && !slices.Contains(l.dns, name):
-			l.dns = append(l.dns, name)
+		case ip == nil && !slices.Contains(l.dnsNames, name):
+			l.dnsNames = append(l.dnsNames, name)
 		case ip != nil && !slices.ContainsFunc(l.ips, ip.Equal):
 			l.ips = append(l.ips, ip)
 		}
@@ -76,26 +75,26 @@ func (p Plan) serverLeaf() leaf {
 	return l
 }
 
-func (p Plan) memberControlLeaf() leaf {
-	return leaf{
-		ca: ControlCA, commonName: p.Cluster + "-control", dns: p.memberNames(),
+func (p Plan) memberControlLeaf() leafSpec {
+	return leafSpec{
+		ca: ControlCA, commonName: p.Cluster + "-control", dnsNames: p.memberNames(),
 		usages:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-		certKey: "control.crt", keyKey: "control.key", bundle: "control-ca.crt",
+		certKey: "control.crt", privateKeyKey: "control.key", bundleKey: "control-ca.crt",
 	}
 }
 
-func clientLeaf(ca Kind, commonName, bundle, certKey, keyKey string) leaf {
-	return leaf{
+func clientLeaf(ca Kind, commonName, bundleKey, certKey, privateKeyKey string) leafSpec {
+	return leafSpec{
 		ca: ca, commonName: commonName, usages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
-		certKey: certKey, keyKey: keyKey, bundle: bundle,
+		certKey: certKey, privateKeyKey: privateKeyKey, bundleKey: bundleKey,
 	}
 }
 
-// memberNames covers every member, present and coming, by one wildcard, so
-// that growing the cluster issues nothing.
+// memberNames returns wildcard names that cover all current and future members, so that scaling up needs no new
+// certificate.
 func (p Plan) memberNames() []string { return p.serviceNames("*." + p.PeersService) }
 
-// serviceNames returns host under the namespace, without and with each domain.
+// serviceNames returns HOST.NAMESPACE.svc, both alone and with each cluster domain appended.
 func (p Plan) serviceNames(host string) []string {
 	base := host + "." + p.Namespace + ".svc"
 	names := []string{base}

@@ -2,8 +2,8 @@ package pki
 
 import "crypto/tls"
 
-// ReadMounted reads a certificate and its key from a mounted Secret. They are two files: if
-// the kubelet renews them between the two reads, they do not match, and are read once more.
+// ReadMounted reads a certificate and its key from a mounted Secret. It retries once, because the two files do not
+// match if the kubelet updates the Secret between the two reads.
 func ReadMounted(certFile, keyFile string) (*tls.Certificate, error) {
 	pair, err := tls.LoadX509KeyPair(certFile, keyFile)
 	if err != nil {

@@ -18,14 +18,14 @@ const (
 	blockPrivateKey  = "PRIVATE KEY" // PKCS #8: Go, OpenSSL and Java all read it
 )
 
-// keyPair is a certificate with the private key that fits it.
+// keyPair is a certificate and its private key.
 type keyPair struct {
 	cert *x509.Certificate
 	key  crypto.Signer
 }
 
-// require returns an error that names every key that is absent or empty.
-func (c Content) require(keys ...string) error {
+// requireKeys returns an error that names every key that is absent or empty.
+func (c Content) requireKeys(keys ...string) error {
 	var errs []error
 	for _, key := range keys {
 		if len(c[key]) == 0 {
@@ -35,33 +35,33 @@ func (c Content) require(keys ...string) error {
 	return errors.Join(errs...)
 }
 
-// pair parses a certificate and its key, and holds that they fit.
-func (c Content) pair(certKey, keyKey string) (keyPair, error) {
-	if _, err := c.certificates(certKey); err != nil {
+// parseKeyPair parses a certificate and its private key, and checks that they match.
+func (c Content) parseKeyPair(certKey, privateKeyKey string) (keyPair, error) {
+	if _, err := c.parseCertificates(certKey); err != nil {
 		return keyPair{}, err
 	}
-	if len(c[keyKey]) > maxPrivateKey {
-		return keyPair{}, fmt.Errorf("%s: has %d bytes, and at most %d are taken", keyKey, len(c[keyKey]), maxPrivateKey)
+	if len(c[privateKeyKey]) > maxPrivateKeyBytes {
+		return keyPair{}, fmt.Errorf("%s: has %d bytes, and at most %d are taken", privateKeyKey, len(c[privateKeyKey]), maxPrivateKeyBytes)
 	}
-	parsed, err := tls.X509KeyPair(c[certKey], c[keyKey])
+	parsed, err := tls.X509KeyPair(c[certKey], c[privateKeyKey])
 	if err != nil {
-		return keyPair{}, fmt.Errorf("%s with %s: %w", certKey, keyKey, err)
+		return keyPair{}, fmt.Errorf("%s with %s: %w", certKey, privateKeyKey, err)
 	}
 	signer, ok := parsed.PrivateKey.(crypto.Signer)
 	if !ok {
-		return keyPair{}, fmt.Errorf("%s: the key cannot sign", keyKey)
+		return keyPair{}, fmt.Errorf("%s: the key cannot sign", privateKeyKey)
 	}
 	return keyPair{cert: parsed.Leaf, key: signer}, nil
 }
 
-// What a key may be: each check of a signature by a larger one takes seconds, and Secrets are a tenant's.
+// Key sizes are limited because tenants control the Secrets, and each signature check with a larger key takes seconds.
 const (
-	maxRSA        = 8192 // bits
-	maxPrivateKey = 16 << 10
+	maxRSABits         = 8192
+	maxPrivateKeyBytes = 16 << 10
 )
 
-// certificates parses all certificates under a key; none is an error.
-func (c Content) certificates(name string) ([]*x509.Certificate, error) {
+// parseCertificates parses all certificates in the named entry. It returns an error if there are none.
+func (c Content) parseCertificates(name string) ([]*x509.Certificate, error) {
 	var certs []*x509.Certificate
 	for rest := c[name]; ; {
 		var block *pem.Block
@@ -75,8 +75,8 @@ func (c Content) certificates(name string) ([]*x509.Certificate, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
-		if key, ok := cert.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() > maxRSA {
-			return nil, fmt.Errorf("%s: holds an RSA key of %d bits, and at most %d are taken", name, key.N.BitLen(), maxRSA)
+		if key, ok := cert.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() > maxRSABits {
+			return nil, fmt.Errorf("%s: holds an RSA key of %d bits, and at most %d are taken", name, key.N.BitLen(), maxRSABits)
 		}
 		certs = append(certs, cert)
 	}
@@ -86,12 +86,12 @@ func (c Content) certificates(name string) ([]*x509.Certificate, error) {
 	return certs, nil
 }
 
-// parseBundle parses authorities that stand under no key.
+// parseBundle parses a PEM bundle of CA certificates.
 func parseBundle(bundle []byte) ([]*x509.Certificate, error) {
-	return Content{KeyBundle: bundle}.certificates(KeyBundle)
+	return Content{KeyBundle: bundle}.parseCertificates(KeyBundle)
 }
 
-func encode(certs []*x509.Certificate) []byte {
+func encodeCertificates(certs []*x509.Certificate) []byte {
 	var out []byte
 	for _, c := range certs {
 		out = append(out, pem.EncodeToMemory(&pem.Block{Type: blockCertificate, Bytes: c.Raw})...)
@@ -99,9 +99,9 @@ func encode(certs []*x509.Certificate) []byte {
 	return out
 }
 
-// sign makes a new ECDSA P-256 key and a certificate for it, both as PEM.
-// With a nil issuer the certificate signs itself.
-func sign(template *x509.Certificate, issuer *keyPair) (certPEM, keyPEM []byte, err error) {
+// createCertificate generates an ECDSA P-256 key and a certificate for it, both in PEM. If issuer is nil, the
+// certificate is self-signed.
+func createCertificate(template *x509.Certificate, issuer *keyPair) (certPEM, keyPEM []byte, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, fmt.Errorf("generate key: %w", err)
@@ -109,16 +109,16 @@ func sign(template *x509.Certificate, issuer *keyPair) (certPEM, keyPEM []byte, 
 	if issuer == nil {
 		issuer = &keyPair{cert: template, key: key}
 	}
-	// No serial number in the template: Go draws a random one.
+	// The template has no serial number, so crypto/x509 generates a random one.
 	der, err := x509.CreateCertificate(rand.Reader, template, issuer.cert, &key.PublicKey, issuer.key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("sign certificate: %w", err)
 	}
-	encoded, err := x509.MarshalPKCS8PrivateKey(key)
+	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("encode key: %w", err)
 	}
 	certPEM = pem.EncodeToMemory(&pem.Block{Type: blockCertificate, Bytes: der})
-	keyPEM = pem.EncodeToMemory(&pem.Block{Type: blockPrivateKey, Bytes: encoded})
+	keyPEM = pem.EncodeToMemory(&pem.Block{Type: blockPrivateKey, Bytes: keyDER})
 	return certPEM, keyPEM, nil
 }

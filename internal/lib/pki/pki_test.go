@@ -10,11 +10,11 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-var bootstrap = time.Date(2026, 11, 22, 12, 0, 0, 0, time.UTC)
+var startTime = time.Date(2026, 11, 22, 12, 0, 0, 0, time.UTC)
 
 const day = 24 * time.Hour
 
-func plan() pki.Plan {
+func newPlan() pki.Plan {
 	return pki.Plan{
 		Cluster: "demo", Namespace: "prod",
 		PeersService: "demo-peers", ClientService: "demo-client",
@@ -38,7 +38,7 @@ func newPKI(t *testing.T, p pki.Plan, now time.Time) secretsMap {
 	secrets := newCAs(t, p, now)
 	for _, kind := range p.Kinds() {
 		if !kind.IsCA() {
-			secrets[kind] = issue(t, p, kind, secrets, now)
+			secrets[kind] = mustIssue(t, p, kind, secrets, now)
 		}
 	}
 	return secrets
@@ -49,13 +49,13 @@ func createCA(t *testing.T, p pki.Plan, kind pki.Kind, now time.Time) pki.Conten
 	return must(pki.NewCA(p, kind, now))(t)
 }
 
-func issue(t *testing.T, p pki.Plan, kind pki.Kind, secrets map[pki.Kind]pki.Content, now time.Time) pki.Content {
+func mustIssue(t *testing.T, p pki.Plan, kind pki.Kind, secrets map[pki.Kind]pki.Content, now time.Time) pki.Content {
 	t.Helper()
 	return must(pki.Issue(p, kind, secrets, now))(t)
 }
 
-// wantCurrent fails unless nothing is wrong with any Secret.
-func wantCurrent(t *testing.T, p pki.Plan, s secretsMap, now time.Time) {
+// assertAllCurrent checks that every Secret is reported as Current.
+func assertAllCurrent(t *testing.T, p pki.Plan, s secretsMap, now time.Time) {
 	t.Helper()
 	if a := pki.Assess(p, s, now); len(a.With(pki.Current)) != len(a.Reports) {
 		t.Errorf("not current: %+v", a.Reports)
@@ -71,32 +71,32 @@ func TestKeysOfSecrets(t *testing.T) {
 			[]string{"peer-ca.crt", "peer.crt", "peer.key", "server.crt", "server.key"}),
 		pki.OperatorTLS: slices.Concat([]string{"client-ca.crt", "client.crt", "client.key"}, control),
 	}
-	for kind, content := range newPKI(t, plan(), bootstrap) {
+	for kind, content := range newPKI(t, newPlan(), startTime) {
 		if keys := slices.Sorted(maps.Keys(content)); !slices.Equal(keys, want[kind]) {
 			t.Errorf("%s: keys %v, want %v", kind, keys, want[kind])
 		}
 	}
 }
 
-// The control port is mutually authenticated even where nothing else is.
-// Who brings a snapshot has a certificate of its own, where one is to be brought.
+// TestRestoreHasItsOwnName verifies that the restore Job gets its own certificate, and only if the plan asks for it.
 func TestRestoreHasItsOwnName(t *testing.T) {
-	p := plan()
+	p := newPlan()
 	p.Restores = true
-	secrets := newPKI(t, p, bootstrap)
-	cert := parse(t, secrets[pki.OperatorTLS]["restore.crt"])
+	secrets := newPKI(t, p, startTime)
+	cert := parseCertificate(t, secrets[pki.OperatorTLS]["restore.crt"])
 	if cert.Subject.CommonName != memberapi.RestoreCommonName || len(secrets[pki.OperatorTLS]["restore.key"]) == 0 {
 		t.Errorf("common name %q", cert.Subject.CommonName)
 	}
-	if got := newPKI(t, plan(), bootstrap)[pki.OperatorTLS]["restore.crt"]; len(got) > 0 {
-		t.Error("there is one where nothing is restored")
+	if got := newPKI(t, newPlan(), startTime)[pki.OperatorTLS]["restore.crt"]; len(got) > 0 {
+		t.Error("a restore certificate was issued without a restore")
 	}
 }
 
+// TestDisabledKeepsOnlyControl verifies that the control port uses mutual TLS even if TLS is disabled.
 func TestDisabledKeepsOnlyControl(t *testing.T) {
-	p := plan()
+	p := newPlan()
 	p.Disabled = true
-	secrets := newPKI(t, p, bootstrap)
+	secrets := newPKI(t, p, startTime)
 	if kinds := slices.Sorted(maps.Keys(secrets)); !slices.Equal(kinds,
 		[]pki.Kind{pki.ControlCA, pki.MemberTLS, pki.OperatorTLS}) {
 		t.Errorf("Secrets: %v", kinds)
@@ -107,11 +107,11 @@ func TestDisabledKeepsOnlyControl(t *testing.T) {
 			t.Errorf("%s: keys %v", kind, keys)
 		}
 	}
-	wantCurrent(t, p, secrets, bootstrap)
+	assertAllCurrent(t, p, secrets, startTime)
 }
 
-func TestNamesAndLives(t *testing.T) {
-	secrets := newPKI(t, plan(), bootstrap)
+func TestNamesAndLifetimes(t *testing.T) {
+	secrets := newPKI(t, newPlan(), startTime)
 	members := []string{"*.demo-peers.prod.svc", "*.demo-peers.prod.svc.cluster.local"}
 	server := append(slices.Clone(members), "demo-client.prod.svc", "demo-client.prod.svc.cluster.local",
 		"demo-client", "demo-client.prod", "localhost")
@@ -120,7 +120,7 @@ func TestNamesAndLives(t *testing.T) {
 		key      string
 		name     string
 		dns, ips []string
-		life     time.Duration
+		lifetime time.Duration
 	}{
 		{pki.PeerCA, "tls.crt", "demo-peer-ca", nil, nil, pki.CAValidity},
 		{pki.ClientCA, "tls.crt", "demo-client-ca", nil, nil, pki.CAValidity},
@@ -132,7 +132,7 @@ func TestNamesAndLives(t *testing.T) {
 		{pki.OperatorTLS, "control.crt", memberapi.OperatorCommonName, nil, nil, 90 * day},
 		{pki.ClientTLS, "tls.crt", "demo-client", nil, nil, 90 * day},
 	} {
-		cert := parse(t, secrets[tc.kind][tc.key])
+		cert := parseCertificate(t, secrets[tc.kind][tc.key])
 		if cert.Subject.CommonName != tc.name {
 			t.Errorf("%s/%s: common name %q, want %q", tc.kind, tc.key, cert.Subject.CommonName, tc.name)
 		}
@@ -146,20 +146,20 @@ func TestNamesAndLives(t *testing.T) {
 		if !slices.Equal(ips, tc.ips) {
 			t.Errorf("%s/%s: IP addresses %q, want %q", tc.kind, tc.key, ips, tc.ips)
 		}
-		if want := bootstrap.Add(-5 * time.Minute); !cert.NotBefore.Equal(want) {
+		if want := startTime.Add(-5 * time.Minute); !cert.NotBefore.Equal(want) {
 			t.Errorf("%s/%s: begins %s, want %s", tc.kind, tc.key, cert.NotBefore, want)
 		}
-		if want := bootstrap.Add(tc.life); !cert.NotAfter.Equal(want) {
+		if want := startTime.Add(tc.lifetime); !cert.NotAfter.Equal(want) {
 			t.Errorf("%s/%s: ends %s, want %s", tc.kind, tc.key, cert.NotAfter, want)
 		}
 	}
 }
 
 func TestDomainsAreNormalized(t *testing.T) {
-	p := plan()
+	p := newPlan()
 	p.Domains = []string{"Corp.Example.", "", "corp.example", "cluster.local"}
-	secrets := newPKI(t, p, bootstrap)
-	got := parse(t, secrets[pki.MemberTLS]["peer.crt"]).DNSNames
+	secrets := newPKI(t, p, startTime)
+	got := parseCertificate(t, secrets[pki.MemberTLS]["peer.crt"]).DNSNames
 	want := []string{"*.demo-peers.prod.svc", "*.demo-peers.prod.svc.corp.example", "*.demo-peers.prod.svc.cluster.local"}
 	if !slices.Equal(got, want) {
 		t.Errorf("DNS names %q, want %q", got, want)
@@ -177,11 +177,11 @@ func TestSecretNames(t *testing.T) {
 	}
 }
 
-func TestMintOnlyCAsIssueOnlyLeaves(t *testing.T) {
-	if _, err := pki.NewCA(plan(), pki.MemberTLS, bootstrap); err == nil {
+func TestNewCAAndIssueRejectWrongKind(t *testing.T) {
+	if _, err := pki.NewCA(newPlan(), pki.MemberTLS, startTime); err == nil {
 		t.Error("created a CA into the members' Secret")
 	}
-	if _, err := pki.Issue(plan(), pki.PeerCA, newPKI(t, plan(), bootstrap), bootstrap); err == nil {
+	if _, err := pki.Issue(newPlan(), pki.PeerCA, newPKI(t, newPlan(), startTime), startTime); err == nil {
 		t.Error("issued a CA")
 	}
 }

@@ -14,8 +14,8 @@ const (
 	ClientCA    Kind = "client-ca"
 	ControlCA   Kind = "control-ca"
 	MemberTLS   Kind = "member-tls"   // mounted in every member
-	OperatorTLS Kind = "operator-tls" // the operator's own identities
-	ClientTLS   Kind = "client-tls"   // for users
+	OperatorTLS Kind = "operator-tls" // the operator's client certificates
+	ClientTLS   Kind = "client-tls"   // the client certificate for users
 )
 
 // SecretName returns the name of the cluster's Secret of this kind.
@@ -24,35 +24,34 @@ func (k Kind) SecretName(cluster string) string { return cluster + "-" + string(
 // IsCA reports whether the Secret holds a CA.
 func (k Kind) IsCA() bool { return k == PeerCA || k == ClientCA || k == ControlCA }
 
-// IsKubernetesTLS reports whether the Secret has the type kubernetes.io/tls:
-// the keys tls.crt and tls.key. The others are Opaque.
+// IsKubernetesTLS reports whether the Secret has the type kubernetes.io/tls, with the keys tls.crt and tls.key. All
+// other Secrets are Opaque.
 func (k Kind) IsKubernetesTLS() bool { return k.IsCA() || k == ClientTLS }
 
-// Content is what one Secret holds, as in Secret.data.
+// Content is the data of one Secret, as in Secret.data.
 type Content map[string][]byte
 
 // Keys of the Secrets of type kubernetes.io/tls.
 const (
-	KeyCert   = "tls.crt"
-	KeyKey    = "tls.key"
-	KeyBundle = "ca.crt" // all CAs to trust, PEM; of a CA Secret it includes tls.crt
+	KeyCert       = "tls.crt"
+	KeyPrivateKey = "tls.key"
+	KeyBundle     = "ca.crt" // all trusted CAs in PEM; in a CA Secret it includes tls.crt
 )
 
 const (
-	// CAValidity is the life of a CA.
+	// CAValidity is the lifetime of a CA.
 	CAValidity = 10 * 365 * 24 * time.Hour
-	// DefaultValidity is the life of a leaf when the plan says nothing.
+	// DefaultValidity is the lifetime of a leaf if Plan.Validity is not set.
 	DefaultValidity = 90 * 24 * time.Hour
-	// Backdate is how long before it is issued a certificate begins to be
-	// valid, so that a node whose clock runs behind accepts it.
+	// Backdate is subtracted from a new certificate's NotBefore, so that a node whose clock is behind accepts it.
 	Backdate = 5 * time.Minute
 )
 
-// Common names. An etcd with authentication on takes them as user names.
+// These are common names of client certificates. With authentication enabled, etcd uses the common name as the user name.
 const (
 	rootCommonName     = "root"
-	operatorCommonName = "quorate-operator" // control.OperatorCommonName; a test holds them equal
-	restoreCommonName  = "quorate-restore"  // control.RestoreCommonName, likewise
+	operatorCommonName = "quorate-operator" // a test checks that this equals memberapi.OperatorCommonName
+	restoreCommonName  = "quorate-restore"  // a test checks that this equals memberapi.RestoreCommonName
 )
 
 // Plan is the PKI that a cluster should have.
@@ -60,36 +59,32 @@ type Plan struct {
 	Cluster, Namespace string
 	// PeersService and ClientService are the names of the cluster's Services.
 	PeersService, ClientService string
-	// Domains are the cluster domains under which the names are to be valid,
-	// such as cluster.local. The names without a domain always are.
+	// Domains are the cluster domains to append to the DNS names, such as cluster.local. The names without a domain
+	// are always included.
 	Domains []string
-	// ServerNames are more DNS names and addresses by which clients reach members.
+	// ServerNames are additional DNS names and IP addresses for the server certificate.
 	ServerNames []string
 	// Disabled leaves out everything but the control port's PKI, which is
 	// always mutually authenticated.
 	Disabled bool
-	// Sources are the Secrets that certificates are read from; nil when Quorate
-	// makes them itself. Where that of peers is among them there is no authority for
-	// clients and peers, and no client's certificate for users, but what the
-	// sources have.
+	// Sources names the external Secrets that certificates are copied from. It is nil if Quorate issues all of them.
+	// If it includes PeerSource, Quorate creates no peer CA, no client CA and no client certificate for users.
 	Sources Sources
-	// Grace is how long clients have to take up the authority of another issuer.
-	Grace time.Duration
-	// Members is how many members a certificate from elsewhere must be valid for.
+	// GracePeriod is the time that clients get to load the CA of a new issuer.
+	Grace/*=>GracePeriod*/ time.Duration
+	// Members is the number of members that an external certificate must be valid for.
 	Members int
-	// Bound: processes run that have loaded the authorities that are in use, so
-	// that a source cannot bring another one.
-	Bound bool
-	// Restores: a Job may hand the members a snapshot to begin with, and has a
-	// certificate for that alone.
-	Restores bool
-	// Validity is the life of a leaf; zero means DefaultValidity.
+	// CAsLoaded is true if running processes have loaded the current CAs. A source then cannot switch to another CA.
+	Bound/*=>CAsLoaded*/ bool
+	// IssueRestoreCert adds a dedicated certificate with which a Job sends the members their initial snapshot.
+	Restores/*=>IssueRestoreCert*/ bool
+	// Validity is the lifetime of a leaf. Zero means DefaultValidity.
 	Validity time.Duration
-	// RenewBefore is how long before its end a leaf is renewed; zero, or as
-	// long as the life itself, means a third of the life.
+	// RenewBefore is how long before its expiry a leaf is renewed. If it is zero, or not less than the lifetime, a
+	// third of the lifetime is used.
 	RenewBefore time.Duration
 
-	shown shown
+	serverCert serverCertState
 }
 
 // Kinds returns the Secrets that the cluster should have, CAs first.
@@ -100,7 +95,7 @@ func (p Plan) Kinds() []Kind {
 	return []Kind{PeerCA, ClientCA, ControlCA, MemberTLS, OperatorTLS, ClientTLS}
 }
 
-// CAs returns those of them that hold a CA.
+// CAs returns the CA Secrets that the cluster should have.
 func (p Plan) CAs() []Kind {
 	return slices.DeleteFunc(p.Kinds(), func(k Kind) bool { return !k.IsCA() })
 }

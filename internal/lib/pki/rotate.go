@@ -10,28 +10,28 @@ import (
 	"time"
 )
 
-// Keys of a CA Secret while the CA is being replaced.
+// These keys of a CA Secret hold the state of a rotation.
 const (
 	KeyNextCert = "next.crt"
 	KeyNextKey  = "next.key"
-	// KeyRotation names the rotation that the Secret has begun, or been through.
+	// KeyRotation holds the name of the rotation that is in progress or was last completed.
 	KeyRotation = "rotation"
-	// KeySigning is since when the present CA signs, RFC 3339; absent for the first.
-	KeySigning = "signing-since"
+	// KeySigningSince holds the time at which the current CA started signing, in RFC 3339. It is absent for the first CA.
+	KeySigningSince = "signing-since"
 )
 
-// Stage is how far a CA has come in a rotation. It lies in the CA's Secret alone,
-// so that whoever reads it goes on from there.
+// Stage is the progress of one CA in a rotation. It is derived only from the CA's Secret, so a restarted operator can
+// resume the rotation.
 type Stage int
 
 const (
-	// NotBegun: it knows nothing of the rotation.
+	// NotBegun means that the rotation has not changed this CA yet.
 	NotBegun Stage = iota
-	// Announced: the next CA is trusted beside the present one, and signs nothing.
+	// Announced means that the next CA is trusted in addition to the current one, but does not sign yet.
 	Announced
-	// Retiring: the next one signs, and the one before is still trusted.
+	// Retiring means that the new CA signs, and the old one is still trusted.
 	Retiring
-	// Rotated: only the new one is left.
+	// Rotated means that only the new CA is trusted.
 	Rotated
 )
 
@@ -40,9 +40,9 @@ var stageNames = [...]string{"NotBegun", "Announced", "Retiring", "Rotated"}
 // String returns the stage's name.
 func (s Stage) String() string { return stageNames[s] }
 
-// stage reads a CA Secret, for one rotation.
-func (c Content) stage(rotation string) Stage {
-	trusted, err := c.certificates(KeyBundle)
+// rotationStage returns the stage of a CA Secret in the named rotation.
+func (c Content) rotationStage(rotation string) Stage {
+	trusted, err := c.parseCertificates(KeyBundle)
 	switch {
 	case string(c[KeyRotation]) != rotation || err != nil:
 		return NotBegun
@@ -55,170 +55,167 @@ func (c Content) stage(rotation string) Stage {
 	}
 }
 
-// Stage is how far the CAs of a cluster have come together: as far as the last of
-// them. Those that are further wait.
+// Stage returns the lowest stage among the cluster's CAs. CAs that are further ahead wait for the rest.
 func (p Plan) Stage(secrets map[Kind]Content, rotation string) Stage {
-	least := Rotated
+	minStage := Rotated
 	for _, kind := range p.CAs() {
-		least = min(least, secrets[kind].stage(rotation))
+		minStage = min(minStage, secrets[kind].rotationStage(rotation))
 	}
-	return least
+	return minStage
 }
 
-// Lagging reports whether a step was cut short: of the CAs some have come further
-// than others, and those that have not are as members were told of them.
-func (p Plan) Lagging(secrets map[Kind]Content, rotation string) bool {
-	least, further := p.Stage(secrets, rotation), false
+// HasPartialStep reports whether a rotation step was interrupted: some CAs are ahead, and the members' Secret already
+// has the current bundle of every CA that is behind.
+func (p Plan) Lagging /*=>HasPartialStep*/ (secrets map[Kind]Content, rotation string) bool {
+	minStage, anyAhead := p.Stage(secrets, rotation), false
 	for _, kind := range p.CAs() {
 		switch {
-		case secrets[kind].stage(rotation) != least:
-			further = true
-		case !p.told(kind, secrets):
+		case secrets[kind].rotationStage(rotation) != minStage:
+			anyAhead = true
+		case !p.isBundleDistributed(kind, secrets):
 			return false
 		}
 	}
-	return further
+	return anyAhead
 }
 
-// told reports whether the members' Secret has the bundle of a CA as it is.
-func (p Plan) told(kind Kind, secrets map[Kind]Content) bool {
-	for _, l := range p.leaves(MemberTLS) {
+// isBundleDistributed reports whether the members' Secret has the current bundle of a CA.
+func (p Plan) isBundleDistributed(kind Kind, secrets map[Kind]Content) bool {
+	for _, l := range p.leafSpecs(MemberTLS) {
 		if l.ca == kind {
 			bundle := secrets[kind][KeyBundle]
-			return len(bundle) > 0 && bytes.Equal(bundle, secrets[MemberTLS][l.bundle])
+			return len(bundle) > 0 && bytes.Equal(bundle, secrets[MemberTLS][l.bundleKey])
 		}
 	}
 	return false
 }
 
-// StageSince is when the last CA came to that stage; zero before the first and
-// after the last.
+// StageSince returns the time at which the last CA reached the cluster's current stage. It is zero for NotBegun and
+// Rotated.
 func (p Plan) StageSince(secrets map[Kind]Content, rotation string) time.Time {
 	var since time.Time
 	stage := p.Stage(secrets, rotation)
 	for _, kind := range p.CAs() {
-		if secrets[kind].stage(rotation) != stage {
+		if secrets[kind].rotationStage(rotation) != stage {
 			continue
 		}
-		if at := secrets[kind].since(stage); at.After(since) {
-			since = at
+		if start := secrets[kind].stageStartTime(stage); start.After(since) {
+			since = start
 		}
 	}
 	return since
 }
 
-// since is when a CA came to a stage.
-func (c Content) since(stage Stage) time.Time {
+// stageStartTime returns the time at which the CA reached stage, or zero if that is unknown.
+func (c Content) stageStartTime(stage Stage) time.Time {
 	switch stage {
 	case Announced:
-		if next, err := c.certificates(KeyNextCert); err == nil {
+		if next, err := c.parseCertificates(KeyNextCert); err == nil {
 			return next[0].NotBefore.Add(Backdate)
 		}
 	case Retiring:
-		if at, err := time.Parse(time.RFC3339, string(c[KeySigning])); err == nil {
-			return at
+		if start, err := time.Parse(time.RFC3339, string(c[KeySigningSince])); err == nil {
+			return start
 		}
 	}
 	return time.Time{}
 }
 
-// Begun is the rotation that a CA of the cluster is in the middle of; empty when
-// none is. One whose Secret is gone is in none: that others have been through a
-// rotation begins no other.
-func (p Plan) Begun(secrets map[Kind]Content) string {
+// ActiveRotation returns the name of the rotation that is in progress for any CA, or "" if there is none. A missing CA
+// Secret does not restart a rotation that the other CAs have completed.
+func (p Plan) Begun /*=>ActiveRotation*/ (secrets map[Kind]Content) string {
 	for _, kind := range p.CAs() {
 		name := string(secrets[kind][KeyRotation])
-		if stage := secrets[kind].stage(name); stage == Announced || stage == Retiring {
+		if stage := secrets[kind].rotationStage(name); stage == Announced || stage == Retiring {
 			return name
 		}
 	}
 	return ""
 }
 
-// agedSuffix parts the name that a person gave to the last rotation from the date
-// of one that was begun because a CA became old.
-const agedSuffix = " before "
+// expirySeparator separates the last user-requested name from the expiry date in the name of an automatic rotation.
+const expirySeparator = " before "
 
-// Obeyed reports whether what a person has asked for was begun already, be it that
-// a rotation by age has followed.
-func (p Plan) Obeyed(secrets map[Kind]Content, asked string) bool {
+// HasStartedRotation reports whether the rotation that the user requested was already started, even if an automatic
+// rotation has followed it.
+func (p Plan) Obeyed /*=>HasStartedRotation*/ (secrets map[Kind]Content, requested string) bool {
 	return slices.ContainsFunc(p.CAs(), func(kind Kind) bool {
 		name := string(secrets[kind][KeyRotation])
-		return name == asked || strings.HasPrefix(name, asked+agedSuffix)
+		return name == requested || strings.HasPrefix(name, requested+expirySeparator)
 	})
 }
 
-// AgedRotation names the rotation of CAs of which the first ends at a time. It
-// remembers what a person has asked for before.
-func AgedRotation(asked string, notAfter time.Time) string {
-	return asked + agedSuffix + notAfter.UTC().Format(time.DateOnly)
+// ExpiryRotationName returns the name of the automatic rotation for CAs whose earliest expiry is leafNotAfter. It includes
+// the last name that the user requested, so that this request is not executed again.
+func AgedRotation /*=>ExpiryRotationName*/ (requested string, notAfter time.Time) string {
+	return requested + expirySeparator + notAfter.UTC().Format(time.DateOnly)
 }
 
-// Turn takes a CA one stage further, if it is at the one that is named; at any
-// other it stays as it is. Of a CA whose Secret is gone, or unreadable, those who
-// trust it tell what it was.
-func Turn(p Plan, kind Kind, from Stage, rotation string, secrets map[Kind]Content, now time.Time) (Content, error) {
+// AdvanceRotation returns the content of a CA Secret for the stage after from. A CA at any other stage is returned
+// unchanged. If the CA's Secret is missing or unreadable, the old CA certificate is recovered from the leaves' trust
+// bundles.
+func Turn /*=>AdvanceRotation*/ (p Plan, kind Kind, from Stage, rotation string, secrets map[Kind]Content, now time.Time) (Content, error) {
 	content := secrets[kind]
-	if content.stage(rotation) != from {
+	if content.rotationStage(rotation) != from {
 		return content, nil
 	}
-	var turned Content
+	var updated Content
 	var err error
 	switch from {
 	case NotBegun:
-		turned, err = p.announce(kind, rotation, secrets, now)
+		updated, err = p.announceNextCA(kind, rotation, secrets, now)
 	case Announced:
-		if next, lost := content.pair(KeyNextCert, KeyNextKey); lost == nil && !now.Before(next.cert.NotBefore) {
-			return content.signWithNext(now), nil
+		if next, parseErr := content.parseKeyPair(KeyNextCert, KeyNextKey); parseErr == nil && !now.Before(next.cert.NotBefore) {
+			return content.promoteNextCA(now), nil
 		}
-		turned, err = p.announce(kind, rotation, secrets, now) // what cannot sign is announced once more
+		updated, err = p.announceNextCA(kind, rotation, secrets, now) // the next CA cannot sign, so announce a new one
 	case Retiring:
-		turned, err = content.retire()
+		updated, err = content.retireOldCAs()
 	default:
 		return content, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("rotate %s: %w", kind.SecretName(p.Cluster), err)
 	}
-	return turned, nil
+	return updated, nil
 }
 
-// announce creates the next CA, to be trusted beside all that is trusted now.
-func (p Plan) announce(kind Kind, rotation string, secrets map[Kind]Content, now time.Time) (Content, error) {
+// announceNextCA creates the next CA, and adds it to the CAs that are currently trusted.
+func (p Plan) announceNextCA(kind Kind, rotation string, secrets map[Kind]Content, now time.Time) (Content, error) {
 	next, err := NewCA(p, kind, now)
 	if err != nil {
 		return nil, err
 	}
-	trusted, err := p.trusted(kind, secrets)
+	trusted, err := p.findTrustedCAs(kind, secrets)
 	if err != nil {
 		return nil, err
 	}
-	turned := Content{KeyNextCert: next[KeyCert], KeyNextKey: next[KeyKey], KeyRotation: []byte(rotation)}
-	for _, key := range []string{KeyCert, KeyKey, KeySigning} {
+	updated := Content{KeyNextCert: next[KeyCert], KeyNextKey: next[KeyPrivateKey], KeyRotation: []byte(rotation)}
+	for _, key := range []string{KeyCert, KeyPrivateKey, KeySigningSince} {
 		if value := secrets[kind][key]; len(value) > 0 {
-			turned[key] = value
+			updated[key] = value
 		}
 	}
-	if len(turned[KeyCert]) == 0 {
-		turned[KeyCert] = encode(trusted[:1]) // a Secret of its type has both keys
-		turned[KeyKey] = []byte("lost")
+	if len(updated[KeyCert]) == 0 {
+		updated[KeyCert] = encodeCertificates(trusted[:1]) // a kubernetes.io/tls Secret must have both keys
+		updated[KeyPrivateKey] = []byte("lost")
 	}
-	turned[KeyBundle] = slices.Concat(encode(trusted), next[KeyCert])
-	return turned, nil
+	updated[KeyBundle] = slices.Concat(encodeCertificates(trusted), next[KeyCert])
+	return updated, nil
 }
 
-// trusted are the CAs of a kind that are trusted now: by the Secret's own word, or
-// by the leaves that members and operator have.
-func (p Plan) trusted(kind Kind, secrets map[Kind]Content) ([]*x509.Certificate, error) {
-	if certs, err := secrets[kind].certificates(KeyBundle); err == nil {
+// findTrustedCAs returns the currently trusted CAs of a kind, from the CA's Secret or else from the trust bundle of
+// one of its leaves.
+func (p Plan) findTrustedCAs(kind Kind, secrets map[Kind]Content) ([]*x509.Certificate, error) {
+	if certs, err := secrets[kind].parseCertificates(KeyBundle); err == nil {
 		return certs, nil
 	}
-	for _, holder := range p.Kinds() {
-		for _, l := range p.leaves(holder) {
+	for _, leafSecret := range p.Kinds() {
+		for _, l := range p.leafSpecs(leafSecret) {
 			if l.ca != kind {
 				continue
 			}
-			if certs, err := secrets[holder].certificates(l.bundle); err == nil {
+			if certs, err := secrets[leafSecret].parseCertificates(l.bundleKey); err == nil {
 				return certs, nil
 			}
 		}
@@ -226,20 +223,20 @@ func (p Plan) trusted(kind Kind, secrets map[Kind]Content) ([]*x509.Certificate,
 	return nil, errors.New("nobody tells any more which authority is trusted")
 }
 
-// signWithNext makes the next CA the one that signs.
-func (c Content) signWithNext(now time.Time) Content {
+// promoteNextCA makes the next CA the signing CA.
+func (c Content) promoteNextCA(now time.Time) Content {
 	return Content{
-		KeyCert: c[KeyNextCert], KeyKey: c[KeyNextKey], KeyBundle: c[KeyBundle], KeyRotation: c[KeyRotation],
-		KeySigning: []byte(now.UTC().Format(time.RFC3339)),
+		KeyCert: c[KeyNextCert], KeyPrivateKey: c[KeyNextKey], KeyBundle: c[KeyBundle], KeyRotation: c[KeyRotation],
+		KeySigningSince: []byte(now.UTC().Format(time.RFC3339)),
 	}
 }
 
-// retire leaves no CA to be trusted but the one that signs.
-func (c Content) retire() (Content, error) {
-	if err := c.require(KeyCert, KeyKey); err != nil {
+// retireOldCAs removes every CA from the bundle except the signing CA.
+func (c Content) retireOldCAs() (Content, error) {
+	if err := c.requireKeys(KeyCert, KeyPrivateKey); err != nil {
 		return nil, err
 	}
 	return Content{
-		KeyCert: c[KeyCert], KeyKey: c[KeyKey], KeyBundle: bytes.Clone(c[KeyCert]), KeyRotation: c[KeyRotation], KeySigning: c[KeySigning],
+		KeyCert: c[KeyCert], KeyPrivateKey: c[KeyPrivateKey], KeyBundle: bytes.Clone(c[KeyCert]), KeyRotation: c[KeyRotation], KeySigningSince: c[KeySigningSince],
 	}, nil
 }

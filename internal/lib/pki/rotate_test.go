@@ -10,50 +10,49 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// turn takes all CAs a stage further and issues what is wanted then, as the
-// operator does.
-func turn(t *testing.T, p pki.Plan, s secretsMap, from pki.Stage, now time.Time) {
+// advanceAllCAs advances every CA by one stage and reissues the leaves, as the operator does.
+func advanceAllCAs(t *testing.T, p pki.Plan, s secretsMap, from pki.Stage, now time.Time) {
 	t.Helper()
 	for _, kind := range p.CAs() {
 		s[kind] = must(pki.Turn(p, kind, from, "r1", s, now))(t)
 	}
-	reissue(t, p, s, now)
+	reissueLeaves(t, p, s, now)
 }
 
-// finish takes an announced rotation to its end.
-func finish(t *testing.T, p pki.Plan, s secretsMap) {
+// finishRotation completes a rotation that is in the stage Announced.
+func finishRotation(t *testing.T, p pki.Plan, s secretsMap) {
 	t.Helper()
-	turn(t, p, s, pki.Announced, bootstrap)
-	turn(t, p, s, pki.Retiring, bootstrap)
-	wantCurrent(t, p, s, bootstrap)
+	advanceAllCAs(t, p, s, pki.Announced, startTime)
+	advanceAllCAs(t, p, s, pki.Retiring, startTime)
+	assertAllCurrent(t, p, s, startTime)
 	if got := p.Stage(s, "r1"); got != pki.Rotated {
 		t.Errorf("in the end the stage is %s", got)
 	}
 }
 
-func reissue(t *testing.T, p pki.Plan, s secretsMap, now time.Time) {
+func reissueLeaves(t *testing.T, p pki.Plan, s secretsMap, now time.Time) {
 	t.Helper()
 	for _, r := range pki.Assess(p, s, now).Reports {
 		if !r.Kind.IsCA() && r.Finding != pki.Current && p.Sources[r.Kind] == "" {
 			if r.Finding == pki.ForeignIssuer || !r.Usable {
 				t.Fatalf("%s: %s, usable %t: %s", r.Kind, r.Finding, r.Usable, r.Message)
 			}
-			s[r.Kind] = issue(t, p, r.Kind, s, now)
+			s[r.Kind] = mustIssue(t, p, r.Kind, s, now)
 		}
 	}
 }
 
-// at is what a process has: certificates as they are now, and whom it trusted
-// when it started.
-func at(now, started secretsMap, kind pki.Kind, bundles ...string) pki.Content {
-	c := maps.Clone(now[kind])
+// withStartupBundles returns the view of a running process: the current certificates, and the trust bundles that it
+// loaded at startup.
+func withStartupBundles(current, atStartup secretsMap, kind pki.Kind, bundles ...string) pki.Content {
+	c := maps.Clone(current[kind])
 	for _, b := range bundles {
-		c[b] = started[kind][b]
+		c[b] = atStartup[kind][b]
 	}
 	return c
 }
 
-func clone(s secretsMap) secretsMap {
+func cloneSecrets(s secretsMap) secretsMap {
 	c := secretsMap{}
 	for kind, content := range s {
 		c[kind] = maps.Clone(content)
@@ -61,84 +60,84 @@ func clone(s secretsMap) secretsMap {
 	return c
 }
 
-// At each stage those who have loaded it, and those who are one behind, accept
-// each other; in the end nobody accepts what the old CA has signed.
+// TestRotation verifies that at each stage, processes that have loaded it and processes that are one stage behind
+// accept each other. At the end, certificates from the old CA are rejected.
 func TestRotation(t *testing.T) {
-	p := plan()
-	s := newPKI(t, p, bootstrap)
-	first := clone(s)
-	meet := func(servers, clients secretsMap, want bool) {
+	p := newPlan()
+	s := newPKI(t, p, startTime)
+	original := cloneSecrets(s)
+	assertHandshakes := func(servers, clients secretsMap, want bool) {
 		t.Helper()
 		member, peer := servers[pki.MemberTLS], clients[pki.MemberTLS]
 		cert := must(tls.X509KeyPair(peer["peer.crt"], peer["peer.key"]))(t)
 		for port, c := range map[string]struct{ server, client *tls.Config }{
-			"a user at etcd":                   {server(t, member, "server", "client-ca.crt"), must(pki.UserTLS(clients[pki.ClientTLS]))(t)},
-			"the operator at etcd":             {server(t, member, "server", "client-ca.crt"), must(pki.EtcdTLS(clients[pki.OperatorTLS]))(t)},
-			"the operator at the control port": {server(t, member, "control", "control-ca.crt"), must(pki.ControlTLS(clients[pki.OperatorTLS]))(t)},
-			"a peer at a peer": {server(t, member, "peer", "peer-ca.crt"), &tls.Config{
-				RootCAs: pool(t, peer["peer-ca.crt"]), Certificates: []tls.Certificate{cert},
+			"a user at etcd":                   {newServerConfig(t, member, "server", "client-ca.crt"), must(pki.UserTLS(clients[pki.ClientTLS]))(t)},
+			"the operator at etcd":             {newServerConfig(t, member, "server", "client-ca.crt"), must(pki.EtcdTLS(clients[pki.OperatorTLS]))(t)},
+			"the operator at the control port": {newServerConfig(t, member, "control", "control-ca.crt"), must(pki.ControlTLS(clients[pki.OperatorTLS]))(t)},
+			"a peer at a peer": {newServerConfig(t, member, "peer", "peer-ca.crt"), &tls.Config{
+				RootCAs: newCertPool(t, peer["peer-ca.crt"]), Certificates: []tls.Certificate{cert},
 			}},
 		} {
-			if got := exchange(t, c.server, tlsDialer(c.client, host)); got != want {
+			if got := canConnect(t, c.server, tlsDialer(c.client, memberHost)); got != want {
 				t.Errorf("%s: accepted %t, want %t", port, got, want)
 			}
 		}
 	}
-	before := clone(s)
+	before := cloneSecrets(s)
 	for _, from := range []pki.Stage{pki.NotBegun, pki.Announced, pki.Retiring} {
 		if got := p.Stage(s, "r1"); got != from {
 			t.Fatalf("the stage is %s, want %s", got, from)
 		}
-		turn(t, p, s, from, bootstrap)
-		// Processes take new certificates at once, and new bundles as they restart.
-		half := clone(s)
-		half[pki.MemberTLS] = at(s, before, pki.MemberTLS, "client-ca.crt", "peer-ca.crt")
-		half[pki.ClientTLS] = at(s, before, pki.ClientTLS, "ca.crt")
-		for _, servers := range []secretsMap{half, s} {
-			for _, clients := range []secretsMap{half, s} {
-				meet(servers, clients, true)
+		advanceAllCAs(t, p, s, from, startTime)
+		// Processes load new certificates immediately, but new bundles only when they restart.
+		notRestarted := cloneSecrets(s)
+		notRestarted[pki.MemberTLS] = withStartupBundles(s, before, pki.MemberTLS, "client-ca.crt", "peer-ca.crt")
+		notRestarted[pki.ClientTLS] = withStartupBundles(s, before, pki.ClientTLS, "ca.crt")
+		for _, servers := range []secretsMap{notRestarted, s} {
+			for _, clients := range []secretsMap{notRestarted, s} {
+				assertHandshakes(servers, clients, true)
 			}
 		}
-		meet(before, s, true) // whose Secret has not arrived yet
-		meet(s, before, true)
-		before = clone(s)
+		assertHandshakes(before, s, true) // one side has not received the updated Secret yet
+		assertHandshakes(s, before, true)
+		before = cloneSecrets(s)
 	}
 	if got := p.Stage(s, "r1"); got != pki.Rotated || p.Begun(s) != "" {
 		t.Errorf("the stage is %s, begun is %q", got, p.Begun(s))
 	}
-	wantCurrent(t, p, s, bootstrap)
-	meet(s, first, false)
-	meet(first, s, false)
+	assertAllCurrent(t, p, s, startTime)
+	assertHandshakes(s, original, false)
+	assertHandshakes(original, s, false)
 	for _, kind := range p.CAs() {
 		for from := pki.NotBegun; from <= pki.Rotated; from++ {
-			if again := must(pki.Turn(p, kind, from, "r1", s, bootstrap))(t); !maps.EqualFunc(again, s[kind], bytes.Equal) {
-				t.Errorf("%s turns once more at %s", kind, from)
+			if repeated := must(pki.Turn(p, kind, from, "r1", s, startTime))(t); !maps.EqualFunc(repeated, s[kind], bytes.Equal) {
+				t.Errorf("%s changes again at stage %s", kind, from)
 			}
 		}
 	}
 }
 
-// A CA whose key is lost, or whose whole Secret is, is replaced the same way: the
-// leaves that it has signed stay until the next one signs.
+// TestRotationOfALostCA verifies that a rotation also replaces a CA whose key or Secret is lost. Its leaves are kept
+// until the next CA signs.
 func TestRotationOfALostCA(t *testing.T) {
-	p := plan()
+	p := newPlan()
 	for name, lose := range map[string]func(secretsMap){
 		"the key":    func(s secretsMap) { delete(s[pki.ClientCA], "tls.key") },
 		"the Secret": func(s secretsMap) { delete(s, pki.ClientCA) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newPKI(t, p, bootstrap)
+			s := newPKI(t, p, startTime)
 			lose(s)
 			leaf := string(s[pki.MemberTLS]["server.crt"])
-			turn(t, p, s, pki.NotBegun, bootstrap)
+			advanceAllCAs(t, p, s, pki.NotBegun, startTime)
 			if string(s[pki.MemberTLS]["server.crt"]) != leaf {
 				t.Error("a leaf was issued by a CA without a key")
 			}
 			user := must(pki.UserTLS(s[pki.ClientTLS]))(t)
-			if !exchange(t, server(t, s[pki.MemberTLS], "server", "client-ca.crt"), tlsDialer(user, host)) {
+			if !canConnect(t, newServerConfig(t, s[pki.MemberTLS], "server", "client-ca.crt"), tlsDialer(user, memberHost)) {
 				t.Error("clients and members do not accept each other")
 			}
-			finish(t, p, s)
+			finishRotation(t, p, s)
 			if string(s[pki.MemberTLS]["server.crt"]) == leaf {
 				t.Error("the old leaf is left")
 			}
@@ -146,49 +145,50 @@ func TestRotationOfALostCA(t *testing.T) {
 	}
 }
 
-// A CA whose next key is lost, or is not the next certificate's, before it has signed
-// anything is announced once more; the others wait for it at the stage that they have reached.
+// TestNextKeyIsLost verifies that a new next CA is announced if the next key is missing or wrong before it has signed
+// anything. The other CAs wait at the stage that they have reached.
 func TestNextKeyIsLost(t *testing.T) {
-	p := plan()
-	for name, key := range map[string][]byte{"missing": nil, "another's": newPKI(t, p, bootstrap)[pki.PeerCA]["tls.key"]} {
+	p := newPlan()
+	for name, key := range map[string][]byte{"missing": nil, "another's": newPKI(t, p, startTime)[pki.PeerCA]["tls.key"]} {
 		t.Run(name, func(t *testing.T) {
-			s := newPKI(t, p, bootstrap)
-			turn(t, p, s, pki.NotBegun, bootstrap)
-			lost := s[pki.PeerCA]["next.crt"]
+			s := newPKI(t, p, startTime)
+			advanceAllCAs(t, p, s, pki.NotBegun, startTime)
+			oldNextCert := s[pki.PeerCA]["next.crt"]
 			s[pki.PeerCA]["next.key"] = key
-			turn(t, p, s, pki.Announced, bootstrap)
-			if got := p.Stage(s, "r1"); got != pki.Announced || string(s[pki.PeerCA]["next.crt"]) == string(lost) {
+			advanceAllCAs(t, p, s, pki.Announced, startTime)
+			if got := p.Stage(s, "r1"); got != pki.Announced || string(s[pki.PeerCA]["next.crt"]) == string(oldNextCert) {
 				t.Fatalf("the stage is %s", got)
 			}
-			finish(t, p, s)
+			finishRotation(t, p, s)
 		})
 	}
 }
 
-// What was announced while the clock was ahead would sign leaves that nobody takes yet.
+// TestAnnouncedTooEarly verifies that a CA announced while the clock was ahead is replaced, because its leaves would
+// not be accepted yet.
 func TestAnnouncedTooEarly(t *testing.T) {
-	p := plan()
-	s := newPKI(t, p, bootstrap)
-	turn(t, p, s, pki.NotBegun, bootstrap.Add(24*time.Hour))
-	early := s[pki.PeerCA]["next.crt"]
-	turn(t, p, s, pki.Announced, bootstrap)
-	if got := p.Stage(s, "r1"); got != pki.Announced || string(s[pki.PeerCA]["next.crt"]) == string(early) {
+	p := newPlan()
+	s := newPKI(t, p, startTime)
+	advanceAllCAs(t, p, s, pki.NotBegun, startTime.Add(24*time.Hour))
+	notYetValidCert := s[pki.PeerCA]["next.crt"]
+	advanceAllCAs(t, p, s, pki.Announced, startTime)
+	if got := p.Stage(s, "r1"); got != pki.Announced || string(s[pki.PeerCA]["next.crt"]) == string(notYetValidCert) {
 		t.Errorf("the stage is %s, and the early CA is kept", got)
 	}
 }
 
-// What a person has asked for is obeyed once, also where a rotation by age follows,
-// and where one CA has lost its memory.
-func TestObeyed(t *testing.T) {
-	p := plan()
-	s := newPKI(t, p, bootstrap)
+// TestHasStartedRotation verifies that a requested rotation runs only once, even if an automatic rotation follows or a
+// CA Secret is lost.
+func TestHasStartedRotation(t *testing.T) {
+	p := newPlan()
+	s := newPKI(t, p, startTime)
 	if p.Obeyed(s, "r1") {
-		t.Error("obeyed before it has begun")
+		t.Error("the rotation is reported as started too early")
 	}
-	for _, name := range []string{"r1", pki.AgedRotation("r1", bootstrap)} {
+	for _, name := range []string{"r1", pki.AgedRotation("r1", startTime)} {
 		for from := pki.NotBegun; from <= pki.Retiring; from++ {
 			for _, kind := range p.CAs() {
-				s[kind] = must(pki.Turn(p, kind, from, name, s, bootstrap))(t)
+				s[kind] = must(pki.Turn(p, kind, from, name, s, startTime))(t)
 			}
 		}
 		if !p.Obeyed(s, "r1") || p.Obeyed(s, "r") || p.Obeyed(s, "r2") {
@@ -197,32 +197,32 @@ func TestObeyed(t *testing.T) {
 	}
 	delete(s, pki.PeerCA)
 	if !p.Obeyed(s, "r1") || p.Begun(s) != "" {
-		t.Error("a lost Secret has it begin again")
+		t.Error("a lost Secret restarts the rotation")
 	}
 }
 
-// A step that was cut short is told from one that is done, and from a CA that was
-// announced anew: that one's members know nothing of it yet.
-func TestLagging(t *testing.T) {
-	p := plan()
-	s := newPKI(t, p, bootstrap)
+// TestHasPartialStep verifies that an interrupted step is distinguished from a completed one, and from a re-announced
+// CA whose bundle the members do not have yet.
+func TestHasPartialStep(t *testing.T) {
+	p := newPlan()
+	s := newPKI(t, p, startTime)
 	for from := pki.NotBegun; from <= pki.Retiring; from++ {
 		if p.Lagging(s, "r1") {
 			t.Errorf("lagging before the step from %s", from)
 		}
-		s[pki.PeerCA] = must(pki.Turn(p, pki.PeerCA, from, "r1", s, bootstrap))(t)
+		s[pki.PeerCA] = must(pki.Turn(p, pki.PeerCA, from, "r1", s, startTime))(t)
 		if !p.Lagging(s, "r1") {
 			t.Errorf("the step from %s was cut short, and that is not seen", from)
 		}
-		turn(t, p, s, from, bootstrap)
+		advanceAllCAs(t, p, s, from, startTime)
 	}
-	s = newPKI(t, p, bootstrap)
-	turn(t, p, s, pki.NotBegun, bootstrap)
+	s = newPKI(t, p, startTime)
+	advanceAllCAs(t, p, s, pki.NotBegun, startTime)
 	delete(s[pki.PeerCA], "next.key")
 	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
-		s[kind] = must(pki.Turn(p, kind, pki.Announced, "r1", s, bootstrap))(t)
+		s[kind] = must(pki.Turn(p, kind, pki.Announced, "r1", s, startTime))(t)
 	}
 	if p.Lagging(s, "r1") {
-		t.Error("a CA that was announced anew counts as told")
+		t.Error("the bundle of a re-announced CA is treated as distributed")
 	}
 }

@@ -10,62 +10,60 @@ import (
 	"time"
 )
 
-// Certificates of clients and peers, or that of the servers alone, may come from
-// elsewhere: then Quorate reads them from these Secrets and copies them to where
-// members and operator look for them. The control port's are always Quorate's own.
+// A source is an external Secret with a certificate. Either all three sources are set, or only the server's. Quorate
+// copies the certificates into the Secrets that the members and the operator use. It always issues the control port's
+// certificates itself.
 const (
 	PeerSource   Kind = "peer-cert"
 	ServerSource Kind = "server-cert"
 	ClientSource Kind = "operator-cert"
 )
 
-// Sources are the names of the Secrets that certificates are read from, by
-// kind; nil when Quorate makes all of them itself.
+// Sources maps each kind of source to the name of its Secret. It is nil if Quorate issues all certificates.
 type Sources map[Kind]string
 
-// Kinds returns the kinds of Secrets that are read, in a fixed order.
+// Kinds returns the kinds of the configured sources, in a fixed order.
 func (s Sources) Kinds() []Kind {
 	return slices.DeleteFunc([]Kind{PeerSource, ServerSource, ClientSource}, func(k Kind) bool { return s[k] == "" })
 }
 
-// origin ties a leaf to the Secrets that it is copied from. What members trust
-// of clients stands in the client's Secret, and the other way round: the two need
-// not have one authority.
-func (p Plan) origin(l leaf) leaf {
+// applySources sets the Secrets that a leaf is copied from. Members verify clients with the CA in the client's Secret,
+// and clients verify members with the CA in the server's Secret, so the two may have different CAs.
+func (p Plan) applySources(l leafSpec) leafSpec {
 	if p.Sources[PeerSource] == "" {
-		return p.besideIssuer(l)
+		return p.applyIssuer(l)
 	}
 	switch l.certKey {
 	case "peer.crt":
-		l.source, l.trust = PeerSource, PeerSource
+		l.source, l.bundleSource = PeerSource, PeerSource
 	case "server.crt":
-		l.source, l.trust = ServerSource, ClientSource
+		l.source, l.bundleSource = ServerSource, ClientSource
 	case "client.crt":
-		l.source, l.trust = ClientSource, ServerSource
+		l.source, l.bundleSource = ClientSource, ServerSource
 	}
 	return l
 }
 
-// Wants is what a certificate must be good for.
-type Wants struct {
+// CertificateSpec lists the names and usages that a certificate must have.
+type CertificateSpec struct {
 	CommonName string
 	DNS        []string
 	IPs        []string
-	// Usages are the extended ones, as cert-manager names them.
+	// Usages are the extended key usages, with cert-manager's names.
 	Usages []string
 }
 
-// ServerWants returns what to ask an issuer for.
-func (p Plan) ServerWants() Wants {
+// ServerCertificateSpec returns the server certificate to request from an issuer.
+func (p Plan) ServerWants /*=>ServerCertificateSpec*/ () CertificateSpec {
 	l := p.serverLeaf()
-	wants := Wants{CommonName: l.commonName, DNS: l.dns, IPs: addresses(l.ips)}
+	spec := CertificateSpec{CommonName: l.commonName, DNS: l.dnsNames, IPs: formatIPs(l.ips)}
 	for _, usage := range l.usages {
-		wants.Usages = append(wants.Usages, usageNames[usage])
+		spec.Usages = append(spec.Usages, usageNames[usage])
 	}
-	return wants
+	return spec
 }
 
-func (p Plan) sourceLeaf(kind Kind) leaf {
+func (p Plan) sourceLeaf(kind Kind) leafSpec {
 	switch kind {
 	case PeerSource:
 		return p.peerLeaf()
@@ -76,9 +74,9 @@ func (p Plan) sourceLeaf(kind Kind) leaf {
 	}
 }
 
-// hosts are the names that a source's certificate must be valid for: those
-// without a cluster domain, by which members, operator and clients call.
-func (p Plan) hosts(kind Kind) []string {
+// requiredHosts returns the DNS names that a source's certificate must be valid for. They have no cluster domain,
+// because members, operator and clients connect without one.
+func (p Plan) requiredHosts(kind Kind) []string {
 	if kind == ClientSource {
 		return nil
 	}
@@ -92,15 +90,14 @@ func (p Plan) hosts(kind Kind) []string {
 	return hosts
 }
 
-// assessSource judges a Secret that somebody else fills. What is found names
-// the key; the worst comes first.
+// assessSource assesses an external Secret in isolation. It reports the most severe problem, and names the affected key.
 func (p Plan) assessSource(kind Kind, content Content, now time.Time) Report {
 	r := Report{Kind: kind, Finding: Current}
 	if content == nil {
 		r.Finding, r.Message = Missing, "it does not exist"
 		return r
 	}
-	chain, trusted, err := content.chain()
+	chain, trusted, err := content.parseChain()
 	if err != nil {
 		r.Finding, r.Message = Malformed, err.Error()
 		return r
@@ -111,22 +108,22 @@ func (p Plan) assessSource(kind Kind, content Content, now time.Time) Report {
 	case now.After(leaf.NotAfter):
 		r.Finding, r.Message = RenewDue, expiredMessage(KeyCert, leaf.NotAfter)
 	case now.Before(leaf.NotBefore):
-		r.Finding, r.Message = RenewDue, earlyMessage(KeyCert, leaf.NotBefore)
+		r.Finding, r.Message = RenewDue, notYetValidMessage(KeyCert, leaf.NotBefore)
 	default:
-		r.Finding, r.Message = p.judge(kind, chain, trusted, now)
+		r.Finding, r.Message = p.assessSourceChain(kind, chain, trusted, now)
 	}
 	return r
 }
 
-func (p Plan) judge(kind Kind, chain, trusted []*x509.Certificate, now time.Time) (Finding, string) {
-	if err := verify(chain, trusted, now, x509.ExtKeyUsageAny); err != nil {
+func (p Plan) assessSourceChain(kind Kind, chain, trusted []*x509.Certificate, now time.Time) (Finding, string) {
+	if err := verifyChain(chain, trusted, now, x509.ExtKeyUsageAny); err != nil {
 		if expired := slices.IndexFunc(trusted, func(c *x509.Certificate) bool { return now.After(c.NotAfter) }); expired >= 0 {
 			return RenewDue, expiredMessage(KeyBundle, trusted[expired].NotAfter)
 		}
 		return ForeignIssuer, fmt.Sprintf("%s: was not signed by an authority in %s", KeyCert, KeyBundle)
 	}
 	var missing []string
-	for _, host := range p.hosts(kind) {
+	for _, host := range p.requiredHosts(kind) {
 		if chain[0].VerifyHostname(host) != nil {
 			missing = append(missing, host)
 		}
@@ -135,7 +132,7 @@ func (p Plan) judge(kind Kind, chain, trusted []*x509.Certificate, now time.Time
 		return WrongNames, fmt.Sprintf("%s: is not valid for %s", KeyCert, strings.Join(missing, ", "))
 	}
 	for _, usage := range p.sourceLeaf(kind).usages {
-		if verify(chain, trusted, now, usage) != nil {
+		if verifyChain(chain, trusted, now, usage) != nil {
 			return WrongNames, fmt.Sprintf("%s: lacks the extended key usage %s", KeyCert, usageNames[usage])
 		}
 	}
@@ -144,34 +141,33 @@ func (p Plan) judge(kind Kind, chain, trusted []*x509.Certificate, now time.Time
 
 var usageNames = map[x509.ExtKeyUsage]string{x509.ExtKeyUsageClientAuth: "client auth", x509.ExtKeyUsageServerAuth: "server auth"}
 
-// chain reads a source: its certificate with what follows it in tls.crt, and
-// the authorities in ca.crt.
-func (c Content) chain() (chain, trusted []*x509.Certificate, err error) {
-	if err := c.require(KeyCert, KeyKey, KeyBundle); err != nil {
+// parseChain parses a source: the leaf and its intermediates in tls.crt, and the CAs in ca.crt.
+func (c Content) parseChain() (chain, trusted []*x509.Certificate, err error) {
+	if err := c.requireKeys(KeyCert, KeyPrivateKey, KeyBundle); err != nil {
 		return nil, nil, err
 	}
-	if chain, err = c.certificates(KeyCert); err != nil {
+	if chain, err = c.parseCertificates(KeyCert); err != nil {
 		return nil, nil, err
 	}
-	if trusted, err = c.certificates(KeyBundle); err != nil {
+	if trusted, err = c.parseCertificates(KeyBundle); err != nil {
 		return nil, nil, err
 	}
-	if _, err := c.pair(KeyCert, KeyKey); err != nil {
-		// The parser's own words could quote what it was given.
-		return nil, nil, errors.New(KeyKey + ": is not the private key of the certificate in " + KeyCert)
+	if _, err := c.parseKeyPair(KeyCert, KeyPrivateKey); err != nil {
+		// Do not return the parser's error, which could quote the private key.
+		return nil, nil, errors.New(KeyPrivateKey + ": is not the private key of the certificate in " + KeyCert)
 	}
 	return chain, trusted, nil
 }
 
-// verify checks a chain as Go's TLS does.
-func verify(chain, trusted []*x509.Certificate, at time.Time, usage x509.ExtKeyUsage) error {
+// verifyChain verifies a chain in the same way as crypto/tls.
+func verifyChain(chain, trusted []*x509.Certificate, now time.Time, usage x509.ExtKeyUsage) error {
 	_, err := chain[0].Verify(x509.VerifyOptions{
-		Roots: poolOf(trusted), Intermediates: poolOf(chain[1:]), CurrentTime: at, KeyUsages: []x509.ExtKeyUsage{usage},
+		Roots: newCertPool(trusted), Intermediates: newCertPool(chain[1:]), CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage},
 	})
 	return err
 }
 
-func poolOf(certs []*x509.Certificate) *x509.CertPool {
+func newCertPool(certs []*x509.Certificate) *x509.CertPool {
 	pool := x509.NewCertPool()
 	for _, c := range certs {
 		pool.AddCert(c)
@@ -179,74 +175,74 @@ func poolOf(certs []*x509.Certificate) *x509.CertPool {
 	return pool
 }
 
-// assessCopy judges what members or operator have been given of a source.
-func (p Plan) assessCopy(l leaf, present Content, secrets map[Kind]Content, now time.Time) Report {
+// assessCopy compares the members' or the operator's copy of a certificate with its source.
+func (p Plan) assessCopy(l leafSpec, existing Content, secrets map[Kind]Content, now time.Time) Report {
 	r := Report{Finding: Current}
-	part := Content{KeyCert: present[l.certKey], KeyKey: present[l.keyKey], KeyBundle: present[l.bundle]}
-	if chain, _, err := part.chain(); err == nil {
+	current := Content{KeyCert: existing[l.certKey], KeyPrivateKey: existing[l.privateKeyKey], KeyBundle: existing[l.bundleKey]}
+	if chain, _, err := current.parseChain(); err == nil {
 		r.NotAfter = chain[0].NotAfter
 	}
-	fresh, err := p.copyLeaf(l, secrets, present, now)
+	desired, err := p.copyLeaf(l, secrets, existing, now)
 	r.Usable = err == nil
 	switch {
-	case present == nil:
+	case existing == nil:
 		r.Finding, r.Message = Missing, "the Secret does not exist"
 	case err != nil:
 		r.Finding, r.Message = Malformed, err.Error()
-	case !bytes.Equal(fresh[l.certKey], part[KeyCert]), !bytes.Equal(fresh[l.keyKey], part[KeyKey]):
+	case !bytes.Equal(desired[l.certKey], current[KeyCert]), !bytes.Equal(desired[l.privateKeyKey], current[KeyPrivateKey]):
 		r.Finding, r.Message = StaleBundle, l.certKey+": is another one in Secret "+p.Sources[l.source]
-	case !bytes.Equal(fresh[l.bundle], part[KeyBundle]):
-		r.Finding, r.Message = StaleBundle, l.bundle+": is another one in Secret "+p.trustedFrom(l)
+	case !bytes.Equal(desired[l.bundleKey], current[KeyBundle]):
+		r.Finding, r.Message = StaleBundle, l.bundleKey+": is another one in Secret "+p.bundleSecretName(l)
 	default:
 		r.Usable = false
 	}
 	return r
 }
 
-// copyLeaf takes a leaf from its sources. Of one that is not in order, or rests
-// on another authority than members trust, what there is stays as it is; an
-// error when there is nothing.
-func (p Plan) copyLeaf(l leaf, secrets map[Kind]Content, present Content, now time.Time) (Content, error) {
-	copied := Content{l.certKey: present[l.certKey], l.keyKey: present[l.keyKey], l.bundle: present[l.bundle]}
-	from := p.source(l.source, secrets, now)
-	if from.Finding == Current {
-		copied[l.certKey], copied[l.keyKey] = bytes.Clone(secrets[l.source][KeyCert]), bytes.Clone(secrets[l.source][KeyKey])
+// copyLeaf returns a leaf's entries, copied from its sources. It keeps the existing entries if a source is invalid or
+// chains to a CA that the members do not trust. It returns an error if there are none to keep.
+func (p Plan) copyLeaf(l leafSpec, secrets map[Kind]Content, existing Content, now time.Time) (Content, error) {
+	copied := Content{l.certKey: existing[l.certKey], l.privateKeyKey: existing[l.privateKeyKey], l.bundleKey: existing[l.bundleKey]}
+	sourceReport := p.assessSourceForAdoption(l.source, secrets, now)
+	if sourceReport.Finding == Current {
+		copied[l.certKey], copied[l.privateKeyKey] = bytes.Clone(secrets[l.source][KeyCert]), bytes.Clone(secrets[l.source][KeyPrivateKey])
 	}
-	trust := Report{Message: "it cannot sign"}
-	if l.trust == "" {
-		ca, _ := parseAuthority(secrets[l.ca], now)
-		copied[l.bundle] = bytes.Clone(presentBundle(ca, secrets[l.ca], present[l.bundle], l.also))
-	} else if trust = p.source(l.trust, secrets, now); trust.Finding == Current {
-		copied[l.bundle] = bytes.Clone(secrets[l.trust][KeyBundle])
+	bundleReport := Report{Message: "it cannot sign"}
+	if l.bundleSource == "" {
+		ca, _ := parseCA(secrets[l.ca], now)
+		copied[l.bundleKey] = bytes.Clone(desiredBundle(ca, secrets[l.ca], existing[l.bundleKey], l.extraCAs))
+	} else if bundleReport = p.assessSourceForAdoption(l.bundleSource, secrets, now); bundleReport.Finding == Current {
+		copied[l.bundleKey] = bytes.Clone(secrets[l.bundleSource][KeyBundle])
 	}
 	switch {
-	case copied.require(l.certKey, l.keyKey) != nil:
-		return nil, fmt.Errorf("secret %s: %s", p.Sources[l.source], from.Message)
-	case copied.require(l.bundle) != nil:
-		return nil, fmt.Errorf("secret %s: %s", p.trustedFrom(l), trust.Message)
+	case copied.requireKeys(l.certKey, l.privateKeyKey) != nil:
+		return nil, fmt.Errorf("secret %s: %s", p.Sources[l.source], sourceReport.Message)
+	case copied.requireKeys(l.bundleKey) != nil:
+		return nil, fmt.Errorf("secret %s: %s", p.bundleSecretName(l), bundleReport.Message)
 	}
 	return copied, nil
 }
 
-// trustedFrom is the Secret that says whom to trust beside a copied leaf.
-func (p Plan) trustedFrom(l leaf) string {
-	if l.trust == "" {
+// bundleSecretName returns the name of the Secret that provides the trust bundle of a copied leaf.
+func (p Plan) bundleSecretName(l leafSpec) string {
+	if l.bundleSource == "" {
 		return l.ca.SecretName(p.Cluster)
 	}
-	return p.Sources[l.trust]
+	return p.Sources[l.bundleSource]
 }
 
-// source is the report on one source, what is in use considered.
-func (p Plan) source(kind Kind, secrets map[Kind]Content, now time.Time) Report {
+// assessSourceForAdoption extends assessSource: it reports AuthorityChanged if the members or the clients have not
+// loaded the source's CA.
+func (p Plan) assessSourceForAdoption(kind Kind, secrets map[Kind]Content, now time.Time) Report {
 	r := p.assessSource(kind, secrets[kind], now)
 	switch {
 	case r.Finding != Current:
 	case p.HasIssuer():
-		if until := p.awaitsClients(secrets, now); !until.IsZero() {
-			r.Finding, r.RenewAt = AuthorityChanged, until
+		if deadline := p.clientGraceDeadline(secrets, now); !deadline.IsZero() {
+			r.Finding, r.RenewAt = AuthorityChanged, deadline
 			r.Message = "clients take up its authority first"
 		}
-	case p.Bound && !p.sameAuthority(kind, secrets):
+	case p.Bound && !p.chainsToLoadedCA(kind, secrets):
 		r.Finding = AuthorityChanged
 		r.Message = fmt.Sprintf("%s: is not from the authority that members have loaded, or %s does not contain that one any more", KeyCert, KeyBundle)
 	}
