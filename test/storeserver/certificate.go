@@ -13,24 +13,24 @@ import (
 	"time"
 )
 
-// Certificate is a server's certificate and what clients trust it by, in PEM.
+// Certificate holds a server's certificate, its key and its CA, all in PEM.
 type Certificate struct {
 	CA, Cert, Key []byte
 }
 
-// NewCertificate makes an authority of its own and a server's certificate
-// under it, good for a day. Names may be DNS names or IP addresses.
+// NewCertificate creates a new CA and a server certificate signed by it, valid for one day. Names may be DNS names or
+// IP addresses.
 func NewCertificate(names ...string) (*Certificate, error) {
 	fail := func(err error) (*Certificate, error) {
 		return nil, fmt.Errorf("make a certificate for %q: %w", names, err)
 	}
-	ca := template("storeserver CA")
+	ca := newTemplate("storeserver CA")
 	ca.IsCA, ca.BasicConstraintsValid, ca.KeyUsage = true, true, x509.KeyUsageCertSign
 	caKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return fail(err)
 	}
-	leaf := template("storeserver")
+	leaf := newTemplate("storeserver")
 	leaf.KeyUsage, leaf.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	for _, name := range names {
 		if ip := net.ParseIP(name); ip != nil {
@@ -55,16 +55,16 @@ func NewCertificate(names ...string) (*Certificate, error) {
 	if err != nil {
 		return fail(err)
 	}
-	return &Certificate{CA: encode("CERTIFICATE", caRaw), Cert: encode("CERTIFICATE", leafRaw), Key: encode("PRIVATE KEY", keyRaw)}, nil
+	return &Certificate{CA: encodePEM("CERTIFICATE", caRaw), Cert: encodePEM("CERTIFICATE", leafRaw), Key: encodePEM("PRIVATE KEY", keyRaw)}, nil
 }
 
-func template(name string) *x509.Certificate {
+func newTemplate(name string) *x509.Certificate {
 	return &x509.Certificate{
 		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour),
 	}
 }
 
-func encode(kind string, raw []byte) []byte {
-	return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: raw})
+func encodePEM(blockType string, raw []byte) []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: blockType, Bytes: raw})
 }

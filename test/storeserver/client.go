@@ -18,20 +18,19 @@ import (
 	"github.com/aws/smithy-go"
 )
 
-// Region is the server's.
+// Region is the server's S3 region.
 const Region = "us-east-1"
 
-// Access is what a client needs to know. The endpoint is a URL; it is called
-// by its own name also where Dial leads elsewhere, through a forwarded port.
-type Access struct {
+// ClientConfig configures a Client. Endpoint is a URL. Requests use its host name even if Dial connects to another
+// address, such as a forwarded port.
+type Access /*=>ClientConfig*/ struct {
 	Endpoint, Bucket             string
 	AccessKeyID, SecretAccessKey string
 	CA                           []byte // PEM
 	Dial                         func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
-// Client is a user of one bucket. Nothing is tried twice: who waits for a
-// server asks again.
+// Client is an S3 client for one bucket. It does not retry, so a caller that waits for the server must poll.
 type Client struct {
 	s3     *s3.Client
 	bucket string
@@ -44,37 +43,36 @@ type Object struct {
 	ETag string
 }
 
-// Upload is a multipart upload that was begun and neither completed nor
-// aborted, with the sizes of its parts.
+// Upload is an unfinished multipart upload. Parts holds the size of each part in bytes.
 type Upload struct {
 	Key, ID string
 	Parts   []int64
 }
 
-// NewClient makes a client; it does not connect yet.
-func NewClient(a Access) (*Client, error) {
+// NewClient creates a client without connecting.
+func NewClient(config Access) (*Client, error) {
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(a.CA) {
+	if !roots.AppendCertsFromPEM(config.CA) {
 		return nil, errors.New("the CA holds no certificate")
 	}
 	transport := &http.Transport{
-		DialContext:     a.Dial,
+		DialContext:     config.Dial,
 		TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots},
 		IdleConnTimeout: 5 * time.Second,
 	}
 	return &Client{
-		bucket: a.Bucket,
+		bucket: config.Bucket,
 		s3: s3.New(s3.Options{
-			BaseEndpoint: &a.Endpoint, Region: Region, UsePathStyle: true,
-			Credentials: credentials.NewStaticCredentialsProvider(a.AccessKeyID, a.SecretAccessKey, ""),
+			BaseEndpoint: &config.Endpoint, Region: Region, UsePathStyle: true,
+			Credentials: credentials.NewStaticCredentialsProvider(config.AccessKeyID, config.SecretAccessKey, ""),
 			HTTPClient:  bodyCopier{&http.Client{Transport: transport}},
 			Retryer:     aws.NopRetryer{},
 		}),
 	}, nil
 }
 
-// bodyCopier sends a copy of each request's body. The SDK closes its own when the headers of the
-// answer arrive. If net/http still reads it, it closes the connection, and the rest of the answer is lost.
+// bodyCopier sends a copy of each request's body. The SDK closes the original when the response headers arrive. If
+// net/http were still reading it, it would close the connection and lose the rest of the response.
 type bodyCopier struct{ client *http.Client }
 
 // Do implements s3.HTTPClient.
@@ -90,23 +88,23 @@ func (c bodyCopier) Do(r *http.Request) (*http.Response, error) {
 	return c.client.Do(r)
 }
 
-// CreateBucket creates the bucket; one that is the client's already is as good.
+// CreateBucket creates the bucket. It succeeds if the client already owns it.
 func (c *Client) CreateBucket(ctx context.Context) error {
 	_, err := c.s3.CreateBucket(ctx, &s3.CreateBucketInput{Bucket: &c.bucket})
 	if code := Code(err); code == "BucketAlreadyOwnedByYou" {
 		return nil
 	}
-	return c.explain("create", "", err)
+	return c.wrapError("create", "", err)
 }
 
-// List returns the objects whose keys begin with the prefix, by key.
+// List returns the objects whose keys start with prefix, sorted by key.
 func (c *Client) List(ctx context.Context, prefix string) ([]Object, error) {
 	var found []Object
 	pages := s3.NewListObjectsV2Paginator(c.s3, &s3.ListObjectsV2Input{Bucket: &c.bucket, Prefix: &prefix})
 	for pages.HasMorePages() {
 		page, err := pages.NextPage(ctx)
 		if err != nil {
-			return nil, c.explain("list", prefix, err)
+			return nil, c.wrapError("list", prefix, err)
 		}
 		for _, o := range page.Contents {
 			found = append(found, Object{aws.ToString(o.Key), aws.ToInt64(o.Size), aws.ToString(o.ETag)})
@@ -115,56 +113,55 @@ func (c *Client) List(ctx context.Context, prefix string) ([]Object, error) {
 	return found, nil
 }
 
-// Read returns an object's content as the server gives it: no checksum is
-// asked for, as damage is what tests want to see.
+// Read returns an object's content. It requests no checksum, because tests need to read corrupted data.
 func (c *Client) Read(ctx context.Context, key string) ([]byte, error) {
 	got, err := c.s3.GetObject(ctx, &s3.GetObjectInput{Bucket: &c.bucket, Key: &key})
 	if err != nil {
-		return nil, c.explain("read", key, err)
+		return nil, c.wrapError("read", key, err)
 	}
 	defer func() { _ = got.Body.Close() }()
 	content, err := io.ReadAll(got.Body)
-	return content, c.explain("read", key, err)
+	return content, c.wrapError("read", key, err)
 }
 
 // Write creates an object or replaces it.
 func (c *Client) Write(ctx context.Context, key string, content []byte) error {
 	_, err := c.s3.PutObject(ctx, &s3.PutObjectInput{Bucket: &c.bucket, Key: &key, Body: bytes.NewReader(content)})
-	return c.explain("write", key, err)
+	return c.wrapError("write", key, err)
 }
 
-// Delete deletes an object; one that is not there is no error.
+// Delete deletes an object. A missing object is not an error.
 func (c *Client) Delete(ctx context.Context, key string) error {
 	_, err := c.s3.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &c.bucket, Key: &key})
-	return c.explain("delete", key, err)
+	return c.wrapError("delete", key, err)
 }
 
-// Tamper flips one bit of an object as somebody with the keys could: the size
-// stays, ETag and checksums are those of the new content.
+// Tamper flips one bit of an object through the S3 API, as an attacker with credentials could. The size stays the
+// same, and the ETag and checksums match the new content.
 func (c *Client) Tamper(ctx context.Context, key string, offset int64, bit uint) error {
 	content, err := c.Read(ctx, key)
 	if err != nil {
 		return err
 	}
 	if offset < 0 || offset >= int64(len(content)) {
-		return c.explain("tamper with", key, fmt.Errorf("it has %d bytes, none at %d", len(content), offset))
+		return c.wrapError("tamper with", key, fmt.Errorf("it has %d bytes, none at %d", len(content), offset))
 	}
 	content[offset] ^= 1 << (bit % 8)
 	return c.Write(ctx, key, content)
 }
 
-// explain says what was being done and to what.
-func (c *Client) explain(what, key string, err error) error {
+// wrapError adds the operation and the object to err. It returns nil if err is nil.
+func (c *Client) wrapError(op, key string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%s %s/%s: %w", what, c.bucket, key, err)
+	return fmt.Errorf("%s %s/%s: %w", op, c.bucket, key, err)
 }
 
-// Code is S3's code of an answer that was an error, or empty.
-func Code(err error) string {
-	if api, ok := errors.AsType[smithy.APIError](err); ok {
-		return api.ErrorCode()
+// ErrorCode returns the S3 error code of err, or "" if it has none.
+func Code /*=>ErrorCode*/ (err error) string {
+	if apiErr, ok := errors.AsType[smithy.APIError](err); ok {
+		return apiErr.ErrorCode()
 	}
 	return ""
 }

@@ -1,12 +1,9 @@
-// Package storeserver is a real S3 server for tests: versitygw over a folder.
+// Package storeserver provides a real S3 server for tests: versitygw, backed by a directory.
 //
-// It says how the server is started (Options.Args), what it shows to clients
-// (NewCertificate), and gives tests two ways to what it keeps: Client speaks S3
-// as everybody does, and Folder reaches below the server, where bits rot and
-// disks fill up. Package relay, below it, makes a server slow.
+// Options.Args returns the server's arguments, and NewCertificate creates its certificate. Tests access the stored
+// data in two ways: Client uses the S3 API, and DataDir changes the files directly to simulate bit rot and a full
+// disk. The subpackage relay limits a server's bandwidth.
 //
-// Nothing here knows Kubernetes. test/e2e runs the server in a pod; this
-// package's own tests run it on loopback, with the same arguments and the same
-// client. It imports the standard library and the AWS SDK, and is imported by
-// tests only.
+// The package does not depend on Kubernetes. test/e2e runs the server in a pod, and this package's tests run it on
+// loopback with the same arguments and client. It imports the standard library and the AWS SDK, and only tests import it.
 package storeserver

@@ -17,8 +17,8 @@ import (
 
 const bucket = "backups"
 
-// program is what `make dist/versitygw` builds.
-func program(t *testing.T) string {
+// findServerBinary returns the path of the binary that `make dist/versitygw` builds.
+func findServerBinary(t *testing.T) string {
 	t.Helper()
 	path, err := filepath.Abs("../../dist/versitygw")
 	if err == nil {
@@ -30,10 +30,10 @@ func program(t *testing.T) string {
 	return path
 }
 
-// loopback is a server on 127.0.0.1, which a test may end and start anew.
-type loopback struct {
+// loopbackServer is a server on 127.0.0.1 that a test can stop and restart.
+type loopbackServer struct {
 	t           *testing.T
-	folder      storeserver.Folder
+	dataDir     storeserver.Folder
 	options     storeserver.Options
 	certificate *storeserver.Certificate
 	stop        func()
@@ -41,40 +41,40 @@ type loopback struct {
 
 const accessKey, secretKey = "TESTACCESS", "a secret that is not in the arguments"
 
-func newLoopback(t *testing.T) *loopback {
+func startLoopbackServer(t *testing.T) *loopbackServer {
 	t.Helper()
-	made, err := storeserver.NewCertificate("127.0.0.1")
+	cert, err := storeserver.NewCertificate("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	l := &loopback{t: t, folder: storeserver.Folder(filepath.Join(dir, "data")), certificate: made}
+	l := &loopbackServer{t: t, dataDir: storeserver.Folder(filepath.Join(dir, "data")), certificate: cert}
 	l.options = storeserver.Options{
-		Listen: freeport.Address(t), Folder: string(l.folder),
+		Listen: freeport.Address(t), Folder: string(l.dataDir),
 		CertFile: filepath.Join(dir, "tls.crt"), KeyFile: filepath.Join(dir, "tls.key"),
 	}
-	for path, content := range map[string][]byte{l.options.CertFile: made.Cert, l.options.KeyFile: made.Key} {
+	for path, content := range map[string][]byte{l.options.CertFile: cert.Cert, l.options.KeyFile: cert.Key} {
 		if err := os.WriteFile(path, content, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := os.Mkdir(string(l.folder), 0o755); err != nil {
+	if err := os.Mkdir(string(l.dataDir), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	l.start()
-	if err := l.client().CreateBucket(t.Context()); err != nil {
+	if err := l.newClient().CreateBucket(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return l
 }
 
-// start starts the server with the options as they are now.
-func (l *loopback) start() {
+// start starts the server with the current options, and waits until it listens.
+func (l *loopbackServer) start() {
 	l.t.Helper()
-	var said bytes.Buffer
-	command := exec.Command(program(l.t), l.options.Args()...)
+	var output bytes.Buffer
+	command := exec.Command(findServerBinary(l.t), l.options.Args()...)
 	command.Env = []string{storeserver.AccessKeyVariable + "=" + accessKey, storeserver.SecretKeyVariable + "=" + secretKey}
-	command.Stdout, command.Stderr = &said, &said
+	command.Stdout, command.Stderr = &output, &output
 	if err := command.Start(); err != nil {
 		l.t.Fatal(err)
 	}
@@ -85,7 +85,7 @@ func (l *loopback) start() {
 	l.t.Cleanup(func() {
 		l.stop()
 		if l.t.Failed() {
-			l.t.Logf("the server said:\n%s", said.String())
+			l.t.Logf("server output:\n%s", output.String())
 		}
 	})
 	for deadline := time.Now().Add(20 * time.Second); ; {
@@ -95,40 +95,40 @@ func (l *loopback) start() {
 			return
 		}
 		if time.Now().After(deadline) {
-			l.t.Fatalf("the server does not listen: %v\n%s", err, said.String())
+			l.t.Fatalf("the server does not listen: %v\n%s", err, output.String())
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 }
 
-func (l *loopback) restart(change func(*storeserver.Options)) {
+func (l *loopbackServer) restart(change func(*storeserver.Options)) {
 	l.t.Helper()
 	l.stop()
 	change(&l.options)
 	l.start()
 }
 
-func (l *loopback) access() storeserver.Access {
+func (l *loopbackServer) clientConfig() storeserver.Access {
 	return storeserver.Access{
 		Endpoint: "https://" + l.options.Listen, Bucket: bucket,
 		AccessKeyID: accessKey, SecretAccessKey: secretKey, CA: l.certificate.CA,
 	}
 }
 
-func (l *loopback) client(changes ...func(*storeserver.Access)) *storeserver.Client {
+func (l *loopbackServer) newClient(changes ...func(*storeserver.Access)) *storeserver.Client {
 	l.t.Helper()
-	a := l.access()
+	config := l.clientConfig()
 	for _, change := range changes {
-		change(&a)
+		change(&config)
 	}
-	c, err := storeserver.NewClient(a)
+	c, err := storeserver.NewClient(config)
 	if err != nil {
 		l.t.Fatal(err)
 	}
 	return c
 }
 
-func pattern(n int) []byte {
+func patternBytes(n int) []byte {
 	content := make([]byte, n)
 	for i := range content {
 		content[i] = byte(i * 7)

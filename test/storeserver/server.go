@@ -1,33 +1,31 @@
 package storeserver
 
-// Port is where the server listens in a pod.
+// Port is the port on which the server listens in a pod.
 const Port = 7070
 
-// The server takes the keys of its only user from these variables: arguments
-// can be read by everybody.
+// The server reads its only user's credentials from these environment variables, because arguments are visible to all
+// processes.
 const (
 	AccessKeyVariable = "ROOT_ACCESS_KEY_ID"
 	SecretKeyVariable = "ROOT_SECRET_ACCESS_KEY"
 )
 
-// HealthPath answers 200 without credentials while the server serves.
+// HealthPath returns 200 while the server is running, and needs no credentials.
 const HealthPath = "/healthz"
 
-// Options is how a server shall run.
+// Options configures a server.
 type Options struct {
 	// Listen is "ADDRESS:PORT" or ":PORT".
 	Listen string
-	// Folder keeps the buckets. Its filesystem must have extended attributes,
-	// where the server keeps ETags and checksums.
-	Folder string
-	// CertFile and KeyFile are PEM files: it serves TLS and nothing else. They
-	// are read once, when it starts.
+	// Dir stores the buckets. Its file system must support extended attributes, which hold the ETags and checksums.
+	Folder/*=>Dir*/ string
+	// CertFile and KeyFile are PEM files that the server reads once at startup. It serves only TLS.
 	CertFile, KeyFile string
-	// ReadOnly: each write is answered with 403 AccessDenied.
+	// ReadOnly makes the server reject every write with 403 AccessDenied.
 	ReadOnly bool
 }
 
-// Args are the arguments of versitygw.
+// Args returns the command-line arguments for versitygw.
 func (o Options) Args() []string {
 	args := []string{"--port=" + o.Listen, "--cert=" + o.CertFile, "--key=" + o.KeyFile, "--health=" + HealthPath, "--keep-alive"}
 	if o.ReadOnly {

@@ -23,27 +23,26 @@ import (
 	"github.com/quorate/quorate/test/storeserver"
 )
 
-// TestObjects: what is written is listed and read, until it is deleted; what
-// was written stays when the server is killed.
+// TestObjects verifies that objects can be written, listed, read and deleted, and that they survive a server crash.
 func TestObjects(t *testing.T) {
-	l := newLoopback(t)
-	c, content := l.client(), pattern(1<<20)
-	must(t, c.CreateBucket(t.Context())) // again
-	must(t, c.Write(t.Context(), "daily/a.db", pattern(10)))
+	server := startLoopbackServer(t)
+	c, content := server.newClient(), patternBytes(1<<20)
+	must(t, c.CreateBucket(t.Context())) // creating the bucket is idempotent
+	must(t, c.Write(t.Context(), "daily/a.db", patternBytes(10)))
 	must(t, c.Write(t.Context(), "daily/a.db", content))
 	must(t, c.Write(t.Context(), "daily/a.json", nil))
 	must(t, c.Write(t.Context(), "other", content))
-	l.restart(func(*storeserver.Options) {})
-	c = l.client()
-	if got := keys(t, c, "daily/"); !slices.Equal(got, []string{"daily/a.db", "daily/a.json"}) {
+	server.restart(func(*storeserver.Options) {})
+	c = server.newClient()
+	if got := listKeys(t, c, "daily/"); !slices.Equal(got, []string{"daily/a.db", "daily/a.json"}) {
 		t.Errorf("listed %q", got)
 	}
 	if got, err := c.Read(t.Context(), "daily/a.db"); err != nil || !bytes.Equal(got, content) {
 		t.Errorf("read %d bytes, %v", len(got), err)
 	}
 	must(t, c.Delete(t.Context(), "daily/a.db"))
-	must(t, c.Delete(t.Context(), "daily/a.db")) // again
-	if got := keys(t, c, ""); !slices.Equal(got, []string{"daily/a.json", "other"}) {
+	must(t, c.Delete(t.Context(), "daily/a.db")) // deleting is idempotent
+	if got := listKeys(t, c, ""); !slices.Equal(got, []string{"daily/a.json", "other"}) {
 		t.Errorf("listed %q", got)
 	}
 	if _, err := c.Read(t.Context(), "daily/a.db"); storeserver.Code(err) != "NoSuchKey" {
@@ -51,14 +50,14 @@ func TestObjects(t *testing.T) {
 	}
 }
 
-// TestFlipBit: nothing that the server tells gives the damage away.
+// TestFlipBit verifies that the server's metadata does not reveal a flipped bit.
 func TestFlipBit(t *testing.T) {
-	l := newLoopback(t)
-	c, content := l.client(), pattern(1<<20)
+	server := startLoopbackServer(t)
+	c, content := server.newClient(), patternBytes(1<<20)
 	must(t, c.Write(t.Context(), "a.db", content))
 	before, err := c.List(t.Context(), "")
 	must(t, err)
-	must(t, l.folder.FlipBit(bucket, "a.db", 1<<19, 3))
+	must(t, server.dataDir.FlipBit(bucket, "a.db", 1<<19, 3))
 	after, err := c.List(t.Context(), "")
 	must(t, err)
 	if !slices.Equal(before, after) {
@@ -66,23 +65,23 @@ func TestFlipBit(t *testing.T) {
 	}
 	got, err := c.Read(t.Context(), "a.db")
 	must(t, err)
-	if n := differingBits(t, got, content); n != 1 || got[1<<19] != content[1<<19]^8 {
+	if n := countDifferingBits(t, got, content); n != 1 || got[1<<19] != content[1<<19]^8 {
 		t.Errorf("%d bits differ", n)
 	}
-	if err := l.folder.FlipBit(bucket, "a.db", 1<<20, 0); err == nil {
+	if err := server.dataDir.FlipBit(bucket, "a.db", 1<<20, 0); err == nil {
 		t.Error("a bit beyond the end was flipped")
 	}
 }
 
-// TestTamper: what somebody with the keys has changed looks as good as new.
+// TestTamper verifies that Tamper changes exactly one bit, and that the object stays readable.
 func TestTamper(t *testing.T) {
-	l := newLoopback(t)
-	c, content := l.client(), pattern(1000)
+	server := startLoopbackServer(t)
+	c, content := server.newClient(), patternBytes(1000)
 	must(t, c.Write(t.Context(), "a.db", content))
 	must(t, c.Tamper(t.Context(), "a.db", 999, 0))
 	got, err := c.Read(t.Context(), "a.db")
 	must(t, err)
-	if n := differingBits(t, got, content); n != 1 || got[999] != content[999]^1 {
+	if n := countDifferingBits(t, got, content); n != 1 || got[999] != content[999]^1 {
 		t.Errorf("%d bits differ", n)
 	}
 	if err := c.Tamper(t.Context(), "a.db", 1000, 0); err == nil {
@@ -90,50 +89,50 @@ func TestTamper(t *testing.T) {
 	}
 }
 
-// TestRefused: each way in which a server can refuse, as clients see it.
+// TestRefused verifies the error that a client gets for each kind of rejected request.
 func TestRefused(t *testing.T) {
-	l := newLoopback(t)
-	must(t, l.client().Write(t.Context(), "kept", pattern(10)))
-	stranger, err := storeserver.NewCertificate("127.0.0.1")
+	server := startLoopbackServer(t)
+	must(t, server.newClient().Write(t.Context(), "kept", patternBytes(10)))
+	otherCert, err := storeserver.NewCertificate("127.0.0.1")
 	must(t, err)
 	write := func(change func(*storeserver.Access)) error {
-		return l.client(change).Write(t.Context(), "new", pattern(10))
+		return server.newClient(change).Write(t.Context(), "new", patternBytes(10))
 	}
 	for name, c := range map[string]struct {
 		change func(*storeserver.Access)
 		code   string
 	}{
-		"wrong secret":  {func(a *storeserver.Access) { a.SecretAccessKey = "wrong" }, "SignatureDoesNotMatch"},
-		"unknown key":   {func(a *storeserver.Access) { a.AccessKeyID = "NOBODY" }, "XAdminUserNotFound"}, // AWS: InvalidAccessKeyId
-		"other bucket":  {func(a *storeserver.Access) { a.Bucket = "elsewhere" }, "NoSuchBucket"},
-		"nobody trusts": {func(a *storeserver.Access) { a.CA = stranger.CA }, ""},
+		"wrong secret": {func(a *storeserver.Access) { a.SecretAccessKey = "wrong" }, "SignatureDoesNotMatch"},
+		"unknown key":  {func(a *storeserver.Access) { a.AccessKeyID = "NOBODY" }, "XAdminUserNotFound"}, // AWS: InvalidAccessKeyId
+		"other bucket": {func(a *storeserver.Access) { a.Bucket = "elsewhere" }, "NoSuchBucket"},
+		"untrusted CA": {func(a *storeserver.Access) { a.CA = otherCert.CA }, ""},
 	} {
 		if err := write(c.change); err == nil || storeserver.Code(err) != c.code {
 			t.Errorf("%s: code %q: %v", name, storeserver.Code(err), err)
 		} else if strings.Contains(err.Error(), secretKey) {
-			t.Errorf("%s: the error tells the secret: %v", name, err)
+			t.Errorf("%s: the error leaks the secret: %v", name, err)
 		}
 	}
-	err = write(func(a *storeserver.Access) { a.CA = stranger.CA })
+	err = write(func(a *storeserver.Access) { a.CA = otherCert.CA })
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); !ok {
-		t.Errorf("a stranger's certificate: %v", err)
+		t.Errorf("untrusted certificate: %v", err)
 	}
 	err = write(func(a *storeserver.Access) { a.Endpoint = strings.Replace(a.Endpoint, "https", "http", 1) })
 	if err == nil {
 		t.Error("the server takes plain text")
 	}
-	if got := keys(t, l.client(), ""); !slices.Equal(got, []string{"kept"}) {
+	if got := listKeys(t, server.newClient(), ""); !slices.Equal(got, []string{"kept"}) {
 		t.Errorf("there are %q", got)
 	}
 }
 
-// TestRefusedWhileSending: the server refuses when it has the headers. A client that
-// is still sending then learns why all the same.
+// TestRefusedWhileSending verifies that a client gets the error code even if the server rejects the request after the
+// headers, while the body is still being sent.
 func TestRefusedWhileSending(t *testing.T) {
-	l := newLoopback(t)
+	server := startLoopbackServer(t)
 	var clients sync.WaitGroup
 	for delay := time.Duration(0); delay < 80*time.Millisecond; delay += 5 * time.Millisecond {
-		c := l.client(func(a *storeserver.Access) {
+		c := server.newClient(func(a *storeserver.Access) {
 			a.SecretAccessKey = "wrong"
 			a.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 				conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
@@ -144,7 +143,7 @@ func TestRefusedWhileSending(t *testing.T) {
 			}
 		})
 		clients.Go(func() {
-			if err := c.Write(t.Context(), "new", pattern(10)); storeserver.Code(err) != "SignatureDoesNotMatch" {
+			if err := c.Write(t.Context(), "new", patternBytes(10)); storeserver.Code(err) != "SignatureDoesNotMatch" {
 				t.Errorf("with %s after each write: %v", delay, err)
 			}
 		})
@@ -152,86 +151,85 @@ func TestRefusedWhileSending(t *testing.T) {
 	clients.Wait()
 }
 
-// TestReadOnly: reading goes on, all else is refused.
+// TestReadOnly verifies that a read-only server allows reads and rejects all writes.
 func TestReadOnly(t *testing.T) {
-	l := newLoopback(t)
-	must(t, l.client().Write(t.Context(), "kept", pattern(10)))
-	l.restart(func(o *storeserver.Options) { o.ReadOnly = true })
-	c := l.client()
-	_, begun := c.BeginUpload(t.Context(), "kept")
-	for what, err := range map[string]error{
-		"write": c.Write(t.Context(), "kept", nil), "delete": c.Delete(t.Context(), "kept"), "begin an upload": begun,
+	server := startLoopbackServer(t)
+	must(t, server.newClient().Write(t.Context(), "kept", patternBytes(10)))
+	server.restart(func(o *storeserver.Options) { o.ReadOnly = true })
+	c := server.newClient()
+	_, uploadErr := c.BeginUpload(t.Context(), "kept")
+	for op, err := range map[string]error{
+		"write": c.Write(t.Context(), "kept", nil), "delete": c.Delete(t.Context(), "kept"), "begin an upload": uploadErr,
 	} {
 		if storeserver.Code(err) != "AccessDenied" {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("%s: %v", op, err)
 		}
 	}
-	if got, err := c.Read(t.Context(), "kept"); err != nil || !bytes.Equal(got, pattern(10)) {
+	if got, err := c.Read(t.Context(), "kept"); err != nil || !bytes.Equal(got, patternBytes(10)) {
 		t.Errorf("read %q, %v", got, err)
 	}
-	l.restart(func(o *storeserver.Options) { o.ReadOnly = false })
-	must(t, l.client().Write(t.Context(), "kept", nil))
+	server.restart(func(o *storeserver.Options) { o.ReadOnly = false })
+	must(t, server.newClient().Write(t.Context(), "kept", nil))
 }
 
-// TestGone: a server that is not there is an error of the connection, and its
-// health is asked for without credentials.
-func TestGone(t *testing.T) {
-	l := newLoopback(t)
-	if status, err := l.health(); err != nil || status != http.StatusOK {
+// TestStoppedServer verifies that the health check needs no credentials, and that a stopped server causes a connection
+// error.
+func TestStoppedServer(t *testing.T) {
+	server := startLoopbackServer(t)
+	if status, err := server.getHealthStatus(); err != nil || status != http.StatusOK {
 		t.Errorf("health: %d, %v", status, err)
 	}
-	l.stop()
-	if err := l.client().Write(t.Context(), "new", nil); !errors.Is(err, syscall.ECONNREFUSED) {
+	server.stop()
+	if err := server.newClient().Write(t.Context(), "new", nil); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("write: %v", err)
 	}
-	if status, err := l.health(); err == nil {
-		t.Errorf("health of what is gone: %d", status)
+	if status, err := server.getHealthStatus(); err == nil {
+		t.Errorf("health of a stopped server: %d", status)
 	}
 }
 
-// TestCut: a write that is cut off leaves the old object and no part of the
-// new one; a multipart upload leaves the parts that had been sent, unlisted,
-// until somebody aborts it.
-func TestCut(t *testing.T) {
-	l := newLoopback(t)
-	c, old := l.client(), pattern(100)
+// TestInterruptedWrite verifies that an interrupted write leaves the old object unchanged. An interrupted multipart
+// upload keeps its completed parts, unlisted, until it is aborted.
+func TestInterruptedWrite(t *testing.T) {
+	server := startLoopbackServer(t)
+	c, old := server.newClient(), patternBytes(100)
 	must(t, c.Write(t.Context(), "single", old))
-	if err := l.dying(4<<20).Write(t.Context(), "single", pattern(8<<20)); err == nil {
+	if err := server.newFailingClient(4<<20).Write(t.Context(), "single", patternBytes(8<<20)); err == nil {
 		t.Error("a write that was cut off has no error")
 	}
 	if got, err := c.Read(t.Context(), "single"); err != nil || !bytes.Equal(got, old) {
 		t.Errorf("read %d bytes, %v", len(got), err)
 	}
-	id, err := l.dying(8<<20).BeginUpload(t.Context(), "large", pattern(6<<20), pattern(6<<20))
+	id, err := server.newFailingClient(8<<20).BeginUpload(t.Context(), "large", patternBytes(6<<20), patternBytes(6<<20))
 	if err == nil || id == "" {
 		t.Errorf("an upload that was cut off: %q, %v", id, err)
 	}
-	if err := l.dyingWith(l.stop, 2<<20).Write(t.Context(), "killed", pattern(8<<20)); err == nil {
+	if err := server.newFailingClientWithHook(server.stop, 2<<20).Write(t.Context(), "killed", patternBytes(8<<20)); err == nil {
 		t.Error("a write to a server that was killed in the middle has no error")
 	}
-	l.restart(func(*storeserver.Options) {})
-	c = l.client()
-	if got := keys(t, c, ""); !slices.Equal(got, []string{"single"}) {
+	server.restart(func(*storeserver.Options) {})
+	c = server.newClient()
+	if got := listKeys(t, c, ""); !slices.Equal(got, []string{"single"}) {
 		t.Errorf("listed %q", got)
 	}
-	left, err := c.Uploads(t.Context())
+	uploads, err := c.Uploads(t.Context())
 	must(t, err)
-	if len(left) != 1 || left[0].Key != "large" || left[0].ID != id || !slices.Equal(left[0].Parts, []int64{6 << 20}) {
-		t.Fatalf("left over: %+v", left)
+	if len(uploads) != 1 || uploads[0].Key != "large" || uploads[0].ID != id || !slices.Equal(uploads[0].Parts, []int64{6 << 20}) {
+		t.Fatalf("left over: %+v", uploads)
 	}
 	must(t, c.AbortUpload(t.Context(), "large", id))
-	if left, err := c.Uploads(t.Context()); err != nil || len(left) > 0 {
-		t.Errorf("left over after the abort: %+v, %v", left, err)
+	if uploads, err := c.Uploads(t.Context()); err != nil || len(uploads) > 0 {
+		t.Errorf("left over after the abort: %+v, %v", uploads, err)
 	}
-	if size := l.used(); size > 1<<20 {
-		t.Errorf("the folder still holds %d bytes", size)
+	if size := server.usedBytes(); size > 1<<20 {
+		t.Errorf("the directory still holds %d bytes", size)
 	}
 }
 
-// TestCompleteUpload: an upload that was completed is an object of all parts.
+// TestCompleteUpload verifies that a completed upload is the concatenation of its parts.
 func TestCompleteUpload(t *testing.T) {
-	l := newLoopback(t)
-	c, first, second := l.client(), pattern(5<<20), pattern(77)
+	server := startLoopbackServer(t)
+	c, first, second := server.newClient(), patternBytes(5<<20), patternBytes(77)
 	id, err := c.BeginUpload(t.Context(), "large", first, second)
 	must(t, err)
 	must(t, c.CompleteUpload(t.Context(), "large", id))
@@ -239,28 +237,28 @@ func TestCompleteUpload(t *testing.T) {
 	if err != nil || !bytes.Equal(got, slices.Concat(first, second)) {
 		t.Errorf("read %d bytes, %v", len(got), err)
 	}
-	if left, err := c.Uploads(t.Context()); err != nil || len(left) > 0 {
-		t.Errorf("left over: %+v, %v", left, err)
+	if uploads, err := c.Uploads(t.Context()); err != nil || len(uploads) > 0 {
+		t.Errorf("left over: %+v, %v", uploads, err)
 	}
 }
 
-// TestFill: so much room is left, and comes back.
+// TestFill verifies that Fill leaves the requested space free, and that Release frees the rest.
 func TestFill(t *testing.T) {
-	folder := storeserver.Folder(t.TempDir())
-	const take = 64 << 20
-	free, err := folder.Free()
+	dataDir := storeserver.Folder(t.TempDir())
+	const fillBytes = 64 << 20
+	free, err := dataDir.FreeBytes()
 	must(t, err)
-	must(t, folder.Fill(free-take))
-	filled, err := folder.Free()
+	must(t, dataDir.Fill(free-fillBytes))
+	freeAfter, err := dataDir.FreeBytes()
 	must(t, err)
-	if taken := free - filled; taken < take/2 || taken > 2*take { // others use the disk too
-		t.Errorf("%d bytes are taken, not %d", taken, take)
+	if allocated := free - freeAfter; allocated < fillBytes/2 || allocated > 2*fillBytes { // other processes also use the disk
+		t.Errorf("%d bytes are taken, not %d", allocated, fillBytes)
 	}
-	must(t, folder.Fill(filled+take)) // there is less already
-	must(t, folder.Release())
-	must(t, folder.Release()) // again
-	if left, err := os.ReadDir(string(folder)); err != nil || len(left) > 0 {
-		t.Errorf("left over: %v, %v", left, err)
+	must(t, dataDir.Fill(freeAfter+fillBytes)) // does nothing, because less space is free already
+	must(t, dataDir.Release())
+	must(t, dataDir.Release()) // releasing is idempotent
+	if entries, err := os.ReadDir(string(dataDir)); err != nil || len(entries) > 0 {
+		t.Errorf("left over: %v, %v", entries, err)
 	}
 }
 
@@ -271,7 +269,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func keys(t *testing.T, c *storeserver.Client, prefix string) []string {
+func listKeys(t *testing.T, c *storeserver.Client, prefix string) []string {
 	t.Helper()
 	objects, err := c.List(t.Context(), prefix)
 	must(t, err)
@@ -282,7 +280,7 @@ func keys(t *testing.T, c *storeserver.Client, prefix string) []string {
 	return found
 }
 
-func differingBits(t *testing.T, a, b []byte) int {
+func countDifferingBits(t *testing.T, a, b []byte) int {
 	t.Helper()
 	if len(a) != len(b) {
 		t.Fatalf("%d bytes and %d bytes", len(a), len(b))
@@ -294,23 +292,23 @@ func differingBits(t *testing.T, a, b []byte) int {
 	return n
 }
 
-// health asks the server without credentials whether it serves.
-func (l *loopback) health() (int, error) {
+// getHealthStatus returns the HTTP status of an unauthenticated health check.
+func (l *loopbackServer) getHealthStatus() (int, error) {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(l.certificate.CA)
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
 	defer client.CloseIdleConnections()
-	answer, err := client.Get("https://" + l.options.Listen + storeserver.HealthPath)
+	response, err := client.Get("https://" + l.options.Listen + storeserver.HealthPath)
 	if err != nil {
 		return 0, err
 	}
-	return answer.StatusCode, answer.Body.Close()
+	return response.StatusCode, response.Body.Close()
 }
 
-// used is the size of all files in the folder.
-func (l *loopback) used() int64 {
+// usedBytes returns the total size of the files in the data directory.
+func (l *loopbackServer) usedBytes() int64 {
 	var size int64
-	err := filepath.Walk(string(l.folder), func(_ string, i os.FileInfo, err error) error {
+	err := filepath.Walk(string(l.dataDir), func(_ string, i os.FileInfo, err error) error {
 		if err == nil && i.Mode().IsRegular() {
 			size += i.Size()
 		}
@@ -320,35 +318,37 @@ func (l *loopback) used() int64 {
 	return size
 }
 
-// dying is a client that is cut off when it has sent so many bytes.
-func (l *loopback) dying(after int) *storeserver.Client { return l.dyingWith(func() {}, after) }
+// newFailingClient returns a client whose connection is reset after it has sent maxBytes.
+func (l *loopbackServer) newFailingClient(maxBytes int) *storeserver.Client {
+	return l.newFailingClientWithHook(func() {}, maxBytes)
+}
 
-// dyingWith has that happen first.
-func (l *loopback) dyingWith(first func(), after int) *storeserver.Client {
-	return l.client(func(a *storeserver.Access) {
+// newFailingClientWithHook is like newFailingClient, and calls beforeReset just before the reset.
+func (l *loopbackServer) newFailingClientWithHook(beforeReset func(), maxBytes int) *storeserver.Client {
+	return l.newClient(func(a *storeserver.Access) {
 		a.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-			if after <= 0 {
+			if maxBytes <= 0 {
 				return nil, net.ErrClosed
 			}
 			c, err := (&net.Dialer{}).DialContext(ctx, network, address)
 			if err != nil {
 				return nil, err
 			}
-			return &dyingConn{c.(*net.TCPConn), &after, first}, nil
+			return &failingConn{c.(*net.TCPConn), &maxBytes, beforeReset}, nil
 		}
 	})
 }
 
-type dyingConn struct {
+type failingConn struct {
 	*net.TCPConn
-	left  *int
-	first func()
+	remainingBytes *int
+	beforeReset    func()
 }
 
-func (c *dyingConn) Write(b []byte) (int, error) {
-	n, err := c.TCPConn.Write(b[:min(len(b), *c.left)])
-	if *c.left -= n; *c.left <= 0 && err == nil {
-		c.first()
+func (c *failingConn) Write(b []byte) (int, error) {
+	n, err := c.TCPConn.Write(b[:min(len(b), *c.remainingBytes)])
+	if *c.remainingBytes -= n; *c.remainingBytes <= 0 && err == nil {
+		c.beforeReset()
 		_ = c.SetLinger(0)
 		_ = c.Close()
 		err = net.ErrClosed
@@ -356,14 +356,14 @@ func (c *dyingConn) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// slowConn is the connection of a client on a busy machine.
+// slowConn simulates the connection of a client on a busy machine.
 type slowConn struct {
 	net.Conn
-	afterWrite time.Duration
+	writeDelay time.Duration
 }
 
 func (c slowConn) Write(b []byte) (int, error) {
-	defer time.Sleep(c.afterWrite)
+	defer time.Sleep(c.writeDelay)
 	return c.Conn.Write(b)
 }
 

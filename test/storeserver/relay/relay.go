@@ -1,6 +1,5 @@
-// Package relay passes connections on, slowly: a store behind it has a thin
-// line. It knows nothing of what passes, so TLS goes through it end to end. It
-// imports the standard library and a rate limiter.
+// Package relay is a TCP proxy with limited bandwidth, which simulates a slow network to a store. It does not inspect
+// the traffic, so TLS works end to end. It imports the standard library and a rate limiter.
 package relay
 
 import (
@@ -14,20 +13,19 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// chunk is how many bytes pass at once, at most.
-const chunk = 16 << 10
+// chunkSize is the maximum number of bytes that are forwarded at once.
+const chunkSize = 16 << 10
 
-// Serve passes what comes in on the listener on to the target, and back, with
-// so many bytes per second over all connections and both ways together. It
-// returns when the context ends, and cuts off what is under way.
+// Serve proxies the connections of listener to target. bytesPerSecond limits the total over all connections and both
+// directions. When ctx is done, Serve resets the open connections and returns nil.
 func Serve(ctx context.Context, listener net.Listener, target string, bytesPerSecond int) error {
 	if bytesPerSecond <= 0 {
 		return fmt.Errorf("%d bytes per second are not a rate", bytesPerSecond)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	limit := rate.NewLimiter(rate.Limit(bytesPerSecond), chunk)
-	var all sync.WaitGroup
-	defer all.Wait()
+	limiter := rate.NewLimiter(rate.Limit(bytesPerSecond), chunkSize)
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
 	for {
@@ -41,53 +39,52 @@ func Serve(ctx context.Context, listener net.Listener, target string, bytesPerSe
 		case err != nil:
 			return fmt.Errorf("accept: %w", err)
 		}
-		all.Go(func() { pass(ctx, client.(*net.TCPConn), target, limit) })
+		wg.Go(func() { proxyConn(ctx, client.(*net.TCPConn), target, limiter) })
 	}
 }
 
-// pass serves one connection. A target that does not answer is as good as one
-// that hangs up.
-func pass(ctx context.Context, client *net.TCPConn, target string, limit *rate.Limiter) {
+// proxyConn proxies one connection. It closes the connection if the target is unreachable.
+func proxyConn(ctx context.Context, client *net.TCPConn, target string, limiter *rate.Limiter) {
 	defer func() { _ = client.Close() }()
-	dialed, err := (&net.Dialer{}).DialContext(ctx, "tcp", target)
+	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", target)
 	if err != nil {
 		return
 	}
-	server := dialed.(*net.TCPConn)
+	server := conn.(*net.TCPConn)
 	defer func() { _ = server.Close() }()
 	defer context.AfterFunc(ctx, func() {
-		_ = client.SetLinger(0) // cut, not closed
+		_ = client.SetLinger(0) // reset the connection instead of closing it gracefully
 		_ = server.SetLinger(0)
 		_ = client.Close()
 		_ = server.Close()
 	})()
-	var both sync.WaitGroup
-	both.Go(func() { oneWay(ctx, server, client, limit) })
-	both.Go(func() { oneWay(ctx, client, server, limit) })
-	both.Wait()
+	var wg sync.WaitGroup
+	wg.Go(func() { copyRateLimited(ctx, server, client, limiter) })
+	wg.Go(func() { copyRateLimited(ctx, client, server, limiter) })
+	wg.Wait()
 }
 
-// oneWay copies until the source ends, and says so to the destination; when
-// the destination fails it ends the source, so that the other way ends too.
-func oneWay(ctx context.Context, to, from *net.TCPConn, limit *rate.Limiter) {
-	buffer := make([]byte, chunk)
+// copyRateLimited copies src to dst, and closes dst for writing at EOF. If a write fails it closes src, so that the
+// opposite direction also stops.
+func copyRateLimited(ctx context.Context, dst, src *net.TCPConn, limiter *rate.Limiter) {
+	buffer := make([]byte, chunkSize)
 	for {
-		n, err := from.Read(buffer)
+		n, err := src.Read(buffer)
 		if n > 0 {
-			if limit.WaitN(ctx, n) != nil {
+			if limiter.WaitN(ctx, n) != nil {
 				return
 			}
-			if _, err := to.Write(buffer[:n]); err != nil {
-				_ = from.Close()
+			if _, err := dst.Write(buffer[:n]); err != nil {
+				_ = src.Close()
 				return
 			}
 		}
 		if errors.Is(err, io.EOF) {
-			_ = to.CloseWrite()
+			_ = dst.CloseWrite()
 			return
 		}
 		if err != nil {
-			_ = to.Close()
+			_ = dst.Close()
 			return
 		}
 	}

@@ -17,8 +17,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// echo answers each connection with all that it has received, once that ends.
-func echo(t *testing.T) string {
+// startEchoServer starts a server that reads each connection until EOF and sends the data back. It returns the address.
+func startEchoServer(t *testing.T) string {
 	t.Helper()
 	l := listen(t)
 	done := make(chan struct{})
@@ -30,10 +30,10 @@ func echo(t *testing.T) string {
 			if err != nil {
 				return
 			}
-			cut := context.AfterFunc(ctx, func() { _ = c.Close() })
+			stopAfterFunc := context.AfterFunc(ctx, func() { _ = c.Close() })
 			content, _ := io.ReadAll(c)
 			_, _ = c.Write(content)
-			cut()
+			stopAfterFunc()
 			_ = c.Close()
 		}
 	}()
@@ -54,20 +54,20 @@ func listen(t *testing.T) net.Listener {
 	return l
 }
 
-// serve runs a relay and returns its address and what ends it.
-func serve(t *testing.T, target string, rate int) (string, func()) {
+// startRelay starts a relay, and returns its address and a function that stops it.
+func startRelay(t *testing.T, target string, bytesPerSecond int) (string, func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
-	l, ended := listen(t), make(chan error, 1)
-	go func() { ended <- relay.Serve(ctx, l, target, rate) }()
+	l, serveErr := listen(t), make(chan error, 1)
+	go func() { serveErr <- relay.Serve(ctx, l, target, bytesPerSecond) }()
 	stop := func() {
 		cancel()
 		select {
-		case err := <-ended:
+		case err := <-serveErr:
 			if err != nil {
 				t.Errorf("relay: %v", err)
 			}
-			ended <- nil
+			serveErr <- nil
 		case <-time.After(10 * time.Second):
 			t.Error("the relay does not end")
 		}
@@ -86,11 +86,11 @@ func dial(t *testing.T, address string) *net.TCPConn {
 	return c.(*net.TCPConn)
 }
 
-// TestRate: all comes through unchanged, and not faster than asked for.
+// TestRate verifies that the data arrives unchanged, and no faster than the limit.
 func TestRate(t *testing.T) {
-	address, _ := serve(t, echo(t), 256<<10)
-	content := bytes.Repeat([]byte("quorate "), 8<<10) // 64 KiB there and 64 KiB back
-	c, began := dial(t, address), time.Now()
+	address, _ := startRelay(t, startEchoServer(t), 256<<10)
+	content := bytes.Repeat([]byte("quorate "), 8<<10) // 64 KiB in each direction
+	c, start := dial(t, address), time.Now()
 	if _, err := c.Write(content); err != nil {
 		t.Fatal(err)
 	}
@@ -101,15 +101,15 @@ func TestRate(t *testing.T) {
 	if err != nil || !bytes.Equal(got, content) {
 		t.Fatalf("%d of %d bytes came back: %v", len(got), len(content), err)
 	}
-	// 128 KiB, of which 16 may pass at once, at 256 KiB per second.
-	if took := time.Since(began); took < 400*time.Millisecond {
-		t.Errorf("it took only %s", took)
+	// 128 KiB minus a burst of 16 KiB take more than 400 ms at 256 KiB per second.
+	if elapsed := time.Since(start); elapsed < 400*time.Millisecond {
+		t.Errorf("it took only %s", elapsed)
 	}
 }
 
-// TestCut: whoever is in the middle when the relay ends learns it at once.
-func TestCut(t *testing.T) {
-	address, stop := serve(t, echo(t), 1<<10)
+// TestStopResetsConnections verifies that an open connection fails immediately when the relay stops.
+func TestStopResetsConnections(t *testing.T) {
+	address, stop := startRelay(t, startEchoServer(t), 1<<10)
 	c := dial(t, address)
 	if _, err := c.Write(make([]byte, 64<<10)); err != nil {
 		t.Fatal(err)
@@ -121,9 +121,9 @@ func TestCut(t *testing.T) {
 	}
 }
 
-// TestTargetGone: a target that does not answer hangs up.
-func TestTargetGone(t *testing.T) {
-	address, _ := serve(t, freeport.Address(t), 1<<20)
+// TestUnreachableTarget verifies that the relay closes the connection if the target is unreachable.
+func TestUnreachableTarget(t *testing.T) {
+	address, _ := startRelay(t, freeport.Address(t), 1<<20)
 	c := dial(t, address)
 	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
 	if _, err := c.Read(make([]byte, 1)); err == nil || isTimeout(err) {
