@@ -12,28 +12,28 @@ import (
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
-// with opens the store for one command.
-func (o *options) with(ctx context.Context, result *backupformat.Result, do func(*store.Store) error) error {
+// withStore opens the store, records its URL in result, calls fn and closes the store.
+func (o *options) withStore(ctx context.Context, result *backupformat.Result, fn func(*store.Store) error) error {
 	st, err := store.Open(ctx, o.store)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = st.Close() }()
-	result.Location = st.Where("")
-	return do(st)
+	result.Location = st.URL("")
+	return fn(st)
 }
 
-func save(ctx context.Context, o *options, result *backupformat.Result) error {
-	recipients, identities, err := o.keys(true)
+func runSave(ctx context.Context, o *options, result *backupformat.Result) error {
+	recipients, identities, err := o.loadAgeKeys(true)
 	if err != nil {
 		return err
 	}
-	if o.save.Signer, err = o.signer(); err != nil {
+	if o.save.Signer, err = o.loadSigningKey(); err != nil {
 		return err
 	}
 	o.save.Stream.Recipients, o.save.Identities = recipients, identities
 	o.save.Log, o.save.ToolVersion = o.log, version.Version
-	target, err := o.target()
+	target, err := o.etcdTarget()
 	if err != nil {
 		return err
 	}
@@ -42,87 +42,87 @@ func save(ctx context.Context, o *options, result *backupformat.Result) error {
 		return err
 	}
 	defer func() { _ = source.Close() }()
-	return o.with(ctx, result, func(st *store.Store) error {
+	return o.withStore(ctx, result, func(st *store.Store) error {
 		saved, err := job.Save(ctx, source, st, o.save)
 		if err != nil {
 			return err
 		}
-		result.Manifest, result.Existing, result.Location = &saved.Manifest, saved.Existing, st.Where(saved.Manifest.Data())
-		if o.save.Keep == "" {
+		result.Manifest, result.Existing, result.Location = &saved.Manifest, saved.Existing, st.URL(saved.Manifest.DataKey())
+		if o.save.SnapshotPath == "" {
 			return nil
 		}
-		return job.WriteDraft(o.draft, saved)
+		return job.WriteDraft(o.draftPath, saved)
 	})
 }
 
-func commit(ctx context.Context, o *options, result *backupformat.Result) error {
-	draft, err := job.ReadDraft(o.draft)
+func runCommit(ctx context.Context, o *options, result *backupformat.Result) error {
+	draft, err := job.ReadDraft(o.draftPath)
 	if err != nil {
 		return err
 	}
-	if draft.Manifest.Name != o.which.Name {
-		return backupformat.BadRequest.Errorf("commit %s: %s is the manifest of %s", o.which.Name, o.draft, draft.Manifest.Name)
+	if draft.Manifest.Name != o.selector.Name {
+		return backupformat.BadRequest.Errorf("commit %s: %s is the manifest of %s", o.selector.Name, o.draftPath, draft.Manifest.Name)
 	}
-	if draft.Signer, err = o.signer(); err != nil {
+	if draft.Signer, err = o.loadSigningKey(); err != nil {
 		return err
 	}
-	return o.with(ctx, result, func(st *store.Store) error {
+	return o.withStore(ctx, result, func(st *store.Store) error {
 		saved, err := job.Commit(ctx, st, draft, backupformat.VerificationRestore)
 		if err != nil {
 			return err
 		}
-		result.Manifest, result.Existing, result.Location = &saved.Manifest, saved.Existing, st.Where(saved.Manifest.Data())
+		result.Manifest, result.Existing, result.Location = &saved.Manifest, saved.Existing, st.URL(saved.Manifest.DataKey())
 		return nil
 	})
 }
 
-func read(ctx context.Context, o *options, result *backupformat.Result) error {
-	return o.got(ctx, result, func(st *store.Store, identities stream.Identities) (job.Fetched, error) {
-		return job.Read(ctx, st, o.which, identities)
+func runRead(ctx context.Context, o *options, result *backupformat.Result) error {
+	return o.readBackup(ctx, result, func(st *store.Store, identities stream.Identities) (job.FetchResult, error) {
+		return job.Read(ctx, st, o.selector, identities)
 	})
 }
 
-func fetch(ctx context.Context, o *options, result *backupformat.Result) error {
-	return o.got(ctx, result, func(st *store.Store, identities stream.Identities) (job.Fetched, error) {
-		return job.Fetch(ctx, st, o.which, identities, o.to)
+func runFetch(ctx context.Context, o *options, result *backupformat.Result) error {
+	return o.readBackup(ctx, result, func(st *store.Store, identities stream.Identities) (job.FetchResult, error) {
+		return job.Fetch(ctx, st, o.selector, identities, o.outputPath)
 	})
 }
 
-// got reads a backup in one way or another, and tells of it.
-func (o *options) got(ctx context.Context, result *backupformat.Result, get func(*store.Store, stream.Identities) (job.Fetched, error)) error {
-	_, identities, err := o.keys(false)
+// readBackup calls readFn with the store and the age identities, and records the backup that was read in result.
+func (o *options) readBackup(ctx context.Context, result *backupformat.Result, readFn func(*store.Store, stream.Identities) (job.FetchResult, error)) error {
+	_, identities, err := o.loadAgeKeys(false)
 	if err != nil {
 		return err
 	}
-	return o.with(ctx, result, func(st *store.Store) error {
-		fetched, err := get(st, identities)
+	return o.withStore(ctx, result, func(st *store.Store) error {
+		fetched, err := readFn(st, identities)
 		if err != nil {
 			return err
 		}
-		result.Manifest, result.Key, result.Plain, result.Location = fetched.Manifest, fetched.Key, &fetched.Plain, st.Where(fetched.Key)
+		result.Manifest, result.Key, result.Plain, result.Location = fetched.Manifest, fetched.Key, &fetched.Plain, st.URL(fetched.Key)
 		return nil
 	})
 }
 
-func remove(ctx context.Context, o *options, result *backupformat.Result) error {
-	return o.with(ctx, result, func(st *store.Store) error {
-		result.Location = st.Where(o.which.Name)
-		return job.Delete(ctx, st, o.owned)
+func runDelete(ctx context.Context, o *options, result *backupformat.Result) error {
+	return o.withStore(ctx, result, func(st *store.Store) error {
+		result.Location = st.URL(o.selector.Name)
+		return job.Delete(ctx, st, o.deleteOptions)
 	})
 }
 
-func list(ctx context.Context, o *options, result *backupformat.Result) error {
-	return o.with(ctx, result, func(st *store.Store) error {
-		listing, err := job.List(ctx, st, o.series, time.Now().Add(-o.orphansOf))
+func runList(ctx context.Context, o *options, result *backupformat.Result) error {
+	return o.withStore(ctx, result, func(st *store.Store) error {
+		listing, err := job.List(ctx, st, o.series, time.Now().Add(-o.orphansOlderThan))
 		if err != nil {
 			return err
 		}
-		result.Fill(listing)
-		if result.Missing, err = job.Missing(ctx, st, o.expected); err != nil {
+		result.AddListing(listing)
+		if result.Missing, err = job.FindMissing(ctx, st, o.expectedBackups); err != nil {
 			return err
 		}
-		if o.cleanBefore > 0 {
-			result.Cleaned, err = job.Clean(ctx, st, o.series, time.Now().Add(-o.cleanBefore))
+		if o.cleanOlderThan > 0 {
+			result.Cleaned, err = job.Clean(ctx, st, o.series, time.Now().Add(-o.cleanOlderThan))
 		}
 		return err
 	})

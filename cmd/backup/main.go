@@ -1,4 +1,4 @@
-// Command backup is what the Jobs of backups run. See internal/backup/job.
+// Command backup runs in the Jobs that save, verify, restore, list and delete backups. See internal/backup/job.
 package main
 
 import (
@@ -24,20 +24,20 @@ func main() {
 	os.Exit(code)
 }
 
-// commands are what the first argument can be.
+// commands maps the name of each subcommand to its implementation.
 var commands = map[string]func(context.Context, *options, *backupformat.Result) error{
-	"save": save, "fetch": fetch, "commit": commit, "delete": remove, "list": list, "send": send, "read": read,
+	"save": runSave, "fetch": runFetch, "commit": runCommit, "delete": runDelete, "list": runList, "send": runSend, "read": runRead,
 }
 
-// run does one command, and writes its result as the termination message and
-// as one line of the log. It returns the exit code: 2 for what was asked wrongly,
-// snapshot.ExitRefused where the Job need not try again.
+// run executes one subcommand, and writes its result as the termination message and as one log line. It returns the
+// exit code: 0 for success, 2 for a usage error, backupformat.ExitRefused if a retry would fail in the same way, and 1
+// for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if len(args) == 0 || commands[args[0]] == nil {
 		fmt.Fprintln(stderr, "usage: backup save|read|fetch|send|commit|delete|list [flags]")
 		return 2
 	}
-	o, err := parse(args[0], args[1:], stderr)
+	o, err := parseFlags(args[0], args[1:], stderr)
 	if errors.Is(err, flag.ErrHelp) {
 		return 0
 	}
@@ -45,27 +45,27 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "backup:", err)
 		return 2
 	}
-	// The SDK for S3 writes there what servers say, word by word.
+	// The S3 SDK copies server responses verbatim to the standard logger.
 	log.SetOutput(io.Discard)
 	o.log = slog.New(slog.NewJSONHandler(stderr, nil))
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
 	result := backupformat.Result{Command: args[0]}
 	err = commands[args[0]](ctx, o, &result)
-	result.PeakBytes = peak()
+	result.PeakBytes = peakMemoryBytes()
 	if err != nil {
 		result.Reason, result.Message = job.ReasonOf(err), err.Error()
 	}
-	if o.result != "" {
-		// Written in place: the kubelet has mounted this very file.
-		if err := os.WriteFile(o.result, result.Encode(), 0o600); err != nil {
+	if o.resultPath != "" {
+		// Write in place instead of renaming, because the kubelet has mounted the file itself.
+		if err := os.WriteFile(o.resultPath, result.Encode(), 0o600); err != nil {
 			o.log.Error("cannot write the result", "error", err.Error())
 			return 1
 		}
 	}
 	if err != nil {
 		o.log.Error(args[0]+" failed", "reason", result.Reason, "error", err.Error())
-		if result.Reason.Refused() {
+		if result.Reason.IsPermanent() {
 			return backupformat.ExitRefused
 		}
 		return 1

@@ -17,71 +17,71 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// options are the flags. None of them is a secret: those are files.
+// options holds the command-line flags. Secrets are passed as files, never as flag values.
 type options struct {
-	store       store.Options
-	save        job.SaveOptions
-	which       job.Which
-	owned       job.Owned
-	endpoints   []string
-	tls         string
-	serverName  string
-	age         string
-	signing     string
-	draft       string
-	volumes     []volume
-	controlTLS  string
-	to          string
-	cleanBefore time.Duration
-	orphansOf   time.Duration
-	series      backupformat.Series
-	expected    []string
-	timeout     time.Duration
-	result      string
-	log         *slog.Logger
+	store            store.Options
+	save             job.SaveOptions
+	selector         job.Selector
+	deleteOptions    job.DeleteOptions
+	endpoints        []string
+	etcdTLSDir       string
+	serverName       string
+	ageDir           string
+	signingDir       string
+	draftPath        string
+	volumes          []memberVolume
+	controlTLSDir    string
+	outputPath       string
+	cleanOlderThan   time.Duration
+	orphansOlderThan time.Duration
+	series           backupformat.Series
+	expectedBackups  []string
+	timeout          time.Duration
+	resultPath       string
+	log              *slog.Logger
 }
 
-func parse(command string, args []string, usage io.Writer) (*options, error) {
+func parseFlags(command string, args []string, usage io.Writer) (*options, error) {
 	o := &options{}
 	flags := flag.NewFlagSet("backup "+command, flag.ContinueOnError)
 	flags.SetOutput(usage)
-	o.bindStore(flags)
+	o.bindStoreFlags(flags)
 	var name string
 	switch command {
 	case "save":
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
-		o.bindSave(flags)
+		o.bindSaveFlags(flags)
 	case "read":
-		o.bindFetch(flags, &name)
+		o.bindFetchFlags(flags, &name)
 	case "fetch":
-		o.bindFetch(flags, &name)
-		flags.StringVar(&o.to, "to", "", "file to write the plain snapshot to")
+		o.bindFetchFlags(flags, &name)
+		flags.StringVar(&o.outputPath, "to", "", "file to write the plain snapshot to")
 	case "commit":
 		flags.StringVar(&name, "name", "", "name of the backup in the store, which must match the draft manifest")
-		flags.StringVar(&o.draft, "manifest", "", "file with the draft manifest that save wrote")
-		o.bindSigning(flags)
+		flags.StringVar(&o.draftPath, "manifest", "", "file with the draft manifest that save wrote")
+		o.bindSigningFlags(flags)
 	case "delete":
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
-		flags.StringVar(&o.owned.UID, "uid", "", "UID of the EtcdBackup that must own the backup")
-		flags.StringVar(&o.owned.SHA256, "sha256", "", "SHA-256 of the database; identifies a backup whose name has no UID")
+		flags.StringVar(&o.deleteOptions.UID, "uid", "", "UID of the EtcdBackup that must own the backup")
+		flags.StringVar(&o.deleteOptions.SHA256, "sha256", "", "SHA-256 of the database; identifies a backup whose name has no UID")
 	case "send":
-		o.bindFetch(flags, &name)
+		o.bindFetchFlags(flags, &name)
 		flags.Func("volumes", "members to send the snapshot to, as comma-separated HOST:PORT=VOLUME", func(s string) (err error) {
 			o.volumes, err = parseVolumes(s)
 			return err
 		})
-		flags.StringVar(&o.controlTLS, "control-tls", "", "directory with restore.crt, restore.key and control-ca.crt for the members' control port")
+		flags.StringVar(&o.controlTLSDir, "control-tls", "", "directory with restore.crt, restore.key and control-ca.crt for the members' control port")
 	case "list":
 		flags.Func("series", "list only the backups of one schedule, by name prefix, such as prod/demo/nightly-", func(s string) error {
 			o.series = backupformat.Series(s)
 			return nil
 		})
 		flags.Func("expect", "comma-separated names of backups that should exist; the result lists the indexes of the missing ones", func(s string) error {
-			o.expected = strings.Split(s, ",")
+			o.expectedBackups = strings.Split(s, ",")
 			return nil
 		})
-		flags.DurationVar(&o.orphansOf, "orphans-older-than", 24*time.Hour, "age after which data without a manifest counts as an orphan")
-		flags.DurationVar(&o.cleanBefore, "clean-older-than", 0, "remove orphans and unfinished uploads older than this; 0 removes nothing")
+		flags.DurationVar(&o.orphansOlderThan, "orphans-older-than", 24*time.Hour, "age after which data without a manifest counts as an orphan")
+		flags.DurationVar(&o.cleanOlderThan, "clean-older-than", 0, "remove orphans and unfinished uploads older than this; 0 removes nothing")
 	}
 	if err := flags.Parse(args); err != nil {
 		return nil, err
@@ -89,19 +89,19 @@ func parse(command string, args []string, usage io.Writer) (*options, error) {
 	if rest := flags.Args(); len(rest) > 0 {
 		return nil, fmt.Errorf("unexpected arguments: %s", strings.Join(rest, " "))
 	}
-	o.save.Name, o.which.Name, o.owned.Name = name, name, name
-	return o, o.check(command)
+	o.save.Name, o.selector.Name, o.deleteOptions.Name = name, name, name
+	return o, o.validate(command)
 }
 
-func (o *options) check(command string) error {
-	missing := map[string][]struct{ flag, value string }{
+func (o *options) validate(command string) error {
+	requiredFlags := map[string][]struct{ flag, value string }{
 		"save":   {{"name", o.save.Name}, {"endpoints", strings.Join(o.endpoints, "")}, {"namespace", o.save.Cluster.Namespace}, {"cluster", o.save.Cluster.Name}},
-		"fetch":  {{"to", o.to}},
-		"send":   {{"control-tls", o.controlTLS}, {"volumes", strings.Repeat("x", len(o.volumes))}},
-		"commit": {{"manifest", o.draft}, {"name", o.which.Name}},
-		"delete": {{"name", o.owned.Name}, {"uid", o.owned.UID}},
+		"fetch":  {{"to", o.outputPath}},
+		"send":   {{"control-tls", o.controlTLSDir}, {"volumes", strings.Repeat("x", len(o.volumes))}},
+		"commit": {{"manifest", o.draftPath}, {"name", o.selector.Name}},
+		"delete": {{"name", o.deleteOptions.Name}, {"uid", o.deleteOptions.UID}},
 	}
-	for _, m := range missing[command] {
+	for _, m := range requiredFlags[command] {
 		if m.value == "" {
 			return fmt.Errorf("%s needs --%s", command, m.flag)
 		}
@@ -109,36 +109,37 @@ func (o *options) check(command string) error {
 	if o.store.URL == "" {
 		return fmt.Errorf("%s needs --store", command)
 	}
-	if o.save.Keep != "" && o.draft == "" {
+	if o.save.SnapshotPath != "" && o.draftPath == "" {
 		return errors.New("save needs --keep-manifest with --keep: commit reads it")
 	}
 	return nil
 }
 
-func (o *options) bindStore(flags *flag.FlagSet) {
+func (o *options) bindStoreFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.store.URL, "store", "", "s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix or file:///volume/prefix")
 	flags.StringVar(&o.store.Prefix, "prefix", "", "path between the store's URL and each backup name")
-	flags.StringVar(&o.store.Endpoint, "endpoint", "", "URL of the storage service, if it is not the cloud provider's default and the credentials do not specify it")
+	flags.StringVar(&o.store.Endpoint, "endpoint", "",
+		"URL of the storage service, if it is not the cloud provider's default and the credentials do not specify it")
 	flags.StringVar(&o.store.Region, "region", "", "region of an S3 bucket")
 	flags.BoolFunc("path-style", "use path-style URLs with an S3 endpoint (the default); false uses virtual-hosted-style URLs", func(s string) error {
-		behind, err := strconv.ParseBool(s)
-		o.store.PathStyle = &behind
+		pathStyle, err := strconv.ParseBool(s)
+		o.store.PathStyle = &pathStyle
 		return err
 	})
 	flags.StringVar(&o.store.Credentials, "credentials", "", "directory with the store's credentials; if unset, the Pod's cloud identity is used")
 	flags.StringVar(&o.store.CABundle, "ca-bundle", "", "file with CA certificates to trust in addition to the system's")
-	flags.DurationVar(&o.store.Stall, "stall", 30*time.Second, "how long to wait for a store that makes no progress")
+	flags.DurationVar(&o.store.StallTimeout, "stall", 30*time.Second, "how long to wait for a store that makes no progress")
 	flags.DurationVar(&o.timeout, "timeout", time.Hour, "timeout for the whole command")
-	flags.StringVar(&o.result, "result", "/dev/termination-log", "file to write the result to; if empty, no file is written")
+	flags.StringVar(&o.resultPath, "result", "/dev/termination-log", "file to write the result to; if empty, no file is written")
 }
 
-func (o *options) bindSave(flags *flag.FlagSet) {
+func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 	o.save.Stream.Compression, o.save.Verification = backupformat.CompressionZstd, backupformat.VerificationHash
 	flags.Func("endpoints", "comma-separated client URLs of the members", func(s string) error {
 		o.endpoints = strings.Split(s, ",")
 		return nil
 	})
-	flags.StringVar(&o.tls, "etcd-tls", "", "directory with client-ca.crt, client.crt and client.key for etcd; if unset, TLS is not used")
+	flags.StringVar(&o.etcdTLSDir, "etcd-tls", "", "directory with client-ca.crt, client.crt and client.key for etcd; if unset, TLS is not used")
 	flags.StringVar(&o.serverName, "server-name", "", "server name to verify in the members' certificates")
 	flags.StringVar(&o.save.Cluster.Namespace, "namespace", "", "namespace of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.Name, "cluster", "", "name of the EtcdCluster")
@@ -146,51 +147,55 @@ func (o *options) bindSave(flags *flag.FlagSet) {
 	flags.StringVar(&o.save.Cluster.ID, "cluster-id", "", "expected etcd cluster ID, in hexadecimal; a cluster with another ID is rejected")
 	flags.Func("compression", "zstd or none", func(s string) error {
 		o.save.Stream.Compression = backupformat.Compression(s)
-		return oneOf(s, string(backupformat.CompressionZstd), string(backupformat.CompressionNone))
+		return validateOneOf(s, string(backupformat.CompressionZstd), string(backupformat.CompressionNone))
 	})
 	flags.Func("verification", "Hash or None", func(s string) error {
 		o.save.Verification = backupformat.Verification(s)
-		return oneOf(s, string(backupformat.VerificationHash), string(backupformat.VerificationNone))
+		return validateOneOf(s, string(backupformat.VerificationHash), string(backupformat.VerificationNone))
 	})
-	flags.StringVar(&o.age, "age", "", "directory with the files recipients (age public keys to encrypt the backup for) and identities (private keys to decrypt it for verification)")
-	flags.StringVar(&o.save.Keep, "keep", "", "file to write the plain snapshot to during verification; the manifest is then stored by commit, not by save")
-	flags.StringVar(&o.draft, "keep-manifest", "", "file to write the draft manifest to, for commit; required with --keep")
-	flags.Func("max-bytes-per-second", "rate limit for reading the snapshot from the member and reading it back from the store; if unset, no limit", func(s string) error {
+	flags.StringVar(&o.ageDir, "age", "",
+		"directory with the files recipients (age public keys to encrypt the backup for) and identities (private keys to decrypt it for verification)")
+	flags.StringVar(&o.save.SnapshotPath, "keep", "",
+		"file to write the plain snapshot to during verification; the manifest is then stored by commit, not by save")
+	flags.StringVar(&o.draftPath, "keep-manifest", "", "file to write the draft manifest to, for commit; required with --keep")
+	const rateUsage = "rate limit for reading the snapshot from the member and reading it back from the store; if unset, no limit"
+	flags.Func("max-bytes-per-second", rateUsage, func(s string) error {
 		n, err := strconv.ParseInt(s, 10, 64)
-		o.save.Pace = stream.NewPace(n)
+		o.save.RateLimit = stream.NewRateLimit(n)
 		return err
 	})
-	flags.BoolVar(&o.save.Survivor, "survivor", false, "allow a snapshot from a member of a cluster without quorum")
+	flags.BoolVar(&o.save.AllowNoQuorum, "survivor", false, "allow a snapshot from a member of a cluster without quorum")
 	flags.IntVar(&o.save.Attempts, "attempts", 5, "maximum number of attempts")
-	o.bindSigning(flags)
+	o.bindSigningFlags(flags)
 }
 
-func (o *options) bindSigning(flags *flag.FlagSet) {
-	flags.StringVar(&o.signing, "signing", "", "directory with private-key, an Ed25519 key in PEM that signs the manifest; if unset, the manifest is not signed")
+func (o *options) bindSigningFlags(flags *flag.FlagSet) {
+	flags.StringVar(&o.signingDir, "signing", "",
+		"directory with private-key, an Ed25519 key in PEM that signs the manifest; if unset, the manifest is not signed")
 }
 
-func (o *options) bindFetch(flags *flag.FlagSet, name *string) {
+func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
 	flags.StringVar(name, "name", "", "name of the backup in the store; if neither --name nor --key is set, the newest backup is used")
-	flags.StringVar(&o.which.Key, "key", "", "key of an object that etcdctl snapshot save wrote, without a manifest")
-	flags.StringVar(&o.which.Of.Namespace, "namespace", "", "use the newest backup of a cluster in this namespace")
-	flags.StringVar(&o.which.Of.Name, "cluster", "", "use the newest backup of a cluster with this name")
-	flags.StringVar(&o.which.Of.UID, "cluster-uid", "", "use the newest backup of the EtcdCluster with this UID, if several clusters match")
+	flags.StringVar(&o.selector.Key, "key", "", "key of an object that etcdctl snapshot save wrote, without a manifest")
+	flags.StringVar(&o.selector.Cluster.Namespace, "namespace", "", "use the newest backup of a cluster in this namespace")
+	flags.StringVar(&o.selector.Cluster.Name, "cluster", "", "use the newest backup of a cluster with this name")
+	flags.StringVar(&o.selector.Cluster.UID, "cluster-uid", "", "use the newest backup of the EtcdCluster with this UID, if several clusters match")
 	flags.Func("at", "use the newest backup that started at or before this time (RFC 3339)", func(s string) (err error) {
-		o.which.At, err = time.Parse(time.RFC3339, s)
+		o.selector.NotAfter, err = time.Parse(time.RFC3339, s)
 		return err
 	})
-	flags.StringVar(&o.age, "age", "", "directory with the file identities (age private keys)")
-	flags.StringVar(&o.which.SHA256, "sha256", "", "SHA-256 that the database must have")
-	flags.BoolVar(&o.which.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
+	flags.StringVar(&o.ageDir, "age", "", "directory with the file identities (age private keys)")
+	flags.StringVar(&o.selector.SHA256, "sha256", "", "SHA-256 that the database must have")
+	flags.BoolVar(&o.selector.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
 	flags.Func("signed-by", "Ed25519 public key in PEM to verify the backup's signature with", func(s string) (err error) {
-		o.which.SignedBy, err = backupformat.ParsePublicKey([]byte(s))
+		o.selector.SignedBy, err = backupformat.ParsePublicKey([]byte(s))
 		return err
 	})
 }
 
-func oneOf(s string, of ...string) error {
-	if slices.Contains(of, s) {
+func validateOneOf(s string, allowed ...string) error {
+	if slices.Contains(allowed, s) {
 		return nil
 	}
-	return fmt.Errorf("want %s", strings.Join(of, " or "))
+	return fmt.Errorf("want %s", strings.Join(allowed, " or "))
 }

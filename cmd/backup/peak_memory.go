@@ -6,10 +6,9 @@ import (
 	"strings"
 )
 
-// peak is the most memory that this process has held at once, in bytes; zero
-// where the kernel does not tell. getrusage would count what was there before
-// this program was started in its place, too.
-func peak() int64 {
+// peakMemoryBytes returns the peak resident set size of this process, or zero if the kernel does not report it. It
+// does not use getrusage, which also counts the memory that the process used before exec.
+func peakMemoryBytes() int64 {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
 		return 0

@@ -16,15 +16,16 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// signer reads the key that signs manifests; nil where none shall.
-func (o *options) signer() (ed25519.PrivateKey, error) {
-	if o.signing == "" {
+// loadSigningKey returns the key that signs manifests: the key in --signing, or else a key derived from the Job's UID.
+// It returns nil if neither is set.
+func (o *options) loadSigningKey() (ed25519.PrivateKey, error) {
+	if o.signingDir == "" {
 		if uid := os.Getenv("JOB_UID"); uid != "" {
 			return backupformat.JobKey(uid), nil
 		}
 		return nil, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.signing, "private-key"))
+	text, err := os.ReadFile(filepath.Join(o.signingDir, "private-key"))
 	if err != nil {
 		return nil, backupformat.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
 	}
@@ -35,54 +36,55 @@ func (o *options) signer() (ed25519.PrivateKey, error) {
 	return key, nil
 }
 
-// keys reads the keys of age, where a directory is given. A backup that is to
-// be encrypted needs recipients: without, it would go in the clear.
-func (o *options) keys(encrypt bool) (r stream.Recipients, ids stream.Identities, err error) {
-	if o.age == "" {
-		return r, ids, nil
+// loadAgeKeys reads the age keys if --age is set. If encrypt is true, recipients are required, because the backup
+// would otherwise be stored unencrypted.
+func (o *options) loadAgeKeys(encrypt bool) (recipients stream.Recipients, identities stream.Identities, err error) {
+	if o.ageDir == "" {
+		return recipients, identities, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.age, "recipients"))
+	text, err := os.ReadFile(filepath.Join(o.ageDir, "recipients"))
 	switch {
 	case encrypt && err != nil:
-		return r, ids, badAgeKey("recipients", err)
+		return recipients, identities, invalidAgeKeyError("recipients", err)
 	case encrypt:
-		if r, err = stream.ParseRecipients(text); err != nil {
-			return r, ids, badAgeKey("recipients", err)
+		if recipients, err = stream.ParseRecipients(text); err != nil {
+			return recipients, identities, invalidAgeKeyError("recipients", err)
 		}
 	}
-	text, err = os.ReadFile(filepath.Join(o.age, "identities"))
+	text, err = os.ReadFile(filepath.Join(o.ageDir, "identities"))
 	if errors.Is(err, fs.ErrNotExist) {
-		return r, ids, nil
+		return recipients, identities, nil
 	}
 	if err != nil {
-		return r, ids, badAgeKey("identities", err)
+		return recipients, identities, invalidAgeKeyError("identities", err)
 	}
-	if ids, err = stream.ParseIdentities(text); err != nil {
-		return r, ids, badAgeKey("identities", err)
+	if identities, err = stream.ParseIdentities(text); err != nil {
+		return recipients, identities, invalidAgeKeyError("identities", err)
 	}
-	return r, ids, nil
+	return recipients, identities, nil
 }
 
-// badAgeKey says where a person finds the key: the Job does not know the Secret's name.
-func badAgeKey(key string, err error) error {
+// invalidAgeKeyError points the user to the spec field that names the Secret, because the Job does not know the
+// Secret's name.
+func invalidAgeKeyError(key string, err error) error {
 	return backupformat.BadKey.Errorf("%w. Fix the key %s in the Secret that encryption.secretName names", err, key)
 }
 
-// target says how etcd is spoken to.
-func (o *options) target() (etcdclient.Target, error) {
+// etcdTarget returns the endpoints and the TLS configuration for connecting to etcd.
+func (o *options) etcdTarget() (etcdclient.Target, error) {
 	t := etcdclient.Target{Endpoints: o.endpoints, ServerName: o.serverName}
-	if o.tls == "" {
+	if o.etcdTLSDir == "" {
 		return t, nil
 	}
-	authority, err := os.ReadFile(filepath.Join(o.tls, "client-ca.crt"))
+	caPEM, err := os.ReadFile(filepath.Join(o.etcdTLSDir, "client-ca.crt"))
 	if err != nil {
 		return t, fmt.Errorf("read etcd's certificates: %w", err)
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(authority) {
+	if !pool.AppendCertsFromPEM(caPEM) {
 		return t, errors.New("read etcd's certificates: client-ca.crt contains no certificate")
 	}
-	pair, err := pki.ReadMounted(filepath.Join(o.tls, "client.crt"), filepath.Join(o.tls, "client.key"))
+	pair, err := pki.ReadMounted(filepath.Join(o.etcdTLSDir, "client.crt"), filepath.Join(o.etcdTLSDir, "client.key"))
 	if err != nil {
 		return t, fmt.Errorf("read etcd's certificates: %w", err)
 	}
@@ -90,8 +92,8 @@ func (o *options) target() (etcdclient.Target, error) {
 	return t, nil
 }
 
-// controlTLS reads what the agents' control port asks for.
-func controlTLS(dir string) (*tls.Config, error) {
+// loadControlTLS reads the client certificate and the CA for the agents' control port from dir.
+func loadControlTLS(dir string) (*tls.Config, error) {
 	pair, err := pki.ReadMounted(filepath.Join(dir, "restore.crt"), filepath.Join(dir, "restore.key"))
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate for the control port: %w", err)

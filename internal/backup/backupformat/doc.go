@@ -1,8 +1,7 @@
-// Package backupformat says what a backup is: the manifest, the names of its
-// objects in a store, and which backups are kept. A backup is two objects,
-// data and manifest; the manifest is written last and is what makes the backup
-// exist.
+// Package backupformat defines the format of a backup: its manifest and signature, the names of its objects in a
+// store, and the result that a Job reports. A backup consists of two objects, the data and the manifest. The manifest
+// is written last, and a backup exists only if its manifest does.
 //
-// It imports only the standard library: the operator needs it and carries no
-// cloud SDK. Stores, streams and Jobs are in the packages below it.
+// The package imports only the standard library, because the operator uses it and must not link a cloud SDK. The
+// sibling packages store, stream and job do the I/O.
 package backupformat

@@ -9,20 +9,21 @@ import (
 	"strings"
 )
 
-// MaxManifestSize bounds what is read as a manifest, in bytes.
+// MaxManifestSize is the size of the largest manifest that is read, in bytes.
 const MaxManifestSize = 256 << 10
 
-// UnknownFormatError is a manifest of a form that this build does not know.
+// UnknownFormatError reports a manifest whose format version this build does not know.
 type UnknownFormatError struct{ Version int }
 
 // Error implements error.
 func (e UnknownFormatError) Error() string {
-	return fmt.Sprintf("manifest has format version %d, and this release of Quorate reads version %d: read it with the release that wrote it, or a later one", e.Version, FormatVersion)
+	return fmt.Sprintf("manifest has format version %d, and this release of Quorate reads version %d: "+
+		"read it with the release that wrote it, or a later one", e.Version, FormatVersion)
 }
 
-// Encode gives a manifest's JSON. It refuses what Decode would.
+// Encode returns the manifest as JSON. It returns an error for a manifest that Decode would reject.
 func Encode(m Manifest) ([]byte, error) {
-	if err := m.Check(); err != nil {
+	if err := m.Validate(); err != nil {
 		return nil, fmt.Errorf("encode manifest: %w", err)
 	}
 	text, err := json.MarshalIndent(m, "", "  ")
@@ -32,9 +33,8 @@ func Encode(m Manifest) ([]byte, error) {
 	return append(text, '\n'), nil
 }
 
-// Decode reads a manifest strictly: an unknown field, a missing one or
-// anything after it is an error, and UnknownFormatError says of which version
-// it is.
+// Decode parses a manifest strictly: an unknown field, a missing required field or trailing data is an error. For
+// another format version, the error wraps an UnknownFormatError.
 func Decode(text []byte) (Manifest, error) {
 	if len(text) > MaxManifestSize {
 		return Manifest{}, fmt.Errorf("decode manifest: %d bytes are more than the %d that a manifest can have", len(text), MaxManifestSize)
@@ -42,7 +42,7 @@ func Decode(text []byte) (Manifest, error) {
 	var format struct {
 		FormatVersion *int `json:"formatVersion"`
 	}
-	// Unlike the decoder below, Unmarshal refuses anything after the manifest.
+	// Unlike the decoder below, Unmarshal rejects trailing data.
 	if err := json.Unmarshal(text, &format); err != nil {
 		return Manifest{}, fmt.Errorf("decode manifest: %w", err)
 	}
@@ -58,14 +58,14 @@ func Decode(text []byte) (Manifest, error) {
 	if err := decoder.Decode(&m); err != nil {
 		return Manifest{}, fmt.Errorf("decode manifest: %w", err)
 	}
-	if err := m.Check(); err != nil {
+	if err := m.Validate(); err != nil {
 		return Manifest{}, fmt.Errorf("decode manifest: %w", err)
 	}
 	return m, nil
 }
 
-// Check says what of a manifest cannot be.
-func (m Manifest) Check() error {
+// Validate returns an error for the first field that is missing or invalid.
+func (m Manifest) Validate() error {
 	switch {
 	case m.FormatVersion != FormatVersion:
 		return UnknownFormatError{m.FormatVersion}
@@ -87,22 +87,22 @@ func (m Manifest) Check() error {
 	if err := CheckName(m.Name); err != nil {
 		return err
 	}
-	if err := m.Encryption.check(); err != nil {
+	if err := m.Encryption.validate(); err != nil {
 		return err
 	}
-	if err := m.Plain.check(); err != nil {
+	if err := m.Plain.validate(); err != nil {
 		return fmt.Errorf("plain: %w", err)
 	}
-	if err := m.Stored.check(); err != nil {
+	if err := m.Stored.validate(); err != nil {
 		return fmt.Errorf("stored: %w", err)
 	}
 	return nil
 }
 
-// The first words of age's public and private keys.
-const agePublic, agePrivate = "age1", "AGE-"
+// The prefixes of age's public and private keys.
+const agePublicPrefix, agePrivatePrefix = "age1", "AGE-"
 
-func (e *Encryption) check() error {
+func (e *Encryption) validate() error {
 	if e == nil {
 		return nil
 	}
@@ -113,15 +113,15 @@ func (e *Encryption) check() error {
 		return errors.New("encryption.recipients is empty")
 	}
 	for i, recipient := range e.Recipients {
-		// The wrong half of a key must not even be named.
-		if !strings.HasPrefix(recipient, agePublic) || strings.Contains(strings.ToUpper(recipient), agePrivate) {
-			return fmt.Errorf("encryption.recipients[%d] is not an age public key, which begins with %q", i, agePublic)
+		// The error must not quote the value, which may be a private key.
+		if !strings.HasPrefix(recipient, agePublicPrefix) || strings.Contains(strings.ToUpper(recipient), agePrivatePrefix) {
+			return fmt.Errorf("encryption.recipients[%d] is not an age public key, which begins with %q", i, agePublicPrefix)
 		}
 	}
 	return nil
 }
 
-func (c Content) check() error {
+func (c Content) validate() error {
 	if c.Size < 1 {
 		return fmt.Errorf("size %d: want at least 1", c.Size)
 	}

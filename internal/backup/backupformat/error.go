@@ -2,13 +2,13 @@ package backupformat
 
 import "fmt"
 
-// Error is a failure with its reason. It never holds a key. Stores have errors of their own.
+// Error is an error with a Reason. Its text never contains key material. Package store has its own error type.
 type Error struct {
 	Reason Reason
 	err    error
 }
 
-// Errorf is fmt.Errorf for a failure that has this reason.
+// Errorf formats like fmt.Errorf and returns an *Error with reason r.
 func (r Reason) Errorf(format string, args ...any) error {
 	return &Error{r, fmt.Errorf(format, args...)}
 }
@@ -16,5 +16,5 @@ func (r Reason) Errorf(format string, args ...any) error {
 // Error implements error.
 func (e *Error) Error() string { return e.err.Error() }
 
-// Unwrap leads to the cause.
+// Unwrap returns the underlying error.
 func (e *Error) Unwrap() error { return e.err }

@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// Listing is what lies in a store.
+// Listing describes the contents of a store.
 type Listing struct {
-	// Backups are those whose manifests have been read, newest first.
+	// Backups holds the valid manifests, newest first.
 	Backups []Manifest
-	// Orphans are the keys of data without a manifest: of an attempt that was
-	// broken off, or of one that still runs.
+	// Orphans holds the keys of data objects without a manifest. They belong to attempts that were interrupted or are
+	// still running.
 	Orphans []string
-	// Broken are the names of backups whose manifests cannot be relied on.
+	// Broken holds the names of backups whose manifests are invalid.
 	Broken []string
 }
 
-// Sort puts the newest first, and what is equally old in the order of names.
+// Sort orders backups newest first, and by name if their times are equal. It sorts the other lists alphabetically.
 func (l *Listing) Sort() {
 	slices.SortFunc(l.Backups, func(a, b Manifest) int {
 		return cmp.Or(b.CreatedAt.Compare(a.CreatedAt), strings.Compare(a.Name, b.Name))
@@ -28,17 +28,17 @@ func (l *Listing) Sort() {
 	slices.Sort(l.Broken)
 }
 
-// Latest are the newest backups that were begun at or before a time: one of each cluster
-// that matches, newest first. What is empty matches all; a zero time is now. Two clusters
-// of one name have different UIDs.
-func (l Listing) Latest(of Cluster, at time.Time) []Manifest {
+// Latest returns, for each cluster that matches filter, the newest backup that started at or before notAfter. The
+// result is sorted newest first. An empty field of filter matches every cluster, and a zero time means no limit.
+// Clusters with the same name are distinguished by their UIDs.
+func (l Listing) Latest(filter Cluster, notAfter time.Time) []Manifest {
 	latest := map[Cluster]Manifest{}
 	for _, b := range l.Backups {
 		c := b.Cluster
-		c.ID = "" // a restore gives a cluster another one
+		c.ID = "" // a restore changes the etcd cluster ID
 		switch {
-		case of.Namespace != "" && c.Namespace != of.Namespace, of.Name != "" && c.Name != of.Name, of.UID != "" && c.UID != of.UID:
-		case !at.IsZero() && b.CreatedAt.After(at):
+		case filter.Namespace != "" && c.Namespace != filter.Namespace, filter.Name != "" && c.Name != filter.Name, filter.UID != "" && c.UID != filter.UID:
+		case !notAfter.IsZero() && b.CreatedAt.After(notAfter):
 		case b.CreatedAt.After(latest[c].CreatedAt):
 			latest[c] = b
 		}

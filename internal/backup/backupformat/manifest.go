@@ -4,90 +4,87 @@ import (
 	"time"
 )
 
-// FormatVersion is the form of the manifests that this build writes and reads.
+// FormatVersion is the version of the manifest format that this build writes and reads.
 const FormatVersion = 1
 
-// Compression says how the data of a backup is compressed.
+// Compression is the algorithm that compresses a backup's data.
 type Compression string
 
-// The ways to compress.
+// The supported compression algorithms.
 const (
 	CompressionZstd Compression = "zstd"
 	CompressionNone Compression = "none"
 )
 
-// Verification says how far a backup has been verified.
+// Verification is the level to which a backup has been verified.
 type Verification string
 
 const (
-	// VerificationNone: written, and nothing read back.
+	// VerificationNone means that the data was written but not read back.
 	VerificationNone Verification = "None"
-	// VerificationHash: all of it read back from the store and compared.
+	// VerificationHash means that all data was read back from the store and its hash matched.
 	VerificationHash Verification = "Hash"
-	// VerificationRestore: read back, restored and started; its HashKV is the
-	// one that the cluster had.
+	// VerificationRestore means that the data was read back and restored, and that an etcd started on it returned the
+	// same HashKV as the cluster.
 	VerificationRestore Verification = "Restore"
 )
 
-// EncryptionAge is the only way to encrypt: https://age-encryption.org/v1.
+// EncryptionAge is the only supported encryption format: https://age-encryption.org/v1.
 const EncryptionAge = "age"
 
 // Manifest describes one backup. It holds no secret.
 type Manifest struct {
-	// FormatVersion is FormatVersion.
+	// FormatVersion must equal the constant FormatVersion.
 	FormatVersion int `json:"formatVersion"`
-	// Name is the backup's name in the store. A manifest under another name
-	// is another backup's.
+	// Name is the backup's name in the store. A manifest that is stored under a different name belongs to another backup.
 	Name    string  `json:"name"`
 	Cluster Cluster `json:"cluster"`
-	// EtcdVersion is that of the member that was read, such as "3.7.3".
+	// EtcdVersion is the version of the source member, such as "3.7.3".
 	EtcdVersion string `json:"etcdVersion"`
 	Member      Member `json:"member"`
-	// Revision is that of HashKV: the snapshot holds every write up to it,
-	// and may hold later ones.
+	// Revision equals HashKV.Revision. The snapshot contains every write up to this revision, and may contain later writes.
 	Revision  int64  `json:"revision"`
 	RaftIndex uint64 `json:"raftIndex"`
 	RaftTerm  uint64 `json:"raftTerm"`
 	HashKV    HashKV `json:"hashKV"`
-	// ConfirmedBy is another member that gave the same hash; empty where nobody did.
+	// ConfirmedBy is the name of a second member that returned the same hash, or empty if no member did.
 	ConfirmedBy string `json:"confirmedBy,omitempty"`
-	// Plain is the file that etcdctl snapshot save would have written; Stored
-	// is what lies in the store.
+	// Plain describes the file that etcdctl snapshot save would have written. Stored describes the object in the
+	// store, after compression and encryption.
 	Plain       Content     `json:"plain"`
 	Stored      Content     `json:"stored"`
 	Compression Compression `json:"compression"`
-	// Encryption is nil where the data is not encrypted.
+	// Encryption is nil if the data is not encrypted.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// CreatedAt is when the snapshot was begun.
+	// CreatedAt is the time when the snapshot started.
 	CreatedAt time.Time `json:"createdAt"`
-	// DurationMillis is how long it took until the manifest was written.
+	// DurationMillis is the time from CreatedAt until the manifest was written.
 	DurationMillis int64 `json:"durationMillis"`
-	// SavedMillis is how long of that the snapshot took on its way from the member
-	// until the store had all of it, and ReadBackMillis how long it took to read
-	// all of it back and compare; zero where nothing was read back.
+	// SavedMillis is the part of DurationMillis spent streaming the snapshot from the member to the store.
+	// ReadBackMillis is the part spent reading it back and comparing it, or zero if it was not read back.
 	SavedMillis    int64        `json:"savedMillis,omitempty"`
 	ReadBackMillis int64        `json:"readBackMillis,omitempty"`
 	Verification   Verification `json:"verification"`
-	// ToolVersion is the release of Quorate that wrote it.
+	// ToolVersion is the version of Quorate that wrote the backup.
 	ToolVersion string `json:"toolVersion"`
-	// Signature is empty where nobody has signed it.
+	// Signature is the Ed25519 signature that Sign sets, or empty if the manifest is unsigned.
 	Signature []byte `json:"signature,omitempty"`
 }
 
-// Cluster says whose backup it is.
+// Cluster identifies the cluster that was backed up.
 type Cluster struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
-	// UID is that of the EtcdCluster.
+	// UID is the UID of the EtcdCluster.
 	UID string `json:"uid"`
-	// ID is etcd's own, in hexadecimal.
+	// ID is the etcd cluster ID, in hexadecimal.
 	ID string `json:"id"`
 }
 
-// Member is the one that was read.
+// Member identifies the member that the snapshot was taken from.
 type Member struct {
 	Name string `json:"name"`
-	// ID is etcd's own, in hexadecimal.
+	// ID is the etcd member ID, in hexadecimal.
 	ID string `json:"id"`
 }
 
@@ -100,7 +97,7 @@ type HashKV struct {
 	Hash            uint32 `json:"hash"`
 }
 
-// Content is a run of bytes.
+// Content identifies a byte sequence by its size and checksum.
 type Content struct {
 	// Size is in bytes.
 	Size int64 `json:"size"`
@@ -108,22 +105,26 @@ type Content struct {
 	SHA256 string `json:"sha256"`
 }
 
-// Encryption says who can read the data.
+// Encryption describes how the data is encrypted, and for which keys.
 type Encryption struct {
 	// Type is EncryptionAge.
 	Type string `json:"type"`
-	// Recipients are public keys. Identities are never written down.
+	// Recipients are age public keys. Identities (private keys) are never stored.
 	Recipients []string `json:"recipients"`
 }
 
-// Duration is DurationMillis.
+// Duration returns DurationMillis as a time.Duration.
 func (m Manifest) Duration() time.Duration { return time.Duration(m.DurationMillis) * time.Millisecond }
 
-// Saved is SavedMillis.
-func (m Manifest) Saved() time.Duration { return time.Duration(m.SavedMillis) * time.Millisecond }
+// SaveDuration returns SavedMillis as a time.Duration.
+func (m Manifest) Saved /*=>SaveDuration*/ () time.Duration {
+	return time.Duration(m.SavedMillis) * time.Millisecond
+}
 
-// ReadBack is ReadBackMillis.
-func (m Manifest) ReadBack() time.Duration { return time.Duration(m.ReadBackMillis) * time.Millisecond }
+// ReadBackDuration returns ReadBackMillis as a time.Duration.
+func (m Manifest) ReadBack /*=>ReadBackDuration*/ () time.Duration {
+	return time.Duration(m.ReadBackMillis) * time.Millisecond
+}
 
-// Data is the name in the store, below its prefix, of the backup's data.
-func (m Manifest) Data() string { return DataName(m.Name, m.Compression, m.Encryption != nil) }
+// DataKey returns the key of the backup's data object, relative to the store's prefix.
+func (m Manifest) DataKey() string { return DataName(m.Name, m.Compression, m.Encryption != nil) }

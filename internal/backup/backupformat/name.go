@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// What the names of a backup's objects end with.
+// The suffixes of a backup's object keys.
 const (
 	manifestSuffix = ".json"
 	dataSuffix     = ".db"
@@ -15,51 +15,51 @@ const (
 	ageSuffix      = ".age"
 )
 
-// How long a name can be leaves room for prefix and suffixes in the 1024 bytes
-// of a key, and in the 255 of a file's name.
+// These limits leave room for the prefix and the suffixes within the 1024 bytes of an object key and the 255 bytes of
+// a file name.
 const (
-	maxName    = 600
-	maxSegment = 215
+	maxNameLength    = 600
+	maxSegmentLength = 215
 )
 
-var segment = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9._]*[A-Za-z0-9])?$`)
+var segmentPattern = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9._]*[A-Za-z0-9])?$`)
 
-// CheckName says why a name cannot be a backup's: it is at most 600
-// characters, in segments of at most 215 between slashes that begin and end with
-// a letter or digit and hold no other signs than '-', '.' and '_'.
+// CheckName returns an error if name is not a valid backup name. A valid name has at most 600 characters, in
+// slash-separated segments of at most 215. Each segment starts and ends with a letter or digit, and contains only
+// letters, digits, '-', '.' and '_'.
 func CheckName(name string) error {
 	if name == "" {
 		return fmt.Errorf("name of the backup is missing")
 	}
-	if len(name) > maxName {
-		return fmt.Errorf("name of the backup has %d characters: at most %d", len(name), maxName)
+	if len(name) > maxNameLength {
+		return fmt.Errorf("name of the backup has %d characters: at most %d", len(name), maxNameLength)
 	}
 	for part := range strings.SplitSeq(name, "/") {
-		if len(part) > maxSegment {
-			return fmt.Errorf("name of the backup %q has a part of %d characters: at most %d", name, len(part), maxSegment)
+		if len(part) > maxSegmentLength {
+			return fmt.Errorf("name of the backup %q has a part of %d characters: at most %d", name, len(part), maxSegmentLength)
 		}
-		if !segment.MatchString(part) {
+		if !segmentPattern.MatchString(part) {
 			return fmt.Errorf("name of the backup %q: between slashes it begins and ends with a letter or digit, and holds only those, '-', '.' and '_'", name)
 		}
 	}
 	return nil
 }
 
-// OwnedName is the name of the backup that an EtcdBackup makes: it ends with its UID, and
-// so does what the manifest says of itself. Others of that name, in another Kubernetes
-// cluster or before it, have names of their own.
+// OwnedName returns the name under which an EtcdBackup's backup is stored, and which its manifest records. The name
+// ends with the EtcdBackup's UID, so it cannot collide with that of an earlier EtcdBackup of the same name, or of one
+// in another Kubernetes cluster.
 func OwnedName(namespace, cluster, backup, uid string) string {
 	return namespace + "/" + cluster + "/" + backup + "." + uid
 }
 
-// Owner is the UID of the EtcdBackup that a backup belongs to; empty where its name has
-// none, because a former release or a person gave it.
-func Owner(name string) string {
+// OwnerUID returns the UID of the EtcdBackup that owns the named backup. It returns "" if the name has no UID, for
+// example because a user chose it.
+func OwnerUID(name string) string {
 	_, uid, _ := strings.Cut(path.Base(name), ".")
 	return uid
 }
 
-// Kind is what an object in a store is.
+// Kind is the type of an object in a store.
 type Kind int
 
 // The kinds of objects.
@@ -69,20 +69,20 @@ const (
 	KindData
 )
 
-// Object is what an object's name tells.
+// Object is a parsed object key.
 type Object struct {
 	Kind Kind
-	// Name is the backup's.
+	// Name is the name of the backup that the object belongs to.
 	Name string
-	// Compression and Encrypted are of data only.
+	// Compression and Encrypted are set only for KindData.
 	Compression Compression
 	Encrypted   bool
 }
 
-// ManifestName is the name of a backup's manifest in the store, below its prefix.
+// ManifestName returns the key of a backup's manifest, relative to the store's prefix.
 func ManifestName(name string) string { return name + manifestSuffix }
 
-// DataName is the name of a backup's data in the store, below its prefix.
+// DataName returns the key of a backup's data, relative to the store's prefix.
 func DataName(name string, compression Compression, encrypted bool) string {
 	data := name + dataSuffix
 	if compression == CompressionZstd {
@@ -94,7 +94,7 @@ func DataName(name string, compression Compression, encrypted bool) string {
 	return data
 }
 
-// DataNames are all names that a backup's data can have.
+// DataNames returns every key that a backup's data can have.
 func DataNames(name string) []string {
 	return []string{
 		DataName(name, CompressionNone, false), DataName(name, CompressionNone, true),
@@ -102,8 +102,7 @@ func DataNames(name string) []string {
 	}
 }
 
-// ParseObject tells what lies under a name in the store. What is no backup's
-// is KindOther, and nobody's to delete.
+// ParseObject parses an object key. An object that is not part of a backup has KindOther and must never be deleted.
 func ParseObject(key string) Object {
 	if name, ok := strings.CutSuffix(key, manifestSuffix); ok {
 		if CheckName(name) != nil {

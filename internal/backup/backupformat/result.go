@@ -7,44 +7,43 @@ import (
 	"unicode/utf8"
 )
 
-// MaxResult is how much of a termination message Kubernetes keeps, in bytes.
-const MaxResult = 4096
+// MaxResultSize is the size to which Kubernetes truncates a termination message, in bytes.
+const MaxResultSize = 4096
 
-// maxMessage leaves room for the rest.
-const maxMessage = 1500
+// maxMessageBytes limits Result.Message, to leave room for the other fields.
+const maxMessageBytes = 1500
 
-// Result is what a Job has to say when it ends: its termination message.
+// Result is the outcome of a Job, which the Job writes as its termination message.
 type Result struct {
 	// Command is save, read, fetch, send, commit, delete or list.
 	Command string `json:"command"`
-	// Reason is empty where all went well.
+	// Reason is empty on success.
 	Reason  Reason `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
-	// Location names the backup's data, or the store.
+	// Location is the URL of the backup's data, or of the store.
 	Location string `json:"location,omitempty"`
-	// Existing is true where an earlier attempt had done it all.
+	// Existing is true if an earlier attempt had already completed the backup.
 	Existing bool `json:"existing,omitempty"`
-	// Manifest is without its recipients.
+	// Manifest is the backup's manifest. Encode omits its recipients.
 	Manifest *Manifest `json:"manifest,omitempty"`
-	// PeakBytes is the most memory that the Job's process has held at once, as the
-	// kernel counts it: its own, and the pages of its program.
+	// PeakBytes is the peak resident set size of the Job's process, including the pages of its binary.
 	PeakBytes int64 `json:"peakBytes,omitempty"`
-	// Key and Plain are those of a fetched file.
+	// Key and Plain describe the object that was fetched.
 	Key   string   `json:"key,omitempty"`
 	Plain *Content `json:"plain,omitempty"`
-	// Backups are the newest of a list; More, how many are left off.
+	// Backups holds the newest backups that list found. Omitted counts the backups that did not fit into the result.
 	Backups []Item `json:"backups,omitempty"`
-	More    int    `json:"more,omitempty"`
-	// Orphans and Broken count what a list has found besides, and Cleaned what
-	// was removed of it.
+	Omitted int    `json:"more,omitempty"`
+	// Orphans and Broken count the corresponding entries of the Listing. Cleaned counts the orphans and unfinished
+	// uploads that were removed.
 	Orphans int `json:"orphans,omitempty"`
 	Broken  int `json:"broken,omitempty"`
 	Cleaned int `json:"cleaned,omitempty"`
-	// Missing are the places of the backups that were expected and are not there.
+	// Missing holds the indexes, in the list of expected backups, of those that are not in the store.
 	Missing []int `json:"missing,omitempty"`
 }
 
-// Item is one backup of a list.
+// Item summarizes one backup in the result of list.
 type Item struct {
 	Name         string       `json:"name"`
 	CreatedAt    time.Time    `json:"createdAt"`
@@ -52,19 +51,19 @@ type Item struct {
 	Verification Verification `json:"verification"`
 }
 
-// Fill adds what a list has found.
-func (r *Result) Fill(l Listing) {
+// AddListing adds the backups and the counts of l to the result.
+func (r *Result) AddListing(l Listing) {
 	r.Orphans, r.Broken = len(l.Orphans), len(l.Broken)
 	for _, m := range l.Backups {
 		r.Backups = append(r.Backups, Item{m.Name, m.CreatedAt, m.Revision, m.Verification})
 	}
 }
 
-// DecodeResult reads a termination message. Fields that this build does not
-// know are passed over: the Job's image may be a later one.
+// DecodeResult parses a termination message. It ignores unknown fields, because the Job's image may be newer than this
+// build.
 func DecodeResult(text []byte) (Result, error) {
-	if len(text) > MaxResult {
-		return Result{}, fmt.Errorf("decode the result of a Job: %d bytes are more than the %d that it can have", len(text), MaxResult)
+	if len(text) > MaxResultSize {
+		return Result{}, fmt.Errorf("decode the result of a Job: %d bytes are more than the %d that it can have", len(text), MaxResultSize)
 	}
 	var r Result
 	if err := json.Unmarshal(text, &r); err != nil {
@@ -73,15 +72,14 @@ func DecodeResult(text []byte) (Result, error) {
 	return r, nil
 }
 
-// Encode gives JSON of at most MaxResult bytes: a long message is cut, and the oldest
-// backups are left off.
+// Encode returns JSON of at most MaxResultSize bytes. To fit, it truncates a long message and omits the oldest backups.
 func (r Result) Encode() []byte {
-	if len(r.Message) > maxMessage {
-		cut := maxMessage
-		for !utf8.RuneStart(r.Message[cut]) {
-			cut--
+	if len(r.Message) > maxMessageBytes {
+		end := maxMessageBytes
+		for !utf8.RuneStart(r.Message[end]) {
+			end--
 		}
-		r.Message = r.Message[:cut] + " ..."
+		r.Message = r.Message[:end] + " ..."
 	}
 	if r.Manifest != nil && r.Manifest.Encryption != nil {
 		m := *r.Manifest
@@ -93,14 +91,14 @@ func (r Result) Encode() []byte {
 		if err != nil {
 			text = []byte(`{"reason":"Failed","message":"the result cannot be written"}`)
 		}
-		if len(text) <= MaxResult {
+		if len(text) <= MaxResultSize {
 			return text
 		}
 		switch {
 		case len(r.Backups) > 0:
-			r.Backups, r.More = r.Backups[:len(r.Backups)-1], r.More+1
-		case utf8.RuneCountInString(r.Message) > 2*len(" ..."): // a shorter one would not get shorter
-			// Quotes and signs that JSON writes longer.
+			r.Backups, r.Omitted = r.Backups[:len(r.Backups)-1], r.Omitted+1
+		case utf8.RuneCountInString(r.Message) > 2*len(" ..."): // halving a shorter message and adding " ..." would not shorten it
+			// JSON escaping can make even the truncated message too long.
 			r.Message = string([]rune(r.Message)[:utf8.RuneCountInString(r.Message)/2]) + " ..."
 		default:
 			return []byte(`{"reason":"Failed","message":"the result is too long"}`)

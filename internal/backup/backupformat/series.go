@@ -6,24 +6,23 @@ import (
 	"strings"
 )
 
-// Series is what the names of a schedule's backups begin with, such as
-// prod/demo/nightly-; a slot follows, as yyyymmddhhmm, and the owner's UID. The empty one
-// has all names.
+// Series is the common name prefix of a schedule's backups, such as prod/demo/nightly-. The scheduled time
+// (yyyymmddhhmm) and the owner's UID follow it. The empty Series matches every name.
 type Series string
 
-var slotAndOwner = regexp.MustCompile(`^[0-9]{12}([.][-0-9a-f]{36})?$`)
+var seriesSuffixPattern = regexp.MustCompile(`^[0-9]{12}([.][-0-9a-f]{36})?$`)
 
-// Has says whether a name is one of the series. nightly- has nothing of nightly-two-.
+// Has reports whether the named backup belongs to the series. For example, nightly- does not match the backups of
+// nightly-two-.
 func (s Series) Has(name string) bool {
 	rest, ok := strings.CutPrefix(name, string(s))
-	return ok && (s == "" || slotAndOwner.MatchString(rest))
+	return ok && (s == "" || seriesSuffixPattern.MatchString(rest))
 }
 
-// Folder is the one that its backups lie in, with the slash behind it; empty for the
-// whole store.
-func (s Series) Folder() string {
-	if folder := path.Dir(string(s)); folder != "." {
-		return folder + "/"
+// Dir returns the directory of the series' backups with a trailing slash, or "" for the root of the store.
+func (s Series) Dir() string {
+	if dir := path.Dir(string(s)); dir != "." {
+		return dir + "/"
 	}
 	return ""
 }

@@ -10,27 +10,27 @@ import (
 	"time"
 )
 
-// Sign says with a key, of which nobody with access to the store alone has the private half,
-// whose backup this is, when it was made, what it holds and how it was verified.
-func (m *Manifest) Sign(key ed25519.PrivateKey) { m.Signature = ed25519.Sign(key, m.statement()) }
+// Sign sets the signature, which covers the backup's name, cluster, creation time, content and verification. An
+// attacker who only has access to the store lacks the private key, and cannot forge it.
+func (m *Manifest) Sign(key ed25519.PrivateKey) { m.Signature = ed25519.Sign(key, m.signedPayload()) }
 
-// JobKey is what a Job signs with that was given no key. Its pods know its UID, and whoever can only write
-// to the store does not: so each of them recognizes what another one has written. It proves nothing to
-// anybody else.
+// JobKey derives a signing key from the UID of a Job that has no configured key. The Job's pods know the UID, but an
+// attacker who can only write to the store does not, so each pod can recognize a manifest written by another pod of
+// the Job. The signature is meaningless outside that Job.
 func JobKey(uid string) ed25519.PrivateKey {
 	seed := sha256.Sum256([]byte("quorate backup job " + uid))
 	return ed25519.NewKeyFromSeed(seed[:])
 }
 
-// SignedBy reports whether the owner of a public key has signed this very backup.
+// SignedBy reports whether the manifest has a valid signature for the public key.
 func (m Manifest) SignedBy(key ed25519.PublicKey) bool {
 	return len(key) == ed25519.PublicKeySize &&
-		(ed25519.Verify(key, m.statement(), m.Signature) || ed25519.Verify(key, m.firstStatement(), m.Signature))
+		(ed25519.Verify(key, m.signedPayload(), m.Signature) || ed25519.Verify(key, m.firstStatement(), m.Signature))
 }
 
-// statement is what is signed. The stored bytes need no mention: they lead to the plain ones, or
-// to an error.
-func (m Manifest) statement() []byte {
+// signedPayload returns the bytes that the signature covers. It omits Stored, because the stored bytes either decode
+// to the signed plain content or cause an error.
+func (m Manifest) signedPayload() []byte {
 	return fmt.Appendf(m.firstStatement(), "etcd %q\nverification %q\nconfirmed by %q\nhash %d %d %d\n",
 		m.EtcdVersion, m.Verification, m.ConfirmedBy, m.HashKV.Revision, m.HashKV.CompactRevision, m.HashKV.Hash)
 }
@@ -43,7 +43,7 @@ func (m Manifest) firstStatement() []byte {
 		m.Name, c.Namespace, c.Name, c.UID, c.ID, m.CreatedAt.UTC().Format(time.RFC3339Nano), m.Plain.SHA256, m.Plain.Size, m.Revision)
 }
 
-// ParsePrivateKey reads what `openssl genpkey -algorithm ed25519` writes.
+// ParsePrivateKey parses an Ed25519 key in PKCS #8 PEM, as written by `openssl genpkey -algorithm ed25519`.
 func ParsePrivateKey(text []byte) (ed25519.PrivateKey, error) {
 	block, _ := pem.Decode(text)
 	if block == nil {
@@ -57,7 +57,7 @@ func ParsePrivateKey(text []byte) (ed25519.PrivateKey, error) {
 	return key, nil
 }
 
-// ParsePublicKey reads what `openssl pkey -pubout` writes.
+// ParsePublicKey parses an Ed25519 key in PKIX PEM, as written by `openssl pkey -pubout`.
 func ParsePublicKey(text []byte) (ed25519.PublicKey, error) {
 	block, _ := pem.Decode(text)
 	if block == nil {

@@ -8,25 +8,24 @@ import (
 	"time"
 )
 
-// Nothing that a restore goes by can be changed without the private key, and a signature lasts
-// through the store.
+// TestSignature verifies that a signature survives encoding, and that it covers every field that a restore relies on.
 func TestSignature(t *testing.T) {
 	t.Parallel()
 	public, private, err := ed25519.GenerateKey(nil)
 	must(t, err)
-	other, _, err := ed25519.GenerateKey(nil)
+	otherKey, _, err := ed25519.GenerateKey(nil)
 	must(t, err)
-	m := manifest()
+	m := newTestManifest()
 	if m.SignedBy(public) {
-		t.Error("signed by nobody")
+		t.Error("an unsigned manifest is accepted as signed")
 	}
 	m.Sign(private)
 	text, err := Encode(m)
 	must(t, err)
-	if m, err = Decode(text); err != nil || !m.SignedBy(public) || m.SignedBy(other) || m.SignedBy(nil) {
-		t.Errorf("read back: %v, signed: %t, by another: %t", err, m.SignedBy(public), m.SignedBy(other))
+	if m, err = Decode(text); err != nil || !m.SignedBy(public) || m.SignedBy(otherKey) || m.SignedBy(nil) {
+		t.Errorf("read back: %v, signed: %t, by another: %t", err, m.SignedBy(public), m.SignedBy(otherKey))
 	}
-	for what, change := range map[string]func(*Manifest){
+	for field, change := range map[string]func(*Manifest){
 		"name":     func(m *Manifest) { m.Name += "x" },
 		"cluster":  func(m *Manifest) { m.Cluster.UID = "another" },
 		"time":     func(m *Manifest) { m.CreatedAt = m.CreatedAt.Add(time.Second) },
@@ -42,7 +41,7 @@ func TestSignature(t *testing.T) {
 		forged := m
 		change(&forged)
 		if forged.SignedBy(public) {
-			t.Errorf("%s is not signed", what)
+			t.Errorf("%s is not signed", field)
 		}
 	}
 }
@@ -66,12 +65,12 @@ func TestKeysOfOpenSSL(t *testing.T) {
 	t.Parallel()
 	public, private, err := ed25519.GenerateKey(nil)
 	must(t, err)
-	secret, err := x509.MarshalPKCS8PrivateKey(private)
+	privateDER, err := x509.MarshalPKCS8PrivateKey(private)
 	must(t, err)
-	told, err := x509.MarshalPKIXPublicKey(public)
+	publicDER, err := x509.MarshalPKIXPublicKey(public)
 	must(t, err)
-	privateText := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})
-	publicText := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: told})
+	privateText := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER})
+	publicText := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER})
 	if got, err := ParsePrivateKey(privateText); err != nil || !got.Equal(private) {
 		t.Errorf("private key: %v", err)
 	}

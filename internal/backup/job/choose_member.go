@@ -11,49 +11,52 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// caughtUp is how many entries behind the newest log a member may be that is
-// read, in place of the leader.
-const caughtUp = 1000
+// maxFollowerLag is the number of Raft entries by which a follower may lag behind the newest log and still be
+// preferred to the leader.
+const maxFollowerLag = 1000
 
-// choose finds the member to read, and after it the others that can say whether its keys
-// are right: the follower that is least behind; the leader only where no other voter will
-// do; never a learner. Without a quorum it is the voter with the newest log, if survivor
-// allows that, and nobody else can tell.
-func choose(ctx context.Context, source Source, clusterID string, survivor bool) ([]etcdclient.MemberStatus, error) {
+// selectCandidates returns the voters that a snapshot can be taken from, best first. The later ones can confirm the
+// hash of the first. It prefers the follower with the least lag, uses the leader only if no follower has caught up,
+// and never returns a learner. Without quorum it returns only the voter with the newest log, or an error if
+// allowNoQuorum is false.
+func selectCandidates(ctx context.Context, source Source, clusterID string, allowNoQuorum bool) ([]etcdclient.MemberStatus, error) {
 	statuses, err := source.Statuses(ctx)
 	if err != nil {
-		return nil, backupformat.NoMember.Errorf("no member can be read: %w. See the condition Ready of the EtcdCluster. If it is True, check the network from the Job's pod to the members", err)
+		return nil, backupformat.NoMember.Errorf("no member can be read: %w. See the condition Ready of the EtcdCluster. "+
+			"If it is True, check the network from the Job's pod to the members", err)
 	}
-	list, quorum := source.Members(ctx)
-	if quorum != nil && !survivor {
-		return nil, backupformat.NoQuorum.Errorf("the cluster has no quorum: %d of its members answer: %w. Recover it, or set spec.withoutQuorum to true in a new EtcdBackup", len(statuses), quorum)
+	list, quorumErr := source.Members(ctx)
+	if quorumErr != nil && !allowNoQuorum {
+		return nil, backupformat.NoQuorum.Errorf("the cluster has no quorum: %d of its members answer: %w. "+
+			"Recover it, or set spec.withoutQuorum to true in a new EtcdBackup", len(statuses), quorumErr)
 	}
-	voters := readable(statuses, list, quorum == nil)
+	voters := eligibleVoters(statuses, list, quorumErr == nil)
 	if len(voters) == 0 {
-		return nil, backupformat.NoMember.Errorf("no member can be read: each of the %d that answer is a learner, has no leader, has a CORRUPT alarm, or is not in the member list. See the conditions of the EtcdCluster", len(statuses))
+		return nil, backupformat.NoMember.Errorf("no member can be read: each of the %d that answer is a learner, has no leader, has a CORRUPT alarm, "+
+			"or is not in the member list. See the conditions of the EtcdCluster", len(statuses))
 	}
 	for _, v := range voters {
 		if clusterID != "" && v.ClusterID.String() != clusterID {
-			return nil, backupformat.WrongCluster.Errorf("cluster %s answers at %s, but this backup is of cluster %s: a restore may have replaced the data since it began", v.ClusterID, v.Endpoint, clusterID)
+			return nil, backupformat.WrongCluster.Errorf("cluster %s answers at %s, but this backup is of cluster %s: "+
+				"a restore may have replaced the data since it began", v.ClusterID, v.Endpoint, clusterID)
 		}
 	}
-	if quorum != nil {
-		return []etcdclient.MemberStatus{newest(voters)}, nil
+	if quorumErr != nil {
+		return []etcdclient.MemberStatus{voterWithNewestLog(voters)}, nil
 	}
-	return leastDisturbed(voters), nil
+	return sortByPreference(voters), nil
 }
 
-// readable are the voters that answer and are not said to be corrupt, with
-// their names.
-func readable(statuses []etcdclient.MemberStatus, list etcdclient.MemberList, listed bool) []etcdclient.MemberStatus {
+// eligibleVoters returns the voters that respond and have no CORRUPT alarm. It fills in their names from the member list.
+func eligibleVoters(statuses []etcdclient.MemberStatus, list etcdclient.MemberList, hasMemberList bool) []etcdclient.MemberStatus {
 	var voters []etcdclient.MemberStatus
 	for _, s := range statuses {
-		if s.IsLearner || corrupt(s) {
+		if s.IsLearner || hasCorruptAlarm(s) {
 			continue
 		}
-		if listed {
+		if hasMemberList {
 			member, ok := list.Members.ByID(s.ID)
-			// Another cluster at one of the addresses is found out by its ID.
+			// Keep a member of another cluster, so that the caller detects it by its cluster ID.
 			if s.ClusterID == list.ClusterID && (!ok || member.IsLearner || s.Leader == 0) {
 				continue
 			}
@@ -64,21 +67,22 @@ func readable(statuses []etcdclient.MemberStatus, list etcdclient.MemberList, li
 	return voters
 }
 
-// corrupt is true where an alarm says so of this member, or of nobody.
-func corrupt(s etcdclient.MemberStatus) bool {
+// hasCorruptAlarm reports whether a CORRUPT alarm names this member or no specific member.
+func hasCorruptAlarm(s etcdclient.MemberStatus) bool {
 	return slices.ContainsFunc(s.Problems, func(problem string) bool {
 		return strings.Contains(problem, "CORRUPT") && (strings.Contains(problem, fmt.Sprint(uint64(s.ID))) || !strings.Contains(problem, "memberID"))
 	})
 }
 
-// leastDisturbed orders voters: followers that have caught up, the leader, and who is behind.
-func leastDisturbed(voters []etcdclient.MemberStatus) []etcdclient.MemberStatus {
-	last := newest(voters).Index
+// sortByPreference sorts voters in place: first the followers that have caught up, then the leader, then the lagging
+// followers.
+func sortByPreference(voters []etcdclient.MemberStatus) []etcdclient.MemberStatus {
+	lastIndex := voterWithNewestLog(voters).Index
 	rank := func(v etcdclient.MemberStatus) int {
 		switch {
 		case v.ID == v.Leader:
 			return 1
-		case v.Applied+caughtUp >= last:
+		case v.Applied+maxFollowerLag >= lastIndex:
 			return 0
 		default:
 			return 2
@@ -90,8 +94,8 @@ func leastDisturbed(voters []etcdclient.MemberStatus) []etcdclient.MemberStatus 
 	return voters
 }
 
-// newest has the log that a survivor is chosen by.
-func newest(voters []etcdclient.MemberStatus) etcdclient.MemberStatus {
+// voterWithNewestLog returns the voter with the highest Raft term and index. The lowest ID breaks a tie.
+func voterWithNewestLog(voters []etcdclient.MemberStatus) etcdclient.MemberStatus {
 	return slices.MaxFunc(voters, func(a, b etcdclient.MemberStatus) int {
 		return cmp.Or(cmp.Compare(a.Term, b.Term), cmp.Compare(a.Index, b.Index), cmp.Compare(b.ID, a.ID))
 	})

@@ -10,88 +10,92 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// etcd does not notice a byte that changes on a disk, and serves it. So the member
-// that is read is one whose keys another voter has too.
+// etcd does not detect a byte that is corrupted on disk, and serves it. The snapshot is therefore taken from a member
+// whose key hash matches that of another voter.
 
-// witness is a voter and the hash that it gave of its keys.
-type witness struct {
+// voterHash is a voter and the hash of its keys.
+type voterHash struct {
 	member etcdclient.MemberStatus
 	hash   etcdclient.HashKV
 }
 
-// against reports whether two have other keys. Hashes from before and after a
-// compaction cannot be compared.
-func (w witness) against(o witness) bool {
-	return w.hash.CompactRevision == o.hash.CompactRevision && w.hash.Hash != o.hash.Hash
+// conflictsWith reports whether the two voters have different keys. Hashes with different compact revisions cannot be
+// compared.
+func (v voterHash) conflictsWith(other voterHash) bool {
+	return v.hash.CompactRevision == other.hash.CompactRevision && v.hash.Hash != other.hash.Hash
 }
 
-// comparisons is how often members are asked where each time a compaction comes in between.
-const comparisons = 3
+// maxCompareRounds limits how often the hashes are compared if a compaction interrupts every comparison.
+const maxCompareRounds = 3
 
-// chooseConfirmed returns the member that is read, and another one that has the same keys. That one
-// is nil where nobody else can tell, or o.Survivor allows to read a member that nobody agrees with.
-func chooseConfirmed(ctx context.Context, source Source, o SaveOptions) (witness, *witness, error) {
+// selectConfirmedMember returns the member to take the snapshot from, and a second member with the same key hash. The
+// second is nil if no other member has a comparable hash, or if the hashes differ and o.AllowNoQuorum is set.
+func selectConfirmedMember(ctx context.Context, source Source, o SaveOptions) (voterHash, *voterHash, error) {
 	for round := 1; ; round++ {
-		voters, err := choose(ctx, source, o.Cluster.ID, o.Survivor)
+		voters, err := selectCandidates(ctx, source, o.Cluster.ID, o.AllowNoQuorum)
 		if err != nil {
-			return witness{}, nil, err
+			return voterHash{}, nil, err
 		}
-		asked := &hashes{source: source, revision: voters[0].Revision}
-		read, by, err := confirm(ctx, asked, voters, o.Survivor, o.Log)
-		if by != nil || !asked.compacted || round == comparisons {
-			return read, by, err
+		fetcher := &hashFetcher{source: source, revision: voters[0].Revision}
+		selected, confirmedBy, err := findMatchingPair(ctx, fetcher, voters, o.AllowNoQuorum, o.Log)
+		if confirmedBy != nil || !fetcher.compacted || round == maxCompareRounds {
+			return selected, confirmedBy, err
 		}
 	}
 }
 
-// confirm compares the hashes of voters, in their order, until two agree. The first two hash at the same time.
-func confirm(ctx context.Context, asked *hashes, voters []etcdclient.MemberStatus, survivor bool, log *slog.Logger) (witness, *witness, error) {
-	if len(voters) > 1 && line(voters[0].Version) == line(voters[1].Version) {
-		asked.begin(ctx, voters[1])
+// findMatchingPair compares the hashes of voters, in order, until two match. The first two voters compute their hashes
+// concurrently.
+func findMatchingPair(
+	ctx context.Context, fetcher *hashFetcher, voters []etcdclient.MemberStatus, allowMismatch bool, log *slog.Logger,
+) (voterHash, *voterHash, error) {
+	if len(voters) > 1 && releaseLine(voters[0].Version) == releaseLine(voters[1].Version) {
+		fetcher.prefetch(ctx, voters[1])
 	}
-	hash, err := asked.of(ctx, voters[0])
-	for err != nil && len(voters) > 1 && ctx.Err() == nil { // one that cannot read its keys holds up no backup
+	hash, err := fetcher.fetch(ctx, voters[0])
+	for err != nil && len(voters) > 1 && ctx.Err() == nil { // a member that cannot hash its keys must not block the backup
 		log.Warn("a member does not say what keys it has, and another one is read", "member", voters[0].ID.String(), "error", err.Error())
 		voters = voters[1:]
-		hash, err = asked.of(ctx, voters[0])
+		hash, err = fetcher.fetch(ctx, voters[0])
 	}
 	first := voters[0]
 	if err != nil {
-		return witness{}, nil, backupformat.SnapshotFailed.Errorf("hash the keys of member %s: %w", first.ID, err)
+		return voterHash{}, nil, backupformat.SnapshotFailed.Errorf("hash the keys of member %s: %w", first.ID, err)
 	}
-	heard := []witness{{first, hash}}
+	collected := []voterHash{{first, hash}}
 	for _, other := range voters[1:] {
-		if line(other.Version) != line(first.Version) {
+		if releaseLine(other.Version) != releaseLine(first.Version) {
 			continue
 		}
-		hash, err := asked.of(ctx, other)
+		hash, err := fetcher.fetch(ctx, other)
 		if err != nil {
 			log.Warn("a member does not say what keys it has", "member", other.ID.String(), "error", err.Error())
 			continue
 		}
-		if hash.CompactRevision != heard[0].hash.CompactRevision {
-			asked.compacted = true
-			log.Warn("a compaction came between the hashes of two members", "member", other.ID.String(), "revision", asked.revision)
-			if again, err := asked.of(ctx, first); err == nil {
-				heard[0].hash = again
+		if hash.CompactRevision != collected[0].hash.CompactRevision {
+			fetcher.compacted = true
+			log.Warn("a compaction came between the hashes of two members", "member", other.ID.String(), "revision", fetcher.revision)
+			if newHash, err := fetcher.fetch(ctx, first); err == nil {
+				collected[0].hash = newHash
 			}
 		}
-		if i := slices.IndexFunc(heard, func(w witness) bool { return w.hash == hash }); i >= 0 {
-			return heard[i], &witness{other, hash}, nil
+		if i := slices.IndexFunc(collected, func(w voterHash) bool { return w.hash == hash }); i >= 0 {
+			return collected[i], &voterHash{other, hash}, nil
 		}
-		heard = append(heard, witness{other, hash})
+		collected = append(collected, voterHash{other, hash})
 	}
-	for _, w := range heard[1:] {
-		if heard[0].against(w) && !survivor {
-			return witness{}, nil, backupformat.KeysDiffer.Errorf("the keys of members %s and %s differ at revision %d, and no two members agree: nobody knows which are right. The condition Ready of the EtcdCluster says what to do; spec.withoutQuorum: true saves what one of them has",
-				first.Name, w.member.Name, asked.revision)
+	for _, w := range collected[1:] {
+		if collected[0].conflictsWith(w) && !allowMismatch {
+			return voterHash{}, nil, backupformat.KeysDiffer.Errorf("the keys of members %s and %s differ at revision %d, and no two members agree: "+
+				"nobody knows which are right. The condition Ready of the EtcdCluster says what to do; spec.withoutQuorum: true saves what one of them has",
+				first.Name, w.member.Name, fetcher.revision)
 		}
 	}
-	return heard[0], nil, nil
+	return collected[0], nil, nil
 }
 
-// line is a release line, such as 3.7.
-func line(version string) string {
+// releaseLine returns the etcd minor version, such as 3.7. It returns version unchanged if it cannot be parsed.
+func releaseLine(version string) string {
 	v, err := etcd.ParseVersion(version)
 	if err != nil {
 		return version

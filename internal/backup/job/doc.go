@@ -1,7 +1,6 @@
-// Package job does what the Job of a backup does: save, fetch, commit, delete
-// and list. Each can be repeated after it was killed anywhere: a backup exists
-// when its manifest does, which is written last, and goes first.
+// Package job implements the operations of backup Jobs: save, read, fetch, send, commit, delete and list. Each
+// operation can be retried after it was killed at any point, because a backup exists only if its manifest does, and
+// the manifest is written last and deleted first.
 //
-// It imports snapshot, its stores and streams, and etcdclient; it knows no
-// Kubernetes.
+// The package builds on backupformat, store, stream and etcdclient. It does not depend on Kubernetes.
 package job

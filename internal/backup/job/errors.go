@@ -8,13 +8,13 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// ReasonOf gives the reason of any error of this package.
+// ReasonOf returns the reason of an error from this package, or Failed if the error has none.
 func ReasonOf(err error) backupformat.Reason {
-	if own, ok := errors.AsType[*backupformat.Error](err); ok {
-		return own.Reason
+	if backupErr, ok := errors.AsType[*backupformat.Error](err); ok {
+		return backupErr.Reason
 	}
-	if of, ok := errors.AsType[*store.Error](err); ok {
-		return of.Reason
+	if storeErr, ok := errors.AsType[*store.Error](err); ok {
+		return storeErr.Reason
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		return backupformat.TimedOut
@@ -22,11 +22,11 @@ func ReasonOf(err error) backupformat.Reason {
 	return backupformat.Failed
 }
 
-// passing is true for what another attempt may not meet.
-func passing(err error) bool {
+// isTransient reports whether a retry may succeed after err.
+func isTransient(err error) bool {
 	switch ReasonOf(err) {
 	case backupformat.NoQuorum, backupformat.NoMember, backupformat.SnapshotFailed, backupformat.Damaged, backupformat.Exists:
 		return true
 	}
-	return store.Passing(err)
+	return store.IsTransient(err)
 }

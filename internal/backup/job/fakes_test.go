@@ -24,36 +24,36 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// cluster is a Source that says what a test has it say.
-type cluster struct {
+// fakeCluster is a Source with configurable responses.
+type fakeCluster struct {
 	mu       sync.Mutex
 	list     etcdclient.MemberList
 	listErr  error
 	statuses []etcdclient.MemberStatus
 	content  []byte
-	// hashes are those that are not as the others, by endpoint; zero: it does not answer.
+	// hashes overrides the default hash, by endpoint. A zero hash makes the request fail.
 	hashes map[string]etcdclient.HashKV
-	// broken are how many snapshots from now on break off halfway.
-	broken int
-	// hangs has a snapshot send half, and then nothing.
+	// failingSnapshots is the number of upcoming snapshots that fail halfway.
+	failingSnapshots int
+	// hangs makes each snapshot block after half of its data.
 	hangs bool
-	// read are the endpoints whose snapshots were begun.
-	read []string
+	// snapshotEndpoints records the endpoint of each Snapshot call.
+	snapshotEndpoints []string
 }
 
-func taken(seed int64, size int) []byte {
+func newSnapshot(seed int64, size int) []byte {
 	database := make([]byte, size)
-	from := rand.New(rand.NewSource(seed))
+	random := rand.New(rand.NewSource(seed))
 	for i := 0; i < size; i += 512 {
-		_, _ = from.Read(database[i : i+256])
+		_, _ = random.Read(database[i : i+256])
 	}
 	sum := sha256.Sum256(database)
 	return append(database, sum[:]...)
 }
 
-// threeMembers has a leader, a follower that is behind, and one that is not.
-func threeMembers() *cluster {
-	c := &cluster{content: taken(1, 512*400), list: etcdclient.MemberList{ClusterID: 0xc1}}
+// newThreeMemberCluster returns a cluster in which demo-3 is the leader and demo-1 lags further behind than demo-2.
+func newThreeMemberCluster() *fakeCluster {
+	c := &fakeCluster{content: newSnapshot(1, 512*400), list: etcdclient.MemberList{ClusterID: 0xc1}}
 	for id := etcd.MemberID(1); id <= 3; id++ {
 		c.list.Members = append(c.list.Members, etcd.Member{ID: id, Name: etcd.MemberName(fmt.Sprintf("demo-%d", id)), ClientURLs: []string{"x"}})
 		c.statuses = append(c.statuses, etcdclient.MemberStatus{
@@ -64,59 +64,61 @@ func threeMembers() *cluster {
 	return c
 }
 
-func (c *cluster) Members(context.Context) (etcdclient.MemberList, error) { return c.list, c.listErr }
+func (c *fakeCluster) Members(context.Context) (etcdclient.MemberList, error) {
+	return c.list, c.listErr
+}
 
-func (c *cluster) Statuses(context.Context) ([]etcdclient.MemberStatus, error) {
+func (c *fakeCluster) Statuses(context.Context) ([]etcdclient.MemberStatus, error) {
 	if len(c.statuses) == 0 {
 		return nil, errors.New("nobody answers")
 	}
 	return c.statuses, nil
 }
 
-func (c *cluster) HashKV(_ context.Context, endpoint string, revision int64) (etcdclient.HashKV, error) {
-	if hash, other := c.hashes[endpoint]; other && hash.Hash == 0 {
+func (c *fakeCluster) HashKV(_ context.Context, endpoint string, revision int64) (etcdclient.HashKV, error) {
+	if hash, overridden := c.hashes[endpoint]; overridden && hash.Hash == 0 {
 		return hash, errors.New("it does not answer")
-	} else if other {
+	} else if overridden {
 		return hash, nil
 	}
 	return etcdclient.HashKV{Revision: revision, CompactRevision: 3, Hash: 77}, nil
 }
 
-func (c *cluster) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
+func (c *fakeCluster) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.read = append(c.read, endpoint)
+	c.snapshotEndpoints = append(c.snapshotEndpoints, endpoint)
 	half := bytes.NewReader(c.content[:len(c.content)/2])
 	switch {
 	case c.hangs:
-		return io.NopCloser(io.MultiReader(half, hanging{ctx})), nil
-	case c.broken > 0:
-		c.broken--
+		return io.NopCloser(io.MultiReader(half, blockingReader{ctx})), nil
+	case c.failingSnapshots > 0:
+		c.failingSnapshots--
 		return io.NopCloser(io.MultiReader(half, iotest.ErrReader(errors.New("transport is closing")))), nil
 	}
 	return io.NopCloser(bytes.NewReader(c.content)), nil
 }
 
-// hanging gives nothing until a context ends.
-type hanging struct{ ctx context.Context }
+// blockingReader blocks until its context is done.
+type blockingReader struct{ ctx context.Context }
 
-func (h hanging) Read([]byte) (int, error) {
-	<-h.ctx.Done()
-	return 0, context.Cause(h.ctx)
+func (r blockingReader) Read([]byte) (int, error) {
+	<-r.ctx.Done()
+	return 0, context.Cause(r.ctx)
 }
 
-// damaging is a store in which something happens to what lies there.
-type damaging struct {
+// faultyStore wraps a Store to inject corruption and errors.
+type faultyStore struct {
 	Store
-	// damage changes what is read of an object; nil leaves it.
-	damage func(key string, b []byte) []byte
-	// before is called before each call that changes the store.
-	before func(call, key string) error
+	// corrupt, if set, modifies the bytes that Get returns.
+	corrupt func(key string, b []byte) []byte
+	// beforeWrite, if set, is called before each put or delete. An error fails that call.
+	beforeWrite func(call, key string) error
 }
 
-func (d *damaging) Get(ctx context.Context, key string) (io.ReadCloser, store.Object, error) {
-	r, o, err := d.Store.Get(ctx, key)
-	if err != nil || d.damage == nil {
+func (s *faultyStore) Get(ctx context.Context, key string) (io.ReadCloser, store.Object, error) {
+	r, o, err := s.Store.Get(ctx, key)
+	if err != nil || s.corrupt == nil {
 		return r, o, err
 	}
 	defer func() { _ = r.Close() }()
@@ -124,30 +126,30 @@ func (d *damaging) Get(ctx context.Context, key string) (io.ReadCloser, store.Ob
 	if err != nil {
 		return nil, o, err
 	}
-	b = d.damage(key, b)
+	b = s.corrupt(key, b)
 	o.Size = int64(len(b))
 	return io.NopCloser(bytes.NewReader(b)), o, nil
 }
 
-func (d *damaging) change(call, key string, do func() error) error {
-	if d.before != nil {
-		if err := d.before(call, key); err != nil {
+func (s *faultyStore) interceptWrite(call, key string, write func() error) error {
+	if s.beforeWrite != nil {
+		if err := s.beforeWrite(call, key); err != nil {
 			return err
 		}
 	}
-	return do()
+	return write()
 }
 
-func (d *damaging) Put(ctx context.Context, key string, absent bool, write func(io.Writer) error) error {
-	return d.change("put", key, func() error { return d.Store.Put(ctx, key, absent, write) })
+func (s *faultyStore) Put(ctx context.Context, key string, ifAbsent bool, write func(io.Writer) error) error {
+	return s.interceptWrite("put", key, func() error { return s.Store.Put(ctx, key, ifAbsent, write) })
 }
 
-func (d *damaging) PutBytes(ctx context.Context, key string, absent bool, text []byte) error {
-	return d.change("put", key, func() error { return d.Store.PutBytes(ctx, key, absent, text) })
+func (s *faultyStore) PutBytes(ctx context.Context, key string, ifAbsent bool, text []byte) error {
+	return s.interceptWrite("put", key, func() error { return s.Store.PutBytes(ctx, key, ifAbsent, text) })
 }
 
-func (d *damaging) Delete(ctx context.Context, key string) error {
-	return d.change("delete", key, func() error { return d.Store.Delete(ctx, key) })
+func (s *faultyStore) Delete(ctx context.Context, key string) error {
+	return s.interceptWrite("delete", key, func() error { return s.Store.Delete(ctx, key) })
 }
 
 func newStore(t *testing.T) *store.Store {
@@ -158,22 +160,21 @@ func newStore(t *testing.T) *store.Store {
 	return s
 }
 
-func saving(name string) SaveOptions {
+func newSaveOptions(name string) SaveOptions {
 	return SaveOptions{
 		Name: name, Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo", UID: "u1"}, Stream: stream.Options{Compression: backupformat.CompressionZstd},
 		Backoff: time.Millisecond, ToolVersion: "v9",
 	}
 }
 
-// save is a Save that has to succeed.
-func save(t *testing.T, source Source, st Store, o SaveOptions) Saved {
+func mustSave(t *testing.T, source Source, st Store, o SaveOptions) SaveResult {
 	t.Helper()
 	saved, err := Save(t.Context(), source, st, o)
 	must(t, err)
 	return saved
 }
 
-func ageKey(t *testing.T) (stream.Recipients, stream.Identities) {
+func newAgeKeyPair(t *testing.T) (stream.Recipients, stream.Identities) {
 	t.Helper()
 	identity, err := age.GenerateX25519Identity()
 	must(t, err)
@@ -184,28 +185,28 @@ func ageKey(t *testing.T) (stream.Recipients, stream.Identities) {
 	return recipients, ids
 }
 
-func everything(t *testing.T, st Store) map[string]int64 {
+func listObjectSizes(t *testing.T, st Store) map[string]int64 {
 	t.Helper()
-	found := map[string]int64{}
-	must(t, st.List(t.Context(), "", func(o store.Object) bool { found[o.Key] = o.Size; return true }))
-	return found
+	sizes := map[string]int64{}
+	must(t, st.List(t.Context(), "", func(o store.Object) bool { sizes[o.Key] = o.Size; return true }))
+	return sizes
 }
 
-func fetchTo(t *testing.T, st Store, which Which, ids stream.Identities) (Fetched, string, error) {
+func fetchToTempFile(t *testing.T, st Store, selector Selector, ids stream.Identities) (FetchResult, string, error) {
 	t.Helper()
-	to := filepath.Join(t.TempDir(), "snapshot.db")
-	fetched, err := Fetch(t.Context(), st, which, ids, to)
-	return fetched, to, err
+	path := filepath.Join(t.TempDir(), "snapshot.db")
+	fetched, err := Fetch(t.Context(), st, selector, ids, path)
+	return fetched, path, err
 }
 
-func wantFile(t *testing.T, path string, want []byte) {
+func assertFileContent(t *testing.T, path string, want []byte) {
 	t.Helper()
 	if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, want) {
 		t.Errorf("%s has another snapshot: %v", path, err)
 	}
 }
 
-func wantReason(t *testing.T, err error, want backupformat.Reason) {
+func assertReason(t *testing.T, err error, want backupformat.Reason) {
 	t.Helper()
 	if err == nil || ReasonOf(err) != want {
 		t.Errorf("error %v with reason %s, want %s", err, ReasonOf(err), want)

@@ -15,149 +15,155 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// Which says which backup is meant: by Name; by Key, a file in the store that
-// etcdctl snapshot save wrote, or the database in a copy of a member's volume; or, where
-// both are empty, the newest.
-type Which struct {
+// Selector selects the backup to read. Name selects a backup by name. Key selects a file without a manifest: the
+// output of etcdctl snapshot save, or the database in a copy of a member's volume. If both are empty, the newest
+// backup is selected.
+type Selector struct {
 	Name string
 	Key  string
-	// Of narrows the newest down to those of one cluster, of any origin: after the loss of
-	// a Kubernetes cluster all UIDs are new. At narrows it to those begun no later.
-	Of backupformat.Cluster
-	At time.Time
+	// Cluster restricts the search for the newest backup to one cluster. Its UID is optional, because all UIDs change
+	// when a Kubernetes cluster is lost and recreated. NotAfter, unless it is zero, excludes backups that started later.
+	Cluster  backupformat.Cluster
+	NotAfter time.Time
 	Trust
 }
 
-// Trust says what a backup must be, whoever could write to the store. What is empty asks for nothing.
+// Trust holds the requirements that protect a restore from an attacker with write access to the store. Zero fields are
+// not checked.
 type Trust struct {
-	// SHA256 is that of the database, as the EtcdBackup has recorded it.
+	// SHA256 is the checksum of the database, as recorded in the EtcdBackup.
 	SHA256 string
-	// Encrypted: whoever has the public keys alone could encrypt one too, but none that
-	// is plain is taken.
+	// Encrypted rejects unencrypted backups. It does not authenticate a backup, because the public keys are enough to
+	// encrypt one.
 	Encrypted bool
-	// SignedBy is whose signature it must bear.
+	// SignedBy is the public key that must verify the manifest's signature.
 	SignedBy ed25519.PublicKey
 }
 
-// refuse says why a backup is not trusted.
-func (t Trust) refuse(st Store, m backupformat.Manifest) error {
+// checkTrusted returns a NotTrusted error if m does not meet the requirements.
+func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 	switch {
 	case t.SHA256 != "" && m.Plain.SHA256 != t.SHA256:
-		return backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: somebody has replaced it. Restore another backup, and find out who can write to the store", st.Where(m.Name), m.Plain.SHA256, t.SHA256)
+		return backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: "+
+			"somebody has replaced it. Restore another backup, and find out who can write to the store", st.URL(m.Name), m.Plain.SHA256, t.SHA256)
 	case t.Encrypted && m.Encryption == nil:
-		return backupformat.NotTrusted.Errorf("%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. Restore another backup, or ask for one without encryption if you know that it is yours", st.Where(m.Name))
+		return backupformat.NotTrusted.Errorf("%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. "+
+			"Restore another backup, or ask for one without encryption if you know that it is yours", st.URL(m.Name))
 	case t.SignedBy != nil && !m.SignedBy(t.SignedBy):
-		return backupformat.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. Restore another backup, or delete the object and apply it again with the right publicKey if you know that it is yours", st.Where(m.Name))
+		return backupformat.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. "+
+			"Restore another backup, or delete the object and apply it again with the right publicKey if you know that it is yours", st.URL(m.Name))
 	}
 	return nil
 }
 
-// deleted is said of a backup that was there.
-const deleted = "retention, or somebody else, has deleted it. Restore another backup"
+// deletedHint ends the error message for a backup that no longer exists.
+const deletedHint = "retention, or somebody else, has deleted it. Restore another backup"
 
-// Fetched is what Open or Fetch has found.
-type Fetched struct {
-	// Manifest is nil for a file that has none.
+// FetchResult describes the backup that Open, Read, Fetch or Send has read.
+type FetchResult struct {
+	// Manifest is nil if the file was selected by key.
 	Manifest *backupformat.Manifest
-	// Key is the object that was read.
+	// Key is the key of the object that was read.
 	Key string
-	// Plain is known of a file without manifest only at its end.
+	// Plain is the size and checksum of the snapshot. For a file without a manifest, it is set only after the file has
+	// been read to the end.
 	Plain backupformat.Content
 }
 
-// Fetch writes the plain snapshot of a backup into a file, which is there only
-// when every byte was verified.
-func Fetch(ctx context.Context, st Store, which Which, ids stream.Identities, to string) (Fetched, error) {
-	return consume(ctx, st, which, ids, "fetch", func(from io.Reader) error { return keep(to, from) })
+// Fetch writes the plain snapshot of a backup to path. The file appears only after every byte has been verified.
+func Fetch(ctx context.Context, st Store, selector Selector, identities stream.Identities, path string) (FetchResult, error) {
+	return consumeSnapshot(ctx, st, selector, identities, "fetch", func(src io.Reader) error { return writeFileAtomic(path, src) })
 }
 
-// Read reads a backup through and keeps nothing: it succeeds only when every byte was
-// verified.
-func Read(ctx context.Context, st Store, which Which, ids stream.Identities) (Fetched, error) {
-	return consume(ctx, st, which, ids, "read", drain)
+// Read reads a backup to the end and discards the data. It succeeds only if every byte was verified.
+func Read(ctx context.Context, st Store, selector Selector, identities stream.Identities) (FetchResult, error) {
+	return consumeSnapshot(ctx, st, selector, identities, "read", drain)
 }
 
-// consume has use read the plain snapshot of a backup to its end. verb is for messages.
-func consume(ctx context.Context, st Store, which Which, ids stream.Identities, verb string, use func(io.Reader) error) (Fetched, error) {
-	from, fetched, err := Open(ctx, st, which, ids)
+// consumeSnapshot passes the plain snapshot of a backup to read, which must read it to the end. verb is used in error
+// messages.
+func consumeSnapshot(ctx context.Context, st Store, selector Selector, ids stream.Identities, verb string, read func(io.Reader) error) (FetchResult, error) {
+	src, fetched, err := Open(ctx, st, selector, ids)
 	if err != nil {
-		return Fetched{}, err
+		return FetchResult{}, err
 	}
-	defer func() { _ = from.Close() }()
-	unchanged := atEnd(func() error { // a file has no manifest that says so beforehand
-		if sum := from.Sums().Plain.SHA256; which.SHA256 != "" && sum != which.SHA256 {
-			return backupformat.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. Restore from a copy that nothing overwrites", st.Where(fetched.Key), sum, which.SHA256)
+	defer func() { _ = src.Close() }()
+	checksumCheck := eofHook(func() error { // without a manifest, the checksum is known only at the end
+		if sum := src.Sums().Plain.SHA256; selector.SHA256 != "" && sum != selector.SHA256 {
+			return backupformat.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. "+
+				"Restore from a copy that nothing overwrites", st.URL(fetched.Key), sum, selector.SHA256)
 		}
 		return io.EOF
 	})
-	if err := use(io.MultiReader(from, unchanged)); err != nil {
-		return Fetched{}, fmt.Errorf("%s %s: %w", verb, fetched.Key, err)
+	if err := read(io.MultiReader(src, checksumCheck)); err != nil {
+		return FetchResult{}, fmt.Errorf("%s %s: %w", verb, fetched.Key, err)
 	}
-	fetched.Plain = from.Sums().Plain
+	fetched.Plain = src.Sums().Plain
 	return fetched, nil
 }
 
-// atEnd has no bytes, and says how a stream ends.
-type atEnd func() error
+// eofHook is an empty reader that returns the function's error. It lets a final check decide how a stream ends.
+type eofHook func() error
 
 // Read implements io.Reader.
-func (f atEnd) Read([]byte) (int, error) { return 0, f() }
+func (f eofHook) Read([]byte) (int, error) { return 0, f() }
 
-// Plain is a plain snapshot on its way from the store. Only io.EOF proves it.
-type Plain struct {
+// SnapshotReader streams a plain snapshot from the store. The data is verified only once Read returns io.EOF.
+type SnapshotReader struct {
 	*stream.Reader
-	from io.Closer
+	src io.Closer
 }
 
-// Close frees what both ends hold.
-func (p *Plain) Close() error {
+// Close closes the decoder and the underlying object.
+func (p *SnapshotReader) Close() error {
 	p.Reader.Close()
-	return p.from.Close()
+	return p.src.Close()
 }
 
-// Open begins to read the plain snapshot of a backup.
-func Open(ctx context.Context, st Store, which Which, ids stream.Identities) (*Plain, Fetched, error) {
-	if which.Key != "" {
-		from, _, err := st.Get(ctx, which.Key)
+// Open returns a reader for the plain snapshot of a backup. The caller must close it.
+func Open(ctx context.Context, st Store, selector Selector, identities stream.Identities) (*SnapshotReader, FetchResult, error) {
+	if selector.Key != "" {
+		src, _, err := st.Get(ctx, selector.Key)
 		if err != nil {
-			return nil, Fetched{}, err
+			return nil, FetchResult{}, err
 		}
-		var file io.Reader = from
-		if stream.IsDatabase(which.Key) {
-			file = stream.Database(from)
+		var file io.Reader = src
+		if stream.IsDatabase(selector.Key) {
+			file = stream.AppendChecksum(src)
 		}
-		return &Plain{stream.NewPlainReader(file), from}, Fetched{Key: which.Key}, nil
+		return &SnapshotReader{stream.NewPlainReader(file), src}, FetchResult{Key: selector.Key}, nil
 	}
-	m, err := which.manifest(ctx, st)
+	m, err := selector.findManifest(ctx, st)
 	if err != nil {
-		return nil, Fetched{}, err
+		return nil, FetchResult{}, err
 	}
-	from, data, err := st.Get(ctx, m.Data())
+	src, object, err := st.Get(ctx, m.DataKey())
 	if store.ReasonOf(err) == backupformat.NotFound {
-		return nil, Fetched{}, backupformat.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.Where(m.Name), deleted)
+		return nil, FetchResult{}, backupformat.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.URL(m.Name), deletedHint)
 	}
 	if err != nil {
-		return nil, Fetched{}, err
+		return nil, FetchResult{}, err
 	}
-	fetched := Fetched{Manifest: &m, Key: m.Data(), Plain: m.Plain}
-	err = sized(st, m, data)
+	fetched := FetchResult{Manifest: &m, Key: m.DataKey(), Plain: m.Plain}
+	err = checkStoredSize(st, m, object)
 	if err == nil {
 		var reader *stream.Reader
-		if reader, err = stream.NewReader(from, m, ids); err == nil {
-			return &Plain{reader, from}, fetched, nil
+		if reader, err = stream.NewReader(src, m, identities); err == nil {
+			return &SnapshotReader{reader, src}, fetched, nil
 		}
 	}
-	_ = from.Close()
-	return nil, Fetched{}, fmt.Errorf("open %s: %w", m.Name, err)
+	_ = src.Close()
+	return nil, FetchResult{}, fmt.Errorf("open %s: %w", m.Name, err)
 }
 
-func (w Which) manifest(ctx context.Context, st Store) (backupformat.Manifest, error) {
-	if w.Name != "" {
-		m, err := Manifest(ctx, st, w.Name)
+// findManifest returns the manifest of the selected backup, which meets the trust requirements.
+func (s Selector) findManifest(ctx context.Context, st Store) (backupformat.Manifest, error) {
+	if s.Name != "" {
+		m, err := ReadManifest(ctx, st, s.Name)
 		if err == nil {
-			err = w.refuse(st, m)
-		} else if w.SHA256 != "" && ReasonOf(err) == backupformat.NoBackup { // it was there when that was recorded
-			err = backupformat.NoBackup.Errorf("there is no backup %s: %s", st.Where(w.Name), deleted)
+			err = s.checkTrusted(st, m)
+		} else if s.SHA256 != "" && ReasonOf(err) == backupformat.NoBackup { // the backup existed when its checksum was recorded
+			err = backupformat.NoBackup.Errorf("there is no backup %s: %s", st.URL(s.Name), deletedHint)
 		}
 		return m, err
 	}
@@ -165,25 +171,28 @@ func (w Which) manifest(ctx context.Context, st Store) (backupformat.Manifest, e
 	if err != nil {
 		return backupformat.Manifest{}, err
 	}
-	var distrusted error
+	var firstTrustErr error
 	listing.Backups = slices.DeleteFunc(listing.Backups, func(m backupformat.Manifest) bool {
-		why := w.refuse(st, m)
-		distrusted = cmp.Or(distrusted, why)
-		return why != nil
+		trustErr := s.checkTrusted(st, m)
+		firstTrustErr = cmp.Or(firstTrustErr, trustErr)
+		return trustErr != nil
 	})
-	switch latest := listing.Latest(w.Of, w.At); len(latest) {
+	switch latest := listing.Latest(s.Cluster, s.NotAfter); len(latest) {
 	case 0:
-		if distrusted != nil {
-			return backupformat.Manifest{}, distrusted
+		if firstTrustErr != nil {
+			return backupformat.Manifest{}, firstTrustErr
 		}
-		return backupformat.Manifest{}, backupformat.NoBackup.Errorf("none of the %d backups in %s is of the cluster and the time asked for", len(listing.Backups), st.Where(""))
+		return backupformat.Manifest{}, backupformat.NoBackup.Errorf("none of the %d backups in %s is of the cluster and the time asked for",
+			len(listing.Backups), st.URL(""))
 	case 1:
 		return latest[0], nil
 	default:
-		var each []string
+		var choices []string
 		for _, m := range latest {
-			each = append(each, fmt.Sprintf("clusterUID %s (%s/%s, newest %s of %s, revision %d)", m.Cluster.UID, m.Cluster.Namespace, m.Cluster.Name, m.Name, m.CreatedAt.Format(time.RFC3339), m.Revision))
+			choices = append(choices, fmt.Sprintf("clusterUID %s (%s/%s, newest %s of %s, revision %d)",
+				m.Cluster.UID, m.Cluster.Namespace, m.Cluster.Name, m.Name, m.CreatedAt.Format(time.RFC3339), m.Revision))
 		}
-		return backupformat.Manifest{}, backupformat.SeveralClusters.Errorf("%s has backups of %d clusters that match, so choose one: delete the object and apply it again with one of these beside store: %s", st.Where(""), len(latest), strings.Join(each, "; "))
+		return backupformat.Manifest{}, backupformat.SeveralClusters.Errorf("%s has backups of %d clusters that match, so choose one: "+
+			"delete the object and apply it again with one of these beside store: %s", st.URL(""), len(latest), strings.Join(choices, "; "))
 	}
 }

@@ -8,53 +8,53 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// A member may take so long for the hash over all its keys, and as long as a slow disk needs: it reads them
-// more than once where many have changed.
+// The timeout for hashing a member's keys is hashBaseTimeout plus the time that a slow disk needs to read the
+// database. A member reads the keys more than once if many of them have changed.
 const (
-	hashTime = 5 * time.Minute
-	hashPace = 4 << 20 // bytes a second
+	hashBaseTimeout       = 5 * time.Minute
+	minHashBytesPerSecond = 4 << 20
 )
 
-// hashes asks members for the hash of their keys at one revision.
-type hashes struct {
+// hashFetcher requests the members' key hashes at one revision.
+type hashFetcher struct {
 	source   Source
 	revision int64
-	// compacted: a compaction came between the answers.
+	// compacted is true if a compaction happened between two responses.
 	compacted bool
-	// begun is the endpoint that was asked ahead, whose answer comes by ahead.
-	begun string
-	ahead chan hashAnswer
+	// prefetchEndpoint is the endpoint whose hash was requested in advance. Its response arrives on prefetchResult.
+	prefetchEndpoint string
+	prefetchResult   chan hashResult
 }
 
-type hashAnswer struct {
+type hashResult struct {
 	hash etcdclient.HashKV
 	err  error
 }
 
-// begin asks a member whose hash is wanted later.
-func (h *hashes) begin(ctx context.Context, member etcdclient.MemberStatus) {
-	h.begun, h.ahead = member.Endpoint, make(chan hashAnswer, 1)
+// prefetch requests a member's hash in the background, for a later call to fetch.
+func (h *hashFetcher) prefetch(ctx context.Context, member etcdclient.MemberStatus) {
+	h.prefetchEndpoint, h.prefetchResult = member.Endpoint, make(chan hashResult, 1)
 	go func() {
 		hash, err := hashKeys(ctx, h.source, member, h.revision)
-		h.ahead <- hashAnswer{hash, err}
+		h.prefetchResult <- hashResult{hash, err}
 	}()
 }
 
-// of is a member's hash. No answer is given twice.
-func (h *hashes) of(ctx context.Context, member etcdclient.MemberStatus) (etcdclient.HashKV, error) {
-	var a hashAnswer
-	if member.Endpoint == h.begun {
-		a, h.begun = <-h.ahead, ""
+// fetch returns a member's hash. A prefetched response is used only once.
+func (h *hashFetcher) fetch(ctx context.Context, member etcdclient.MemberStatus) (etcdclient.HashKV, error) {
+	var result hashResult
+	if member.Endpoint == h.prefetchEndpoint {
+		result, h.prefetchEndpoint = <-h.prefetchResult, ""
 	} else {
-		a.hash, a.err = hashKeys(ctx, h.source, member, h.revision)
+		result.hash, result.err = hashKeys(ctx, h.source, member, h.revision)
 	}
-	h.compacted = h.compacted || errors.Is(a.err, etcdclient.ErrCompacted)
-	return a.hash, a.err
+	h.compacted = h.compacted || errors.Is(result.err, etcdclient.ErrCompacted)
+	return result.hash, result.err
 }
 
-// hashKeys waits for a member that has not come to the revision yet.
+// hashKeys requests a member's hash. It retries briefly if the member has not reached the revision yet.
 func hashKeys(ctx context.Context, source Source, member etcdclient.MemberStatus, revision int64) (etcdclient.HashKV, error) {
-	ctx, cancel := context.WithTimeout(ctx, hashTime+time.Duration(member.DatabaseSize/hashPace)*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, hashBaseTimeout+time.Duration(member.DatabaseSize/minHashBytesPerSecond)*time.Second)
 	defer cancel()
 	for attempt := 1; ; attempt++ {
 		hash, err := source.HashKV(ctx, member.Endpoint, revision)

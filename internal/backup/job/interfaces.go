@@ -9,27 +9,27 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// Source is the cluster that is read; etcdclient.Reader is one.
+// Source is the etcd cluster to back up. etcdclient.Reader implements it.
 type Source interface {
-	// Members is linearizable: that it comes shows a quorum.
+	// Members returns the member list. The read is linearizable, so success shows that the cluster has quorum.
 	Members(ctx context.Context) (etcdclient.MemberList, error)
-	// Statuses are those of the members that answer.
+	// Statuses returns the status of each member that responds.
 	Statuses(ctx context.Context) ([]etcdclient.MemberStatus, error)
 	HashKV(ctx context.Context, endpoint string, revision int64) (etcdclient.HashKV, error)
-	// Snapshot ends with the SHA-256 of what came before.
+	// Snapshot streams a member's database, followed by its SHA-256.
 	Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error)
 }
 
-// Store is where backups are; store.Store is one.
+// Store is the object storage that holds backups. store.Store implements it and documents the methods.
 type Store interface {
 	Check(ctx context.Context) error
-	Put(ctx context.Context, key string, absent bool, write func(io.Writer) error) error
-	PutBytes(ctx context.Context, key string, absent bool, text []byte) error
+	Put(ctx context.Context, key string, ifAbsent bool, write func(io.Writer) error) error
+	PutBytes(ctx context.Context, key string, ifAbsent bool, text []byte) error
 	Get(ctx context.Context, key string) (io.ReadCloser, store.Object, error)
 	GetBytes(ctx context.Context, key string, limit int64) ([]byte, error)
 	Stat(ctx context.Context, key string) (store.Object, error)
 	List(ctx context.Context, prefix string, yield func(store.Object) bool) error
 	Delete(ctx context.Context, key string) error
-	Sweep(ctx context.Context, prefix string, before time.Time) (int, error)
-	Where(key string) string
+	AbortUploads(ctx context.Context, prefix string, before time.Time) (int, error)
+	URL(key string) string
 }

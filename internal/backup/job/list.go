@@ -9,27 +9,27 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// List reads the manifests in a store, newest first, and finds the data without
-// one that the store got before a time: an attempt that still runs has younger
-// ones. With a series it is of the backups of one schedule alone.
-func List(ctx context.Context, st Store, of backupformat.Series, orphansBefore time.Time) (backupformat.Listing, error) {
+// List reads the manifests in a store, newest first. It reports data without a manifest as an orphan only if it was
+// written before orphansBefore, because newer data may belong to a running attempt. A non-empty series restricts the
+// listing to the backups of one schedule.
+func List(ctx context.Context, st Store, series backupformat.Series, orphansBefore time.Time) (backupformat.Listing, error) {
 	var listing backupformat.Listing
 	var names, oldData []string
-	owned := map[string]bool{}
-	broken := func(name string) {
+	referenced := map[string]bool{}
+	markBroken := func(name string) {
 		listing.Broken = append(listing.Broken, name)
-		for _, key := range backupformat.DataNames(name) { // whose data are its own nobody can say: none is an orphan
-			owned[key] = true
+		for _, key := range backupformat.DataNames(name) { // the manifest could refer to any of these keys, so none is an orphan
+			referenced[key] = true
 		}
 	}
-	err := st.List(ctx, string(of), func(o store.Object) bool {
-		switch is := backupformat.ParseObject(o.Key); {
-		case !of.Has(is.Name):
-		case is.Kind == backupformat.KindManifest && o.Size > backupformat.MaxManifestSize:
-			broken(is.Name)
-		case is.Kind == backupformat.KindManifest:
-			names = append(names, is.Name)
-		case is.Kind == backupformat.KindData && o.ModTime.Before(orphansBefore):
+	err := st.List(ctx, string(series), func(o store.Object) bool {
+		switch parsed := backupformat.ParseObject(o.Key); {
+		case !series.Has(parsed.Name):
+		case parsed.Kind == backupformat.KindManifest && o.Size > backupformat.MaxManifestSize:
+			markBroken(parsed.Name)
+		case parsed.Kind == backupformat.KindManifest:
+			names = append(names, parsed.Name)
+		case parsed.Kind == backupformat.KindData && o.ModTime.Before(orphansBefore):
 			oldData = append(oldData, o.Key)
 		}
 		return true
@@ -38,35 +38,35 @@ func List(ctx context.Context, st Store, of backupformat.Series, orphansBefore t
 		return listing, err
 	}
 	for _, name := range names {
-		m, err := Manifest(ctx, st, name)
+		m, err := ReadManifest(ctx, st, name)
 		switch ReasonOf(err) {
 		case backupformat.BrokenManifest:
-			broken(name)
+			markBroken(name)
 			continue
-		case backupformat.NoBackup: // deleted meanwhile
+		case backupformat.NoBackup: // deleted since it was listed
 			continue
 		}
 		if err != nil {
 			return listing, err
 		}
-		owned[m.Data()] = true
+		referenced[m.DataKey()] = true
 		listing.Backups = append(listing.Backups, m)
 	}
-	listing.Orphans = slices.DeleteFunc(oldData, func(key string) bool { return owned[key] })
+	listing.Orphans = slices.DeleteFunc(oldData, func(key string) bool { return referenced[key] })
 	listing.Sort()
 	return listing, nil
 }
 
-// Clean deletes the orphans that List finds, unless a manifest has come since,
-// and ends the uploads that were begun before the same time. It says how many of both.
-func Clean(ctx context.Context, st Store, of backupformat.Series, before time.Time) (int, error) {
-	listing, err := List(ctx, st, of, before)
+// Clean deletes the orphans that List finds, unless their manifest has appeared since. It also aborts unfinished
+// uploads that started before the same time. It returns the total number of both.
+func Clean(ctx context.Context, st Store, series backupformat.Series, before time.Time) (int, error) {
+	listing, err := List(ctx, st, series, before)
 	if err != nil {
 		return 0, err
 	}
 	cleaned := 0
 	for _, orphan := range listing.Orphans {
-		if m, err := Manifest(ctx, st, backupformat.ParseObject(orphan).Name); err == nil && m.Data() == orphan {
+		if m, err := ReadManifest(ctx, st, backupformat.ParseObject(orphan).Name); err == nil && m.DataKey() == orphan {
 			continue
 		} else if err != nil && ReasonOf(err) != backupformat.NoBackup {
 			return cleaned, err
@@ -76,19 +76,18 @@ func Clean(ctx context.Context, st Store, of backupformat.Series, before time.Ti
 		}
 		cleaned++
 	}
-	swept, err := st.Sweep(ctx, of.Folder(), before)
-	return cleaned + swept, err
+	aborted, err := st.AbortUploads(ctx, series.Dir(), before)
+	return cleaned + aborted, err
 }
 
-// Missing says which of some backups are not in the store any more, by their places: the
-// manifest is gone, or the data that it names. One whose manifest cannot be read is
-// there.
-func Missing(ctx context.Context, st Store, names []string) ([]int, error) {
+// FindMissing returns the indexes in names of the backups whose manifest or data is no longer in the store. A backup
+// with an invalid manifest is not missing.
+func FindMissing(ctx context.Context, st Store, names []string) ([]int, error) {
 	var missing []int
 	for i, name := range names {
-		m, err := Manifest(ctx, st, name)
+		m, err := ReadManifest(ctx, st, name)
 		if err == nil {
-			_, err = st.Stat(ctx, m.Data())
+			_, err = st.Stat(ctx, m.DataKey())
 		}
 		if err == nil {
 			continue
@@ -98,8 +97,8 @@ func Missing(ctx context.Context, st Store, names []string) ([]int, error) {
 			missing = append(missing, i)
 		case backupformat.BrokenManifest:
 		default:
-			if o, gone := st.Stat(ctx, backupformat.ManifestName(name)); gone == nil && o.Size > backupformat.MaxManifestSize {
-				continue // it is there, and broken
+			if o, statErr := st.Stat(ctx, backupformat.ManifestName(name)); statErr == nil && o.Size > backupformat.MaxManifestSize {
+				continue // the manifest exists but is too large
 			}
 			return nil, err
 		}

@@ -11,71 +11,71 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// Target is a volume that is to have a snapshot.
+// Target is a volume that receives a snapshot.
 type Target interface {
-	// Name is for messages.
+	// Name identifies the target in error messages.
 	Name() string
-	// Put takes a snapshot as a whole: it fails where what comes is not plain. It
-	// need not read what it has already.
+	// Put stores the snapshot atomically. It fails if body does not have the size and checksum in plain. A target that
+	// already has the snapshot may return without reading body.
 	Put(ctx context.Context, plain backupformat.Content, body io.Reader) error
 }
 
-// Send brings the plain snapshot of a backup to all targets at once, reading the
-// store once. A target has it once Put has succeeded, and nobody has a part of one.
-// What has no manifest to say what it is, is read through first.
-func Send(ctx context.Context, st Store, which Which, ids stream.Identities, targets []Target) (Fetched, error) {
-	from, fetched, err := Open(ctx, st, which, ids)
+// Send streams the plain snapshot of a backup to all targets concurrently, from a single read of the store. A target
+// has the snapshot once its Put has succeeded, and never keeps a partial one. A file without a manifest is first read
+// once more, to compute its size and checksum.
+func Send(ctx context.Context, st Store, selector Selector, identities stream.Identities, targets []Target) (FetchResult, error) {
+	src, fetched, err := Open(ctx, st, selector, identities)
 	if err != nil {
-		return Fetched{}, err
+		return FetchResult{}, err
 	}
 	if fetched.Manifest == nil {
-		_ = from.Close()
-		if fetched, err = Read(ctx, st, which, ids); err != nil {
-			return Fetched{}, err
+		_ = src.Close()
+		if fetched, err = Read(ctx, st, selector, identities); err != nil {
+			return FetchResult{}, err
 		}
-		if from, _, err = Open(ctx, st, which, ids); err != nil {
-			return Fetched{}, err
+		if src, _, err = Open(ctx, st, selector, identities); err != nil {
+			return FetchResult{}, err
 		}
 	}
-	defer func() { _ = from.Close() }()
-	if err := spread(ctx, from, fetched.Plain, targets); err != nil {
-		if errors.Is(ctx.Err(), context.Canceled) { // no member is the cause
+	defer func() { _ = src.Close() }()
+	if err := copyToTargets(ctx, src, fetched.Plain, targets); err != nil {
+		if errors.Is(ctx.Err(), context.Canceled) { // the Job was stopped, so do not blame a member
 			err = backupformat.Interrupted.Errorf("told to stop")
 		}
-		return Fetched{}, fmt.Errorf("send %s: %w", fetched.Key, err)
+		return FetchResult{}, fmt.Errorf("send %s: %w", fetched.Key, err)
 	}
 	return fetched, nil
 }
 
-// spread gives every target the same bytes, as fast as the slowest takes them.
-func spread(ctx context.Context, from io.Reader, plain backupformat.Content, targets []Target) error {
+// copyToTargets copies src to every target, at the speed of the slowest.
+func copyToTargets(ctx context.Context, src io.Reader, plain backupformat.Content, targets []Target) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var all sync.WaitGroup
+	var wg sync.WaitGroup
 	failures := make([]error, len(targets))
 	pipes := make([]*io.PipeWriter, len(targets))
 	for i, target := range targets {
 		reader, writer := io.Pipe()
 		pipes[i] = writer
-		all.Go(func() {
+		wg.Go(func() {
 			err := target.Put(ctx, plain, reader)
 			if err != nil {
 				failures[i] = backupformat.NotTaken.Errorf("%s does not take it: %w", target.Name(), err)
-				cancel() // the others would have it in vain
+				cancel() // the other targets' copies are useless if one fails
 			}
-			// Whatever it has not read it does not want.
-			_ = reader.CloseWithError(errors.Join(errEnough, err))
+			// Unblock the writer: this target does not need the rest of the stream.
+			_ = reader.CloseWithError(errors.Join(errReaderDone, err))
 		})
 	}
-	_, err := io.CopyBuffer(fan{ctx, pipes}, from, make([]byte, copySize))
+	_, err := io.CopyBuffer(fanOutWriter{ctx, pipes}, src, make([]byte, copyBufferSize))
 	for _, pipe := range pipes {
-		_ = pipe.CloseWithError(err) // nil: the end, which proves what came before
+		_ = pipe.CloseWithError(err) // a nil error becomes io.EOF, which signals that the data is verified
 	}
-	all.Wait()
+	wg.Wait()
 	if _, ok := errors.AsType[*backupformat.Error](err); ok {
-		return err // whoever was to take it says only that it broke off
+		return err // this is the cause; the targets only see an interrupted stream
 	}
-	if err != nil && !errors.Is(err, errEnough) && ctx.Err() == nil {
+	if err != nil && !errors.Is(err, errReaderDone) && ctx.Err() == nil {
 		return err
 	}
 	for _, failure := range failures {
@@ -86,29 +86,29 @@ func spread(ctx context.Context, from io.Reader, plain backupformat.Content, tar
 	return errors.Join(append(failures, context.Cause(ctx))...)
 }
 
-var errEnough = errors.New("nothing more is read")
+var errReaderDone = errors.New("nothing more is read")
 
-// fan writes to all who still read. It fails when nobody does.
-type fan struct {
+// fanOutWriter writes to every pipe that is still being read. It fails when no reader is left.
+type fanOutWriter struct {
 	ctx   context.Context
 	pipes []*io.PipeWriter
 }
 
 // Write implements io.Writer.
-func (f fan) Write(p []byte) (int, error) {
-	reading := 0
+func (f fanOutWriter) Write(p []byte) (int, error) {
+	activeReaders := 0
 	for _, pipe := range f.pipes {
 		if _, err := pipe.Write(p); err == nil {
-			reading++
-		} else if !errors.Is(err, errEnough) && !errors.Is(err, io.ErrClosedPipe) {
-			return 0, err // net/http closes what it reads from once it was answered, maybe before Put ends
+			activeReaders++
+		} else if !errors.Is(err, errReaderDone) && !errors.Is(err, io.ErrClosedPipe) {
+			return 0, err // ErrClosedPipe is expected: net/http closes the request body after the response, possibly before Put returns
 		}
 	}
 	if err := f.ctx.Err(); err != nil {
 		return 0, err
 	}
-	if reading == 0 {
-		return 0, errEnough
+	if activeReaders == 0 {
+		return 0, errReaderDone
 	}
 	return len(p), nil
 }

@@ -14,24 +14,24 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// volume takes a snapshot as an agent does: the whole of it, or none.
-type volume struct {
-	name    string
-	has     []byte
-	refuses error
-	puts    int
+// fakeVolume is a Target that, like an agent, stores either the complete snapshot or nothing.
+type fakeVolume struct {
+	name     string
+	snapshot []byte
+	putErr   error
+	putCalls int
 }
 
-func (v *volume) Name() string { return v.name }
+func (v *fakeVolume) Name() string { return v.name }
 
-func (v *volume) Put(_ context.Context, plain backupformat.Content, body io.Reader) error {
-	v.puts++
-	if v.refuses != nil || v.has != nil {
-		if v.refuses != nil {
+func (v *fakeVolume) Put(_ context.Context, plain backupformat.Content, body io.Reader) error {
+	v.putCalls++
+	if v.putErr != nil || v.snapshot != nil {
+		if v.putErr != nil {
 			_, _ = io.CopyN(io.Discard, body, 100)
 		}
-		_ = body.(io.Closer).Close() // as net/http does when it is answered early
-		return v.refuses             // or it has that very snapshot
+		_ = body.(io.Closer).Close() // net/http also closes the body after an early response
+		return v.putErr              // nil if the volume already has the snapshot
 	}
 	got, err := io.ReadAll(body)
 	if err != nil {
@@ -41,126 +41,126 @@ func (v *volume) Put(_ context.Context, plain backupformat.Content, body io.Read
 	if int64(len(got)) != plain.Size || hex.EncodeToString(sum[:]) != plain.SHA256 {
 		return errors.New("it is not what was announced")
 	}
-	v.has = got
+	v.snapshot = got
 	return nil
 }
 
-// Every volume gets the very snapshot, also one that etcdctl wrote; a volume that has it
-// already holds nobody up; when all have it nothing is read.
+// TestSend verifies that every volume receives the exact snapshot, including one written by etcdctl. A volume that
+// already has it does not block the rest, and Send succeeds if no volume needs to read it.
 func TestSend(t *testing.T) {
-	source, st := threeMembers(), newStore(t)
-	recipients, ids := ageKey(t)
-	o := saving("good")
+	source, st := newThreeMemberCluster(), newStore(t)
+	recipients, ids := newAgeKeyPair(t)
+	o := newSaveOptions("good")
 	o.Stream, o.Identities = stream.Options{Compression: backupformat.CompressionZstd, Recipients: recipients}, ids
-	save(t, source, st, o)
+	mustSave(t, source, st, o)
 	must(t, st.PutBytes(t.Context(), "by-hand.db", true, source.content))
-	for name, which := range map[string]Which{"a backup": {Name: "good"}, "a plain file": {Key: "by-hand.db"}} {
+	for name, selector := range map[string]Selector{"a backup": {Name: "good"}, "a plain file": {Key: "by-hand.db"}} {
 		t.Run(name, func(t *testing.T) {
-			read, err := Read(t.Context(), st, which, ids)
-			if err != nil || read.Plain.Size != int64(len(source.content)) {
-				t.Errorf("read through: %+v, %v", read.Plain, err)
+			result, err := Read(t.Context(), st, selector, ids)
+			if err != nil || result.Plain.Size != int64(len(source.content)) {
+				t.Errorf("read through: %+v, %v", result.Plain, err)
 			}
-			a, b, c := &volume{name: "a"}, &volume{name: "b", has: source.content}, &volume{name: "c"}
+			a, b, c := &fakeVolume{name: "a"}, &fakeVolume{name: "b", snapshot: source.content}, &fakeVolume{name: "c"}
 			for range 2 {
-				sent, err := Send(t.Context(), st, which, ids, []Target{a, b, c})
+				sent, err := Send(t.Context(), st, selector, ids, []Target{a, b, c})
 				must(t, err)
 				if sent.Plain.Size != int64(len(source.content)) || len(sent.Plain.SHA256) != 64 {
-					t.Errorf("it tells %+v", sent.Plain)
+					t.Errorf("Send returned %+v", sent.Plain)
 				}
 			}
-			for _, v := range []*volume{a, b, c} {
-				if !bytes.Equal(v.has, source.content) || v.puts != 2 {
-					t.Errorf("%s has %d bytes after %d puts", v.name, len(v.has), v.puts)
+			for _, v := range []*fakeVolume{a, b, c} {
+				if !bytes.Equal(v.snapshot, source.content) || v.putCalls != 2 {
+					t.Errorf("%s has %d bytes after %d puts", v.name, len(v.snapshot), v.putCalls)
 				}
 			}
 		})
 	}
 }
 
-// One that refuses is named, and nobody is left with a part; what is damaged, or does
-// not open, reaches nobody.
+// TestSendFails verifies that the error names the volume that rejects the snapshot, and that no volume keeps data that
+// is partial, damaged or cannot be decrypted.
 func TestSendFails(t *testing.T) {
-	source, st := threeMembers(), newStore(t)
-	recipients, ids := ageKey(t)
-	_, wrong := ageKey(t)
-	o := saving("good")
+	source, st := newThreeMemberCluster(), newStore(t)
+	recipients, ids := newAgeKeyPair(t)
+	_, wrongIdentities := newAgeKeyPair(t)
+	o := newSaveOptions("good")
 	o.Stream, o.Identities = stream.Options{Compression: backupformat.CompressionNone, Recipients: recipients}, ids
-	save(t, source, st, o)
-	full := &volume{name: "demo-1", refuses: errors.New("there is no room")}
-	a, c := &volume{name: "a"}, &volume{name: "c"}
-	_, err := Send(t.Context(), st, Which{Name: "good"}, ids, []Target{a, full, c})
+	mustSave(t, source, st, o)
+	fullVolume := &fakeVolume{name: "demo-1", putErr: errors.New("there is no room")}
+	a, c := &fakeVolume{name: "a"}, &fakeVolume{name: "c"}
+	_, err := Send(t.Context(), st, Selector{Name: "good"}, ids, []Target{a, fullVolume, c})
 	if ReasonOf(err) != backupformat.NotTaken || !strings.Contains(err.Error(), "demo-1 does not take it: there is no room") {
 		t.Errorf("with a full volume: %v", err)
 	}
-	flipped := &damaging{Store: st, damage: func(_ string, b []byte) []byte {
+	corruptStore := &faultyStore{Store: st, corrupt: func(_ string, b []byte) []byte {
 		b = bytes.Clone(b)
 		b[len(b)/2] ^= 1
 		return b
 	}}
-	_, err = Read(t.Context(), flipped, Which{Name: "good"}, ids)
-	wantReason(t, err, backupformat.Damaged)
+	_, err = Read(t.Context(), corruptStore, Selector{Name: "good"}, ids)
+	assertReason(t, err, backupformat.Damaged)
 	must(t, st.PutBytes(t.Context(), "nightly.db", true, source.content))
 	must(t, st.PutBytes(t.Context(), "cut.db", true, source.content[:512*20]))
 	for name, c := range map[string]struct {
-		store  Store
-		which  Which
-		ids    stream.Identities
-		reason backupformat.Reason
+		store    Store
+		selector Selector
+		ids      stream.Identities
+		reason   backupformat.Reason
 	}{
-		"damaged":   {flipped, Which{Name: "good"}, ids, backupformat.Damaged},
-		"wrong key": {st, Which{Name: "good"}, wrong, backupformat.WrongKey},
-		"none":      {st, Which{Name: "bad"}, ids, backupformat.NoBackup},
-		"plain":     {st, Which{Key: "cut.db"}, ids, backupformat.Damaged},
+		"damaged":   {corruptStore, Selector{Name: "good"}, ids, backupformat.Damaged},
+		"wrong key": {st, Selector{Name: "good"}, wrongIdentities, backupformat.WrongKey},
+		"none":      {st, Selector{Name: "bad"}, ids, backupformat.NoBackup},
+		"plain":     {st, Selector{Key: "cut.db"}, ids, backupformat.Damaged},
 
-		"overwritten since it was verified": {st, Which{Key: "nightly.db", Trust: Trust{SHA256: strings.Repeat("0", 64)}}, ids, backupformat.NotTrusted},
+		"overwritten since it was verified": {st, Selector{Key: "nightly.db", Trust: Trust{SHA256: strings.Repeat("0", 64)}}, ids, backupformat.NotTrusted},
 	} {
-		v := &volume{name: "v"}
-		_, err := Send(t.Context(), c.store, c.which, c.ids, []Target{v})
-		// It is the data that is to blame, and not the volume that got only a part.
-		if ReasonOf(err) != c.reason || v.has != nil {
-			t.Errorf("%s: %v with reason %s, the volume has %d bytes", name, err, ReasonOf(err), len(v.has))
+		v := &fakeVolume{name: "v"}
+		_, err := Send(t.Context(), c.store, c.selector, c.ids, []Target{v})
+		// The reason must blame the data, not the volume that received only part of it.
+		if ReasonOf(err) != c.reason || v.snapshot != nil {
+			t.Errorf("%s: %v with reason %s, the volume has %d bytes", name, err, ReasonOf(err), len(v.snapshot))
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := Send(ctx, st, Which{Name: "good"}, ids, []Target{&volume{name: "v"}}); err == nil {
-		t.Error("nothing stops it")
+	if _, err := Send(ctx, st, Selector{Name: "good"}, ids, []Target{&fakeVolume{name: "v"}}); err == nil {
+		t.Error("Send ignores a cancelled context")
 	}
 }
 
-// absent is a member that is waited for until the Job's pod is told to stop.
-type absent struct{ stop context.CancelCauseFunc }
+// unreachableTarget simulates a member that the Job is still waiting for when its pod is terminated.
+type unreachableTarget struct{ stop context.CancelCauseFunc }
 
-func (absent) Name() string { return "demo-0" }
+func (unreachableTarget) Name() string { return "demo-0" }
 
-func (a absent) Put(ctx context.Context, _ backupformat.Content, _ io.Reader) error {
+func (a unreachableTarget) Put(ctx context.Context, _ backupformat.Content, _ io.Reader) error {
 	a.stop(errors.New("terminated signal received"))
 	<-ctx.Done()
 	return context.Cause(ctx)
 }
 
-// A pod that is told to stop does not blame the member that it waits for.
+// TestSendIsStopped verifies that a terminated pod does not blame the member that it was waiting for.
 func TestSendIsStopped(t *testing.T) {
 	st := newStore(t)
-	save(t, threeMembers(), st, saving("good"))
+	mustSave(t, newThreeMemberCluster(), st, newSaveOptions("good"))
 	ctx, stop := context.WithCancelCause(t.Context())
-	_, err := Send(ctx, st, Which{Name: "good"}, stream.Identities{}, []Target{absent{stop}})
-	wantReason(t, err, backupformat.Interrupted)
+	_, err := Send(ctx, st, Selector{Name: "good"}, stream.Identities{}, []Target{unreachableTarget{stop}})
+	assertReason(t, err, backupformat.Interrupted)
 }
 
-// Retention knows no restore of another namespace, and may delete a backup after it was verified.
-// No volume gets anything then, not an older backup either.
+// TestSendOfADeletedBackup verifies that no volume receives anything, not even an older backup, if the backup is
+// deleted after it was verified. Retention can do that, because it does not see restores in other namespaces.
 func TestSendOfADeletedBackup(t *testing.T) {
-	source, st := threeMembers(), newStore(t)
-	save(t, source, st, saving("older"))
-	m := save(t, source, st, saving("good")).Manifest
-	which := Which{Name: m.Name, Trust: Trust{SHA256: m.Plain.SHA256}}
-	for _, key := range []string{m.Data(), backupformat.ManifestName(m.Name)} {
+	source, st := newThreeMemberCluster(), newStore(t)
+	mustSave(t, source, st, newSaveOptions("older"))
+	m := mustSave(t, source, st, newSaveOptions("good")).Manifest
+	selector := Selector{Name: m.Name, Trust: Trust{SHA256: m.Plain.SHA256}}
+	for _, key := range []string{m.DataKey(), backupformat.ManifestName(m.Name)} {
 		must(t, st.Delete(t.Context(), key))
-		v := &volume{name: "a"}
-		_, err := Send(t.Context(), st, which, stream.Identities{}, []Target{v})
-		if ReasonOf(err) != backupformat.NoBackup || !strings.Contains(err.Error(), "Restore another backup") || v.puts > 0 {
-			t.Errorf("without %s: %d volumes were written to: %v", key, v.puts, err)
+		v := &fakeVolume{name: "a"}
+		_, err := Send(t.Context(), st, selector, stream.Identities{}, []Target{v})
+		if ReasonOf(err) != backupformat.NoBackup || !strings.Contains(err.Error(), "Restore another backup") || v.putCalls > 0 {
+			t.Errorf("without %s: %d volumes were written to: %v", key, v.putCalls, err)
 		}
 	}
 }

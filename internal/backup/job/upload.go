@@ -12,100 +12,102 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// upload streams a member's snapshot into the store and describes it.
-func upload(ctx context.Context, source Source, st Store, o SaveOptions) (backupformat.Manifest, error) {
-	begun := time.Now().UTC()
-	read, by, err := chooseConfirmed(ctx, source, o)
+// uploadSnapshot streams a member's snapshot into the store, and returns its draft manifest.
+func uploadSnapshot(ctx context.Context, source Source, st Store, o SaveOptions) (backupformat.Manifest, error) {
+	start := time.Now().UTC()
+	selected, confirmedBy, err := selectConfirmedMember(ctx, source, o)
 	if err != nil {
 		return backupformat.Manifest{}, err
 	}
-	member, hash := read.member, read.hash
+	member, hash := selected.member, selected.hash
 	m := backupformat.Manifest{
 		FormatVersion: backupformat.FormatVersion, Name: o.Name, Cluster: o.Cluster, EtcdVersion: member.Version,
 		Member:   backupformat.Member{Name: string(member.Name), ID: member.ID.String()},
 		Revision: hash.Revision, RaftIndex: member.Applied, RaftTerm: member.Term,
 		HashKV:      backupformat.HashKV{Revision: hash.Revision, CompactRevision: hash.CompactRevision, Hash: hash.Hash},
-		Compression: o.Stream.Compression, CreatedAt: begun, ToolVersion: o.ToolVersion, Verification: backupformat.VerificationNone,
+		Compression: o.Stream.Compression, CreatedAt: start, ToolVersion: o.ToolVersion, Verification: backupformat.VerificationNone,
 	}
 	m.Cluster.ID = member.ClusterID.String()
-	if by != nil {
-		m.ConfirmedBy = string(by.member.Name)
+	if confirmedBy != nil {
+		m.ConfirmedBy = string(confirmedBy.member.Name)
 	}
 	if o.Stream.Encrypted() {
-		m.Encryption = &backupformat.Encryption{Type: backupformat.EncryptionAge, Recipients: o.Stream.Recipients.Names()}
+		m.Encryption = &backupformat.Encryption{Type: backupformat.EncryptionAge, Recipients: o.Stream.Recipients.PublicKeys()}
 	}
-	o.Log.Info("streams the snapshot", "member", member.ID.String(), "name", member.Name, "revision", m.Revision, "confirmedBy", m.ConfirmedBy, "to", st.Where(m.Data()),
-		"hashedIn", time.Since(begun).String())
-	// Only what is not there yet is written: another Job of this name, on a
-	// node that was thought lost, must not replace what this one reads back.
-	saving := time.Now()
-	err = st.Put(ctx, m.Data(), true, func(w io.Writer) error {
-		from, err := open(ctx, source, member.Endpoint, o.Stall)
+	o.Log.Info("streams the snapshot", "member", member.ID.String(), "name", member.Name, "revision", m.Revision,
+		"confirmedBy", m.ConfirmedBy, "to", st.URL(m.DataKey()),
+		"hashedIn", time.Since(start).String())
+	// Write only if the object does not exist. Another Job for the same name, on a node that was presumed lost, must
+	// not replace the data that this Job reads back.
+	uploadStart := time.Now()
+	err = st.Put(ctx, m.DataKey(), true, func(w io.Writer) error {
+		src, err := openMemberSnapshot(ctx, source, member.Endpoint, o.StallTimeout)
 		if err != nil {
 			return backupformat.SnapshotFailed.Errorf("snapshot of member %s: %w", member.ID, err)
 		}
-		defer func() { _ = from.Close() }()
-		sums, err := stream.Encode(w, o.Pace.Of(ctx, from), o.Stream)
+		defer func() { _ = src.Close() }()
+		sums, err := stream.Encode(w, o.RateLimit.WrapReader(ctx, src), o.Stream)
 		m.Plain, m.Stored = sums.Plain, sums.Stored
 		return err
 	})
 	if err != nil {
 		return backupformat.Manifest{}, fmt.Errorf("save %s: %w", o.Name, err)
 	}
-	m.SavedMillis, m.DurationMillis = time.Since(saving).Milliseconds(), time.Since(begun).Milliseconds()
+	m.SavedMillis, m.DurationMillis = time.Since(uploadStart).Milliseconds(), time.Since(start).Milliseconds()
 	return m, nil
 }
 
 var errStalled = errors.New("the member has sent nothing for too long")
 
-// watched ends a stream on which nothing comes.
-type watched struct {
+// stallTimeoutReader cancels a stream that delivers no data within the timeout.
+type stallTimeoutReader struct {
 	io.ReadCloser
 	timer   *time.Timer
-	stall   time.Duration
+	timeout time.Duration
 	stalled atomic.Bool
 	cancel  context.CancelFunc
 }
 
-func open(ctx context.Context, source Source, endpoint string, stall time.Duration) (io.ReadCloser, error) {
+func openMemberSnapshot(ctx context.Context, source Source, endpoint string, stallTimeout time.Duration) (io.ReadCloser, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	w := &watched{stall: stall, cancel: cancel}
-	w.timer = time.AfterFunc(stall, func() {
-		w.stalled.Store(true)
+	r := &stallTimeoutReader{timeout: stallTimeout, cancel: cancel}
+	r.timer = time.AfterFunc(stallTimeout, func() {
+		r.stalled.Store(true)
 		cancel()
 	})
-	from, err := source.Snapshot(ctx, endpoint)
+	src, err := source.Snapshot(ctx, endpoint)
 	if err != nil {
-		w.end()
-		return nil, w.told(err)
+		r.stop()
+		return nil, r.translateError(err)
 	}
-	w.timer.Stop()
-	w.ReadCloser = from
-	return stream.Ahead(w), nil
+	r.timer.Stop()
+	r.ReadCloser = src
+	return stream.ReadAhead(r), nil
 }
 
-// Read implements io.Reader. Only reading counts as waiting: the store may be slow.
-func (w *watched) Read(p []byte) (int, error) {
-	w.timer.Reset(w.stall)
-	n, err := w.ReadCloser.Read(p)
-	w.timer.Stop()
-	return n, w.told(err)
+// Read implements io.Reader. Only the time spent in Read counts towards the timeout, because a slow store delays the
+// next call.
+func (r *stallTimeoutReader) Read(p []byte) (int, error) {
+	r.timer.Reset(r.timeout)
+	n, err := r.ReadCloser.Read(p)
+	r.timer.Stop()
+	return n, r.translateError(err)
 }
 
-func (w *watched) told(err error) error {
-	if err != nil && w.stalled.Load() {
+func (r *stallTimeoutReader) translateError(err error) error {
+	if err != nil && r.stalled.Load() {
 		return errStalled
 	}
 	return err
 }
 
-func (w *watched) end() {
-	w.timer.Stop()
-	w.cancel()
+func (r *stallTimeoutReader) stop() {
+	r.timer.Stop()
+	r.cancel()
 }
 
 // Close implements io.Closer.
-func (w *watched) Close() error {
-	w.end()
-	return w.ReadCloser.Close()
+func (r *stallTimeoutReader) Close() error {
+	r.stop()
+	return r.ReadCloser.Close()
 }

@@ -10,30 +10,30 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// verify reads back all that was written and compares it with what was sent. It
-// returns the store's tag for what it has read.
-func verify(ctx context.Context, st Store, m backupformat.Manifest, o SaveOptions) (string, error) {
+// verifyUpload reads the stored data back and compares it with the manifest. With VerificationNone it only checks the
+// size. It returns the tag of the data object.
+func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o SaveOptions) (string, error) {
 	if o.Verification == backupformat.VerificationNone {
-		data, err := st.Stat(ctx, m.Data())
+		data, err := st.Stat(ctx, m.DataKey())
 		if err != nil {
 			return "", err
 		}
-		return data.Tag, sized(st, m, data)
+		return data.Tag, checkStoredSize(st, m, data)
 	}
-	from, data, err := st.Get(ctx, m.Data())
+	src, data, err := st.Get(ctx, m.DataKey())
 	if err != nil {
 		return "", fmt.Errorf("read %s back: %w", m.Name, err)
 	}
-	defer func() { _ = from.Close() }()
-	if err := sized(st, m, data); err != nil {
+	defer func() { _ = src.Close() }()
+	if err := checkStoredSize(st, m, data); err != nil {
 		return "", err
 	}
-	stored := o.Pace.Of(ctx, from)
-	if o.Keep == "" && m.Encryption != nil && o.Identities.Empty() {
-		// Who may only write compares the very bytes that were written.
+	stored := o.RateLimit.WrapReader(ctx, src)
+	if o.SnapshotPath == "" && m.Encryption != nil && o.Identities.Empty() {
+		// Without a private key the data cannot be decrypted, so compare the stored bytes.
 		err = stream.Compare(stored, m.Stored)
 	} else {
-		err = decode(stored, m, o.Identities, o.Keep)
+		err = decodeSnapshot(stored, m, o.Identities, o.SnapshotPath)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read %s back: %w", m.Name, err)
@@ -41,28 +41,29 @@ func verify(ctx context.Context, st Store, m backupformat.Manifest, o SaveOption
 	return data.Tag, nil
 }
 
-func sized(st Store, m backupformat.Manifest, data store.Object) error {
+func checkStoredSize(st Store, m backupformat.Manifest, data store.Object) error {
 	if data.Size != m.Stored.Size {
-		return backupformat.Damaged.Errorf("%s has %d bytes, and its manifest says %d: one of the two is damaged, or they are of two backups", st.Where(m.Data()), data.Size, m.Stored.Size)
+		return backupformat.Damaged.Errorf("%s has %d bytes, and its manifest says %d: one of the two is damaged, or they are of two backups",
+			st.URL(m.DataKey()), data.Size, m.Stored.Size)
 	}
 	return nil
 }
 
-// drain reads to the end, in larger pieces than io.Discard.
-func drain(from io.Reader) error {
-	_, err := io.CopyBuffer(struct{ io.Writer }{io.Discard}, from, make([]byte, copySize))
+// drain reads src to the end, with a larger buffer than io.Discard uses.
+func drain(src io.Reader) error {
+	_, err := io.CopyBuffer(struct{ io.Writer }{io.Discard}, src, make([]byte, copyBufferSize))
 	return err
 }
 
-// decode reads a backup's data to its end, into a file where one is named.
-func decode(from io.Reader, m backupformat.Manifest, ids stream.Identities, to string) error {
-	plain, err := stream.NewReader(from, m, ids)
+// decodeSnapshot decodes and verifies all of a backup's data. It writes the plain snapshot to path unless path is empty.
+func decodeSnapshot(src io.Reader, m backupformat.Manifest, identities stream.Identities, path string) error {
+	plain, err := stream.NewReader(src, m, identities)
 	if err != nil {
 		return err
 	}
 	defer plain.Close()
-	if to == "" {
+	if path == "" {
 		return drain(plain)
 	}
-	return keep(to, plain)
+	return writeFileAtomic(path, plain)
 }

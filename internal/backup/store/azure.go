@@ -14,12 +14,12 @@ import (
 	"gocloud.dev/blob/azureblob"
 )
 
-func openAzure(ctx context.Context, at location, c secret, client *http.Client) (backend, error) {
+func openAzure(ctx context.Context, loc location, creds secretFiles, client *http.Client) (backend, error) {
 	options := azcore.ClientOptions{
 		Transport: client,
-		Retry:     policy.RetryOptions{MaxRetries: tries - 1, RetryDelay: min(time.Second, pause), MaxRetryDelay: pause},
+		Retry:     policy.RetryOptions{MaxRetries: maxAttempts - 1, RetryDelay: min(time.Second, maxRetryDelay), MaxRetryDelay: maxRetryDelay},
 	}
-	api, err := azureClient(at, c, options)
+	api, err := newAzureClient(loc, creds, options)
 	if err != nil {
 		return nil, err
 	}
@@ -27,36 +27,36 @@ func openAzure(ctx context.Context, at location, c secret, client *http.Client) 
 	if err != nil {
 		return nil, err
 	}
-	return &cloud{bucket: bucket, closer: client.CloseIdleConnections, cancelled: true}, nil
+	return &cloudBackend{bucket: bucket, closeConns: client.CloseIdleConnections, cancelOnReadError: true}, nil
 }
 
-func azureClient(at location, c secret, options azcore.ClientOptions) (*container.Client, error) {
-	account, key, sas := c.get(fileAccountName), c.get(fileAccountKey), strings.TrimPrefix(c.get(fileSAS), "?")
-	service := at.endpoint
-	if service == "" {
+func newAzureClient(loc location, creds secretFiles, options azcore.ClientOptions) (*container.Client, error) {
+	account, key, sas := creds.get(fileAccountName), creds.get(fileAccountKey), strings.TrimPrefix(creds.get(fileSAS), "?")
+	serviceURL := loc.endpoint
+	if serviceURL == "" {
 		if account == "" {
-			return nil, badLocation("Azure's storage account is not named: give its endpoint, https://ACCOUNT.blob.core.windows.net, or account-name in the Secret")
+			return nil, newLocationError("Azure's storage account is not named: give its endpoint, https://ACCOUNT.blob.core.windows.net, or account-name in the Secret")
 		}
-		service = "https://" + account + ".blob.core.windows.net"
+		serviceURL = "https://" + account + ".blob.core.windows.net"
 	}
-	place := service + "/" + at.bucket
-	of := &container.ClientOptions{ClientOptions: options}
+	containerURL := serviceURL + "/" + loc.bucket
+	clientOptions := &container.ClientOptions{ClientOptions: options}
 	switch {
 	case key != "":
 		if account == "" {
 			return nil, &Error{Reason: BadCredentials, Message: "the credentials have account-key and lack account-name: fix the Secret"}
 		}
-		shared, err := azblob.NewSharedKeyCredential(account, key)
+		sharedKey, err := azblob.NewSharedKeyCredential(account, key)
 		if err != nil {
 			return nil, &Error{Reason: BadCredentials, Message: "read credentials: account-key is not in base64: fix the Secret"}
 		}
-		return container.NewClientWithSharedKeyCredential(place, shared, of)
+		return container.NewClientWithSharedKeyCredential(containerURL, sharedKey, clientOptions)
 	case sas != "":
-		return container.NewClientWithNoCredential(place+"?"+sas, of)
+		return container.NewClientWithNoCredential(containerURL+"?"+sas, clientOptions)
 	}
 	identity, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{ClientOptions: options})
 	if err != nil {
 		return nil, errNoIdentity
 	}
-	return container.NewClient(place, identity, of)
+	return container.NewClient(containerURL, identity, clientOptions)
 }

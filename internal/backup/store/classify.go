@@ -26,54 +26,54 @@ import (
 	"google.golang.org/api/googleapi"
 )
 
-// What no SDK says.
+// These errors originate in this package, not in an SDK.
 var (
 	errNoDirectory = errors.New("no such directory")
 	errNoIdentity  = errors.New("there are no credentials in the Secret, and no identity of the cloud around")
 	errStalled     = errors.New("no progress in time")
 )
 
-// told makes an error of an SDK one that can be shown.
-func (s *Store) told(what, key string, err error) error {
-	if _, done := errors.AsType[*Error](err); done || err == nil {
+// translateError converts an SDK error into an *Error that is safe to show to the user. op is the verb that starts the
+// message.
+func (s *Store) translateError(op, key string, err error) error {
+	if _, translated := errors.AsType[*Error](err); translated || err == nil {
 		return err
 	}
 	reason, detail := classify(err)
-	if reason == Interrupted && errors.Is(err, errStalled) && s.at.scheme != schemeFile && s.moved.Load() == 0 {
-		// Whoever never sent a byte was not interrupted.
+	if reason == Interrupted && errors.Is(err, errStalled) && s.location.scheme != schemeFile && s.bytesTransferred.Load() == 0 {
+		// No byte was ever transferred, so the store is unreachable and was not interrupted.
 		reason = Unreachable
 	}
-	if reason == NotFound && (what == "write" || key == "" || what == "list") {
-		// What is missing is not the object that was to be written, or a list.
+	if reason == NotFound && (op == "write" || key == "" || op == "list") {
+		// A write or a listing needs no existing object, so the bucket must be missing.
 		reason = WrongBucket
 	}
-	fix := fixes[reason]
-	if s.at.scheme == schemeFile {
-		fix = cmp.Or(volumeFixes[reason], fix)
+	hint := hints[reason]
+	if s.location.scheme == schemeFile {
+		hint = cmp.Or(volumeHints[reason], hint)
 	}
-	e := &Error{Reason: reason, Message: fmt.Sprintf("%s %s: %s", what, s.Where(key), fix)}
+	e := &Error{Reason: reason, Message: fmt.Sprintf("%s %s: %s", op, s.URL(key), hint)}
 	if detail != "" {
-		e.Message += " (" + s.redact.Replace(detail) + ")"
+		e.Message += " (" + s.redactor.Replace(detail) + ")"
 	}
-	for _, ended := range []error{context.Canceled, context.DeadlineExceeded} {
-		if errors.Is(err, ended) {
-			e.cause = ended
+	for _, ctxErr := range []error{context.Canceled, context.DeadlineExceeded} {
+		if errors.Is(err, ctxErr) {
+			e.cause = ctxErr
 		}
 	}
 	return e
 }
 
-// withCause says that it was our own bound that ended a call.
-func withCause(ctx context.Context, err error) error {
+// withStallCause replaces err with errStalled if the stall timeout cancelled ctx.
+func withStallCause(ctx context.Context, err error) error {
 	if err != nil && errors.Is(context.Cause(ctx), errStalled) {
 		return errStalled
 	}
 	return err
 }
 
-// classify gives the reason and what the store itself said. The detail is made
-// of codes and of the innermost causes only: what lies around them has URLs,
-// headers and bodies.
+// classify returns the reason for err and a detail from the store's response. The detail contains only error codes and
+// root causes, because the wrapping errors contain URLs, headers and bodies.
 func classify(err error) (Reason, string) {
 	switch {
 	case errors.Is(err, errStalled):
@@ -83,11 +83,11 @@ func classify(err error) (Reason, string) {
 	case errors.Is(err, errNoDirectory):
 		return WrongBucket, errNoDirectory.Error()
 	}
-	if status, code, ok := answer(err); ok {
-		return byAnswer(status, code), strings.TrimSpace(fmt.Sprintf("HTTP %d %s", status, code))
+	if status, code, ok := extractResponseCode(err); ok {
+		return classifyResponse(status, code), strings.TrimSpace(fmt.Sprintf("HTTP %d %s", status, code))
 	}
-	for _, of := range []func(error) (Reason, string, bool){byIdentity, byNetwork, bySystem} {
-		if reason, detail, ok := of(err); ok {
+	for _, classifier := range []func(error) (Reason, string, bool){classifyAuthError, classifyNetworkError, classifyFileError} {
+		if reason, detail, ok := classifier(err); ok {
 			return reason, detail
 		}
 	}
@@ -99,25 +99,25 @@ func classify(err error) (Reason, string) {
 	case gcerrors.PermissionDenied:
 		return AccessDenied, ""
 	}
-	if number, ok := errors.AsType[syscall.Errno](err); ok {
-		return Unknown, number.Error()
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
+		return Unknown, errno.Error()
 	}
-	return Unknown, fmt.Sprintf("%T", innermost(err))
+	return Unknown, fmt.Sprintf("%T", rootCause(err))
 }
 
-// answer finds the HTTP status and the store's own code for what it refused.
-func answer(err error) (status int, code string, ok bool) {
-	if google, ok := errors.AsType[*googleapi.Error](err); ok {
-		for _, item := range google.Errors {
-			return google.Code, item.Reason, true
+// extractResponseCode returns the HTTP status and the provider's error code of a rejected request.
+func extractResponseCode(err error) (status int, code string, ok bool) {
+	if gcsErr, ok := errors.AsType[*googleapi.Error](err); ok {
+		for _, item := range gcsErr.Errors {
+			return gcsErr.Code, item.Reason, true
 		}
-		return google.Code, "", true
+		return gcsErr.Code, "", true
 	}
-	if azure, ok := errors.AsType[*azcore.ResponseError](err); ok {
-		return azure.StatusCode, azure.ErrorCode, true
+	if azureErr, ok := errors.AsType[*azcore.ResponseError](err); ok {
+		return azureErr.StatusCode, azureErr.ErrorCode, true
 	}
-	if amazon, ok := errors.AsType[smithy.APIError](err); ok {
-		code = amazon.ErrorCode()
+	if s3Err, ok := errors.AsType[smithy.APIError](err); ok {
+		code = s3Err.ErrorCode()
 	}
 	if response, ok := errors.AsType[*awshttp.ResponseError](err); ok && response.HTTPStatusCode() >= 300 {
 		return response.HTTPStatusCode(), code, true
@@ -125,15 +125,16 @@ func answer(err error) (status int, code string, ok bool) {
 	return 0, code, code != ""
 }
 
-// byCode are the codes that say more than their status.
-var byCode = map[string]Reason{
+// reasonByErrorCode maps the providers' error codes that are more specific than their HTTP status.
+var reasonByErrorCode = map[string]Reason{
 	// S3
 	"NoSuchBucket": WrongBucket, "InvalidBucketName": WrongBucket, "PermanentRedirect": WrongBucket, "AuthorizationHeaderMalformed": WrongBucket,
 	"IllegalLocationConstraintException": WrongBucket,
 	"NoSuchKey":                          NotFound, "NotFound": NotFound,
 	"InvalidAccessKeyId":    BadCredentials,
 	"SignatureDoesNotMatch": BadCredentials, "ExpiredToken": BadCredentials, "InvalidToken": BadCredentials,
-	"ExpiredTokenException": BadCredentials, "TokenRefreshRequired": BadCredentials, "RequestTimeTooSkewed": BadCredentials, "InvalidClientTokenId": BadCredentials,
+	"ExpiredTokenException": BadCredentials, "TokenRefreshRequired": BadCredentials,
+	"RequestTimeTooSkewed": BadCredentials, "InvalidClientTokenId": BadCredentials,
 	"PreconditionFailed": Exists, "ConditionalRequestConflict": Exists,
 	"InsufficientStorage": StoreFull, "QuotaExceeded": StoreFull, "XMinioStorageFull": StoreFull, "XMinioAdminBucketQuotaExceeded": StoreFull,
 	"SlowDown": Interrupted, "RequestTimeout": Interrupted, "ServiceUnavailable": Interrupted, "InternalError": Interrupted,
@@ -147,8 +148,8 @@ var byCode = map[string]Reason{
 	"conditionNotMet": Exists, "authError": BadCredentials, "quotaExceeded": StoreFull,
 }
 
-func byAnswer(status int, code string) Reason {
-	if reason, ok := byCode[code]; ok {
+func classifyResponse(status int, code string) Reason {
+	if reason, ok := reasonByErrorCode[code]; ok {
 		return reason
 	}
 	switch status {
@@ -166,18 +167,19 @@ func byAnswer(status int, code string) Reason {
 		return StoreFull
 	case http.StatusMethodNotAllowed:
 		return ReadOnly
-	case http.StatusTooManyRequests, http.StatusRequestTimeout, http.StatusInternalServerError, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+	case http.StatusTooManyRequests, http.StatusRequestTimeout,
+		http.StatusInternalServerError, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return Interrupted
 	}
 	return Unknown
 }
 
-// byIdentity is about who gives out tokens.
-func byIdentity(err error) (Reason, string, bool) {
-	if token, ok := errors.AsType[*oauth2.RetrieveError](err); ok && token.Response != nil {
-		return BadCredentials, fmt.Sprintf("the token's server answers HTTP %d %s", token.Response.StatusCode, token.ErrorCode), true
+// classifyAuthError recognizes failures to obtain a token or a cloud identity.
+func classifyAuthError(err error) (Reason, string, bool) {
+	if tokenErr, ok := errors.AsType[*oauth2.RetrieveError](err); ok && tokenErr.Response != nil {
+		return BadCredentials, fmt.Sprintf("the token's server answers HTTP %d %s", tokenErr.Response.StatusCode, tokenErr.ErrorCode), true
 	}
-	// Google's package for tokens keeps of an error only its text.
+	// Google's oauth2 package does not wrap the cause, so only its text is available.
 	if text := err.Error(); strings.Contains(text, "cannot fetch token") {
 		switch {
 		case strings.Contains(text, "x509:"):
@@ -189,57 +191,59 @@ func byIdentity(err error) (Reason, string, bool) {
 		}
 		return BadCredentials, "the token's server refuses", true
 	}
-	var refused *azidentity.AuthenticationFailedError
-	var credential interface{ NonRetriable() }
-	if errors.As(err, &refused) || errors.As(err, &credential) {
+	var authErr *azidentity.AuthenticationFailedError
+	var credentialErr interface{ NonRetriable() }
+	if errors.As(err, &authErr) || errors.As(err, &credentialErr) {
 		return BadCredentials, errNoIdentity.Error(), true
 	}
-	// AWS has no type for it.
-	if text := err.Error(); strings.Contains(text, "get credentials") || strings.Contains(text, "get identity") || strings.Contains(text, "refresh cached credentials") {
+	// The AWS SDK has no error type for missing credentials.
+	if text := err.Error(); strings.Contains(text, "get credentials") || strings.Contains(text, "get identity") ||
+		strings.Contains(text, "refresh cached credentials") {
 		return BadCredentials, errNoIdentity.Error(), true
 	}
 	return "", "", false
 }
 
-// byNetwork is about the way to the store.
-func byNetwork(err error) (Reason, string, bool) {
-	var certificate *tls.CertificateVerificationError
-	var unknown x509.UnknownAuthorityError
-	var host x509.HostnameError
-	var invalid x509.CertificateInvalidError
-	if errors.As(err, &certificate) || errors.As(err, &unknown) || errors.As(err, &host) || errors.As(err, &invalid) {
-		return UntrustedCertificate, innermost(err).Error(), true
+// classifyNetworkError recognizes TLS, DNS, connection and timeout errors.
+func classifyNetworkError(err error) (Reason, string, bool) {
+	var verifyErr *tls.CertificateVerificationError
+	var unknownCAErr x509.UnknownAuthorityError
+	var hostnameErr x509.HostnameError
+	var invalidCertErr x509.CertificateInvalidError
+	if errors.As(err, &verifyErr) || errors.As(err, &unknownCAErr) || errors.As(err, &hostnameErr) || errors.As(err, &invalidCertErr) {
+		return UntrustedCertificate, rootCause(err).Error(), true
 	}
-	var record tls.RecordHeaderError
-	if errors.As(err, &record) || strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
+	var recordErr tls.RecordHeaderError
+	if errors.As(err, &recordErr) || strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
 		return Unreachable, "the server does not speak TLS: is the endpoint http:// instead of https://", true
 	}
-	if dns, ok := errors.AsType[*net.DNSError](err); ok {
-		return Unreachable, "no address for " + dns.Name, true
+	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
+		return Unreachable, "no address for " + dnsErr.Name, true
 	}
-	if operation, ok := errors.AsType[*net.OpError](err); ok {
-		if operation.Op == "dial" {
-			return Unreachable, innermost(operation).Error(), true
+	if opErr, ok := errors.AsType[*net.OpError](err); ok {
+		if opErr.Op == "dial" {
+			return Unreachable, rootCause(opErr).Error(), true
 		}
-		return Interrupted, innermost(operation).Error(), true
+		return Interrupted, rootCause(opErr).Error(), true
 	}
-	var timeout net.Error
+	var netErr net.Error
 	switch {
-	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
+	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed),
+		errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
 		return Interrupted, "the connection was lost", true
 	case errors.Is(err, context.Canceled):
 		return Interrupted, "told to stop", true
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &netErr) && netErr.Timeout():
 		return Interrupted, errStalled.Error(), true
 	}
 	return "", "", false
 }
 
-// bySystem is about a directory.
-func bySystem(err error) (Reason, string, bool) {
+// classifyFileError recognizes file system errors, and the equivalent errors of the GCS client.
+func classifyFileError(err error) (Reason, string, bool) {
 	detail := ""
-	if number, ok := errors.AsType[syscall.Errno](err); ok {
-		detail = number.Error()
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
+		detail = errno.Error()
 	}
 	switch {
 	case errors.Is(err, storage.ErrBucketNotExist):
@@ -262,15 +266,15 @@ func bySystem(err error) (Reason, string, bool) {
 	return "", "", false
 }
 
-// innermost drops what wraps a cause, URLs above all.
-func innermost(err error) error {
-	if in, ok := errors.AsType[*url.Error](err); ok {
-		err = in.Err
+// rootCause unwraps err completely. In particular, this removes the request's URL.
+func rootCause(err error) error {
+	if urlErr, ok := errors.AsType[*url.Error](err); ok {
+		err = urlErr.Err
 	}
 	for {
 		next := errors.Unwrap(err)
-		if several, ok := err.(interface{ Unwrap() []error }); ok && len(several.Unwrap()) > 0 {
-			next = several.Unwrap()[0]
+		if joined, ok := err.(interface{ Unwrap() []error }); ok && len(joined.Unwrap()) > 0 {
+			next = joined.Unwrap()[0]
 		}
 		if next == nil {
 			return err

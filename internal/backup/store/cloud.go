@@ -8,47 +8,46 @@ import (
 	"gocloud.dev/blob"
 )
 
-// How much an upload holds: parts of this size, this many at once. 8 MiB times
-// the 10,000 parts that S3 allows is 80 GiB.
+// An upload buffers uploadConcurrency parts of partSize bytes. S3 allows 10,000 parts, so an object can have about 80 GiB.
 const (
-	partSize = 8 << 20
-	parallel = 2
+	partSize          = 8 << 20
+	uploadConcurrency = 2
 )
 
-// cloud is a store behind gocloud.dev.
-type cloud struct {
+// cloudBackend implements backend with a gocloud.dev bucket.
+type cloudBackend struct {
 	bucket *blob.Bucket
-	// sweeper ends unfinished uploads, where they stay.
-	sweeper func(ctx context.Context, prefix string, before time.Time) (int, error)
-	// closer frees what the bucket does not own.
-	closer func()
-	// prepare adjusts an upload before it begins.
-	prepare func(as func(any) bool) error
-	// cancelled is set where a reader's failure alone does not end an upload.
-	cancelled bool
+	// abortUploadsFn aborts unfinished uploads. It is nil if the provider discards them itself.
+	abortUploadsFn func(ctx context.Context, prefix string, before time.Time) (int, error)
+	// closeConns closes the connections that the bucket does not own.
+	closeConns func()
+	// beforeWrite, if set, configures an upload before it starts.
+	beforeWrite func(as func(any) bool) error
+	// cancelOnReadError is set for SDKs that do not abort an upload when its source fails.
+	cancelOnReadError bool
 }
 
-func (c *cloud) put(ctx context.Context, key string, absent bool, from io.Reader) error {
+func (c *cloudBackend) put(ctx context.Context, key string, ifAbsent bool, src io.Reader) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if c.cancelled {
-		from = whole{from, cancel}
+	if c.cancelOnReadError {
+		src = cancelOnErrorReader{src, cancel}
 	}
-	// Upload, not NewWriter: Azure's writer can panic when its last block fails.
-	return c.bucket.Upload(ctx, key, from, &blob.WriterOptions{
+	// Use Upload instead of NewWriter, because Azure's writer can panic when its last block fails.
+	return c.bucket.Upload(ctx, key, src, &blob.WriterOptions{
 		ContentType:    "application/octet-stream",
 		BufferSize:     partSize,
-		MaxConcurrency: parallel,
-		IfNotExist:     absent,
-		BeforeWrite:    c.prepare,
+		MaxConcurrency: uploadConcurrency,
+		IfNotExist:     ifAbsent,
+		BeforeWrite:    c.beforeWrite,
 	})
 }
 
-func (c *cloud) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+func (c *cloudBackend) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
 	return c.bucket.NewRangeReader(ctx, key, offset, -1, nil)
 }
 
-func (c *cloud) stat(ctx context.Context, key string) (Object, error) {
+func (c *cloudBackend) stat(ctx context.Context, key string) (Object, error) {
 	a, err := c.bucket.Attributes(ctx, key)
 	if err != nil {
 		return Object{}, err
@@ -56,12 +55,12 @@ func (c *cloud) stat(ctx context.Context, key string) (Object, error) {
 	return Object{Key: key, Size: a.Size, ModTime: a.ModTime, Tag: a.ETag}, nil
 }
 
-func (c *cloud) list(ctx context.Context, prefix string, page int, yield func(Object) bool) error {
+func (c *cloudBackend) list(ctx context.Context, prefix string, pageSize int, yield func(Object) bool) error {
 	token := blob.FirstPageToken
 	for len(token) > 0 {
-		objects, next, err := c.bucket.ListPage(ctx, token, page, &blob.ListOptions{Prefix: prefix})
+		objects, next, err := c.bucket.ListPage(ctx, token, pageSize, &blob.ListOptions{Prefix: prefix})
 		if err != nil {
-			// io.EOF is no end of the list here, but a connection that was lost.
+			// Here io.EOF means a lost connection, not the end of the listing.
 			return err
 		}
 		for _, o := range objects {
@@ -74,16 +73,18 @@ func (c *cloud) list(ctx context.Context, prefix string, page int, yield func(Ob
 	return nil
 }
 
-func (c *cloud) remove(ctx context.Context, key string) error { return c.bucket.Delete(ctx, key) }
-
-func (c *cloud) sweep(ctx context.Context, prefix string, before time.Time) (int, error) {
-	if c.sweeper == nil {
-		return 0, nil
-	}
-	return c.sweeper(ctx, prefix, before)
+func (c *cloudBackend) remove(ctx context.Context, key string) error {
+	return c.bucket.Delete(ctx, key)
 }
 
-func (c *cloud) close() error {
-	c.closer()
+func (c *cloudBackend) abortUploads(ctx context.Context, prefix string, before time.Time) (int, error) {
+	if c.abortUploadsFn == nil {
+		return 0, nil
+	}
+	return c.abortUploadsFn(ctx, prefix, before)
+}
+
+func (c *cloudBackend) close() error {
+	c.closeConns()
 	return c.bucket.Close()
 }

@@ -22,19 +22,19 @@ const (
 	fileAccountKey   = "account-key"
 	fileSAS          = "sas-token"
 	fileCA           = "ca.crt"
-	// fileEndpoint has where the credentials are good: whoever names the Secret cannot
-	// have them sent elsewhere.
+	// fileEndpoint pins the endpoint that the credentials are for, so that a user who references the Secret cannot
+	// have them sent to another server.
 	fileEndpoint = "endpoint"
 )
 
-// maxCredential bounds what is read of a file, in bytes.
-const maxCredential = 1 << 20
+// maxCredentialBytes is the maximum size of a credentials file.
+const maxCredentialBytes = 1 << 20
 
-// secret has the files of a mounted Secret.
-type secret map[string][]byte
+// secretFiles holds the contents of a mounted Secret, by key.
+type secretFiles map[string][]byte
 
-func readCredentials(dir string) (secret, error) {
-	c := secret{}
+func readCredentials(dir string) (secretFiles, error) {
+	c := secretFiles{}
 	if dir == "" {
 		return c, nil
 	}
@@ -46,7 +46,7 @@ func readCredentials(dir string) (secret, error) {
 		if err != nil {
 			return c, &Error{Reason: BadCredentials, Message: fmt.Sprintf("read credentials: %s: %v", name, errors.Unwrap(err))}
 		}
-		if text = bytes.TrimSpace(text); len(text) == 0 || len(text) > maxCredential {
+		if text = bytes.TrimSpace(text); len(text) == 0 || len(text) > maxCredentialBytes {
 			return c, &Error{Reason: BadCredentials, Message: fmt.Sprintf("read credentials: %s is empty or too large: fix the Secret", name)}
 		}
 		c[name] = text
@@ -54,28 +54,28 @@ func readCredentials(dir string) (secret, error) {
 	return c, nil
 }
 
-func (c secret) get(name string) string { return string(c[name]) }
+func (c secretFiles) get(name string) string { return string(c[name]) }
 
-// pair gives two files of which neither goes without the other.
-func (c secret) pair(first, second string) (a, b string, err error) {
+// getPair returns the values of two keys. It returns an error if only one of them is set.
+func (c secretFiles) getPair(first, second string) (a, b string, err error) {
 	a, b = c.get(first), c.get(second)
 	if (a == "") != (b == "") {
-		have, lack := first, second
+		present, missing := first, second
 		if a == "" {
-			have, lack = second, first
+			present, missing = second, first
 		}
-		return "", "", &Error{Reason: BadCredentials, Message: fmt.Sprintf("the credentials have %s and lack %s: fix the Secret", have, lack)}
+		return "", "", &Error{Reason: BadCredentials, Message: fmt.Sprintf("the credentials have %s and lack %s: fix the Secret", present, missing)}
 	}
 	return a, b, nil
 }
 
-// redactor takes out the texts that no message may hold, in each form in which they
-// travel. Names of accounts and certificates are no secrets.
-func (c secret) redactor() *strings.Replacer {
+// newRedactor returns a replacer that removes the secret values from a message, in plain and URL-escaped form. Account
+// names and certificates are not secret.
+func (c secretFiles) newRedactor() *strings.Replacer {
 	const redacted = "[redacted]"
 	var pairs []string
 	add := func(text string) {
-		// What is this short would turn up by chance.
+		// A shorter value would match unrelated text by chance.
 		if len(text) >= 6 {
 			pairs = append(pairs, text, redacted, url.QueryEscape(text), redacted, url.PathEscape(text), redacted)
 		}

@@ -16,36 +16,36 @@ import (
 	"github.com/quorate/quorate/internal/lib/writeback"
 )
 
-// Backups hold the Secrets of whoever uses the cluster.
+// The files are not world-readable, because backups contain the secrets of the cluster's users.
 const (
 	directoryMode = 0o750
 	objectMode    = 0o640
 )
 
-// What is being written is a file of another name, which no listing shows.
+// An object is written to a temporary (partial) file, which listings omit.
 const (
-	partialPrefix = "."
-	partialSuffix = ".partial"
-	partialRandom = 8 // letters before the suffix
+	partialPrefix       = "."
+	partialSuffix       = ".partial"
+	partialRandomLength = 8 // number of random characters before the suffix
 )
 
-// errInUse: the file is the database of a member that runs. What is read of it then is of
-// several moments, and no database.
-var errInUse = &Error{Reason: Unknown, Message: "a process writes to this file, such as the etcd whose database it is: end that first, or make a backup of its cluster"}
+// errInUse means that the file is locked, as the database of a running member is. A copy would mix data from different
+// moments, and would not be a valid database.
+var errInUse = &Error{Reason: Unknown, Message: "a process writes to this file, such as the etcd whose database it is: " +
+	"end that first, or make a backup of its cluster"}
 
-// writeSize is how much is written at a time.
-const writeSize = 256 << 10
+const writeBufferSize = 256 << 10
 
-// directory is a store on a mounted volume. An object is synced before it
-// appears, and its folder after.
-type directory struct {
+// directoryBackend implements backend on a mounted volume. It syncs a file before the file becomes visible, and its
+// directory afterwards.
+type directoryBackend struct {
 	root *os.Root
-	// link is os.Root.Link, but for volumes that have no hard links.
+	// link is os.Root.Link. Tests replace it to simulate a volume without hard links.
 	link func(from, to string) error
 }
 
 func openDirectory(dir string) (backend, error) {
-	// The directory is never made: a volume that is not mounted would go unseen.
+	// Never create the directory, because that would hide a volume that is not mounted.
 	info, err := os.Stat(dir)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || err == nil && !info.IsDir() {
 		return nil, errNoDirectory
@@ -57,12 +57,12 @@ func openDirectory(dir string) (backend, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &directory{root: root, link: root.Link}, nil
+	return &directoryBackend{root: root, link: root.Link}, nil
 }
 
-func (d *directory) put(ctx context.Context, key string, absent bool, from io.Reader) error {
-	if absent {
-		// Seen early it spares the writing; what counts is link.
+func (d *directoryBackend) put(ctx context.Context, key string, ifAbsent bool, src io.Reader) error {
+	if ifAbsent {
+		// This check only avoids a useless write. The atomic check is the link in publish.
 		if _, err := d.root.Lstat(key); err == nil {
 			return fs.ErrExist
 		}
@@ -70,51 +70,51 @@ func (d *directory) put(ctx context.Context, key string, absent bool, from io.Re
 	if err := d.root.MkdirAll(path.Dir(key), directoryMode); err != nil {
 		return err
 	}
-	partial := partialOf(key) + rand.Text()[:partialRandom] + partialSuffix
-	if err := d.fill(ctx, partial, from); err != nil {
+	partial := partialPathPrefix(key) + rand.Text()[:partialRandomLength] + partialSuffix
+	if err := d.writeAndSync(ctx, partial, src); err != nil {
 		_ = d.root.Remove(partial)
 		return err
 	}
-	err := d.publish(partial, key, absent)
-	if err != nil || absent {
+	err := d.publish(partial, key, ifAbsent)
+	if err != nil || ifAbsent {
 		_ = d.root.Remove(partial)
 	}
 	if err != nil {
 		return err
 	}
 	for dir := path.Dir(key); ; dir = path.Dir(dir) {
-		if err := d.sync(dir); err != nil || dir == "." {
+		if err := d.syncDir(dir); err != nil || dir == "." {
 			return err
 		}
 	}
 }
 
-// fill writes a new file to the end and syncs it.
-func (d *directory) fill(ctx context.Context, name string, from io.Reader) (err error) {
+// writeAndSync creates a file, copies src into it and syncs it.
+func (d *directoryBackend) writeAndSync(ctx context.Context, name string, src io.Reader) (err error) {
 	f, err := d.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, objectMode)
 	if err != nil {
 		return err
 	}
 	defer func() {
-		if closed := f.Close(); err == nil {
-			err = closed
+		if closeErr := f.Close(); err == nil {
+			err = closeErr
 		}
 	}()
 	out := writeback.New(f)
-	_, err = io.CopyBuffer(out, whileAlive{ctx, from}, make([]byte, writeSize))
+	_, err = io.CopyBuffer(out, contextReader{ctx, src}, make([]byte, writeBufferSize))
 	return errors.Join(err, out.Finish())
 }
 
-// publish gives a finished file its name.
-func (d *directory) publish(partial, key string, absent bool) error {
-	if !absent {
+// publish gives a completed partial file its final name.
+func (d *directoryBackend) publish(partial, key string, ifAbsent bool) error {
+	if !ifAbsent {
 		return d.root.Rename(partial, key)
 	}
 	err := d.link(partial, key)
 	if !errors.Is(err, syscall.EPERM) && !errors.Is(err, errors.ErrUnsupported) && !errors.Is(err, syscall.EMLINK) {
 		return err
 	}
-	// No hard links here: who makes the empty file has the name.
+	// The volume has no hard links, so reserve the name by creating an empty file exclusively.
 	f, err := d.root.OpenFile(key, os.O_WRONLY|os.O_CREATE|os.O_EXCL, objectMode)
 	if err != nil {
 		return err
@@ -123,21 +123,21 @@ func (d *directory) publish(partial, key string, absent bool) error {
 	return d.root.Rename(partial, key)
 }
 
-// sync makes the names in a folder last.
-func (d *directory) sync(dir string) error {
+// syncDir makes the entries of a directory durable.
+func (d *directoryBackend) syncDir(dir string) error {
 	f, err := d.root.Open(dir)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	// Some network volumes cannot sync a folder, and need not.
+	// Some network file systems cannot sync a directory, and do not need to.
 	if err := f.Sync(); err != nil && !errors.Is(err, syscall.EINVAL) && !errors.Is(err, errors.ErrUnsupported) {
 		return err
 	}
 	return nil
 }
 
-func (d *directory) open(_ context.Context, key string, offset int64) (io.ReadCloser, error) {
+func (d *directoryBackend) open(_ context.Context, key string, offset int64) (io.ReadCloser, error) {
 	f, err := d.root.Open(key)
 	if err != nil {
 		return nil, err
@@ -157,7 +157,7 @@ func (d *directory) open(_ context.Context, key string, offset int64) (io.ReadCl
 	return f, nil
 }
 
-func (d *directory) stat(_ context.Context, key string) (Object, error) {
+func (d *directoryBackend) stat(_ context.Context, key string) (Object, error) {
 	info, err := d.root.Stat(key)
 	if err != nil {
 		return Object{}, err
@@ -172,7 +172,7 @@ func (d *directory) stat(_ context.Context, key string) (Object, error) {
 	return Object{Key: key, Size: info.Size(), ModTime: info.ModTime(), Tag: tag}, nil
 }
 
-func (d *directory) list(ctx context.Context, prefix string, _ int, yield func(Object) bool) error {
+func (d *directoryBackend) list(ctx context.Context, prefix string, _ int, yield func(Object) bool) error {
 	return d.walk(ctx, prefix, func(key string, info fs.FileInfo) error {
 		if !isPartial(key) && !yield(Object{Key: key, Size: info.Size(), ModTime: info.ModTime()}) {
 			return fs.SkipAll
@@ -182,20 +182,20 @@ func (d *directory) list(ctx context.Context, prefix string, _ int, yield func(O
 }
 
 // walk visits the files whose name begins with prefix.
-func (d *directory) walk(ctx context.Context, prefix string, visit func(key string, info fs.FileInfo) error) error {
-	from := "."
-	if at := strings.LastIndex(prefix, "/"); at > 0 {
-		from = prefix[:at]
+func (d *directoryBackend) walk(ctx context.Context, prefix string, visit func(key string, info fs.FileInfo) error) error {
+	startDir := "."
+	if slash := strings.LastIndex(prefix, "/"); slash > 0 {
+		startDir = prefix[:slash]
 	}
-	if _, err := d.root.Stat(from); errors.Is(err, fs.ErrNotExist) && from != "." {
+	if _, err := d.root.Stat(startDir); errors.Is(err, fs.ErrNotExist) && startDir != "." {
 		return nil
 	}
-	return fs.WalkDir(d.root.FS(), from, func(key string, entry fs.DirEntry, err error) error {
+	return fs.WalkDir(d.root.FS(), startDir, func(key string, entry fs.DirEntry, err error) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) && path.Base(key) == "lost+found" {
-			return nil // deleted meanwhile; or ext4's own
+			return nil // deleted during the walk, or ext4's lost+found
 		}
 		if err != nil {
 			return err
@@ -214,12 +214,12 @@ func (d *directory) walk(ctx context.Context, prefix string, visit func(key stri
 	})
 }
 
-// remove also deletes what writers of that key have left who were killed.
-func (d *directory) remove(ctx context.Context, key string) error {
-	prefix := partialOf(key)
+// remove deletes an object, and the partial files that killed writers left for its key.
+func (d *directoryBackend) remove(ctx context.Context, key string) error {
+	prefix := partialPathPrefix(key)
 	err := d.walk(ctx, prefix, func(partial string, _ fs.FileInfo) error {
-		if !isPartial(partial) || len(partial) != len(prefix)+partialRandom+len(partialSuffix) {
-			return nil // of a longer key
+		if !isPartial(partial) || len(partial) != len(prefix)+partialRandomLength+len(partialSuffix) {
+			return nil // the file belongs to a longer key
 		}
 		return d.root.Remove(partial)
 	})
@@ -229,11 +229,11 @@ func (d *directory) remove(ctx context.Context, key string) error {
 	if err := d.root.Remove(key); err != nil {
 		return err
 	}
-	return d.sync(path.Dir(key))
+	return d.syncDir(path.Dir(key))
 }
 
-func (d *directory) sweep(ctx context.Context, prefix string, before time.Time) (int, error) {
-	swept := 0
+func (d *directoryBackend) abortUploads(ctx context.Context, prefix string, before time.Time) (int, error) {
+	removed := 0
 	err := d.walk(ctx, prefix, func(key string, info fs.FileInfo) error {
 		if !isPartial(key) || !info.ModTime().Before(before) {
 			return nil
@@ -241,16 +241,16 @@ func (d *directory) sweep(ctx context.Context, prefix string, before time.Time) 
 		if err := d.root.Remove(key); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		swept++
+		removed++
 		return nil
 	})
-	return swept, err
+	return removed, err
 }
 
-func (d *directory) close() error { return d.root.Close() }
+func (d *directoryBackend) close() error { return d.root.Close() }
 
-// partialOf is how the names begin under which a key is written.
-func partialOf(key string) string {
+// partialPathPrefix returns the path prefix of the partial files for key.
+func partialPathPrefix(key string) string {
 	return path.Join(path.Dir(key), partialPrefix+path.Base(key)) + "."
 }
 
@@ -259,16 +259,16 @@ func isPartial(key string) bool {
 	return strings.HasPrefix(name, partialPrefix) && strings.HasSuffix(name, partialSuffix)
 }
 
-// whileAlive reads until a context ends.
-type whileAlive struct {
-	ctx  context.Context
-	from io.Reader
+// contextReader fails every read once its context is done.
+type contextReader struct {
+	ctx context.Context
+	src io.Reader
 }
 
 // Read implements io.Reader.
-func (w whileAlive) Read(p []byte) (int, error) {
-	if err := w.ctx.Err(); err != nil {
+func (r contextReader) Read(p []byte) (int, error) {
+	if err := r.ctx.Err(); err != nil {
 		return 0, err
 	}
-	return w.from.Read(p)
+	return r.src.Read(p)
 }

@@ -1,8 +1,6 @@
-// Package store keeps objects in S3 and what speaks it, Google Cloud Storage,
-// Azure Blob Storage, or a directory: one URL and one directory of credentials.
-// No call goes on without progress for ever, an object appears whole or not at
-// all, and an error names the place, the reason and the fix, and never a
-// credential.
+// Package store reads and writes objects in S3 and S3-compatible services, Google Cloud Storage, Azure Blob Storage,
+// or a directory. A store is configured by a URL and a directory of credentials. Calls time out if they make no
+// progress, and writes are atomic. An error names the location, the cause and the fix, and never contains a credential.
 //
-// It is the only importer of cloud SDKs and of gocloud.dev.
+// This is the only package that imports cloud SDKs and gocloud.dev.
 package store

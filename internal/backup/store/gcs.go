@@ -14,36 +14,37 @@ import (
 	"google.golang.org/api/option"
 )
 
-func openGCS(ctx context.Context, at location, c secret, client *http.Client, stall time.Duration) (backend, error) {
-	// The tokens' server is spoken to as the store is.
+func openGCS(ctx context.Context, loc location, creds secretFiles, client *http.Client, stallTimeout time.Duration) (backend, error) {
+	// Use the same HTTP client for the token server as for the store.
 	ctx = context.WithValue(ctx, oauth2.HTTPClient, client)
-	tokens, err := gcsTokens(ctx, c)
+	tokens, err := newGCSTokenSource(ctx, creds)
 	if err != nil {
 		return nil, err
 	}
-	authorized, err := gcp.NewHTTPClient(client.Transport, tokens)
+	authClient, err := gcp.NewHTTPClient(client.Transport, tokens)
 	if err != nil {
 		return nil, err
 	}
 	options := []option.ClientOption{storage.WithJSONReads()}
-	if at.endpoint != "" {
-		options = append(options, option.WithEndpoint(at.endpoint+"/storage/v1/"))
+	if loc.endpoint != "" {
+		options = append(options, option.WithEndpoint(loc.endpoint+"/storage/v1/"))
 	}
-	bucket, err := gcsblob.OpenBucket(ctx, authorized, at.bucket, &gcsblob.Options{ClientOptions: options})
+	bucket, err := gcsblob.OpenBucket(ctx, authClient, loc.bucket, &gcsblob.Options{ClientOptions: options})
 	if err != nil {
 		return nil, err
 	}
 	var api *storage.Client
 	if bucket.As(&api) {
-		// By itself it tries for ever.
-		api.SetRetry(storage.WithMaxAttempts(tries), storage.WithBackoff(gax.Backoff{Initial: min(time.Second, pause), Max: pause, Multiplier: 2}))
+		// By default the client retries forever.
+		api.SetRetry(storage.WithMaxAttempts(maxAttempts),
+			storage.WithBackoff(gax.Backoff{Initial: min(time.Second, maxRetryDelay), Max: maxRetryDelay, Multiplier: 2}))
 	}
-	return &cloud{bucket: bucket, closer: client.CloseIdleConnections, cancelled: true, prepare: impatient(stall)}, nil
+	return &cloudBackend{bucket: bucket, closeConns: client.CloseIdleConnections, cancelOnReadError: true, beforeWrite: limitUploadRetries(stallTimeout)}, nil
 }
 
-// impatient bounds an upload. Where an object is to be new, Google's client
-// tries to begin for ever; a part it tries again until a time is over.
-func impatient(stall time.Duration) func(func(any) bool) error {
+// limitUploadRetries returns a hook that limits the retries of an upload. By default, Google's client retries the
+// start of a conditional upload forever, and retries each chunk until a deadline.
+func limitUploadRetries(stallTimeout time.Duration) func(func(any) bool) error {
 	return func(as func(any) bool) error {
 		var object **storage.ObjectHandle
 		if as(&object) {
@@ -51,25 +52,24 @@ func impatient(stall time.Duration) func(func(any) bool) error {
 		}
 		var writer *storage.Writer
 		if as(&writer) {
-			writer.ChunkRetryDeadline = 2 * stall
+			writer.ChunkRetryDeadline = 2 * stallTimeout
 		}
 		return nil
 	}
 }
 
-func gcsTokens(ctx context.Context, c secret) (oauth2.TokenSource, error) {
+func newGCSTokenSource(ctx context.Context, creds secretFiles) (oauth2.TokenSource, error) {
 	// The tokens outlive the call that opens the store.
 	ctx = context.WithoutCancel(ctx)
-	text := c[fileGCS]
+	text := creds[fileGCS]
 	if text == nil {
-		found, err := google.FindDefaultCredentials(ctx, storage.ScopeReadWrite)
+		defaultCreds, err := google.FindDefaultCredentials(ctx, storage.ScopeReadWrite)
 		if err != nil {
 			return nil, errNoIdentity
 		}
-		return found.TokenSource, nil
+		return defaultCreds.TokenSource, nil
 	}
-	// Only a service account: other kinds of this file name programs to run and
-	// addresses to ask.
+	// Accept only a service account key. Other types of credentials file can specify commands to run and URLs to request.
 	account, err := google.JWTConfigFromJSON(text, storage.ScopeReadWrite)
 	if err != nil {
 		return nil, &Error{Reason: BadCredentials, Message: "read credentials: " + fileGCS + " is no key of a service account in JSON: fix the Secret"}

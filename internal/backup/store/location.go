@@ -8,34 +8,31 @@ import (
 	"time"
 )
 
-// Options say which store, and how it is reached.
+// Options identifies a store and configures the connection to it.
 type Options struct {
-	// URL is s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix
-	// or file:///volume/prefix, where the volume is mounted and folders below
-	// are made as needed. It never holds credentials.
+	// URL is s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix or file:///volume/prefix. In the last
+	// form, /volume is the mount point, and the directories below it are created as needed. The URL must not contain
+	// credentials.
 	URL string
-	// Prefix goes between the URL's own and every name, with a slash after it.
+	// Prefix is inserted, followed by a slash, between the URL's path and every key.
 	Prefix string
-	// Endpoint is the URL of the service, where it is not the cloud's own. For
-	// Azure it is the account's: https://ACCOUNT.blob.core.windows.net. That among the
-	// credentials counts before it.
+	// Endpoint is the URL of the service, if it is not the provider's default. For Azure it is the account's URL:
+	// https://ACCOUNT.blob.core.windows.net. An endpoint in the credentials takes precedence.
 	Endpoint string
-	// Region is of S3 only; us-east-1 by default.
+	// Region applies only to S3. The default is us-east-1.
 	Region string
-	// PathStyle puts the bucket behind the endpoint's host instead of before it; S3 only.
-	// nil: where there is an endpoint.
+	// PathStyle selects path-style instead of virtual-hosted-style URLs for S3. If it is nil, path style is used when
+	// an endpoint is set.
 	PathStyle *bool
-	// Credentials is a directory with the keys of a Secret as files. Where none
-	// of them is there, the Pod's own identity in the cloud is used.
+	// Credentials is the directory of a mounted Secret. If it has no credentials, the pod's cloud identity is used.
 	Credentials string
-	// CABundle is a file with certificates that are trusted besides the
-	// system's; ca.crt among the credentials is another.
+	// CABundle is a file with CA certificates to trust, in addition to the system's and to ca.crt in Credentials.
 	CABundle string
-	// Stall is how long a connection may be without progress; 30 s by default.
-	Stall time.Duration
+	// StallTimeout is how long a connection may make no progress. The default is 30 s.
+	StallTimeout time.Duration
 }
 
-const defaultStall = 30 * time.Second
+const defaultStallTimeout = 30 * time.Second
 
 type scheme string
 
@@ -56,36 +53,37 @@ type location struct {
 	endpoint string
 }
 
-func parse(o Options) (location, error) {
-	// What cannot be parsed is not told: it may hold a password.
+func parseLocation(o Options) (location, error) {
+	// The error does not quote an invalid URL, which may contain a password.
 	u, err := url.Parse(o.URL)
 	if err != nil {
-		return location{}, badLocation("the store's URL cannot be parsed: want s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix or file:///volume/prefix")
+		return location{}, newLocationError("the store's URL cannot be parsed: " +
+			"want s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix or file:///volume/prefix")
 	}
 	if u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return location{}, badLocation("the store's URL holds a user, a query or a fragment: credentials belong in the Secret, options in fields of their own")
+		return location{}, newLocationError("the store's URL holds a user, a query or a fragment: credentials belong in the Secret, options in fields of their own")
 	}
-	l := location{scheme: scheme(u.Scheme), bucket: u.Host}
-	if l.endpoint, err = checkEndpoint(o.Endpoint); err != nil {
+	loc := location{scheme: scheme(u.Scheme), bucket: u.Host}
+	if loc.endpoint, err = normalizeEndpoint(o.Endpoint); err != nil {
 		return location{}, err
 	}
 	prefix := u.Path
-	switch l.scheme {
+	switch loc.scheme {
 	case schemeS3, schemeGCS, schemeAzure:
-		if l.bucket == "" {
-			return location{}, badLocation(fmt.Sprintf("the store's URL %q names no bucket: want %s://bucket/prefix", o.URL, l.scheme))
+		if loc.bucket == "" {
+			return location{}, newLocationError(fmt.Sprintf("the store's URL %q names no bucket: want %s://bucket/prefix", o.URL, loc.scheme))
 		}
 	case schemeFile:
 		if u.Host != "" || !path.IsAbs(u.Path) || path.Clean(u.Path) == "/" {
-			return location{}, badLocation(fmt.Sprintf("the store's URL %q is no volume: want file:///volume/prefix", o.URL))
+			return location{}, newLocationError(fmt.Sprintf("the store's URL %q is no volume: want file:///volume/prefix", o.URL))
 		}
 		volume, rest, _ := strings.Cut(strings.TrimPrefix(path.Clean(u.Path), "/"), "/")
-		l.bucket, prefix, l.endpoint = "/"+volume, rest, ""
+		loc.bucket, prefix, loc.endpoint = "/"+volume, rest, ""
 	default:
-		return location{}, badLocation(fmt.Sprintf("the store's URL begins with %q: want s3, gs, azblob or file", u.Scheme+"://"))
+		return location{}, newLocationError(fmt.Sprintf("the store's URL begins with %q: want s3, gs, azblob or file", u.Scheme+"://"))
 	}
-	l.prefix, err = cleanPrefix(prefix + "/" + o.Prefix)
-	return l, err
+	loc.prefix, err = cleanPrefix(prefix + "/" + o.Prefix)
+	return loc, err
 }
 
 func cleanPrefix(prefix string) (string, error) {
@@ -94,7 +92,7 @@ func cleanPrefix(prefix string) (string, error) {
 		switch part {
 		case "":
 		case ".", "..":
-			return "", badLocation(fmt.Sprintf("the prefix %q has a part that is %q: name the place itself", prefix, part))
+			return "", newLocationError(fmt.Sprintf("the prefix %q has a part that is %q: name the place itself", prefix, part))
 		default:
 			parts = append(parts, part)
 		}
@@ -105,18 +103,18 @@ func cleanPrefix(prefix string) (string, error) {
 	return strings.Join(parts, "/") + "/", nil
 }
 
-func checkEndpoint(endpoint string) (string, error) {
+func normalizeEndpoint(endpoint string) (string, error) {
 	if endpoint == "" {
 		return "", nil
 	}
 	u, err := url.Parse(endpoint)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return "", badLocation("the store's endpoint is no URL: want https://host or https://host:port")
+		return "", newLocationError("the store's endpoint is no URL: want https://host or https://host:port")
 	}
 	if u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return "", badLocation("the store's endpoint holds a user, a query or a fragment: credentials belong in the Secret")
+		return "", newLocationError("the store's endpoint holds a user, a query or a fragment: credentials belong in the Secret")
 	}
 	return strings.TrimSuffix(endpoint, "/"), nil
 }
 
-func badLocation(message string) error { return &Error{Reason: BadLocation, Message: message} }
+func newLocationError(message string) error { return &Error{Reason: BadLocation, Message: message} }

@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// built finds a server that the Makefile has built.
-func built(t *testing.T, name string) string {
+// findServerBinary returns the path of a server that the Makefile has built.
+func findServerBinary(t *testing.T, name string) string {
 	t.Helper()
 	path, err := filepath.Abs(filepath.Join("../../../dist", name))
 	must(t, err)
@@ -26,19 +26,18 @@ func built(t *testing.T, name string) string {
 	return path
 }
 
-// inTmpfs, in the environment, has this test binary mount a small file system
-// in a name space of its own, and become a server on it.
-const inTmpfs = "QUORATE_TEST_TMPFS"
+// tmpfsEnvVar, if set to DIR=SIZE, makes the test binary mount a tmpfs in its own mount namespace and then exec a server.
+const tmpfsEnvVar = "QUORATE_TEST_TMPFS"
 
 func TestMain(m *testing.M) {
-	if place := os.Getenv(inTmpfs); place != "" {
-		become(place, os.Args[1:])
+	if mountSpec := os.Getenv(tmpfsEnvVar); mountSpec != "" {
+		mountTmpfsAndExec(mountSpec, os.Args[1:])
 	}
-	os.Exit(listened(m))
+	os.Exit(runWithStderrCheck(m))
 }
 
-func become(place string, args []string) {
-	dir, size, _ := strings.Cut(place, "=")
+func mountTmpfsAndExec(mountSpec string, args []string) {
+	dir, size, _ := strings.Cut(mountSpec, "=")
 	for _, err := range []error{
 		syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""),
 		syscall.Mount("tmpfs", dir, "tmpfs", 0, "size="+size),
@@ -46,50 +45,49 @@ func become(place string, args []string) {
 		syscall.Exec(args[0], args, os.Environ()),
 	} {
 		if err != nil {
-			fmt.Fprintln(os.Stderr, "become a server:", err)
+			fmt.Fprintln(os.Stderr, "start the server on tmpfs:", err)
 			os.Exit(1)
 		}
 	}
 }
 
-// listened runs the tests with everything that is written to the standard
-// error, by whatever SDK, in a file that must not have a credential.
-func listened(m *testing.M) int {
-	said, err := os.CreateTemp("", "stores")
+// runWithStderrCheck runs the tests with stderr redirected to a file, and fails if any SDK has written a credential to it.
+func runWithStderrCheck(m *testing.M) int {
+	captureFile, err := os.CreateTemp("", "stores")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	defer func() { _ = os.Remove(said.Name()) }()
-	shown, err := syscall.Dup(2)
+	defer func() { _ = os.Remove(captureFile.Name()) }()
+	originalStderr, err := syscall.Dup(2)
 	if err == nil {
-		err = syscall.Dup3(int(said.Fd()), 2, 0)
+		err = syscall.Dup3(int(captureFile.Fd()), 2, 0)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
 	code := m.Run()
-	_ = syscall.Dup3(shown, 2, 0)
-	text, err := os.ReadFile(said.Name())
+	_ = syscall.Dup3(originalStderr, 2, 0)
+	text, err := os.ReadFile(captureFile.Name())
 	if err != nil {
 		code = 1
 	}
 	_, _ = os.Stderr.Write(text)
 	for _, canary := range canaries {
 		if bytes.Contains(text, []byte(canary)) {
-			fmt.Fprintln(os.Stderr, "FAIL: the log tells a credential,", canary[:4]+"...")
+			fmt.Fprintln(os.Stderr, "FAIL: the log contains a credential,", canary[:4]+"...")
 			code = 1
 		}
 	}
 	return code
 }
 
-// run starts a server and waits until it listens. tmpfs is the folder and size
-// of a file system of its own, or empty.
-func run(t *testing.T, port, tmpfs string, env []string, args ...string) {
+// startServer starts a server and waits until it listens. If tmpfs is DIR=SIZE, the server gets a private tmpfs of
+// that size.
+func startServer(t *testing.T, port, tmpfs string, env []string, args ...string) {
 	t.Helper()
-	said := &bytes.Buffer{} // read only after the server has ended
+	output := &bytes.Buffer{} // read only after the server has ended
 	command := exec.Command(args[0], args[1:]...)
 	command.Env = append(os.Environ(), env...)
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
@@ -97,7 +95,7 @@ func run(t *testing.T, port, tmpfs string, env []string, args ...string) {
 		self, err := os.Executable()
 		must(t, err)
 		command = exec.Command(self, args...)
-		command.Env = append(os.Environ(), append(env, inTmpfs+"="+tmpfs)...)
+		command.Env = append(os.Environ(), append(env, tmpfsEnvVar+"="+tmpfs)...)
 		command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Cloneflags: syscall.CLONE_NEWNS}
 		if os.Getuid() != 0 {
 			command.SysProcAttr.Cloneflags |= syscall.CLONE_NEWUSER
@@ -105,16 +103,16 @@ func run(t *testing.T, port, tmpfs string, env []string, args ...string) {
 			command.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}}
 		}
 	}
-	command.Stdout, command.Stderr = said, said
+	command.Stdout, command.Stderr = output, output
 	must(t, command.Start())
-	ended := make(chan error, 1)
-	go func() { ended <- command.Wait() }()
+	exited := make(chan error, 1)
+	go func() { exited <- command.Wait() }()
 	t.Cleanup(func() {
 		_ = command.Process.Kill()
-		_ = error(<-ended)
+		_ = error(<-exited)
 		if t.Failed() {
-			text := said.String()
-			t.Logf("the server said: %s", text[max(0, len(text)-2000):])
+			text := output.String()
+			t.Logf("server output: %s", text[max(0, len(text)-2000):])
 		}
 	})
 	for deadline := time.Now().Add(30 * time.Second); ; {
@@ -124,8 +122,8 @@ func run(t *testing.T, port, tmpfs string, env []string, args ...string) {
 			return
 		}
 		select {
-		case err := <-ended:
-			ended <- err
+		case err := <-exited:
+			exited <- err
 			t.Fatalf("%s ended: %v", args[0], err)
 		case <-time.After(20 * time.Millisecond):
 		}

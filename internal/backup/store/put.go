@@ -8,87 +8,85 @@ import (
 	"time"
 )
 
-// Put writes what write writes as one object. The object appears whole when
-// write returned nil and the store has taken all of it; otherwise not at all.
-// With absent, an object that is there already stays, and the error is Exists.
-// Without, it is replaced. An error of write is given back as it is.
-func (s *Store) Put(ctx context.Context, key string, absent bool, write func(io.Writer) error) error {
-	full, err := s.full(key)
+// Put stores the output of write as one object. The object appears, complete, only if write returns nil and the store
+// accepts all data. If the object exists, Put replaces it, or fails with reason Exists if ifAbsent is true. An error
+// from write is returned unchanged.
+func (s *Store) Put(ctx context.Context, key string, ifAbsent bool, write func(io.Writer) error) error {
+	fullKey, err := s.resolveKey(key)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	reader, writer := io.Pipe()
-	watched := s.watch(reader, func() { cancel(errStalled) })
-	defer watched.timer.Stop()
-	written := make(chan error, 1)
+	body := s.newWatchdog(reader, func() { cancel(errStalled) })
+	defer body.timer.Stop()
+	writeResult := make(chan error, 1)
 	go func() {
 		err := write(writer)
 		_ = writer.CloseWithError(err)
-		written <- err
+		writeResult <- err
 	}()
-	put := s.told("write", key, withCause(ctx, s.backend.put(ctx, full, absent, watched)))
-	// Where the store has refused, write must not wait for it any more.
-	_ = reader.CloseWithError(put)
-	if err := <-written; err != nil && (put == nil || !errors.Is(err, put)) {
+	putErr := s.translateError("write", key, withStallCause(ctx, s.backend.put(ctx, fullKey, ifAbsent, body)))
+	// Unblock write if the store has rejected the upload.
+	_ = reader.CloseWithError(putErr)
+	if err := <-writeResult; err != nil && (putErr == nil || !errors.Is(err, putErr)) {
 		return err
 	}
-	return put
+	return putErr
 }
 
 // PutBytes writes a small object, as Put does.
-func (s *Store) PutBytes(ctx context.Context, key string, absent bool, text []byte) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, 3*s.stall, errStalled)
+func (s *Store) PutBytes(ctx context.Context, key string, ifAbsent bool, text []byte) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, 3*s.stallTimeout, errStalled)
 	defer cancel()
-	return s.Put(ctx, key, absent, func(w io.Writer) error {
+	return s.Put(ctx, key, ifAbsent, func(w io.Writer) error {
 		_, err := io.Copy(w, bytes.NewReader(text))
 		return err
 	})
 }
 
-// watchdog ends an upload of which the store takes nothing more, whatever the
-// SDK does meanwhile: some try again for ever.
+// watchdog cancels an upload when the store stops accepting data. It is needed because some SDKs retry forever.
 type watchdog struct {
-	from  io.Reader
-	timer *time.Timer
-	limit time.Duration
+	src     io.Reader
+	timer   *time.Timer
+	timeout time.Duration
 }
 
-func (s *Store) watch(from io.Reader, end func()) *watchdog {
-	w := &watchdog{from: from, limit: 3 * s.stall}
-	seen := s.moved.Load()
-	w.timer = time.AfterFunc(w.limit, func() {
-		// A part of an object can take longer than that.
-		if now := s.moved.Load(); now != seen {
-			seen = now
-			w.timer.Reset(w.limit)
+func (s *Store) newWatchdog(src io.Reader, onStall func()) *watchdog {
+	w := &watchdog{src: src, timeout: 3 * s.stallTimeout}
+	lastCount := s.bytesTransferred.Load()
+	w.timer = time.AfterFunc(w.timeout, func() {
+		// Uploading one part can take longer than the timeout, so network traffic counts as progress.
+		if count := s.bytesTransferred.Load(); count != lastCount {
+			lastCount = count
+			w.timer.Reset(w.timeout)
 			return
 		}
-		end()
+		onStall()
 	})
 	return w
 }
 
-// Read implements io.Reader. To wait for what is written is not the store's.
+// Read implements io.Reader. It pauses the timer, because a slow source does not mean that the store has stalled.
 func (w *watchdog) Read(p []byte) (int, error) {
 	w.timer.Stop()
-	defer w.timer.Reset(w.limit)
-	return w.from.Read(p)
+	defer w.timer.Reset(w.timeout)
+	return w.src.Read(p)
 }
 
-// whole ends the upload before it fails its reader: Google's writer would take
-// what it has got for the whole object.
-type whole struct {
-	from   io.Reader
+// cancelOnErrorReader cancels the upload before it returns a read error. Otherwise Google's writer would commit the
+// partial data as a complete object.
+type cancelOnErrorReader struct {
+	src    io.Reader
 	cancel context.CancelFunc
 }
 
 // Read implements io.Reader.
-func (w whole) Read(p []byte) (int, error) {
-	n, err := w.from.Read(p)
+func (r cancelOnErrorReader) Read(p []byte) (int, error) {
+	n, err := r.src.Read(p)
 	if err != nil && !errors.Is(err, io.EOF) {
-		w.cancel()
+		r.cancel()
 	}
 	return n, err
 }

@@ -24,10 +24,10 @@ import (
 	"github.com/quorate/quorate/test/storeserver"
 )
 
-// wrong has what every server must refuse: another authority, another bucket.
-func wrong(t *testing.T, p place) {
+// testMisconfiguration verifies the errors for a wrong CA, host name, bucket or URL scheme.
+func testMisconfiguration(t *testing.T, fixture storeFixture) {
 	t.Run("untrusted certificate", func(t *testing.T) {
-		o := p.options
+		o := fixture.options
 		files := map[string]string{}
 		creds, err := readCredentials(o.Credentials)
 		must(t, err)
@@ -35,52 +35,52 @@ func wrong(t *testing.T, p place) {
 			files[name] = creds.get(name)
 		}
 		files[fileCA] = string(newCertificate(t).CA)
-		o.Credentials = secretDir(t, files)
-		whileTrying(t, o, UntrustedCertificate)
+		o.Credentials = newSecretDir(t, files)
+		assertAllOperationsFail(t, o, UntrustedCertificate)
 	})
 	t.Run("certificate of another host", func(t *testing.T) {
-		o := p.options
+		o := fixture.options
 		o.Endpoint = strings.Replace(o.Endpoint, "127.0.0.1", "localhost", 1)
-		whileTrying(t, o, UntrustedCertificate)
+		assertAllOperationsFail(t, o, UntrustedCertificate)
 	})
 	t.Run("wrong bucket", func(t *testing.T) {
-		o := p.options
+		o := fixture.options
 		o.URL = strings.Replace(o.URL, "bucket", "not-there", 1)
-		whileTrying(t, o, WrongBucket)
+		assertAllOperationsFail(t, o, WrongBucket)
 	})
 	t.Run("TLS for plain text", func(t *testing.T) {
-		s := p.opened(t, func(o *Options) { o.Endpoint = strings.Replace(o.Endpoint, "https", "http", 1) })
+		s := fixture.openStore(t, func(o *Options) { o.Endpoint = strings.Replace(o.Endpoint, "https", "http", 1) })
 		if err := s.Check(t.Context()); err == nil {
 			t.Error("no error")
 		}
 	})
 }
 
-// pemFiles gives a server its certificate and key.
-func pemFiles(t *testing.T, cert *storeserver.Certificate) (certificate, key string) {
+// writePEMFiles writes a server's certificate and key to files, and returns their paths.
+func writePEMFiles(t *testing.T, cert *storeserver.Certificate) (certificate, key string) {
 	t.Helper()
-	dir := secretDir(t, map[string]string{"tls.crt": string(cert.Cert), "tls.key": string(cert.Key)})
+	dir := newSecretDir(t, map[string]string{"tls.crt": string(cert.Cert), "tls.key": string(cert.Key)})
 	return filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")
 }
 
-func versitygw(t *testing.T, root, tmpfs string, cert *storeserver.Certificate, flags ...string) place {
+func startVersityGW(t *testing.T, root, tmpfs string, cert *storeserver.Certificate, flags ...string) storeFixture {
 	t.Helper()
 	port := freeport.Port(t)
-	args := append([]string{built(t, "versitygw"), "--port", "127.0.0.1:" + port, "--quiet"}, flags...)
+	args := append([]string{findServerBinary(t, "versitygw"), "--port", "127.0.0.1:" + port, "--quiet"}, flags...)
 	scheme, ca := "http", ""
 	if cert != nil {
-		certificate, key := pemFiles(t, cert)
+		certificate, key := writePEMFiles(t, cert)
 		scheme, ca = "https", string(cert.CA)
 		args = append(args, "--cert", certificate, "--key", key)
 	}
-	run(t, port, tmpfs, []string{"ROOT_ACCESS_KEY_ID=" + canaryKey, "ROOT_SECRET_ACCESS_KEY=" + canarySecret}, append(args, "posix", root)...)
-	return place{
-		options:  Options{URL: "s3://bucket/deep/prefix", Endpoint: scheme + "://127.0.0.1:" + port, Credentials: secretDir(t, s3Files(ca))},
+	startServer(t, port, tmpfs, []string{"ROOT_ACCESS_KEY_ID=" + canaryKey, "ROOT_SECRET_ACCESS_KEY=" + canarySecret}, append(args, "posix", root)...)
+	return storeFixture{
+		options:  Options{URL: "s3://bucket/deep/prefix", Endpoint: scheme + "://127.0.0.1:" + port, Credentials: newSecretDir(t, s3SecretFiles(ca))},
 		canaries: canaries,
 	}
 }
 
-func s3Root(t *testing.T) string {
+func newS3Root(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
 	must(t, os.Mkdir(filepath.Join(root, "bucket"), 0o755))
@@ -88,197 +88,203 @@ func s3Root(t *testing.T) string {
 }
 
 func TestS3(t *testing.T) {
-	root := s3Root(t)
+	root := newS3Root(t)
 	cert := newCertificate(t)
-	p := versitygw(t, root, "", cert)
-	conform(t, p)
-	wrong(t, p)
+	fixture := startVersityGW(t, root, "", cert)
+	runConformanceSuite(t, fixture)
+	testMisconfiguration(t, fixture)
 	t.Run("plain text", func(t *testing.T) {
-		p := versitygw(t, root, "", nil)
-		for name, test := range map[string]func(*testing.T, place){"objects": testObjects, "large": testLarge, "overwrite": testOverwrite, "interrupted": testInterrupted} {
-			t.Run(name, func(t *testing.T) { test(t, p) })
+		httpFixture := startVersityGW(t, root, "", nil)
+		for name, test := range map[string]func(*testing.T, storeFixture){
+			"objects": testObjects, "large": testLarge, "overwrite": testOverwrite, "interrupted": testInterrupted,
+		} {
+			t.Run(name, func(t *testing.T) { test(t, httpFixture) })
 		}
 		t.Run("TLS", func(t *testing.T) {
-			o := p.options
+			o := httpFixture.options
 			o.Endpoint = strings.Replace(o.Endpoint, "http", "https", 1)
-			whileTrying(t, o, Unreachable)
+			assertAllOperationsFail(t, o, Unreachable)
 		})
 	})
 	t.Run("wrong key", func(t *testing.T) {
-		o := p.options
-		o.Credentials = secretDir(t, map[string]string{fileAccessKey: canaryKey, fileSecretKey: canarySecret + "x", fileCA: string(cert.CA)})
-		whileTrying(t, o, BadCredentials, AccessDenied)
-		o.Credentials = secretDir(t, map[string]string{fileAccessKey: "AKNOBODY", fileSecretKey: canarySecret, fileCA: string(cert.CA)})
-		whileTrying(t, o, BadCredentials, AccessDenied)
-		s := place{options: o, canaries: canaries}.opened(t)
-		p.refuses(t, s.Check(t.Context()), BadCredentials)
+		o := fixture.options
+		o.Credentials = newSecretDir(t, map[string]string{fileAccessKey: canaryKey, fileSecretKey: canarySecret + "x", fileCA: string(cert.CA)})
+		assertAllOperationsFail(t, o, BadCredentials, AccessDenied)
+		o.Credentials = newSecretDir(t, map[string]string{fileAccessKey: "AKNOBODY", fileSecretKey: canarySecret, fileCA: string(cert.CA)})
+		assertAllOperationsFail(t, o, BadCredentials, AccessDenied)
+		s := storeFixture{options: o, canaries: canaries}.openStore(t)
+		fixture.assertError(t, s.Check(t.Context()), BadCredentials)
 	})
 	t.Run("read only", func(t *testing.T) {
-		q := versitygw(t, root, "", newCertificate(t), "--readonly")
-		s := q.opened(t)
+		readOnlyFixture := startVersityGW(t, root, "", newCertificate(t), "--readonly")
+		s := readOnlyFixture.openStore(t)
 		if err := s.Check(t.Context()); err != nil {
 			t.Error(err)
 		}
 		for _, size := range []int{10, 3 * partSize} {
-			q.refuses(t, s.PutBytes(t.Context(), "a", true, make([]byte, size)), AccessDenied, ReadOnly)
+			readOnlyFixture.assertError(t, s.PutBytes(t.Context(), "a", true, make([]byte, size)), AccessDenied, ReadOnly)
 		}
 	})
 	t.Run("full", func(t *testing.T) {
 		dir := t.TempDir()
-		q := versitygw(t, dir, dir+"=24m", newCertificate(t))
-		full(t, q, 40<<20, StoreFull, Interrupted)
+		smallFixture := startVersityGW(t, dir, dir+"=24m", newCertificate(t))
+		testStoreFull(t, smallFixture, 40<<20, StoreFull, Interrupted)
 	})
 }
 
-// full writes more than there is room for, and then what fits.
-func full(t *testing.T, p place, size int, want ...Reason) {
+// testStoreFull verifies that an object that does not fit is rejected, and that a smaller one can be written afterwards.
+func testStoreFull(t *testing.T, fixture storeFixture, size int, want ...Reason) {
 	t.Helper()
-	s := p.opened(t)
-	p.refuses(t, s.PutBytes(t.Context(), "large", true, content(1, size)), want...)
+	s := fixture.openStore(t)
+	fixture.assertError(t, s.PutBytes(t.Context(), "large", true, randomBytes(1, size)), want...)
 	_, err := s.Stat(t.Context(), "large")
-	p.refuses(t, err, NotFound)
-	if _, err := s.Sweep(t.Context(), "", time.Now().Add(time.Hour)); err != nil {
+	fixture.assertError(t, err, NotFound)
+	if _, err := s.AbortUploads(t.Context(), "", time.Now().Add(time.Hour)); err != nil {
 		t.Error(err)
 	}
-	if err := s.PutBytes(t.Context(), "small", true, content(2, 1<<20)); err != nil {
-		t.Errorf("what was broken off takes the room: %v", err)
+	if err := s.PutBytes(t.Context(), "small", true, randomBytes(2, 1<<20)); err != nil {
+		t.Errorf("the aborted upload still uses space: %v", err)
 	}
 }
 
 func TestGoogle(t *testing.T) {
 	cert := newCertificate(t)
-	certificate, key := pemFiles(t, cert)
+	certificate, key := writePEMFiles(t, cert)
 	port := freeport.Port(t)
 	endpoint := "https://127.0.0.1:" + port
-	run(t, port, "", nil, built(t, "fake-gcs-server"), "-scheme", "https", "-host", "127.0.0.1", "-port", port, "-public-host", "127.0.0.1:"+port, "-external-url", endpoint,
+	startServer(t, port, "", nil, findServerBinary(t, "fake-gcs-server"), "-scheme", "https", "-host", "127.0.0.1", "-port", port,
+		"-public-host", "127.0.0.1:"+port, "-external-url", endpoint,
 		"-cert-location", certificate, "-private-key-location", key, "-filesystem-root", t.TempDir(), "-log-level", "warn")
-	p := place{
+	fixture := storeFixture{
 		options: Options{
 			URL: "gs://bucket/deep/prefix", Endpoint: endpoint,
-			Credentials: secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, cert, false)), fileCA: string(cert.CA)}),
+			Credentials: newSecretDir(t, map[string]string{fileGCS: newServiceAccountKey(t, startTokenServer(t, cert, false)), fileCA: string(cert.CA)}),
 		},
 		canaries: canaries,
 	}
-	resp, err := trusting(t, cert).Post(endpoint+"/storage/v1/b?project=test", "application/json", strings.NewReader(`{"name":"bucket"}`))
+	resp, err := newTrustingClient(t, cert).Post(endpoint+"/storage/v1/b?project=test", "application/json", strings.NewReader(`{"name":"bucket"}`))
 	if err != nil || resp.StatusCode != http.StatusOK {
 		t.Fatalf("make the bucket: %v", err)
 	}
 	_ = resp.Body.Close()
-	conform(t, p)
-	wrong(t, p)
+	runConformanceSuite(t, fixture)
+	testMisconfiguration(t, fixture)
 	t.Run("wrong account", func(t *testing.T) {
-		o := p.options
-		o.Credentials = secretDir(t, map[string]string{fileGCS: serviceAccount(t, tokens(t, cert, true)), fileCA: string(cert.CA)})
-		whileTrying(t, o, BadCredentials)
+		o := fixture.options
+		o.Credentials = newSecretDir(t, map[string]string{fileGCS: newServiceAccountKey(t, startTokenServer(t, cert, true)), fileCA: string(cert.CA)})
+		assertAllOperationsFail(t, o, BadCredentials)
 	})
 }
 
 func TestAzure(t *testing.T) {
 	cert := newCertificate(t)
-	certificate, key := pemFiles(t, cert)
+	certificate, key := writePEMFiles(t, cert)
 	port := freeport.Port(t)
-	run(t, port, "", []string{"AZURITE_ACCOUNTS=" + azureAccount + ":" + canaryAzure}, "node", built(t, "azurite/node_modules/azurite/dist/src/blob/main.js"),
-		"--blobHost", "127.0.0.1", "--blobPort", port, "--location", t.TempDir(), "--silent", "--skipApiVersionCheck", "--disableTelemetry", "--disableProductStyleUrl", "--cert", certificate, "--key", key)
-	p := place{
+	startServer(t, port, "", []string{"AZURITE_ACCOUNTS=" + azureAccount + ":" + canaryAzure},
+		"node", findServerBinary(t, "azurite/node_modules/azurite/dist/src/blob/main.js"),
+		"--blobHost", "127.0.0.1", "--blobPort", port, "--location", t.TempDir(), "--silent", "--skipApiVersionCheck",
+		"--disableTelemetry", "--disableProductStyleUrl", "--cert", certificate, "--key", key)
+	fixture := storeFixture{
 		options: Options{
 			URL: "azblob://bucket/deep/prefix", Endpoint: "https://127.0.0.1:" + port + "/" + azureAccount,
-			Credentials: secretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: canaryAzure, fileCA: string(cert.CA)}),
+			Credentials: newSecretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: canaryAzure, fileCA: string(cert.CA)}),
 		},
 		canaries: canaries,
 	}
-	made := azureContainer(t, p, trusting(t, cert))
-	conform(t, p)
-	wrong(t, p)
+	containerClient := createAzureContainer(t, fixture, newTrustingClient(t, cert))
+	runConformanceSuite(t, fixture)
+	testMisconfiguration(t, fixture)
 	t.Run("wrong key", func(t *testing.T) {
-		o := p.options
-		o.Credentials = secretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: strings.ToUpper(canaryAzure), fileCA: string(cert.CA)})
-		whileTrying(t, o, BadCredentials, AccessDenied)
+		o := fixture.options
+		o.Credentials = newSecretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: strings.ToUpper(canaryAzure), fileCA: string(cert.CA)})
+		assertAllOperationsFail(t, o, BadCredentials, AccessDenied)
 	})
 	for name, permissions := range map[string]sas.ContainerPermissions{
 		"read only": {Read: true, List: true},
 		"all":       {Read: true, List: true, Create: true, Write: true, Delete: true},
 	} {
 		t.Run("signature that allows "+name, func(t *testing.T) {
-			signed, err := made.GetSASURL(permissions, time.Now().Add(time.Hour), nil)
+			signedURL, err := containerClient.GetSASURL(permissions, time.Now().Add(time.Hour), nil)
 			must(t, err)
-			_, token, _ := strings.Cut(signed, "?")
-			q := p
-			q.options.Credentials = secretDir(t, map[string]string{fileSAS: token, fileCA: string(cert.CA)})
+			_, token, _ := strings.Cut(signedURL, "?")
+			sasFixture := fixture
+			sasFixture.options.Credentials = newSecretDir(t, map[string]string{fileSAS: token, fileCA: string(cert.CA)})
 			_, signature, _ := strings.Cut(token, "sig=")
-			q.canaries = append([]string{signature}, canaries...)
+			sasFixture.canaries = append([]string{signature}, canaries...)
 			if permissions.Write {
-				testObjects(t, q)
-				testLarge(t, q)
+				testObjects(t, sasFixture)
+				testLarge(t, sasFixture)
 				return
 			}
-			s := q.opened(t)
+			s := sasFixture.openStore(t)
 			if err := s.Check(t.Context()); err != nil {
 				t.Error(err)
 			}
-			q.refuses(t, s.PutBytes(t.Context(), "a", true, []byte("x")), AccessDenied)
+			sasFixture.assertError(t, s.PutBytes(t.Context(), "a", true, []byte("x")), AccessDenied)
 		})
 	}
 }
 
-// trusting is a client for a server with that certificate.
-func trusting(t *testing.T, cert *storeserver.Certificate) *http.Client {
+// newTrustingClient returns an HTTP client that trusts the CA of cert.
+func newTrustingClient(t *testing.T, cert *storeserver.Certificate) *http.Client {
 	t.Helper()
-	client, err := newClient(Options{Stall: time.Minute}, secret{fileCA: cert.CA}, new(atomic.Int64))
+	client, err := newHTTPClient(Options{StallTimeout: time.Minute}, secretFiles{fileCA: cert.CA}, new(atomic.Int64))
 	must(t, err)
 	return client
 }
 
-func azureContainer(t *testing.T, p place, client *http.Client) *container.Client {
+func createAzureContainer(t *testing.T, fixture storeFixture, client *http.Client) *container.Client {
 	t.Helper()
-	shared, err := azblob.NewSharedKeyCredential(azureAccount, canaryAzure)
+	sharedKey, err := azblob.NewSharedKeyCredential(azureAccount, canaryAzure)
 	must(t, err)
-	made, err := container.NewClientWithSharedKeyCredential(p.options.Endpoint+"/bucket", shared, &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: client}})
+	containerClient, err := container.NewClientWithSharedKeyCredential(fixture.options.Endpoint+"/bucket", sharedKey,
+		&container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: client}})
 	must(t, err)
-	_, err = made.Create(t.Context(), nil)
+	_, err = containerClient.Create(t.Context(), nil)
 	must(t, err)
-	return made
+	return containerClient
 }
 
-// TestServerGoes has the line to a server cut in the middle of an upload, and of a download.
-func TestServerGoes(t *testing.T) {
-	p := versitygw(t, s3Root(t), "", nil)
-	relay := cutAfter(t, strings.TrimPrefix(p.options.Endpoint, "http://"), 12<<20)
-	q := p
-	q.options.Endpoint = "http://" + relay
+// TestConnectionLost verifies the errors when the server becomes unreachable during an upload and during a download.
+func TestConnectionLost(t *testing.T) {
+	fixture := startVersityGW(t, newS3Root(t), "", nil)
+	relay := startFailingProxy(t, strings.TrimPrefix(fixture.options.Endpoint, "http://"), 12<<20)
+	proxiedFixture := fixture
+	proxiedFixture.options.Endpoint = "http://" + relay
 	prefix := func(o *Options) { o.Prefix = "gone" }
-	s := q.opened(t, prefix)
-	p.refuses(t, s.PutBytes(t.Context(), "large", true, content(1, 40<<20)), Interrupted, Unreachable)
-	direct := p.opened(t, prefix)
+	s := proxiedFixture.openStore(t, prefix)
+	fixture.assertError(t, s.PutBytes(t.Context(), "large", true, randomBytes(1, 40<<20)), Interrupted, Unreachable)
+	direct := fixture.openStore(t, prefix)
 	_, err := direct.Stat(t.Context(), "large")
-	p.refuses(t, err, NotFound)
-	put(t, direct, "large", content(1, 40<<20))
-	q.options.Endpoint = "http://" + cutAfter(t, strings.TrimPrefix(p.options.Endpoint, "http://"), 12<<20)
-	s = q.opened(t, prefix)
+	fixture.assertError(t, err, NotFound)
+	mustPut(t, direct, "large", randomBytes(1, 40<<20))
+	proxiedFixture.options.Endpoint = "http://" + startFailingProxy(t, strings.TrimPrefix(fixture.options.Endpoint, "http://"), 12<<20)
+	s = proxiedFixture.openStore(t, prefix)
 	r, _, err := s.Get(t.Context(), "large")
 	must(t, err)
 	defer func() { _ = r.Close() }()
 	_, err = io.Copy(io.Discard, r)
-	p.refuses(t, err, Interrupted, Unreachable)
+	fixture.assertError(t, err, Interrupted, Unreachable)
 }
 
-// cutAfter relays to an address until so many bytes have gone through; then it is gone.
-func cutAfter(t *testing.T, address string, bytes int64) string {
+// startFailingProxy starts a TCP proxy to address that shuts down after maxBytes, and returns the proxy's address.
+func startFailingProxy(t *testing.T, address string, maxBytes int64) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	t.Cleanup(cancel)
 	context.AfterFunc(ctx, func() { _ = l.Close() })
-	var passed atomic.Int64
+	var transferred atomic.Int64
 	copyTo := func(to, from net.Conn) {
 		buffer := make([]byte, 32<<10)
 		for {
 			n, err := from.Read(buffer)
-			over := passed.Add(int64(n)) > bytes
-			if over {
+			limitExceeded := transferred.Add(int64(n)) > maxBytes
+			if limitExceeded {
 				cancel()
 			}
-			if _, werr := to.Write(buffer[:n]); over || errors.Join(err, werr) != nil {
+			if _, werr := to.Write(buffer[:n]); limitExceeded || errors.Join(err, werr) != nil {
 				_ = from.Close()
 				_ = to.Close()
 				return
@@ -287,17 +293,17 @@ func cutAfter(t *testing.T, address string, bytes int64) string {
 	}
 	go func() {
 		for {
-			from, err := l.Accept()
+			clientConn, err := l.Accept()
 			if err != nil {
 				return
 			}
-			to, err := net.Dial("tcp", address)
+			serverConn, err := net.Dial("tcp", address)
 			if err != nil {
-				_ = from.Close()
+				_ = clientConn.Close()
 				continue
 			}
-			go copyTo(to, from)
-			go copyTo(from, to)
+			go copyTo(serverConn, clientConn)
+			go copyTo(clientConn, serverConn)
 		}
 	}()
 	return l.Addr().String()

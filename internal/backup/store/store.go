@@ -11,86 +11,87 @@ import (
 	"time"
 )
 
-// Object is one that lies in a store.
+// Object holds the metadata of a stored object. Size is in bytes.
 type Object struct {
-	// Key is its name below the store's prefix.
+	// Key is the object's name, relative to the store's prefix.
 	Key     string
 	Size    int64
 	ModTime time.Time
-	// Tag is another whenever the object is another; empty in listings.
+	// Tag changes whenever the object changes, like an ETag. It is empty in listings.
 	Tag string
 }
 
-// Store is a place for objects.
+// Store is a client for the objects below one prefix of a bucket or volume.
 type Store struct {
-	at      location
-	backend backend
-	redact  *strings.Replacer
-	stall   time.Duration
-	// moved counts the bytes that went over the network.
-	moved atomic.Int64
+	location     location
+	backend      backend
+	redactor     *strings.Replacer
+	stallTimeout time.Duration
+	// bytesTransferred counts the bytes sent and received over the network.
+	bytesTransferred atomic.Int64
 }
 
-// backend is one kind of store. Keys are whole, with the prefix; errors are the
-// SDK's own.
+// backend is implemented for each kind of store. Its keys include the store's prefix, and it returns the SDK's errors
+// unchanged.
 type backend interface {
-	// put writes all of from, or nothing.
-	put(ctx context.Context, key string, absent bool, from io.Reader) error
+	// put stores all of src, or nothing.
+	put(ctx context.Context, key string, ifAbsent bool, src io.Reader) error
 	// open reads from offset to the end.
 	open(ctx context.Context, key string, offset int64) (io.ReadCloser, error)
 	stat(ctx context.Context, key string) (Object, error)
-	// list calls yield for what begins with prefix, until it gives false.
-	list(ctx context.Context, prefix string, page int, yield func(Object) bool) error
-	// remove fails where there is no such object.
+	// list calls yield for each object whose key starts with prefix, until yield returns false.
+	list(ctx context.Context, prefix string, pageSize int, yield func(Object) bool) error
+	// remove deletes an object. It fails if the object does not exist.
 	remove(ctx context.Context, key string) error
-	// sweep ends uploads below prefix that began before a time, and counts them.
-	sweep(ctx context.Context, prefix string, before time.Time) (int, error)
+	// abortUploads aborts the unfinished uploads below prefix that started before the given time, and returns their number.
+	abortUploads(ctx context.Context, prefix string, before time.Time) (int, error)
 	close() error
 }
 
-// Open makes the client of a store. It does not ask the store anything: Check does.
+// Open creates a client for a store. It sends no request; use Check to test the connection.
 func Open(ctx context.Context, o Options) (*Store, error) {
 	creds, err := readCredentials(o.Credentials)
 	if err != nil {
 		return nil, err
 	}
 	o.Endpoint = cmp.Or(creds.get(fileEndpoint), o.Endpoint)
-	at, err := parse(o)
+	loc, err := parseLocation(o)
 	if err != nil {
 		return nil, err
 	}
-	if o.Stall <= 0 {
-		o.Stall = defaultStall
+	if o.StallTimeout <= 0 {
+		o.StallTimeout = defaultStallTimeout
 	}
-	s := &Store{at: at, redact: creds.redactor(), stall: o.Stall}
-	if at.scheme == schemeFile {
-		s.backend, err = openDirectory(at.bucket)
-		return s, s.told("open", "", err)
+	s := &Store{location: loc, redactor: creds.newRedactor(), stallTimeout: o.StallTimeout}
+	if loc.scheme == schemeFile {
+		s.backend, err = openDirectory(loc.bucket)
+		return s, s.translateError("open", "", err)
 	}
-	client, err := newClient(o, creds, &s.moved)
+	client, err := newHTTPClient(o, creds, &s.bytesTransferred)
 	if err != nil {
 		return nil, err
 	}
-	switch at.scheme {
+	switch loc.scheme {
 	case schemeS3:
-		s.backend, err = openS3(ctx, o, at, creds, client)
+		s.backend, err = openS3(ctx, o, loc, creds, client)
 	case schemeGCS:
-		s.backend, err = openGCS(ctx, at, creds, client, o.Stall)
+		s.backend, err = openGCS(ctx, loc, creds, client, o.StallTimeout)
 	case schemeAzure:
-		s.backend, err = openAzure(ctx, at, creds, client)
+		s.backend, err = openAzure(ctx, loc, creds, client)
 	}
 	if err != nil {
-		return nil, s.told("open", "", err)
+		return nil, s.translateError("open", "", err)
 	}
 	return s, nil
 }
 
 // Close frees the store's connections.
-func (s *Store) Close() error { return s.told("close", "", s.backend.close()) }
+func (s *Store) Close() error { return s.translateError("close", "", s.backend.close()) }
 
-// Where names an object, or the store where the key is empty, in messages.
-func (s *Store) Where(key string) string {
-	l := s.at
+// URL returns the location of an object, or of the store if key is empty. It is meant for messages: a custom endpoint
+// is appended as " at ENDPOINT".
+func (s *Store) URL(key string) string {
+	l := s.location
 	text := strings.TrimSuffix(string(l.scheme)+"://"+l.bucket+"/"+l.prefix, "/")
 	if key != "" {
 		text += "/" + key
@@ -101,86 +102,82 @@ func (s *Store) Where(key string) string {
 	return text
 }
 
-// Check asks the store for one object: bucket, credentials and certificate are
-// then known to be good for reading.
+// Check lists one object, to verify that the bucket exists, the certificate is trusted and the credentials allow reading.
 func (s *Store) Check(ctx context.Context) error {
-	return s.told("reach", "", s.brief(ctx, func(ctx context.Context) error {
-		return s.backend.list(ctx, s.at.prefix, 1, func(Object) bool { return false })
+	return s.translateError("reach", "", s.callWithTimeout(ctx, func(ctx context.Context) error {
+		return s.backend.list(ctx, s.location.prefix, 1, func(Object) bool { return false })
 	}))
 }
 
-// Stat describes an object.
+// Stat returns an object's metadata, or an error with reason NotFound if it does not exist.
 func (s *Store) Stat(ctx context.Context, key string) (Object, error) {
-	full, err := s.full(key)
+	fullKey, err := s.resolveKey(key)
 	if err != nil {
 		return Object{}, err
 	}
 	var o Object
-	err = s.brief(ctx, func(ctx context.Context) (err error) {
-		o, err = s.backend.stat(ctx, full)
+	err = s.callWithTimeout(ctx, func(ctx context.Context) (err error) {
+		o, err = s.backend.stat(ctx, fullKey)
 		return err
 	})
 	o.Key = key
-	return o, s.missing(ctx, "look at", key, err)
+	return o, s.diagnoseError(ctx, "look at", key, err)
 }
 
-// List calls yield for the objects whose key begins with prefix, in any order,
-// until it gives false.
+// List calls yield for each object whose key starts with prefix, in no particular order, until yield returns false.
 func (s *Store) List(ctx context.Context, prefix string, yield func(Object) bool) error {
-	err := s.backend.list(ctx, s.at.prefix+prefix, listPage, func(o Object) bool {
-		o.Key = strings.TrimPrefix(o.Key, s.at.prefix)
+	err := s.backend.list(ctx, s.location.prefix+prefix, listPageSize, func(o Object) bool {
+		o.Key = strings.TrimPrefix(o.Key, s.location.prefix)
 		return yield(o)
 	})
-	return s.told("list", prefix, err)
+	return s.translateError("list", prefix, err)
 }
 
-// listPage is how many objects are asked for at a time.
-const listPage = 1000
+// listPageSize is the number of objects in one list request.
+const listPageSize = 1000
 
-// Delete removes an object. One that is not there is no error.
+// Delete removes an object. A missing object is not an error.
 func (s *Store) Delete(ctx context.Context, key string) error {
-	full, err := s.full(key)
+	fullKey, err := s.resolveKey(key)
 	if err != nil {
 		return err
 	}
-	err = s.missing(ctx, "delete", key, s.brief(ctx, func(ctx context.Context) error { return s.backend.remove(ctx, full) }))
+	err = s.diagnoseError(ctx, "delete", key, s.callWithTimeout(ctx, func(ctx context.Context) error { return s.backend.remove(ctx, fullKey) }))
 	if ReasonOf(err) == NotFound {
 		return nil
 	}
 	return err
 }
 
-// Sweep ends uploads below a prefix that were begun before a time and never finished,
-// and says how many. The prefix is empty, or ends with a slash. Google and Azure
-// forget them by themselves after a week.
-func (s *Store) Sweep(ctx context.Context, prefix string, before time.Time) (int, error) {
-	n, err := s.backend.sweep(ctx, s.at.prefix+prefix, before)
-	return n, s.told("sweep", "", err)
+// AbortUploads aborts the unfinished uploads below prefix that started before the given time, and returns their
+// number. The prefix is empty or ends with a slash. Google and Azure discard unfinished uploads themselves after a week.
+func (s *Store) AbortUploads(ctx context.Context, prefix string, before time.Time) (int, error) {
+	n, err := s.backend.abortUploads(ctx, s.location.prefix+prefix, before)
+	return n, s.translateError("sweep", "", err)
 }
 
-// full is an object's whole key.
-func (s *Store) full(key string) (string, error) {
+// resolveKey validates key and prepends the store's prefix.
+func (s *Store) resolveKey(key string) (string, error) {
 	if key == "" || strings.HasPrefix(key, "/") || path.Clean(key) != key || key == "." || key == ".." || strings.HasPrefix(key, "../") {
-		return "", badLocation(fmt.Sprintf("%q is no name of an object: want one without empty parts, dots as parts, and a slash at either end", key))
+		return "", newLocationError(fmt.Sprintf("%q is no name of an object: want one without empty parts, dots as parts, and a slash at either end", key))
 	}
-	return s.at.prefix + key, nil
+	return s.location.prefix + key, nil
 }
 
-// brief bounds a call that moves next to nothing: the SDKs try again by
-// themselves, and some of them for ever.
-func (s *Store) brief(ctx context.Context, call func(context.Context) error) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, 3*s.stall, errStalled)
+// callWithTimeout runs a request that transfers little data. It needs a timeout because the SDKs retry on their own,
+// some of them forever.
+func (s *Store) callWithTimeout(ctx context.Context, call func(context.Context) error) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, 3*s.stallTimeout, errStalled)
 	defer cancel()
-	return withCause(ctx, call(ctx))
+	return withStallCause(ctx, call(ctx))
 }
 
-// missing finds out what is the matter where an answer does not say: not every
-// store tells an absent object from an absent bucket, and S3 gives no code for
-// what it refuses to describe.
-func (s *Store) missing(ctx context.Context, what, key string, err error) error {
-	told := s.told(what, key, err)
-	if reason := ReasonOf(told); told == nil || reason != NotFound && reason != AccessDenied && reason != Unknown {
-		return told
+// diagnoseError translates err, and calls Check to find the cause if the response is ambiguous. Not every store
+// distinguishes a missing object from a missing bucket, and S3 returns no error code for a rejected HEAD request.
+func (s *Store) diagnoseError(ctx context.Context, op, key string, err error) error {
+	storeErr := s.translateError(op, key, err)
+	if reason := ReasonOf(storeErr); storeErr == nil || reason != NotFound && reason != AccessDenied && reason != Unknown {
+		return storeErr
 	}
-	return cmp.Or(s.Check(ctx), told)
+	return cmp.Or(s.Check(ctx), storeErr)
 }

@@ -12,17 +12,17 @@ import (
 	"time"
 )
 
-// pause is the longest that SDKs wait before they try again; tests cannot.
-var pause = 5 * time.Second
+// maxRetryDelay is the SDKs' longest backoff. It is a variable so that tests can shorten it.
+var maxRetryDelay = 5 * time.Second
 
-// newClient makes what all SDKs speak through: it trusts the system's
-// authorities and the given ones, and ends what makes no progress.
-func newClient(o Options, c secret, moved *atomic.Int64) (*http.Client, error) {
-	roots, err := trusted(o.CABundle, c[fileCA])
+// newHTTPClient returns the client that all SDKs use. It trusts the system's CAs and the configured ones, and times
+// out connections that make no progress.
+func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64) (*http.Client, error) {
+	roots, err := loadRootCAs(o.CABundle, creds[fileCA])
 	if err != nil {
 		return nil, err
 	}
-	dialer := &net.Dialer{Timeout: min(o.Stall, 10*time.Second), KeepAlive: 15 * time.Second}
+	dialer := &net.Dialer{Timeout: min(o.StallTimeout, 10*time.Second), KeepAlive: 15 * time.Second}
 	transport := &http.Transport{
 		Proxy: http.ProxyFromEnvironment,
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -30,23 +30,23 @@ func newClient(o Options, c secret, moved *atomic.Int64) (*http.Client, error) {
 			if err != nil {
 				return nil, err
 			}
-			return &stalling{Conn: conn, limit: o.Stall, moved: moved}, nil
+			return &stallTimeoutConn{Conn: conn, timeout: o.StallTimeout, bytesTransferred: bytesTransferred}, nil
 		},
 		TLSClientConfig:     &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots},
-		TLSHandshakeTimeout: min(o.Stall, 10*time.Second),
-		IdleConnTimeout:     o.Stall,
+		TLSHandshakeTimeout: min(o.StallTimeout, 10*time.Second),
+		IdleConnTimeout:     o.StallTimeout,
 		MaxIdleConnsPerHost: 4,
 		WriteBufferSize:     64 << 10,
 		ReadBufferSize:      64 << 10,
-		// Bytes are to come as they lie there.
+		// Objects must arrive exactly as they are stored.
 		DisableCompression: true,
 	}
-	return &http.Client{Transport: transport, CheckRedirect: redirect}, nil
+	return &http.Client{Transport: transport, CheckRedirect: checkRedirect}, nil
 }
 
-// redirect follows only what keeps method and body: anything else would make
-// a write a read.
-func redirect(r *http.Request, via []*http.Request) error {
+// checkRedirect follows only redirects that preserve the method and the body. Any other redirect would turn a write
+// into a GET.
+func checkRedirect(r *http.Request, via []*http.Request) error {
 	switch r.Response.StatusCode {
 	case http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
 		if len(via) < 4 {
@@ -56,9 +56,10 @@ func redirect(r *http.Request, via []*http.Request) error {
 	return http.ErrUseLastResponse
 }
 
-// trusted is nil, the system's own, where no certificates are given.
-func trusted(file string, more []byte) (*x509.CertPool, error) {
-	if file == "" && len(more) == 0 {
+// loadRootCAs returns the system's CAs plus those in file and extraPEM. If both are empty it returns nil, which
+// selects the system's CAs.
+func loadRootCAs(file string, extraPEM []byte) (*x509.CertPool, error) {
+	if file == "" && len(extraPEM) == 0 {
 		return nil, nil
 	}
 	pool, err := x509.SystemCertPool()
@@ -68,50 +69,50 @@ func trusted(file string, more []byte) (*x509.CertPool, error) {
 	if file != "" {
 		text, err := os.ReadFile(file)
 		if err != nil {
-			return nil, badLocation(fmt.Sprintf("read the CA bundle: %v", err))
+			return nil, newLocationError(fmt.Sprintf("read the CA bundle: %v", err))
 		}
 		if !pool.AppendCertsFromPEM(text) {
-			return nil, badLocation(fmt.Sprintf("the CA bundle %s holds no certificate in PEM", file))
+			return nil, newLocationError(fmt.Sprintf("the CA bundle %s holds no certificate in PEM", file))
 		}
 	}
-	if len(more) > 0 && !pool.AppendCertsFromPEM(more) {
-		return nil, badLocation("ca.crt among the credentials holds no certificate in PEM")
+	if len(extraPEM) > 0 && !pool.AppendCertsFromPEM(extraPEM) {
+		return nil, newLocationError("ca.crt among the credentials holds no certificate in PEM")
 	}
 	return pool, nil
 }
 
-// stalling ends a connection on which nothing moves, in either direction, for
-// a time. Only reading and writing count as waiting: a caller may be slow.
-type stalling struct {
+// stallTimeoutConn fails if no data moves in either direction within the timeout. Only the time spent in Read and
+// Write counts, because the caller may be slow.
+type stallTimeoutConn struct {
 	net.Conn
-	limit time.Duration
-	moved *atomic.Int64
+	timeout          time.Duration
+	bytesTransferred *atomic.Int64
 }
 
 // Read implements net.Conn.
-func (s *stalling) Read(p []byte) (int, error) {
-	if err := s.SetReadDeadline(time.Now().Add(s.limit)); err != nil {
+func (s *stallTimeoutConn) Read(p []byte) (int, error) {
+	if err := s.SetReadDeadline(time.Now().Add(s.timeout)); err != nil {
 		return 0, err
 	}
 	n, err := s.Conn.Read(p)
-	s.moved.Add(int64(n))
+	s.bytesTransferred.Add(int64(n))
 	return n, err
 }
 
-// Write implements net.Conn, a piece at a time. What is sent is progress for
-// whoever waits for the answer.
-func (s *stalling) Write(p []byte) (written int, err error) {
-	const piece = 64 << 10
+// Write implements net.Conn. It writes in chunks, and each chunk also extends the deadline of a Read that is waiting
+// for the response.
+func (s *stallTimeoutConn) Write(p []byte) (written int, err error) {
+	const chunkSize = 64 << 10
 	for {
-		if err := s.SetDeadline(time.Now().Add(s.limit)); err != nil {
+		if err := s.SetDeadline(time.Now().Add(s.timeout)); err != nil {
 			return written, err
 		}
-		n, err := s.Conn.Write(p[:min(piece, len(p))])
+		n, err := s.Conn.Write(p[:min(chunkSize, len(p))])
 		written += n
-		s.moved.Add(int64(n))
+		s.bytesTransferred.Add(int64(n))
 		if p = p[n:]; err != nil || len(p) == 0 {
-			// The wait for the answer begins now.
-			_ = s.SetReadDeadline(time.Now().Add(s.limit))
+			// The timeout for the response starts now.
+			_ = s.SetReadDeadline(time.Now().Add(s.timeout))
 			return written, err
 		}
 	}

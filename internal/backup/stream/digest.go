@@ -10,83 +10,82 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
-// page is the smallest unit of a database: what etcd sends is a number of
-// these, and the SHA-256 of all that.
-const page = 512
+// pageSize is the smallest unit of a database, in bytes. A snapshot is a multiple of it, followed by a SHA-256.
+const pageSize = 512
 
-// digest hashes a snapshot as etcd sends it, once: the SHA-256 that ends it is
-// that of everything before, so the last bytes are held back.
-type digest struct {
-	hash hash.Hash
-	size int64
-	tail [sha256.Size]byte
-	held int
+// snapshotDigest checks a snapshot's trailer and computes its checksum in a single pass. It holds back the last 32
+// bytes, because the trailer is the SHA-256 of all preceding bytes.
+type snapshotDigest struct {
+	hash    hash.Hash
+	size    int64
+	tail    [sha256.Size]byte
+	tailLen int
 }
 
-func newDigest() *digest { return &digest{hash: sha256.New()} }
+func newSnapshotDigest() *snapshotDigest { return &snapshotDigest{hash: sha256.New()} }
 
 // Write implements io.Writer; it cannot fail.
-func (d *digest) Write(p []byte) (int, error) {
+func (d *snapshotDigest) Write(p []byte) (int, error) {
 	d.size += int64(len(p))
 	if len(p) >= len(d.tail) {
-		d.hash.Write(d.tail[:d.held])
+		d.hash.Write(d.tail[:d.tailLen])
 		d.hash.Write(p[:len(p)-len(d.tail)])
-		d.held = copy(d.tail[:], p[len(p)-len(d.tail):])
+		d.tailLen = copy(d.tail[:], p[len(p)-len(d.tail):])
 		return len(p), nil
 	}
-	if over := d.held + len(p) - len(d.tail); over > 0 {
-		d.hash.Write(d.tail[:over])
-		d.held = copy(d.tail[:], d.tail[over:d.held])
+	if overflow := d.tailLen + len(p) - len(d.tail); overflow > 0 {
+		d.hash.Write(d.tail[:overflow])
+		d.tailLen = copy(d.tail[:], d.tail[overflow:d.tailLen])
 	}
-	d.held += copy(d.tail[d.held:], p)
+	d.tailLen += copy(d.tail[d.tailLen:], p)
 	return len(p), nil
 }
 
-// trailer says what is wrong with the end of an etcd snapshot.
-func (d *digest) trailer() error {
+// checkTrailer returns a Damaged error unless the data ends with its own SHA-256.
+func (d *snapshotDigest) checkTrailer() error {
 	switch {
 	case d.size == 0:
-		return damaged("it is empty")
-	case d.size%page != sha256.Size || d.size == sha256.Size:
-		return damaged("%d bytes are not a database and its SHA-256: it was cut, or is no snapshot of etcd", d.size)
+		return damagedErrorf("it is empty")
+	case d.size%pageSize != sha256.Size || d.size == sha256.Size:
+		return damagedErrorf("%d bytes are not a database and its SHA-256: it was cut, or is no snapshot of etcd", d.size)
 	case !bytes.Equal(d.hash.Sum(nil), d.tail[:]):
-		return damaged("the SHA-256 at its end is not that of the database before it")
+		return damagedErrorf("the SHA-256 at its end is not that of the database before it")
 	}
 	return nil
 }
 
-// content ends the digest: nothing may be written after.
-func (d *digest) content() backupformat.Content {
-	d.hash.Write(d.tail[:d.held])
+// finish returns the size and checksum of all data, including the trailer. Write must not be called afterwards.
+func (d *snapshotDigest) finish() backupformat.Content {
+	d.hash.Write(d.tail[:d.tailLen])
 	return backupformat.Content{Size: d.size, SHA256: hex.EncodeToString(d.hash.Sum(nil))}
 }
 
-// counter hashes and counts all bytes.
-type counter struct {
+// countingHasher hashes and counts the bytes written to it.
+type countingHasher struct {
 	hash hash.Hash
 	size int64
 }
 
-func newCounter() *counter { return &counter{hash: sha256.New()} }
+func newCountingHasher() *countingHasher { return &countingHasher{hash: sha256.New()} }
 
 // Write implements io.Writer; it cannot fail.
-func (c *counter) Write(p []byte) (int, error) {
+func (c *countingHasher) Write(p []byte) (int, error) {
 	c.size += int64(len(p))
 	return c.hash.Write(p)
 }
 
-func (c *counter) content() backupformat.Content {
+func (c *countingHasher) content() backupformat.Content {
 	return backupformat.Content{Size: c.size, SHA256: hex.EncodeToString(c.hash.Sum(nil))}
 }
 
-// Compare reads src to its end. It is Damaged unless it is what was sent.
-func Compare(src io.Reader, sent backupformat.Content) error {
-	sum := newCounter()
-	if _, err := io.Copy(sum, src); err != nil {
+// Compare reads src to the end, and returns a Damaged error unless its size and checksum equal want.
+func Compare(src io.Reader, want backupformat.Content) error {
+	hasher := newCountingHasher()
+	if _, err := io.Copy(hasher, src); err != nil {
 		return err
 	}
-	if got := sum.content(); got != sent {
-		return damaged("%d bytes with SHA-256 %s come back, and %d with %s were sent", got.Size, got.SHA256, sent.Size, sent.SHA256)
+	if got := hasher.content(); got != want {
+		return damagedErrorf("%d bytes with SHA-256 %s come back, and %d with %s were sent", got.Size, got.SHA256, want.Size, want.SHA256)
 	}
 	return nil
 }

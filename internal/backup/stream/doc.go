@@ -1,8 +1,7 @@
-// Package stream turns a snapshot into what lies in a store, and back: SHA-256
-// of the plain bytes, zstd, age, SHA-256 of the stored bytes. It holds the same
-// few MiB whatever the size. What it reads back is verified at its end, and only
-// then: a reader gives io.EOF after every hash and size was right, and never
-// before.
+// Package stream encodes a snapshot for storage and decodes it again. Encoding hashes the plain bytes with SHA-256,
+// compresses them with zstd, encrypts them with age, and hashes the result. It uses a few MiB of memory, regardless of
+// the snapshot's size. Decoded data is verified only at the end: a Reader returns io.EOF only if every hash and size
+// matches.
 //
-// It imports snapshot, zstd and age.
+// The package imports backupformat, zstd, age and a rate limiter.
 package stream

@@ -12,75 +12,75 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
-// How much is held: the window of zstd, and what is copied at a time.
+// The zstd window and the copy buffer determine the memory use. Both are in bytes.
 const (
-	window     = 1 << 20
-	bufferSize = 256 << 10
+	zstdWindowSize = 1 << 20
+	bufferSize     = 256 << 10
 )
 
-// Options say what is done to a snapshot on its way into a store.
+// Options selects the compression and encryption of a snapshot.
 type Options struct {
 	Compression backupformat.Compression
-	// Recipients are empty where nothing is encrypted.
+	// Recipients is the zero value if the snapshot is not encrypted.
 	Recipients Recipients
 }
 
-// Encrypted is true where there are recipients.
+// Encrypted reports whether any recipients are set.
 func (o Options) Encrypted() bool { return len(o.Recipients.keys) > 0 }
 
-// Sums are the two ends of a stream.
+// Sums holds the size and checksum of a snapshot before and after encoding.
 type Sums struct{ Plain, Stored backupformat.Content }
 
-// Encode reads a snapshot as etcd sends it from src to its end, and writes what
-// is stored to dst. A snapshot that does not end with its own SHA-256 is
-// Damaged: what was written must then not be kept.
+// Encode reads an etcd snapshot from src, and writes its compressed and encrypted form to dst. It returns a Damaged
+// error if the snapshot does not end with its own SHA-256. After an error, the caller must discard the output.
 func Encode(dst io.Writer, src io.Reader, o Options) (Sums, error) {
-	plain := newDigest()
-	stored := newCounter()
-	passed := o.Compression == backupformat.CompressionNone && !o.Encrypted()
-	out, end := dst, func() error { return nil }
-	if !passed {
+	plainDigest := newSnapshotDigest()
+	storedHasher := newCountingHasher()
+	passThrough := o.Compression == backupformat.CompressionNone && !o.Encrypted()
+	out, flush := dst, func() error { return nil }
+	if !passThrough {
 		var err error
-		if out, end, err = chain(io.MultiWriter(dst, stored), o); err != nil {
+		if out, flush, err = newEncoderChain(io.MultiWriter(dst, storedHasher), o); err != nil {
 			return Sums{}, err
 		}
 	}
-	if err := pump(out, plain, src); err != nil {
+	if err := copyAndHash(out, plainDigest, src); err != nil {
 		return Sums{}, err
 	}
-	if err := plain.trailer(); err != nil {
+	if err := plainDigest.checkTrailer(); err != nil {
 		return Sums{}, err
 	}
-	if err := end(); err != nil {
+	if err := flush(); err != nil {
 		return Sums{}, fmt.Errorf("write snapshot: %w", err)
 	}
-	sums := Sums{Plain: plain.content(), Stored: stored.content()}
-	if passed {
+	sums := Sums{Plain: plainDigest.finish(), Stored: storedHasher.content()}
+	if passThrough {
 		sums.Stored = sums.Plain
 	}
 	return sums, nil
 }
 
-// chain puts zstd and age before dst; end writes what they still hold.
-func chain(dst io.Writer, o Options) (out io.Writer, end func() error, err error) {
+// newEncoderChain returns a writer that compresses and encrypts into dst. flush closes the encoders, which writes
+// their buffered data.
+func newEncoderChain(dst io.Writer, o Options) (out io.Writer, flush func() error, err error) {
 	var closers []io.Closer
 	out = dst
 	if o.Encrypted() {
-		encrypted, err := age.Encrypt(out, o.Recipients.keys...)
+		encryptor, err := age.Encrypt(out, o.Recipients.keys...)
 		if err != nil {
 			return nil, nil, fmt.Errorf("begin to encrypt the snapshot: %w", err)
 		}
-		out, closers = encrypted, append(closers, encrypted)
+		out, closers = encryptor, append(closers, encryptor)
 	}
 	switch o.Compression {
 	case backupformat.CompressionNone:
 	case backupformat.CompressionZstd:
-		compressed, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(window),
+		compressor, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(zstdWindowSize),
 			zstd.WithEncoderConcurrency(2), zstd.WithLowerEncoderMem(true))
 		if err != nil {
 			return nil, nil, fmt.Errorf("begin to compress the snapshot: %w", err)
 		}
-		out, closers = compressed, append(closers, compressed)
+		out, closers = compressor, append(closers, compressor)
 	default:
 		return nil, nil, fmt.Errorf("compression %q: want zstd or none", o.Compression)
 	}
@@ -94,12 +94,13 @@ func chain(dst io.Writer, o Options) (out io.Writer, end func() error, err error
 	}, nil
 }
 
-// pump says which end an error came from: the source may be asked again.
-func pump(dst io.Writer, plain *digest, src io.Reader) error {
+// copyAndHash copies src to dst and to plainDigest. Read errors get the reason SnapshotFailed, so that the caller can
+// retry the snapshot.
+func copyAndHash(dst io.Writer, plainDigest *snapshotDigest, src io.Reader) error {
 	buffer := make([]byte, bufferSize)
 	for {
 		n, err := io.ReadAtLeast(src, buffer, 1)
-		_, _ = plain.Write(buffer[:n])
+		_, _ = plainDigest.Write(buffer[:n])
 		if n > 0 {
 			if _, err := dst.Write(buffer[:n]); err != nil {
 				return fmt.Errorf("write snapshot: %w", err)

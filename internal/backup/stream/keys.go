@@ -10,26 +10,26 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
-// Recipients are public keys of age; the zero value encrypts nothing.
+// Recipients is a set of age public keys. The zero value disables encryption.
 type Recipients struct {
-	keys  []age.Recipient
-	names []string
+	keys        []age.Recipient
+	encodedKeys []string
 }
 
-// Identities are private keys of age; the zero value opens what is not encrypted.
+// Identities is a set of age private keys. The zero value can read only unencrypted backups.
 type Identities struct{ keys []age.Identity }
 
-// ParseRecipients reads public keys, one a line; lines that are empty or begin
-// with '#' are skipped. What is no public key may be a private one, and is not told.
+// ParseRecipients parses one public key per line, and skips empty lines and lines that start with '#'. Errors have
+// reason BadKey. They do not quote the invalid line, which may be a private key.
 func ParseRecipients(text []byte) (Recipients, error) {
 	var r Recipients
-	err := eachLine(text, func(n int, line string) error {
+	err := forEachKeyLine(text, func(n int, line string) error {
 		keys, err := age.ParseRecipients(strings.NewReader(line))
 		if err != nil {
 			return backupformat.BadKey.Errorf("line %d of the recipients is not an age public key, which begins with age1", n)
 		}
 		r.keys = append(r.keys, keys...)
-		r.names = append(r.names, line)
+		r.encodedKeys = append(r.encodedKeys, line)
 		return nil
 	})
 	if err == nil && len(r.keys) == 0 {
@@ -38,13 +38,13 @@ func ParseRecipients(text []byte) (Recipients, error) {
 	return r, err
 }
 
-// Names are the public keys.
-func (r Recipients) Names() []string { return r.names }
+// PublicKeys returns the keys in their text form, "age1...".
+func (r Recipients) PublicKeys() []string { return r.encodedKeys }
 
-// ParseIdentities reads private keys as ParseRecipients does public ones.
+// ParseIdentities parses private keys, with the same syntax and errors as ParseRecipients.
 func ParseIdentities(text []byte) (Identities, error) {
 	var ids Identities
-	err := eachLine(text, func(n int, line string) error {
+	err := forEachKeyLine(text, func(n int, line string) error {
 		keys, err := age.ParseIdentities(strings.NewReader(line))
 		if err != nil {
 			return backupformat.BadKey.Errorf("line %d of the identities is not an age private key, which begins with AGE-SECRET-KEY-", n)
@@ -58,10 +58,10 @@ func ParseIdentities(text []byte) (Identities, error) {
 	return ids, err
 }
 
-// Empty is true where there is no key.
+// Empty reports whether there are no keys.
 func (i Identities) Empty() bool { return len(i.keys) == 0 }
 
-func eachLine(text []byte, do func(n int, line string) error) error {
+func forEachKeyLine(text []byte, fn func(n int, line string) error) error {
 	lines := bufio.NewScanner(bytes.NewReader(text))
 	n := 0
 	for lines.Scan() {
@@ -70,7 +70,7 @@ func eachLine(text []byte, do func(n int, line string) error) error {
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
-		if err := do(n, line); err != nil {
+		if err := fn(n, line); err != nil {
 			return err
 		}
 	}

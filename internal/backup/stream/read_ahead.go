@@ -5,51 +5,50 @@ import (
 	"sync"
 )
 
-// aheadChunks are how many buffers of bufferSize are read before they are asked for.
-const aheadChunks = 4
+// readAheadChunks is the number of buffers of bufferSize bytes that are read in advance.
+const readAheadChunks = 4
 
-// Ahead reads from src while what came before is hashed and stored: what comes
-// from etcd in small pieces is given in large ones. It closes src, and has ended
-// reading from it once Close returns. An error of src comes after all bytes before
-// it.
-func Ahead(src io.ReadCloser) io.ReadCloser {
-	a := &ahead{src: src, full: make(chan chunk, aheadChunks), done: make(chan struct{})}
-	a.free.New = func() any { return new([bufferSize]byte) }
-	a.reading.Go(a.fill)
+// ReadAhead reads src in the background while the caller hashes and stores earlier data, and merges etcd's small
+// messages into large chunks. An error from src is returned after all the bytes that preceded it. Close closes src and
+// waits for the background reader to stop.
+func ReadAhead(src io.ReadCloser) io.ReadCloser {
+	a := &readAheadReader{src: src, chunks: make(chan chunk, readAheadChunks), done: make(chan struct{})}
+	a.bufferPool.New = func() any { return new([bufferSize]byte) }
+	a.wg.Go(a.readChunks)
 	return a
 }
 
-// chunk is what was read, and what reading ended with.
+// chunk holds n bytes of data, and the read error that followed them, if any.
 type chunk struct {
 	buffer *[bufferSize]byte
 	n      int
 	err    error
 }
 
-type ahead struct {
-	src     io.ReadCloser
-	full    chan chunk
-	done    chan struct{}
-	closing sync.Once
-	reading sync.WaitGroup
-	free    sync.Pool
+type readAheadReader struct {
+	src        io.ReadCloser
+	chunks     chan chunk
+	done       chan struct{}
+	closeOnce  sync.Once
+	wg         sync.WaitGroup
+	bufferPool sync.Pool
 
-	// have is what is given next, from at on.
-	have chunk
-	at   int
+	// current is the chunk that Read is returning, and offset is the position in it.
+	current chunk
+	offset  int
 }
 
-// fill ends with the first error, or when nobody wants more.
-func (a *ahead) fill() {
+// readChunks reads src until the first error, or until Close is called.
+func (a *readAheadReader) readChunks() {
 	for {
-		c := chunk{buffer: a.free.Get().(*[bufferSize]byte)}
+		c := chunk{buffer: a.bufferPool.Get().(*[bufferSize]byte)}
 		for c.n < bufferSize && c.err == nil {
 			var n int
 			n, c.err = a.src.Read(c.buffer[c.n:])
 			c.n += n
 		}
 		select {
-		case a.full <- c:
+		case a.chunks <- c:
 		case <-a.done:
 			return
 		}
@@ -60,25 +59,25 @@ func (a *ahead) fill() {
 }
 
 // Read implements io.Reader.
-func (a *ahead) Read(p []byte) (int, error) {
-	for a.at == a.have.n {
-		if a.have.err != nil {
-			return 0, a.have.err
+func (a *readAheadReader) Read(p []byte) (int, error) {
+	for a.offset == a.current.n {
+		if a.current.err != nil {
+			return 0, a.current.err
 		}
-		if a.have.buffer != nil {
-			a.free.Put(a.have.buffer)
+		if a.current.buffer != nil {
+			a.bufferPool.Put(a.current.buffer)
 		}
-		a.have, a.at = <-a.full, 0
+		a.current, a.offset = <-a.chunks, 0
 	}
-	n := copy(p, a.have.buffer[a.at:a.have.n])
-	a.at += n
+	n := copy(p, a.current.buffer[a.offset:a.current.n])
+	a.offset += n
 	return n, nil
 }
 
-// Close implements io.Closer. Nothing may be read after.
-func (a *ahead) Close() error {
-	a.closing.Do(func() { close(a.done) })
+// Close implements io.Closer. Read must not be called afterwards.
+func (a *readAheadReader) Close() error {
+	a.closeOnce.Do(func() { close(a.done) })
 	err := a.src.Close()
-	a.reading.Wait()
+	a.wg.Wait()
 	return err
 }

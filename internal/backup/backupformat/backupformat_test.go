@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func manifest() Manifest {
+func newTestManifest() Manifest {
 	return Manifest{
 		FormatVersion: FormatVersion,
 		Name:          "prod/demo-20261128",
@@ -30,9 +30,9 @@ func manifest() Manifest {
 	}
 }
 
-func TestManifestComesBack(t *testing.T) {
-	for _, encryption := range []*Encryption{nil, manifest().Encryption} {
-		want := manifest()
+func TestManifestRoundTrip(t *testing.T) {
+	for _, encryption := range []*Encryption{nil, newTestManifest().Encryption} {
+		want := newTestManifest()
 		want.Encryption = encryption
 		text, err := Encode(want)
 		must(t, err)
@@ -42,39 +42,39 @@ func TestManifestComesBack(t *testing.T) {
 			t.Error(diff)
 		}
 	}
-	m := manifest()
+	m := newTestManifest()
 	if m.Duration() != 1500*time.Millisecond || m.Saved() != 900*time.Millisecond || m.ReadBack() != 500*time.Millisecond {
 		t.Errorf("durations %v, %v, %v", m.Duration(), m.Saved(), m.ReadBack())
 	}
 }
 
-// Every field is written: one that json could not see would be lost.
+// TestManifestHasNoZeroField verifies that every field is encoded. A field that encoding/json cannot see would be lost.
 func TestManifestHasNoZeroField(t *testing.T) {
-	text, err := Encode(manifest())
+	text, err := Encode(newTestManifest())
 	must(t, err)
 	var fields map[string]any
 	must(t, json.Unmarshal(text, &fields))
 	if len(fields) != 19 {
-		t.Errorf("%d fields: is a new one in manifest() of this test?", len(fields))
+		t.Errorf("%d fields: is a new one in newTestManifest?", len(fields))
 	}
 }
 
 func TestManifestRefused(t *testing.T) {
-	good, err := Encode(manifest())
+	good, err := Encode(newTestManifest())
 	must(t, err)
-	replace := func(old, by string) string {
+	replace := func(old, replacement string) string {
 		t.Helper()
 		if !strings.Contains(string(good), old) {
 			t.Fatalf("%q is not in the manifest", old)
 		}
-		return strings.Replace(string(good), old, by, 1)
+		return strings.Replace(string(good), old, replacement, 1)
 	}
 	for name, c := range map[string]struct{ text, want string }{
 		"empty":              {"", "unexpected end"},
 		"another document":   {`{"kind": "Secret"}`, "formatVersion is missing"},
 		"later format":       {replace(`"formatVersion": 1`, `"formatVersion": 2, "new": true`), "format version 2"},
 		"unknown field":      {replace(`"revision": 42,`, `"revision": 42, "colour": 1,`), "colour"},
-		"cut":                {string(good[:len(good)/2]), "unexpected end"},
+		"truncated":          {string(good[:len(good)/2]), "unexpected end"},
 		"two documents":      {string(good) + "{}", "after top-level value"},
 		"too large":          {string(good) + strings.Repeat(" ", MaxManifestSize), "more than"},
 		"no etcd version":    {replace("3.7.3", ""), "etcdVersion"},
@@ -97,7 +97,7 @@ func TestManifestRefused(t *testing.T) {
 				t.Errorf("error %v, want one that says %q", err, c.want)
 			}
 			if err != nil && strings.Contains(err.Error(), "SECRET-KEY") {
-				t.Errorf("an identity is told: %v", err)
+				t.Errorf("the error leaks a private key: %v", err)
 			}
 		})
 	}
@@ -110,7 +110,7 @@ func TestManifestRefused(t *testing.T) {
 	}
 }
 
-func TestNamesComeBack(t *testing.T) {
+func TestNamesRoundTrip(t *testing.T) {
 	for _, name := range []string{"a", "demo-1", "prod/demo.db", "x.json", "x.db.zst", "x.db.zst.age", "A_b.9"} {
 		if err := CheckName(name); err != nil {
 			t.Error(err)
@@ -139,7 +139,10 @@ func TestNamesComeBack(t *testing.T) {
 }
 
 func TestNotABackup(t *testing.T) {
-	for _, key := range []string{"", "readme.txt", "x.zst", "x.age", ".json", ".db", "../x.db", "a//b.db", "/a.db", "x.db.age.zst", "a b.db", "x.db.", strings.Repeat("a", 216) + ".db", strings.Repeat("a/", 300) + "a.db"} {
+	for _, key := range []string{
+		"", "readme.txt", "x.zst", "x.age", ".json", ".db", "../x.db", "a//b.db", "/a.db", "x.db.age.zst", "a b.db", "x.db.",
+		strings.Repeat("a", 216) + ".db", strings.Repeat("a/", 300) + "a.db",
+	} {
 		if got := ParseObject(key); got.Kind != KindOther {
 			t.Errorf("%q is taken for %+v", key, got)
 		}
@@ -147,13 +150,13 @@ func TestNotABackup(t *testing.T) {
 }
 
 func TestListing(t *testing.T) {
-	at := func(name, cluster string, hour int) Manifest {
-		m := manifest()
+	backupAt := func(name, cluster string, hour int) Manifest {
+		m := newTestManifest()
 		m.Name, m.Cluster.Name = name, cluster
 		m.CreatedAt = time.Date(2026, 11, 28, hour, 0, 0, 0, time.UTC)
 		return m
 	}
-	l := Listing{Backups: []Manifest{at("b", "demo", 3), at("c", "other", 9), at("a", "demo", 3), at("d", "demo", 5)}}
+	l := Listing{Backups: []Manifest{backupAt("b", "demo", 3), backupAt("c", "other", 9), backupAt("a", "demo", 3), backupAt("d", "demo", 5)}}
 	l.Sort()
 	var order []string
 	for _, b := range l.Backups {
@@ -170,12 +173,12 @@ func TestListing(t *testing.T) {
 		{"", "", 0, "c d"}, {"prod", "demo", 0, "d"}, {"prod", "demo", 4, "a"}, {"prod", "demo", 5, "d"},
 		{"prod", "demo", 2, ""}, {"dev", "demo", 0, ""},
 	} {
-		var when time.Time
+		var notAfter time.Time
 		if c.hour > 0 {
-			when = time.Date(2026, 11, 28, c.hour, 0, 0, 0, time.UTC)
+			notAfter = time.Date(2026, 11, 28, c.hour, 0, 0, 0, time.UTC)
 		}
 		var names []string
-		for _, b := range l.Latest(Cluster{Namespace: c.namespace, Name: c.cluster}, when) {
+		for _, b := range l.Latest(Cluster{Namespace: c.namespace, Name: c.cluster}, notAfter) {
 			names = append(names, b.Name)
 		}
 		if got := strings.Join(names, " "); got != c.want {
@@ -184,8 +187,9 @@ func TestListing(t *testing.T) {
 	}
 }
 
-// The places of the most backups that a Job is asked for fit into its last word.
-func TestMissingFits(t *testing.T) {
+// TestMissingIndexesFitInResult verifies that the termination message has room for the indexes of as many backups as
+// one Job checks.
+func TestMissingIndexesFitInResult(t *testing.T) {
 	r := Result{Command: "list"}
 	for i := range 200 {
 		r.Missing = append(r.Missing, i)
@@ -193,15 +197,15 @@ func TestMissingFits(t *testing.T) {
 	}
 	got, err := DecodeResult(r.Encode())
 	if err != nil || len(got.Missing) != 200 || got.Reason != "" {
-		t.Errorf("of 200 places %d are left: %+v, %v", len(got.Missing), got.Reason, err)
+		t.Errorf("of 200 indexes %d are left: %+v, %v", len(got.Missing), got.Reason, err)
 	}
 }
 
-// A result that is too long whatever is left of its message says so.
+// TestResultTooLong verifies that a result that does not fit, even with a truncated message, is replaced by a failure.
 func TestResultTooLong(t *testing.T) {
-	r := Result{Command: "fetch", Location: strings.Repeat("x", MaxResult), Reason: Damaged, Message: "The snapshot is damaged."}
+	r := Result{Command: "fetch", Location: strings.Repeat("x", MaxResultSize), Reason: Damaged, Message: "The snapshot is damaged."}
 	if got, err := DecodeResult(r.Encode()); err != nil || got.Reason != Failed || got.Message != "the result is too long" {
-		t.Errorf("it says %+v, %v", got, err)
+		t.Errorf("got %+v, %v", got, err)
 	}
 }
 
@@ -216,8 +220,8 @@ func TestSeries(t *testing.T) {
 			t.Errorf("%s: %v", name, !want)
 		}
 	}
-	if !Series("").Has("anything") || s.Folder() != "prod/demo/" || Series("").Folder() != "" || Series("nightly-").Folder() != "" {
-		t.Error("the folders are other ones")
+	if !Series("").Has("anything") || s.Dir() != "prod/demo/" || Series("").Dir() != "" || Series("nightly-").Dir() != "" {
+		t.Error("wrong directory, or the empty series does not match")
 	}
 }
 
