@@ -88,7 +88,7 @@ func TestListExpects(t *testing.T) {
 	volume := t.TempDir()
 	dir := filepath.Join(volume, "etcd/prod/demo")
 	must(t, os.MkdirAll(dir, 0o700))
-	orphan, unrelatedFile := filepath.Join(dir, "nightly-202611270300.db.zst"), filepath.Join(dir, "snapshot.db")
+	orphan, unrelatedFile := filepath.Join(dir, "nightly-202611270300.0a1b2c3d-0000-4000-8000-000000000009.db.zst"), filepath.Join(dir, "snapshot.db")
 	for _, file := range []string{orphan, unrelatedFile} {
 		must(t, os.WriteFile(file, []byte("x"), 0o600))
 		old := time.Now().Add(-25 * time.Hour)

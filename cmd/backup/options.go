@@ -63,7 +63,6 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	case "delete":
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
 		flags.StringVar(&o.deleteOptions.UID, "uid", "", "UID of the EtcdBackup that must own the backup")
-		flags.StringVar(&o.deleteOptions.SHA256, "sha256", "", "SHA-256 of the database; identifies a backup whose name has no UID")
 	case "send":
 		o.bindFetchFlags(flags, &name)
 		flags.Func("volumes", "members to send the snapshot to, as comma-separated HOST:PORT=VOLUME", func(s string) (err error) {

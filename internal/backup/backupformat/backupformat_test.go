@@ -210,11 +210,19 @@ func TestResultTooLong(t *testing.T) {
 }
 
 func TestSeries(t *testing.T) {
+	const uidSuffix = ".0a1b2c3d-0000-4000-8000-000000000009"
 	s := Series("prod/demo/nightly-")
 	for name, want := range map[string]bool{
-		"prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009": true, "prod/demo/nightly-202611280300.old": false,
-		"prod/demo/nightly-202611280300": true, "prod/demo/nightly-": false, "prod/demo/nightly-20261128030": false, "prod/demo/nightly-2026112803000": false,
-		"prod/demo/nightly-two-202611280300": false, "prod/demo/nightly-20261128/300": false, "prod/other/nightly-202611280300": false, "nightly-202611280300": false,
+		"prod/demo/nightly-202611280300" + uidSuffix:     true,
+		"prod/demo/nightly-202611280300.old":             false,
+		"prod/demo/nightly-202611280300":                 false,
+		"prod/demo/nightly-" + uidSuffix:                 false,
+		"prod/demo/nightly-20261128030" + uidSuffix:      false,
+		"prod/demo/nightly-2026112803000" + uidSuffix:    false,
+		"prod/demo/nightly-two-202611280300" + uidSuffix: false,
+		"prod/demo/nightly-20261128/300" + uidSuffix:     false,
+		"prod/other/nightly-202611280300" + uidSuffix:    false,
+		"nightly-202611280300" + uidSuffix:               false,
 	} {
 		if s.Has(name) != want {
 			t.Errorf("%s: %v", name, !want)

@@ -10,7 +10,7 @@ import (
 // (yyyymmddhhmm) and the owner's UID follow it. The empty Series matches every name.
 type Series string
 
-var seriesSuffixPattern = regexp.MustCompile(`^[0-9]{12}([.][-0-9a-f]{36})?$`)
+var seriesSuffixPattern = regexp.MustCompile(`^[0-9]{12}[.][-0-9a-f]{36}$`)
 
 // Has reports whether the named backup belongs to the series. For example, nightly- does not match the backups of
 // nightly-two-.

@@ -24,23 +24,17 @@ func JobKey(uid string) ed25519.PrivateKey {
 
 // SignedBy reports whether the manifest has a valid signature for the public key.
 func (m Manifest) SignedBy(key ed25519.PublicKey) bool {
-	return len(key) == ed25519.PublicKeySize &&
-		(ed25519.Verify(key, m.signedPayload(), m.Signature) || ed25519.Verify(key, m.firstStatement(), m.Signature))
+	return len(key) == ed25519.PublicKeySize && ed25519.Verify(key, m.signedPayload(), m.Signature)
 }
 
 // signedPayload returns the bytes that the signature covers. It omits Stored, because the stored bytes either decode
 // to the signed plain content or cause an error.
 func (m Manifest) signedPayload() []byte {
-	return fmt.Appendf(m.firstStatement(), "etcd %q\nverification %q\nconfirmed by %q\nhash %d %d %d\n",
-		m.EtcdVersion, m.Verification, m.ConfirmedBy, m.HashKV.Revision, m.HashKV.CompactRevision, m.HashKV.Hash)
-}
-
-// firstStatement is what earlier builds have signed. A signature of the longer statement is none of this one,
-// so nobody can make a new backup pass for an old one.
-func (m Manifest) firstStatement() []byte {
 	c := m.Cluster
-	return fmt.Appendf(nil, "quorate backup 1\n%q\n%q %q %q %q\n%s\n%s %d\nrevision %d\n",
+	payload := fmt.Appendf(nil, "quorate backup 1\n%q\n%q %q %q %q\n%s\n%s %d\nrevision %d\n",
 		m.Name, c.Namespace, c.Name, c.UID, c.ID, m.CreatedAt.UTC().Format(time.RFC3339Nano), m.Plain.SHA256, m.Plain.Size, m.Revision)
+	return fmt.Appendf(payload, "etcd %q\nverification %q\nconfirmed by %q\nhash %d %d %d\n",
+		m.EtcdVersion, m.Verification, m.ConfirmedBy, m.HashKV.Revision, m.HashKV.CompactRevision, m.HashKV.Hash)
 }
 
 // ParsePrivateKey parses an Ed25519 key in PKCS #8 PEM, as written by `openssl genpkey -algorithm ed25519`.

@@ -46,21 +46,6 @@ func TestSignature(t *testing.T) {
 	}
 }
 
-// What an earlier build has signed can still be restored.
-func TestEarlierSignature(t *testing.T) {
-	t.Parallel()
-	public, private, err := ed25519.GenerateKey(nil)
-	must(t, err)
-	m := Manifest{Name: "n", Cluster: Cluster{"prod", "demo", "u", "c1"}, CreatedAt: time.Unix(0, 0), Plain: Content{7, "abc"}, Revision: 5, EtcdVersion: "3.7.3"}
-	m.Signature = ed25519.Sign(private, []byte("quorate backup 1\n\"n\"\n\"prod\" \"demo\" \"u\" \"c1\"\n1970-01-01T00:00:00Z\nabc 7\nrevision 5\n"))
-	if !m.SignedBy(public) {
-		t.Error("it is refused")
-	}
-	if m.Revision++; m.SignedBy(public) {
-		t.Error("it is accepted with another revision")
-	}
-}
-
 func TestKeysOfOpenSSL(t *testing.T) {
 	t.Parallel()
 	public, private, err := ed25519.GenerateKey(nil)

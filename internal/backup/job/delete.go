@@ -10,9 +10,8 @@ import (
 // DeleteOptions identifies the backup of one EtcdBackup.
 type DeleteOptions struct {
 	Name string
-	// UID is the UID of the EtcdBackup. SHA256 is the checksum of its database, which identifies a backup whose name
-	// has no UID.
-	UID, SHA256 string
+	// UID is the UID of the EtcdBackup. Name must end with it.
+	UID string
 }
 
 // Delete removes the backup of one EtcdBackup, and never a backup with another owner. It removes the manifest first,
@@ -29,7 +28,7 @@ func Delete(ctx context.Context, st Store, o DeleteOptions) error {
 		return nil // without a manifest, the owner of the data is unknown
 	case err != nil:
 		return err
-	case owner != "" || m.Plain.SHA256 != o.SHA256:
+	default:
 		return backupformat.NameTaken.Errorf("%s is the backup of another EtcdBackup, of %s", st.URL(o.Name), m.CreatedAt.Format(time.RFC3339))
 	}
 	for _, key := range append([]string{backupformat.ManifestName(o.Name)}, backupformat.DataNames(o.Name)...) {

@@ -65,15 +65,18 @@ func TestList(t *testing.T) {
 // schedules are kept.
 func TestCleanSeries(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
+	const uidSuffix = ".0a1b2c3d-0000-4000-8000-000000000009"
 	const series = backupformat.Series("prod/demo/nightly-")
-	for _, name := range []string{"prod/demo/nightly-202611280300", "prod/demo/by-hand", "prod/other/nightly-202611280300"} {
+	for _, name := range []string{"prod/demo/nightly-202611280300" + uidSuffix, "prod/demo/by-hand", "prod/other/nightly-202611280300" + uidSuffix} {
 		mustSave(t, source, st, newSaveOptions(name))
 	}
 	for _, key := range []string{
-		"prod/demo/nightly-202611270300.db.zst", // the only orphan of this series
-		"prod/demo/nightly-two-202611270300.db.zst", "prod/demo/nightly-20261127.db", "prod/demo/nightly-202611270300/x.db", "prod/demo/snapshot.db",
-		"prod/other/nightly-202611270300.db.zst", "nightly-202611270300.db", "prod/demo/nightly-202611260300.json",
-		"prod/demo/nightly-202611260300.db", // its manifest cannot be read
+		"prod/demo/nightly-202611270300" + uidSuffix + ".db.zst", // the only orphan of this series
+		"prod/demo/nightly-two-202611270300" + uidSuffix + ".db.zst", "prod/demo/nightly-20261127" + uidSuffix + ".db",
+		"prod/demo/nightly-202611270300" + uidSuffix + "/x.db", "prod/demo/snapshot.db",
+		"prod/other/nightly-202611270300" + uidSuffix + ".db.zst", "nightly-202611270300" + uidSuffix + ".db",
+		"prod/demo/nightly-202611260300" + uidSuffix + ".json",
+		"prod/demo/nightly-202611260300" + uidSuffix + ".db", // its manifest cannot be read
 	} {
 		must(t, st.PutBytes(t.Context(), key, true, []byte("{}")))
 	}
@@ -85,7 +88,7 @@ func TestCleanSeries(t *testing.T) {
 		t.Errorf("it cleaned %d: %v", n, err)
 	}
 	after := listObjectSizes(t, st)
-	if len(after) != len(before)-1 || after["prod/demo/nightly-202611270300.db.zst"] != 0 {
+	if len(after) != len(before)-1 || after["prod/demo/nightly-202611270300"+uidSuffix+".db.zst"] != 0 {
 		t.Errorf("objects before: %v, after: %v", before, after)
 	}
 	listing, err := List(t.Context(), st, series, time.Now())
@@ -170,16 +173,15 @@ func TestDeleteLeavesOthers(t *testing.T) {
 	}
 }
 
-// A backup of a former release has no UID in its name: it is known by what is in it.
-func TestDeleteOfFormerRelease(t *testing.T) {
-	source, st := newThreeMemberCluster(), newStore(t)
-	saved := mustSave(t, source, st, newSaveOptions("prod/demo/nightly"))
-	for _, sha256 := range []string{"", strings.Repeat("0", 64)} {
-		assertReason(t, Delete(t.Context(), st, DeleteOptions{Name: "prod/demo/nightly", UID: "u1", SHA256: sha256}), backupformat.NameTaken)
+// TestDeleteLeavesUnownedBackup verifies that a backup whose name has no UID is never deleted.
+func TestDeleteLeavesUnownedBackup(t *testing.T) {
+	st := newStore(t)
+	mustSave(t, newThreeMemberCluster(), st, newSaveOptions("prod/demo/by-hand"))
+	for _, uid := range []string{"", "u1"} {
+		assertReason(t, Delete(t.Context(), st, DeleteOptions{Name: "prod/demo/by-hand", UID: uid}), backupformat.NameTaken)
 	}
-	must(t, Delete(t.Context(), st, DeleteOptions{Name: "prod/demo/nightly", UID: "u1", SHA256: saved.Manifest.Plain.SHA256}))
-	if left := listObjectSizes(t, st); len(left) != 0 {
-		t.Errorf("left: %v", left)
+	if remaining := listObjectSizes(t, st); len(remaining) != 2 {
+		t.Errorf("remaining objects: %v", remaining)
 	}
 }
 

@@ -129,7 +129,7 @@ func signing(b *v1alpha1.EtcdBackup, into *corev1.Container) []corev1.Volume {
 // EraseJob builds the Job that deletes the data of this very EtcdBackup.
 func EraseJob(b *v1alpha1.EtcdBackup, images BackupImages) *batchv1.Job {
 	pod := storePod(b.Spec.Store, b.Spec.Job)
-	args := []string{"delete", "--uid=" + string(b.UID), "--sha256=" + b.Status.SHA256}
+	args := []string{"delete", "--uid=" + string(b.UID)}
 	pod.Containers = []corev1.Container{backupContainer(b, ContainerDelete, images.Backup, append(args, storeArgs(b)...)...)}
 	return backupJob(b, EraseJobName(b.Name), pod)
 }

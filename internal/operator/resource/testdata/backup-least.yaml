@@ -133,7 +133,6 @@ spec:
       - args:
         - delete
         - --uid=0a1b2c3d-0000-4000-8000-000000000009
-        - --sha256=
         - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
         - --timeout=6h0m0s
         - --store=file:///store/etcd

@@ -216,7 +216,6 @@ spec:
       - args:
         - delete
         - --uid=0a1b2c3d-0000-4000-8000-000000000009
-        - --sha256=
         - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
         - --timeout=1h30m0s
         - --store=s3://bucket/prefix
