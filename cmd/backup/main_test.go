@@ -128,6 +128,23 @@ func TestPermanentFailureExitCode(t *testing.T) {
 	}
 }
 
+// TestUnknownFormatResult verifies the results that the operator reads for a backup in an unknown format: a restore or
+// deletion fails permanently, and the store check succeeds without reporting the backup as missing or broken.
+func TestUnknownFormatResult(t *testing.T) {
+	volume := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(volume, "future.u1.json"), []byte(`{"formatVersion": 2, "revision": "5"}`), 0o600))
+	storeFlag := "--store=file://" + volume
+	for _, args := range [][]string{{"read", storeFlag}, {"delete", storeFlag, "--name=future.u1", "--uid=u1"}} {
+		if result := runCommand(t, backupformat.ExitRefused, args...); result.Reason != backupformat.UnknownFormat {
+			t.Errorf("the result is %+v", result)
+		}
+	}
+	result := runCommand(t, 0, "list", storeFlag, "--expect=future.u1")
+	if result.UnknownFormat != 1 || result.Broken != 0 || len(result.Missing) != 0 {
+		t.Errorf("the result is %+v", result)
+	}
+}
+
 // runCommand runs a subcommand, checks its exit code and returns its decoded termination message.
 func runCommand(t *testing.T, wantCode int, args ...string) backupformat.Result {
 	t.Helper()

@@ -102,7 +102,7 @@ func TestManifestRefused(t *testing.T) {
 		})
 	}
 	var unknown UnknownFormatError
-	if _, err := Decode([]byte(`{"formatVersion": 9}`)); !errors.As(err, &unknown) || unknown.Version != 9 {
+	if _, err := Decode([]byte(`{"formatVersion": 9}`)); !errors.As(err, &unknown) || unknown.Version != "9" {
 		t.Errorf("error %v", err)
 	}
 	if _, err := Encode(Manifest{}); err == nil {

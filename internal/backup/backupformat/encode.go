@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -13,12 +14,14 @@ import (
 const MaxManifestSize = 256 << 10
 
 // UnknownFormatError reports a manifest whose format version this build does not know.
-type UnknownFormatError struct{ Version int }
+type UnknownFormatError struct {
+	// Version is the JSON value of formatVersion, which may have any type.
+	Version string
+}
 
-// Error implements error.
+// Error implements error. It truncates the version, which is untrusted input.
 func (e UnknownFormatError) Error() string {
-	return fmt.Sprintf("manifest has format version %d, and this release of Quorate reads version %d: "+
-		"read it with the release that wrote it, or a later one", e.Version, FormatVersion)
+	return fmt.Sprintf("the manifest has format version %.40s, but this release of Quorate reads only version %d", e.Version, FormatVersion)
 }
 
 // Encode returns the manifest as JSON. It returns an error for a manifest that Decode would reject.
@@ -39,8 +42,9 @@ func Decode(text []byte) (Manifest, error) {
 	if len(text) > MaxManifestSize {
 		return Manifest{}, fmt.Errorf("decode manifest: %d bytes are more than the %d that a manifest can have", len(text), MaxManifestSize)
 	}
+	// Read only the version first, because in another format any field may have another type.
 	var format struct {
-		FormatVersion *int `json:"formatVersion"`
+		FormatVersion *json.RawMessage `json:"formatVersion"`
 	}
 	// Unlike the decoder below, Unmarshal rejects trailing data.
 	if err := json.Unmarshal(text, &format); err != nil {
@@ -49,8 +53,8 @@ func Decode(text []byte) (Manifest, error) {
 	if format.FormatVersion == nil {
 		return Manifest{}, errors.New("decode manifest: formatVersion is missing: this is no manifest of a backup")
 	}
-	if *format.FormatVersion != FormatVersion {
-		return Manifest{}, fmt.Errorf("decode manifest: %w", UnknownFormatError{*format.FormatVersion})
+	if version := string(*format.FormatVersion); version != strconv.Itoa(FormatVersion) {
+		return Manifest{}, fmt.Errorf("decode manifest: %w", UnknownFormatError{version})
 	}
 	var m Manifest
 	decoder := json.NewDecoder(bytes.NewReader(text))
@@ -68,7 +72,7 @@ func Decode(text []byte) (Manifest, error) {
 func (m Manifest) Validate() error {
 	switch {
 	case m.FormatVersion != FormatVersion:
-		return UnknownFormatError{m.FormatVersion}
+		return UnknownFormatError{strconv.Itoa(m.FormatVersion)}
 	case m.EtcdVersion == "":
 		return errors.New("etcdVersion is missing")
 	case m.Cluster.ID == "":

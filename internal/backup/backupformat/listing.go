@@ -17,6 +17,8 @@ type Listing struct {
 	Orphans []string
 	// Broken holds the names of backups whose manifests are invalid.
 	Broken []string
+	// UnknownFormat holds the names of backups in a format that this build cannot read.
+	UnknownFormat []string
 }
 
 // Sort orders backups newest first, and by name if their times are equal. It sorts the other lists alphabetically.
@@ -26,6 +28,7 @@ func (l *Listing) Sort() {
 	})
 	slices.Sort(l.Orphans)
 	slices.Sort(l.Broken)
+	slices.Sort(l.UnknownFormat)
 }
 
 // Latest returns, for each cluster that matches filter, the newest backup that started at or before notAfter. The

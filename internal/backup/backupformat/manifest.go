@@ -4,7 +4,9 @@ import (
 	"time"
 )
 
-// FormatVersion is the version of the manifest format that this build writes and reads.
+// FormatVersion is the version of the manifest format that this build writes and reads. Any new field or enum value
+// needs a new version, because Decode is strict. So that every build recognizes a format that it cannot read, a manifest
+// of any version must be a JSON object with the field formatVersion, of at most MaxManifestSize bytes, at ManifestName.
 const FormatVersion = 1
 
 // Compression is the algorithm that compresses a backup's data.

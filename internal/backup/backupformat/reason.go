@@ -8,7 +8,9 @@ type Reason string
 const ExitRefused = 3
 
 // IsPermanent reports whether every retry would fail in the same way until the user changes something.
-func (r Reason) IsPermanent() bool { return r == NotTrusted || r == SeveralClusters }
+func (r Reason) IsPermanent() bool {
+	return r == NotTrusted || r == SeveralClusters || r == UnknownFormat
+}
 
 // Errors from a store.
 const (
@@ -86,6 +88,9 @@ const (
 	// BrokenManifest: the manifest of the backup cannot be read.
 	// Next: Use another backup.
 	BrokenManifest Reason = "BrokenManifest"
+	// UnknownFormat: the backup has a format that this release of Quorate cannot read. It is left unchanged in the store.
+	// Next: Upgrade Quorate to the release that wrote the backup, or a later one.
+	UnknownFormat Reason = "UnknownFormat"
 	// NoBackup: the store has no backup with this name, or none that is old enough.
 	// Next: Correct the name or the time.
 	NoBackup Reason = "NoBackup"

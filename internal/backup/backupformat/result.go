@@ -39,6 +39,8 @@ type Result struct {
 	Orphans int `json:"orphans,omitempty"`
 	Broken  int `json:"broken,omitempty"`
 	Cleaned int `json:"cleaned,omitempty"`
+	// UnknownFormat counts the backups in a format that the Job cannot read.
+	UnknownFormat int `json:"unknownFormat,omitempty"`
 	// Missing holds the indexes, in the list of expected backups, of those that are not in the store.
 	Missing []int `json:"missing,omitempty"`
 }
@@ -53,7 +55,7 @@ type Item struct {
 
 // AddListing adds the backups and the counts of l to the result.
 func (r *Result) AddListing(l Listing) {
-	r.Orphans, r.Broken = len(l.Orphans), len(l.Broken)
+	r.Orphans, r.Broken, r.UnknownFormat = len(l.Orphans), len(l.Broken), len(l.UnknownFormat)
 	for _, m := range l.Backups {
 		r.Backups = append(r.Backups, Item{m.Name, m.CreatedAt, m.Revision, m.Verification})
 	}

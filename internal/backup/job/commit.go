@@ -15,7 +15,8 @@ import (
 )
 
 // ReadManifest reads and validates the manifest of a backup. The error has reason NoBackup if the manifest does not
-// exist, BrokenManifest if it is invalid, and BadRequest if the name is invalid. Other errors come from the store.
+// exist, UnknownFormat if it has another format version, BrokenManifest if it is invalid, and BadRequest if the name is
+// invalid. Other errors come from the store.
 func ReadManifest(ctx context.Context, st Store, name string) (backupformat.Manifest, error) {
 	if err := backupformat.CheckName(name); err != nil {
 		return backupformat.Manifest{}, backupformat.BadRequest.Errorf("read the manifest: %w", err)
@@ -29,6 +30,10 @@ func ReadManifest(ctx context.Context, st Store, name string) (backupformat.Mani
 		return backupformat.Manifest{}, err
 	}
 	m, err := backupformat.Decode(text)
+	if formatErr, ok := errors.AsType[backupformat.UnknownFormatError](err); ok {
+		return backupformat.Manifest{}, backupformat.UnknownFormat.Errorf("backup %s was left unchanged: %w. "+
+			"Upgrade Quorate to the release that wrote it, or a later one", st.URL(name), formatErr)
+	}
 	if err != nil {
 		return backupformat.Manifest{}, backupformat.BrokenManifest.Errorf(
 			"%s cannot be relied on: restore it from a copy, or delete the backup: %w", st.URL(key), err)

@@ -15,7 +15,8 @@ type DeleteOptions struct {
 }
 
 // Delete removes the backup of one EtcdBackup, and never a backup with another owner. It removes the manifest first,
-// so that a manifest never exists without its data. A missing backup is not an error.
+// so that a manifest never exists without its data. A missing backup is not an error. A backup in an unknown format is
+// left unchanged, and the error has reason UnknownFormat.
 func Delete(ctx context.Context, st Store, o DeleteOptions) error {
 	if err := backupformat.CheckName(o.Name); err != nil {
 		return backupformat.BadRequest.Errorf("delete: %w", err)

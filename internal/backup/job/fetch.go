@@ -171,6 +171,9 @@ func (s Selector) findManifest(ctx context.Context, st Store) (backupformat.Mani
 	if err != nil {
 		return backupformat.Manifest{}, err
 	}
+	if err := s.rejectUnknownFormats(ctx, st, listing.UnknownFormat); err != nil {
+		return backupformat.Manifest{}, err
+	}
 	var firstTrustErr error
 	listing.Backups = slices.DeleteFunc(listing.Backups, func(m backupformat.Manifest) bool {
 		trustErr := s.checkTrusted(st, m)
@@ -195,4 +198,23 @@ func (s Selector) findManifest(ctx context.Context, st Store) (backupformat.Mani
 		return backupformat.Manifest{}, backupformat.SeveralClusters.Errorf("%s has backups of %d clusters that match, so choose one: "+
 			"delete the object and apply it again with one of these beside store: %s", st.URL(""), len(latest), strings.Join(choices, "; "))
 	}
+}
+
+// rejectUnknownFormats returns an error if one of the named backups, whose format is unknown, may belong to the selected
+// cluster. Its creation time cannot be read, so it may be the newest. Skipping it would silently restore older data.
+func (s Selector) rejectUnknownFormats(ctx context.Context, st Store, names []string) error {
+	for _, name := range names {
+		if !backupformat.MayBelongTo(name, s.Cluster) {
+			continue
+		}
+		_, err := ReadManifest(ctx, st, name)
+		if ReasonOf(err) == backupformat.UnknownFormat {
+			return fmt.Errorf("the newest backup cannot be determined: %w. "+
+				"To restore a readable backup instead, move the manifests and data in that format out of %s", err, st.URL(""))
+		}
+		if err != nil && ReasonOf(err) != backupformat.NoBackup {
+			return err
+		}
+	}
+	return nil
 }

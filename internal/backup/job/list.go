@@ -16,8 +16,7 @@ func List(ctx context.Context, st Store, series backupformat.Series, orphansBefo
 	var listing backupformat.Listing
 	var names, oldData []string
 	referenced := map[string]bool{}
-	markBroken := func(name string) {
-		listing.Broken = append(listing.Broken, name)
+	keepAllData := func(name string) {
 		for _, key := range backupformat.DataNames(name) { // the manifest could refer to any of these keys, so none is an orphan
 			referenced[key] = true
 		}
@@ -26,7 +25,8 @@ func List(ctx context.Context, st Store, series backupformat.Series, orphansBefo
 		switch parsed := backupformat.ParseObject(o.Key); {
 		case !series.Has(parsed.Name):
 		case parsed.Kind == backupformat.KindManifest && o.Size > backupformat.MaxManifestSize:
-			markBroken(parsed.Name)
+			listing.Broken = append(listing.Broken, parsed.Name)
+			keepAllData(parsed.Name)
 		case parsed.Kind == backupformat.KindManifest:
 			names = append(names, parsed.Name)
 		case parsed.Kind == backupformat.KindData && o.ModTime.Before(orphansBefore):
@@ -41,7 +41,12 @@ func List(ctx context.Context, st Store, series backupformat.Series, orphansBefo
 		m, err := ReadManifest(ctx, st, name)
 		switch ReasonOf(err) {
 		case backupformat.BrokenManifest:
-			markBroken(name)
+			listing.Broken = append(listing.Broken, name)
+			keepAllData(name)
+			continue
+		case backupformat.UnknownFormat:
+			listing.UnknownFormat = append(listing.UnknownFormat, name)
+			keepAllData(name)
 			continue
 		case backupformat.NoBackup: // deleted since it was listed
 			continue
@@ -81,7 +86,7 @@ func Clean(ctx context.Context, st Store, series backupformat.Series, before tim
 }
 
 // FindMissing returns the indexes in names of the backups whose manifest or data is no longer in the store. A backup
-// with an invalid manifest is not missing.
+// with an invalid manifest or an unknown format is not missing.
 func FindMissing(ctx context.Context, st Store, names []string) ([]int, error) {
 	var missing []int
 	for i, name := range names {
@@ -95,7 +100,7 @@ func FindMissing(ctx context.Context, st Store, names []string) ([]int, error) {
 		switch ReasonOf(err) {
 		case backupformat.NoBackup, backupformat.NotFound:
 			missing = append(missing, i)
-		case backupformat.BrokenManifest:
+		case backupformat.BrokenManifest, backupformat.UnknownFormat:
 		default:
 			if o, statErr := st.Stat(ctx, backupformat.ManifestName(name)); statErr == nil && o.Size > backupformat.MaxManifestSize {
 				continue // the manifest exists but is too large

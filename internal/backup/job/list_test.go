@@ -44,7 +44,7 @@ func TestList(t *testing.T) {
 	if got := strings.Join(listing.Orphans, " "); got != "orphan.db.zst snapshots/plain.db x.db" {
 		t.Errorf("orphans %s", got)
 	}
-	if got := strings.Join(listing.Broken, " "); got != "b copy later" {
+	if got := strings.Join(listing.Broken, " "); got != "b copy" {
 		t.Errorf("broken %s", got)
 	}
 	if n, err := Clean(t.Context(), st, "", time.Now().Add(time.Hour)); err != nil || n != 3 {

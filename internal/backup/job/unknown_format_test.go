@@ -1,0 +1,93 @@
+package job
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/stream"
+)
+
+const futureBackup = "prod/demo/future.u2"
+
+var demoSelector = Selector{Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo"}}
+
+// TestUnknownFormat verifies that no operation changes a backup in an unknown format, or treats it as absent, orphaned
+// or corrupt.
+func TestUnknownFormat(t *testing.T) {
+	for name, manifest := range map[string]string{
+		"later version":         `{"formatVersion": 2, "name": "prod/demo/future.u2"}`,
+		"fields of other types": `{"name": 5, "cluster": "demo", "createdAt": 17, "plain": [], "formatVersion": 2}`,
+		"version is a string":   `{"formatVersion": "v2"}`,
+		"version is a fraction": `{"formatVersion": 1.1}`,
+		"version is an object":  `{"formatVersion": {"major": 2}}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, source, st := t.Context(), newThreeMemberCluster(), newStore(t)
+			options := newSaveOptions(futureBackup)
+			options.SnapshotPath = filepath.Join(t.TempDir(), "snapshot.db")
+			draft := mustSave(t, source, st, options)
+			must(t, st.PutBytes(ctx, backupformat.ManifestName(futureBackup), true, []byte(manifest)))
+			guarded := &faultyStore{Store: st, beforeWrite: func(call, key string) error {
+				t.Errorf("unexpected %s of %s", call, key)
+				return nil
+			}}
+
+			errs := map[string]error{}
+			_, _, errs["fetch"] = fetchToTempFile(t, guarded, Selector{Name: futureBackup}, stream.Identities{})
+			_, errs["send"] = Send(ctx, guarded, Selector{Name: futureBackup}, stream.Identities{}, []Target{&fakeVolume{}})
+			_, errs["read the newest"] = Read(ctx, guarded, demoSelector, stream.Identities{})
+			_, errs["save"] = Save(ctx, source, guarded, newSaveOptions(futureBackup))
+			_, errs["commit"] = Commit(ctx, guarded, draft, backupformat.VerificationRestore)
+
+			cutoff := time.Now().Add(time.Hour)
+			listing, err := List(ctx, guarded, "", cutoff)
+			if err != nil || !slices.Equal(listing.UnknownFormat, []string{futureBackup}) || len(listing.Broken)+len(listing.Orphans) > 0 {
+				t.Errorf("List returned %+v, %v", listing, err)
+			}
+			if missing, err := FindMissing(ctx, guarded, []string{futureBackup}); err != nil || len(missing) > 0 {
+				t.Errorf("FindMissing returned %v, %v", missing, err)
+			}
+			if cleaned, err := Clean(ctx, guarded, "", cutoff); err != nil || cleaned > 0 {
+				t.Errorf("Clean returned %d, %v", cleaned, err)
+			}
+			errs["delete"] = Delete(ctx, guarded, DeleteOptions{Name: futureBackup, UID: "u2"})
+
+			for _, op := range slices.Sorted(maps.Keys(errs)) {
+				err := errs[op]
+				cause, _, hasAdvice := strings.Cut(fmt.Sprint(err), "Upgrade Quorate")
+				if ReasonOf(err) != backupformat.UnknownFormat || !hasAdvice || !strings.Contains(cause, "format version") {
+					t.Errorf("%s: reason %s: %v", op, ReasonOf(err), err)
+				}
+			}
+		})
+	}
+}
+
+// TestUnknownFormatMayBeNewest verifies that a restore does not fall back to a readable backup while the cluster may
+// have a newer one in an unknown format. The backups of other clusters in the same store do not block it.
+func TestUnknownFormatMayBeNewest(t *testing.T) {
+	const readableBackup = "prod/demo/readable.u1"
+	st := newStore(t)
+	mustSave(t, newThreeMemberCluster(), st, newSaveOptions(readableBackup))
+	for name, wantRejected := range map[string]bool{futureBackup: true, "by-hand": true, "prod/other/future.u2": false, "dev/demo/future.u2": false} {
+		key := backupformat.ManifestName(name)
+		must(t, st.PutBytes(t.Context(), key, true, []byte(`{"formatVersion": 2}`)))
+		_, err := Read(t.Context(), st, demoSelector, stream.Identities{})
+		if wantRejected && ReasonOf(err) != backupformat.UnknownFormat || !wantRejected && err != nil {
+			t.Errorf("with %s: %v", name, err)
+		}
+		_, err = Read(t.Context(), st, Selector{Name: readableBackup}, stream.Identities{})
+		must(t, err)
+
+		// Moving the backup away, as the message advises, unblocks the restore.
+		must(t, st.Delete(t.Context(), key))
+		_, err = Read(t.Context(), st, demoSelector, stream.Identities{})
+		must(t, err)
+	}
+}
