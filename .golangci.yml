@@ -16,6 +16,7 @@ linters:
     - funlen
     - govet
     - ineffassign
+    - lll
     - misspell
     - nolintlint
     - revive
@@ -26,6 +27,8 @@ linters:
     funlen:
       lines: 60
       statements: 45
+    lll:
+      line-length: 160
     cyclop:
       max-complexity: 18
     staticcheck:
@@ -81,9 +84,13 @@ linters:
             - {pkg: net, desc: "the types of the protocol stay free of network code"}
         plan:
           list-mode: strict
-          files: ["**/internal/operator/plan/*.go", "!$test"]
+          files: ["**/internal/operator/plan/*.go", "**/internal/operator/plan/**/*.go", "!**/sim/**", "!$test"]
           allow:
             - $gostd
+            - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/operator/plan/action
+            - github.com/quorate/quorate/internal/operator/plan/list
+            - github.com/quorate/quorate/internal/operator/plan/state
             - github.com/quorate/quorate/internal/lib/etcd
             - github.com/quorate/quorate/internal/member/memberapi
           deny:
@@ -92,6 +99,20 @@ linters:
             - {pkg: log, desc: "the planner is pure"}
             - {pkg: net, desc: "the planner is pure"}
             - {pkg: os, desc: "the planner is pure"}
+        reason:
+          files: ["**/api/reason/*.go", "!$test"]
+          list-mode: strict
+          allow: [$gostd]
+        without-rules:
+          files: ["**/internal/operator/act/*.go", "**/internal/operator/observe/**", "**/internal/operator/resource/*.go", "!$test"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator/plan$, desc: "only the controller and the status need decisions; import plan/state or plan/action"}
+        lib:
+          files: ["**/internal/lib/**", "!$test"]
+          list-mode: lax
+          allow: [github.com/quorate/quorate/internal/lib]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal, desc: "a shared package imports none of the programs"}
         retention:
           list-mode: strict
           files: ["**/internal/operator/backupplan/retention/*.go", "!$test"]
@@ -244,6 +265,9 @@ linters:
     generated: strict
     presets: [common-false-positives, std-error-handling]
     rules:
+      # A marker or a URL cannot be wrapped.
+      - linters: [lll]
+        source: '^\s*// (\+|https?://\S+$)'
       - path: _test\.go|^test/
         linters: [funlen, cyclop]
       - path: _test\.go|^test/

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -33,33 +34,33 @@ func TestBackupHealthy(t *testing.T) {
 	verified := func() float64 { return gaugeOf(t, s.c, "quorate_cluster_last_verified_backup_timestamp_seconds") }
 	well := func() float64 { return gaugeOf(t, s.c, "quorate_cluster_backup_healthy") }
 	s.look()
-	s.healthy(metav1.ConditionUnknown, v1alpha1.ReasonNoBackup, `EtcdBackupSchedule "often" makes one at`)
+	s.healthy(metav1.ConditionUnknown, string(reason.NoBackup), `EtcdBackupSchedule "often" makes one at`)
 	if n := verified(); n != -1 {
 		t.Errorf("the last verified backup is of %v", n)
 	}
 
 	first := s.run(true)
 	at := s.now
-	s.healthy(metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, fmt.Sprintf("%q of %s", first, at.UTC().Format(time.RFC3339)))
+	s.healthy(metav1.ConditionTrue, string(reason.BackupRecent), fmt.Sprintf("%q of %s", first, at.UTC().Format(time.RFC3339)))
 	if verified() != float64(at.Unix()) || well() != 1 {
 		t.Errorf("the metrics are %v and %v", verified(), well())
 	}
 
 	failed := s.run(false)
-	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonBackupFailed, fmt.Sprintf("EtcdBackup %q has failed: The store is full", failed))
+	s.healthy(metav1.ConditionFalse, string(reason.BackupFailed), fmt.Sprintf("EtcdBackup %q has failed: The store is full", failed))
 	if verified() != float64(at.Unix()) || well() != 0 {
 		t.Errorf("the metrics are %v and %v", verified(), well())
 	}
 
 	last := s.run(true)
-	s.healthy(metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, last)
+	s.healthy(metav1.ConditionTrue, string(reason.BackupRecent), last)
 	s.turn()
 	s.turn()
-	s.healthy(metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, last)
+	s.healthy(metav1.ConditionTrue, string(reason.BackupRecent), last)
 	s.now = s.now.Add(time.Hour)
-	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonBackupOverdue, `EtcdBackupSchedule "often" has missed 2 runs`)
+	s.healthy(metav1.ConditionFalse, string(reason.BackupOverdue), `EtcdBackupSchedule "often" has missed 2 runs`)
 	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
-	s.healthy(metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, "is suspended")
+	s.healthy(metav1.ConditionTrue, string(reason.BackupRecent), "is suspended")
 
 	// The backups of a former cluster of that name are none of this one's.
 	for _, name := range s.there() {
@@ -67,7 +68,7 @@ func TestBackupHealthy(t *testing.T) {
 		b.Status.ClusterID = "f0"
 		updateStatus(t, b)
 	}
-	s.healthy(metav1.ConditionUnknown, v1alpha1.ReasonNoBackup, "This cluster has no backups")
+	s.healthy(metav1.ConditionUnknown, string(reason.NoBackup), "This cluster has no backups")
 	forgetMetrics(client.ObjectKeyFromObject(s.c))
 	if verified() != -1 || well() != -1 {
 		t.Error("the metrics of a cluster that is gone stay")
@@ -84,14 +85,14 @@ func TestStoreClaimDeleted(t *testing.T) {
 	claim.Spec.VolumeName, claim.Finalizers = "disk", []string{"kubernetes.io/pvc-protection"}
 	create(t, claim)
 	s.look()
-	s.healthy(metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, s.run(true))
+	s.healthy(metav1.ConditionTrue, string(reason.BackupRecent), s.run(true))
 
 	remove(t, claim)
-	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonBackupMissing, "is being deleted. To keep its data, run now: kubectl patch pv disk")
+	s.healthy(metav1.ConditionFalse, string(reason.BackupMissing), "is being deleted. To keep its data, run now: kubectl patch pv disk")
 	claim = getAs[corev1.PersistentVolumeClaim](t, client.ObjectKeyFromObject(claim))
 	claim.Finalizers = nil
 	update(t, claim)
-	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonBackupMissing, "does not exist any more")
+	s.healthy(metav1.ConditionFalse, string(reason.BackupMissing), "does not exist any more")
 }
 
 // gaugeOf reads a metric of an object; -1 when there is none.

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // lagging is a reader that is behind: what it returns is changed first.
@@ -56,7 +56,7 @@ func TestStaleCacheDecidesNothing(t *testing.T) {
 			cached := fresh(t, f.c)
 			behind(cached)
 			seen, err := f.EtcdClusterReconciler.look(t.Context(), f.Observer, cached)
-			if err != nil || !plan.Live(seen.decision.Action) {
+			if err != nil || action.Describe(seen.decision.Action).AllowCached {
 				t.Fatalf("on the past is decided %+v, %v: the test shows nothing", seen.decision, err)
 			}
 			before := f.writes.Load()

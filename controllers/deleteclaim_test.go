@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -36,7 +36,7 @@ func (f *formed) untouched(n int) {
 func TestClearOnlyWhatIsNotCounted(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	action := plan.DeleteStaleClaim{Name: "demo-2"}
+	action := action.DeleteStaleClaim{Name: "demo-2"}
 	f.refuses(action, "still shows demo-2 as a2")
 	f.etcd.Fail("MemberList", fake.Before, context.DeadlineExceeded)
 	// The first question is the observation's.
@@ -71,10 +71,10 @@ func TestClearAsksTheRecordedCluster(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	c, sight := f.look()
 	sight.Etcd = fake.New(0xc2, etcd.Member{ID: 1, PeerURLs: []string{"https://elsewhere:2380"}, ClientURLs: []string{"https://elsewhere:2379"}})
-	f.refusesOn(c, sight, plan.DeleteStaleClaim{Name: "demo-2"}, "of cluster c2")
+	f.refusesOn(c, sight, action.DeleteStaleClaim{Name: "demo-2"}, "of cluster c2")
 	c, sight = f.look()
 	sight.Etcd = nil
-	f.refusesOn(c, sight, plan.DeleteStaleClaim{Name: "demo-2"}, "no member was there")
+	f.refusesOn(c, sight, action.DeleteStaleClaim{Name: "demo-2"}, "no member was there")
 	f.untouched(2)
 }
 
@@ -85,16 +85,16 @@ func TestOnlyWhatWasSeen(t *testing.T) {
 	f.removeMember(0xa2)
 	_, sight := f.look()
 	f.replace(f.pod(2))
-	for _, action := range []plan.Action{
-		plan.DeleteStaleClaim{Name: "demo-2"}, plan.ForceDeletePod{Name: "demo-2"},
-		plan.LeaveService{Members: []etcd.MemberName{"demo-2"}}, plan.JoinService{Members: []etcd.MemberName{"demo-2"}},
+	for _, action := range []action.Action{
+		action.DeleteStaleClaim{Name: "demo-2"}, action.ForceDeletePod{Name: "demo-2"},
+		action.LeaveService{Members: []etcd.MemberName{"demo-2"}}, action.JoinService{Members: []etcd.MemberName{"demo-2"}},
 	} {
 		f.refusesOn(fresh(t, f.c), sight, action, `pod "demo-2" is not the one that was seen`)
 	}
 	f.replace(f.claim(2))
-	for _, action := range []plan.Action{
-		plan.DeleteStaleClaim{Name: "demo-2"}, plan.ExpandVolumes{Claims: []string{"data-demo-2"}, Size: 9 << 30},
-		plan.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-2"}},
+	for _, action := range []action.Action{
+		action.DeleteStaleClaim{Name: "demo-2"}, action.ExpandVolumes{Claims: []string{"data-demo-2"}, Size: 9 << 30},
+		action.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-2"}},
 	} {
 		f.refusesOn(fresh(t, f.c), sight, action, "claim data-demo-2 is not the one that was seen")
 	}
@@ -119,23 +119,23 @@ func TestForceDeletePod(t *testing.T) {
 	f := newFormed(t, 1, nil)
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: f.pod(0).Spec.NodeName}}
 	create(t, node)
-	f.refuses(plan.ForceDeletePod{Name: "demo-0"}, "exists")
+	f.refuses(action.ForceDeletePod{Name: "demo-0"}, "exists")
 	f.untouched(0)
 	remove(t, node)
-	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
+	f.succeeds(action.ForceDeletePod{Name: "demo-0"})
 	wantGone[corev1.Pod](t, keyIn(f.c, "demo-0"))
-	f.succeeds(plan.ForceDeletePod{Name: "demo-0"})
+	f.succeeds(action.ForceDeletePod{Name: "demo-0"})
 }
 
 // Without a member list a volume goes only while its claim and its agent both say that it never held a member.
 func TestDeleteOnlyEmptyClaims(t *testing.T) {
 	t.Parallel()
 	f := growing(t)
-	f.refuses(plan.DeleteEmptyClaim{Name: "demo-1"}, "has the annotation")
+	f.refuses(action.DeleteEmptyClaim{Name: "demo-1"}, "has the annotation")
 	f.untouched(1)
-	f.refuses(plan.DeleteEmptyClaim{Name: "demo-3", VolumeID: "another"}, "does not wait on the empty volume")
+	f.refuses(action.DeleteEmptyClaim{Name: "demo-3", VolumeID: "another"}, "does not wait on the empty volume")
 
-	action := plan.DeleteEmptyClaim{Name: "demo-3", VolumeID: "new-demo-3"}
+	action := action.DeleteEmptyClaim{Name: "demo-3", VolumeID: "new-demo-3"}
 	c, sight := f.look()
 	claim := f.claim(3)
 	claim.Annotations = map[string]string{v1alpha1.AnnotationJoining: "a3"}

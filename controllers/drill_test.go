@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
@@ -142,7 +143,7 @@ func TestDrillCycle(t *testing.T) {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
 	}
-	s.healthy(metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, s.backup)
+	s.healthy(metav1.ConditionTrue, string(reason.BackupRecent), s.backup)
 
 	// An hour later, with other data.
 	s.now = s.now.Add(time.Hour)
@@ -158,7 +159,7 @@ func TestDrillCycle(t *testing.T) {
 	if got := s.drillGauge("last_drill_success"); got != 0 {
 		t.Errorf("last_drill_success is %v", got)
 	}
-	s.healthy(metav1.ConditionFalse, v1alpha1.ReasonDrillFailed, `The last drill of EtcdBackupSchedule "often" failed`)
+	s.healthy(metav1.ConditionFalse, string(reason.DrillFailed), `The last drill of EtcdBackupSchedule "often" failed`)
 	remove(t, s.read())
 	if _, err := s.pass(); err != nil || s.drillGauge("last_drill_success") != -1 {
 		t.Errorf("the metrics of a schedule that is gone stay: %v", err)

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
@@ -21,7 +22,7 @@ func TestScheduleRuns(t *testing.T) {
 	t.Parallel()
 	s := newSchedules(t, nil)
 	read := s.says(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "The next backup begins at")
-	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionUnknown, v1alpha1.ReasonNoBackup, "")
+	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionUnknown, string(reason.NoBackup), "")
 	s.want()
 	s.quiet()
 	s.now = s.now.Truncate(time.Hour).Add(time.Hour - time.Second)
@@ -55,9 +56,9 @@ func TestScheduleRuns(t *testing.T) {
 	if read.Status.LastSuccessfulTime == nil {
 		t.Error("the success of the first is not told")
 	}
-	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionTrue, v1alpha1.ReasonBackupRecent, first)
+	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionTrue, string(reason.BackupRecent), first)
 	s.ends(second, false)
-	s.says(v1alpha1.ConditionHealthy, metav1.ConditionFalse, v1alpha1.ReasonBackupFailed, "The store is full")
+	s.says(v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.BackupFailed), "The store is full")
 	s.quiet()
 }
 

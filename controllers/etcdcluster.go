@@ -15,10 +15,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // EtcdClusterReconciler reconciles EtcdClusters.
@@ -48,15 +51,15 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		return ctrl.Result{}, err
 	}
 	switch seen.decision.Reason {
-	case plan.ReasonOtherOperator:
+	case reason.OtherOperator:
 		r.Observer.Forget(req.NamespacedName)
 		forgetMetrics(req.NamespacedName)
 		r.standBack(cluster, seen.decision)
 		return ctrl.Result{}, nil
-	case plan.ReasonDeleting:
+	case reason.Deleting:
 		return ctrl.Result{}, nil
 	}
-	if plan.Live(seen.decision.Action) {
+	if !action.Describe(seen.decision.Action).AllowCached {
 		if seen, err = r.confirm(ctx, seen); err != nil {
 			return ctrl.Result{}, err
 		}
@@ -81,7 +84,7 @@ func (r *EtcdClusterReconciler) step(ctx context.Context, seen *look) (ctrl.Resu
 	}
 	next := again(seen.decision, seen.sight, r.Observer.Now())
 	if errors.Is(failure, act.ErrNotYet) {
-		log.FromContext(ctx).V(1).Info("not yet", "action", seen.decision.Action.String(), "cause", failure.Error())
+		log.FromContext(ctx).V(1).Info("not yet", "action", action.Describe(seen.decision.Action).String(), "cause", failure.Error())
 		seen.decision.Outcome, seen.decision.Message = plan.OutcomeWait, underWay(seen.decision, failure)
 		failure, next = nil, notYetPause
 	}
@@ -89,7 +92,7 @@ func (r *EtcdClusterReconciler) step(ctx context.Context, seen *look) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	if failure != nil {
-		return ctrl.Result{}, fmt.Errorf("%s: %w", plan.Name(seen.decision.Action), failure)
+		return ctrl.Result{}, fmt.Errorf("%s: %w", action.Describe(seen.decision.Action).Name, failure)
 	}
 	return ctrl.Result{RequeueAfter: next}, nil
 }
@@ -114,8 +117,8 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, cluster *v1alpha1.EtcdC
 	if err != nil {
 		return err
 	}
-	log.FromContext(ctx).Info(decision.Message, "rule", decision.Rule, "action", decision.Action.String(), "reason", decision.Reason)
-	r.event(cluster, related(sight, decision), false, string(decision.Reason), plan.Name(decision.Action), decision.Message)
+	log.FromContext(ctx).Info(decision.Message, "rule", decision.Rule, "action", action.Describe(decision.Action).String(), "reason", decision.Reason)
+	r.event(cluster, related(sight, decision), false, string(decision.Reason), action.Describe(decision.Action).Name, decision.Message)
 	return nil
 }
 
@@ -157,7 +160,7 @@ func again(d plan.Decision, sight *observe.Result, now time.Time) time.Duration 
 		next = pollBlocked
 	case plan.OutcomeWait:
 		next = pollProgress
-		if d.Reason != plan.ReasonPaused && (forming(sight) || leaving(sight)) {
+		if d.Reason != reason.Paused && (forming(sight) || leaving(sight)) {
 			next = pollMembership
 			if sight.Observation.Record.ClusterID == 0 {
 				next = pollBootstrap
@@ -179,7 +182,7 @@ func again(d plan.Decision, sight *observe.Result, now time.Time) time.Duration 
 // member: then a fraction of a second counts.
 func forming(sight *observe.Result) bool {
 	for _, m := range sight.Observation.Members {
-		if _, reachable := sight.Agents[m.Name]; reachable && m.Trouble == nil && !m.Healthy() {
+		if _, reachable := sight.Agents[m.Name]; reachable && m.Problem == nil && !m.Healthy() {
 			return true
 		}
 	}
@@ -189,5 +192,5 @@ func forming(sight *observe.Result) bool {
 // leaving reports whether clients are being sent away from a member: they are
 // meant to notice nothing, and somebody waits for them.
 func leaving(sight *observe.Result) bool {
-	return slices.ContainsFunc(sight.Observation.Members, func(m plan.Member) bool { return m.Clients == plan.ClientsLeaving })
+	return slices.ContainsFunc(sight.Observation.Members, func(m state.Member) bool { return m.Clients == state.ClientsLeaving })
 }

@@ -19,9 +19,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -41,7 +43,7 @@ func TestSettledIsSilent(t *testing.T) {
 	o := newOperator("system/a")
 	settled := o.settle(t, c)
 	ready := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionReady)
-	if ready == nil || ready.Status != metav1.ConditionFalse || ready.ObservedGeneration != settled.Generation || ready.Reason != string(plan.ReasonPodsStarting) {
+	if ready == nil || ready.Status != metav1.ConditionFalse || ready.ObservedGeneration != settled.Generation || ready.Reason != string(reason.PodsStarting) {
 		t.Fatalf("Ready is %+v", ready)
 	}
 	for range 3 {
@@ -131,7 +133,7 @@ func TestNameTaken(t *testing.T) {
 			create(t, taken)
 			version := taken.GetResourceVersion()
 			settled := newOperator("system/a").settle(t, c)
-			wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(plan.ReasonNameTaken), taken.GetName())
+			wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.NameTaken), taken.GetName())
 			get(t, client.ObjectKeyFromObject(taken), taken)
 			if taken.GetResourceVersion() != version {
 				t.Error("somebody else's object was written")
@@ -170,7 +172,7 @@ func TestIntentFences(t *testing.T) {
 		t.Fatal(err)
 	}
 	decision := plan.Next(sight.Desired, sight.Observation)
-	if plan.Name(decision.Action) != "IssueCertificates" {
+	if action.Describe(decision.Action).Name != "IssueCertificates" {
 		t.Fatalf("decided %+v", decision)
 	}
 	newOperator("system/a").reconcile(t, c) // another process of it acts first
@@ -219,7 +221,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 
 func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
-	wantCondition(t, c.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonPodsStarting))
+	wantCondition(t, c.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.PodsStarting))
 	secrets := &corev1.SecretList{}
 	if err := apiServer.List(t.Context(), secrets, client.InNamespace(c.Namespace)); err != nil || len(secrets.Items) != 6 {
 		t.Fatalf("there are %d Secrets, %v", len(secrets.Items), err)
@@ -244,7 +246,7 @@ func TestAuthorityIsNeverMintedTwice(t *testing.T) {
 	}
 	create(t, claim)
 	settled := newOperator("system/a").settle(t, c)
-	wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost)
+	wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason.CertificateAuthorityLost))
 	wantGone[corev1.Secret](t, keyIn(c, "demo-peer-ca"))
 }
 

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -49,7 +50,7 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		progress := plan.RestoreStatus{Reason: plan.ReasonClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
+		progress := plan.RestoreStatus{Reason: reason.ClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
 		return ctrl.Result{}, r.publish(ctx, restore, nil, progress)
 	case cluster.Status.Operator != r.Observer.Self || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil
@@ -104,7 +105,7 @@ func waitsFor(sight *observe.Result, cluster *v1alpha1.EtcdCluster) plan.Restore
 	case cluster.Status.Restore != nil:
 		first = fmt.Sprintf("EtcdRestore %q", cluster.Status.Restore.Name)
 	}
-	progress := plan.RestoreStatus{Reason: plan.ReasonWaitingForOtherRestore, Message: first + " of this cluster is carried out first."}
+	progress := plan.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: first + " of this cluster is carried out first."}
 	if sight.Restore == nil {
 		return progress
 	}

@@ -10,11 +10,11 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-func joinOf(f *formed, n int, id etcd.MemberID, volume string) plan.Action {
-	return plan.AuthorizeLearner{Name: f.name(n), ID: id, VolumeID: volume}
+func joinOf(f *formed, n int, id etcd.MemberID, volume string) action.Action {
+	return action.AuthorizeLearner{Name: f.name(n), ID: id, VolumeID: volume}
 }
 
 // Whoever observed before somebody else wrote does nothing at all: neither to
@@ -25,34 +25,36 @@ func TestEveryChangeIsFenced(t *testing.T) {
 	id := f.addLearner(3)
 	asked := len(f.etcd.Calls())
 	names := []etcd.MemberName{"demo-1"}
-	for _, action := range []plan.Action{
-		plan.AddLearner{Name: "demo-4", PeerURL: f.peerURL(4), VolumeID: "new-demo-4"},
+	for _, step := range []action.Action{
+		action.AddLearner{Name: "demo-4", PeerURL: f.peerURL(4), VolumeID: "new-demo-4"},
 		joinOf(f, 3, id, "new-demo-3"),
-		plan.Promote{Name: "demo-3", ID: id},
-		plan.MoveLeader{From: "demo-0", FromID: 0xa0, To: "demo-1", ToID: 0xa1},
-		plan.RemoveMember{Name: "demo-2", ID: 0xa2},
-		plan.DisarmCorrupt{ID: 0xdead},
-		plan.Compact{Revision: 5}, plan.DisarmNoSpace{IDs: []etcd.MemberID{0xa0}}, plan.Defragment{Name: "demo-1", ID: 0xa1},
-		plan.Downgrade{To: "3.6"}, plan.CancelDowngrade{To: "3.6"},
-		plan.PrepareMember{Name: "demo-0", To: "3.6"}, plan.EndPreparation{Name: "demo-0"},
-		plan.LeaveService{Members: names}, plan.JoinService{Members: names},
-		plan.DeleteStaleClaim{Name: "demo-4"},
-		plan.DeleteEmptyClaim{Name: "demo-4", VolumeID: "new-demo-4"},
-		plan.ForceDeletePod{Name: "demo-4"},
-		plan.ScaleStatefulSet{From: 5, To: 7},
-		plan.RecreateStatefulSet{},
-		plan.ExpandVolumes{Claims: []string{"data-demo-0"}, Size: 4 << 30},
-		plan.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo"}},
-		plan.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-0"}},
+		action.Promote{Name: "demo-3", ID: id},
+		action.MoveLeader{From: "demo-0", FromID: 0xa0, To: "demo-1", ToID: 0xa1},
+		action.RemoveMember{Name: "demo-2", ID: 0xa2},
+		action.DisarmCorrupt{ID: 0xdead},
+		action.Compact{Revision: 5}, action.DisarmNoSpace{IDs: []etcd.MemberID{0xa0}}, action.Defragment{Name: "demo-1", ID: 0xa1},
+		action.Downgrade{To: "3.6"}, action.CancelDowngrade{To: "3.6"},
+		action.PrepareMember{Name: "demo-0", To: "3.6"}, action.EndPreparation{Name: "demo-0"},
+		action.LeaveService{Members: names}, action.JoinService{Members: names},
+		action.DeleteStaleClaim{Name: "demo-4"},
+		action.DeleteEmptyClaim{Name: "demo-4", VolumeID: "new-demo-4"},
+		action.ForceDeletePod{Name: "demo-4"},
+		action.ScaleStatefulSet{From: 5, To: 7},
+		action.RecreateStatefulSet{},
+		action.ExpandVolumes{Claims: []string{"data-demo-0"}, Size: 4 << 30},
+		action.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo"}},
+		action.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-0"}},
 	} {
 		c, sight := f.look()
-		f.edit(func(c *v1alpha1.EtcdCluster) { c.Annotations = map[string]string{"example.com/seen": action.String()} })
+		f.edit(func(c *v1alpha1.EtcdCluster) {
+			c.Annotations = map[string]string{"example.com/seen": action.Describe(step).String()}
+		})
 		before := f.writes.Load()
-		if err := f.doOn(c, sight, action); !apierrors.IsConflict(err) {
-			t.Errorf("%s on a stale view gave %v, want a conflict", action, err)
+		if err := f.doOn(c, sight, step); !apierrors.IsConflict(err) {
+			t.Errorf("%s on a stale view gave %v, want a conflict", action.Describe(step), err)
 		}
 		if n := f.writes.Load() - before; n > 1 { // the intent that was refused
-			t.Errorf("%s on a stale view wrote %d times", action, n)
+			t.Errorf("%s on a stale view wrote %d times", action.Describe(step), n)
 		}
 	}
 	if calls := f.etcd.Calls(); len(calls) != asked {
@@ -82,7 +84,7 @@ func TestOthersChangeNothing(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	c, sight := f.look()
 	c.Status.Operator = "other/b"
-	f.refusesOn(c, sight, plan.RemoveMember{Name: "demo-2", ID: 0xa2}, "another operator manages this cluster")
-	f.refusesOn(c, sight, plan.DeleteStaleClaim{Name: "demo-2"}, "another operator manages this cluster")
+	f.refusesOn(c, sight, action.RemoveMember{Name: "demo-2", ID: 0xa2}, "another operator manages this cluster")
+	f.refusesOn(c, sight, action.DeleteStaleClaim{Name: "demo-2"}, "another operator manages this cluster")
 	f.claim(2) // it is still there
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -171,27 +172,27 @@ func (f *formed) look() (*v1alpha1.EtcdCluster, *observe.Result) {
 }
 
 // do observes and performs an action that nobody decided.
-func (f *formed) do(action plan.Action) error {
+func (f *formed) do(action action.Action) error {
 	f.t.Helper()
 	c, sight := f.look()
 	return f.doOn(c, sight, action)
 }
 
 // doOn performs an action on what was observed earlier.
-func (f *formed) doOn(c *v1alpha1.EtcdCluster, sight *observe.Result, action plan.Action) error {
+func (f *formed) doOn(c *v1alpha1.EtcdCluster, sight *observe.Result, action action.Action) error {
 	f.t.Helper()
 	return f.act(f.t.Context(), c, sight, plan.Decision{Outcome: plan.OutcomeAct, Action: action, Reason: "Test", Message: "A test."})
 }
 
 // refuses fails the test unless the action fails, for that reason, without a
 // change to etcd.
-func (f *formed) refuses(action plan.Action, reason string) {
+func (f *formed) refuses(action action.Action, reason string) {
 	f.t.Helper()
 	c, sight := f.look()
 	f.refusesOn(c, sight, action, reason)
 }
 
-func (f *formed) refusesOn(c *v1alpha1.EtcdCluster, sight *observe.Result, action plan.Action, reason string) {
+func (f *formed) refusesOn(c *v1alpha1.EtcdCluster, sight *observe.Result, action action.Action, reason string) {
 	f.t.Helper()
 	before := len(f.etcd.Calls())
 	if err := f.doOn(c, sight, action); err == nil || !strings.Contains(err.Error(), reason) {
@@ -203,7 +204,7 @@ func (f *formed) refusesOn(c *v1alpha1.EtcdCluster, sight *observe.Result, actio
 }
 
 // succeeds fails the test unless the action is done.
-func (f *formed) succeeds(action plan.Action) {
+func (f *formed) succeeds(action action.Action) {
 	f.t.Helper()
 	if err := f.do(action); err != nil {
 		f.t.Fatal(err)

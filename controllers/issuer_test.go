@@ -24,9 +24,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // certManager is the program that runs cert-manager's controllers.
@@ -100,7 +100,7 @@ func TestIssuer(t *testing.T) {
 		c.Spec.TLS.IssuerRef, c.Spec.TLS.AuthorityGrace = &v1alpha1.IssuerReference{Name: "ours"}, &metav1.Duration{Duration: time.Second}
 	})
 	o := newOperator("system/a")
-	o.says(t, c, plan.ReasonCertManagerMissing, "spec.tls.issuerRef", "Install cert-manager")
+	o.says(t, c, reason.CertManagerMissing, "spec.tls.issuerRef", "Install cert-manager")
 	inCertManager(t, "mod", "download", "github.com/cert-manager/cert-manager") // list alone names no folder before
 	module := inCertManager(t, "list", "-m", "-f", "{{.Dir}}", "github.com/cert-manager/cert-manager")
 	if _, err := envtest.InstallCRDs(server.Config, envtest.CRDInstallOptions{Paths: []string{filepath.Join(module, "deploy", "crds")}, ErrorIfPathMissing: true}); err != nil {

@@ -18,20 +18,21 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // A learner is added for the very empty volume that waits, one at a time.
 func TestAddLearner(t *testing.T) {
 	t.Parallel()
 	f := growing(t)
-	add := func(n int) plan.AddLearner {
-		return plan.AddLearner{Name: f.name(n), PeerURL: f.peerURL(n), VolumeID: "new-" + string(f.name(n))}
+	add := func(n int) action.AddLearner {
+		return action.AddLearner{Name: f.name(n), PeerURL: f.peerURL(n), VolumeID: "new-" + string(f.name(n))}
 	}
 	other := add(3)
 	other.PeerURL = f.peerURL(4)
 	f.refuses(other, "the peer URL of demo-3")
-	f.refuses(plan.AddLearner{Name: "demo-2", PeerURL: f.peerURL(2), VolumeID: "x"}, "already shows a2")
+	f.refuses(action.AddLearner{Name: "demo-2", PeerURL: f.peerURL(2), VolumeID: "x"}, "already shows a2")
 	for name, change := range map[string]func(*memberapi.Report){
 		"another":    func(r *memberapi.Report) { r.Volume.ID = "another" },
 		"data":       func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsData },
@@ -71,19 +72,19 @@ func TestPromoteAndMoveLeader(t *testing.T) {
 	t.Parallel()
 	f := growing(t)
 	id := f.addLearner(3)
-	move := plan.MoveLeader{From: "demo-0", FromID: 0xa0, To: "demo-3", ToID: id}
+	move := action.MoveLeader{From: "demo-0", FromID: 0xa0, To: "demo-3", ToID: id}
 	f.refuses(move, "no voter that has started")
-	f.refuses(plan.Promote{Name: "demo-4", ID: id}, "not as demo-4")
-	if err := f.do(plan.Promote{Name: "demo-3", ID: id}); err == nil || f.etcd.Members().Learners() == nil {
+	f.refuses(action.Promote{Name: "demo-4", ID: id}, "not as demo-4")
+	if err := f.do(action.Promote{Name: "demo-3", ID: id}); err == nil || f.etcd.Members().Learners() == nil {
 		t.Errorf("a learner that never started was promoted: %v", err)
 	}
 	f.etcd.Start(id, "demo-3", "https://demo-3")
 	f.etcd.CatchUp(id)
-	f.succeeds(plan.Promote{Name: "demo-3", ID: id})
+	f.succeeds(action.Promote{Name: "demo-3", ID: id})
 	if len(f.etcd.Members().Voters()) != 4 {
 		t.Errorf("the members are %+v", f.etcd.Members())
 	}
-	f.succeeds(plan.Promote{Name: "demo-3", ID: id}) // it is one already
+	f.succeeds(action.Promote{Name: "demo-3", ID: id}) // it is one already
 	f.succeeds(move)
 	if f.etcd.Leader() != id {
 		t.Errorf("%s leads", f.etcd.Leader())
@@ -97,25 +98,25 @@ func TestPromoteAndMoveLeader(t *testing.T) {
 func TestWriteNoOp(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	f.succeeds(plan.WriteNoOp{Name: "demo-1"})
+	f.succeeds(action.WriteNoOp{Name: "demo-1"})
 	if calls := f.etcd.Calls(); !slices.Contains(calls, "WriteNoOp") {
 		t.Errorf("etcd was asked for %v", calls)
 	}
 	f.etcd = fake.New(clusterID+1, f.etcd.Members()...)
-	f.refuses(plan.WriteNoOp{Name: "demo-1"}, "and the recorded one is")
+	f.refuses(action.WriteNoOp{Name: "demo-1"}, "and the recorded one is")
 }
 
 // The leader is not removed, nor the last voter, nor somebody else under the name.
 func TestRemoveMember(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	f.refuses(plan.RemoveMember{Name: "demo-1", ID: 0xa2}, "not as demo-1")
-	f.refuses(plan.RemoveMember{Name: "demo-0", ID: 0xa0}, "leadership moves first")
-	f.succeeds(plan.RemoveMember{Name: "demo-2", ID: 0xa2})
-	f.refuses(plan.RemoveMember{Name: "demo-2", ID: 0xa2}, "does not show a2")
-	f.succeeds(plan.RemoveMember{Name: "demo-1", ID: 0xa1})
+	f.refuses(action.RemoveMember{Name: "demo-1", ID: 0xa2}, "not as demo-1")
+	f.refuses(action.RemoveMember{Name: "demo-0", ID: 0xa0}, "leadership moves first")
+	f.succeeds(action.RemoveMember{Name: "demo-2", ID: 0xa2})
+	f.refuses(action.RemoveMember{Name: "demo-2", ID: 0xa2}, "does not show a2")
+	f.succeeds(action.RemoveMember{Name: "demo-1", ID: 0xa1})
 	f.agents[0].set(func(r *memberapi.Report) { r.Etcd.Leader = 0 })
-	f.refuses(plan.RemoveMember{Name: "demo-0", ID: 0xa0}, "is the last voter")
+	f.refuses(action.RemoveMember{Name: "demo-0", ID: 0xa0}, "is the last voter")
 }
 
 // The budget counts the pod of a removed member while that is ready. A drain must not use that.
@@ -136,8 +137,8 @@ func TestRemovalHoldsEvictions(t *testing.T) {
 		b.Status.DisruptedPods = pods
 		updateStatus(t, b)
 	}
-	repair := plan.Apply{Objects: []string{"PodDisruptionBudget/demo"}}
-	removal := plan.RemoveMember{Name: "demo-2", ID: 0xa2}
+	repair := action.Apply{Objects: []string{"PodDisruptionBudget/demo"}}
+	removal := action.RemoveMember{Name: "demo-2", ID: 0xa2}
 
 	evicting(map[string]metav1.Time{"demo-1": metav1.Now()})
 	f.refuses(removal, `pod "demo-1" is being evicted`)
@@ -148,7 +149,7 @@ func TestRemovalHoldsEvictions(t *testing.T) {
 	f.succeeds(removal)
 	mustStay("with the removal", 3)
 	_, sight := f.look()
-	if i := slices.IndexFunc(sight.Observation.Objects, func(o plan.Object) bool { return o.State != plan.ObjectCurrent }); i >= 0 {
+	if i := slices.IndexFunc(sight.Observation.Objects, func(o state.Object) bool { return o.State != state.ObjectCurrent }); i >= 0 {
 		t.Errorf("while the removed member is ready, %+v is to be repaired", sight.Observation.Objects[i])
 	}
 
@@ -163,7 +164,7 @@ func TestRemovalHoldsEvictions(t *testing.T) {
 func TestRemovalWhereTheBudgetMayNotRise(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	removal := plan.RemoveMember{Name: "demo-2", ID: 0xa2}
+	removal := action.RemoveMember{Name: "demo-2", ID: 0xa2}
 	answer := func(failure error) {
 		f.before = func(verb string, _ runtime.Object) error {
 			if verb == "apply" {
@@ -185,7 +186,7 @@ func TestRemovalAfterAnEviction(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	c, sight := f.look()
 	remove(t, f.pod(1))
-	f.refusesOn(c, sight, plan.RemoveMember{Name: "demo-2", ID: 0xa2}, `pod "demo-1" is being evicted or deleted`)
+	f.refusesOn(c, sight, action.RemoveMember{Name: "demo-2", ID: 0xa2}, `pod "demo-1" is being evicted or deleted`)
 }
 
 // An alarm ends when its member is gone, not before.
@@ -193,9 +194,9 @@ func TestDisarm(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
 	f.etcd.SetCorrupt(0xa2)
-	f.refuses(plan.DisarmCorrupt{ID: 0xa2}, "still shows a2")
+	f.refuses(action.DisarmCorrupt{ID: 0xa2}, "still shows a2")
 	f.removeMember(0xa2)
-	f.succeeds(plan.DisarmCorrupt{ID: 0xa2})
+	f.succeeds(action.DisarmCorrupt{ID: 0xa2})
 	if f.etcd.Corrupt(0xa2) {
 		t.Error("the alarm is still raised")
 	}
@@ -208,16 +209,16 @@ func TestWithdrawAndWelcome(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 678900000, time.UTC)
 	f.Actor.Now = func() time.Time { return at }
 	names := []etcd.MemberName{"demo-1", "demo-2", "demo-7"}
-	f.succeeds(plan.LeaveService{Members: names})
+	f.succeeds(action.LeaveService{Members: names})
 	at = at.Add(time.Hour)
-	f.succeeds(plan.LeaveService{Members: names})
+	f.succeeds(action.LeaveService{Members: names})
 	for n := 1; n < 3; n++ {
 		pod := f.pod(n)
 		if pod.Labels[v1alpha1.LabelServing] != "false" || pod.Annotations[v1alpha1.AnnotationWithdrawn] != "2026-01-02T03:04:05.6789Z" {
 			t.Errorf("%s has %v and %v", pod.Name, pod.Labels, pod.Annotations)
 		}
 	}
-	f.succeeds(plan.JoinService{Members: names})
+	f.succeeds(action.JoinService{Members: names})
 	pod := f.pod(2)
 	if _, noted := pod.Annotations[v1alpha1.AnnotationWithdrawn]; noted || pod.Labels[v1alpha1.LabelServing] != "true" {
 		t.Errorf("%s has %v and %v", pod.Name, pod.Labels, pod.Annotations)

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -24,7 +25,7 @@ func (r *EtcdClusterReconciler) withheld(ctx context.Context, name types.Namespa
 		return nil
 	}
 	said := metav1.Condition{
-		Reason: v1alpha1.ReasonNamespaceTooLarge, ObservedGeneration: cluster.Generation,
+		Reason: string(reason.NamespaceTooLarge), ObservedGeneration: cluster.Generation,
 		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its objects take too much of the operator's memory, and there is no room for %s. Delete what is not needed, or make it smaller. If this message then still names an object, add any annotation to that object, so that Quorate reads it again. Repeat that for each object that it names next.", name.Namespace, missing),
 	}
 	var want v1alpha1.EtcdClusterStatus

@@ -15,6 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Metrics of each cluster. Every series bears namespace and name.
@@ -74,7 +76,7 @@ func setMetrics(c *v1alpha1.EtcdCluster, sight *observe.Result, d plan.Decision,
 	}
 	voters := max(len(sight.Observation.Etcd.Members.Voters()), 1)
 	quorum := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionQuorumAvailable)
-	heard := slices.ContainsFunc(sight.Observation.Members, func(m plan.Member) bool { return m.Agent != nil })
+	heard := slices.ContainsFunc(sight.Observation.Members, func(m state.Member) bool { return m.Agent != nil })
 	if sight.Observation.Record.ClusterID != 0 && !c.Spec.Hibernated && (heard || quorum != nil && quorum.Status != metav1.ConditionUnknown) {
 		metricMargin.WithLabelValues(at...).Set(float64(healthy - etcd.Quorum(voters)))
 	} else {
@@ -95,7 +97,7 @@ func setMetrics(c *v1alpha1.EtcdCluster, sight *observe.Result, d plan.Decision,
 	}
 	setBackupMetrics(c, sight.Backups)
 	if d.Outcome == plan.OutcomeAct {
-		metricActions.WithLabelValues(c.Namespace, c.Name, plan.Name(d.Action)).Inc()
+		metricActions.WithLabelValues(c.Namespace, c.Name, action.Describe(d.Action).Name).Inc()
 	}
 }
 

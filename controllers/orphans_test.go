@@ -13,8 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // An EtcdCluster is deleted with --cascade=orphan, and applied again: what Quorate had made for it
@@ -48,7 +48,7 @@ func TestOrphansAreTakenBack(t *testing.T) {
 	service := objects[1].(*corev1.Service)
 	service.OwnerReferences, service.Annotations = nil, nil
 	update(t, service)
-	wantCondition(t, o.settle(t, again).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonNameTaken), "Service/demo-client")
+	wantCondition(t, o.settle(t, again).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.NameTaken), "Service/demo-client")
 }
 
 // orphan takes the owner off everything in a cluster's namespace.

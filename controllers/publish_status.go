@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -129,7 +130,7 @@ func (r *EtcdClusterReconciler) standBack(cluster *v1alpha1.EtcdCluster, decisio
 
 // related is the pod that an action is about, when it is about one.
 func related(sight *observe.Result, decision plan.Decision) runtime.Object {
-	names := plan.MembersOf(decision.Action)
+	names := action.Describe(decision.Action).Members
 	if len(names) != 1 || sight.Pods[names[0]] == nil {
 		return nil
 	}

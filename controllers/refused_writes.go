@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // refusals remembers what the API server has refused for good, a claim beyond a ResourceQuota
@@ -45,8 +45,8 @@ func quote(failure error) string {
 }
 
 // note remembers a failure, if it is a refusal that all else can go on with.
-func (r *refusals) note(c *v1alpha1.EtcdCluster, action plan.Action, failure error, now time.Time) bool {
-	if !refused(failure) || !plan.Deferrable(action) {
+func (r *refusals) note(c *v1alpha1.EtcdCluster, step action.Action, failure error, now time.Time) bool {
+	if !refused(failure) || !action.Describe(step).Deferrable {
 		return false
 	}
 	cluster := client.ObjectKeyFromObject(c)
@@ -58,7 +58,7 @@ func (r *refusals) note(c *v1alpha1.EtcdCluster, action plan.Action, failure err
 	if r.all[cluster] == nil {
 		r.all[cluster] = map[string]refusal{}
 	}
-	r.all[cluster][plan.Name(action)] = refusal{quote(failure), now.Add(refusalPause), c.Generation}
+	r.all[cluster][action.Describe(step).Name] = refusal{quote(failure), now.Add(refusalPause), c.Generation}
 	return true
 }
 

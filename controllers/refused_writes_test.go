@@ -17,9 +17,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // A webhook refuses the Service for clients, as most do: with code 400 and no reason. The
@@ -39,7 +39,7 @@ func TestRefusedObjectStopsNothing(t *testing.T) {
 			failCreation[*corev1.Service](f.operator, failure)
 			remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
 			remove(t, getAs[networkingv1.NetworkPolicy](t, keyIn(f.c, "demo")))
-			f.stalls(string(plan.ReasonForbidden), "Service/demo-client: ", name, "Everything else continues")
+			f.stalls(string(reason.Forbidden), "Service/demo-client: ", name, "Everything else continues")
 			get(t, keyIn(f.c, "demo"), &networkingv1.NetworkPolicy{})
 		})
 	}
@@ -51,7 +51,7 @@ func TestRefusalEndsWithItsSpec(t *testing.T) {
 	f := newFormed(t, 3, nil)
 	failCreation[*corev1.Service](f.operator, apierrors.NewBadRequest("a label is missing"))
 	remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
-	f.stalls(string(plan.ReasonForbidden), "a label is missing")
+	f.stalls(string(reason.Forbidden), "a label is missing")
 	f.before = nil
 	f.scale(5)
 	f.settle(t, f.c)

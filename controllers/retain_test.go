@@ -18,7 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -88,7 +88,7 @@ func TestRetainWins(t *testing.T) {
 
 	// The operator's cache does not show yet what it owns.
 	f.whenDeleted(v1alpha1.RetentionRetain)
-	f.succeeds(plan.Retain{})
+	f.succeeds(action.Retain{})
 	allowed("after the operator has acted", metav1.DeletePropagationBackground)
 	authority := getAs[corev1.Secret](t, keyIn(f.c, pki.PeerCA.SecretName(f.c.Name)))
 	for _, o := range []client.Object{f.claim(0), f.claim(1), f.claim(2), authority} {
@@ -99,7 +99,7 @@ func TestRetainWins(t *testing.T) {
 
 	// The operator has said that it would own them, and never did.
 	f.whenDeleted(v1alpha1.RetentionDelete)
-	f.succeeds(plan.MarkVolumes{ClusterID: clusterID})
+	f.succeeds(action.MarkVolumes{ClusterID: clusterID})
 	f.whenDeleted(v1alpha1.RetentionRetain)
 	_ = f.refusedDeletion()
 	f.settle(t, f.c)

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -105,7 +106,7 @@ func TestOldAnnotationReplacesNoLostAuthority(t *testing.T) {
 	for _, secret := range authorities {
 		remove(t, secret)
 	}
-	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCertificateAuthorityLost, "a value not used before")
+	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.CertificateAuthorityLost), "a value not used before")
 	annotate("two")
 	if got := f.stage("two"); got != pki.Announced {
 		t.Errorf("with a new word the stage is %s", got)

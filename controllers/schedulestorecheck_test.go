@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -63,7 +64,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	}
 	s.tells(backupformat.Result{Command: "list", Missing: []int{place}})
 	s.says(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "MissingInStore", newer)
-	wantCondition(t, s.read().Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionFalse, v1alpha1.ReasonBackupMissing, newer)
+	wantCondition(t, s.read().Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.BackupMissing), newer)
 
 	b := s.backupNow(newer)
 	wantCondition(t, b.Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionFalse, "MissingInStore", "Bring the data back")

@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -58,7 +58,7 @@ func certificatesCondition(t *testing.T, c *v1alpha1.EtcdCluster) metav1.Conditi
 	return *found
 }
 
-func (o *operator) says(t *testing.T, c *v1alpha1.EtcdCluster, reason plan.Reason, words ...string) {
+func (o *operator) says(t *testing.T, c *v1alpha1.EtcdCluster, reason reason.Reason, words ...string) {
 	t.Helper()
 	wantCondition(t, o.settle(t, c).Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason), words...)
 }
@@ -70,7 +70,7 @@ func TestOwnSecrets(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, ownSecrets)
 	o := newOperator("system/a")
-	o.says(t, c, plan.ReasonSecretInvalid, `Secret "my-peer" (spec.tls.secretRefs.peer): it does not exist`, "spec.tls.secretRefs.server")
+	o.says(t, c, reason.SecretInvalid, `Secret "my-peer" (spec.tls.secretRefs.peer): it does not exist`, "spec.tls.secretRefs.server")
 	wantGone[appsv1.StatefulSet](t, keyIn(c, "demo"))
 	contents := ownAuthority(t, c)
 	for name, content := range contents {
@@ -80,7 +80,7 @@ func TestOwnSecrets(t *testing.T) {
 		}
 		create(t, secret)
 	}
-	o.says(t, c, plan.ReasonSecretInvalid, `Secret "my-server" (spec.tls.secretRefs.server): the key tls.key is missing`)
+	o.says(t, c, reason.SecretInvalid, `Secret "my-server" (spec.tls.secretRefs.server): the key tls.key is missing`)
 
 	server := getAs[corev1.Secret](t, keyIn(c, "my-server"))
 	server.Data = contents["my-server"]
@@ -139,7 +139,7 @@ func TestOwnSecretsAreFollowed(t *testing.T) {
 	updateStatus(t, formed)
 	runPod(t, c)
 	replace(ownAuthority(t, c)["my-peer"])
-	o.says(t, c, plan.ReasonAuthorityChanged, `Secret "my-peer" (spec.tls.secretRefs.peer)`, "spec.hibernated")
+	o.says(t, c, reason.AuthorityChanged, `Secret "my-peer" (spec.tls.secretRefs.peer)`, "spec.hibernated")
 	if !copied(another["tls.crt"]) {
 		t.Error("a running member was given a certificate that its peers do not trust")
 	}

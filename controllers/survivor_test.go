@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // newLost is a cluster of three of which two members are silent, and an EtcdRestore.
@@ -44,25 +44,25 @@ func TestNoSurvivorWithQuorum(t *testing.T) {
 	t.Parallel()
 	f, r := newLost(t)
 	grant := string(r.UID)
-	halt, giveUp := plan.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant}, plan.DeleteLostMember{Name: "demo-1"}
-	survive := plan.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
-	for _, action := range []plan.Action{halt, survive} {
+	halt, giveUp := action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant}, action.DeleteLostMember{Name: "demo-1"}
+	survive := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
+	for _, action := range []action.Action{halt, survive} {
 		f.refuses(action, "no such restore")
 	}
 	f.refuses(giveUp, "no restore from a survivor")
-	f.succeeds(plan.BeginRestore{Name: "back", UID: grant, Epoch: 1})
-	for _, action := range []plan.Action{halt, giveUp, survive} {
+	f.succeeds(action.BeginRestore{Name: "back", UID: grant, Epoch: 1})
+	for _, action := range []action.Action{halt, giveUp, survive} {
 		f.refuses(action, "a quorum of cluster")
 	}
 	f.untouched(1)
 	if got := fresh(t, f.c).Status.Restore; got.Source != v1alpha1.RestoreFromSurvivor || got.Survivor != "" {
 		t.Errorf("recorded: %+v", got)
 	}
-	f.succeeds(plan.CancelRestore{Name: "back"})
+	f.succeeds(action.CancelRestore{Name: "back"})
 	if got := fresh(t, f.c).Status.Restore; got != nil {
 		t.Errorf("it is remembered: %+v", got)
 	}
-	f.refuses(plan.CreateRestore{}, "is not Survivor")
+	f.refuses(action.CreateRestore{}, "is not Survivor")
 }
 
 // Each step checks anew what it rests on, and who survives is recorded before it hears
@@ -72,25 +72,25 @@ func TestSurvivorSteps(t *testing.T) {
 	f, r := newLost(t)
 	f.quorumEnds()
 	grant := string(r.UID)
-	f.succeeds(plan.BeginRestore{Name: "back", UID: grant, Epoch: 1})
-	survive := plan.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
+	f.succeeds(action.BeginRestore{Name: "back", UID: grant, Epoch: 1})
+	survive := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
 	f.refuses(survive, "is not halted where it was seen")
-	f.succeeds(plan.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant})
+	f.succeeds(action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant})
 
-	f.refuses(plan.DeleteLostMember{Name: "demo-1"}, "answers and holds data")
+	f.refuses(action.DeleteLostMember{Name: "demo-1"}, "answers and holds data")
 	f.untouched(1)
 	f.agents[1].stop()
 	f.annotateClaim(1, v1alpha1.AnnotationFormed, "c2")
-	f.refuses(plan.DeleteLostMember{Name: "demo-1"}, "belongs to cluster c2")
+	f.refuses(action.DeleteLostMember{Name: "demo-1"}, "belongs to cluster c2")
 	f.untouched(1)
 	f.annotateClaim(1, v1alpha1.AnnotationFormed, clusterID.String())
-	f.succeeds(plan.MarkUniqueWrites{Members: []etcd.MemberName{"demo-1"}})
-	f.refuses(plan.DeleteLostMember{Name: "demo-1"}, "acknowledged writes that no other member has")
+	f.succeeds(action.MarkUniqueWrites{Members: []etcd.MemberName{"demo-1"}})
+	f.refuses(action.DeleteLostMember{Name: "demo-1"}, "acknowledged writes that no other member has")
 	f.untouched(1)
 	claim := f.claim(1)
 	delete(claim.Annotations, v1alpha1.AnnotationUniqueWrites)
 	update(t, claim)
-	f.succeeds(plan.DeleteLostMember{Name: "demo-1"})
+	f.succeeds(action.DeleteLostMember{Name: "demo-1"})
 	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(claim), claim); err == nil && claim.DeletionTimestamp == nil {
 		t.Error("the claim stays")
 	}
@@ -123,8 +123,8 @@ func TestCreateRestore(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.QuorumLoss = v1alpha1.QuorumLossSurvivor })
 	f.quorumEnds()
-	f.succeeds(plan.CreateRestore{})
-	f.succeeds(plan.CreateRestore{})
+	f.succeeds(action.CreateRestore{})
+	f.succeeds(action.CreateRestore{})
 	list := &v1alpha1.EtcdRestoreList{}
 	listInto(t, list, client.InNamespace(f.c.Namespace))
 	if len(list.Items) != 1 || !metav1.IsControlledBy(&list.Items[0], f.c) || list.Items[0].Spec.Source != v1alpha1.RestoreFromSurvivor || !strings.HasPrefix(list.Items[0].Name, "demo-survivor-") {

@@ -18,11 +18,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // mode is what happens to the one write of a run that does not go well.
@@ -168,7 +168,7 @@ func (r *run) settle() {
 
 func (r *run) rests() bool {
 	ready := meta.FindStatusCondition(fresh(r.t, r.c).Status.Conditions, v1alpha1.ConditionReady)
-	return ready.Reason == string(plan.ReasonHibernated) || ready.Status == "True" && ready.Reason == string(plan.ReasonSteady)
+	return ready.Reason == string(reason.Hibernated) || ready.Status == "True" && ready.Reason == string(reason.Steady)
 }
 
 // scenario is a life of a cluster in phases, each of which ends at rest.

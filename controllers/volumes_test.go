@@ -15,7 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -24,10 +24,10 @@ import (
 func TestResize(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	f.refuses(plan.ScaleStatefulSet{From: 5, To: 7}, "runs 3 pods, not 5")
-	f.refuses(plan.ScaleStatefulSet{From: 3, To: 2}, "still shows a2 of ordinal 2")
-	f.refuses(plan.ScaleStatefulSet{From: 3, To: 0}, "still shows a0 of ordinal 0")
-	f.succeeds(plan.ScaleStatefulSet{From: 3, To: 5})
+	f.refuses(action.ScaleStatefulSet{From: 5, To: 7}, "runs 3 pods, not 5")
+	f.refuses(action.ScaleStatefulSet{From: 3, To: 2}, "still shows a2 of ordinal 2")
+	f.refuses(action.ScaleStatefulSet{From: 3, To: 0}, "still shows a0 of ordinal 0")
+	f.succeeds(action.ScaleStatefulSet{From: 3, To: 5})
 	set := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(f.c))
 	if *set.Spec.Replicas != 5 {
 		t.Fatalf("the StatefulSet runs %d pods", *set.Spec.Replicas)
@@ -35,9 +35,9 @@ func TestResize(t *testing.T) {
 	if hash := set.Annotations[v1alpha1.AnnotationAppliedHash]; hash != builders.ContentHash(f.wantedSet()) {
 		t.Errorf("the hash %s is not that of what is wanted now", hash)
 	}
-	f.succeeds(plan.ScaleStatefulSet{From: 5, To: 3})
+	f.succeeds(action.ScaleStatefulSet{From: 5, To: 3})
 	f.hibernate(true)
-	f.succeeds(plan.ScaleStatefulSet{From: 3, To: 0})
+	f.succeeds(action.ScaleStatefulSet{From: 3, To: 0})
 }
 
 // wantedSet is what observing makes of the StatefulSet.
@@ -58,7 +58,7 @@ func TestRecreateStatefulSet(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
 	before := f.pod(1).ResourceVersion
-	f.succeeds(plan.RecreateStatefulSet{})
+	f.succeeds(action.RecreateStatefulSet{})
 	set := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(f.c)) // there is no garbage collector to end it
 	if set.DeletionTimestamp == nil || !slices.Contains(set.Finalizers, metav1.FinalizerOrphanDependents) {
 		t.Errorf("the StatefulSet is %+v", set.ObjectMeta)
@@ -66,7 +66,7 @@ func TestRecreateStatefulSet(t *testing.T) {
 	if f.pod(1).ResourceVersion != before {
 		t.Error("a pod was written")
 	}
-	f.refuses(plan.RecreateStatefulSet{}, "no StatefulSet at the moment")
+	f.refuses(action.RecreateStatefulSet{}, "no StatefulSet at the moment")
 }
 
 // Claims grow and never shrink.
@@ -76,13 +76,13 @@ func TestExpandVolumes(t *testing.T) {
 	create(t, class)
 	f := newFormed(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = &class.Name })
 	bound(t, f)
-	f.succeeds(plan.ExpandVolumes{Claims: []string{"data-demo-0", "data-demo-2"}, Size: 3 << 30})
+	f.succeeds(action.ExpandVolumes{Claims: []string{"data-demo-0", "data-demo-2"}, Size: 3 << 30})
 	for n, want := range []string{"3Gi", "2Gi", "3Gi"} {
 		if have := f.claim(n).Spec.Resources.Requests[corev1.ResourceStorage]; have.String() != want {
 			t.Errorf("claim %d asks for %s, want %s", n, &have, want)
 		}
 	}
-	f.succeeds(plan.ExpandVolumes{Claims: []string{"data-demo-0"}, Size: 1 << 30})
+	f.succeeds(action.ExpandVolumes{Claims: []string{"data-demo-0"}, Size: 1 << 30})
 	if have := f.claim(0).Spec.Resources.Requests[corev1.ResourceStorage]; have.String() != "3Gi" {
 		t.Errorf("it shrank to %s", &have)
 	}
@@ -97,8 +97,8 @@ func TestSizeBelowVolumes(t *testing.T) {
 	c.Spec.Storage.Size.Set(1 << 30)
 	update(t, c)
 	_, sight := f.look()
-	if o := sight.Observation; sight.Desired.StorageSize != 1<<30 || o.StaleClaims != "" || o.Template.Changes != "" {
-		t.Errorf("size %d: claim template %q, pod template %q", sight.Desired.StorageSize, o.StaleClaims, o.Template.Changes)
+	if o := sight.Observation; sight.Desired.StorageSize != 1<<30 || o.ClaimTemplateDiff != "" || o.Template.Changes != "" {
+		t.Errorf("size %d: claim template %q, pod template %q", sight.Desired.StorageSize, o.ClaimTemplateDiff, o.Template.Changes)
 	}
 }
 
@@ -120,7 +120,7 @@ func bound(t *testing.T, f *formed) {
 func TestMarkVolumes(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	mark := plan.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-2"}}
+	mark := action.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-2"}}
 	put := func(annotations map[string]string) {
 		claim := f.claim(2)
 		claim.Annotations = annotations
@@ -157,14 +157,14 @@ func TestMarkVolumes(t *testing.T) {
 func TestPrune(t *testing.T) {
 	t.Parallel()
 	f := newFormed(t, 3, nil)
-	f.refuses(plan.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo"}}, "shall have")
-	f.refuses(plan.DeleteObjects{Objects: []string{"PersistentVolumeClaim/data-demo-0"}}, "no PersistentVolumeClaim is ever pruned")
+	f.refuses(action.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo"}}, "shall have")
+	f.refuses(action.DeleteObjects{Objects: []string{"PersistentVolumeClaim/data-demo-0"}}, "no PersistentVolumeClaim is ever pruned")
 	_, sight := f.look()
 	sight.Wanted = slices.DeleteFunc(sight.Wanted, func(o client.Object) bool { _, ok := o.(*policyv1.PodDisruptionBudget); return ok })
 	theirs := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "theirs"}}
 	create(t, theirs)
-	f.refusesOn(fresh(t, f.c), sight, plan.DeleteObjects{Objects: []string{"PodDisruptionBudget/theirs"}}, "not this cluster's")
-	if err := f.doOn(fresh(t, f.c), sight, plan.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo", "PodDisruptionBudget/none"}}); err != nil {
+	f.refusesOn(fresh(t, f.c), sight, action.DeleteObjects{Objects: []string{"PodDisruptionBudget/theirs"}}, "not this cluster's")
+	if err := f.doOn(fresh(t, f.c), sight, action.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo", "PodDisruptionBudget/none"}}); err != nil {
 		t.Fatal(err)
 	}
 	wantGone[policyv1.PodDisruptionBudget](t, client.ObjectKeyFromObject(f.c))

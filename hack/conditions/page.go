@@ -25,21 +25,24 @@ var sections = []section{
 	{"EtcdCluster", "", []string{inCluster}, []string{"Condition"}},
 	{
 		"", "The reason of `Ready` is also in the column REASON of `kubectl get etcd`.",
-		[]string{"internal/operator/plan/reason.go", "internal/operator/status/conditions.go", "api/v1alpha1/reasons.go"}, reasons,
+		[]string{"api/reason/cluster.go"}, allConstants,
 	},
 	{
 		"Why a member does not start", "These reasons are in the message of the condition, behind the name of the member.",
 		[]string{"internal/member/memberapi/report.go", "internal/member/memberapi/step.go"}, reasons,
 	},
-	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"internal/operator/plan/restore_status.go"}, reasons},
+	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"api/reason/restore.go"}, allConstants},
 	{"EtcdBackup", "", []string{inBackup}, []string{"Condition"}},
 	{"", "", []string{"internal/operator/backupplan/decision.go"}, reasons},
-	{"", "When the Job of a backup or a restore fails, it says why:", []string{"internal/backup/backupformat/reason.go"}, []string{""}},
+	{"", "When the Job of a backup or a restore fails, it says why:", []string{"internal/backup/backupformat/reason.go"}, allConstants},
 	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}},
 	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`.", []string{"internal/operator/backupplan/series/decision.go", "internal/operator/backupplan/schedule/decision.go", "internal/operator/backupplan/drill/decision.go"}, reasons},
 }
 
-var reasons = []string{"Reason", "reason"}
+var (
+	reasons      = []string{"Reason", "reason"}
+	allConstants = []string{""}
+)
 
 const introduction = `# Conditions and reasons
 

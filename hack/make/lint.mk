@@ -8,7 +8,7 @@ lint_modules := . api hack/cluster hack/tools test/linearizability
 built_modules := $(filter-out hack/etcd/% hack/krew/%,$(shell git ls-files '*/go.mod'))
 
 .PHONY: lint
-lint: lint-format lint-go lint-lines lint-modules lint-versions lint-config lint-sizes lint-workflows page-check ## Check formatting, code, modules, generated files and manifests
+lint: lint-format lint-go lint-lines lint-modules lint-versions lint-config lint-workflows page-check ## Check formatting, code, modules, generated files and manifests
 
 .PHONY: lint-format
 lint-format:
@@ -67,12 +67,6 @@ lint-config: $(gotestsum)
 .PHONY: lint-workflows
 lint-workflows: bin/.actionlint/bin/actionlint
 	@$< -shellcheck= -pyflakes=
-
-# A report, not a limit: STYLE asks a question at 300 lines.
-.PHONY: lint-sizes
-lint-sizes:
-	@git ls-files --cached --others --exclude-standard '*.go' | grep -v -E 'zz_generated|applyconfiguration/|_test\.go$$' | xargs -r wc -l 2>/dev/null \
-		| awk '$$2 != "total" && $$1 > 300 { print "long file: " $$2 ", " $$1 " lines"; n++ } END { if (!n) print "no file above 300 lines" }'
 
 # That each line's go.mod is complete, and its adapter good. The root's own go.mod is looked at by lint-modules. The linter
 # cannot be given another go.mod: it sees a copy that has it.

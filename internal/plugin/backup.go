@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -138,7 +139,7 @@ func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBack
 // refusedBackup is an error where a backup waits for a person to change what it names.
 func refusedBackup(b *v1alpha1.EtcdBackup) error {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	if c == nil || c.Status == metav1.ConditionTrue || c.Reason != reasonMembersVolume && c.Reason != v1alpha1.ReasonSecretInvalid {
+	if c == nil || c.Status == metav1.ConditionTrue || c.Reason != reasonMembersVolume && c.Reason != string(reason.SecretInvalid) {
 		return nil
 	}
 	return endWith(exitStalled, "the backup cannot start (%s): %s", c.Reason, c.Message)

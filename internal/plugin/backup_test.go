@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -37,7 +38,7 @@ func TestBackupTemplate(t *testing.T) {
 
 // TestBackupRefused: a backup that the operator refuses is not awaited, and does not stay; one that has begun does.
 func TestBackupCommandRefused(t *testing.T) {
-	for _, reason := range []string{reasonMembersVolume, v1alpha1.ReasonSecretInvalid} {
+	for _, reason := range []string{reasonMembersVolume, string(reason.SecretInvalid)} {
 		for _, begun := range []bool{false, true} {
 			c := clusterOf("")
 			k := fakeKube(t, func(_ client.Client, o client.Object) {

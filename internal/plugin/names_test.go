@@ -6,9 +6,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -29,13 +29,13 @@ func TestNames(t *testing.T) {
 	}
 	for got, want := range map[string]string{
 		memberContainer: resource.ContainerName, inputs: resource.AnnotationInputs,
-		reasonCrashLooping: string(plan.ReasonPodCrashLooping), reasonImagePull: string(plan.ReasonImagePullFailed), reasonMountFailed: string(plan.ReasonMountFailed),
-		reasonPodRejected: string(plan.ReasonPodRejected), reasonQuotaExceeded: string(plan.ReasonQuotaExceeded),
-		reasonApproval: string(plan.ReasonAwaitingApproval), reasonHibernated: string(plan.ReasonHibernated),
-		reasonPaused: string(plan.ReasonPaused), reasonQuorumLost: string(plan.ReasonQuorumLost), reasonDryRun: string(plan.ReasonDryRun),
-		reasonUnschedulable: string(plan.ReasonUnschedulable),
-		reasonNextUp:        string(plan.ReasonWaitingForOtherRestore), reasonRepeated: string(plan.ReasonRepeated), reasonMembersVolume: string(backupplan.ReasonMembersVolume),
-		v1alpha1.ReasonSecretInvalid: string(backupplan.ReasonSecretInvalid),
+		reasonCrashLooping: string(reason.PodCrashLooping), reasonImagePull: string(reason.ImagePullFailed), reasonMountFailed: string(reason.MountFailed),
+		reasonPodRejected: string(reason.PodRejected), reasonQuotaExceeded: string(reason.QuotaExceeded),
+		reasonApproval: string(reason.AwaitingApproval), reasonHibernated: string(reason.Hibernated),
+		reasonPaused: string(reason.Paused), reasonQuorumLost: string(reason.QuorumLost), reasonDryRun: string(reason.DryRun),
+		reasonUnschedulable: string(reason.Unschedulable),
+		reasonNextUp:        string(reason.WaitingForOtherRestore), reasonRepeated: string(reason.AlreadyRestored), reasonMembersVolume: string(backupplan.ReasonMembersVolume),
+		string(reason.SecretInvalid): string(backupplan.ReasonSecretInvalid),
 		peersService("demo"):         resource.PeersService("demo"), clientService("demo"): resource.ClientService("demo"),
 	} {
 		if got != want {

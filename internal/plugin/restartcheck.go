@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/admission"
 )
@@ -56,7 +57,7 @@ func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, option
 // work while it is being replaced.
 func badCertificates(c *v1alpha1.EtcdCluster) bool {
 	valid := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificatesValid)
-	return valid != nil && valid.Status == metav1.ConditionFalse && (valid.Reason != v1alpha1.ReasonCertificateAuthorityLost || stalled(c) != nil)
+	return valid != nil && valid.Status == metav1.ConditionFalse && (valid.Reason != string(reason.CertificateAuthorityLost) || stalled(c) != nil)
 }
 
 // admission asks whether the API server accepts new pods in place of the named ones.

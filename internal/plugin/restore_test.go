@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 func restoreOf(name, reason string, is metav1.ConditionStatus) *v1alpha1.EtcdRestore {
@@ -134,15 +135,15 @@ func TestRestoreInto(t *testing.T) {
 
 // TestPreviewed: the operator's advice for those who write an EtcdRestore is left out, and what cannot begin is no success.
 func TestPreviewed(t *testing.T) {
-	formed := plan.Record{ClusterID: 1}
+	formed := state.Record{ClusterID: 1}
 	for name, test := range map[string]struct {
-		desired  plan.Desired
-		seen     plan.Observation
+		desired  state.Desired
+		seen     state.Observation
 		possible bool
 	}{
-		"it could begin": {plan.Desired{Replicas: 3, Version: "3.7.3"}, plan.Observation{Record: formed, Request: &plan.Request{}}, true},
-		"it could not":   {plan.Desired{Ephemeral: true}, plan.Observation{Record: formed, Request: &plan.Request{}}, false},
-		"no survivor":    {plan.Desired{}, plan.Observation{Request: &plan.Request{Survivor: true}}, false},
+		"it could begin": {state.Desired{Replicas: 3, Version: "3.7.3"}, state.Observation{Record: formed, RestoreRequest: &state.RestoreRequest{}}, true},
+		"it could not":   {state.Desired{Ephemeral: true}, state.Observation{Record: formed, RestoreRequest: &state.RestoreRequest{}}, false},
+		"no survivor":    {state.Desired{}, state.Observation{RestoreRequest: &state.RestoreRequest{Survivor: true}}, false},
 	} {
 		said := plan.DryRun(test.desired, test.seen).Message
 		if text, possible := previewed(said); possible != test.possible || strings.Contains(text, "dryRun") {

@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -50,7 +51,7 @@ func TestTenantFillsMemory(t *testing.T) {
 		if err := server.client.Get(ctx, client.ObjectKey{Namespace: hostile, Name: "demo"}, c); err != nil {
 			return err
 		}
-		if stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled); stalled == nil || stalled.Reason != v1alpha1.ReasonNamespaceTooLarge {
+		if stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled); stalled == nil || stalled.Reason != string(reason.NamespaceTooLarge) {
 			return fmt.Errorf("Stalled is %+v", stalled)
 		}
 		return nil

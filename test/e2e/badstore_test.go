@@ -12,8 +12,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/storeserver"
 )
 
@@ -31,7 +31,7 @@ func TestBackupBadStore(t *testing.T) {
 	keys := c.writeKeys("before", 20)
 	c.writeRandomData(8 << 20)
 	revision := c.revision()
-	smallCluster.waitForStalled(string(plan.ReasonBackupMissing), "first")
+	smallCluster.waitForStalled(string(reason.BackupMissing), "first")
 	must(t, storeserver.Folder(smallCluster.volumeDir(0)).Fill(4<<20))
 	s3Backup, pvcBackup := c.createBackup("good", st.backupStore()), c.createBackup("first", pvcStore)
 	readOnlyStore.reconfigure(withStoreReadOnly(true))
@@ -79,7 +79,7 @@ func TestBackupBadStore(t *testing.T) {
 	}
 	restored.waitForReady()
 	restored.assertRestored(keys, revision)
-	smallCluster.waitForStalled(string(plan.ReasonRestoreFailed), "no room", "No volume was changed", "then delete Job")
+	smallCluster.waitForStalled(string(reason.RestoreFailed), "no room", "No volume was changed", "then delete Job")
 	smallCluster.assertNotBootstrapped()
 	c.assertConverged(c.waitForReady())
 }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
 )
@@ -33,7 +34,7 @@ func testLateBeforeBootstrap(t *testing.T) {
 	ns := newNamespace(t)
 	quota := ns.createMemberQuota(2)
 	c := ns.createCluster("demo", 3, withSmallRequests)
-	stalledCluster := c.waitForStalled(v1alpha1.ReasonQuotaExceeded,
+	stalledCluster := c.waitForStalled(string(reason.QuotaExceeded),
 		"2 of 3 pods are up", "exceeded quota", "ResourceQuota", "annotate --overwrite statefulset demo retry=")
 	if stalledCluster.Status.Bootstrap != nil || stalledCluster.Status.ClusterID != "" {
 		t.Errorf("with a member missing there is a bootstrap %+v of cluster %q", stalledCluster.Status.Bootstrap, stalledCluster.Status.ClusterID)

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -24,7 +25,7 @@ func TestAuthoritiesLost(t *testing.T) {
 	if err := testEnv.DeleteAllOf(callContext(t), &corev1.Secret{}, client.InNamespace(ns.name), client.MatchingLabels(resource.Selector(c.name))); err != nil {
 		t.Fatal(err)
 	}
-	c.waitForStalled(v1alpha1.ReasonCertificateAuthorityLost, "The operator's certificate is lost", "rotate-ca", "spec.hibernated")
+	c.waitForStalled(string(reason.CertificateAuthorityLost), "The operator's certificate is lost", "rotate-ca", "spec.hibernated")
 	c.waitForCondition(v1alpha1.ConditionQuorumAvailable, metav1.ConditionUnknown, "")
 
 	kubectl(t, "-n", ns.name, "annotate", "etcd/demo", v1alpha1.AnnotationRotateCA+"=lost")

@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // newCertManagerObject returns an unstructured cert-manager object, which avoids a dependency on cert-manager's Go module.
@@ -51,9 +51,9 @@ func TestCertManager(t *testing.T) {
 	c := ns.createCluster("demo", 3, withOperator(op.identity()), func(o *v1alpha1.EtcdCluster) {
 		o.Spec.TLS.IssuerRef = &v1alpha1.IssuerReference{Name: "ours"}
 	})
-	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(plan.ReasonNotIssued),
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason.CertificateNotIssued),
 		"Certificate demo-server-cert", "spec.tls.issuerRef")
-	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonNotIssued), "Issuer ours")
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.CertificateNotIssued), "Issuer ours")
 	if pods := c.pods(); len(pods) > 0 {
 		t.Errorf("there are %d pods before there are certificates", len(pods))
 	}

@@ -14,9 +14,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -149,7 +149,7 @@ func checkReady(o *v1alpha1.EtcdCluster) error {
 		return fmt.Errorf("quorum is %q", o.Status.Quorum)
 	case o.Status.Leader == "":
 		return fmt.Errorf("no leader is known")
-	case condition.Reason != string(plan.ReasonSteady):
+	case condition.Reason != string(reason.Steady):
 		return fmt.Errorf("Ready has the reason %s", condition.Reason)
 	}
 	return nil

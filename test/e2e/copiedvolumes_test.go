@@ -16,9 +16,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -38,7 +38,7 @@ func TestCopiedVolumes(t *testing.T) {
 	l.waitForWrites(50)
 	c.copyTo(dir)(staging)
 	copiedCluster := staging.createCluster("demo", 3)
-	copiedCluster.waitForStalled(string(plan.ReasonVolumesCopied), "This volume is a copy", "demo-0.demo-peers."+original.name+".svc", "make a new cluster of it")
+	copiedCluster.waitForStalled(string(reason.VolumesCopied), "This volume is a copy", "demo-0.demo-peers."+original.name+".svc", "make a new cluster of it")
 	l.waitForWrites(100)
 
 	copiedCluster.delete()

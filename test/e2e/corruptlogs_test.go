@@ -20,8 +20,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -72,8 +72,8 @@ func TestCorruptLogs(t *testing.T) {
 	if current := c.volumeNames(); !maps.Equal(current, before) {
 		promise.Broken(t, "the volumes were %v and are %v", before, current)
 	}
-	c.waitForRestoreReason(c.createAdvisedRestore(), string(plan.ReasonRestored))
-	single.waitForRestoreReason(singleRestore, string(plan.ReasonRestored))
+	c.waitForRestoreReason(c.createAdvisedRestore(), string(reason.Complete))
+	single.waitForRestoreReason(singleRestore, string(reason.Complete))
 	singleKeys.verify()
 	load.verify()
 }

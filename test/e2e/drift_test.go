@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
 )
@@ -128,8 +129,8 @@ func (c *cluster) assertCANotReplaced(name string) {
 	c.read(name, secret)
 	original := secret.DeepCopy()
 	c.remove(secret)
-	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost, name, "See condition Ready")
-	c.waitForStalled(v1alpha1.ReasonCertificateAuthorityLost, name)
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason.CertificateAuthorityLost), name, "See condition Ready")
+	c.waitForStalled(string(reason.CertificateAuthorityLost), name)
 	if err := testEnv.Get(callContext(c.t), c.key(name), &corev1.Secret{}); !apierrors.IsNotFound(err) {
 		c.t.Errorf("a formed cluster has a new CA %s (%v)", name, err)
 	}

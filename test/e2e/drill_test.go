@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -57,7 +58,7 @@ func TestDrill(t *testing.T) {
 	if result := ns.waitForDrill("swapped", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(result.Message, "somebody has replaced it") {
 		t.Errorf("the message for a replaced backup is %q", result.Message)
 	}
-	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, v1alpha1.ReasonDrillFailed, `EtcdBackupSchedule "damaged"`)
+	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.DrillFailed), `EtcdBackupSchedule "damaged"`)
 	keys.verify() // the drills did not change the source cluster
 }
 

@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // TestForeignBackups verifies that clusters and schedules with equal names can share a store. Retention does not
@@ -67,7 +67,7 @@ func TestForeignBackups(t *testing.T) {
 	foreign.createBackup("again", backupStore).waitForComplete()
 	source := v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "demo"}
 	restored := otherNS.createCluster("restored", 1, withBootstrapFrom(source))
-	restored.waitForStalled(string(plan.ReasonRestoreFailed), "2 clusters", string(uid), string(foreign.object().UID))
+	restored.waitForStalled(string(reason.RestoreFailed), "2 clusters", string(uid), string(foreign.object().UID))
 	restored.delete()
 	source.ClusterUID = string(uid)
 	restored = otherNS.createCluster("restored", 1, withBootstrapFrom(source))

@@ -11,8 +11,8 @@ import (
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // TestNewPodRefused verifies that the plugin, a rollout and a restore do not stop the only member while newer
@@ -30,7 +30,7 @@ func TestNewPodRefused(t *testing.T) {
 		r.Spec.DryRun = true
 		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
 	})
-	ns.remove(dryRun.waitForReason(plan.ReasonDryRun, "could not begin", "allows limits.memory=512Mi"))
+	ns.remove(dryRun.waitForReason(reason.DryRun, "could not begin", "allows limits.memory=512Mi"))
 	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
 	assertContains(t, string(out), quotaMessage, "Not restarted: demo-0.")
 	assertContains(t, c.runPlugin("restart", "demo", "--dry-run", "--force"), "Nothing was done")
@@ -85,21 +85,21 @@ func TestRestoreWouldBeRefused(t *testing.T) {
 	ns.createQuota("cpu", corev1.ResourceList{corev1.ResourceLimitsCPU: kresource.MustParse("1500m")}) // enough for the member or a Job, not both
 
 	r := c.createRestore("first", "back")
-	r.waitForReason(plan.ReasonRestoreFailed, "its minimum is 1Ti")
+	r.waitForReason(reason.RestoreFailed, "its minimum is 1Ti")
 	sts := &appsv1.StatefulSet{}
 	ns.read("demo", sts)
 	hook := ns.createFailingWebhook("statefulsets", sts)
 	ns.remove(pvcLimits)
-	r.waitForReason(plan.ReasonRestoreFailed, "create the StatefulSet again", "failed calling webhook")
+	r.waitForReason(reason.RestoreFailed, "create the StatefulSet again", "failed calling webhook")
 	ns.remove(hook)
-	r.waitForReason(plan.ReasonUnschedulable, "than any node has")
+	r.waitForReason(reason.Unschedulable, "than any node has")
 	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
 	assertContains(t, string(out), "than any node has", "Not restarted: demo-0.")
 	ns.remove(diskLimits)
-	r.waitForReason(plan.ReasonQuotaExceeded, "a Job beside the new members", "allows limits.cpu=1500m, but must allow 2")
+	r.waitForReason(reason.QuotaExceeded, "a Job beside the new members", "allows limits.cpu=1500m, but must allow 2")
 	c.assertUnchanged(before)
 	updateObject(ns, "cpu", &corev1.ResourceQuota{}, func(q *corev1.ResourceQuota) { q.Spec.Hard[corev1.ResourceLimitsCPU] = kresource.MustParse("2") })
-	r.waitForReason(plan.ReasonRestored)
+	r.waitForReason(reason.Complete)
 	c.waitForReady()
 	keys.verify()
 }

@@ -14,8 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -131,10 +131,10 @@ func (c *cluster) waitForOtherOperatorEvent(op *operator) {
 			return err
 		}
 		for _, e := range list.Items {
-			if e.Reason == string(plan.ReasonOtherOperator) && strings.Contains(e.ReportingInstance, pod.Name) {
+			if e.Reason == string(reason.OtherOperator) && strings.Contains(e.ReportingInstance, pod.Name) {
 				return nil
 			}
 		}
-		return fmt.Errorf("no Event %s of pod %s among %d", plan.ReasonOtherOperator, pod.Name, len(list.Items))
+		return fmt.Errorf("no Event %s of pod %s among %d", reason.OtherOperator, pod.Name, len(list.Items))
 	})
 }

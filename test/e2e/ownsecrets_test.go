@@ -14,9 +14,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -97,7 +97,7 @@ func TestBringYourOwnTLS(t *testing.T) {
 	c := ns.createCluster("demo", 3, withOperator(op.identity()), func(o *v1alpha1.EtcdCluster) {
 		o.Spec.TLS.SecretRefs = &v1alpha1.SecretReferences{Peer: "my-peer", Server: "my-server", Client: "my-client"}
 	})
-	c.waitForStalled(string(plan.ReasonSecretInvalid), "my-peer", "spec.tls.secretRefs.peer", "does not exist")
+	c.waitForStalled(string(reason.SecretInvalid), "my-peer", "spec.tls.secretRefs.peer", "does not exist")
 	issuer := ns.newUserPKI(c)
 	validSecrets := issuer.issueSecrets(time.Now())
 	for _, name := range slices.Sorted(maps.Keys(validSecrets)) {
@@ -134,23 +134,23 @@ func (c *cluster) assertInvalidSecretsReported(issuer *userPKI, validSecrets map
 	for _, tc := range []struct {
 		secret  string
 		content map[string][]byte
-		reason  plan.Reason
+		reason  reason.Reason
 		phrases []string
 	}{
-		{"my-server", withoutKey(validSecrets["my-server"], "tls.key"), plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.server", "tls.key is missing"}},
+		{"my-server", withoutKey(validSecrets["my-server"], "tls.key"), reason.SecretInvalid, []string{"spec.tls.secretRefs.server", "tls.key is missing"}},
 		{
 			"my-server", issuer.issueSecrets(time.Now(), func(p *pki.Plan) { p.ClientService = "other" })["my-server"],
-			plan.ReasonSecretInvalid, []string{"tls.crt: is not valid for demo-client." + c.namespace.name + ".svc"},
+			reason.SecretInvalid, []string{"tls.crt: is not valid for demo-client." + c.namespace.name + ".svc"},
 		},
 		{
 			"my-peer", issuer.issueSecrets(time.Now().Add(-2*time.Hour), func(p *pki.Plan) { p.Validity = time.Hour })["my-peer"],
-			plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.peer", "tls.crt: expired at"},
+			reason.SecretInvalid, []string{"spec.tls.secretRefs.peer", "tls.crt: expired at"},
 		},
 		{
 			"my-client", withKey(validSecrets["my-client"], "ca.crt", untrustedIssuer.caByKind[pki.ClientCA]["tls.crt"]),
-			plan.ReasonSecretInvalid, []string{"spec.tls.secretRefs.client", "not signed by an authority in ca.crt"},
+			reason.SecretInvalid, []string{"spec.tls.secretRefs.client", "not signed by an authority in ca.crt"},
 		},
-		{"my-peer", untrustedIssuer.issueSecrets(time.Now())["my-peer"], plan.ReasonAuthorityChanged, []string{"spec.tls.secretRefs.peer", "spec.hibernated"}},
+		{"my-peer", untrustedIssuer.issueSecrets(time.Now())["my-peer"], reason.AuthorityChanged, []string{"spec.tls.secretRefs.peer", "spec.hibernated"}},
 	} {
 		recreateSecret(c.namespace, tc.secret, tc.content)
 		c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(tc.reason), append(tc.phrases, tc.secret)...)

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -79,6 +79,6 @@ func (c *cluster) waitForPaused() *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	generation := c.object().Generation
 	return c.waitFor("is paused", func(o *v1alpha1.EtcdCluster) error {
-		return checkCondition(o, generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(plan.ReasonPaused))
+		return checkCondition(o, generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(reason.Paused))
 	})
 }

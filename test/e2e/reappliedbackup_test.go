@@ -15,8 +15,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -49,8 +49,8 @@ func TestReappliedBackup(t *testing.T) {
 	store := pvcStore
 	byName := ns.createCluster("by-name", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nightly"}))
 	byLocation := ns.createCluster("by-place", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo", PublicKey: publicKey}))
-	byName.waitForStalled(string(plan.ReasonRestoreFailed), "somebody has replaced it", "Restore another backup")
-	byLocation.waitForStalled(string(plan.ReasonRestoreFailed), "is not signed with the key", "Restore another backup")
+	byName.waitForStalled(string(reason.RestoreFailed), "somebody has replaced it", "Restore another backup")
+	byLocation.waitForStalled(string(reason.RestoreFailed), "is not signed with the key", "Restore another backup")
 	newFiles.write(t, genuine)
 	kubectl(t, "-n", ns.name, "delete", "job", "by-name-restore", "by-place-restore")
 	for _, restored := range []*cluster{byName, byLocation} {

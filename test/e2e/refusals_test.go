@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -166,8 +167,8 @@ func testInvalidSecretData(t *testing.T) {
 		key = o.Data["tls.key"]
 		o.Data["tls.key"] = []byte("not a key")
 	})
-	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateAuthorityLost, "demo-client-ca")
-	c.waitForStalled(v1alpha1.ReasonCertificateAuthorityLost, "demo-client-ca", "estore")
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason.CertificateAuthorityLost), "demo-client-ca")
+	c.waitForStalled(string(reason.CertificateAuthorityLost), "demo-client-ca", "estore")
 	updateObject(ns, "demo-client-ca", &corev1.Secret{}, func(o *corev1.Secret) { o.Data["tls.key"] = key })
 	c.waitForReady()
 	clientSecret := &corev1.Secret{}

@@ -14,8 +14,8 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 func withBootstrapFrom(source v1alpha1.RestoreSource) clusterOption {
@@ -107,7 +107,7 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 	bad := ns.createCluster("bad", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, File: "by-hand/damaged.db"}))
 	good.waitForReady()
 	good.assertRestored(keys, revision)
-	bad.waitForStalled(string(plan.ReasonRestoreFailed), "No volume was changed", "then delete Job")
+	bad.waitForStalled(string(reason.RestoreFailed), "No volume was changed", "then delete Job")
 	// The fix that the condition recommends is sufficient.
 	must(t, st.client().Write(callContext(t), "by-hand/damaged.db", snapshot))
 	kubectl(t, "-n", ns.name, "delete", "job", "bad-restore")
@@ -130,7 +130,7 @@ func TestRestoreMissing(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nowhere"}))
-	c.waitForStalled(string(plan.ReasonBackupMissing), fmt.Sprintf("There is no EtcdBackup %q", "nowhere"))
+	c.waitForStalled(string(reason.BackupMissing), fmt.Sprintf("There is no EtcdBackup %q", "nowhere"))
 	if o := c.object(); o.Status.ClusterID != "" || o.Status.Bootstrap != nil {
 		t.Errorf("the cluster was bootstrapped without its backup: %+v", o.Status)
 	}

@@ -15,8 +15,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -44,7 +44,7 @@ func withKeepOldFor(d time.Duration) func(*v1alpha1.EtcdRestore) {
 }
 
 // waitForReason waits until the Complete condition has the reason and its message contains every phrase.
-func (r *restore) waitForReason(reason plan.Reason, phrases ...string) *v1alpha1.EtcdRestore {
+func (r *restore) waitForReason(reason reason.Reason, phrases ...string) *v1alpha1.EtcdRestore {
 	r.t.Helper()
 	got := &v1alpha1.EtcdRestore{}
 	eventually(r.t, 2*longTimeout, fmt.Sprintf("EtcdRestore %s says %s", r.name, reason), func(context.Context) error {
@@ -65,7 +65,7 @@ func (r *restore) waitForReason(reason plan.Reason, phrases ...string) *v1alpha1
 
 func (r *restore) waitForComplete() *v1alpha1.EtcdRestore {
 	r.t.Helper()
-	got := r.waitForReason(plan.ReasonRestored)
+	got := r.waitForReason(reason.Complete)
 	if s := got.Status; s.StartedAt == nil || s.CompletedAt == nil || s.KeptUntil == nil || s.ClusterID == "" || s.ClusterID == s.FormerClusterID {
 		r.t.Errorf("the status of %s is %+v", r.name, s)
 	}
@@ -129,7 +129,7 @@ func TestRestoreInPlace(t *testing.T) {
 	// The first EtcdRestore does nothing when it is re-created, as a GitOps tool would do after its deletion.
 	newKeys := c.writeKeys("after", 10)
 	kubectl(t, "-n", ns.name, "delete", "etcdrestore", "back")
-	c.createRestore("first", "back", withKeepOldFor(time.Hour)).waitForReason(plan.ReasonRepeated, "give it another name")
+	c.createRestore("first", "back", withKeepOldFor(time.Hour)).waitForReason(reason.AlreadyRestored, "give it another name")
 	newKeys.verify()
 
 	c.testAdoptsLatestEpoch()
@@ -140,10 +140,10 @@ func (c *cluster) testDryRunAndDamagedRestore(lastRevision int64) {
 	c.t.Helper()
 	before := c.identities()
 	dryRun := c.createRestore("first", "dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
-	dryRun.waitForReason(plan.ReasonDryRun,
+	dryRun.waitForReason(reason.DryRun,
 		"all members would stop", "spec.replicas 3", "Writes since the backup would be lost", fmt.Sprintf("revision %d", lastRevision))
 	damagedRestore := c.createRestore("damaged", "bad")
-	damagedRestore.waitForReason(plan.ReasonRestoreFailed, "The cluster was not changed")
+	damagedRestore.waitForReason(reason.RestoreFailed, "The cluster was not changed")
 	c.waitForReady()
 	c.assertUnchanged(before)
 	kubectl(c.t, "-n", c.namespace.name, "delete", "etcdrestore", "bad", "dry")
@@ -181,7 +181,7 @@ func (c *cluster) testAdoptsLatestEpoch() {
 			pvc.Labels = nil
 		})
 	}
-	stalled := c.createCluster("demo", 3).waitForStalled(string(plan.ReasonVolumeMismatch), "data-4-demo-0", "labels are missing")
+	stalled := c.createCluster("demo", 3).waitForStalled(string(reason.VolumeMismatch), "data-4-demo-0", "labels are missing")
 	_, advice, _ := strings.Cut(meta.FindStatusCondition(stalled.Status.Conditions, v1alpha1.ConditionStalled).Message, "kubectl ")
 	kubectl(c.t, append([]string{"-n", c.namespace.name}, strings.Fields(advice)...)...)
 	if current := c.waitForReady().Status.ClusterID; current != id {

@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // TestRestoreOntoOldVolumes verifies that neither the plugin nor the status reports a successful restore into a new
@@ -32,7 +32,7 @@ func TestRestoreOntoOldVolumes(t *testing.T) {
 	assertContains(t, string(out), "PVCs of an earlier EtcdCluster copy", "-n "+ns.name+" pvc")
 
 	c := ns.createCluster("copy", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
-	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(plan.ReasonRestoreSkipped), "apply an EtcdRestore")
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.RestoreSkipped), "apply an EtcdRestore")
 	oldKeys.verifyWith(c.client())
 	c.createRestore("first", "back").waitForComplete()
 	c.waitForReady()
@@ -61,8 +61,8 @@ func TestRestoreWithForeignCertificates(t *testing.T) {
 
 	pods := c.pods()
 	r := restoreWith("back", withKey(foreignCert, "peer-ca.crt", peer["ca.crt"]))
-	r.waitForReason(plan.ReasonAuthorityLost, `If Secret "demo-peer-ca" is unchanged, delete Secret "demo-member-tls"`)
-	c.waitForStalled(v1alpha1.ReasonCertificateAuthorityLost)
+	r.waitForReason(reason.CertificateAuthorityLost, `If Secret "demo-peer-ca" is unchanged, delete Secret "demo-member-tls"`)
+	c.waitForStalled(string(reason.CertificateAuthorityLost))
 	out, _ := ns.pluginCommand(longContext(t), "restart", "demo").CombinedOutput()
 	assertContains(t, string(out), "the certificates are not valid")
 	kubectl(t, "-n", ns.name, "annotate", "etcdbackup", "first", v1alpha1.AnnotationDeleteData+"=true")

@@ -13,9 +13,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 var caSecretNames = []string{"demo-peer-ca", "demo-client-ca", "demo-control-ca"}
@@ -130,7 +130,7 @@ func (c *cluster) waitForCARotation(name string) {
 		return nil
 	})
 	c.waitFor("is in steady state", func(o *v1alpha1.EtcdCluster) error {
-		return checkCondition(o, o.Generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(plan.ReasonSteady))
+		return checkCondition(o, o.Generation, v1alpha1.ConditionProgressing, metav1.ConditionFalse, string(reason.Steady))
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
 )
@@ -28,7 +29,7 @@ func TestScaleWhileDown(t *testing.T) {
 		if o.Status.Quorum != "2/3" {
 			return fmt.Errorf("quorum %s", o.Status.Quorum)
 		}
-		return checkCondition(o, generation, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, v1alpha1.ReasonQuorumHealthy)
+		return checkCondition(o, generation, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, string(reason.QuorumHealthy))
 	})
 	if voters := c.voters(c.dial(c.memberName(0))); len(voters) != 3 {
 		t.Errorf("with %s down the voters are %v", downMember, voters)

@@ -22,6 +22,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -128,7 +129,7 @@ func TestTLSDisabled(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
-	c.waitForCondition(v1alpha1.ConditionSecured, metav1.ConditionFalse, v1alpha1.ReasonTLSDisabled)
+	c.waitForCondition(v1alpha1.ConditionSecured, metav1.ConditionFalse, string(reason.TLSDisabled))
 	client := c.dialWith(c.portForward(c.memberName(0), clientPort), nil)
 	c.writeKeysWith(client, "plain", 3).verifyWith(client)
 	c.assertControlPortRejects("no certificate", nil)

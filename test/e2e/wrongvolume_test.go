@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -31,7 +31,7 @@ func TestWrongVolume(t *testing.T) {
 	c.namespace.createLocalPVC(dir, template)
 	pvcUID := c.pvcs()[c.pvcName(1)].UID
 	c.scaleTo(3)
-	c.waitForStalled(string(plan.ReasonMemberCannotStart), "This volume is a copy", fmt.Sprintf("Delete PVC %q", c.pvcName(1)))
+	c.waitForStalled(string(reason.MemberCannotStart), "This volume is a copy", fmt.Sprintf("Delete PVC %q", c.pvcName(1)))
 	if current := c.pvcs()[c.pvcName(1)]; current.UID != pvcUID || current.DeletionTimestamp != nil {
 		promise.Broken(t, "PVC %s was deleted: %+v", c.pvcName(1), current.ObjectMeta)
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberclient"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -67,10 +67,10 @@ var ErrNotYet = errors.New("not yet")
 
 // Do performs one action. A conflict means that the world has moved since it
 // was observed: observe again.
-func (a *Actor) Do(ctx context.Context, s *Scope, action plan.Action) error {
-	name := plan.Name(action)
+func (a *Actor) Do(ctx context.Context, s *Scope, step action.Action) error {
+	name := action.Describe(step).Name
 	fault("before", name)
-	err := a.do(ctx, s, action)
+	err := a.do(ctx, s, step)
 	if last := s.Cluster.Status.Intent; last != nil && last.Action == name {
 		fault("after", name) // it was begun; also when it failed, which may be halfway
 	}
@@ -78,15 +78,15 @@ func (a *Actor) Do(ctx context.Context, s *Scope, action plan.Action) error {
 }
 
 // do fences all that is not itself a record: of two operators with the same view only one goes on.
-func (a *Actor) do(ctx context.Context, s *Scope, action plan.Action) error {
-	i := slices.IndexFunc(performers, func(p performer) bool { return p.of == reflect.TypeOf(action) })
+func (a *Actor) do(ctx context.Context, s *Scope, step action.Action) error {
+	i := slices.IndexFunc(performers, func(p performer) bool { return p.of == reflect.TypeOf(step) })
 	if i < 0 {
-		return fmt.Errorf("unknown action %T", action)
+		return fmt.Errorf("unknown action %T", step)
 	}
 	if !performers[i].records {
-		if err := a.record(ctx, s, action, func(*v1alpha1.EtcdClusterStatus) {}); err != nil {
+		if err := a.record(ctx, s, step, func(*v1alpha1.EtcdClusterStatus) {}); err != nil {
 			return err
 		}
 	}
-	return performers[i].do(a, ctx, s, action)
+	return performers[i].do(a, ctx, s, step)
 }

@@ -19,17 +19,17 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // apply creates what is missing by POST and applies what drifted, each only
 // while its controller is this very EtcdCluster. One that is refused keeps no other from it.
-func (a *Actor) apply(ctx context.Context, s *Scope, action plan.Apply) error {
+func (a *Actor) apply(ctx context.Context, s *Scope, step action.Apply) error {
 	var failures []error
 	for _, want := range s.Wanted {
 		name := kindAndName(want)
-		if !slices.Contains(action.Objects, name) {
+		if !slices.Contains(step.Objects, name) {
 			continue
 		}
 		if err := a.applyOne(ctx, s.Cluster, want); err != nil {

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // TestRefusedObjectKeepsNoOther: the Service may not be created; the NetworkPolicy after it is.
@@ -34,7 +34,7 @@ func TestRefusedObjectKeepsNoOther(t *testing.T) {
 		&corev1.Service{TypeMeta: metav1.TypeMeta{Kind: "Service"}, ObjectMeta: named}, policy,
 	}}
 	a := &Actor{Client: server, Live: server}
-	err := a.apply(t.Context(), s, plan.Apply{Objects: []string{"Service/demo", "NetworkPolicy/demo"}})
+	err := a.apply(t.Context(), s, action.Apply{Objects: []string{"Service/demo", "NetworkPolicy/demo"}})
 	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), "apply Service/demo: ") {
 		t.Errorf("it says %v", err)
 	}

@@ -8,30 +8,31 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // stages are pki's, by the planner's names.
-var stages = map[plan.RotationStage]pki.Stage{
-	plan.RotationNotBegun: pki.NotBegun, plan.RotationAnnounced: pki.Announced, plan.RotationRetiring: pki.Retiring,
+var stages = map[state.RotationStage]pki.Stage{
+	state.RotationNotBegun: pki.NotBegun, state.RotationAnnounced: pki.Announced, state.RotationRetiring: pki.Retiring,
 }
 
 // rotateAuthorities takes each authority one stage further, from what its Secret holds at
 // this moment. One that has come further already stays.
-func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, action plan.RotateAuthorities) error {
-	from, ok := stages[action.From]
+func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.RotateAuthorities) error {
+	from, ok := stages[step.From]
 	if !ok {
-		return fmt.Errorf("no CA rotation step follows %s", action.From)
+		return fmt.Errorf("no CA rotation step follows %s", step.From)
 	}
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {
 		return err
 	}
-	if now := s.PKI.Stage(contents, action.Name); now != from {
+	if now := s.PKI.Stage(contents, step.Name); now != from {
 		return fmt.Errorf("%w: the rotation has come to %s", ErrNotYet, now)
 	}
 	for _, kind := range s.PKI.CAs() {
-		turned, err := pki.Turn(s.PKI, kind, from, action.Name, contents, a.Now())
+		turned, err := pki.Turn(s.PKI, kind, from, step.Name, contents, a.Now())
 		if err != nil {
 			return err
 		}
@@ -47,7 +48,7 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, action plan.Rot
 
 // replaceAuthorities makes the whole PKI anew. The authorities that are lost are
 // written last: cut short before, the same is done again.
-func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, action plan.ReplaceAuthorities) error {
+func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.ReplaceAuthorities) error {
 	pods, err := a.pods(ctx, s.Cluster)
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, action plan.Re
 		if contents[kind], err = pki.NewCA(s.PKI, kind, a.Now()); err != nil {
 			return err
 		}
-		contents[kind][pki.KeyRotation] = []byte(action.Name)
+		contents[kind][pki.KeyRotation] = []byte(step.Name)
 	}
 	kinds := s.PKI.Kinds()
 	slices.SortStableFunc(kinds, func(x, y pki.Kind) int { return order(x, lost) - order(y, lost) })

@@ -11,16 +11,17 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // beginBootstrap records a fresh token for volumes that, asked once more, are empty.
-func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, action plan.BeginBootstrap) error {
+func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, step action.BeginBootstrap) error {
 	if err := a.neverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
-	for _, m := range action.Members {
+	for _, m := range step.Members {
 		report, err := a.report(ctx, s, m.Name)
 		if err != nil {
 			return err
@@ -28,50 +29,50 @@ func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, action plan.BeginB
 		if v := report.Volume; v.ID != m.VolumeID || v.Contents != memberapi.ContentsEmpty || v.Authorization != nil {
 			return fmt.Errorf("the volume of %s is not the empty one that was seen", m.Name)
 		}
-		if r := action.Restore; r != nil && (report.Snapshot == nil || report.Snapshot.State != memberapi.SnapshotStaged || report.Snapshot.SHA256 != r.SHA256) {
+		if r := step.Restore; r != nil && (report.Snapshot == nil || report.Snapshot.State != memberapi.SnapshotStaged || report.Snapshot.SHA256 != r.SHA256) {
 			return fmt.Errorf("the snapshot is no longer on the volume of %s", m.Name)
 		}
 	}
-	return a.recordBootstrap(ctx, s, action, bootstrapOf(uuid.NewString(), action.Members, action.Restore))
+	return a.recordBootstrap(ctx, s, step, bootstrapOf(uuid.NewString(), step.Members, step.Restore))
 }
 
 // resumeBootstrap records a bootstrap that all its volumes remember.
-func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, action plan.ResumeBootstrap) error {
+func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, step action.ResumeBootstrap) error {
 	var restore *memberapi.Restore
-	for _, m := range action.Members {
+	for _, m := range step.Members {
 		report, err := a.report(ctx, s, m.Name)
 		if err != nil {
 			return err
 		}
 		v := report.Volume
-		if v.ID != m.VolumeID || v.Authorization == nil || v.Authorization.Token != action.Token {
+		if v.ID != m.VolumeID || v.Authorization == nil || v.Authorization.Token != step.Token {
 			return fmt.Errorf("the volume of %s does not remember the bootstrap any more", m.Name)
 		}
 		if v.Authorization.Restored != nil {
 			restore = &v.Authorization.Restored.Restore
 		}
 	}
-	return a.recordBootstrap(ctx, s, action, bootstrapOf(action.Token, action.Members, restore))
+	return a.recordBootstrap(ctx, s, step, bootstrapOf(step.Token, step.Members, restore))
 }
 
 // failBootstrap records that a bootstrap has failed.
-func (a *Actor) failBootstrap(ctx context.Context, s *Scope, action plan.FailBootstrap) error {
+func (a *Actor) failBootstrap(ctx context.Context, s *Scope, step action.FailBootstrap) error {
 	if err := a.neverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
-	bootstrap := bootstrapOf(action.Token, action.Members, nil)
+	bootstrap := bootstrapOf(step.Token, step.Members, nil)
 	bootstrap.Discarding = true
-	return a.recordBootstrap(ctx, s, action, bootstrap)
+	return a.recordBootstrap(ctx, s, step, bootstrap)
 }
 
-func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, action plan.Action, bootstrap *v1alpha1.BootstrapRecord) error {
+func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Action, bootstrap *v1alpha1.BootstrapRecord) error {
 	if s.Cluster.Status.ClusterID != "" {
 		return errors.New("the cluster is formed")
 	}
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
+	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
 }
 
-func bootstrapOf(token string, members []plan.BootstrapMember, restore *memberapi.Restore) *v1alpha1.BootstrapRecord {
+func bootstrapOf(token string, members []state.BootstrapMember, restore *memberapi.Restore) *v1alpha1.BootstrapRecord {
 	bootstrap := &v1alpha1.BootstrapRecord{Token: token}
 	for _, m := range members {
 		bootstrap.Members = append(bootstrap.Members, v1alpha1.BootstrapMember{Name: string(m.Name), VolumeID: m.VolumeID})
@@ -83,17 +84,17 @@ func bootstrapOf(token string, members []plan.BootstrapMember, restore *memberap
 }
 
 // forgetBootstrap clears the record of a failed bootstrap.
-func (a *Actor) forgetBootstrap(ctx context.Context, s *Scope, action plan.ForgetBootstrap) error {
+func (a *Actor) forgetBootstrap(ctx context.Context, s *Scope, step action.ForgetBootstrap) error {
 	if b := s.Cluster.Status.Bootstrap; b == nil || !b.Discarding {
 		return errors.New("no failed bootstrap is recorded")
 	}
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = nil })
+	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = nil })
 }
 
 // authorizeVolumes hands the recorded grant to agents. The intent's resourceVersion has
 // just verified that the record is the live one; the agent refuses any volume
 // but the granted one.
-func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, action plan.AuthorizeVolumes) error {
+func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, step action.AuthorizeVolumes) error {
 	bootstrap := s.Cluster.Status.Bootstrap
 	if bootstrap == nil || bootstrap.Discarding {
 		return errors.New("no bootstrap is granted")
@@ -109,7 +110,7 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, action plan.Auth
 			Name: etcd.MemberName(m.Name), PeerURL: resource.PeerURL(s.Cluster, etcd.PodName(m.Name)),
 		})
 	}
-	return a.each(s, action.Members, func(c *memberclient.Client, name etcd.MemberName) error {
+	return a.each(s, step.Members, func(c *memberclient.Client, name etcd.MemberName) error {
 		authorization := request
 		authorization.VolumeID = volumes[name]
 		_, err := c.Authorize(ctx, authorization)
@@ -118,38 +119,38 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, action plan.Auth
 }
 
 // confirmFormed tells agents that their cluster is formed.
-func (a *Actor) confirmFormed(ctx context.Context, s *Scope, action plan.ConfirmFormed) error {
-	if s.Cluster.Status.ClusterID != action.ClusterID.String() {
-		return fmt.Errorf("the cluster is not recorded as %s", action.ClusterID)
+func (a *Actor) confirmFormed(ctx context.Context, s *Scope, step action.ConfirmFormed) error {
+	if s.Cluster.Status.ClusterID != step.ClusterID.String() {
+		return fmt.Errorf("the cluster is not recorded as %s", step.ClusterID)
 	}
-	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
-		_, err := c.Formed(ctx, memberapi.FormedRequest{VolumeID: report.Volume.ID, ClusterID: action.ClusterID})
+	return a.eachReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+		_, err := c.Formed(ctx, memberapi.FormedRequest{VolumeID: report.Volume.ID, ClusterID: step.ClusterID})
 		return err
 	})
 }
 
 // discardBootstrap wipes a failed bootstrap. The agent itself refuses once its volume was
 // formed or any key was written.
-func (a *Actor) discardBootstrap(ctx context.Context, s *Scope, action plan.DiscardBootstrap) error {
+func (a *Actor) discardBootstrap(ctx context.Context, s *Scope, step action.DiscardBootstrap) error {
 	bootstrap := s.Cluster.Status.Bootstrap
-	if bootstrap == nil || !bootstrap.Discarding || bootstrap.Token != action.Token || s.Cluster.Status.ClusterID != "" {
+	if bootstrap == nil || !bootstrap.Discarding || bootstrap.Token != step.Token || s.Cluster.Status.ClusterID != "" {
 		return errors.New("no such failed bootstrap is recorded")
 	}
-	return a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
-		_, err := c.Discard(ctx, memberapi.DiscardRequest{VolumeID: report.Volume.ID, Token: action.Token})
+	return a.eachReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+		_, err := c.Discard(ctx, memberapi.DiscardRequest{VolumeID: report.Volume.ID, Token: step.Token})
 		return err
 	})
 }
 
 // recordFormed records the cluster's ID, for ever, on fresh evidence.
-func (a *Actor) recordFormed(ctx context.Context, s *Scope, action plan.RecordFormed) error {
-	if id := s.Cluster.Status.ClusterID; id != "" && id != action.ClusterID.String() {
+func (a *Actor) recordFormed(ctx context.Context, s *Scope, step action.RecordFormed) error {
+	if id := s.Cluster.Status.ClusterID; id != "" && id != step.ClusterID.String() {
 		return fmt.Errorf("the cluster is recorded as %s", id)
 	}
-	if err := a.evidence(ctx, s, action.ClusterID); err != nil {
+	if err := a.evidence(ctx, s, step.ClusterID); err != nil {
 		return err
 	}
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.ClusterID = action.ClusterID.String() })
+	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.ClusterID = step.ClusterID.String() })
 }
 
 // evidence asks again: a quorum, or a claim or volume that was marked when

@@ -9,12 +9,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // sendSnapshot starts the Job that brings the snapshot to volumes that are empty.
-func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, action plan.SendSnapshot) error {
+func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, step action.SendSnapshot) error {
 	if s.From == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
@@ -22,14 +22,14 @@ func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, action plan.SendSnap
 		return err
 	}
 	volumes := map[etcd.MemberName]string{}
-	for _, m := range action.Members {
+	for _, m := range step.Members {
 		volumes[m.Name] = m.VolumeID
 	}
 	return a.createJob(ctx, resource.SendJob(s.Cluster, s.restorer(), *s.From, volumes, resource.BackupImages{Backup: a.BackupImage}))
 }
 
 // deleteSendJob deletes that Job, so that another one can be made.
-func (a *Actor) deleteSendJob(ctx context.Context, s *Scope, _ plan.DeleteSendJob) error {
+func (a *Actor) deleteSendJob(ctx context.Context, s *Scope, _ action.DeleteSendJob) error {
 	job := &batchv1.Job{}
 	job.Namespace, job.Name = s.Cluster.Namespace, resource.SendJobName(s.restorer())
 	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(job), job); err != nil {

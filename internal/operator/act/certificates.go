@@ -14,18 +14,18 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // issueCertificates creates or renews Secrets from what they hold at this moment.
-func (a *Actor) issueCertificates(ctx context.Context, s *Scope, action plan.IssueCertificates) error {
+func (a *Actor) issueCertificates(ctx context.Context, s *Scope, step action.IssueCertificates) error {
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {
 		return err
 	}
 	for _, kind := range s.PKI.Kinds() {
-		if !slices.Contains(action.Secrets, kind.SecretName(s.Cluster.Name)) {
+		if !slices.Contains(step.Secrets, kind.SecretName(s.Cluster.Name)) {
 			continue
 		}
 		content, err := a.content(ctx, s, kind, contents)

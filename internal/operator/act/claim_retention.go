@@ -10,13 +10,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // retain takes the EtcdCluster off what is to outlive it. It may be deleted once that is recorded,
 // so all of them are read live, not only those that were observed.
-func (a *Actor) retain(ctx context.Context, s *Scope, action plan.Retain) error {
+func (a *Actor) retain(ctx context.Context, s *Scope, step action.Retain) error {
 	if len(resource.RetainedOwners(s.Cluster)) > 0 {
 		return fmt.Errorf("spec.storage.whenDeleted is not Retain any more")
 	}
@@ -24,7 +24,7 @@ func (a *Actor) retain(ctx context.Context, s *Scope, action plan.Retain) error 
 	if err != nil {
 		return err
 	}
-	claims := slices.Clone(action.Claims) // one may lack the labels
+	claims := slices.Clone(step.Claims) // one may lack the labels
 	for i := range live {
 		claims = append(claims, live[i].Name)
 	}
@@ -41,7 +41,7 @@ func (a *Actor) retain(ctx context.Context, s *Scope, action plan.Retain) error 
 			return err
 		}
 	}
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.VolumesOwned = false })
+	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.VolumesOwned = false })
 }
 
 func (a *Actor) disown(ctx context.Context, s *Scope, live client.Object, name string) error {
@@ -61,14 +61,14 @@ func (a *Actor) disown(ctx context.Context, s *Scope, live client.Object, name s
 }
 
 // ownOldVolumes has claims from before a restore go with the EtcdCluster, each as it is read now.
-func (a *Actor) ownOldVolumes(ctx context.Context, s *Scope, action plan.OwnOldVolumes) error {
+func (a *Actor) ownOldVolumes(ctx context.Context, s *Scope, step action.OwnOldVolumes) error {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
 		return err
 	}
 	for i := range claims {
 		claim := &claims[i]
-		if !slices.Contains(action.Claims, claim.Name) || !resource.OldClaimUnowned(s.Cluster, claim) {
+		if !slices.Contains(step.Claims, claim.Name) || !resource.OldClaimUnowned(s.Cluster, claim) {
 			continue
 		}
 		if err := a.own(ctx, s.Cluster, claim); err != nil {

@@ -9,28 +9,28 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // deleteStaleClaim deletes the claim of a member that the cluster, asked once more, does
 // not count, and then its pod: the claim is gone once nobody uses it.
-func (a *Actor) deleteStaleClaim(ctx context.Context, s *Scope, action plan.DeleteStaleClaim) error {
+func (a *Actor) deleteStaleClaim(ctx context.Context, s *Scope, step action.DeleteStaleClaim) error {
 	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
 	}
-	if m, ok := members.ByPeerURL(peerURL(s, action.Name)); ok {
-		return fmt.Errorf("the member list still shows %s as %s", action.Name, m.ID)
+	if m, ok := members.ByPeerURL(peerURL(s, step.Name)); ok {
+		return fmt.Errorf("the member list still shows %s as %s", step.Name, m.ID)
 	}
-	claim, err := a.liveClaim(ctx, s, action.Name)
+	claim, err := a.liveClaim(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	pod, err := a.livePod(ctx, s, action.Name)
+	pod, err := a.livePod(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	if err := a.uncounted(ctx, s, action.Name, claim, members); err != nil {
+	if err := a.uncounted(ctx, s, step.Name, claim, members); err != nil {
 		return err
 	}
 	return a.deleteClaimAndPod(ctx, claim, pod)
@@ -91,8 +91,8 @@ func (a *Actor) uncounted(ctx context.Context, s *Scope, name etcd.MemberName, c
 
 // deleteEmptyClaim deletes a claim and its pod without a member list. Claim and agent must both say again
 // that no member was ever there. A claim is annotated before its volume joins, so a late deletion fails.
-func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Scope, action plan.DeleteEmptyClaim) error {
-	claim, err := a.liveClaim(ctx, s, action.Name)
+func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Scope, step action.DeleteEmptyClaim) error {
+	claim, err := a.liveClaim(ctx, s, step.Name)
 	if err != nil || claim == nil {
 		return err
 	}
@@ -101,16 +101,16 @@ func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Scope, action plan.Dele
 			return fmt.Errorf("claim %s has the annotation %s", claim.Name, mark)
 		}
 	}
-	pod, err := a.livePod(ctx, s, action.Name)
+	pod, err := a.livePod(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	report, err := a.reportAgain(ctx, s, action.Name)
+	report, err := a.reportAgain(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	if !waitsOnEmptyVolume(report, action.Name, action.VolumeID) {
-		return fmt.Errorf("%s does not wait on the empty volume that was seen", action.Name)
+	if !waitsOnEmptyVolume(report, step.Name, step.VolumeID) {
+		return fmt.Errorf("%s does not wait on the empty volume that was seen", step.Name)
 	}
 	return a.deleteClaimAndPod(ctx, claim, pod)
 }

@@ -9,20 +9,20 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // deleteOldVolumes deletes claims of other epochs: each as it is read now, and only where
 // its time has passed.
-func (a *Actor) deleteOldVolumes(ctx context.Context, s *Scope, action plan.DeleteOldVolumes) error {
+func (a *Actor) deleteOldVolumes(ctx context.Context, s *Scope, step action.DeleteOldVolumes) error {
 	claims, err := a.epochClaims(ctx, s)
 	if err != nil {
 		return err
 	}
 	for i := range claims {
 		claim := &claims[i]
-		if !slices.Contains(action.Claims, claim.Name) || claim.DeletionTimestamp != nil {
+		if !slices.Contains(step.Claims, claim.Name) || claim.DeletionTimestamp != nil {
 			continue
 		}
 		if err := a.droppable(s.Cluster, claim); err != nil {

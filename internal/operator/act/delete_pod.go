@@ -10,13 +10,13 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // recreatePods deletes pods that hold no voter. Each is read again first: one that
 // has started meanwhile in a formed cluster stays.
-func (a *Actor) recreatePods(ctx context.Context, s *Scope, action plan.RecreatePods) error {
-	for _, name := range action.Members {
+func (a *Actor) recreatePods(ctx context.Context, s *Scope, step action.RecreatePods) error {
+	for _, name := range step.Members {
 		seen := s.Pods[name]
 		if seen == nil {
 			continue
@@ -50,8 +50,8 @@ func running(pod *corev1.Pod) bool {
 
 // forceDeletePod deletes a pod by force, once a live read says that its node does not
 // exist: nobody is left to stop it.
-func (a *Actor) forceDeletePod(ctx context.Context, s *Scope, action plan.ForceDeletePod) error {
-	pod, err := a.livePod(ctx, s, action.Name)
+func (a *Actor) forceDeletePod(ctx context.Context, s *Scope, step action.ForceDeletePod) error {
+	pod, err := a.livePod(ctx, s, step.Name)
 	if err != nil || pod == nil {
 		return err
 	}

@@ -13,12 +13,12 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // leaveService takes pods out of the client Service, and notes since when.
-func (a *Actor) leaveService(ctx context.Context, s *Scope, action plan.LeaveService) error {
-	return a.serving(ctx, s, action.Members, func(pod *corev1.Pod) {
+func (a *Actor) leaveService(ctx context.Context, s *Scope, step action.LeaveService) error {
+	return a.serving(ctx, s, step.Members, func(pod *corev1.Pod) {
 		if pod.Labels[v1alpha1.LabelServing] == "false" && pod.Annotations[v1alpha1.AnnotationWithdrawn] != "" {
 			return
 		}
@@ -28,8 +28,8 @@ func (a *Actor) leaveService(ctx context.Context, s *Scope, action plan.LeaveSer
 }
 
 // joinService puts pods back into the client Service.
-func (a *Actor) joinService(ctx context.Context, s *Scope, action plan.JoinService) error {
-	return a.serving(ctx, s, action.Members, func(pod *corev1.Pod) {
+func (a *Actor) joinService(ctx context.Context, s *Scope, step action.JoinService) error {
+	return a.serving(ctx, s, step.Members, func(pod *corev1.Pod) {
 		metav1.SetMetaDataLabel(&pod.ObjectMeta, v1alpha1.LabelServing, "true")
 		delete(pod.Annotations, v1alpha1.AnnotationWithdrawn)
 	})
@@ -55,21 +55,21 @@ func (a *Actor) serving(ctx context.Context, s *Scope, names []etcd.MemberName, 
 
 // disconnectClients tells a member to send its clients elsewhere, for the withdrawal that
 // its pod bears: one that is back in the client Service keeps them.
-func (a *Actor) disconnectClients(ctx context.Context, s *Scope, action plan.DisconnectClients) error {
-	pod, err := a.livePod(ctx, s, action.Name)
+func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.DisconnectClients) error {
+	pod, err := a.livePod(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	agent, reachable := s.Agents[action.Name]
+	agent, reachable := s.Agents[step.Name]
 	if pod == nil || !reachable || pod.Labels[v1alpha1.LabelServing] != "false" {
-		return fmt.Errorf("%s is not withdrawn from the client Service", action.Name)
+		return fmt.Errorf("%s is not withdrawn from the client Service", step.Name)
 	}
-	report, err := a.reportAgain(ctx, s, action.Name)
+	report, err := a.reportAgain(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
 	if report.Etcd == nil {
-		return fmt.Errorf("%w: %s does not run etcd", ErrNotYet, action.Name)
+		return fmt.Errorf("%w: %s does not run etcd", ErrNotYet, step.Name)
 	}
 	request := memberapi.DrainRequest{
 		ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID,
@@ -79,5 +79,5 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Scope, action plan.Dis
 	if answered(err) {
 		return err
 	}
-	return fmt.Errorf("%w: %s: %w", ErrNotYet, action.Name, err) // it may have heard
+	return fmt.Errorf("%w: %s: %w", ErrNotYet, step.Name, err) // it may have heard
 }

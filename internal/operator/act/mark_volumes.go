@@ -12,20 +12,20 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // markVolumes writes on claims which cluster and which member live on them,
 // and makes them go with the EtcdCluster where the user asked for that.
-func (a *Actor) markVolumes(ctx context.Context, s *Scope, action plan.MarkVolumes) error {
-	if s.Cluster.Status.ClusterID != action.ClusterID.String() {
-		return fmt.Errorf("the cluster is not recorded as %s", action.ClusterID)
+func (a *Actor) markVolumes(ctx context.Context, s *Scope, step action.MarkVolumes) error {
+	if s.Cluster.Status.ClusterID != step.ClusterID.String() {
+		return fmt.Errorf("the cluster is not recorded as %s", step.ClusterID)
 	}
 	var errs []error
 	for name, seen := range s.Claims {
-		if slices.Contains(action.Claims, seen.Name) {
-			errs = append(errs, a.markVolume(ctx, s, name, action.ClusterID))
+		if slices.Contains(step.Claims, seen.Name) {
+			errs = append(errs, a.markVolume(ctx, s, name, step.ClusterID))
 		}
 	}
 	return errors.Join(errs...)

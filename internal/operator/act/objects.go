@@ -13,16 +13,16 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // adoptOrphans makes objects of a former EtcdCluster of this name those of this one. Each is read
 // again first, and written only as it was read.
-func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, action plan.Adopt) error {
+func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, step action.Adopt) error {
 	for _, o := range s.ownable() {
 		name := kindAndName(o)
-		if !slices.Contains(action.Objects, name) {
+		if !slices.Contains(step.Objects, name) {
 			continue
 		}
 		live := resource.EmptyLike(o)
@@ -57,8 +57,8 @@ func (s *Scope) ownable() []client.Object {
 }
 
 // deleteObjects deletes objects that are this cluster's and that it shall not have.
-func (a *Actor) deleteObjects(ctx context.Context, s *Scope, action plan.DeleteObjects) error {
-	for _, object := range action.Objects {
+func (a *Actor) deleteObjects(ctx context.Context, s *Scope, step action.DeleteObjects) error {
+	for _, object := range step.Objects {
 		if slices.ContainsFunc(s.Wanted, func(o client.Object) bool { return kindAndName(o) == object }) {
 			return fmt.Errorf("the cluster shall have %s", object)
 		}

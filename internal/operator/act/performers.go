@@ -4,7 +4,7 @@ import (
 	"context"
 	"reflect"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // performer performs the actions of one type.
@@ -12,7 +12,7 @@ type performer struct {
 	of reflect.Type
 	// records: what is done is a record on the EtcdCluster, written together with its intent.
 	records bool
-	do      func(*Actor, context.Context, *Scope, plan.Action) error
+	do      func(*Actor, context.Context, *Scope, action.Action) error
 }
 
 // performers has one for each type of action that the planner decides.
@@ -82,13 +82,13 @@ var performers = []performer{
 	records((*Actor).cancelRestore),
 }
 
-func performs[T plan.Action](do func(*Actor, context.Context, *Scope, T) error) performer {
-	return performer{of: reflect.TypeFor[T](), do: func(a *Actor, ctx context.Context, s *Scope, action plan.Action) error {
-		return do(a, ctx, s, action.(T))
+func performs[T action.Action](do func(*Actor, context.Context, *Scope, T) error) performer {
+	return performer{of: reflect.TypeFor[T](), do: func(a *Actor, ctx context.Context, s *Scope, step action.Action) error {
+		return do(a, ctx, s, step.(T))
 	}}
 }
 
-func records[T plan.Action](do func(*Actor, context.Context, *Scope, T) error) performer {
+func records[T action.Action](do func(*Actor, context.Context, *Scope, T) error) performer {
 	p := performs(do)
 	p.records = true
 	return p

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -18,21 +18,21 @@ var errNotOwner = errors.New("another operator manages this cluster")
 
 // record writes an intent together with what it changes in the record itself. The write carries the
 // observed resourceVersion, so of two operators with the same view only one goes on.
-func (a *Actor) record(ctx context.Context, s *Scope, action plan.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
+func (a *Actor) record(ctx context.Context, s *Scope, step action.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
 	if s.Cluster.Status.Operator != a.Self {
 		return errNotOwner
 	}
-	return a.write(ctx, s, action, change)
+	return a.write(ctx, s, step, change)
 }
 
-func (a *Actor) write(ctx context.Context, s *Scope, action plan.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
+func (a *Actor) write(ctx context.Context, s *Scope, step action.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
 	base := s.Cluster.DeepCopy()
 	next := s.Cluster.DeepCopy()
 	change(&next.Status)
 	if len(resource.RetainedOwners(base)) > 0 {
 		next.Status.VolumesOwned = true // before any action can make it so; only retain takes it back
 	}
-	next.Status.Intent = &v1alpha1.Intent{Number: 1, Action: plan.Name(action), Target: target(action)}
+	next.Status.Intent = &v1alpha1.Intent{Number: 1, Action: action.Describe(step).Name, Target: target(step)}
 	if last := base.Status.Intent; last != nil {
 		next.Status.Intent.Number = last.Number + 1
 	}
@@ -43,13 +43,12 @@ func (a *Actor) write(ctx context.Context, s *Scope, action plan.Action, change 
 	return nil
 }
 
-func target(action plan.Action) string {
-	text := action.String()
-	text = text[min(len(plan.Name(action))+1, len(text)):]
+func target(step action.Action) string {
+	text := action.Describe(step).Target
 	return text[:min(len(text), maxTarget)]
 }
 
 // acquireOwnership records this operator on the cluster.
-func (a *Actor) acquireOwnership(ctx context.Context, s *Scope, action plan.AcquireOwnership) error {
-	return a.write(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Operator = a.Self })
+func (a *Actor) acquireOwnership(ctx context.Context, s *Scope, step action.AcquireOwnership) error {
+	return a.write(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Operator = a.Self })
 }

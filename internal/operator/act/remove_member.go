@@ -10,35 +10,35 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // removeMember takes a member off the list, for ever. Never the last voter, and
 // not the leader: an election costs clients more than a second, so leadership
 // moves first.
-func (a *Actor) removeMember(ctx context.Context, s *Scope, action plan.RemoveMember) error {
-	m, members, err := a.listed(ctx, s, action.Name, action.ID)
+func (a *Actor) removeMember(ctx context.Context, s *Scope, step action.RemoveMember) error {
+	m, members, err := a.listed(ctx, s, step.Name, step.ID)
 	if err != nil {
 		return err
 	}
 	if !m.IsLearner {
 		if len(members.Voters()) == 1 {
-			return fmt.Errorf("%s is the last voter", action.ID)
+			return fmt.Errorf("%s is the last voter", step.ID)
 		}
-		if a.leads(ctx, s, action.Name, action.ID) {
-			return fmt.Errorf("%w: %s leads again, and leadership moves first", ErrNotYet, action.Name)
+		if a.leads(ctx, s, step.Name, step.ID) {
+			return fmt.Errorf("%w: %s leads again, and leadership moves first", ErrNotYet, step.Name)
 		}
-		if err := a.holdEvictions(ctx, s, action.Name, len(members.Voters())-1); err != nil {
+		if err := a.holdEvictions(ctx, s, step.Name, len(members.Voters())-1); err != nil {
 			return err
 		}
 	}
-	if err := a.markForeign(ctx, s, action.Name); err != nil {
+	if err := a.markForeign(ctx, s, step.Name); err != nil {
 		return err
 	}
-	if err := s.Etcd.Remove(ctx, action.ID); err != nil {
+	if err := s.Etcd.Remove(ctx, step.ID); err != nil {
 		return retryable(err)
 	}
-	a.dismiss(ctx, s, action)
+	a.dismiss(ctx, s, step)
 	return nil
 }
 
@@ -57,19 +57,19 @@ const dismissal = 500 * time.Millisecond
 
 // dismiss tells a member that it was removed, so that its clients go elsewhere
 // at once. One that does not hear it finds out by itself.
-func (a *Actor) dismiss(ctx context.Context, s *Scope, action plan.RemoveMember) {
-	agent, reachable := s.Agents[action.Name]
+func (a *Actor) dismiss(ctx context.Context, s *Scope, step action.RemoveMember) {
+	agent, reachable := s.Agents[step.Name]
 	if !reachable {
 		return
 	}
-	request := memberapi.LeaveRequest{MemberID: action.ID}
+	request := memberapi.LeaveRequest{MemberID: step.ID}
 	if err := request.ClusterID.UnmarshalText([]byte(s.Cluster.Status.ClusterID)); err != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, dismissal)
 	defer cancel()
 	if _, err := a.Agents.Client(agent).Leave(ctx, request); err != nil {
-		log.FromContext(ctx).V(1).Info("a removed member was not told", "member", action.Name, "cause", err.Error())
+		log.FromContext(ctx).V(1).Info("a removed member was not told", "member", step.Name, "cause", err.Error())
 	}
 }
 

@@ -12,21 +12,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // beginRestore records the EtcdRestore, with the last revision that anybody has now.
-func (a *Actor) beginRestore(ctx context.Context, s *Scope, action plan.BeginRestore) error {
+func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRestore) error {
 	asked := &v1alpha1.EtcdRestore{}
-	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: action.Name}, asked)
+	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: step.Name}, asked)
 	if err != nil {
 		return err
 	}
-	if !found || string(asked.UID) != action.UID || asked.DeletionTimestamp != nil || asked.Spec.DryRun {
-		return fmt.Errorf("EtcdRestore %q is not asked for any more", action.Name)
+	if !found || string(asked.UID) != step.UID || asked.DeletionTimestamp != nil || asked.Spec.DryRun {
+		return fmt.Errorf("EtcdRestore %q is not asked for any more", step.Name)
 	}
-	if action.Epoch > resource.MaxEpoch {
+	if step.Epoch > resource.MaxEpoch {
 		return fmt.Errorf("no number is left for new PVCs: delete those whose names begin with %s", resource.ClaimTemplate(resource.MaxEpoch))
 	}
 	if r := restoreUnderWay(s.Cluster); r != nil {
@@ -34,20 +34,20 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, action plan.BeginRes
 	}
 	was := s.Cluster.Status
 	record := &v1alpha1.RestoreRecord{
-		Name: action.Name, UID: action.UID, Source: asked.Spec.Source, Epoch: int32(action.Epoch), //nolint:gosec // at most MaxEpoch
+		Name: step.Name, UID: step.UID, Source: asked.Spec.Source, Epoch: int32(step.Epoch), //nolint:gosec // at most MaxEpoch
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: was.ClusterID, //nolint:gosec // the same
 		LastRevision: max(a.lastRevision(ctx, s), recordedRevision(was)), StartedAt: a.statusTime(),
 	}
 	if s.From != nil && s.Restore != nil && s.Restore.UID == asked.UID {
 		record.Backup, record.SHA256 = s.From.Name, s.From.SHA256
 	}
-	if old, err := a.supersededClaim(ctx, s, action.Epoch); err != nil {
+	if old, err := a.supersededClaim(ctx, s, step.Epoch); err != nil {
 		return err
 	} else if old != nil { // it goes on, and its record was lost
 		record.FormerEpoch = int32(resource.EpochOf(s.Cluster.Name, old.Name)) //nolint:gosec // the same
 		record.FormerClusterID = old.Annotations[v1alpha1.AnnotationFormed]
 	}
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
+	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
 }
 
 // supersededClaim is a claim that was superseded by an epoch, in a restore that was not completed; nil when none was.
@@ -68,10 +68,10 @@ func (a *Actor) supersededClaim(ctx context.Context, s *Scope, by int) (*corev1.
 
 // completeRestore records that the cluster serves, and until when its former volumes
 // are kept.
-func (a *Actor) completeRestore(ctx context.Context, s *Scope, action plan.CompleteRestore) error {
+func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.CompleteRestore) error {
 	r := restoreUnderWay(s.Cluster)
-	if r == nil || r.Name != action.Name || s.Cluster.Status.ClusterID == "" {
-		return fmt.Errorf("EtcdRestore %q is not under way", action.Name)
+	if r == nil || r.Name != step.Name || s.Cluster.Status.ClusterID == "" {
+		return fmt.Errorf("EtcdRestore %q is not under way", step.Name)
 	}
 	keep := v1alpha1.DefaultKeepOldFor
 	if s.Restore != nil && string(s.Restore.UID) == r.UID && s.Restore.Spec.KeepOldFor != nil {
@@ -100,7 +100,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, action plan.Compl
 		}
 	}
 	revision := a.lastRevision(ctx, s)
-	err = a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) {
+	err = a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		status.Restore.CompletedAt, status.Restore.Revision = a.statusTime(), revision
 		status.Restored = restored
 	})
@@ -136,7 +136,7 @@ func restoreKey(s *Scope, r *v1alpha1.RestoreRecord) string {
 }
 
 // verifyBackup starts the Job that reads the backup through.
-func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ plan.VerifyBackup) error {
+func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBackup) error {
 	if s.From == nil || s.Restore == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}

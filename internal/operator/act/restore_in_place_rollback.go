@@ -9,15 +9,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // rollBackRestore goes back to the volumes that were given up, while nothing was formed in
 // their place.
-func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, action plan.RollBackRestore) error {
+func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollBackRestore) error {
 	r := restoreUnderWay(s.Cluster)
-	if r == nil || int(r.FormerEpoch) != action.To {
+	if r == nil || int(r.FormerEpoch) != step.To {
 		return fmt.Errorf("there is no restore to roll back")
 	}
 	claims, err := a.epochClaims(ctx, s)
@@ -48,7 +48,7 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, action plan.RollB
 			return err
 		}
 	}
-	return a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) {
+	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		if switched {
 			status.Bootstrap = nil
 		}

@@ -17,16 +17,16 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/admission"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // validateSpec starts the pod that asks the image to come. Where it is refused, one that is more like a member may pass.
-func (a *Actor) validateSpec(ctx context.Context, s *Scope, action plan.ValidateSpec) error {
+func (a *Actor) validateSpec(ctx context.Context, s *Scope, step action.ValidateSpec) error {
 	if s.Next == nil {
 		return fmt.Errorf("nothing has changed")
 	}
-	pod := resource.Validator(s.Cluster, action.Wanted, s.Next)
+	pod := resource.Validator(s.Cluster, step.Wanted, s.Next)
 	err := a.create(ctx, pod)
 	if admission.ByLimitRange(err) {
 		pod = resource.WithMemberResources(pod, s.Cluster)
@@ -43,7 +43,7 @@ func (a *Actor) validateSpec(ctx context.Context, s *Scope, action plan.Validate
 
 // updateTemplate makes the StatefulSet's template what the spec asks for, upon the
 // very one that was read, with as many pods as that runs.
-func (a *Actor) updateTemplate(ctx context.Context, s *Scope, _ plan.UpdateTemplate) error {
+func (a *Actor) updateTemplate(ctx context.Context, s *Scope, _ action.UpdateTemplate) error {
 	if s.Next == nil {
 		return fmt.Errorf("nothing has changed")
 	}
@@ -57,11 +57,11 @@ func (a *Actor) updateTemplate(ctx context.Context, s *Scope, _ plan.UpdateTempl
 // restartMember evicts the very pod that was seen, once the cluster itself has
 // answered that its member is still the one: the budget arbitrates between us
 // and whoever drains nodes.
-func (a *Actor) restartMember(ctx context.Context, s *Scope, action plan.RestartMember) error {
-	if _, _, err := a.listed(ctx, s, action.Name, action.ID); err != nil {
+func (a *Actor) restartMember(ctx context.Context, s *Scope, step action.RestartMember) error {
+	if _, _, err := a.listed(ctx, s, step.Name, step.ID); err != nil {
 		return err
 	}
-	pod, err := a.livePod(ctx, s, action.Name)
+	pod, err := a.livePod(ctx, s, step.Name)
 	if err != nil || pod == nil || pod.DeletionTimestamp != nil {
 		return err
 	}
@@ -83,8 +83,8 @@ func (a *Actor) restartMember(ctx context.Context, s *Scope, action plan.Restart
 // updatePod changes resources first, then labels and annotations, among them the
 // one that says what the pod has: cut short in between, it is done again. Where
 // the API server refuses the resources the pod is told so, and restarts for them.
-func (a *Actor) updatePod(ctx context.Context, s *Scope, action plan.UpdatePod) error {
-	pod, err := a.livePod(ctx, s, action.Name)
+func (a *Actor) updatePod(ctx context.Context, s *Scope, step action.UpdatePod) error {
+	pod, err := a.livePod(ctx, s, step.Name)
 	if err != nil || pod == nil {
 		return err
 	}

@@ -10,49 +10,49 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // scaleStatefulSet changes how many pods the StatefulSet runs, from the very number that
 // was seen.
-func (a *Actor) scaleStatefulSet(ctx context.Context, s *Scope, action plan.ScaleStatefulSet) error {
+func (a *Actor) scaleStatefulSet(ctx context.Context, s *Scope, step action.ScaleStatefulSet) error {
 	var want *appsv1.StatefulSet
 	for _, o := range s.Wanted {
 		if set, ok := o.(*appsv1.StatefulSet); ok {
-			want = resource.WithReplicas(set, int32(action.To)) //nolint:gosec // at most 32
+			want = resource.WithReplicas(set, int32(step.To)) //nolint:gosec // at most 32
 		}
 	}
 	if want == nil {
 		return errors.New("no StatefulSet is wanted")
 	}
-	if err := a.mayEnd(ctx, s, action); err != nil {
+	if err := a.mayEnd(ctx, s, step); err != nil {
 		return err
 	}
 	live, err := a.liveSet(ctx, s)
 	if err != nil {
 		return err
 	}
-	if have := ptr.Deref(live.Spec.Replicas, 1); int(have) != action.From {
-		return fmt.Errorf("StatefulSet %s runs %d pods, not %d", live.Name, have, action.From)
+	if have := ptr.Deref(live.Spec.Replicas, 1); int(have) != step.From {
+		return fmt.Errorf("StatefulSet %s runs %d pods, not %d", live.Name, have, step.From)
 	}
 	return a.applyUpon(ctx, live, want)
 }
 
 // mayEnd fails when a pod that would end is a member's, as the cluster itself
 // says. Only all of them end together, when the user asks for that.
-func (a *Actor) mayEnd(ctx context.Context, s *Scope, action plan.ScaleStatefulSet) error {
-	if action.To >= action.From || s.Cluster.Status.ClusterID == "" {
+func (a *Actor) mayEnd(ctx context.Context, s *Scope, step action.ScaleStatefulSet) error {
+	if step.To >= step.From || s.Cluster.Status.ClusterID == "" {
 		return nil
 	}
-	if action.To == 0 && (s.Cluster.Spec.Hibernated || givesUp(s.Cluster)) {
+	if step.To == 0 && (s.Cluster.Spec.Hibernated || givesUp(s.Cluster)) {
 		return nil
 	}
 	members, err := a.memberList(ctx, s)
 	if err != nil {
 		return err
 	}
-	for n := action.To; n < action.From; n++ {
+	for n := step.To; n < step.From; n++ {
 		if m, ok := members.ByPeerURL(resource.PeerURL(s.Cluster, resource.PodName(s.Cluster.Name, n))); ok {
 			return fmt.Errorf("the member list still shows %s of ordinal %d", m.ID, n)
 		}
@@ -62,7 +62,7 @@ func (a *Actor) mayEnd(ctx context.Context, s *Scope, action plan.ScaleStatefulS
 
 // recreateStatefulSet deletes the StatefulSet and leaves its pods running. The rule for
 // objects makes it anew, and it adopts them.
-func (a *Actor) recreateStatefulSet(ctx context.Context, s *Scope, _ plan.RecreateStatefulSet) error {
+func (a *Actor) recreateStatefulSet(ctx context.Context, s *Scope, _ action.RecreateStatefulSet) error {
 	live, err := a.liveSet(ctx, s)
 	if err != nil {
 		return err

@@ -11,25 +11,25 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // haltEtcd stops etcd on members of a cluster without a quorum, or lets it start again.
 // The agent refuses where it knows a leader itself.
-func (a *Actor) haltEtcd(ctx context.Context, s *Scope, action plan.HaltEtcd) error {
-	if action.Grant != "" {
-		if err := a.recovering(ctx, s, action.Grant); err != nil {
+func (a *Actor) haltEtcd(ctx context.Context, s *Scope, step action.HaltEtcd) error {
+	if step.Grant != "" {
+		if err := a.recovering(ctx, s, step.Grant); err != nil {
 			return err
 		}
 	}
-	err := a.eachReport(ctx, s, action.Members, func(c *memberclient.Client, name etcd.MemberName, report memberapi.Report) error {
+	err := a.eachReport(ctx, s, step.Members, func(c *memberclient.Client, name etcd.MemberName, report memberapi.Report) error {
 		authorized := report.Volume.Authorization
 		if report.Member != name || authorized == nil || authorized.ClusterID.String() != s.Cluster.Status.ClusterID {
 			return fmt.Errorf("the volume holds no member of the cluster")
 		}
 		_, err := c.Halt(ctx, memberapi.HaltRequest{
-			VolumeID: report.Volume.ID, ClusterID: authorized.ClusterID, MemberID: authorized.MemberID, Grant: action.Grant,
+			VolumeID: report.Volume.ID, ClusterID: authorized.ClusterID, MemberID: authorized.MemberID, Grant: step.Grant,
 		})
 		return err
 	})
@@ -53,9 +53,9 @@ func (a *Actor) recovering(ctx context.Context, s *Scope, grant string) error {
 }
 
 // markUniqueWrites marks the claims of members that are lost and whose databases hold what nobody else has.
-func (a *Actor) markUniqueWrites(ctx context.Context, s *Scope, action plan.MarkUniqueWrites) error {
+func (a *Actor) markUniqueWrites(ctx context.Context, s *Scope, step action.MarkUniqueWrites) error {
 	var errs []error
-	for _, name := range action.Members {
+	for _, name := range step.Members {
 		errs = append(errs, a.annotateClaimOf(ctx, s, name, v1alpha1.AnnotationUniqueWrites, "true"))
 	}
 	return errors.Join(errs...)
@@ -64,21 +64,21 @@ func (a *Actor) markUniqueWrites(ctx context.Context, s *Scope, action plan.Mark
 // deleteLostMember deletes the claim and the pod of a member that counts as lost. There is no
 // member list to ask: a member that answers, and holds data, stays. The pod ends in
 // its own time: by force it would be gone from Kubernetes alone.
-func (a *Actor) deleteLostMember(ctx context.Context, s *Scope, action plan.DeleteLostMember) error {
+func (a *Actor) deleteLostMember(ctx context.Context, s *Scope, step action.DeleteLostMember) error {
 	if r := s.Cluster.Status.Restore; r == nil {
 		return errors.New("no restore from a survivor is recorded")
 	} else if err := a.recovering(ctx, s, r.UID); err != nil {
 		return err
 	}
-	claim, err := a.liveClaim(ctx, s, action.Name)
+	claim, err := a.liveClaim(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	pod, err := a.livePod(ctx, s, action.Name)
+	pod, err := a.livePod(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	if err := a.holdsNothing(ctx, s, action.Name, claim); err != nil {
+	if err := a.holdsNothing(ctx, s, step.Name, claim); err != nil {
 		return err
 	}
 	return a.deleteClaimAndPod(ctx, claim, pod)
@@ -106,42 +106,42 @@ func (a *Actor) holdsNothing(ctx context.Context, s *Scope, name etcd.MemberName
 // forceNewCluster tells one member to become a cluster of its own. Who it is is recorded
 // before it hears of it: from then on the restore is not taken back. The agent
 // refuses when it is not halted under this grant, or its log ends elsewhere.
-func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, action plan.ForceNewCluster) error {
-	if err := a.recovering(ctx, s, action.Grant); err != nil {
+func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.ForceNewCluster) error {
+	if err := a.recovering(ctx, s, step.Grant); err != nil {
 		return err
 	}
-	report, err := a.reportAgain(ctx, s, action.Name)
+	report, err := a.reportAgain(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
 	v := report.Volume
 	switch {
-	case report.Member != action.Name || v.Authorization == nil || v.Authorization.MemberID != action.ID || v.Authorization.ClusterID.String() != s.Cluster.Status.ClusterID:
-		return fmt.Errorf("%s is not member %s any more", action.Name, action.ID)
-	case report.State != memberapi.StateHalted || v.Halted != action.Grant || report.Log == nil || *report.Log != action.Log:
-		return fmt.Errorf("%s is not halted where it was seen", action.Name)
+	case report.Member != step.Name || v.Authorization == nil || v.Authorization.MemberID != step.ID || v.Authorization.ClusterID.String() != s.Cluster.Status.ClusterID:
+		return fmt.Errorf("%s is not member %s any more", step.Name, step.ID)
+	case report.State != memberapi.StateHalted || v.Halted != step.Grant || report.Log == nil || *report.Log != step.Log:
+		return fmt.Errorf("%s is not halted where it was seen", step.Name)
 	}
-	if err := a.record(ctx, s, action, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.Survivor = action.ID.String() }); err != nil {
+	if err := a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.Survivor = step.ID.String() }); err != nil {
 		return err
 	}
-	_, err = a.Agents.Client(s.Agents[action.Name]).ForceNewCluster(ctx, memberapi.SurviveRequest{
-		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: action.ID, Grant: action.Grant, Log: action.Log,
+	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.SurviveRequest{
+		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.Grant, Log: step.Log,
 	})
 	return retryUnanswered(err)
 }
 
 // cancelRestore forgets a restore from a survivor.
-func (a *Actor) cancelRestore(ctx context.Context, s *Scope, action plan.CancelRestore) error {
+func (a *Actor) cancelRestore(ctx context.Context, s *Scope, step action.CancelRestore) error {
 	r := restoreUnderWay(s.Cluster)
-	if r == nil || r.Name != action.Name || r.Source != v1alpha1.RestoreFromSurvivor {
+	if r == nil || r.Name != step.Name || r.Source != v1alpha1.RestoreFromSurvivor {
 		return errors.New("there is no restore from a survivor to forget")
 	}
-	return a.record(ctx, s, action, forgetRestore)
+	return a.record(ctx, s, step, forgetRestore)
 }
 
 // createRestore makes the EtcdRestore of spec.quorumLoss. Its name tells the one loss
 // of quorum from the next: made again it is the same.
-func (a *Actor) createRestore(ctx context.Context, s *Scope, _ plan.CreateRestore) error {
+func (a *Actor) createRestore(ctx context.Context, s *Scope, _ action.CreateRestore) error {
 	if s.Cluster.Spec.QuorumLoss != v1alpha1.QuorumLossSurvivor {
 		return errors.New("spec.quorumLoss is not Survivor")
 	}

@@ -10,15 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // expandVolumes asks for larger volumes. None is ever asked to shrink.
-func (a *Actor) expandVolumes(ctx context.Context, s *Scope, action plan.ExpandVolumes) error {
-	size := *resource.NewQuantity(action.Size, resource.BinarySI)
+func (a *Actor) expandVolumes(ctx context.Context, s *Scope, step action.ExpandVolumes) error {
+	size := *resource.NewQuantity(step.Size, resource.BinarySI)
 	var errs []error
 	for name, seen := range s.Claims {
-		if slices.Contains(action.Claims, seen.Name) {
+		if slices.Contains(step.Claims, seen.Name) {
 			errs = append(errs, a.growClaim(ctx, s, name, size))
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -77,26 +77,26 @@ func finished(pod *corev1.Pod) bool {
 }
 
 // etcd asks for the linearizable member list, once a member is there to answer.
-func (o *Observer) etcd(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) plan.EtcdView {
+func (o *Observer) etcd(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) state.EtcdView {
 	target, version, err := o.target(c, s)
 	if err != nil {
-		return plan.EtcdView{Error: err.Error()}
+		return state.EtcdView{Error: err.Error()}
 	}
 	cluster := client.ObjectKeyFromObject(c).String()
 	if len(target.Endpoints) == 0 {
 		o.Etcd.Drop(cluster)
-		return plan.EtcdView{Error: "no member reports a running etcd"}
+		return state.EtcdView{Error: "no member reports a running etcd"}
 	}
 	lister, err := o.Etcd.Get(cluster, target, string(c.UID)+version)
 	if err != nil {
-		return plan.EtcdView{Error: err.Error()}
+		return state.EtcdView{Error: err.Error()}
 	}
 	s.Etcd = lister
 	list, err := lister.MemberList(ctx)
 	if err != nil {
-		return plan.EtcdView{Error: describe(err), Unauthorized: etcdclient.Unauthorized(err)}
+		return state.EtcdView{Error: describe(err), Unauthorized: etcdclient.Unauthorized(err)}
 	}
-	return plan.EtcdView{Reached: true, ClusterID: list.ClusterID, Members: list.Members}
+	return state.EtcdView{QuorumReadOK: true, ClusterID: list.ClusterID, Members: list.Members}
 }
 
 // target lists the members whose etcd serves clients.
@@ -129,7 +129,7 @@ func describe(err error) string {
 	case err == nil:
 		return ""
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return plan.ConnectionRefused
+		return state.ConnectionRefused
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return "no route to it"
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // rotation finds the replacement of authorities that is under way, or wanted: by
@@ -21,7 +21,7 @@ func (o *Observer) rotation(c *v1alpha1.EtcdCluster, s *Result, a pki.Assessment
 		return
 	}
 	stage := s.PKI.Stage(s.Secrets, name)
-	r := &plan.Rotation{Name: name, Stage: plan.RotationStage(stage.String()), Lagging: s.PKI.Lagging(s.Secrets, name)}
+	r := &state.Rotation{Name: name, Stage: state.RotationStage(stage.String()), Lagging: s.PKI.Lagging(s.Secrets, name)}
 	if since := s.PKI.StageSince(s.Secrets, name); !since.IsZero() {
 		if until := since.Add(s.PKI.Grace); until.After(o.Now()) {
 			r.Until = until.UTC().Format(time.RFC3339)
@@ -81,14 +81,14 @@ func (s *Result) trusts() {
 		}
 		switch t := m.Agent.Trust; {
 		case t.OnDisk != etcd || t.Control != port || t.Leaves != leaves:
-			m.Trust = plan.TrustAwaited
+			m.Trust = state.TrustAwaited
 		case t.Loaded != "" && t.Loaded != etcd:
-			m.Trust = plan.TrustOnDisk
-			if m.Stale == "" {
-				m.Stale = "the certificate authorities that it trusts have changed"
+			m.Trust = state.TrustOnDisk
+			if m.RestartChanges == "" {
+				m.RestartChanges = "the certificate authorities that it trusts have changed"
 			}
 		default:
-			m.Trust = plan.TrustLoaded
+			m.Trust = state.TrustLoaded
 		}
 	}
 }

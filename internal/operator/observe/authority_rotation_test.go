@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Which rotation is to go on, or to begin.
@@ -62,23 +62,23 @@ func TestTrusts(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		told  *memberapi.Trust
-		want  plan.Trust
+		want  state.Trust
 		stale bool
 	}{
 		"an older agent":             {nil, "", false},
-		"all is there":               {&current, plan.TrustLoaded, false},
-		"etcd has not read it":       {with(func(t *memberapi.Trust) { t.Loaded = "old" }), plan.TrustOnDisk, true},
-		"the node has not brought":   {with(func(t *memberapi.Trust) { t.OnDisk, t.Loaded = "old", "old" }), plan.TrustAwaited, false},
-		"nor the control port's":     {with(func(t *memberapi.Trust) { t.Control = "old" }), plan.TrustAwaited, false},
-		"nor the new certificates":   {with(func(t *memberapi.Trust) { t.Leaves = "old" }), plan.TrustAwaited, false},
-		"it does not run: reads all": {with(func(t *memberapi.Trust) { t.Loaded = "" }), plan.TrustLoaded, false},
+		"all is there":               {&current, state.TrustLoaded, false},
+		"etcd has not read it":       {with(func(t *memberapi.Trust) { t.Loaded = "old" }), state.TrustOnDisk, true},
+		"the node has not brought":   {with(func(t *memberapi.Trust) { t.OnDisk, t.Loaded = "old", "old" }), state.TrustAwaited, false},
+		"nor the control port's":     {with(func(t *memberapi.Trust) { t.Control = "old" }), state.TrustAwaited, false},
+		"nor the new certificates":   {with(func(t *memberapi.Trust) { t.Leaves = "old" }), state.TrustAwaited, false},
+		"it does not run: reads all": {with(func(t *memberapi.Trust) { t.Loaded = "" }), state.TrustLoaded, false},
 	} {
 		s := &Result{Secrets: map[pki.Kind]pki.Content{pki.MemberTLS: secret}}
-		s.Observation.Members = []plan.Member{{Name: "demo-0", Agent: &memberapi.Report{Trust: c.told}}, {Name: "demo-1"}}
+		s.Observation.Members = []state.Member{{Name: "demo-0", Agent: &memberapi.Report{Trust: c.told}}, {Name: "demo-1"}}
 		s.trusts()
 		m := s.Observation.Members[0]
-		if m.Trust != c.want || (m.Stale != "") != c.stale || s.Observation.Certificates.Trust != etcd || s.Observation.Members[1].Trust != "" {
-			t.Errorf("%s: %q, stale %q", name, m.Trust, m.Stale)
+		if m.Trust != c.want || (m.RestartChanges != "") != c.stale || s.Observation.Certificates.Trust != etcd || s.Observation.Members[1].Trust != "" {
+			t.Errorf("%s: %q, stale %q", name, m.Trust, m.RestartChanges)
 		}
 	}
 }
@@ -100,7 +100,7 @@ func TestUntil(t *testing.T) {
 		o, s := &Observer{Now: func() time.Time { return now.Add(after) }}, &Result{PKI: p, Secrets: secrets}
 		o.rotation(cluster(), s, pki.Assessment{})
 		r := s.Observation.Certificates.Rotation
-		if r == nil || r.Stage != plan.RotationAnnounced || r.Until != until || s.NextCheck.IsZero() != (until == "") {
+		if r == nil || r.Stage != state.RotationAnnounced || r.Until != until || s.NextCheck.IsZero() != (until == "") {
 			t.Errorf("after %s: %+v, next %s", after, r, s.NextCheck)
 		}
 	}

@@ -9,10 +9,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -23,13 +24,13 @@ func (o *Observer) origin(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resul
 		return nil
 	}
 	if r := s.Observation.Record.Restore; r != nil && !r.Completed {
-		if s.Observation.Request != nil {
-			s.Observation.Origin = &s.Observation.Request.Origin
+		if s.Observation.RestoreRequest != nil {
+			s.Observation.BackupSource = &s.Observation.RestoreRequest.BackupSource
 		}
 		return nil
 	}
 	src, from, err := o.originOf(ctx, c, asked{c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins", "Delete the EtcdCluster and apply it"})
-	s.Observation.Origin, s.From = src, from
+	s.Observation.BackupSource, s.From = src, from
 	return err
 }
 
@@ -56,8 +57,8 @@ func (a asked) beganWithOther(b *v1alpha1.EtcdBackup) bool {
 }
 
 // originOf finds a backup, and how far it has come to the members.
-func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a asked) (*plan.Origin, *resource.RestoreFrom, error) {
-	src := &plan.Origin{Unchecked: resource.OriginUnchecked(&a.source)}
+func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a asked) (*state.BackupSource, *resource.RestoreFrom, error) {
+	src := &state.BackupSource{Unchecked: resource.OriginUnchecked(&a.source)}
 	from, err := o.from(ctx, a, src)
 	if err != nil {
 		return nil, nil, err
@@ -68,16 +69,16 @@ func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a aske
 			return nil, nil, err
 		}
 		if missing != "" {
-			src.Missing = &plan.Trouble{Reason: plan.ReasonSecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
+			src.Missing = &state.Problem{Reason: reason.SecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
 		}
-		src.Where = where(*from)
+		src.Location = where(*from)
 	}
 	src.Job = resource.SendJobName(a.by)
 	_, job, err := o.job(ctx, a.by, src.Job)
 	if err != nil {
 		return nil, nil, err
 	}
-	src.State, src.Trouble = sending[job.State], job.Trouble
+	src.State, src.PodProblem = sending[job.State], job.Trouble
 	plain, manifest, failure := readThrough(job)
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
@@ -111,15 +112,15 @@ func readThrough(job backupplan.Job) (plain backupformat.Content, manifest *back
 	return plain, nil, failure
 }
 
-var sending = map[backupplan.JobState]plan.JobState{
-	backupplan.JobRunning: plan.JobRunning, backupplan.JobSucceeded: plan.JobSucceeded, backupplan.JobFailed: plan.JobFailed,
+var sending = map[backupplan.JobState]state.JobState{
+	backupplan.JobRunning: state.JobRunning, backupplan.JobSucceeded: state.JobSucceeded, backupplan.JobFailed: state.JobFailed,
 }
 
 // from resolves where a backup is; nil where it names what is not there.
-func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resource.RestoreFrom, error) {
+func (o *Observer) from(ctx context.Context, a asked, src *state.BackupSource) (*resource.RestoreFrom, error) {
 	if a.source.Store != nil {
 		if _, err := time.Parse(time.RFC3339, a.source.At); a.source.At != "" && err != nil {
-			src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("%s.at is %s, which is no valid date. %s again with a valid one.", a.field, a.source.At, a.fix)}
+			src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("%s.at is %s, which is no valid date. %s again with a valid one.", a.field, a.source.At, a.fix)}
 			return nil, nil
 		}
 		from := resource.RestoreFromStore(a.cluster, a.source)
@@ -132,18 +133,18 @@ func (o *Observer) from(ctx context.Context, a asked, src *plan.Origin) (*resour
 	case err != nil:
 		return nil, err
 	case a.begun() && (!complete || a.beganWithOther(b)): // it was complete when the restore began
-		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
+		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
 			"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
 			"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", a.source.BackupName)}
 		return nil, nil
 	case !found:
-		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.", a.source.BackupName, a.field, a.begins, a.fix)}
+		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.", a.source.BackupName, a.field, a.begins, a.fix)}
 		return nil, nil
 	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.Asked && !deletionWaits(b):
-		src.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: fmt.Sprintf("EtcdBackup %q is being deleted. %s again with another one.", b.Name, a.fix)}
+		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("EtcdBackup %q is being deleted. %s again with another one.", b.Name, a.fix)}
 	case !complete:
-		src.Missing = &plan.Trouble{
-			Reason: plan.ReasonBackupMissing, Passing: !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed),
+		src.Missing = &state.Problem{
+			Reason: reason.BackupMissing, Transient: !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed),
 			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, a.begins),
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -43,8 +44,8 @@ func TestOriginUnchecked(t *testing.T) {
 		}
 
 		request, _ := requested(t, cluster(recordFormed), restoreOf(c.from))
-		seen := plan.Observation{Request: request, Record: plan.Record{Restore: &plan.RestoreRecord{UID: "u1", Completed: true}}}
-		said := plan.RestoreStatusOf(plan.Desired{}, seen, plan.Decision{})
+		seen := state.Observation{RestoreRequest: request, Record: state.Record{Restore: &state.RestoreRecord{UID: "u1", Completed: true}}}
+		said := plan.RestoreStatusOf(state.Desired{}, seen, plan.Decision{})
 		if !said.Complete || strings.Contains(said.Message, "was not checked") != c.unchecked {
 			t.Errorf("restored from %s: %+v", c.name, said)
 		}
@@ -72,7 +73,7 @@ func TestBackupGoneDuringRestore(t *testing.T) {
 		"deleted after it has begun":              {nil, stopped, false, "was deleted after the restore had begun"},
 	} {
 		request, _ := requested(t, c.cluster, r, c.objects...)
-		if m := request.Origin.Missing; m == nil || m.Passing != c.passing || !strings.Contains(m.Message, c.says) {
+		if m := request.BackupSource.Missing; m == nil || m.Transient != c.passing || !strings.Contains(m.Message, c.says) {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}
@@ -105,7 +106,7 @@ func hasRead(r *v1alpha1.EtcdRestore, name string, m backupformat.Manifest) []cl
 	return []client.Object{job, pod}
 }
 
-func requested(t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, objects ...client.Object) (*plan.Request, *resource.RestoreFrom) {
+func requested(t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, objects ...client.Object) (*state.RestoreRequest, *resource.RestoreFrom) {
 	t.Helper()
 	request, from, err := observer(nil, objects...).Request(t.Context(), c, r)
 	must(t, err)
@@ -121,17 +122,17 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: verified.Name, SHA256: "aaa"}
 	})
 	for _, c := range []*v1alpha1.EtcdCluster{cluster(recordFormed), stopped} {
-		if got, from := requested(t, c, r, append(proof, first)...); got.Verification.State != plan.JobSucceeded || got.Origin.Missing != nil || from.Name != verified.Name {
+		if got, from := requested(t, c, r, append(proof, first)...); got.Verification.State != state.JobSucceeded || got.BackupSource.Missing != nil || from.Name != verified.Name {
 			t.Errorf("the same EtcdBackup: %+v from %+v", got, from)
 		}
 	}
 	for _, sha256 := range []string{"bbb", "aaa"} { // the same data in another place is not verified either
 		again, _ := nightly("b2", sha256)
-		if got, _ := requested(t, cluster(recordFormed), r, append(proof, again)...); got.Verification.State != plan.JobFailed || !strings.Contains(got.Verification.Failure, "applied again") {
+		if got, _ := requested(t, cluster(recordFormed), r, append(proof, again)...); got.Verification.State != state.JobFailed || !strings.Contains(got.Verification.Failure, "applied again") {
 			t.Errorf("before the restore begins: %+v", got.Verification)
 		}
-		if got, from := requested(t, stopped, r, again); from != nil || got.Origin.Missing == nil || !strings.Contains(got.Origin.Missing.Message, "was deleted after the restore had begun") {
-			t.Errorf("after it has begun: %+v from %+v", got.Origin, from)
+		if got, from := requested(t, stopped, r, again); from != nil || got.BackupSource.Missing == nil || !strings.Contains(got.BackupSource.Missing.Message, "was deleted after the restore had begun") {
+			t.Errorf("after it has begun: %+v from %+v", got.BackupSource, from)
 		}
 	}
 }
@@ -155,7 +156,7 @@ func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
 	m.EtcdVersion, m.Revision = "3.5.1", 1<<40
 	objects := append(hasRead(r, resource.VerificationJobName(r.Name), m), hasRead(r, resource.SendJobName(r), m)...)
 	got, _ := requested(t, cluster(recordFormed), r, append(objects, b)...)
-	if p, o := got.Verification, got.Origin; p.Version != "3.7.3" || p.Revision != 42 || o.Version != "3.7.3" || o.Revision != 42 {
+	if p, o := got.Verification, got.BackupSource; p.Version != "3.7.3" || p.Revision != 42 || o.Version != "3.7.3" || o.Revision != 42 {
 		t.Errorf("it believes %+v and %+v", p, o)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -41,15 +41,15 @@ func (o *Observer) certificates(ctx context.Context, c *v1alpha1.EtcdCluster, s 
 		if secret == nil {
 			continue
 		}
-		if state, detail := secretState(c, kind, secret); state != plan.ObjectCurrent {
-			s.Observation.Objects = append(s.Observation.Objects, plan.Object{Kind: "Secret", Name: secret.Name, State: state, Detail: detail})
+		if stateName, detail := secretState(c, kind, secret); stateName != state.ObjectCurrent {
+			s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: "Secret", Name: secret.Name, State: stateName, Detail: detail})
 			foreign = true
 			continue
 		}
 		s.Secrets[kind] = pki.Content(secret.Data)
 		if owned, retained := metav1.GetControllerOf(secret) != nil, len(resource.RetainedOwners(c)) == 0; kind.IsCA() && owned == retained { // spec.storage.whenDeleted was changed
 			if retained {
-				s.Observation.Unretained.Secrets = append(s.Observation.Unretained.Secrets, secret.Name)
+				s.Observation.OwnerRefsToRemove.Secrets = append(s.Observation.OwnerRefsToRemove.Secrets, secret.Name)
 			} else {
 				misowned = append(misowned, secret.Name)
 			}
@@ -82,7 +82,7 @@ func (o *Observer) secret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki
 	if err != nil || secret == nil {
 		return nil, err
 	}
-	if state, _ := secretState(c, kind, secret); state == plan.ObjectCurrent {
+	if stateName, _ := secretState(c, kind, secret); stateName == state.ObjectCurrent {
 		return secret, nil
 	}
 	o.Secrets.Forget(name)
@@ -93,8 +93,8 @@ func (o *Observer) secret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki
 func gone(r pki.Report) bool { return r.Finding <= pki.Malformed && !r.Usable }
 
 // assess sorts the findings into what is lost, wanted, and wrong.
-func assess(a pki.Assessment, p pki.Plan, now time.Time) plan.Certificates {
-	var out plan.Certificates
+func assess(a pki.Assessment, p pki.Plan, now time.Time) state.Certificates {
+	var out state.Certificates
 	if !a.EarliestExpiry.IsZero() {
 		out.Expiry = a.EarliestExpiry.UTC().Format(time.RFC3339)
 	}
@@ -117,17 +117,17 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) plan.Certificates {
 		case r.Finding == pki.ForeignIssuer:
 			addForeign(&out, r, p.Cluster)
 		case r.Usable:
-			out.Wanted = append(out.Wanted, name)
+			out.SecretsToIssue = append(out.SecretsToIssue, name)
 		}
 		if !slices.Contains([]pki.Finding{pki.Missing, pki.RenewDue}, r.Finding) {
 			out.Problems = append(out.Problems, fmt.Sprintf("Secret %q: %s", name, r.Message))
 		}
 	}
-	out.Due, out.Early = due(a.Reports, p, out.Wanted), early(a.Reports, now)
+	out.Due, out.Early = due(a.Reports, p, out.SecretsToIssue), early(a.Reports, now)
 	return out
 }
 
-func addForeign(to *plan.Certificates, r pki.Report, cluster string) {
+func addForeign(to *state.Certificates, r pki.Report, cluster string) {
 	to.Foreign = append(to.Foreign, r.Kind.SecretName(cluster))
 	to.ForeignTo = cmp.Or(to.ForeignTo, r.Authority.SecretName(cluster))
 	to.ForeignInUse = to.ForeignInUse || r.Kind != pki.ClientTLS

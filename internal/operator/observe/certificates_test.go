@@ -33,7 +33,7 @@ func TestRenewedEarly(t *testing.T) {
 func TestOnlyAgeMakesCertificatesDue(t *testing.T) {
 	for finding, due := range map[pki.Finding]bool{pki.RenewDue: true, pki.Missing: false, pki.Malformed: false, pki.WrongNames: false} {
 		reports := []pki.Report{{Kind: pki.OperatorTLS, Finding: finding, Usable: true}}
-		if got := assess(pki.Assessment{Reports: reports}, pki.Plan{Cluster: "demo"}, now); got.Due != due || len(got.Wanted) != 1 {
+		if got := assess(pki.Assessment{Reports: reports}, pki.Plan{Cluster: "demo"}, now); got.Due != due || len(got.SecretsToIssue) != 1 {
 			t.Errorf("%s: %+v", finding, got)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -42,9 +42,9 @@ func (o *Observer) claims(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resul
 	return nil
 }
 
-func claim(c *v1alpha1.EtcdCluster, live *corev1.PersistentVolumeClaim, m *plan.Member) *plan.Claim {
+func claim(c *v1alpha1.EtcdCluster, live *corev1.PersistentVolumeClaim, m *state.Member) *state.Claim {
 	size := live.Spec.Resources.Requests[corev1.ResourceStorage]
-	claim := &plan.Claim{
+	claim := &state.Claim{
 		Name:     live.Name,
 		Formed:   clusterID(live.Annotations[v1alpha1.AnnotationFormed]),
 		Member:   memberID(live.Annotations[v1alpha1.AnnotationMember]),

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -99,7 +99,7 @@ func TestInherited(t *testing.T) {
 		live := claimOf("data-demo-0")
 		live.CreationTimestamp, live.Spec.VolumeName = metav1.NewTime(c.CreationTimestamp.Add(tc.made)), tc.volume
 		live.Labels, live.Annotations = resource.CachedBy(c.Name), map[string]string{tc.mark: "c01"}
-		if got := claim(c, live, &plan.Member{}); got.Inherited != tc.want || got.ByHand {
+		if got := claim(c, live, &state.Member{}); got.Inherited != tc.want || got.ByHand {
 			t.Errorf("%s: %+v", tc.name, got)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -28,11 +28,11 @@ func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 		m := &s.Observation.Members[i]
 		pod := s.Pods[m.Name]
 		if pod == nil {
-			m.Clients = plan.ClientsGone
+			m.Clients = state.ClientsGone
 			continue
 		}
 		if resource.Serving(pod) {
-			m.Clients = plan.ClientsServed
+			m.Clients = state.ClientsServed
 			continue
 		}
 		if sent == nil {
@@ -45,11 +45,11 @@ func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 		}
 		switch {
 		case listedEndpoint(sent, pod) || o.withdrawnJustNow(pod):
-			m.Clients = plan.ClientsLeaving
+			m.Clients = state.ClientsLeaving
 		case connected(m, pod):
-			m.Clients = plan.ClientsConnected
+			m.Clients = state.ClientsConnected
 		default:
-			m.Clients = plan.ClientsGone
+			m.Clients = state.ClientsGone
 		}
 	}
 	return nil
@@ -78,7 +78,7 @@ func ofPod(e discoveryv1.Endpoint, pod *corev1.Pod) bool {
 // connected reports whether clients may have stayed since the pod was withdrawn:
 // its member serves, and has not told them to go for this withdrawal. An agent of
 // an earlier release cannot tell them.
-func connected(m *plan.Member, pod *corev1.Pod) bool {
+func connected(m *state.Member, pod *corev1.Pod) bool {
 	if !m.Runs() || m.Agent.Etcd == nil || m.Agent.Etcd.Drained == nil {
 		return false
 	}

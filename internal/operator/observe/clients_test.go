@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 func endpoints(service string, conditions discoveryv1.EndpointConditions, ref *corev1.ObjectReference, address string) client.Object {
@@ -38,20 +38,20 @@ func TestClients(t *testing.T) {
 		name    string
 		pod     *corev1.Pod
 		objects []client.Object
-		want    plan.Clients
+		want    state.Clients
 	}{
-		{"no pod", nil, nil, plan.ClientsGone},
-		{"in the Service", pod("demo-0", "set"), nil, plan.ClientsServed},
-		{"just withdrawn", pod("demo-0", "set", withdrawn(499*time.Millisecond)), nil, plan.ClientsLeaving},
-		{"withdrawn", pod("demo-0", "set", withdrawn(501*time.Millisecond)), nil, plan.ClientsGone},
-		{"withdrawn by somebody else", pod("demo-0", "set", func(p *corev1.Pod) { delete(p.Labels, v1alpha1.LabelServing) }), nil, plan.ClientsGone},
-		{"still listed", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", ready, ref("uid-demo-0"), "10.0.0.1")}, plan.ClientsLeaving},
-		{"listed by its address", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", ready, nil, "10.0.0.1")}, plan.ClientsLeaving},
-		{"listed, serves while it ends", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", discoveryv1.EndpointConditions{Ready: no, Serving: yes, Terminating: yes}, ref("uid-demo-0"), "10.0.0.1")}, plan.ClientsLeaving},
-		{"listed, nothing is said of it", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", discoveryv1.EndpointConditions{}, ref("uid-demo-0"), "10.0.0.1")}, plan.ClientsLeaving},
-		{"listed and neither ready nor serving", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", discoveryv1.EndpointConditions{Ready: no, Serving: no}, ref("uid-demo-0"), "10.0.0.1")}, plan.ClientsGone},
-		{"another pod has its address", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", ready, ref("uid-demo-1"), "10.0.0.1")}, plan.ClientsGone},
-		{"listed for its peers", pod("demo-0", "set", long), []client.Object{endpoints("demo-peers", ready, ref("uid-demo-0"), "10.0.0.1")}, plan.ClientsGone},
+		{"no pod", nil, nil, state.ClientsGone},
+		{"in the Service", pod("demo-0", "set"), nil, state.ClientsServed},
+		{"just withdrawn", pod("demo-0", "set", withdrawn(499*time.Millisecond)), nil, state.ClientsLeaving},
+		{"withdrawn", pod("demo-0", "set", withdrawn(501*time.Millisecond)), nil, state.ClientsGone},
+		{"withdrawn by somebody else", pod("demo-0", "set", func(p *corev1.Pod) { delete(p.Labels, v1alpha1.LabelServing) }), nil, state.ClientsGone},
+		{"still listed", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", ready, ref("uid-demo-0"), "10.0.0.1")}, state.ClientsLeaving},
+		{"listed by its address", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", ready, nil, "10.0.0.1")}, state.ClientsLeaving},
+		{"listed, serves while it ends", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", discoveryv1.EndpointConditions{Ready: no, Serving: yes, Terminating: yes}, ref("uid-demo-0"), "10.0.0.1")}, state.ClientsLeaving},
+		{"listed, nothing is said of it", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", discoveryv1.EndpointConditions{}, ref("uid-demo-0"), "10.0.0.1")}, state.ClientsLeaving},
+		{"listed and neither ready nor serving", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", discoveryv1.EndpointConditions{Ready: no, Serving: no}, ref("uid-demo-0"), "10.0.0.1")}, state.ClientsGone},
+		{"another pod has its address", pod("demo-0", "set", long), []client.Object{endpoints("demo-client", ready, ref("uid-demo-1"), "10.0.0.1")}, state.ClientsGone},
+		{"listed for its peers", pod("demo-0", "set", long), []client.Object{endpoints("demo-peers", ready, ref("uid-demo-0"), "10.0.0.1")}, state.ClientsGone},
 	} {
 		s := missed(tc.pod, nil)
 		must(t, observer(nil, tc.objects...).clients(t.Context(), cluster(), s))
@@ -68,14 +68,14 @@ func TestConnectedClients(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		agent *memberapi.Report
-		want  plan.Clients
+		want  state.Clients
 	}{
-		{"it has told nobody", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("")}}, plan.ClientsConnected},
-		{"it told them another time", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("once")}}, plan.ClientsConnected},
-		{"it has told them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new(at)}}, plan.ClientsGone},
-		{"it does not run", &memberapi.Report{State: memberapi.StateStarting, Etcd: &memberapi.Etcd{Drained: new("")}}, plan.ClientsGone},
-		{"it cannot tell them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{}}, plan.ClientsGone},
-		{"it is not reached", nil, plan.ClientsGone},
+		{"it has told nobody", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("")}}, state.ClientsConnected},
+		{"it told them another time", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("once")}}, state.ClientsConnected},
+		{"it has told them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new(at)}}, state.ClientsGone},
+		{"it does not run", &memberapi.Report{State: memberapi.StateStarting, Etcd: &memberapi.Etcd{Drained: new("")}}, state.ClientsGone},
+		{"it cannot tell them", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{}}, state.ClientsGone},
+		{"it is not reached", nil, state.ClientsGone},
 	} {
 		s := missed(pod("demo-0", "set", withdrawn(time.Minute)), nil)
 		s.Observation.Members[0].Agent = tc.agent

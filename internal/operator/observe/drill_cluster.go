@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/bounds"
@@ -21,7 +22,6 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -87,8 +87,8 @@ func (o *Observer) drillFailed(ctx context.Context, c *v1alpha1.EtcdCluster) (st
 	if stalled == nil || stalled.Status != metav1.ConditionTrue {
 		return "", nil
 	}
-	switch plan.Reason(stalled.Reason) {
-	case plan.ReasonBackupMissing, plan.ReasonIncompatibleVersion:
+	switch reason.Reason(stalled.Reason) {
+	case reason.BackupMissing, reason.IncompatibleVersion:
 		return stalled.Message, nil
 	}
 	return "", nil

@@ -10,7 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // evidence looks for proof that the data of members that do not answer is
@@ -34,7 +34,7 @@ func (o *Observer) evidence(ctx context.Context, s *Result) error {
 	return nil
 }
 
-func (o *Observer) evidenceOn(ctx context.Context, s *Result, m *plan.Member) error {
+func (o *Observer) evidenceOn(ctx context.Context, s *Result, m *state.Member) error {
 	pod, claim := s.Pods[m.Name], s.Claims[m.Name]
 	if pod != nil && pod.DeletionTimestamp == nil && o.Now().Sub(pod.CreationTimestamp.Time) < patience {
 		return nil // it is only just starting
@@ -61,16 +61,16 @@ func (o *Observer) evidenceOn(ctx context.Context, s *Result, m *plan.Member) er
 		blind(m, "PersistentVolumes and nodes")
 		return nil
 	}
-	m.Loss = loss
+	m.VolumeLossEvidence = loss
 	return err
 }
 
 // blind says that evidence cannot be had, so that nobody waits for it.
-func blind(m *plan.Member, of string) {
+func blind(m *state.Member, of string) {
 	note := fmt.Sprintf(" (the operator may not read %s, so it cannot tell whether the member is lost)", of)
 	m.AgentError += note
-	if m.Trouble != nil {
-		m.Trouble.Message += note
+	if m.Problem != nil {
+		m.Problem.Message += note
 	}
 }
 

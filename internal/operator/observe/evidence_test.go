@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 func node(name string, change ...func(*corev1.Node)) *corev1.Node {
@@ -83,7 +83,7 @@ func TestVolumeLoss(t *testing.T) {
 		}
 		s := missed(nil, claim)
 		must(t, observer(nil, tc.objects...).evidence(t.Context(), s))
-		if got := s.Observation.Members[0].Loss; (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
+		if got := s.Observation.Members[0].VolumeLossEvidence; (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}
 	}
@@ -104,7 +104,7 @@ func TestEvidenceIsOnlySoughtWhereItCounts(t *testing.T) {
 		s := missed(nil, claimOf("data-demo-0"))
 		change(s)
 		must(t, observer([]string{"Node", "PersistentVolume"}).evidence(t.Context(), s))
-		if m := s.Observation.Members[0]; m.AgentError != "" || m.Loss != "" || m.NodeGone {
+		if m := s.Observation.Members[0]; m.AgentError != "" || m.VolumeLossEvidence != "" || m.NodeGone {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}
@@ -114,9 +114,9 @@ func TestEvidenceIsOnlySoughtWhereItCounts(t *testing.T) {
 func TestEvidenceIsSoughtUntilItHibernates(t *testing.T) {
 	s := missed(nil, claimOf("data-demo-0"))
 	s.Desired.Hibernated = true
-	s.Observation.Members = append(s.Observation.Members, plan.Member{Pod: plan.PodRunning, Agent: &memberapi.Report{}, Claim: &plan.Claim{Deleting: true, Member: 1}})
+	s.Observation.Members = append(s.Observation.Members, state.Member{Pod: state.PodRunning, Agent: &memberapi.Report{}, Claim: &state.Claim{Deleting: true, Member: 1}})
 	must(t, observer(nil).evidence(t.Context(), s))
-	if s.Observation.Members[0].Loss == "" {
+	if s.Observation.Members[0].VolumeLossEvidence == "" {
 		t.Error("nobody notices that the volume was deleted")
 	}
 }
@@ -148,8 +148,8 @@ func TestNodeGone(t *testing.T) {
 		s := missed(tc.pod, claimOf("data-demo-0"))
 		must(t, observer(nil, tc.objects...).evidence(t.Context(), s))
 		m := s.Observation.Members[0]
-		if m.NodeGone != tc.gone || (m.Loss == "") != (tc.loss == "") || !strings.Contains(m.Loss, tc.loss) {
-			t.Errorf("%s: node gone %t, loss %q", tc.name, m.NodeGone, m.Loss)
+		if m.NodeGone != tc.gone || (m.VolumeLossEvidence == "") != (tc.loss == "") || !strings.Contains(m.VolumeLossEvidence, tc.loss) {
+			t.Errorf("%s: node gone %t, loss %q", tc.name, m.NodeGone, m.VolumeLossEvidence)
 		}
 	}
 }
@@ -159,13 +159,13 @@ func TestForbiddenEvidence(t *testing.T) {
 	for _, kind := range []string{"Node", "PersistentVolume"} {
 		s := missed(pod("demo-0", "set", onNode), claimOf("data-demo-0", func(c *corev1.PersistentVolumeClaim) { c.Status.Phase = corev1.ClaimLost }))
 		s.Observation.Members[0].AgentError = "no answer in time"
-		s.Observation.Members[0].Trouble = &plan.Trouble{Message: "its node is not ready"}
+		s.Observation.Members[0].Problem = &state.Problem{Message: "its node is not ready"}
 		must(t, observer([]string{kind}, node("a")).evidence(t.Context(), s))
 		m := s.Observation.Members[0]
-		if m.Loss != "" || m.NodeGone {
+		if m.VolumeLossEvidence != "" || m.NodeGone {
 			t.Errorf("%s: evidence out of nothing: %+v", kind, m)
 		}
-		for _, text := range []string{m.AgentError, m.Trouble.Message} {
+		for _, text := range []string{m.AgentError, m.Problem.Message} {
 			if !strings.Contains(text, "may not read") {
 				t.Errorf("%s: %q does not say why", kind, text)
 			}

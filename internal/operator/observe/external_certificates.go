@@ -7,9 +7,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // sources reads the Secrets that certificates come from, whoever owns them. One
@@ -56,10 +57,10 @@ func (o *Observer) sourceTroubles(c *v1alpha1.EtcdCluster, s *Result, a pki.Asse
 		}
 		name := s.PKI.Sources[kind]
 		o.Secrets.Forget(types.NamespacedName{Namespace: c.Namespace, Name: name})
-		trouble := plan.Source{Name: name, Reason: plan.ReasonSecretInvalid, Message: fmt.Sprintf(
+		trouble := state.Source{Name: name, Reason: reason.SecretInvalid, Message: fmt.Sprintf(
 			"Secret %q (%s): %s. Correct that Secret. Until then, the members keep their present certificates", name, field(c, kind), r.Message)}
 		if r.Finding == pki.AuthorityChanged {
-			trouble.Reason = plan.ReasonAuthorityChanged
+			trouble.Reason = reason.AuthorityChanged
 			trouble.Message = fmt.Sprintf("Secret %q (%s): %s. The members keep their present certificates, because etcd loads its trusted authorities only when it starts. "+
 				"Put back a certificate of the old authority, with that authority in ca.crt. Or set spec.hibernated to true, wait until no pod is left, and set it back to false: all members start with the new one",
 				name, field(c, kind), r.Message)

@@ -24,7 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -152,7 +152,7 @@ func secretWith(name string, keys ...string) *corev1.Secret {
 func missed(p *corev1.Pod, c *corev1.PersistentVolumeClaim) *Result {
 	s := &Result{
 		Pods: map[etcd.MemberName]*corev1.Pod{}, Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{},
-		Observation: plan.Observation{Record: plan.Record{ClusterID: 0xabc}, Members: []plan.Member{{Name: "demo-0", Pod: plan.PodAbsent}}},
+		Observation: state.Observation{Record: state.Record{ClusterID: 0xabc}, Members: []state.Member{{Name: "demo-0", Pod: state.PodAbsent}}},
 	}
 	if p != nil {
 		s.Pods["demo-0"], s.Observation.Members[0].Pod = p, podState(p)

@@ -14,9 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -64,7 +65,7 @@ func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resul
 	}
 	have, err := o.certificate(ctx, client.ObjectKeyFromObject(want))
 	if meta.IsNoMatchError(err) {
-		certs.Sources = []plan.Source{{Reason: plan.ReasonCertManagerMissing, Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster. Install cert-manager"}}
+		certs.Sources = []state.Source{{Reason: reason.CertManagerMissing, Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster. Install cert-manager"}}
 		return nil
 	}
 	if err != nil {
@@ -74,12 +75,12 @@ func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resul
 	s.Observation.Objects = append(s.Observation.Objects, object)
 	trouble := notIssued(c, have, object.State)
 	if trouble != nil {
-		certs.Sources = slices.DeleteFunc(certs.Sources, func(t plan.Source) bool {
-			return t.Reason == plan.ReasonSecretInvalid // the nearer cause takes its place
+		certs.Sources = slices.DeleteFunc(certs.Sources, func(t state.Source) bool {
+			return t.Reason == reason.SecretInvalid // the nearer cause takes its place
 		})
 		certs.Sources = append(certs.Sources, *trouble)
 	}
-	o.Issued.remember(want, object.State == plan.ObjectCurrent && len(certs.Sources) == 0)
+	o.Issued.remember(want, object.State == state.ObjectCurrent && len(certs.Sources) == 0)
 	return nil
 }
 
@@ -95,8 +96,8 @@ func (o *Observer) formerCertificate(ctx context.Context, c *v1alpha1.EtcdCluste
 	if have == nil {
 		return err
 	}
-	if state, _ := belonging(have, c); state == plan.ObjectCurrent {
-		s.Observation.Objects = append(s.Observation.Objects, plan.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: plan.ObjectSurplus})
+	if stateName, _ := belonging(have, c); stateName == state.ObjectCurrent {
+		s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: state.ObjectSurplus})
 	}
 	return nil
 }
@@ -116,8 +117,8 @@ func (o *Observer) certificate(ctx context.Context, name types.NamespacedName) (
 
 // notIssued says in cert-manager's own words why a Certificate is not Ready;
 // nil when it is, or is not there.
-func notIssued(c *v1alpha1.EtcdCluster, have client.Object, state plan.ObjectState) *plan.Source {
-	if state != plan.ObjectCurrent && !state.Differs() {
+func notIssued(c *v1alpha1.EtcdCluster, have client.Object, stateName state.ObjectState) *state.Source {
+	if stateName != state.ObjectCurrent && !stateName.Differs() {
 		return nil
 	}
 	said := "cert-manager has not reported anything yet"
@@ -133,7 +134,7 @@ func notIssued(c *v1alpha1.EtcdCluster, have client.Object, state plan.ObjectSta
 		said = strings.TrimSuffix(fmt.Sprint(condition["message"]), ".")
 	}
 	ref := c.Spec.TLS.IssuerRef
-	return &plan.Source{Name: have.GetName(), Reason: plan.ReasonNotIssued, Message: fmt.Sprintf(
+	return &state.Source{Name: have.GetName(), Reason: reason.CertificateNotIssued, Message: fmt.Sprintf(
 		"Certificate %s is not Ready: %s. If this lasts, check that the %s %s of spec.tls.issuerRef exists and is Ready: kubectl describe certificate %s",
 		have.GetName(), said, ref.Kind, ref.Name, have.GetName())}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // What spec.maintenance.defragmentation is where it says nothing.
@@ -20,9 +20,9 @@ const (
 )
 
 // defragmentation is what the spec asks for at this moment.
-func defragmentation(c *v1alpha1.EtcdCluster, now time.Time) plan.Defragmentation {
+func defragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defragmentation {
 	spec := c.Spec.Maintenance.Defragmentation
-	d := plan.Defragmentation{
+	d := state.Defragmentation{
 		Now: !spec.Disabled, FreePercent: int64(ptr.Deref(spec.FreePercent, defaultFreePercent)),
 		MinFree: defaultMinFree, MaxPause: duration(spec.MaxPause, defaultMaxPause).Seconds(),
 	}

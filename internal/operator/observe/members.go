@@ -15,7 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -47,7 +47,7 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 		}
 	}
 	s.Restored = c.Status.Restored
-	s.Observation.Unretained.Recorded = c.Status.VolumesOwned && len(resource.RetainedOwners(c)) == 0
+	s.Observation.OwnerRefsToRemove.Recorded = c.Status.VolumesOwned && len(resource.RetainedOwners(c)) == 0
 	for i := range claims.Items {
 		s.belongings(c, &claims.Items[i])
 		if n, ok := ordinal(claims.Items[i].Name, resource.ClaimName(resource.Epoch(c), etcd.PodName(c.Name+"-"))); ok {
@@ -56,7 +56,7 @@ func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 			s.former(c, &claims.Items[i], o.Now())
 		}
 	}
-	s.Observation.Pods = plan.NoStatefulSet
+	s.Observation.Pods = state.NoStatefulSet
 	if live != nil {
 		s.Observation.Pods = replicasOf(live)
 		s.Observation.StaleEpoch = !resource.OfEpoch(c, live)
@@ -83,7 +83,7 @@ func (s *Result) belongings(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVol
 	}
 	owned := slices.ContainsFunc(claim.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == c.UID })
 	if owned && len(resource.RetainedOwners(c)) == 0 && claim.DeletionTimestamp == nil {
-		s.Observation.Unretained.Claims = append(s.Observation.Unretained.Claims, claim.Name)
+		s.Observation.OwnerRefsToRemove.Claims = append(s.Observation.OwnerRefsToRemove.Claims, claim.Name)
 	}
 }
 
@@ -205,25 +205,25 @@ func ordinal(name, prefix string) (int, bool) {
 	return n, err == nil && n >= 0 && n <= maxOrdinal
 }
 
-func member(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, n int, s *Result) plan.Member {
+func member(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, n int, s *Result) state.Member {
 	name := memberName(c, n)
-	m := plan.Member{Name: name, Pod: plan.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
+	m := state.Member{Name: name, Pod: state.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
 	if pod := s.Pods[name]; pod != nil {
 		m.Pod, m.Node, m.PodCreated = podState(pod), pod.Spec.NodeName, pod.CreationTimestamp.Unix()
-		m.Ready = m.Pod == plan.PodRunning && resource.Available(pod)
-		m.Outdated = live != nil && (outdated(pod, live) || m.Pod == plan.PodPending && ofOldRevision(pod, live))
+		m.Ready = m.Pod == state.PodRunning && resource.Available(pod)
+		m.Outdated = live != nil && (outdated(pod, live) || m.Pod == state.PodPending && ofOldRevision(pod, live))
 	}
 	return m
 }
 
-func podState(pod *corev1.Pod) plan.PodState {
+func podState(pod *corev1.Pod) state.PodState {
 	switch {
 	case pod.DeletionTimestamp != nil:
-		return plan.PodTerminating
+		return state.PodTerminating
 	case pod.Status.Phase == corev1.PodRunning && memberStarted(pod):
-		return plan.PodRunning
+		return state.PodRunning
 	default:
-		return plan.PodPending
+		return state.PodPending
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -55,22 +55,22 @@ func TestEveryOrdinal(t *testing.T) {
 		pods    int // of the StatefulSet
 		anew    int // pods of one that is made anew; -1: there is one
 	}{
-		{"new", cluster(), nil, 3, plan.NoStatefulSet, 3},
-		{"new, with the claims of a former life", cluster(), []client.Object{claimOf("data-demo-4", unformed)}, 5, plan.NoStatefulSet, 3},
+		{"new", cluster(), nil, 3, state.NoStatefulSet, 3},
+		{"new, with the claims of a former life", cluster(), []client.Object{claimOf("data-demo-4", unformed)}, 5, state.NoStatefulSet, 3},
 		{"being bootstrapped, and another size asked for", cluster(sized(5), bootstrapped("demo-0", "demo-1", "demo-2")), []client.Object{statefulSet(3)}, 3, 3, -1},
-		{"being bootstrapped, the StatefulSet deleted", cluster(sized(5), bootstrapped("demo-0", "demo-1", "demo-2")), nil, 3, plan.NoStatefulSet, 3},
+		{"being bootstrapped, the StatefulSet deleted", cluster(sized(5), bootstrapped("demo-0", "demo-1", "demo-2")), nil, 3, state.NoStatefulSet, 3},
 		{"formed", cluster(recordFormed), []client.Object{statefulSet(3)}, 3, 3, -1},
 		{"growing", cluster(recordFormed, sized(5)), []client.Object{statefulSet(3)}, 5, 3, -1},
 		{"shrinking", cluster(recordFormed, sized(1)), []client.Object{statefulSet(3)}, 3, 3, -1},
 		{"shrunk but for a claim", cluster(recordFormed, sized(1)), []client.Object{statefulSet(1), claimOf("data-demo-4")}, 5, 1, -1},
 		{"shrunk but for a pod", cluster(recordFormed, sized(1)), []client.Object{statefulSet(1), pod("demo-1", "set")}, 2, 1, -1},
 		{"hibernated", cluster(recordFormed, hibernated), []client.Object{statefulSet(0)}, 3, 0, -1},
-		{"hibernated, the StatefulSet deleted", cluster(recordFormed, hibernated), []client.Object{claimOf("data-demo-2")}, 3, plan.NoStatefulSet, 0},
-		{"to hibernate, the StatefulSet deleted without the pod that keeps a deleted claim", cluster(recordFormed, hibernated), []client.Object{claimOf("data-demo-2", deletedInUse), pod("demo-2", "", memberRuns)}, 3, plan.NoStatefulSet, 3},
-		{"the StatefulSet deleted while five shrink to one", cluster(recordFormed, sized(1)), []client.Object{claimOf("data-demo-0"), claimOf("data-demo-4")}, 5, plan.NoStatefulSet, 5},
-		{"the StatefulSet deleted while one grows to five", cluster(recordFormed, sized(5)), []client.Object{claimOf("data-demo-0"), pod("demo-1", "")}, 5, plan.NoStatefulSet, 2},
-		{"a new object finds old volumes", cluster(sized(1)), []client.Object{claimOf("data-demo-0"), claimOf("data-demo-1"), claimOf("data-demo-2")}, 3, plan.NoStatefulSet, 3},
-		{"everything is gone", cluster(recordFormed), nil, 3, plan.NoStatefulSet, 3},
+		{"hibernated, the StatefulSet deleted", cluster(recordFormed, hibernated), []client.Object{claimOf("data-demo-2")}, 3, state.NoStatefulSet, 0},
+		{"to hibernate, the StatefulSet deleted without the pod that keeps a deleted claim", cluster(recordFormed, hibernated), []client.Object{claimOf("data-demo-2", deletedInUse), pod("demo-2", "", memberRuns)}, 3, state.NoStatefulSet, 3},
+		{"the StatefulSet deleted while five shrink to one", cluster(recordFormed, sized(1)), []client.Object{claimOf("data-demo-0"), claimOf("data-demo-4")}, 5, state.NoStatefulSet, 5},
+		{"the StatefulSet deleted while one grows to five", cluster(recordFormed, sized(5)), []client.Object{claimOf("data-demo-0"), pod("demo-1", "")}, 5, state.NoStatefulSet, 2},
+		{"a new object finds old volumes", cluster(sized(1)), []client.Object{claimOf("data-demo-0"), claimOf("data-demo-1"), claimOf("data-demo-2")}, 3, state.NoStatefulSet, 3},
+		{"everything is gone", cluster(recordFormed), nil, 3, state.NoStatefulSet, 3},
 		{"names that are none of ours", cluster(recordFormed), []client.Object{statefulSet(3), claimOf("data-demo-99"), claimOf("data-demo-03"), claimOf("data-demo-x"), pod("other-7", "set")}, 3, 3, -1},
 	} {
 		s := observed(t, observer(nil, tc.objects...), tc.cluster)
@@ -109,7 +109,7 @@ func TestListedOrdinals(t *testing.T) {
 		t.Fatalf("%d members, want 5", n)
 	}
 	last := s.Observation.Members[4]
-	if last.Name != "demo-4" || last.PeerURL != url(4)[0] || last.Pod != plan.PodAbsent || last.AgentError == "" {
+	if last.Name != "demo-4" || last.PeerURL != url(4)[0] || last.Pod != state.PodAbsent || last.AgentError == "" {
 		t.Errorf("the last member is %+v", last)
 	}
 	s.addListed(c)
@@ -144,9 +144,9 @@ func TestWhosePods(t *testing.T) {
 		if got := s.Pods["demo-0"] != nil; got != tc.want {
 			t.Errorf("%s: accepted %t, want %t", tc.name, got, tc.want)
 		}
-		i := slices.IndexFunc(s.Observation.Objects, func(o plan.Object) bool { return o.Kind == "StatefulSet" })
-		if state := s.Observation.Objects[i].State; (state == plan.ObjectLeaving) != (tc.set == leaving) {
-			t.Errorf("%s: the StatefulSet is %s", tc.name, state)
+		i := slices.IndexFunc(s.Observation.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" })
+		if stateName := s.Observation.Objects[i].State; (stateName == state.ObjectLeaving) != (tc.set == leaving) {
+			t.Errorf("%s: the StatefulSet is %s", tc.name, stateName)
 		}
 	}
 }
@@ -183,8 +183,8 @@ func TestSurplusBudget(t *testing.T) {
 		"three hibernate":                          {cluster(recordFormed, hibernated), []client.Object{statefulSet(0), budget("cluster")}, false},
 	} {
 		s := observed(t, observer(nil, tc.objects...), tc.cluster)
-		got := slices.ContainsFunc(s.Observation.Objects, func(o plan.Object) bool {
-			return o.State == plan.ObjectSurplus && o.Kind == "PodDisruptionBudget" && o.Name == "demo"
+		got := slices.ContainsFunc(s.Observation.Objects, func(o state.Object) bool {
+			return o.State == state.ObjectSurplus && o.Kind == "PodDisruptionBudget" && o.Name == "demo"
 		})
 		if got != tc.want {
 			t.Errorf("%s: surplus %t, want %t", name, got, tc.want)

@@ -9,39 +9,39 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // belonging says whether a live object is this cluster's: its controller is
 // this very EtcdCluster, by UID. One of a former EtcdCluster of this name is
 // about to be collected; anything else is somebody else's.
-func belonging(have client.Object, c *v1alpha1.EtcdCluster) (plan.ObjectState, string) {
+func belonging(have client.Object, c *v1alpha1.EtcdCluster) (state.ObjectState, string) {
 	owner := metav1.GetControllerOf(have)
 	switch {
 	case owner == nil && resource.Orphan(have, c):
-		return plan.ObjectOrphaned, ""
+		return state.ObjectOrphaned, ""
 	case owner == nil:
-		return plan.ObjectTaken, "somebody else has created it"
+		return state.ObjectTaken, "somebody else has created it"
 	case owner.UID == c.UID && have.GetDeletionTimestamp() != nil:
-		return plan.ObjectLeaving, "it is being deleted"
+		return state.ObjectLeaving, "it is being deleted"
 	case owner.UID == c.UID:
-		return plan.ObjectCurrent, ""
+		return state.ObjectCurrent, ""
 	case owner.Kind == v1alpha1.KindEtcdCluster && owner.Name == c.Name:
-		return plan.ObjectLeaving, "it belongs to a former EtcdCluster of this name and waits for the garbage collector"
+		return state.ObjectLeaving, "it belongs to a former EtcdCluster of this name and waits for the garbage collector"
 	default:
-		return plan.ObjectTaken, fmt.Sprintf("its controller is %s %s", owner.Kind, owner.Name)
+		return state.ObjectTaken, fmt.Sprintf("its controller is %s %s", owner.Kind, owner.Name)
 	}
 }
 
 // secretState is belonging for Secrets. The authorities follow the volumes, so
 // they may have no owner: then type and labels say whose they are.
-func secretState(c *v1alpha1.EtcdCluster, kind pki.Kind, secret *corev1.Secret) (plan.ObjectState, string) {
+func secretState(c *v1alpha1.EtcdCluster, kind pki.Kind, secret *corev1.Secret) (state.ObjectState, string) {
 	if secret.DeletionTimestamp != nil {
-		return plan.ObjectLeaving, "it is being deleted"
+		return state.ObjectLeaving, "it is being deleted"
 	}
 	if kind.IsCA() && metav1.GetControllerOf(secret) == nil && resource.HasLabels(secret, resource.Labels(c.Name)) {
-		return plan.ObjectCurrent, ""
+		return state.ObjectCurrent, ""
 	}
 	return belonging(secret, c)
 }

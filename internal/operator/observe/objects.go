@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -23,9 +23,9 @@ func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 	present.Nodes = o.nodes(ctx, c)
 	rendered := o.Renderer.Render(c, present)
 	s.Wanted = rendered.Objects
-	s.Observation.StaleClaims = rendered.StaleClaims
+	s.Observation.ClaimTemplateDiff = rendered.StaleClaims
 	s.Next, s.volumeSize = rendered.Next, rendered.VolumeSize
-	s.Observation.Template = plan.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
+	s.Observation.Template = state.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
 	s.differ(rendered.Pods)
 	for _, want := range s.Wanted {
 		object, err := o.object(ctx, c, want, s)
@@ -58,8 +58,8 @@ func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus
 		} else if err != nil {
 			continue
 		}
-		if state, _ := belonging(have, c); state == plan.ObjectCurrent {
-			s.Observation.Objects = append(s.Observation.Objects, plan.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: plan.ObjectSurplus})
+		if stateName, _ := belonging(have, c); stateName == state.ObjectCurrent {
+			s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectSurplus})
 		}
 	}
 	return nil
@@ -88,7 +88,7 @@ func (s *Result) present(live *appsv1.StatefulSet) resource.Present {
 func (s *Result) differ(found []resource.PodDifference) {
 	for i := range s.Observation.Members {
 		if m := &s.Observation.Members[i]; s.Pods[m.Name] != nil {
-			m.Stale, m.Adjust, m.Adjusting = found[0].Stale, found[0].Adjust, found[0].Adjusting
+			m.RestartChanges, m.InPlaceChanges, m.Adjusting = found[0].Stale, found[0].Adjust, found[0].Adjusting
 			found = found[1:]
 		}
 	}
@@ -133,7 +133,7 @@ func (s *Result) pods() int {
 	for i := len(s.Observation.Members) - 1; i >= 0; i-- {
 		m := s.Observation.Members[i]
 		_, listed := s.Observation.Etcd.Members.ByPeerURL(m.PeerURL)
-		if m.Pod != plan.PodAbsent || m.Claim != nil && m.Claim.Formed != 0 || listed {
+		if m.Pod != state.PodAbsent || m.Claim != nil && m.Claim.Formed != 0 || listed {
 			return i + 1
 		}
 	}
@@ -144,8 +144,8 @@ func (s *Result) pods() int {
 // many as there are volumes of members, or pods. A learner that runs counts, so that the budget rises
 // before it votes.
 func (s *Result) voters() int {
-	if all := s.Observation.Etcd; all.Reached {
-		coming := slices.ContainsFunc(s.Observation.Members, func(m plan.Member) bool {
+	if all := s.Observation.Etcd; all.QuorumReadOK {
+		coming := slices.ContainsFunc(s.Observation.Members, func(m state.Member) bool {
 			entry, listed := all.Members.ByPeerURL(m.PeerURL)
 			return listed && entry.IsLearner && m.Agent != nil && m.Agent.Etcd != nil
 		})
@@ -163,44 +163,44 @@ func (s *Result) voters() int {
 // removed counts the pods that are ready and whose members the cluster does not list.
 func (s *Result) removed() (n int) {
 	for _, m := range s.Observation.Members {
-		if _, listed := s.Observation.Etcd.Members.ByPeerURL(m.PeerURL); s.Observation.Etcd.Reached && m.Ready && !listed {
+		if _, listed := s.Observation.Etcd.Members.ByPeerURL(m.PeerURL); s.Observation.Etcd.QuorumReadOK && m.Ready && !listed {
 			n++
 		}
 	}
 	return n
 }
 
-func (o *Observer) object(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, s *Result) (plan.Object, error) {
+func (o *Observer) object(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, s *Result) (state.Object, error) {
 	have, err := o.counterpart(ctx, want, s)
 	if err != nil {
-		return plan.Object{}, err
+		return state.Object{}, err
 	}
 	object := compare(c, have, want)
-	if set, ok := have.(*appsv1.StatefulSet); ok && object.State == plan.ObjectCurrent {
+	if set, ok := have.(*appsv1.StatefulSet); ok && object.State == state.ObjectCurrent {
 		if object.Detail, err = o.foreign(ctx, set, want.(*appsv1.StatefulSet)); object.Detail != "" {
-			object.State = plan.ObjectDrifted
+			object.State = state.ObjectDrifted
 		}
 	}
 	return object, err
 }
 
 // compare says how a live object, or nil for none, stands to what it shall be.
-func compare(c *v1alpha1.EtcdCluster, have, want client.Object) plan.Object {
+func compare(c *v1alpha1.EtcdCluster, have, want client.Object) state.Object {
 	name := want.GetName()
-	object := plan.Object{Kind: kindOf(want), Name: name, State: plan.ObjectMissing, ForClients: name == resource.ClientService(c.Name)}
+	object := state.Object{Kind: kindOf(want), Name: name, State: state.ObjectMissing, ForClients: name == resource.ClientService(c.Name)}
 	if have == nil {
 		return object
 	}
-	if object.State, object.Detail = belonging(have, c); object.State != plan.ObjectCurrent {
+	if object.State, object.Detail = belonging(have, c); object.State != state.ObjectCurrent {
 		return object
 	}
 	const hash = v1alpha1.AnnotationAppliedHash
 	switch drift := resource.Drift(have, want); {
 	case drift == "":
 	case have.GetAnnotations()[hash] != want.GetAnnotations()[hash]:
-		object.State = plan.ObjectOutdated
+		object.State = state.ObjectOutdated
 	default:
-		object.State, object.Detail = plan.ObjectDrifted, drift
+		object.State, object.Detail = state.ObjectDrifted, drift
 	}
 	return object
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -79,8 +79,8 @@ func (o *Observer) Forget(cluster types.NamespacedName) {
 
 // Result is one observation and what acting on it needs.
 type Result struct {
-	Desired     plan.Desired
-	Observation plan.Observation
+	Desired     state.Desired
+	Observation state.Observation
 	// Agents says how each member's agent is reached.
 	Agents map[etcd.MemberName]memberclient.Agent
 	// Pods and Claims are the live objects by member.
@@ -123,14 +123,14 @@ type Result struct {
 func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*Result, error) {
 	s := &Result{
 		Desired: desired(cluster, o.Now()),
-		Observation: plan.Observation{
+		Observation: state.Observation{
 			Deleting: cluster.DeletionTimestamp != nil,
 			Self:     o.Self,
 			Record:   record(cluster),
 		},
 	}
 	s.Desired.CompareEvery = o.CompareEvery.Seconds()
-	if s.Observation.Deleting || plan.OwnedByOther(s.Desired, s.Observation) {
+	if s.Observation.Deleting || s.Observation.IsOwnedByOther(s.Desired.Operator) {
 		return s, nil // none of our business: nothing more is read
 	}
 	// Each step may use what those before it have found.
@@ -159,8 +159,8 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 }
 
 // desired extracts what decisions depend on.
-func desired(c *v1alpha1.EtcdCluster, now time.Time) plan.Desired {
-	d := plan.Desired{
+func desired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
+	d := state.Desired{
 		Defragmentation:  defragmentation(c, now),
 		CompactOnNoSpace: c.Spec.Maintenance.CompactOnNoSpace,
 		SurvivorWanted:   c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,

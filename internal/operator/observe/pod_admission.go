@@ -8,18 +8,19 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/admission"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // admission finds out whether the API server would refuse a member's next pod. It asks only while members may have to stop.
 func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	seen := &s.Observation
-	changes := slices.ContainsFunc(seen.Members, func(m plan.Member) bool { return m.Stale != "" || m.Adjust != "" })
-	r := seen.Request
+	changes := slices.ContainsFunc(seen.Members, func(m state.Member) bool { return m.RestartChanges != "" || m.InPlaceChanges != "" })
+	r := seen.RestoreRequest
 	restores := r != nil && !r.Survivor && (seen.Record.Restore == nil || seen.Record.Restore.UID != r.UID)
-	replaced := slices.IndexFunc(seen.Members, func(m plan.Member) bool {
+	replaced := slices.IndexFunc(seen.Members, func(m state.Member) bool {
 		entry, listed := seen.Etcd.Members.ByPeerURL(m.PeerURL)
 		return listed && entry.ID == s.Desired.Replace && m.Runs()
 	})
@@ -79,21 +80,21 @@ func (o *Observer) forecast(ctx context.Context, set *appsv1.StatefulSet, s *Res
 }
 
 // noteVerdict keeps the first refusal and the first doubt.
-func noteVerdict(t *plan.Template, v admission.Verdict) {
-	note := func(into **plan.Trouble, reason plan.Reason, more string) {
-		*into = cmp.Or(*into, &plan.Trouble{Reason: reason, Message: v.Explain() + more, Passing: v.Outcome == admission.NoAnswer})
+func noteVerdict(t *state.Template, v admission.Verdict) {
+	note := func(into **state.Problem, reason reason.Reason, more string) {
+		*into = cmp.Or(*into, &state.Problem{Reason: reason, Message: v.Explain() + more, Transient: v.Outcome == admission.NoAnswer})
 	}
 	switch v.Outcome {
 	case admission.ExceedsNodes:
-		note(&t.PodRefused, plan.ReasonUnschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
+		note(&t.PodRefused, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
 	case admission.ExceedsQuota:
-		note(&t.PodRefused, plan.ReasonQuotaExceeded, "")
+		note(&t.PodRefused, reason.QuotaExceeded, "")
 	case admission.BreaksLimitRange, admission.ClaimBreaksLimitRange, admission.TooManyRules:
-		note(&t.PodRefused, plan.ReasonPodRejected, "")
+		note(&t.PodRefused, reason.PodRejected, "")
 	case admission.Rejected:
-		note(&t.PodInDoubt, plan.ReasonPodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
+		note(&t.PodInDoubt, reason.PodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
 	case admission.NoAnswer:
-		note(&t.PodInDoubt, plan.ReasonCheckingAdmission, " Quorate tries again.")
+		note(&t.PodInDoubt, reason.CheckingAdmission, " Quorate tries again.")
 	}
 }
 

@@ -16,33 +16,34 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/admission"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backupplan"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // TestVerdictsOfAdmission: what a dry run alone has refused, or not answered, must not hold up a cluster without a quorum. Each has its own next step.
 func TestVerdictsOfAdmission(t *testing.T) {
 	for outcome, want := range map[admission.Outcome]struct {
 		certain bool
-		reason  plan.Reason
+		reason  reason.Reason
 		step    string
 	}{
-		admission.ExceedsNodes:     {true, plan.ReasonUnschedulable, "add larger nodes"},
-		admission.ExceedsQuota:     {true, plan.ReasonQuotaExceeded, "Change the quota"},
-		admission.BreaksLimitRange: {true, plan.ReasonPodRejected, "change the LimitRange"},
-		admission.Rejected:         {false, plan.ReasonPodRejected, "fix what the refusal names"},
-		admission.TooManyRules:     {true, plan.ReasonPodRejected, "Delete some"},
-		admission.NoAnswer:         {false, plan.ReasonCheckingAdmission, "check the admission webhooks"},
+		admission.ExceedsNodes:     {true, reason.Unschedulable, "add larger nodes"},
+		admission.ExceedsQuota:     {true, reason.QuotaExceeded, "Change the quota"},
+		admission.BreaksLimitRange: {true, reason.PodRejected, "change the LimitRange"},
+		admission.Rejected:         {false, reason.PodRejected, "fix what the refusal names"},
+		admission.TooManyRules:     {true, reason.PodRejected, "Delete some"},
+		admission.NoAnswer:         {false, reason.CheckingAdmission, "check the admission webhooks"},
 	} {
-		var seen plan.Template
+		var seen state.Template
 		noteVerdict(&seen, admission.Verdict{Outcome: admission.NotChecked})
 		noteVerdict(&seen, admission.Verdict{Outcome: outcome})
-		got := cmp.Or(seen.PodRefused, seen.PodInDoubt, &plan.Trouble{})
+		got := cmp.Or(seen.PodRefused, seen.PodInDoubt, &state.Problem{})
 		if (seen.PodRefused != nil) != want.certain || got.Reason != want.reason || !strings.Contains(got.Message, want.step) ||
-			got.Passing != (outcome == admission.NoAnswer) {
+			got.Transient != (outcome == admission.NoAnswer) {
 			t.Errorf("%s: refused %+v, in doubt %+v", outcome, seen.PodRefused, seen.PodInDoubt)
 		}
 	}
@@ -63,8 +64,8 @@ func TestReplacementChecksBothTemplates(t *testing.T) {
 		},
 	}).Build()
 	for _, set := range []*appsv1.StatefulSet{live, next} {
-		s := &Result{Desired: plan.Desired{Replace: 7}, Wanted: []client.Object{set}, set: set, Next: next}
-		s.Observation.Members = []plan.Member{{PeerURL: "https://demo-0", Agent: &memberapi.Report{State: memberapi.StateRunning}}}
+		s := &Result{Desired: state.Desired{Replace: 7}, Wanted: []client.Object{set}, set: set, Next: next}
+		s.Observation.Members = []state.Member{{PeerURL: "https://demo-0", Agent: &memberapi.Report{State: memberapi.StateRunning}}}
 		s.Observation.Etcd.Members = etcd.Members{{ID: 7, PeerURLs: []string{"https://demo-0"}}}
 		if err := o.admission(t.Context(), cluster(), s); err != nil || (s.Observation.Template.PodInDoubt != nil) != (set == live) {
 			t.Errorf("with the nodeSelector %v, the doubt is %+v: %v", set.Spec.Template.Spec.NodeSelector, s.Observation.Template.PodInDoubt, err)

@@ -8,7 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // mountPatience is how long a node may fail to mount a volume or a Secret: what it lacks may be
@@ -16,7 +17,7 @@ import (
 const mountPatience = 2 * time.Minute
 
 // failedSetUp says why a node cannot give a pod its volumes or its network: at first, or again after the node's restart.
-func (o *Observer) failedSetUp(ctx context.Context, pod *corev1.Pod) (*plan.Trouble, error) {
+func (o *Observer) failedSetUp(ctx context.Context, pod *corev1.Pod) (*state.Problem, error) {
 	since, match := pod.CreationTimestamp.Time, setUpFailed
 	if memberStarted(pod) {
 		i := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
@@ -38,9 +39,9 @@ func (o *Observer) failedSetUp(ctx context.Context, pod *corev1.Pod) (*plan.Trou
 	if strings.Contains(message, "secret") {
 		o.Secrets.forgetAll(pod.Namespace) // what a node does not find may have been deleted since it was read
 	}
-	return &plan.Trouble{
-		Reason: plan.ReasonMountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, ".") + ". If this lasts, fix what it names",
-		Passing: o.Now().Sub(since) < mountPatience,
+	return &state.Problem{
+		Reason: reason.MountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, ".") + ". If this lasts, fix what it names",
+		Transient: o.Now().Sub(since) < mountPatience,
 	}, nil
 }
 

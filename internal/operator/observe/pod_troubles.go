@@ -12,8 +12,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/bounds"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // patience is how long a pod or claim may take before its Events are read for
@@ -31,12 +32,12 @@ func (o *Observer) troubles(ctx context.Context, live *appsv1.StatefulSet, s *Re
 		if err != nil {
 			return err
 		}
-		m.Trouble = trouble
+		m.Problem = trouble
 	}
 	return nil
 }
 
-func (o *Observer) trouble(ctx context.Context, live *appsv1.StatefulSet, s *Result, m *plan.Member) (*plan.Trouble, error) {
+func (o *Observer) trouble(ctx context.Context, live *appsv1.StatefulSet, s *Result, m *state.Member) (*state.Problem, error) {
 	pod, claim := s.Pods[m.Name], s.Claims[m.Name]
 	switch {
 	case pod == nil && !expected(live, m):
@@ -61,7 +62,7 @@ func (o *Observer) trouble(ctx context.Context, live *appsv1.StatefulSet, s *Res
 }
 
 // expected reports whether the StatefulSet is to run a pod for the member.
-func expected(live *appsv1.StatefulSet, m *plan.Member) bool {
+func expected(live *appsv1.StatefulSet, m *state.Member) bool {
 	if live == nil || live.DeletionTimestamp != nil {
 		return false
 	}
@@ -70,7 +71,7 @@ func expected(live *appsv1.StatefulSet, m *plan.Member) bool {
 }
 
 // absentPod says why the StatefulSet controller could not make the pod.
-func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *plan.Member) (*plan.Trouble, error) {
+func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *state.Member) (*state.Problem, error) {
 	event, err := o.lastEvent(ctx, live, "StatefulSet", func(e corev1.Event) bool {
 		return (e.Reason == "FailedCreate" || e.Reason == "SuccessfulCreate") && (strings.Contains(e.Message, string(m.Name)) || live.Status.Replicas == 0)
 	})
@@ -81,30 +82,30 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *p
 	if _, cause, found := strings.Cut(message, " failed error: "); found {
 		message = cause
 	}
-	reason := plan.ReasonPodRejected
+	reasonCode := reason.PodRejected
 	step := "Fix this cause."
 	passing := strings.HasSuffix(message, "is being deleted") && o.Now().Sub(seen(*event)) < nodePatience
 	if passing {
 		step = "This ends by itself once the old PVC is gone."
 	}
 	if strings.Contains(message, "exceeded quota") {
-		reason, step = plan.ReasonQuotaExceeded, "Raise the namespace's ResourceQuota."
+		reasonCode, step = reason.QuotaExceeded, "Raise the namespace's ResourceQuota."
 		if strings.Contains(message, "cpu=") || strings.Contains(message, "memory=") {
 			step += " Or ask for less in spec.podTemplate.resources."
 		}
 	}
 	// The StatefulSet controller backs off for up to 1000 seconds. A changed quota does not wake it, a changed StatefulSet does.
 	step += fmt.Sprintf(" Kubernetes can take 17 minutes to retry. To retry now, run `kubectl -n %s annotate --overwrite statefulset %s retry=$RANDOM`.", live.Namespace, live.Name)
-	return &plan.Trouble{Reason: reason, Passing: passing, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step)}, nil
+	return &state.Problem{Reason: reasonCode, Transient: passing, Message: fmt.Sprintf("its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), step)}, nil
 }
 
 // otherClass says how to get volumes of another StorageClass. It never advises to delete what may hold data.
-func otherClass(o *plan.Observation) string {
+func otherClass(o *state.Observation) string {
 	const name = "set spec.storage.storageClassName to an existing StorageClass"
 	switch restore := o.Record.Restore; {
 	case restore != nil && !restore.Completed && !o.WasFormed():
 		return "delete the EtcdRestore, " + name + ", and restore again"
-	case o.WasFormed() || len(o.Former) > 0:
+	case o.WasFormed() || len(o.OtherEpochPVCs) > 0:
 		return name
 	default:
 		return "delete the EtcdCluster and its Pending PVCs, " + name + ", and apply the EtcdCluster again"
@@ -113,13 +114,13 @@ func otherClass(o *plan.Observation) string {
 
 // pendingClaim says why a claim does not bind. While its pod is not scheduled
 // a claim that waits for its first consumer is in good order.
-func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, otherClass string) (*plan.Trouble, error) {
+func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, otherClass string) (*state.Problem, error) {
 	if o.Now().Sub(claim.CreationTimestamp.Time) < patience {
 		return nil, nil
 	}
 	class := claim.Spec.StorageClassName
 	if class == nil || *class == "" {
-		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q names no StorageClass, and there is no default one. Mark a StorageClass as default. Or %s", claim.Name, otherClass)}, nil
+		return &state.Problem{Reason: reason.NoStorageClass, Message: fmt.Sprintf("its PVC %q names no StorageClass, and there is no default one. Mark a StorageClass as default. Or %s", claim.Name, otherClass)}, nil
 	}
 	live := &storagev1.StorageClass{}
 	found, err := o.getLive(ctx, *class, live)
@@ -127,7 +128,7 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 		return nil, err
 	}
 	if err == nil && !found {
-		return &plan.Trouble{Reason: plan.ReasonNoStorageClass, Message: fmt.Sprintf("its PVC %q needs the StorageClass %q, which does not exist. Create that StorageClass. Or %s", claim.Name, *class, otherClass)}, nil
+		return &state.Problem{Reason: reason.NoStorageClass, Message: fmt.Sprintf("its PVC %q needs the StorageClass %q, which does not exist. Create that StorageClass. Or %s", claim.Name, *class, otherClass)}, nil
 	}
 	message, err := o.warning(ctx, claim, "PersistentVolumeClaim", func(e corev1.Event) bool { return e.Type == corev1.EventTypeWarning })
 	if err != nil {
@@ -135,7 +136,7 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 	}
 	passing := o.provisioning(claim, live)
 	if message != "" {
-		return &plan.Trouble{Reason: plan.ReasonVolumePending, Passing: passing, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check the provisioner of StorageClass %q", claim.Name, strings.TrimSuffix(message, "."), *class)}, nil
+		return &state.Problem{Reason: reason.VolumePending, Transient: passing, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check the provisioner of StorageClass %q", claim.Name, strings.TrimSuffix(message, "."), *class)}, nil
 	}
 	scheduler := unschedulable(pod)
 	switch {
@@ -146,7 +147,7 @@ func (o *Observer) pendingClaim(ctx context.Context, claim *corev1.PersistentVol
 	case scheduler == "":
 		scheduler = "nothing says why"
 	}
-	return &plan.Trouble{Reason: plan.ReasonVolumePending, Passing: passing, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check that the provisioner of StorageClass %q runs, or create a PersistentVolume that fits", claim.Name, strings.TrimSuffix(scheduler, "."), *class)}, nil
+	return &state.Problem{Reason: reason.VolumePending, Transient: passing, Message: fmt.Sprintf("its PVC %q does not bind: %s. Check that the provisioner of StorageClass %q runs, or create a PersistentVolume that fits", claim.Name, strings.TrimSuffix(scheduler, "."), *class)}, nil
 }
 
 // provisionPatience is how long a provisioner may take for a volume, failed attempts included.
@@ -165,7 +166,7 @@ func aboutVolumes(message string) bool {
 
 // pendingPod says why a pod does not run: no node, no image, no mount, or a
 // container that is crash-looping.
-func (o *Observer) pendingPod(ctx context.Context, pod *corev1.Pod) (*plan.Trouble, error) {
+func (o *Observer) pendingPod(ctx context.Context, pod *corev1.Pod) (*state.Problem, error) {
 	if trouble := o.unscheduled(pod); trouble != nil {
 		return trouble, nil
 	}
@@ -182,7 +183,7 @@ func (o *Observer) pendingPod(ctx context.Context, pod *corev1.Pod) (*plan.Troub
 }
 
 // stuckContainer reads the kubelet's word on the member container.
-func stuckContainer(pod *corev1.Pod) *plan.Trouble {
+func stuckContainer(pod *corev1.Pod) *state.Problem {
 	for _, status := range pod.Status.ContainerStatuses {
 		waiting := status.State.Waiting
 		if waiting == nil {
@@ -190,11 +191,11 @@ func stuckContainer(pod *corev1.Pod) *plan.Trouble {
 		}
 		switch waiting.Reason {
 		case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull":
-			return &plan.Trouble{Reason: plan.ReasonImagePullFailed, Message: fmt.Sprintf("its image %s cannot be pulled (the Events of the pod say why). Check that this image exists for spec.version and that nodes reach the registry (spec.podTemplate.imagePullSecrets), or load the image into the nodes", status.Image)}
+			return &state.Problem{Reason: reason.ImagePullFailed, Message: fmt.Sprintf("its image %s cannot be pulled (the Events of the pod say why). Check that this image exists for spec.version and that nodes reach the registry (spec.podTemplate.imagePullSecrets), or load the image into the nodes", status.Image)}
 		case "CrashLoopBackOff":
-			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: fmt.Sprintf("its container is crash-looping%s", exit(status, pod.Name))}
+			return &state.Problem{Reason: reason.PodCrashLooping, Message: fmt.Sprintf("its container is crash-looping%s", exit(status, pod.Name))}
 		case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-			return &plan.Trouble{Reason: plan.ReasonPodCrashLooping, Message: "its container cannot be created: " + strings.TrimSuffix(waiting.Message, ".") + ". Fix this cause"}
+			return &state.Problem{Reason: reason.PodCrashLooping, Message: "its container cannot be created: " + strings.TrimSuffix(waiting.Message, ".") + ". Fix this cause"}
 		}
 	}
 	return nil
@@ -215,7 +216,7 @@ func exit(status corev1.ContainerStatus, pod string) string {
 
 // lostNode says that the pod's node is not ready, or gone. That alone proves
 // nothing about the member's data.
-func (o *Observer) lostNode(ctx context.Context, pod *corev1.Pod) (*plan.Trouble, error) {
+func (o *Observer) lostNode(ctx context.Context, pod *corev1.Pod) (*state.Problem, error) {
 	node := &corev1.Node{}
 	found, err := o.getLive(ctx, pod.Spec.NodeName, node)
 	if apierrors.IsForbidden(err) {
@@ -225,11 +226,11 @@ func (o *Observer) lostNode(ctx context.Context, pod *corev1.Pod) (*plan.Trouble
 		return nil, err
 	}
 	if !found {
-		return &plan.Trouble{Reason: plan.ReasonNodeLost, Message: fmt.Sprintf("its node %q no longer exists", pod.Spec.NodeName)}, nil
+		return &state.Problem{Reason: reason.NodeNotReady, Message: fmt.Sprintf("its node %q no longer exists", pod.Spec.NodeName)}, nil
 	}
 	for _, c := range node.Status.Conditions {
 		if c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
-			return &plan.Trouble{Reason: plan.ReasonNodeLost, Message: fmt.Sprintf("its node %q is not ready. Bring the node back. If it will never come back, delete the Node, or taint it node.kubernetes.io/out-of-service", node.Name)}, nil
+			return &state.Problem{Reason: reason.NodeNotReady, Message: fmt.Sprintf("its node %q is not ready. Bring the node back. If it will never come back, delete the Node, or taint it node.kubernetes.io/out-of-service", node.Name)}, nil
 		}
 	}
 	return nil, nil

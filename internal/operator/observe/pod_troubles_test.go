@@ -11,7 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -24,7 +25,7 @@ func TestUnscheduled(t *testing.T) {
 			t.Errorf("a pod that is not looked at yet has %+v", trouble)
 		}
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "0/3 nodes."}}
-		if trouble := observer(nil).unscheduled(pod); trouble == nil || trouble.Passing != passing {
+		if trouble := observer(nil).unscheduled(pod); trouble == nil || trouble.Transient != passing {
 			t.Errorf("after %v it is %+v", age, trouble)
 		}
 	}
@@ -49,7 +50,7 @@ func TestSlowProvisioner(t *testing.T) {
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-c.age))}}
 		claim.Spec.StorageClassName = &class.Name
 		trouble, err := observer(nil, class).pendingClaim(t.Context(), claim, pod, "")
-		if err != nil || trouble == nil || trouble.Reason != plan.ReasonVolumePending || trouble.Passing != c.passing {
+		if err != nil || trouble == nil || trouble.Reason != reason.VolumePending || trouble.Transient != c.passing {
 			t.Errorf("%s after %v: %+v, %v", c.provisioner, c.age, trouble, err)
 		}
 	}
@@ -59,13 +60,13 @@ func TestSlowProvisioner(t *testing.T) {
 func TestOtherClass(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		seen plan.Observation
+		seen state.Observation
 		want string
 	}{
-		"new":                    {plan.Observation{}, "delete the EtcdCluster and its Pending PVCs"},
-		"formed":                 {plan.Observation{Record: plan.Record{ClusterID: 1}}, "set spec.storage.storageClassName"},
-		"being restored":         {plan.Observation{Record: plan.Record{Restore: &plan.RestoreRecord{}}}, "delete the EtcdRestore"},
-		"an interrupted restore": {plan.Observation{Former: []plan.Volume{{Formed: 1}}}, "set spec.storage.storageClassName"},
+		"new":                    {state.Observation{}, "delete the EtcdCluster and its Pending PVCs"},
+		"formed":                 {state.Observation{Record: state.Record{ClusterID: 1}}, "set spec.storage.storageClassName"},
+		"being restored":         {state.Observation{Record: state.Record{Restore: &state.RestoreRecord{}}}, "delete the EtcdRestore"},
+		"an interrupted restore": {state.Observation{OtherEpochPVCs: []state.Volume{{Formed: 1}}}, "set spec.storage.storageClassName"},
 	} {
 		if got := otherClass(&c.seen); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
@@ -89,16 +90,16 @@ func TestAbsentPod(t *testing.T) {
 	made := said("b", "SuccessfulCreate", "create Pod demo-2 in StatefulSet demo successful", 9*time.Minute)
 	for name, c := range map[string]struct {
 		events  []client.Object
-		want    plan.Reason
+		want    reason.Reason
 		passing bool
 	}{
 		"nothing is known":       {nil, "", false},
-		"it fails":               {[]client.Object{failed}, plan.ReasonPodRejected, false},
-		"its claim goes":         {[]client.Object{failing}, plan.ReasonPodRejected, true},
+		"it fails":               {[]client.Object{failed}, reason.PodRejected, false},
+		"its claim goes":         {[]client.Object{failing}, reason.PodRejected, true},
 		"it has succeeded since": {[]client.Object{failed, made}, "", false},
 	} {
-		trouble, err := observer(nil, c.events...).absentPod(t.Context(), set, &plan.Member{Name: "demo-0"})
-		if err != nil || (trouble == nil) != (c.want == "") || trouble != nil && (trouble.Reason != c.want || trouble.Passing != c.passing) {
+		trouble, err := observer(nil, c.events...).absentPod(t.Context(), set, &state.Member{Name: "demo-0"})
+		if err != nil || (trouble == nil) != (c.want == "") || trouble != nil && (trouble.Reason != c.want || trouble.Transient != c.passing) {
 			t.Errorf("%s: %+v, %v", name, trouble, err)
 		}
 	}
@@ -146,7 +147,7 @@ func TestMountFailsAfterANodesRestart(t *testing.T) {
 			Reason: "FailedMount", Message: "path does not exist", LastTimestamp: ago(c.failed),
 		}
 		trouble, err := observer(nil, event).failedSetUp(t.Context(), pod)
-		if err != nil || (trouble != nil) != c.told || c.told && (trouble.Reason != plan.ReasonMountFailed || trouble.Passing != c.passing) {
+		if err != nil || (trouble != nil) != c.told || c.told && (trouble.Reason != reason.MountFailed || trouble.Transient != c.passing) {
 			t.Errorf("%s: %+v, %v", name, trouble, err)
 		}
 	}
@@ -159,8 +160,8 @@ func TestFormerPodKeepsTheName(t *testing.T) {
 	for overdue, told := range map[time.Duration]bool{time.Second: false, 2 * time.Minute: true} {
 		old := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-0", DeletionTimestamp: new(metav1.NewTime(now.Add(-overdue)))}}
 		s := &Result{formerPods: map[string]*corev1.Pod{old.Name: old}}
-		trouble, err := observer(nil).trouble(t.Context(), set, s, &plan.Member{Name: "demo-0"})
-		if err != nil || (trouble != nil) != told || told && trouble.Passing {
+		trouble, err := observer(nil).trouble(t.Context(), set, s, &state.Member{Name: "demo-0"})
+		if err != nil || (trouble != nil) != told || told && trouble.Transient {
 			t.Errorf("%v after it should have ended: %+v, %v", overdue, trouble, err)
 		}
 	}

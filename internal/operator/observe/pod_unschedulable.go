@@ -6,28 +6,29 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // nodePatience is how long a node may take to come for a pod: those who add nodes by need
 // have one within minutes.
 const nodePatience = 5 * time.Minute
 
-func (o *Observer) unscheduled(pod *corev1.Pod) *plan.Trouble {
+func (o *Observer) unscheduled(pod *corev1.Pod) *state.Problem {
 	trouble := unscheduled(pod)
 	if trouble != nil {
-		trouble.Passing = o.Now().Sub(pod.CreationTimestamp.Time) < nodePatience
+		trouble.Transient = o.Now().Sub(pod.CreationTimestamp.Time) < nodePatience
 	}
 	return trouble
 }
 
-func unscheduled(pod *corev1.Pod) *plan.Trouble {
+func unscheduled(pod *corev1.Pod) *state.Problem {
 	message := unschedulable(pod)
 	if message == "" {
 		return nil
 	}
 	advice := schedulingAdvice(message)
-	trouble := &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: "its pod cannot be scheduled: " + message}
+	trouble := &state.Problem{Reason: reason.Unschedulable, Message: "its pod cannot be scheduled: " + message}
 	if trouble.PinnedByVolume() && strings.Contains(message, "were unschedulable") {
 		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
 	}

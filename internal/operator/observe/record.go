@@ -4,32 +4,32 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // record reads what the operator wrote down.
-func record(c *v1alpha1.EtcdCluster) plan.Record {
-	r := plan.Record{Operator: c.Status.Operator, ClusterID: clusterID(c.Status.ClusterID), CompletedRotation: c.Status.CompletedCARotation}
+func record(c *v1alpha1.EtcdCluster) state.Record {
+	r := state.Record{Operator: c.Status.Operator, ClusterID: clusterID(c.Status.ClusterID), CompletedRotation: c.Status.CompletedCARotation}
 	if b := c.Status.Bootstrap; b != nil {
-		r.Bootstrap = &plan.Bootstrap{Token: b.Token, Discarding: b.Discarding}
+		r.Bootstrap = &state.Bootstrap{Token: b.Token, Discarding: b.Discarding}
 		if b.Restore != nil {
 			r.Bootstrap.Restore = &memberapi.Restore{SHA256: b.Restore.SHA256, BumpRevisions: b.Restore.BumpRevisions, MarkCompacted: b.Restore.BumpRevisions > 0}
 		}
 		for _, m := range b.Members {
-			r.Bootstrap.Members = append(r.Bootstrap.Members, plan.BootstrapMember{Name: etcd.MemberName(m.Name), VolumeID: m.VolumeID})
+			r.Bootstrap.Members = append(r.Bootstrap.Members, state.BootstrapMember{Name: etcd.MemberName(m.Name), VolumeID: m.VolumeID})
 		}
 	}
 	r.Epoch = resource.Epoch(c)
 	if was := c.Status.Restore; was != nil {
-		r.Restore = &plan.RestoreRecord{
+		r.Restore = &state.RestoreRecord{
 			Name: was.Name, UID: was.UID, Survivor: was.Source == v1alpha1.RestoreFromSurvivor,
 			Epoch: int(was.Epoch), FormerEpoch: max(1, int(was.FormerEpoch)), FormerClusterID: clusterID(was.FormerClusterID),
 			LastRevision: was.LastRevision, Chosen: memberID(was.Survivor), Completed: was.CompletedAt != nil,
 		}
 	}
 	if j := c.Status.Joining; j != nil {
-		r.Joining = &plan.Joining{ID: memberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
+		r.Joining = &state.Joining{ID: memberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
 	}
 	for _, id := range c.Status.OutvotedMembers {
 		r.Outvoted = append(r.Outvoted, memberID(id))

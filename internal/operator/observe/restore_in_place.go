@@ -13,14 +13,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // request finds the EtcdRestore that is carried out or, where none is, the next one.
 func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	slices.SortFunc(s.Observation.Former, func(a, b plan.Volume) int { return cmp.Compare(a.Claim, b.Claim) })
-	slices.Sort(s.Observation.Unowned)
+	slices.SortFunc(s.Observation.OtherEpochPVCs, func(a, b state.Volume) int { return cmp.Compare(a.Claim, b.Claim) })
+	slices.Sort(s.Observation.OwnerRefsToAdd)
 	list := &v1alpha1.EtcdRestoreList{}
 	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Errorf("list EtcdRestores: %w", err)
@@ -39,9 +39,9 @@ func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 	}
 	r, from, err := o.Request(ctx, c, s.Restore)
 	if later := fromBackup(fresh, s.Restore); r != nil && later != nil {
-		r.Instead = later.Name
+		r.SupersededBy = later.Name
 	}
-	s.Observation.Request, s.From = r, from
+	s.Observation.RestoreRequest, s.From = r, from
 	return err
 }
 
@@ -99,15 +99,15 @@ func next(all []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.
 // Preview adds to an observation what it would have if an EtcdRestore with spec.dryRun were next.
 func (o *Observer) Preview(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, s *Result) (err error) {
 	s.Restore = r
-	if s.Observation.Request, s.From, err = o.Request(ctx, c, r); err != nil {
+	if s.Observation.RestoreRequest, s.From, err = o.Request(ctx, c, r); err != nil {
 		return err
 	}
 	return o.admission(ctx, c, s)
 }
 
 // Request observes one EtcdRestore of a cluster, and where its backup is.
-func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*plan.Request, *resource.RestoreFrom, error) {
-	out := &plan.Request{Name: r.Name, UID: string(r.UID), Survivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor}
+func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*state.RestoreRequest, *resource.RestoreFrom, error) {
+	out := &state.RestoreRequest{Name: r.Name, UID: string(r.UID), Survivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor}
 	for _, id := range r.Spec.LostMembers {
 		out.Lost = append(out.Lost, memberID(id))
 	}
@@ -118,7 +118,7 @@ func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1al
 	if err != nil {
 		return nil, nil, err
 	}
-	out.Origin = *src
+	out.BackupSource = *src
 	if err := o.verification(ctx, c, r, out, from); err != nil {
 		return nil, nil, err
 	}
@@ -136,7 +136,7 @@ func (s *Result) former(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeC
 	if epoch == 0 || epoch == resource.Epoch(c) {
 		return
 	}
-	v := plan.Volume{
+	v := state.Volume{
 		Claim: claim.Name, Epoch: epoch, Formed: clusterID(claim.Annotations[v1alpha1.AnnotationFormed]),
 		SupersededBy: claim.Annotations[v1alpha1.AnnotationSupersededBy], Deleting: claim.DeletionTimestamp != nil,
 		Bound: claim.Spec.VolumeName != "",
@@ -149,7 +149,7 @@ func (s *Result) former(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeC
 		}
 	}
 	if resource.OldClaimUnowned(c, claim) {
-		s.Observation.Unowned = append(s.Observation.Unowned, claim.Name)
+		s.Observation.OwnerRefsToAdd = append(s.Observation.OwnerRefsToAdd, claim.Name)
 	}
-	s.Observation.Former = append(s.Observation.Former, v)
+	s.Observation.OtherEpochPVCs = append(s.Observation.OtherEpochPVCs, v)
 }

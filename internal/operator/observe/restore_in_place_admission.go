@@ -11,15 +11,15 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/admission"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // restoreAdmission checks what a restore needs once the members have stopped: it annotates their PVCs, creates new
 // ones beside them, and runs a Job beside the new pods.
 func (o *Observer) restoreAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result, forecast *admission.Forecast) error {
-	r := s.Observation.Request
-	verified := r.Verification.State == plan.JobSucceeded
+	r := s.Observation.RestoreRequest
+	verified := r.Verification.State == state.JobSucceeded
 	if size := c.Spec.Storage.Size; size != nil {
 		class, err := o.classOfNewClaims(ctx, c)
 		if err != nil {

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // TestShortage: three members of 2Gi each need three claims more, and 6Gi.
@@ -64,11 +64,11 @@ func TestShortage(t *testing.T) {
 func shortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) string {
 	t.Helper()
 	s := &Result{Desired: desired(c, now), Wanted: []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}}}
-	s.Observation.Request = &plan.Request{}
-	s.Observation.Request.Verification.State = plan.JobSucceeded
+	s.Observation.RestoreRequest = &state.RestoreRequest{}
+	s.Observation.RestoreRequest.Verification.State = state.JobSucceeded
 	o.DryRun = fake.NewClientBuilder().Build()
 	if err := o.admission(t.Context(), c, s); err != nil {
 		t.Fatal(err)
 	}
-	return s.Observation.Request.Shortage
+	return s.Observation.RestoreRequest.Shortage
 }

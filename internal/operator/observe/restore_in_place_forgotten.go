@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -20,14 +20,14 @@ func (s *Result) choosesEpoch(c *v1alpha1.EtcdCluster) bool {
 	if c.Status.ClusterID == "" {
 		return s.live(c) == nil || s.Observation.StaleEpoch
 	}
-	asked, record := s.Observation.Request, s.Observation.Record.Restore
+	asked, record := s.Observation.RestoreRequest, s.Observation.Record.Restore
 	if asked == nil || asked.Survivor {
 		return false
 	}
 	if record != nil && record.UID == asked.UID {
 		return resource.Epoch(c) < record.Epoch
 	}
-	return asked.Verification.State == plan.JobSucceeded
+	return asked.Verification.State == state.JobSucceeded
 }
 
 // unlabelledEpochs finds by their names the claims that the cache does not show, if one of them is of a later epoch.
@@ -35,7 +35,7 @@ func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster
 	if !s.choosesEpoch(c) {
 		return nil
 	}
-	var found []plan.Volume
+	var found []state.Volume
 	wanted, later := resource.CachedBy(c.Name), false
 	for next, more := "", true; more; {
 		page := &metav1.PartialObjectMetadataList{}
@@ -47,13 +47,13 @@ func (o *Observer) unlabelledEpochs(ctx context.Context, c *v1alpha1.EtcdCluster
 			claim := &page.Items[i]
 			epoch := resource.EpochOf(c.Name, claim.Name)
 			if epoch != 0 && claim.DeletionTimestamp == nil && !resource.HasLabels(claim, wanted) {
-				found, later = append(found, plan.Volume{Claim: claim.Name, Epoch: epoch}), later || epoch > resource.Epoch(c)
+				found, later = append(found, state.Volume{Claim: claim.Name, Epoch: epoch}), later || epoch > resource.Epoch(c)
 			}
 		}
 		next, more = page.Continue, page.Continue != "" && len(found) <= maxOrdinal
 	}
 	if later {
-		s.Observation.Unlabelled = plan.Unlabelled{Claims: found, Labels: strings.ReplaceAll(labels.Set(wanted).String(), ",", " ")}
+		s.Observation.Unlabelled = state.Unlabelled{Claims: found, Labels: strings.ReplaceAll(labels.Set(wanted).String(), ",", " ")}
 	}
 	return nil
 }

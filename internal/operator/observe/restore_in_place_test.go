@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // TestBackupAfterSurvivor: a recovery that cannot be completed advises an EtcdRestore from a backup. The planner must hear of that one.
@@ -41,7 +41,7 @@ func TestBackupAfterSurvivor(t *testing.T) {
 			restore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
 		s := &Result{Restored: c.restored}
 		must(t, o.request(t.Context(), cluster(recordFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), s))
-		if got := s.Observation.Request; got == nil || got.Name != c.want || got.Instead != c.instead {
+		if got := s.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.instead {
 			t.Errorf("%s: the request is %+v, want %q, with %q instead", c.name, got, c.want, c.instead)
 		}
 	}
@@ -49,23 +49,23 @@ func TestBackupAfterSurvivor(t *testing.T) {
 
 // TestUnlabelledEpochs: claims without labels are looked for whenever pods may soon start on a later epoch.
 func TestUnlabelledEpochs(t *testing.T) {
-	verified := &plan.Request{UID: "back", Verification: plan.Verification{State: plan.JobSucceeded}}
+	verified := &state.RestoreRequest{UID: "back", Verification: state.Verification{State: state.JobSucceeded}}
 	for name, c := range map[string]struct {
 		formed     bool
 		set, stale bool
-		asked      *plan.Request
-		record     *plan.RestoreRecord
+		asked      *state.RestoreRequest
+		record     *state.RestoreRecord
 		want       int
 	}{
 		"before the first pod":            {want: 1},
 		"while it forms":                  {set: true},
 		"with an orphan of another epoch": {set: true, stale: true, want: 1},
 		"a cluster that runs":             {formed: true},
-		"while a backup is verified":      {formed: true, asked: &plan.Request{UID: "back"}},
+		"while a backup is verified":      {formed: true, asked: &state.RestoreRequest{UID: "back"}},
 		"before a restore begins":         {formed: true, asked: verified, want: 1},
-		"while members stop for it":       {formed: true, asked: verified, record: &plan.RestoreRecord{UID: "back", Epoch: 2}, want: 1},
-		"once it has formed on new ones":  {formed: true, asked: verified, record: &plan.RestoreRecord{UID: "back", Epoch: 1}},
-		"after an earlier restore's end":  {formed: true, asked: verified, record: &plan.RestoreRecord{UID: "earlier", Epoch: 1}, want: 1},
+		"while members stop for it":       {formed: true, asked: verified, record: &state.RestoreRecord{UID: "back", Epoch: 2}, want: 1},
+		"once it has formed on new ones":  {formed: true, asked: verified, record: &state.RestoreRecord{UID: "back", Epoch: 1}},
+		"after an earlier restore's end":  {formed: true, asked: verified, record: &state.RestoreRecord{UID: "earlier", Epoch: 1}, want: 1},
 	} {
 		o := observer(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
 		s, e := &Result{}, cluster()
@@ -75,7 +75,7 @@ func TestUnlabelledEpochs(t *testing.T) {
 		if s.Observation.StaleEpoch = c.stale; c.set {
 			s.set = statefulSet(3)
 		}
-		s.Observation.Request, s.Observation.Record.Restore = c.asked, c.record
+		s.Observation.RestoreRequest, s.Observation.Record.Restore = c.asked, c.record
 		must(t, o.unlabelledEpochs(t.Context(), e, s))
 		if got := s.Observation.Unlabelled.Claims; len(got) != c.want {
 			t.Errorf("%s: found %v, want %d", name, got, c.want)

@@ -6,13 +6,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // verification observes the Job that verifies the backup of a restore in place, and narrows from to that backup.
 // What the Job has found is in its pod alone. Without the pod, which a drain deletes, nothing is verified.
-func (o *Observer) verification(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *plan.Request, from *resource.RestoreFrom) error {
+func (o *Observer) verification(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *state.RestoreRequest, from *resource.RestoreFrom) error {
 	p := &out.Verification
 	live, job, err := o.job(ctx, r, resource.SecondVerificationJobName(r.Name))
 	second := live != nil
@@ -27,16 +27,16 @@ func (o *Observer) verification(ctx context.Context, c *v1alpha1.EtcdCluster, r 
 		p.Job = live.Name
 	}
 	plain, manifest, failure := readThrough(job)
-	p.State, p.Trouble, p.Failure, p.Size = sending[job.State], job.Trouble, failure, plain.Size
+	p.State, p.PodProblem, p.Failure, p.Size = sending[job.State], job.Trouble, failure, plain.Size
 	if manifest != nil {
 		p.Version, p.Revision = versionAndRevision(from, manifest)
 	}
 	switch {
 	case isOther(from, manifest): // it is not verified unasked: it may hold what the restore is to undo
-		p.State, p.Failure = plan.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. Make sure that the new one has the data that you want"
-	case p.State != plan.JobSucceeded || job.Result != nil:
+		p.State, p.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. Make sure that the new one has the data that you want"
+	case p.State != state.JobSucceeded || job.Result != nil:
 	case second:
-		p.State, p.Failure = plan.JobFailed, "the pod that verified it was deleted, and its result with it"
+		p.State, p.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
 	default:
 		p.Old = true
 		noLaterThan(from, live.CreationTimestamp.Time)

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -17,7 +17,7 @@ import (
 func TestProofWithoutItsPod(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "back"}}
 	began := now.Add(-time.Minute)
-	after := func(name string) (out plan.Request, from resource.RestoreFrom) {
+	after := func(name string) (out state.RestoreRequest, from resource.RestoreFrom) {
 		job := &batchv1.Job{ObjectMeta: ofSave(name, r, "EtcdRestore")}
 		job.CreationTimestamp = metav1.NewTime(began)
 		job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
@@ -27,7 +27,7 @@ func TestProofWithoutItsPod(t *testing.T) {
 	if out, from := after(resource.VerificationJobName(r.Name)); !out.Verification.Old || from.At != began.UTC().Format(time.RFC3339) {
 		t.Errorf("after the first Job: %+v, of a backup until %q", out.Verification, from.At)
 	}
-	if out, _ := after(resource.SecondVerificationJobName(r.Name)); out.Verification.State != plan.JobFailed {
+	if out, _ := after(resource.SecondVerificationJobName(r.Name)); out.Verification.State != state.JobFailed {
 		t.Errorf("after the second Job: %+v", out.Verification)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -35,14 +35,14 @@ func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *R
 		if !metav1.IsControlledBy(pod, c) || pod.DeletionTimestamp != nil {
 			continue
 		}
-		state, message := verdict(pod)
-		if t.Changes == "" || pod.Name != resource.ValidatorName(c.Name, t.Wanted) || state == "" {
-			s.Observation.Objects = append(s.Observation.Objects, plan.Object{Kind: "Pod", Name: pod.Name, State: plan.ObjectSurplus})
+		stateName, message := verdict(pod)
+		if t.Changes == "" || pod.Name != resource.ValidatorName(c.Name, t.Wanted) || stateName == "" {
+			s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectSurplus})
 			continue
 		}
-		t.Validation, t.Verdict = state, message
-		if state == plan.ValidationRuns {
-			t.Trouble = cmp.Or(unscheduled(pod), stuckContainer(pod))
+		t.Validation, t.Verdict = stateName, message
+		if stateName == state.ValidationRuns {
+			t.Problem = cmp.Or(unscheduled(pod), stuckContainer(pod))
 		}
 	}
 	return nil
@@ -50,7 +50,7 @@ func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *R
 
 // verdict is what a validating pod has found; empty when it ended without any. The container tells it: the
 // pod's phase follows a second later, and never where a webhook has added a container that goes on.
-func verdict(pod *corev1.Pod) (plan.Validation, string) {
+func verdict(pod *corev1.Pod) (state.Validation, string) {
 	for _, status := range pod.Status.ContainerStatuses {
 		end := status.State.Terminated
 		if status.Name != resource.ContainerName || end == nil {
@@ -58,16 +58,16 @@ func verdict(pod *corev1.Pod) (plan.Validation, string) {
 		}
 		switch end.ExitCode {
 		case 0:
-			return plan.ValidationPassed, ""
+			return state.ValidationPassed, ""
 		case refusedCode, crashedCode:
-			return plan.ValidationFailed, cause(end.Message)
+			return state.ValidationFailed, cause(end.Message)
 		}
 		return "", ""
 	}
 	if finished(pod) {
 		return "", ""
 	}
-	return plan.ValidationRuns, ""
+	return state.ValidationRuns, ""
 }
 
 // cause is the one line of a log that says why its process has ended. Other lines may have the value of a Secret.

@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -16,11 +16,11 @@ func TestVerdict(t *testing.T) {
 		phase     corev1.PodPhase
 		container string
 		code      int32
-		want      plan.Validation
+		want      state.Validation
 	}{
-		"accepted, and a sidecar goes on": {corev1.PodRunning, resource.ContainerName, 0, plan.ValidationPassed},
-		"refused, and a sidecar goes on":  {corev1.PodRunning, resource.ContainerName, refusedCode, plan.ValidationFailed},
-		"only the sidecar has ended":      {corev1.PodRunning, "proxy", 0, plan.ValidationRuns},
+		"accepted, and a sidecar goes on": {corev1.PodRunning, resource.ContainerName, 0, state.ValidationPassed},
+		"refused, and a sidecar goes on":  {corev1.PodRunning, resource.ContainerName, refusedCode, state.ValidationFailed},
+		"only the sidecar has ended":      {corev1.PodRunning, "proxy", 0, state.ValidationRuns},
 		"killed":                          {corev1.PodFailed, resource.ContainerName, 137, ""},
 		"evicted before it ran":           {corev1.PodFailed, "proxy", refusedCode, ""},
 	} {

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 func beginsWithBackup(c *v1alpha1.EtcdCluster) bool {
@@ -22,7 +22,7 @@ func (o *Observer) skippedRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 		return nil
 	}
 	wanted := c.Spec.Bootstrap
-	s.Observation.SkippedRestore = &plan.SkippedRestore{}
+	s.Observation.SkippedRestore = &state.SkippedRestore{}
 	if wanted.Restore.BackupName == "" {
 		return nil
 	}

@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // unused notes the claims whose volumes cannot hold an old member's data: those that
@@ -41,10 +41,10 @@ func (s *Result) waking(c *v1alpha1.EtcdCluster, now time.Time) {
 	if quorum == nil || quorum.Status != metav1.ConditionFalse {
 		return
 	}
-	switch plan.Reason(quorum.Reason) {
-	case plan.ReasonHibernating, plan.ReasonHibernated:
+	switch reason.Reason(quorum.Reason) {
+	case reason.Hibernating, reason.Hibernated:
 		s.Observation.Waking = true
-	case plan.ReasonWaking:
+	case reason.Waking:
 		s.Observation.Waking = now.Before(quorum.LastTransitionTime.Add(wakePatience))
 	}
 }
@@ -52,7 +52,7 @@ func (s *Result) waking(c *v1alpha1.EtcdCluster, now time.Time) {
 // lostLong notes whether the condition has said for long enough that quorum is lost.
 func (s *Result) lostLong(c *v1alpha1.EtcdCluster, now time.Time) {
 	lost := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
-	if lost == nil || lost.Status != metav1.ConditionFalse || lost.Reason != string(plan.ReasonQuorumLost) {
+	if lost == nil || lost.Status != metav1.ConditionFalse || lost.Reason != string(reason.QuorumLost) {
 		return
 	}
 	after := duration(c.Spec.QuorumLossAfter, v1alpha1.DefaultQuorumLossAfter)

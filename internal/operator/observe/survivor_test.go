@@ -7,9 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // A claim is free of old data only where both clocks say that it came after the
@@ -50,7 +51,7 @@ func TestUnused(t *testing.T) {
 		if !c.restore.IsZero() {
 			s.Restore = &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.restore}}
 		}
-		s.Observation.Members = []plan.Member{{Name: "demo-0", Claim: &plan.Claim{Member: c.mark}}}
+		s.Observation.Members = []state.Member{{Name: "demo-0", Claim: &state.Claim{Member: c.mark}}}
 		s.unused(cluster)
 		if got := s.Observation.Members[0].Claim.Unused; got != c.want {
 			t.Errorf("%s: %t", name, got)
@@ -63,14 +64,14 @@ func TestWaking(t *testing.T) {
 	since := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for name, c := range map[string]struct {
 		status metav1.ConditionStatus
-		reason plan.Reason
+		reason reason.Reason
 		passed time.Duration
 		want   bool
 	}{
-		"it was hibernated for an hour": {metav1.ConditionFalse, plan.ReasonHibernated, time.Hour, true},
-		"it wakes":                      {metav1.ConditionFalse, plan.ReasonWaking, wakePatience - time.Second, true},
-		"it takes too long":             {metav1.ConditionFalse, plan.ReasonWaking, wakePatience, false},
-		"quorum is lost":                {metav1.ConditionFalse, plan.ReasonQuorumLost, time.Second, false},
+		"it was hibernated for an hour": {metav1.ConditionFalse, reason.Hibernated, time.Hour, true},
+		"it wakes":                      {metav1.ConditionFalse, reason.Waking, wakePatience - time.Second, true},
+		"it takes too long":             {metav1.ConditionFalse, reason.Waking, wakePatience, false},
+		"quorum is lost":                {metav1.ConditionFalse, reason.QuorumLost, time.Second, false},
 		"it has a quorum":               {metav1.ConditionTrue, "QuorumHealthy", time.Second, false},
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
@@ -88,17 +89,17 @@ func TestLostLong(t *testing.T) {
 	since := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for name, c := range map[string]struct {
 		status metav1.ConditionStatus
-		reason plan.Reason
+		reason reason.Reason
 		after  time.Duration
 		passed time.Duration
 		want   bool
 	}{
-		"not yet":         {metav1.ConditionFalse, plan.ReasonQuorumLost, 0, 5*time.Minute - time.Second, false},
-		"by default":      {metav1.ConditionFalse, plan.ReasonQuorumLost, 0, 5 * time.Minute, true},
-		"as the spec has": {metav1.ConditionFalse, plan.ReasonQuorumLost, time.Hour, time.Hour - time.Second, false},
-		"for an hour":     {metav1.ConditionFalse, plan.ReasonQuorumLost, time.Hour, time.Hour, true},
-		"unknown":         {metav1.ConditionUnknown, plan.ReasonUnreachable, 0, time.Hour, false},
-		"hibernated":      {metav1.ConditionFalse, plan.ReasonHibernated, 0, time.Hour, false},
+		"not yet":         {metav1.ConditionFalse, reason.QuorumLost, 0, 5*time.Minute - time.Second, false},
+		"by default":      {metav1.ConditionFalse, reason.QuorumLost, 0, 5 * time.Minute, true},
+		"as the spec has": {metav1.ConditionFalse, reason.QuorumLost, time.Hour, time.Hour - time.Second, false},
+		"for an hour":     {metav1.ConditionFalse, reason.QuorumLost, time.Hour, time.Hour, true},
+		"unknown":         {metav1.ConditionUnknown, reason.MembersUnreachable, 0, time.Hour, false},
+		"hibernated":      {metav1.ConditionFalse, reason.Hibernated, 0, time.Hour, false},
 		"quorate":         {metav1.ConditionTrue, "QuorumHealthy", 0, time.Hour, false},
 	} {
 		cluster := &v1alpha1.EtcdCluster{}

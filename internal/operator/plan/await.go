@@ -3,56 +3,47 @@ package plan
 import (
 	"fmt"
 	"slices"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // await waits for members. A trouble that only a person can fix is Blocked, so that it shows as
 // Stalled: Kubernetes says what is missing, or the agent refuses to run.
-func await(absent []Member, reason Reason, message string) *Decision {
-	switch trouble := reasonOf(absent); {
-	case trouble != "" && slices.ContainsFunc(absent, Member.stuck):
+func await(absent []state.Member, reasonCode reason.Reason, message string) *Decision {
+	switch trouble := state.FirstProblemReason(absent); {
+	case trouble != "" && slices.ContainsFunc(absent, state.Member.IsStuck):
 		return blocked(trouble, message)
 	case trouble != "":
 		return wait(trouble, message)
-	case slices.ContainsFunc(absent, func(m Member) bool { return m.refuses() && m.Pod != PodTerminating }): // its next pod may start
-		return blocked(ReasonMemberCannotStart, message)
+	case slices.ContainsFunc(absent, func(m state.Member) bool { return m.RefusesToStart() && m.Pod != state.PodTerminating }): // its next pod may start
+		return blocked(reason.MemberCannotStart, message)
 	default:
-		return wait(reason, message)
+		return wait(reasonCode, message)
 	}
 }
 
 // awaitListed waits for members of the list. One that is no pod is a person's matter.
-func awaitListed(entries []listedMember, reason Reason, message string) *Decision {
-	if slices.ContainsFunc(entries, func(s listedMember) bool { return s.at == nil }) {
+func awaitListed(entries []state.ListedMember, reason reason.Reason, message string) *Decision {
+	if slices.ContainsFunc(entries, func(s state.ListedMember) bool { return s.Replica == nil }) {
 		return blocked(reason, message)
 	}
-	return await(collect(entries, func(s listedMember) Member { return *s.at }), reason, message)
+	return await(list.Map(entries, func(s state.ListedMember) state.Member { return *s.Replica }), reason, message)
 }
 
 // awaitStop waits for pods to end, or says what keeps them.
-func awaitStop(running []Member, reason Reason, message string) *Decision {
-	if lost := keep(running, func(m Member) bool { return m.Trouble != nil }); len(lost) > 0 {
-		return blocked(lost[0].Trouble.Reason, message+fmt.Sprintf(" %s.", whys(lost)))
+func awaitStop(running []state.Member, reason reason.Reason, message string) *Decision {
+	if lost := list.Filter(running, func(m state.Member) bool { return m.Problem != nil }); len(lost) > 0 {
+		return blocked(lost[0].Problem.Reason, message+fmt.Sprintf(" %s.", state.NotReadyMessages(lost)))
 	}
 	return wait(reason, message)
 }
 
-// await waits for a trouble that may end by itself, and is blocked by any other.
-func (t *Trouble) await(message string) *Decision {
-	if t.Passing {
+// awaitProblem waits for a transient problem, and is blocked by any other.
+func awaitProblem(t *state.Problem, message string) *Decision {
+	if t.Transient {
 		return wait(t.Reason, message)
 	}
 	return blocked(t.Reason, message)
-}
-
-// stuck reports whether a member has a trouble that does not end by itself.
-func (m Member) stuck() bool { return m.Trouble != nil && !m.Trouble.Passing }
-
-// reasonOf returns the first trouble's reason; empty where there is none.
-func reasonOf(ms []Member) Reason {
-	for _, m := range ms {
-		if m.Trouble != nil {
-			return m.Trouble.Reason
-		}
-	}
-	return ""
 }

@@ -1,5 +1,10 @@
 package plan
 
+import (
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+)
+
 // Outcome says what kind of decision was taken.
 type Outcome string
 
@@ -21,19 +26,19 @@ type Decision struct {
 	// Rule is the name of the rule that decided.
 	Rule string
 	// Action is set when Outcome is OutcomeAct.
-	Action  Action
-	Reason  Reason
+	Action  action.Action
+	Reason  reason.Reason
 	Message string
 }
 
-func act(a Action, reason Reason, message string) *Decision {
+func act(a action.Action, reason reason.Reason, message string) *Decision {
 	return &Decision{Outcome: OutcomeAct, Action: a, Reason: reason, Message: message}
 }
 
-func wait(reason Reason, message string) *Decision {
+func wait(reason reason.Reason, message string) *Decision {
 	return &Decision{Outcome: OutcomeWait, Reason: reason, Message: message}
 }
 
-func blocked(reason Reason, message string) *Decision {
+func blocked(reason reason.Reason, message string) *Decision {
 	return &Decision{Outcome: OutcomeBlocked, Reason: reason, Message: message}
 }

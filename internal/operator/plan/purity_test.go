@@ -15,11 +15,12 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // decidePurely calls Next on a view and on a deep copy of it: equal arguments,
 // equal decision, and neither is changed. Every story decides through it.
-func decidePurely(t *testing.T, desired plan.Desired, seen plan.Observation) plan.Decision {
+func decidePurely(t *testing.T, desired state.Desired, seen state.Observation) plan.Decision {
 	t.Helper()
 	deep := clone(t, seen)
 	d := plan.Next(desired, seen)
@@ -35,13 +36,13 @@ func decidePurely(t *testing.T, desired plan.Desired, seen plan.Observation) pla
 	return d
 }
 
-func clone(t *testing.T, seen plan.Observation) plan.Observation {
+func clone(t *testing.T, seen state.Observation) state.Observation {
 	t.Helper()
 	text, err := json.Marshal(seen)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var deep plan.Observation
+	var deep state.Observation
 	if err := json.Unmarshal(text, &deep); err != nil {
 		t.Fatal(err)
 	}
@@ -56,12 +57,20 @@ func clone(t *testing.T, seen plan.Observation) plan.Observation {
 func TestImports(t *testing.T) {
 	may := []string{
 		"cmp", "fmt", "maps", "slices", "strings",
+		"github.com/quorate/quorate/api/reason",
+		"github.com/quorate/quorate/internal/operator/plan/action",
+		"github.com/quorate/quorate/internal/operator/plan/list",
+		"github.com/quorate/quorate/internal/operator/plan/state",
 		"github.com/quorate/quorate/internal/member/memberapi",
 		"github.com/quorate/quorate/internal/lib/etcd",
 	}
-	files, err := filepath.Glob("*.go")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no files: %v", err)
+	var files []string
+	for _, dir := range []string{".", "action", "list", "state", "../../../api/reason"} {
+		found, err := filepath.Glob(filepath.Join(dir, "*.go"))
+		if err != nil || len(found) == 0 {
+			t.Fatalf("no files in %s: %v", dir, err)
+		}
+		files = append(files, found...)
 	}
 	for _, file := range files {
 		if strings.HasSuffix(file, "_test.go") {
@@ -87,7 +96,7 @@ func TestDependencies(t *testing.T) {
 	}
 	for _, path := range strings.Fields(string(out)) {
 		first, _, _ := strings.Cut(path, "/")
-		ours := strings.HasPrefix(path, "github.com/quorate/quorate/internal/")
+		ours := strings.HasPrefix(path, "github.com/quorate/quorate/")
 		if strings.Contains(first, ".") && !ours || first == "net" || first == "log" || first == "context" {
 			t.Errorf("the planner depends on %s", path)
 		}

@@ -3,51 +3,37 @@ package plan
 import (
 	"fmt"
 	"strings"
-)
 
-// Deferrable reports whether everything else can go on where an action is refused for good.
-// What the others do is needed first. Of a StatefulSet that somebody has changed a pod may come without
-// its volume, for instance: its data would seem to be lost.
-func Deferrable(a Action) bool {
-	switch a := a.(type) {
-	case ExpandVolumes, DeleteStaleClaim, DeleteEmptyClaim, ValidateSpec, VerifyBackup, UpdateTemplate, UpdatePod:
-		return true
-	case Apply:
-		return a.Optional
-	case RecreateStatefulSet:
-		return a.Optional
-	case IssueCertificates:
-		return a.Early
-	default:
-		return false
-	}
-}
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
 
 // deferred reports whether what a rule decides was refused for good a moment ago: the rules
 // below go on, and one of them says so.
-func (w *world) deferred(d *Decision) bool {
-	return d.Outcome == OutcomeAct && Deferrable(d.Action) && w.Refused[Name(d.Action)] != ""
+func (w *planner) deferred(d *Decision) bool {
+	return d.Outcome == OutcomeAct && action.Describe(d.Action).Deferrable && w.Refused[action.Describe(d.Action).Name] != ""
 }
 
 // refusal says what was refused; nil when nothing was.
-func (w *world) refusal(action Action, what string) *Decision {
-	why := w.Refused[Name(action)]
+func (w *planner) refusal(step action.Action, what string) *Decision {
+	why := w.Refused[action.Describe(step).Name]
 	switch {
 	case why == "":
 		return nil
 	case strings.Contains(why, "exceeded quota"):
-		return blocked(ReasonQuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why, w.alternative(action), meanwhile(action)))
+		return blocked(reason.QuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why, w.alternative(step), meanwhile(step)))
 	default:
-		return blocked(ReasonForbidden, fmt.Sprintf("%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.", what, why, w.alternative(action), meanwhile(action)))
+		return blocked(reason.Forbidden, fmt.Sprintf("%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.", what, why, w.alternative(step), meanwhile(step)))
 	}
 }
 
 // alternative is what a person can do instead.
-func (w *world) alternative(action Action) string {
-	switch action.(type) {
-	case ExpandVolumes:
-		return ", or set spec.storage.size back to " + bytes(w.smallestClaimSize())
-	case DeleteStaleClaim, RecreateStatefulSet:
+func (w *planner) alternative(step action.Action) string {
+	switch step.(type) {
+	case action.ExpandVolumes:
+		return ", or set spec.storage.size back to " + state.FormatQuantity(w.smallestClaimSize())
+	case action.DeleteStaleClaim, action.RecreateStatefulSet:
 		return ""
 	default:
 		return ", or revert the spec"
@@ -55,9 +41,9 @@ func (w *world) alternative(action Action) string {
 }
 
 // meanwhile is what happens while an action is refused. The rule of rollouts comes before those of maintenance.
-func meanwhile(action Action) string {
-	switch action.(type) {
-	case ValidateSpec, UpdateTemplate:
+func meanwhile(step action.Action) string {
+	switch step.(type) {
+	case action.ValidateSpec, action.UpdateTemplate:
 		return "CA rotation and defragmentation are on hold. A member that loses its data is still replaced"
 	default:
 		return "Everything else continues"

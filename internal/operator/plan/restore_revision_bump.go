@@ -10,10 +10,10 @@ const bumpRevisions = 1_000_000_000
 // bump is by how much the revisions rise. Where the cluster that clients know was
 // seen, it is counted from what that had last: the same backup restored twice then
 // shows no revision twice.
-func (w *world) bump() int64 {
+func (w *planner) bump() int64 {
 	rec := w.Record.Restore
-	if !rec.active() {
+	if !rec.InProgress() {
 		return bumpRevisions
 	}
-	return bumpRevisions + max(0, rec.LastRevision-w.Origin.Revision)
+	return bumpRevisions + max(0, rec.LastRevision-w.BackupSource.Revision)
 }

@@ -3,6 +3,10 @@ package plan
 import (
 	"fmt"
 	"strings"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // RestoreStatus is how far an EtcdRestore is, for its condition.
@@ -10,38 +14,13 @@ type RestoreStatus struct {
 	Complete bool
 	// Blocked: it goes no further until somebody does what the message says.
 	Blocked bool
-	Reason  Reason
+	Reason  reason.Reason
 	Message string
 }
 
-// The reasons that only the condition of an EtcdRestore has.
-const (
-	// ReasonRestored: the cluster serves the restored data.
-	ReasonRestored Reason = "Complete"
-	// ReasonDryRun: spec.dryRun is true: the message says what the restore would do, and what would be lost.
-	// Next: Set spec.dryRun to false to do it.
-	ReasonDryRun Reason = "DryRun"
-	// ReasonQuorumAvailable: the cluster has a quorum, so it needs no recovery from a survivor.
-	// Next: Delete the EtcdRestore.
-	ReasonQuorumAvailable Reason = "QuorumAvailable"
-	// ReasonWaitingForOtherRestore: another EtcdRestore of this cluster is carried out first.
-	// Next: Wait, or delete the other one.
-	ReasonWaitingForOtherRestore Reason = "WaitingForOtherRestore"
-	// ReasonWaitingForBackup: an earlier EtcdBackup of this cluster still runs. The restore would interrupt it.
-	// Next: Wait, or delete that EtcdBackup.
-	ReasonWaitingForBackup Reason = "WaitingForBackup"
-
-	// ReasonClusterNotFound: there is no EtcdCluster with this name.
-	// Next: Create it, or delete the EtcdRestore and apply one with the right name.
-	ReasonClusterNotFound Reason = "ClusterNotFound"
-	// ReasonRepeated: an EtcdRestore with this name was carried out before. This one changes nothing.
-	// Next: To restore again, use another name.
-	ReasonRepeated Reason = "AlreadyRestored"
-)
-
 // RestoreComplete is the status of an EtcdRestore that is complete; unchecked: of a backup of unknown origin.
 func RestoreComplete(unchecked bool) RestoreStatus {
-	s := RestoreStatus{Complete: true, Reason: ReasonRestored, Message: "The cluster serves the restored data."}
+	s := RestoreStatus{Complete: true, Reason: reason.Complete, Message: "The cluster serves the restored data."}
 	if unchecked {
 		s.Message += " The origin of the backup was not checked: whoever can write to the store may have made it."
 	}
@@ -52,20 +31,20 @@ func RestoreComplete(unchecked bool) RestoreStatus {
 // out before; same: it asks for the same, as a manifest does that is applied again.
 func RestoreRepeated(same bool) RestoreStatus {
 	if same {
-		return RestoreStatus{Complete: true, Reason: ReasonRepeated, Message: "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name."}
+		return RestoreStatus{Complete: true, Reason: reason.AlreadyRestored, Message: "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name."}
 	}
-	return RestoreStatus{Blocked: true, Reason: ReasonRepeated, Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name."}
+	return RestoreStatus{Blocked: true, Reason: reason.AlreadyRestored, Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name."}
 }
 
 // RestoreStatusOf says how far the EtcdRestore in the observation's Request is, given
 // what was decided for its cluster.
-func RestoreStatusOf(desired Desired, observation Observation, decision Decision) RestoreStatus {
-	w := &world{Desired: desired, Observation: observation}
-	r, rec := w.Request, w.Record.Restore
+func RestoreStatusOf(desired state.Desired, observation state.Observation, decision Decision) RestoreStatus {
+	w := newPlanner(desired, observation)
+	r, rec := w.RestoreRequest, w.Record.Restore
 	switch {
 	case w.restoreDone(r):
-		return RestoreComplete(r.Origin.Unchecked)
-	case rec.active() && rec.UID == r.UID:
+		return RestoreComplete(r.BackupSource.Unchecked)
+	case rec.InProgress() && rec.UID == r.UID:
 		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case w.Paused || ownership(w) != nil || nameConflicts(w) != nil:
 		return RestoreStatus{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
@@ -73,7 +52,7 @@ func RestoreStatusOf(desired Desired, observation Observation, decision Decision
 		return w.survivorStatus(decision)
 	}
 	if t := w.restoreBlocker(r); t != nil {
-		return RestoreStatus{Blocked: !t.Passing, Reason: t.Reason, Message: t.Message}
+		return RestoreStatus{Blocked: !t.Transient, Reason: t.Reason, Message: t.Message}
 	}
 	return w.verificationStatus(r)
 }
@@ -81,43 +60,43 @@ func RestoreStatusOf(desired Desired, observation Observation, decision Decision
 const correctRestore = "To name another backup or store, delete the EtcdRestore and apply a corrected one."
 
 // verificationStatus is how far the proof of the backup is. The cluster serves meanwhile.
-func (w *world) verificationStatus(r *Request) RestoreStatus {
-	refused := w.refusal(VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.Origin.Where))
+func (w *planner) verificationStatus(r *state.RestoreRequest) RestoreStatus {
+	refused := w.refusal(action.VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.BackupSource.Location))
 	switch p := r.Verification; {
 	case refused != nil:
 		return RestoreStatus{Blocked: true, Reason: refused.Reason, Message: refused.Message}
-	case p.State == JobFailed:
-		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s", r.Origin.Where, strings.TrimSuffix(p.Failure, "."), p.Job, correctRestore)}
-	case p.Trouble != "":
-		return RestoreStatus{Blocked: true, Reason: ReasonRestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. The restore continues once the pod runs. If the pod's settings are wrong, correct spec.backup.job and delete Job %q. %s", r.Origin.Where, strings.TrimSuffix(p.Trouble, "."), p.Job, correctRestore)}
-	case p.State == JobSucceeded && w.awaitedBackup(r) != "":
-		return RestoreStatus{Reason: ReasonWaitingForBackup, Message: fmt.Sprintf("EtcdBackup %q is still saving the data that this restore replaces. The restore begins once it has ended. If you do not need that backup, delete it.", r.RunningBackup)}
-	case !w.formed() || !w.hasQuorum():
-		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.Origin.Where)}
+	case p.State == state.JobFailed:
+		return RestoreStatus{Blocked: true, Reason: reason.RestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s", r.BackupSource.Location, strings.TrimSuffix(p.Failure, "."), p.Job, correctRestore)}
+	case p.PodProblem != "":
+		return RestoreStatus{Blocked: true, Reason: reason.RestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. The restore continues once the pod runs. If the pod's settings are wrong, correct spec.backup.job and delete Job %q. %s", r.BackupSource.Location, strings.TrimSuffix(p.PodProblem, "."), p.Job, correctRestore)}
+	case p.State == state.JobSucceeded && w.awaitedBackup(r) != "":
+		return RestoreStatus{Reason: reason.WaitingForBackup, Message: fmt.Sprintf("EtcdBackup %q is still saving the data that this restore replaces. The restore begins once it has ended. If you do not need that backup, delete it.", r.RunningBackup)}
+	case !w.IsFormed() || !w.HasQuorum():
+		return RestoreStatus{Reason: reason.VerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.BackupSource.Location)}
 	default:
-		return RestoreStatus{Reason: ReasonVerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.Origin.Where)}
+		return RestoreStatus{Reason: reason.VerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.BackupSource.Location)}
 	}
 }
 
 // DryRun says what an EtcdRestore would do, and what would be lost.
-func DryRun(desired Desired, observation Observation) RestoreStatus {
-	w := &world{Desired: desired, Observation: observation}
-	r := w.Request
+func DryRun(desired state.Desired, observation state.Observation) RestoreStatus {
+	w := newPlanner(desired, observation)
+	r := w.RestoreRequest
 	if r.Survivor {
 		return w.survivorDryRun(r)
 	}
 	if t := w.restoreBlocker(r); t != nil {
-		return RestoreStatus{Blocked: true, Reason: ReasonDryRun, Message: "It could not begin. " + t.Message}
+		return RestoreStatus{Blocked: true, Reason: reason.DryRun, Message: "It could not begin. " + t.Message}
 	}
 	lost := "Writes since the backup would be lost"
 	if seen := w.lastRevision(); seen > 0 {
 		lost += fmt.Sprintf(" (the members are at revision %d)", seen)
 	}
-	return RestoreStatus{Reason: ReasonDryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.Origin.Where, w.Replicas, lost)}
+	return RestoreStatus{Reason: reason.DryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.BackupSource.Location, w.Replicas, lost)}
 }
 
 // lastRevision is the highest that any member has, by its agent.
-func (w *world) lastRevision() int64 {
+func (w *planner) lastRevision() int64 {
 	last := int64(0)
 	for _, m := range w.Members {
 		if m.Agent != nil && m.Agent.Etcd != nil {

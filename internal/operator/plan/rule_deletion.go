@@ -1,10 +1,12 @@
 package plan
 
+import "github.com/quorate/quorate/api/reason"
+
 // deletion leaves a cluster that is being deleted alone: the garbage collector
 // takes what it owns, and the volumes stay unless they are owned too. Quorate sets no finalizer on an EtcdCluster.
-func deletion(w *world) *Decision {
+func deletion(w *planner) *Decision {
 	if !w.Deleting {
 		return nil
 	}
-	return wait(ReasonDeleting, "The EtcdCluster is being deleted. Quorate changes nothing.")
+	return wait(reason.Deleting, "The EtcdCluster is being deleted. Quorate changes nothing.")
 }

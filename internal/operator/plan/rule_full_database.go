@@ -5,7 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // A database that has reached its quota raises the NOSPACE alarm, and then no
@@ -31,35 +34,35 @@ func wellBelowQuota(size, quota int64) bool { return size <= quota/4*3 }
 
 // fullDatabase brings a full cluster back to writing: history goes if the spec allows
 // it, then every database that gains by it is copied, then the alarm ends.
-func fullDatabase(w *world) *Decision {
+func fullDatabase(w *planner) *Decision {
 	raised := w.Full()
 	if len(raised) == 0 {
 		return nil
 	}
 	if revision, ok := w.compactable(); ok {
-		return act(Compact{revision}, ReasonNoSpace, fmt.Sprintf("etcd refuses writes: the database of %s has reached its quota. Compacting the history up to revision %d, as spec.maintenance.compactOnNoSpace allows.", w.names(raised), revision))
+		return act(action.Compact{Revision: revision}, reason.NoSpace, fmt.Sprintf("etcd refuses writes: the database of %s has reached its quota. Compacting the history up to revision %d, as spec.maintenance.compactOnNoSpace allows.", w.JoinNamesByID(raised), revision))
 	}
 	if s, why, ok := w.nextDefragment(); ok {
-		if len(w.notReady(s)) > 0 && !s.at.Agent.Etcd.Defragmenting {
+		if len(w.NotReadyVotersExcept(s)) > 0 && !s.Replica.Agent.Etcd.Defragmenting {
 			return nil // see noSpace
 		}
-		return w.defragment(s, "etcd refuses writes; "+why, ReasonNoSpace)
+		return w.defragment(s, "etcd refuses writes; "+why, reason.NoSpace)
 	}
-	if len(w.votersNearQuota()) > 0 || len(w.outOfQuorum(0)) > 0 {
+	if len(w.votersNearQuota()) > 0 || len(w.VotersOutOfQuorumExcept(0)) > 0 {
 		return nil // see noSpace
 	}
-	return act(DisarmNoSpace{raised}, ReasonNoSpace, fmt.Sprintf("Every database is well below its quota again. Disarming the NOSPACE alarm of %s, so that etcd accepts writes.", w.names(raised)))
+	return act(action.DisarmNoSpace{IDs: raised}, reason.NoSpace, fmt.Sprintf("Every database is well below its quota again. Disarming the NOSPACE alarm of %s, so that etcd accepts writes.", w.JoinNamesByID(raised)))
 }
 
 // compactable is the revision up to which history may go. Where even the last
 // copy of a database was not roomy, it is keys that fill it: dropping history
 // again and again would cost much and gain a few writes.
-func (w *world) compactable() (revision int64, ok bool) {
-	for _, s := range w.voters() {
-		if !s.runs() || s.at.Agent.Etcd.Defragmenting {
+func (w *planner) compactable() (revision int64, ok bool) {
+	for _, s := range w.Voters() {
+		if !s.IsRunning() || s.Replica.Agent.Etcd.Defragmenting {
 			return 0, false
 		}
-		e := s.at.Agent.Etcd
+		e := s.Replica.Agent.Etcd
 		if e.Defragmented != nil && !wellBelowQuota(e.Defragmented.Bytes, e.Quota) {
 			return 0, false
 		}
@@ -69,37 +72,37 @@ func (w *world) compactable() (revision int64, ok bool) {
 	return revision, ok && w.CompactOnNoSpace && len(w.votersNearQuota()) > 0
 }
 
-func (w *world) votersNearQuota() []listedMember {
-	return slices.DeleteFunc(w.voters(), func(s listedMember) bool {
-		return !s.runs() || !nearQuota(s.at.Agent.Etcd.DBSize, s.at.Agent.Etcd.Quota)
+func (w *planner) votersNearQuota() []state.ListedMember {
+	return slices.DeleteFunc(w.Voters(), func(s state.ListedMember) bool {
+		return !s.IsRunning() || !nearQuota(s.Replica.Agent.Etcd.DBSize, s.Replica.Agent.Etcd.Quota)
 	})
 }
 
 // noSpace says what a person can do about a full database.
-func noSpace(w *world) *Decision {
+func noSpace(w *planner) *Decision {
 	raised := w.Full()
 	if len(raised) == 0 {
 		return nil
 	}
 	if s, why, ok := w.nextDefragment(); ok {
-		return w.defragment(s, "etcd refuses writes; "+why, ReasonNoSpace)
+		return w.defragment(s, "etcd refuses writes; "+why, reason.NoSpace)
 	}
 	var sizes []string
-	for _, s := range w.voters() {
-		if s.runs() {
-			e := s.at.Agent.Etcd
-			sizes = append(sizes, fmt.Sprintf("%s holds %s (%s in use) of %s", s.at.Name, mebibytes(e.DBSize), mebibytes(e.DBSizeInUse), mebibytes(e.Quota)))
+	for _, s := range w.Voters() {
+		if s.IsRunning() {
+			e := s.Replica.Agent.Etcd
+			sizes = append(sizes, fmt.Sprintf("%s holds %s (%s in use) of %s", s.Replica.Name, state.FormatMiB(e.DBSize), state.FormatMiB(e.DBSizeInUse), state.FormatMiB(e.Quota)))
 			if why := defragmentFailure(e); why != "" {
-				sizes = append(sizes, string(s.at.Name)+why)
+				sizes = append(sizes, string(s.Replica.Name)+why)
 			}
 		}
 	}
-	if others := w.outOfQuorum(0); len(others) > 0 {
-		sizes = append(sizes, w.whyOutOfQuorum(others))
+	if others := w.VotersOutOfQuorumExcept(0); len(others) > 0 {
+		sizes = append(sizes, w.ExplainOutOfQuorum(others))
 	}
 	next := "Delete keys and compact, or raise spec.etcd.quotaBackend (and spec.storage.size if needed)."
 	if !w.CompactOnNoSpace {
 		next = "Set spec.maintenance.compactOnNoSpace to true, which deletes old versions of keys and keeps the present ones. Or delete keys and run etcdctl compaction. Or, to delete nothing, raise spec.etcd.quotaBackend (and spec.storage.size if needed), which restarts the members."
 	}
-	return blocked(ReasonNoSpace, fmt.Sprintf("etcd refuses writes: the database of %s has reached its quota. %s. %s In each case Quorate then defragments the members, and etcd accepts writes again.", w.names(raised), strings.Join(sizes, "; "), next))
+	return blocked(reason.NoSpace, fmt.Sprintf("etcd refuses writes: the database of %s has reached its quota. %s. %s In each case Quorate then defragments the members, and etcd accepts writes again.", w.JoinNamesByID(raised), strings.Join(sizes, "; "), next))
 }

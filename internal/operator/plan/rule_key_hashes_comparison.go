@@ -4,25 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
-
-// CompareKeys has members hash all their keys up to a revision.
-type CompareKeys struct {
-	Members  []etcd.MemberName
-	Revision int64
-	// Round counts the comparisons.
-	Round int64
-}
-
-func (CompareKeys) action() {}
-
-func (a CompareKeys) about() []etcd.MemberName { return a.Members }
-
-func (a CompareKeys) String() string {
-	return fmt.Sprintf("CompareKeys %s at revision %d", join(a.Members), a.Revision)
-}
 
 // How long after a comparison that has named a member the next one follows, in seconds: soon, for that
 // member still serves clients; later, where a member has given no hash when it was asked.
@@ -32,52 +18,45 @@ const recompareSeconds, retrySeconds = 10, 600
 const validSeconds = 600
 
 // secondComparison has all keys hashed again once a majority has named a member for the first time.
-func secondComparison(w *world) *Decision {
-	all, voters := w.comparisons(), len(w.voters())
+func secondComparison(w *planner) *Decision {
+	all, voters := w.HashComparisons(), len(w.Voters())
 	if len(all) == 0 || namedTwice(all, voters) {
 		return nil
 	}
 	c, after := all[len(all)-1], float64(recompareSeconds)
-	if c.repeated || slices.ContainsFunc(w.voters(), listedMember.failedToHash) {
+	if c.Repeated || slices.ContainsFunc(w.Voters(), state.ListedMember.FailedToHash) {
 		after = retrySeconds
 	}
-	minority, named := c.minority(voters)
+	minority, named := c.Minority(voters)
 	if !named || len(minority) == 0 || !w.comparesAfter(after) {
 		return nil
 	}
-	return w.compare(ReasonKeysDiffer, differs(minority, c)+" Comparing it again.")
-}
-
-// failedToHash reports whether a member has no hash of the last comparison that it was asked for.
-func (s listedMember) failedToHash() bool {
-	if !s.runs() {
-		return false
-	}
-	e := s.at.Agent.Etcd
-	return e.Comparing != nil && e.Comparing.Round > 0 && !slices.ContainsFunc(e.Hashes, func(h memberapi.KeysHash) bool { return h.Round == e.Comparing.Round })
+	return w.compare(reason.KeysDiffer, differs(minority, c)+" Comparing it again.")
 }
 
 // dailyComparison has all keys hashed where no compaction has done it for a day.
-func dailyComparison(w *world) *Decision {
+func dailyComparison(w *planner) *Decision {
 	if w.CompareEvery <= 0 || !w.comparesAfter(w.CompareEvery) {
 		return nil
 	}
-	return w.compare(ReasonComparing, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
+	return w.compare(reason.ComparingKeys, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
 }
 
 // compareFirst has all keys compared before a healthy voter leaves: it may be the last one with the right keys.
 // It is nil once they were asked for, whatever came of it, and where a voter cannot be asked.
-func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decision {
-	voters := w.voters()
-	unable := func(v listedMember) bool { return !v.runs() || v.at.diskHangs() || v.at.Agent.Etcd.Comparing == nil }
+func (w *planner) compareFirst(s state.ListedMember, reason reason.Reason, why string) *Decision {
+	voters := w.Voters()
+	unable := func(v state.ListedMember) bool {
+		return !v.IsRunning() || v.Replica.IsDiskStalled() || v.Replica.Agent.Etcd.Comparing == nil
+	}
 	if w.CompareEvery == 0 || slices.ContainsFunc(voters, unable) {
 		return nil
 	}
-	if busy := keep(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Runs }); len(busy) > 0 {
+	if busy := list.Filter(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Runs }); len(busy) > 0 {
 		return wait(reason, fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. %s", s, why, awaitedHashes(busy)))
 	}
-	round := s.at.Agent.Etcd.Comparing.Round
-	asked := round > 0 && !slices.ContainsFunc(voters, func(v listedMember) bool { return v.at.Agent.Etcd.Comparing.Round != round })
+	round := s.Replica.Agent.Etcd.Comparing.Round
+	asked := round > 0 && !slices.ContainsFunc(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Round != round })
 	if asked && !w.comparesAfter(validSeconds) {
 		return nil
 	}
@@ -85,34 +64,34 @@ func (w *world) compareFirst(s listedMember, reason Reason, why string) *Decisio
 }
 
 // awaitedHashes says who still reads its keys, and how that ends. The limit is the agent's comparingTime.
-func awaitedHashes(busy []listedMember) string {
-	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then continues.", listedNames(busy))
-	if m := *busy[0].at; !claimLeaves(m) { // otherwise its data would end with its pod
+func awaitedHashes(busy []state.ListedMember) string {
+	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then continues.", state.JoinListedNames(busy))
+	if m := *busy[0].Replica; !state.LosesVolumeWithPod(m) { // otherwise its data would end with its pod
 		message += fmt.Sprintf(" If %s is stuck, check its disk and delete its pod: the removal may then continue without its hash.", m.Name)
 	}
 	return message
 }
 
 // comparesAfter reports whether no voter has hashed its keys for so many seconds.
-func (w *world) comparesAfter(seconds float64) bool {
-	return !slices.ContainsFunc(w.voters(), func(s listedMember) bool {
-		return !s.runs() || s.at.Agent.Etcd.Comparing == nil || float64(s.at.Agent.Etcd.Comparing.Seconds) < seconds
+func (w *planner) comparesAfter(seconds float64) bool {
+	return !slices.ContainsFunc(w.Voters(), func(s state.ListedMember) bool {
+		return !s.IsRunning() || s.Replica.Agent.Etcd.Comparing == nil || float64(s.Replica.Agent.Etcd.Comparing.Seconds) < seconds
 	})
 }
 
 // compare has all voters hash their keys at one revision; nil where one of them cannot,
 // or does it already.
-func (w *world) compare(reason Reason, message string) *Decision {
-	voters, next, compacted := w.voters(), CompareKeys{}, int64(0)
+func (w *planner) compare(reason reason.Reason, message string) *Decision {
+	voters, next, compacted := w.Voters(), action.CompareKeys{}, int64(0)
 	for i, s := range voters {
-		if !s.runs() || lineOf(s.at.Agent.Binary) != lineOf(firstBinary(voters)) {
+		if !s.IsRunning() || state.ReleaseLine(s.Replica.Agent.Binary) != state.ReleaseLine(state.FirstRunningVersion(voters)) {
 			return nil
 		}
-		e := s.at.Agent.Etcd
+		e := s.Replica.Agent.Etcd
 		if e.Comparing == nil || e.Comparing.Runs {
 			return nil
 		}
-		next.Members = append(next.Members, s.at.Name)
+		next.Members = append(next.Members, s.Replica.Name)
 		next.Round, compacted = max(next.Round, e.Comparing.Round+1), max(compacted, e.Compacted)
 		if i == 0 || e.Revision < next.Revision {
 			next.Revision = e.Revision

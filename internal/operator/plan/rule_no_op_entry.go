@@ -3,7 +3,9 @@ package plan
 import (
 	"fmt"
 
-	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // noOpEntry has an entry committed that changes nothing, for a member that has all that
@@ -11,38 +13,30 @@ import (
 // whole database etcd does not before the next entry comes; until then it may refuse
 // every write, its own entry into the member list too, and in a cluster that nobody
 // writes to it would for ever (decision 0026).
-func noOpEntry(w *world) *Decision {
-	for _, s := range w.listedMembers() {
+func noOpEntry(w *planner) *Decision {
+	for _, s := range w.ListedMembers() {
 		if !w.unapplied(s) {
 			continue
 		}
-		reason := ReasonRepairing
-		if s.entry.IsLearner {
-			reason = w.joinReason(s.ordinal)
+		reason := reason.Repairing
+		if s.Entry.IsLearner {
+			reason = w.joinReason(s.Ordinal)
 		}
-		return act(WriteNoOp{s.at.Name}, reason, fmt.Sprintf("%s has received the leader's database. etcd counts it as applied with the next log entry, so a no-op entry is written.", s))
+		return act(action.WriteNoOp{Name: s.Replica.Name}, reason, fmt.Sprintf("%s has received the leader's database. etcd counts it as applied with the next log entry, so a no-op entry is written.", s))
 	}
 	return nil
 }
 
 // unapplied reports whether a member has come to the newest entry and revision and
 // says that it has not applied what led there.
-func (w *world) unapplied(s listedMember) bool {
-	if !s.up() || s.at.Agent.Etcd.AppliedIndex+maxGap >= s.at.Agent.Etcd.Index {
+func (w *planner) unapplied(s state.ListedMember) bool {
+	if !s.IsStarted() || s.Replica.Agent.Etcd.AppliedIndex+state.MaxLagEntries >= s.Replica.Agent.Etcd.Index {
 		return false
 	}
-	for _, other := range w.listedMembers() {
-		if other.up() && (other.at.Agent.Etcd.Index > s.at.Agent.Etcd.Index || other.at.Agent.Etcd.Revision > s.at.Agent.Etcd.Revision) {
+	for _, other := range w.ListedMembers() {
+		if other.IsStarted() && (other.Replica.Agent.Etcd.Index > s.Replica.Agent.Etcd.Index || other.Replica.Agent.Etcd.Revision > s.Replica.Agent.Etcd.Revision) {
 			return false
 		}
 	}
 	return true
 }
-
-// WriteNoOp has the cluster commit an entry that changes nothing, for a member that
-// waits for one.
-type WriteNoOp struct{ Name etcd.MemberName }
-
-func (WriteNoOp) action()                    {}
-func (a WriteNoOp) String() string           { return "WriteNoOp " + string(a.Name) }
-func (a WriteNoOp) about() []etcd.MemberName { return []etcd.MemberName{a.Name} }

@@ -5,28 +5,33 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // objectsThatAre names those in one state.
-func (w *world) objectsThatAre(state ObjectState) []string {
-	return objectNames(keep(w.Objects, func(o Object) bool { return o.State == state }))
+func (w *planner) objectsThatAre(stateName state.ObjectState) []string {
+	return objectNames(list.Filter(w.Objects, func(o state.Object) bool { return o.State == stateName }))
 }
 
 // objectNames names objects as Kind/name.
-func objectNames(all []Object) []string {
-	return collect(all, func(o Object) string { return o.Kind + "/" + o.Name })
+func objectNames(all []state.Object) []string {
+	return list.Map(all, func(o state.Object) string { return o.Kind + "/" + o.Name })
 }
 
 // objects creates what is missing and repairs what drifted, all at once: each
 // object is applied by itself and none of it disturbs a running member. Once the
 // cluster is formed, what is optional comes last and alone: all else goes on
 // where the API server refuses it.
-func objects(w *world) *Decision {
+func objects(w *planner) *Decision {
 	if d := surplus(w); d != nil {
 		return d
 	}
 	broken := w.broken()
-	needed := keep(broken, func(o Object) bool { return !w.formed() || !o.optional() })
+	needed := list.Filter(broken, func(o state.Object) bool { return !w.IsFormed() || !o.IsOptional() })
 	switch {
 	case len(broken) == 0:
 		return nil
@@ -38,60 +43,42 @@ func objects(w *world) *Decision {
 }
 
 // broken are the objects to create or repair.
-func (w *world) broken() []Object {
-	return keep(w.Objects, func(o Object) bool { return o.State == ObjectMissing || o.State.Differs() })
-}
-
-// optional reports whether nothing that Quorate does rests on what is wrong with the object. Where a
-// NetworkPolicy is missing nobody is kept away; one that was changed may keep members from each other.
-func (o Object) optional() bool {
-	return o.ForClients || o.Kind == kindCertificate || o.Kind == "NetworkPolicy" && o.State == ObjectMissing
+func (w *planner) broken() []state.Object {
+	return list.Filter(w.Objects, func(o state.Object) bool { return o.State == state.ObjectMissing || o.State.Differs() })
 }
 
 // repair calls it a repair only where somebody else has changed or deleted something.
-func (w *world) repair(broken []Object, optional bool) *Decision {
+func (w *planner) repair(broken []state.Object, optional bool) *Decision {
 	names := objectNames(broken)
-	apply := Apply{names, optional}
+	apply := action.Apply{Objects: names, Optional: optional}
 	switch {
-	case !w.formed() && slices.ContainsFunc(broken, func(o Object) bool { return o.Kind == "StatefulSet" && o.State == ObjectMissing }):
-		return act(apply, ReasonCreating, "Creating "+strings.Join(names, ", ")+".")
-	case !slices.ContainsFunc(broken, func(o Object) bool { return o.State != ObjectOutdated }):
-		return act(apply, ReasonUpdatingObjects, "Updating "+strings.Join(names, ", ")+" to match the spec and the members.")
+	case !w.IsFormed() && slices.ContainsFunc(broken, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectMissing }):
+		return act(apply, reason.Creating, "Creating "+strings.Join(names, ", ")+".")
+	case !slices.ContainsFunc(broken, func(o state.Object) bool { return o.State != state.ObjectOutdated }):
+		return act(apply, reason.UpdatingObjects, "Updating "+strings.Join(names, ", ")+" to match the spec and the members.")
 	default:
-		return act(apply, ReasonRepairing, strings.Join(collect(broken, Object.fault), "; ")+".")
-	}
-}
-
-// fault says in a clause what is wrong with a broken object.
-func (o Object) fault() string {
-	switch o.State {
-	case ObjectDrifted:
-		return fmt.Sprintf("%s/%s differs: %s", o.Kind, o.Name, o.Detail)
-	case ObjectOutdated:
-		return fmt.Sprintf("%s/%s is outdated", o.Kind, o.Name)
-	default:
-		return fmt.Sprintf("%s/%s is missing", o.Kind, o.Name)
+		return act(apply, reason.Repairing, strings.Join(list.Map(broken, state.Object.DescribeDrift), "; ")+".")
 	}
 }
 
 // objectsProgress says which objects the API server refuses, or somebody else has.
-func objectsProgress(w *world) *Decision {
-	all := func(Object) bool { return true }
+func objectsProgress(w *planner) *Decision {
+	all := func(state.Object) bool { return true }
 	if d := cmp.Or(w.taken(all), w.undeleted(all)); d != nil {
 		return d
 	}
 	if len(w.broken()) == 0 {
 		return nil
 	}
-	return w.refusal(Apply{}, "Not all objects of the cluster can be created or repaired")
+	return w.refusal(action.Apply{}, "Not all objects of the cluster can be created or repaired")
 }
 
 // surplus deletes what the cluster does not need any more: the budget of a
 // cluster that shrank to one member would block every drain.
-func surplus(w *world) *Decision {
-	targets := w.objectsThatAre(ObjectSurplus)
+func surplus(w *planner) *Decision {
+	targets := w.objectsThatAre(state.ObjectSurplus)
 	if len(targets) == 0 {
 		return nil
 	}
-	return act(DeleteObjects{targets}, ReasonUpdatingObjects, fmt.Sprintf("Deleting %s, which is no longer needed.", strings.Join(targets, ", ")))
+	return act(action.DeleteObjects{Objects: targets}, reason.UpdatingObjects, fmt.Sprintf("Deleting %s, which is no longer needed.", strings.Join(targets, ", ")))
 }

@@ -1,32 +1,39 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
 
 // outdatedPods deletes pods of an older template where no voter can be hurt. The
 // StatefulSet, being OnDelete, would keep a pod with a mistyped image for ever.
-func outdatedPods(w *world) *Decision {
-	stale := keep(w.Members, func(m Member) bool { return (m.Outdated || m.Adjust != "") && w.runsNoVoter(m) })
+func outdatedPods(w *planner) *Decision {
+	stale := list.Filter(w.Members, func(m state.Member) bool { return (m.Outdated || m.InPlaceChanges != "") && w.runsNoVoter(m) })
 	if len(stale) == 0 {
 		return nil
 	}
-	return act(RecreatePods{memberNames(stale)}, ReasonRecreating, fmt.Sprintf("Recreating the pods of %s, which have an outdated spec and run no voter.", join(memberNames(stale))))
+	return act(action.RecreatePods{Members: state.MemberNames(stale)}, reason.RecreatingPods, fmt.Sprintf("Recreating the pods of %s, which have an outdated spec and run no voter.", list.Join(state.MemberNames(stale))))
 }
 
 // runsNoVoter reports whether no etcd that anybody could count on runs in the pod: it
 // never ran, its agent refuses to start one, it crashes or, while no cluster was
 // ever formed, nothing was authorized yet. A volume that ends with its pod is no
 // reason to hurry.
-func (w *world) runsNoVoter(m Member) bool {
+func (w *planner) runsNoVoter(m state.Member) bool {
 	switch {
-	case m.Pod == PodPending:
+	case m.Pod == state.PodPending:
 		return true
-	case m.Pod != PodRunning:
+	case m.Pod != state.PodRunning:
 		return false
 	case w.WasFormed():
-		return (m.refuses() || m.crashes() || m.seemsEmptied()) && m.Claim != nil && !m.Claim.Deleting
+		return (m.RefusesToStart() || m.IsCrashLooping() || m.SeemsEmptied()) && m.Claim != nil && !m.Claim.Deleting
 	case m.Agent == nil:
-		return w.Record.Bootstrap == nil || m.crashes()
+		return w.Record.Bootstrap == nil || m.IsCrashLooping()
 	default:
-		return m.refuses() || w.Record.Bootstrap == nil && m.Agent.Volume.Authorization == nil
+		return m.RefusesToStart() || w.Record.Bootstrap == nil && m.Agent.Volume.Authorization == nil
 	}
 }

@@ -3,11 +3,14 @@ package plan
 import (
 	"fmt"
 	"slices"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // pause stops every action of the rules that follow it in rules.go; the status stays true. Two come before
 // it: ownership records the operator, and claimRetention keeps volumes from being deleted with the EtcdCluster.
-func pause(w *world) *Decision {
+func pause(w *planner) *Decision {
 	if !w.Paused {
 		return nil
 	}
@@ -15,13 +18,8 @@ func pause(w *world) *Decision {
 	if name := w.StoppedFor(); name != "" {
 		message += fmt.Sprintf(" EtcdRestore %q has stopped the members, and none starts until then.", name)
 	}
-	if slices.ContainsFunc(w.Objects, Object.outdatedBudget) {
+	if slices.ContainsFunc(w.Objects, state.Object.IsOutdatedPDB) {
 		message += " The PodDisruptionBudget is out of date, and may block node drains until then."
 	}
-	return wait(ReasonPaused, message)
-}
-
-// outdatedBudget reports whether a budget may keep more pods than it should, as one does that was raised for a removal.
-func (o Object) outdatedBudget() bool {
-	return o.Kind == "PodDisruptionBudget" && (o.State.Differs() || o.State == ObjectSurplus)
+	return wait(reason.Paused, message)
 }

@@ -1,19 +1,24 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+)
 
 // wrongPeerURL stops changes of the membership while etcd lists a member at another address than that of
 // its pod. Every rule below finds a member's pod by that address, and would take the member for
 // lost and its volume for a leftover.
-func wrongPeerURL(w *world) *Decision {
+func wrongPeerURL(w *planner) *Decision {
 	var first *Decision
-	for _, s := range w.listedMembers() {
-		home := w.livesElsewhere(s)
+	for _, s := range w.ListedMembers() {
+		home := w.ReplicaAtOtherPeerURL(s)
 		if home == nil {
 			continue
 		}
-		d := blocked(ReasonWrongPeerURL, fmt.Sprintf("etcd lists %s (member ID %s) with the peer URL %s, which is not that of its pod. Somebody has changed it. Do not remove the member. Until this is corrected, Quorate adds, removes and restarts no members. Correct it: etcdctl member update %s --peer-urls=%s",
-			home.Name, s.entry.ID, Quoted(s.entry.PeerURLs), s.entry.ID, home.PeerURL))
+		d := blocked(reason.WrongPeerURL, fmt.Sprintf("etcd lists %s (member ID %s) with the peer URL %s, which is not that of its pod. Somebody has changed it. Do not remove the member. Until this is corrected, Quorate adds, removes and restarts no members. Correct it: etcdctl member update %s --peer-urls=%s",
+			home.Name, s.Entry.ID, list.JoinQuoted(s.Entry.PeerURLs), s.Entry.ID, home.PeerURL))
 		other, taken := w.Etcd.Members.ByPeerURL(home.PeerURL)
 		if !taken {
 			return d

@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // resources is how a change of them begins: it may take from a member what it needs to serve.
@@ -11,48 +15,48 @@ const resources = "spec.podTemplate.resources"
 
 // podUpdate changes on pods, as they run, what needs no restart: one after the
 // other, as what it does to a pod shows only then.
-func podUpdate(w *world) *Decision {
-	if !w.WasFormed() || slices.ContainsFunc(w.Members, func(m Member) bool { return m.Adjusting != "" }) {
+func podUpdate(w *planner) *Decision {
+	if !w.WasFormed() || slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.Adjusting != "" }) {
 		return nil
 	}
-	var notReady []listedMember // what was changed on them may be the cause: it goes no further
-	if w.Etcd.Reached {
-		notReady = w.notReady(listedMember{})
+	var notReady []state.ListedMember // what was changed on them may be the cause: it goes no further
+	if w.Etcd.QuorumReadOK {
+		notReady = w.NotReadyVotersExcept(state.ListedMember{})
 	}
 	for _, m := range w.Members {
-		spared := strings.Contains(m.Adjust, resources) && len(notReady) > 0 && !slices.ContainsFunc(notReady, func(s listedMember) bool { return s.at != nil && s.at.Name == m.Name })
-		if m.Adjust != "" && m.Pod == PodRunning && !spared {
-			return act(UpdatePod{m.Name}, ReasonUpdatingPods, fmt.Sprintf("Updating %s of pod %q without a restart.", m.Adjust, m.Name))
+		spared := strings.Contains(m.InPlaceChanges, resources) && len(notReady) > 0 && !slices.ContainsFunc(notReady, func(s state.ListedMember) bool { return s.Replica != nil && s.Replica.Name == m.Name })
+		if m.InPlaceChanges != "" && m.Pod == state.PodRunning && !spared {
+			return act(action.UpdatePod{Name: m.Name}, reason.UpdatingPods, fmt.Sprintf("Updating %s of pod %q without a restart.", m.InPlaceChanges, m.Name))
 		}
 	}
 	return nil
 }
 
 // podUpdateNotReady names the update where a member is not ready.
-func podUpdateNotReady(w *world) *Decision {
-	if len(w.notReady(listedMember{})) == 0 {
+func podUpdateNotReady(w *planner) *Decision {
+	if len(w.NotReadyVotersExcept(state.ListedMember{})) == 0 {
 		return nil
 	}
 	return podUpdateProgress(w)
 }
 
 // podUpdateProgress waits for nodes. That may never end, so maintenance comes first.
-func podUpdateProgress(w *world) *Decision {
-	if d := w.refusal(UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(w.Members, func(m Member) bool { return m.Adjust != "" }) {
-		if t := w.Template.PodRefused; t != nil && t.Reason == ReasonPodRejected { // a LimitRange
+func podUpdateProgress(w *planner) *Decision {
+	if d := w.refusal(action.UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.InPlaceChanges != "" }) {
+		if t := w.Template.PodRefused; t != nil && t.Reason == reason.PodRejected { // a LimitRange
 			return blocked(t.Reason, "The running pods keep their resources, because "+t.Message+" Until then, a pod that ends does not come back.")
 		}
 		return d
 	}
-	notReady := w.notReady(listedMember{})
+	notReady := w.NotReadyVotersExcept(state.ListedMember{})
 	for _, m := range w.Members {
 		if m.Adjusting != "" { // it may last, and must hide no member that is down
-			return awaitListed(notReady, ReasonUpdatingPods, fmt.Sprintf("%s%s: %s.", w.unhealthyVoters(), m.Name, m.Adjusting))
+			return awaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s%s: %s.", w.unhealthyVoters(), m.Name, m.Adjusting))
 		}
 	}
 	for _, m := range w.Members {
-		if strings.Contains(m.Adjust, resources) && len(notReady) > 0 {
-			return awaitListed(notReady, ReasonUpdatingPods, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.%s", m.Adjust, m.Name, w.whyNotReady(notReady), w.replaceAdvice(notReady)))
+		if strings.Contains(m.InPlaceChanges, resources) && len(notReady) > 0 {
+			return awaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.%s", m.InPlaceChanges, m.Name, w.ExplainNotReady(notReady), w.replaceAdvice(notReady)))
 		}
 	}
 	return nil

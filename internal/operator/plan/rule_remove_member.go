@@ -2,11 +2,15 @@ package plan
 
 import (
 	"fmt"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // target is how many members the cluster shall have by pods: one more than the
 // spec says while members have to move to other volumes and none can be spared.
-func (w *world) target() int {
+func (w *planner) target() int {
 	if w.surges() {
 		return w.Replicas + 1
 	}
@@ -15,25 +19,25 @@ func (w *world) target() int {
 
 // surges reports whether one member more is needed meanwhile: to move members
 // to another StorageClass, or to replace the only one.
-func (w *world) surges() bool {
-	for _, m := range w.lowest(w.Replicas) {
+func (w *planner) surges() bool {
+	for _, m := range w.FirstMembers(w.Replicas) {
 		if w.wrongClass(m) || w.Replicas == 1 && w.mustBeReplaced(m) != "" {
 			return true
 		}
 	}
 	// The only member has left for another volume and is not back as a voter.
-	return w.Replicas == 1 && w.Pods > 1 && len(w.voters()) == 1 && w.voters()[0].ordinal == 1
+	return w.Replicas == 1 && w.Pods > 1 && len(w.Voters()) == 1 && w.Voters()[0].Ordinal == 1
 }
 
 // wrongClass reports whether a member's claim is of another StorageClass than
 // the spec names, and new claims would be of that one.
-func (w *world) wrongClass(m Member) bool {
-	return w.StaleClaims == "" && w.StorageClass != "" && m.Claim != nil && !m.Claim.Deleting && m.Claim.Class != w.StorageClass
+func (w *planner) wrongClass(m state.Member) bool {
+	return w.ClaimTemplateDiff == "" && w.StorageClass != "" && m.Claim != nil && !m.Claim.Deleting && m.Claim.Class != w.StorageClass
 }
 
 // mustBeReplaced says why a member that runs will not survive its next restart, or is
 // to be replaced by a person's word; empty when neither is so.
-func (w *world) mustBeReplaced(m Member) string {
+func (w *planner) mustBeReplaced(m state.Member) string {
 	entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
 	switch {
 	case m.Agent == nil || !listed:
@@ -50,18 +54,18 @@ func (w *world) mustBeReplaced(m Member) string {
 }
 
 // whyRemove says why a voter is to leave; empty when it stays.
-func (w *world) whyRemove(s listedMember) string {
-	if s.at == nil {
+func (w *planner) whyRemove(s state.ListedMember) string {
+	if s.Replica == nil {
 		return ""
 	}
-	if why := w.mustBeReplaced(*s.at); why != "" {
+	if why := w.mustBeReplaced(*s.Replica); why != "" {
 		return why
 	}
 	switch {
-	case s.ordinal >= w.Replicas && !w.surges(), s.ordinal > w.Replicas:
+	case s.Ordinal >= w.Replicas && !w.surges(), s.Ordinal > w.Replicas:
 		return fmt.Sprintf("spec.replicas is %d", w.Replicas)
-	case w.wrongClass(*s.at):
-		return fmt.Sprintf("its volume has StorageClass %q and the spec asks for %q", s.at.Claim.Class, w.StorageClass)
+	case w.wrongClass(*s.Replica):
+		return fmt.Sprintf("its volume has StorageClass %q and the spec asks for %q", s.Replica.Claim.Class, w.StorageClass)
 	default:
 		return ""
 	}
@@ -70,7 +74,7 @@ func (w *world) whyRemove(s listedMember) string {
 // removeMember takes away the next voter that has to leave: first those whose volume
 // is to be replaced, then those beyond the size, the highest ordinal first, then those
 // on another StorageClass while there is one voter more than the spec asks for.
-func removeMember(w *world) *Decision {
+func removeMember(w *planner) *Decision {
 	if d := w.rejoinService(w.nextAway()); d != nil {
 		return d
 	}
@@ -90,18 +94,18 @@ func removeMember(w *world) *Decision {
 
 // nextToRemove picks the voter that leaves next. Of those that are replaced or beyond the size, one that
 // can be spared comes first, so that an absent one does not hold up the others.
-func (w *world) nextToRemove() (listedMember, Reason, bool) {
-	var replaced, beyond, moving []listedMember
-	voters := w.voters()
+func (w *planner) nextToRemove() (state.ListedMember, reason.Reason, bool) {
+	var replaced, beyond, moving []state.ListedMember
+	voters := w.Voters()
 	for i := len(voters) - 1; i >= 0; i-- {
 		switch s := voters[i]; {
 		case w.whyRemove(s) == "":
-		case w.aloneWithKeys(s.entry.ID) && w.Replace != s.entry.ID: // they may be the right ones
-		case claimLeaves(*s.at):
-			replaced = append([]listedMember{s}, replaced...) // its data goes with its pod: before all others
-		case w.mustBeReplaced(*s.at) != "":
+		case w.MayHaveUniqueKeys(s.Entry.ID) && w.Replace != s.Entry.ID: // they may be the right ones
+		case state.LosesVolumeWithPod(*s.Replica):
+			replaced = append([]state.ListedMember{s}, replaced...) // its data goes with its pod: before all others
+		case w.mustBeReplaced(*s.Replica) != "":
 			replaced = append(replaced, s)
-		case s.ordinal >= w.Replicas:
+		case s.Ordinal >= w.Replicas:
 			beyond = append(beyond, s)
 		default:
 			moving = append(moving, s)
@@ -110,20 +114,20 @@ func (w *world) nextToRemove() (listedMember, Reason, bool) {
 	n := len(voters)
 	switch {
 	case len(replaced) > 0 && n >= w.Replicas && n > 1:
-		return w.firstRemovable(replaced), ReasonReplacing, true
-	case w.keysDiffer(): // who leaves may have the right ones: see differentKeys
-		return listedMember{}, "", false
+		return w.firstRemovable(replaced), reason.ReplacingMember, true
+	case w.HasHashMismatch(): // who leaves may have the right ones: see differentKeys
+		return state.ListedMember{}, "", false
 	case len(beyond) > 0 && n > w.Replicas:
-		return w.firstRemovable(beyond), ReasonScalingIn, true
+		return w.firstRemovable(beyond), reason.ScalingIn, true
 	case len(moving) > 0 && n > w.Replicas:
-		return moving[0], ReasonMovingVolumes, true
+		return moving[0], reason.MovingVolumes, true
 	default:
-		return listedMember{}, "", false
+		return state.ListedMember{}, "", false
 	}
 }
 
-func (w *world) firstRemovable(candidates []listedMember) listedMember {
-	if s, found := first(candidates, w.canBeRemoved); found {
+func (w *planner) firstRemovable(candidates []state.ListedMember) state.ListedMember {
+	if s, found := list.First(candidates, w.CanRemove); found {
 		return s
 	}
 	return candidates[0]

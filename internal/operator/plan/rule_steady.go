@@ -3,11 +3,12 @@ package plan
 import (
 	"fmt"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // steady says that all is as it shall be.
-func steady(w *world) Decision {
+func steady(w *planner) Decision {
 	n := len(w.Etcd.Members.Voters())
 	message := fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d.", n, n, etcd.FaultTolerance(n))
 	if n == 1 {
@@ -20,15 +21,15 @@ func steady(w *world) Decision {
 			message += " If this is to stay the only node, one member is as safe: set spec.replicas to 1."
 		}
 	}
-	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: ReasonSteady, Message: message + w.skippedRestoreNote() + w.unusedClaims() + w.largerVolumesNote()}
+	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: reason.Steady, Message: message + w.skippedRestoreNote() + w.unusedClaims() + w.largerVolumesNote()}
 }
 
 // busiestNode is the node with the most voters, the first by name, and how many it has.
-func (w *world) busiestNode() (node string, most int) {
+func (w *planner) busiestNode() (node string, most int) {
 	voters := map[string]int{}
-	for _, s := range w.voters() {
-		if s.at != nil && s.at.Node != "" {
-			voters[s.at.Node]++
+	for _, s := range w.Voters() {
+		if s.Replica != nil && s.Replica.Node != "" {
+			voters[s.Replica.Node]++
 		}
 	}
 	for name, has := range voters {

@@ -5,37 +5,39 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // version starts nothing that cannot be run. Once formed, the members run what
 // they run: see versionRefused. Only a StatefulSet or a pod says what that is.
-func version(w *world) *Decision {
-	if w.WasFormed() && (w.Pods != NoStatefulSet || len(w.withPods()) > 0) {
+func version(w *planner) *Decision {
+	if w.WasFormed() && (w.Pods != state.NoStatefulSet || len(w.MembersWithPods()) > 0) {
 		return nil
 	}
-	if _, ok := w.supportedVersion(); ok {
+	if _, ok := w.SupportedVersion(); ok {
 		return nil
 	}
-	return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version))
+	return blocked(reason.VersionUnsupported, unsupportedVersion(w.Version))
 }
 
 // versionRefused says why running members do not change to spec.version; nil when they may.
-func (w *world) versionRefused() *Decision {
-	to, ok := w.supportedVersion()
+func (w *planner) versionRefused() *Decision {
+	to, ok := w.SupportedVersion()
 	if !ok {
-		return blocked(ReasonVersionUnsupported, unsupportedVersion(w.Version)+" "+membersKeepRunning)
+		return blocked(reason.VersionUnsupported, unsupportedVersion(w.Version)+" "+membersKeepRunning)
 	}
 	for _, from := range w.versions() {
 		if err := etcd.Step(from, to); err != nil && !w.releaseCannotRead() {
-			return blocked(ReasonIncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunning))
+			return blocked(reason.IncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunning))
 		}
 	}
 	return nil
 }
 
 // versions are the releases that members run, or would be started with.
-func (w *world) versions() []etcd.Version {
+func (w *planner) versions() []etcd.Version {
 	texts := []string{w.Template.Version}
 	for _, m := range w.Members {
 		if m.Agent != nil {

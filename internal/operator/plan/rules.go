@@ -1,9 +1,11 @@
 package plan
 
+import "github.com/quorate/quorate/internal/operator/plan/state"
+
 // rule looks at the world and decides, or returns nil for "not mine".
 type rule struct {
 	name   string
-	decide func(*world) *Decision
+	decide func(*planner) *Decision
 }
 
 // rules is the priority ladder: the first rule that decides is the decision.
@@ -78,8 +80,8 @@ var rules = []rule{
 
 // Next decides what is to be done next. It is pure: equal arguments, equal
 // decision.
-func Next(desired Desired, observation Observation) Decision {
-	w := &world{Desired: desired, Observation: observation}
+func Next(desired state.Desired, observation state.Observation) Decision {
+	w := newPlanner(desired, observation)
 	for _, r := range rules {
 		if d := r.decide(w); d != nil && !w.deferred(d) {
 			d.Rule = r.name
@@ -89,8 +91,9 @@ func Next(desired Desired, observation Observation) Decision {
 	return w.remark(steady(w))
 }
 
-// world is what every rule looks at.
-type world struct {
-	Desired
-	Observation
+// planner is the receiver of the rules and their helpers. It adds decisions to the facts of state.Cluster.
+type planner struct{ state.Cluster }
+
+func newPlanner(desired state.Desired, observation state.Observation) *planner {
+	return &planner{state.Cluster{Desired: desired, Observation: observation}}
 }

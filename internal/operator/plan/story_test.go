@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 )
 
@@ -78,7 +79,7 @@ func newStory(t *testing.T, d *datadriven.TestData) *story {
 	s := &story{sim.NewStory(replicas), t}
 	if d.HasArg("formed") || d.HasArg("until") {
 		s.run(until(t, d))
-		if end := s.decide(); end.Outcome != plan.OutcomeSteady && (until(t, d) == "" || plan.Name(end.Action) != until(t, d)) {
+		if end := s.decide(); end.Outcome != plan.OutcomeSteady && (until(t, d) == "" || action.Describe(end.Action).Name != until(t, d)) {
 			d.Fatalf(t, "it came to %s", tell(end))
 		}
 	}
@@ -118,7 +119,7 @@ func (s *story) run(until string) string {
 		if d.Outcome != plan.OutcomeAct {
 			return out.String()
 		}
-		if plan.Name(d.Action) == until {
+		if action.Describe(d.Action).Name == until {
 			return out.String() + "(not done)\n"
 		}
 		before := s.Show()
@@ -136,7 +137,7 @@ func (s *story) run(until string) string {
 func tell(d plan.Decision) string {
 	head := fmt.Sprintf("%s %s/%s", d.Outcome, d.Rule, d.Reason)
 	if d.Action != nil {
-		head += ": " + d.Action.String()
+		head += ": " + action.Describe(d.Action).String()
 	}
 	return head + "\n    " + d.Message + "\n"
 }

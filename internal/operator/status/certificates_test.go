@@ -4,16 +4,18 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // While lost authorities are replaced Ready says nothing of them, and clients have a deadline as in any rotation.
 func TestLostAuthorityIsBeingReplaced(t *testing.T) {
 	const until = "2026-12-27T02:00:00Z"
-	for r, want := range map[plan.Rotation]string{
-		{Name: "one", Stage: plan.RotationNotBegun}:                "See condition Ready.",
-		{Name: "one", Stage: plan.RotationAnnounced}:               "are being replaced (rotate-ca=one).",
-		{Name: "one", Stage: plan.RotationAnnounced, Until: until}: "Clients must load ca.crt from their Secret again before " + until,
+	for r, want := range map[state.Rotation]string{
+		{Name: "one", Stage: state.RotationNotBegun}:                "See condition Ready.",
+		{Name: "one", Stage: state.RotationAnnounced}:               "are being replaced (rotate-ca=one).",
+		{Name: "one", Stage: state.RotationAnnounced, Until: until}: "Clients must load ca.crt from their Secret again before " + until,
 	} {
 		var v View
 		v.Observation.Record.ClusterID = 1
@@ -27,8 +29,8 @@ func TestLostAuthorityIsBeingReplaced(t *testing.T) {
 
 // A name conflict stops the planner before it issues anything.
 func TestCertificatesOfAStalledCluster(t *testing.T) {
-	v := View{Decision: plan.Decision{Outcome: plan.OutcomeBlocked, Reason: plan.ReasonNameTaken}}
-	v.Observation.Certificates.Wanted = []string{"demo-member-tls"}
+	v := View{Decision: plan.Decision{Outcome: plan.OutcomeBlocked, Reason: reason.NameTaken}}
+	v.Observation.Certificates.SecretsToIssue = []string{"demo-member-tls"}
 	if got := certificatesValid(v).Message; !strings.HasSuffix(got, "See condition Stalled.") {
 		t.Errorf("the message is %q", got)
 	}

@@ -8,13 +8,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
-
-// reasonActionFailed: a step failed, and is tried again.
-// Next: If it lasts, read the message and the operator's log.
-const reasonActionFailed = "ActionFailed"
 
 func conditions(v View, before []metav1.Condition, now metav1.Time) []metav1.Condition {
 	current := []metav1.Condition{
@@ -36,7 +34,7 @@ func conditions(v View, before []metav1.Condition, now metav1.Time) []metav1.Con
 // it lasts: spec.quorumLossAfter counts from here, and the time that waking may take.
 func countsFromNow(was *metav1.Condition, is metav1.Condition) bool {
 	return was != nil && is.Type == v1alpha1.ConditionQuorumAvailable && is.Status == metav1.ConditionFalse &&
-		(is.Reason == string(plan.ReasonQuorumLost) || is.Reason == string(plan.ReasonWaking)) && was.Reason != is.Reason
+		(is.Reason == string(reason.QuorumLost) || is.Reason == string(reason.Waking)) && was.Reason != is.Reason
 }
 
 // Served reports whether this very generation is served: a linearizable
@@ -44,7 +42,7 @@ func countsFromNow(was *metav1.Condition, is metav1.Condition) bool {
 // about to leave, no learner on its way, and no wish left open.
 func (v View) Served() bool {
 	o := v.Observation
-	if o.Record.ClusterID == 0 || !o.HasQuorum(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
+	if o.Record.ClusterID == 0 || !o.HasQuorumAs(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
 	if v.unsettled() || o.ServesOtherData() {
@@ -55,7 +53,7 @@ func (v View) Served() bool {
 		if _, listed := o.Etcd.Members.ByPeerURL(m.PeerURL); !listed {
 			continue
 		}
-		if i >= v.Desired.Replicas || !v.fits(m.Claim) || m.Stale != "" || m.Adjust != "" || m.Adjusting != "" {
+		if i >= v.Desired.Replicas || !v.fits(m.Claim) || m.RestartChanges != "" || m.InPlaceChanges != "" || m.Adjusting != "" {
 			return false
 		}
 		atTheirURL++
@@ -67,12 +65,12 @@ func (v View) Served() bool {
 func (v View) unsettled() bool {
 	o := v.Observation
 	_, replaced := o.Etcd.Members.ByID(v.Desired.Replace)
-	return replaced || o.OnDeletedClaims() != "" || o.Template.Changes != "" || o.StaleClaims != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
+	return replaced || o.OnDeletedClaims() != "" || o.Template.Changes != "" || o.ClaimTemplateDiff != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
 }
 
 // fits reports whether a volume is as large as it shall be, and of the right
 // class.
-func (v View) fits(c *plan.Claim) bool {
+func (v View) fits(c *state.Claim) bool {
 	if c == nil {
 		return true
 	}
@@ -83,7 +81,7 @@ func (v View) fits(c *plan.Claim) bool {
 // are what `kubectl get` shows.
 func ready(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: statusOf(v.Served()), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
-	if wrong := v.neglected(); v.Decision.Reason == plan.ReasonPaused && !strings.Contains(c.Message, wrong) {
+	if wrong := v.neglected(); v.Decision.Reason == reason.Paused && !strings.Contains(c.Message, wrong) {
 		c.Message = wrong + ". " + c.Message
 	}
 	if v.Failure != "" {
@@ -96,24 +94,24 @@ func quorumAvailable(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionQuorumAvailable}
 	o := v.Observation
 	switch {
-	case v.Desired.Hibernated && !o.Etcd.Reached && !v.runs():
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonHibernated), "No member runs: spec.hibernated is true."
-	case v.Decision.Reason == plan.ReasonHibernating && !o.Etcd.Reached:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonHibernating), "The members are stopping: spec.hibernated is true."
-	case v.Decision.Reason == plan.ReasonWaking && !o.Etcd.Reached:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonWaking), "The members are starting: the cluster was hibernated."
+	case v.Desired.Hibernated && !o.Etcd.QuorumReadOK && !v.runs():
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Hibernated), "No member runs: spec.hibernated is true."
+	case v.Decision.Reason == reason.Hibernating && !o.Etcd.QuorumReadOK:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Hibernating), "The members are stopping: spec.hibernated is true."
+	case v.Decision.Reason == reason.Waking && !o.Etcd.QuorumReadOK:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Waking), "The members are starting: the cluster was hibernated."
 	case o.Record.ClusterID == 0:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonForming, "The cluster is not formed yet."
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Forming), "The cluster is not formed yet."
 	case v.mismatch() != "":
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonVolumeMismatch), v.mismatch()+"."
-	case o.HasQuorum(o.Record.ClusterID):
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonQuorumHealthy, fmt.Sprintf("%s voters are healthy, and etcd answers linearizable reads.", quorum(v))
-	case v.Decision.Reason == plan.ReasonTLSMismatch:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonTLSMismatch), "The members do not reach each other. See condition Ready."
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.VolumeMismatch), v.mismatch()+"."
+	case o.HasQuorumAs(o.Record.ClusterID):
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, string(reason.QuorumHealthy), fmt.Sprintf("%s voters are healthy, and etcd answers linearizable reads.", quorum(v))
+	case v.Decision.Reason == reason.TLSMismatch:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.TLSMismatch), "The members do not reach each other. See condition Ready."
 	case o.Etcd.Unauthorized:
-		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(plan.ReasonUnauthorized), "etcd refuses the operator: "+o.Etcd.Error+"."
-	case v.Decision.Reason == plan.ReasonQuorumLost || v.Decision.Rule == "survivor" && v.Decision.Reason != plan.ReasonUnreachable:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(plan.ReasonQuorumLost), "etcd answers no linearizable read: "+o.Etcd.Error+"."
+		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: "+o.Etcd.Error+"."
+	case v.Decision.Reason == reason.QuorumLost || v.Decision.Rule == "survivor" && v.Decision.Reason != reason.MembersUnreachable:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.QuorumLost), "etcd answers no linearizable read: "+o.Etcd.Error+"."
 	default:
 		c.Status, c.Reason, c.Message = v.unanswered()
 	}
@@ -121,14 +119,14 @@ func quorumAvailable(v View) metav1.Condition {
 }
 
 // unanswered tells of a quorum that does not answer, where no rule has said why.
-func (v View) unanswered() (_ metav1.ConditionStatus, reason, message string) {
+func (v View) unanswered() (_ metav1.ConditionStatus, reasonCode, message string) {
 	switch o := v.Observation; {
 	case !v.runs():
 		return metav1.ConditionFalse, string(v.Decision.Reason), "No member runs."
-	case v.Decision.Reason == plan.ReasonPaused && o.Leaderless(): // not QuorumLost: spec.quorumLossAfter must not count the pause
-		return metav1.ConditionFalse, string(plan.ReasonPaused), "etcd answers no linearizable read: " + o.Etcd.Error + "."
+	case v.Decision.Reason == reason.Paused && o.Leaderless(): // not QuorumLost: spec.quorumLossAfter must not count the pause
+		return metav1.ConditionFalse, string(reason.Paused), "etcd answers no linearizable read: " + o.Etcd.Error + "."
 	default:
-		return metav1.ConditionUnknown, string(plan.ReasonUnreachable), "The operator cannot reach any member: " + o.Etcd.Error + "."
+		return metav1.ConditionUnknown, string(reason.MembersUnreachable), "The operator cannot reach any member: " + o.Etcd.Error + "."
 	}
 }
 
@@ -136,7 +134,7 @@ func (v View) unanswered() (_ metav1.ConditionStatus, reason, message string) {
 // serve is then nothing that this one has.
 func (v View) mismatch() string {
 	o := &v.Observation
-	if o.Record.ClusterID == 0 || !o.Etcd.Reached || o.HasQuorum(o.Record.ClusterID) {
+	if o.Record.ClusterID == 0 || !o.Etcd.QuorumReadOK || o.HasQuorumAs(o.Record.ClusterID) {
 		return ""
 	}
 	return fmt.Sprintf("The members answer as cluster %s, but this EtcdCluster is cluster %s", o.Etcd.ClusterID, o.Record.ClusterID)
@@ -145,14 +143,14 @@ func (v View) mismatch() string {
 // runs reports whether any pod runs, for all that is known: then a quorum may
 // serve unseen.
 func (v View) runs() bool {
-	return slices.ContainsFunc(v.Observation.Members, func(m plan.Member) bool {
-		return m.Pod == plan.PodRunning || m.Pod == plan.PodTerminating
+	return slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool {
+		return m.Pod == state.PodRunning || m.Pod == state.PodTerminating
 	})
 }
 
 func progressing(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: "No changes are under way."}
-	idle := v.Decision.Reason == plan.ReasonPaused || v.Decision.Reason == plan.ReasonDeleting
+	idle := v.Decision.Reason == reason.Paused || v.Decision.Reason == reason.Deleting
 	if v.Failure == "" && !idle && (v.Decision.Outcome == plan.OutcomeAct || v.Decision.Outcome == plan.OutcomeWait) {
 		c.Status, c.Message = metav1.ConditionTrue, "Quorate is changing the cluster, or is waiting. See condition Ready."
 	}
@@ -165,16 +163,16 @@ func stalled(v View, before []metav1.Condition) metav1.Condition {
 	switch {
 	case v.Failure != "":
 		c.Reason, c.Message = failure(v)
-		if was := meta.FindStatusCondition(before, v1alpha1.ConditionReady); c.Reason != reasonActionFailed || was != nil && was.Reason == c.Reason {
+		if was := meta.FindStatusCondition(before, v1alpha1.ConditionReady); c.Reason != string(reason.ActionFailed) || was != nil && was.Reason == c.Reason {
 			c.Status = metav1.ConditionTrue
 		}
 	case v.Decision.Outcome == plan.OutcomeBlocked:
 		c.Status, c.Message = metav1.ConditionTrue, v.Decision.Message
-	case v.Decision.Reason == plan.ReasonPaused && v.neglected() != "":
+	case v.Decision.Reason == reason.Paused && v.neglected() != "":
 		c.Status, c.Message = metav1.ConditionTrue, fmt.Sprintf("%s. Quorate does nothing about it while spec.paused is true. Set it to false.", v.neglected())
-	case v.Decision.Reason == plan.ReasonPaused:
+	case v.Decision.Reason == reason.Paused:
 		c.Message = "Quorate repairs nothing while spec.paused is true."
-	case v.Decision.Outcome == plan.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m plan.Member) bool { return m.Trouble != nil }):
+	case v.Decision.Outcome == plan.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Problem != nil }):
 		c.Message = "A pod has a problem that may be temporary. If it stays, do what condition Ready says."
 	}
 	return c
@@ -188,11 +186,11 @@ func (v View) neglected() string {
 		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedFor())
 	case v.Observation.LostAuthority():
 		return unusable(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see docs/certificates.md for new authorities"
-	case len(v.Observation.Certificates.Wanted) > 0:
+	case len(v.Observation.Certificates.SecretsToIssue) > 0:
 		return v.overdue()
 	case v.mismatch() != "":
 		return v.mismatch()
-	case v.Observation.Record.ClusterID != 0 && !v.Observation.Etcd.Reached && !asleep:
+	case v.Observation.Record.ClusterID != 0 && !v.Observation.Etcd.QuorumReadOK && !asleep:
 		return "No quorum answers"
 	case v.Observation.OnDeletedClaims() != "":
 		return "The PVC of a member is being deleted"
@@ -206,14 +204,14 @@ func (v View) neglected() string {
 }
 
 // failure says what was tried, and names the cause by what the API server or the member answered.
-func failure(v View) (reason, message string) {
+func failure(v View) (reasonCode, message string) {
 	text := v.Decision.Message + " Quorate's action failed: " + v.Failure
-	reason = reasonActionFailed
+	reasonCode = string(reason.ActionFailed)
 	switch {
 	case strings.Contains(v.Failure, "exceeded quota"):
-		return v1alpha1.ReasonQuotaExceeded, text + ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
+		return string(reason.QuotaExceeded), text + ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
 	case strings.Contains(v.Failure, "is forbidden"):
-		reason = v1alpha1.ReasonForbidden
+		reasonCode = string(reason.Forbidden)
 	}
-	return reason, text + ". Quorate tries again."
+	return reasonCode, text + ". Quorate tries again."
 }

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
@@ -104,17 +105,17 @@ func healthy(kind string, h series.Health) metav1.Condition {
 	c := metav1.Condition{Type: kind, Message: h.Message}
 	switch h.State {
 	case series.HealthRecent:
-		c.Status, c.Reason = metav1.ConditionTrue, v1alpha1.ReasonBackupRecent
+		c.Status, c.Reason = metav1.ConditionTrue, string(reason.BackupRecent)
 	case series.HealthFailed:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupFailed
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupFailed)
 	case series.HealthMissing:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupMissing
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupMissing)
 	case series.HealthDrillFailed:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonDrillFailed
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DrillFailed)
 	case series.HealthOverdue:
-		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonBackupOverdue
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupOverdue)
 	default:
-		c.Status, c.Reason = metav1.ConditionUnknown, v1alpha1.ReasonNoBackup
+		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.NoBackup)
 	}
 	return c
 }

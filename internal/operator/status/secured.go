@@ -3,6 +3,7 @@ package status
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
@@ -14,14 +15,14 @@ func secured(v View) metav1.Condition {
 	known := vulnerable(v)
 	switch {
 	case v.Desired.TLSDisabled:
-		c.Reason, c.Message = v1alpha1.ReasonTLSDisabled, "TLS is disabled (spec.tls.disabled). Whoever reaches ports 2379 and 2380 can read and change all data."
+		c.Reason, c.Message = string(reason.TLSDisabled), "TLS is disabled (spec.tls.disabled). Whoever reaches ports 2379 and 2380 can read and change all data."
 		if known != "" {
 			c.Message += " " + known
 		}
 	case known != "":
-		c.Reason, c.Message = v1alpha1.ReasonKnownVulnerabilities, known
+		c.Reason, c.Message = string(reason.KnownVulnerabilities), known
 	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonMutualTLS, "Clients and peers authenticate each other by certificates."
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, string(reason.MutualTLS), "Clients and peers authenticate each other by certificates."
 	}
 	if v.Desired.OriginUnchecked {
 		c.Message += " The cluster began with a backup whose origin was not checked: whoever can write to the store may have made it."

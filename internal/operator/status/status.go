@@ -9,13 +9,14 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // View is all that a status is made of.
 type View struct {
 	Generation  int64
-	Desired     plan.Desired
-	Observation plan.Observation
+	Desired     state.Desired
+	Observation state.Observation
 	Decision    plan.Decision
 	// Backups is how the cluster's backups are.
 	Backups series.Health
@@ -38,7 +39,7 @@ func Of(v View, before []metav1.Condition, now metav1.Time) v1alpha1.EtcdCluster
 		CompletedCARotation: v.Observation.Record.CompletedRotation,
 	}
 	for _, m := range v.Observation.Members {
-		if m.Pod != plan.PodAbsent {
+		if m.Pod != state.PodAbsent {
 			s.Replicas++
 		}
 		if m.Ready {
@@ -57,7 +58,7 @@ func Of(v View, before []metav1.Condition, now metav1.Time) v1alpha1.EtcdCluster
 // quorum is "healthy voters/voters". Without a linearizable answer nobody is
 // known to be a healthy voter.
 func quorum(v View) string {
-	if o := v.Observation; o.Etcd.Reached && v.mismatch() == "" {
+	if o := v.Observation; o.Etcd.QuorumReadOK && v.mismatch() == "" {
 		return fmt.Sprintf("%d/%d", o.HealthyVoters(), len(o.Etcd.Members.Voters()))
 	}
 	return fmt.Sprintf("0/%d", remembered(v))
@@ -77,7 +78,7 @@ func remembered(v View) int {
 }
 
 // leader is the pod whose member leads, and says so itself: a learner names a leader that has stepped down until there is another.
-func leader(o *plan.Observation) string {
+func leader(o *state.Observation) string {
 	lead := o.Leader()
 	for _, m := range o.Members {
 		if lead != 0 && m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.MemberID == lead && m.Agent.Etcd.Leader == lead {
@@ -89,7 +90,7 @@ func leader(o *plan.Observation) string {
 
 // version is the lowest version that a running member has: the one that every
 // member has reached.
-func version(o plan.Observation) string {
+func version(o state.Observation) string {
 	var lowest *etcd.Version
 	for _, m := range o.Members {
 		if m.Agent == nil || m.Agent.Etcd == nil {

@@ -10,10 +10,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // TestStories reads views as YAML and prints what a user would see. Successive
@@ -50,7 +52,7 @@ func show(s v1alpha1.EtcdClusterStatus) string {
 
 // Without a quorum the status goes on saying whom a majority has named.
 func TestOutvotedAreRemembered(t *testing.T) {
-	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1, Outvoted: []etcd.MemberID{0xa1}}}}
+	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1, Outvoted: []etcd.MemberID{0xa1}}}}
 	if got := Of(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
 		t.Errorf("got %v", got)
 	}
@@ -59,10 +61,10 @@ func TestOutvotedAreRemembered(t *testing.T) {
 // Two of three PVCs are new. The member that is left still lists three voters.
 func TestQuorumCountsVotersOnNewClaims(t *testing.T) {
 	left := &memberapi.Report{Listed: etcd.Members{{ID: 0xa0}, {ID: 0xa1}, {ID: 0xa2}, {ID: 0xa3, IsLearner: true}}}
-	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
-		{Name: "demo-0", Claim: &plan.Claim{}},
-		{Name: "demo-1", Claim: &plan.Claim{Formed: 0xc1}, Agent: left},
-		{Name: "demo-2", Claim: &plan.Claim{}},
+	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
+		{Name: "demo-0", Claim: &state.Claim{}},
+		{Name: "demo-1", Claim: &state.Claim{Formed: 0xc1}, Agent: left},
+		{Name: "demo-2", Claim: &state.Claim{}},
 	}}}
 	if got := Of(v, nil, metav1.Time{}).Quorum; got != "0/3" {
 		t.Errorf("the quorum is %s, want 0/3", got)
@@ -71,10 +73,10 @@ func TestQuorumCountsVotersOnNewClaims(t *testing.T) {
 
 // A lost authority needs a person, paused or not.
 func TestPauseHidesNoLostAuthority(t *testing.T) {
-	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: plan.ReasonPaused}, Observation: plan.Observation{
-		Record:       plan.Record{ClusterID: 0xc1},
-		Etcd:         plan.EtcdView{Reached: true, ClusterID: 0xc1},
-		Certificates: plan.Certificates{LostAuthorities: []string{"demo-peer-ca"}},
+	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: reason.Paused}, Observation: state.Observation{
+		Record:       state.Record{ClusterID: 0xc1},
+		Etcd:         state.EtcdView{QuorumReadOK: true, ClusterID: 0xc1},
+		Certificates: state.Certificates{LostAuthorities: []string{"demo-peer-ca"}},
 	}}
 	if c := stalled(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
 		t.Errorf("Stalled is %s: %s", c.Status, c.Message)
@@ -89,7 +91,7 @@ func TestLeaderThatSteppedDown(t *testing.T) {
 	follows := func(self, leader etcd.MemberID) *memberapi.Report {
 		return &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: self, Leader: leader, Term: 2}}
 	}
-	v := View{Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
 		{Name: "demo-0", Agent: follows(0xa0, 0)}, {Name: "demo-1"}, {Name: "demo-2", Agent: follows(0xa2, 0xa0)},
 	}}}
 	if got := Of(v, nil, metav1.Time{}).Leader; got != "" {
@@ -100,17 +102,17 @@ func TestLeaderThatSteppedDown(t *testing.T) {
 // etcd may refuse the removal for some seconds. Who waits for Ready after the annotation waits for the new member.
 func TestNotServedWhileAMemberIsToBeReplaced(t *testing.T) {
 	const url = "https://demo-0:2380"
-	v := View{Desired: plan.Desired{Replicas: 1}, Observation: plan.Observation{Record: plan.Record{ClusterID: 0xc1}, Members: []plan.Member{
+	v := View{Desired: state.Desired{Replicas: 1}, Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
 		{Name: "demo-0", PeerURL: url, Ready: true, Agent: &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: 0xa0, Ready: true}}},
 	}}}
-	v.Observation.Etcd.Reached, v.Observation.Etcd.ClusterID, v.Observation.Etcd.Members = true, 0xc1, etcd.Members{{ID: 0xa0, PeerURLs: []string{url}}}
+	v.Observation.Etcd.QuorumReadOK, v.Observation.Etcd.ClusterID, v.Observation.Etcd.Members = true, 0xc1, etcd.Members{{ID: 0xa0, PeerURLs: []string{url}}}
 	for replace, want := range map[etcd.MemberID]bool{0: true, 0xa0: false, 0xb0: true} {
 		if v.Desired.Replace = replace; v.Served() != want {
 			t.Errorf("with the annotation %s it is served: %v", replace, !want)
 		}
 	}
 	v.Desired.Replace = 0
-	v.Observation.Members[0].Pod, v.Observation.Members[0].Claim = plan.PodRunning, &plan.Claim{Member: 0xa0, Deleting: true}
+	v.Observation.Members[0].Pod, v.Observation.Members[0].Claim = state.PodRunning, &state.Claim{Member: 0xa0, Deleting: true}
 	if v.Served() {
 		t.Error("it is served on a PVC that is being deleted")
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -165,14 +166,14 @@ func TestPluginBackup(t *testing.T) {
 		}
 		b.Status.ObservedGeneration = b.Generation
 		kind, message := v1alpha1.ConditionComplete, "It was read back."
-		is, reason := metav1.ConditionTrue, "Done"
+		is, reasonCode := metav1.ConditionTrue, "Done"
 		switch b.Name {
 		case "bad":
 			kind, message = v1alpha1.ConditionFailed, "The store refuses the key."
 		case "refused":
-			is, reason, message = metav1.ConditionFalse, v1alpha1.ReasonSecretInvalid, "There is no Secret nope."
+			is, reasonCode, message = metav1.ConditionFalse, string(reason.SecretInvalid), "There is no Secret nope."
 		}
-		b.Status.Conditions = withCondition(b.Status.Conditions, kind, is, reason, message, b.Generation)
+		b.Status.Conditions = withCondition(b.Status.Conditions, kind, is, reasonCode, message, b.Generation)
 		return true
 	})
 	wants(t, p.types(0, "", "backup", "demo", "--store", "s3://bucket/etcd", "--secret", "keys", "--name", "first"), "read back", "--backup first")

@@ -1,6 +1,6 @@
 package sim
 
-import "github.com/quorate/quorate/internal/operator/plan"
+import "github.com/quorate/quorate/internal/operator/plan/state"
 
 // authorities is a rotation of the cluster's certificate authorities. The stages are
 // those of plan: not begun, announced, retiring, over.
@@ -18,7 +18,7 @@ const (
 	rotated
 )
 
-var stageNames = [...]plan.RotationStage{plan.RotationNotBegun, plan.RotationAnnounced, plan.RotationRetiring, plan.RotationOver}
+var stageNames = [...]state.RotationStage{state.RotationNotBegun, state.RotationAnnounced, state.RotationRetiring, state.RotationOver}
 
 // bundle names whom one trusts who has the Secret of a stage: the old authority, both, or
 // the new one.
@@ -34,28 +34,28 @@ func trusts(loaded, shown uint8) bool {
 }
 
 // certificates is what the operator sees of the Secrets.
-func (w *World) certificates(o *plan.Observation) {
+func (w *World) certificates(o *state.Observation) {
 	if w.authorities.told != w.authorities.stage {
-		o.Certificates.Wanted = []string{"demo-member-tls"}
+		o.Certificates.SecretsToIssue = []string{"demo-member-tls"}
 	}
 	if w.authorities.asked && w.authorities.stage < rotated {
-		o.Certificates.Rotation = &plan.Rotation{Name: "r1", Stage: stageNames[w.authorities.stage]}
+		o.Certificates.Rotation = &state.Rotation{Name: "r1", Stage: stageNames[w.authorities.stage]}
 	}
 }
 
 // trust is what the operator makes of an agent's word.
-func (w *World) trust(m *plan.Member, n *node) {
+func (w *World) trust(m *state.Member, n *node) {
 	switch {
 	case m.Agent == nil:
 	case n.disk != w.authorities.told:
-		m.Trust = plan.TrustAwaited
+		m.Trust = state.TrustAwaited
 	case bundle(n.loaded) != bundle(n.disk):
-		m.Trust = plan.TrustOnDisk
-		if m.Stale == "" {
-			m.Stale = "the certificate authorities that it trusts have changed"
+		m.Trust = state.TrustOnDisk
+		if m.RestartChanges == "" {
+			m.RestartChanges = "the certificate authorities that it trusts have changed"
 		}
 	default:
-		m.Trust = plan.TrustLoaded
+		m.Trust = state.TrustLoaded
 	}
 }
 

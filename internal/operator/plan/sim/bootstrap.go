@@ -2,7 +2,8 @@ package sim
 
 import (
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // bootstrap is how the cluster forms: what the record says of it, and what has come of it.
@@ -170,14 +171,14 @@ func (b *bootstrap) forget() {
 func (b *bootstrap) forgetGrant() { b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false }
 
 // view is the record's grant as the planner sees it.
-func (b *bootstrap) view() *plan.Bootstrap {
+func (b *bootstrap) view() *state.Bootstrap {
 	if b.token == 0 {
 		return nil
 	}
-	bootstrap := &plan.Bootstrap{Token: tokens[b.token], Discarding: b.retrying}
+	bootstrap := &state.Bootstrap{Token: tokens[b.token], Discarding: b.retrying}
 	for i, v := range b.volumes {
 		if v != 0 {
-			bootstrap.Members = append(bootstrap.Members, plan.BootstrapMember{Name: names[i], VolumeID: volumeIDs[i][v]})
+			bootstrap.Members = append(bootstrap.Members, state.BootstrapMember{Name: names[i], VolumeID: volumeIDs[i][v]})
 		}
 	}
 	return bootstrap
@@ -216,27 +217,27 @@ func (w *World) settle() {
 
 // bootstrapOrder is an action of a bootstrap as an order. What agents are told is as the
 // record says at that moment: act checks its resourceVersion.
-func (w *World) bootstrapOrder(o order, a plan.Action) order {
-	granted := func(token string, members []plan.BootstrapMember) {
+func (w *World) bootstrapOrder(o order, a action.Action) order {
+	granted := func(token string, members []state.BootstrapMember) {
 		o.token = tokenNumber(token)
 		for _, m := range members {
 			o.volumes[ordinal(m.Name)] = volumeNumber(m.VolumeID)
 		}
 	}
 	switch a := a.(type) {
-	case plan.BeginBootstrap:
+	case action.BeginBootstrap:
 		granted("", a.Members)
-	case plan.ResumeBootstrap:
+	case action.ResumeBootstrap:
 		granted(a.Token, a.Members)
-	case plan.FailBootstrap:
+	case action.FailBootstrap:
 		granted(a.Token, a.Members)
-	case plan.RecordFormed:
+	case action.RecordFormed:
 		o.token = tokenOf(a.ClusterID)
-	case plan.AuthorizeVolumes:
+	case action.AuthorizeVolumes:
 		o.members, o.token, o.volumes = maskOf(a.Members), w.bootstrap.token, w.bootstrap.volumes
-	case plan.ConfirmFormed:
+	case action.ConfirmFormed:
 		o.members, o.token = maskOf(a.Members), w.bootstrap.formed
-	case plan.DiscardBootstrap:
+	case action.DiscardBootstrap:
 		o.members, o.token = maskOf(a.Members), w.bootstrap.token
 	}
 	return o

@@ -6,7 +6,8 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // bootstrapFaults are those that a cluster meets that forms.
@@ -63,23 +64,23 @@ func (w *World) diesHaving(s *steps, v verb, i int, reached uint8) {
 
 // judgeBootstrap says which rule of a bootstrap an action breaks, by nothing but what was
 // observed.
-func judgeBootstrap(a plan.Action, o plan.Observation) Breach {
+func judgeBootstrap(a action.Action, o state.Observation) Breach {
 	switch a := a.(type) {
-	case plan.BeginBootstrap:
-		empty := a.Restore == nil && len(o.Former) > 0
+	case action.BeginBootstrap:
+		empty := a.Restore == nil && len(o.OtherEpochPVCs) > 0
 		return cmp.Or(judgeGrant(a.Members, &o), when(empty, "a cluster is to form empty in the place of data"))
-	case plan.AuthorizeVolumes:
+	case action.AuthorizeVolumes:
 		return judgeAuthorize(a.Members, &o)
-	case plan.ConfirmFormed:
+	case action.ConfirmFormed:
 		return judgeConfirm(a, &o)
-	case plan.FailBootstrap, plan.DiscardBootstrap:
+	case action.FailBootstrap, action.DiscardBootstrap:
 		return when(o.WasFormed(), "a cluster that was formed is to be wiped")
 	default:
 		return ""
 	}
 }
 
-func judgeGrant(members []plan.BootstrapMember, o *plan.Observation) Breach {
+func judgeGrant(members []state.BootstrapMember, o *state.Observation) Breach {
 	if o.WasFormed() || o.Record.Bootstrap != nil {
 		return "a cluster is to form although something remembers one"
 	}
@@ -92,21 +93,21 @@ func judgeGrant(members []plan.BootstrapMember, o *plan.Observation) Breach {
 	return ""
 }
 
-func judgeAuthorize(members []etcd.MemberName, o *plan.Observation) Breach {
+func judgeAuthorize(members []etcd.MemberName, o *state.Observation) Breach {
 	b := o.Record.Bootstrap
 	if b == nil || b.Discarding {
 		return "a volume is authorized without a grant"
 	}
 	for _, name := range members {
 		m := o.Members[ordinal(name)]
-		if m.Agent == nil || !slices.Contains(b.Members, plan.BootstrapMember{Name: name, VolumeID: m.Agent.Volume.ID}) {
+		if m.Agent == nil || !slices.Contains(b.Members, state.BootstrapMember{Name: name, VolumeID: m.Agent.Volume.ID}) {
 			return "a volume is authorized that was not granted"
 		}
 	}
 	return ""
 }
 
-func judgeConfirm(a plan.ConfirmFormed, o *plan.Observation) Breach {
+func judgeConfirm(a action.ConfirmFormed, o *state.Observation) Breach {
 	marked := 0
 	for _, m := range o.Members {
 		if m.Claim != nil && m.Claim.Formed == a.ClusterID {

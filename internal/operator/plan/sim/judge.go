@@ -4,38 +4,38 @@ import (
 	"cmp"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // judge says which promise it breaks to decide on an action in this world. It
 // looks at the truth, and knows nothing of the rules.
-func (w *World) judge(a plan.Action) Breach {
+func (w *World) judge(a action.Action) Breach {
 	switch a := a.(type) {
-	case plan.ScaleStatefulSet:
+	case action.ScaleStatefulSet:
 		return w.judgeResize(a)
-	case plan.AddLearner:
+	case action.AddLearner:
 		return w.judgeAddLearner(a)
-	case plan.AuthorizeLearner:
+	case action.AuthorizeLearner:
 		return w.judgeJoin(a)
-	case plan.Promote:
+	case action.Promote:
 		return w.judgePromote(&w.nodes[ordinal(a.Name)])
-	case plan.MoveLeader:
+	case action.MoveLeader:
 		return w.judgeMoveLeader(a)
-	case plan.RemoveMember:
+	case action.RemoveMember:
 		return w.judgeRemove(int(ordinal(a.Name)), refOf(a.ID).id)
-	case plan.LeaveService:
+	case action.LeaveService:
 		return w.judgeLeaveService(a)
-	case plan.DeleteStaleClaim:
+	case action.DeleteStaleClaim:
 		return w.judgeDeleteStaleClaim(int(ordinal(a.Name)))
-	case plan.RestartMember:
+	case action.RestartMember:
 		return w.judgeRestart(int(ordinal(a.Name)))
-	case plan.Defragment:
+	case action.Defragment:
 		return w.judgeDefragment(int(ordinal(a.Name)))
-	case plan.DeleteLostMember:
+	case action.DeleteLostMember:
 		return w.judgeDeleteLostMember(int(ordinal(a.Name)))
-	case plan.ForceNewCluster:
+	case action.ForceNewCluster:
 		return w.judgeSurvivor(&w.nodes[ordinal(a.Name)])
-	case plan.ForceDeletePod:
+	case action.ForceDeletePod:
 		n := &w.nodes[ordinal(a.Name)]
 		return when(n.pod == running && !n.nodeGone, "a pod is ended by force whose node is there")
 	default:
@@ -43,7 +43,7 @@ func (w *World) judge(a plan.Action) Breach {
 	}
 }
 
-func (w *World) judgeMoveLeader(a plan.MoveLeader) Breach {
+func (w *World) judgeMoveLeader(a action.MoveLeader) Breach {
 	from := int(ordinal(a.From))
 	outvoted := w.nodes[from].odd != w.nodes[ordinal(a.To)].odd // nobody can tell that most have the wrong keys
 	if !w.evidence(from) && !w.nodes[from].bloated && !outvoted {
@@ -75,7 +75,7 @@ func (w *World) healthyWithout(but int) int {
 	return w.voters(func(i int, _ *node) bool { return i != but && w.healthy(i) })
 }
 
-func (w *World) judgeResize(a plan.ScaleStatefulSet) Breach {
+func (w *World) judgeResize(a action.ScaleStatefulSet) Breach {
 	if w.only == restoring && a.To == 0 {
 		return "" // all members stop, and then come back together
 	}
@@ -91,7 +91,7 @@ func (w *World) judgeResize(a plan.ScaleStatefulSet) Breach {
 	return when(left > a.To, "the pod of a member goes, or does not come back, while the list counts it")
 }
 
-func (w *World) judgeAddLearner(a plan.AddLearner) Breach {
+func (w *World) judgeAddLearner(a action.AddLearner) Breach {
 	i := int(ordinal(a.Name))
 	n := &w.nodes[i]
 	switch {
@@ -123,7 +123,7 @@ func (w *World) misplaced(n *node) bool {
 	return n.claim != noClaim && w.spec.class != 0 && n.class != w.spec.class
 }
 
-func (w *World) judgeJoin(a plan.AuthorizeLearner) Breach {
+func (w *World) judgeJoin(a action.AuthorizeLearner) Breach {
 	i := int(ordinal(a.Name))
 	n := &w.nodes[i]
 	switch {
@@ -281,7 +281,7 @@ func (w *World) lost(i int) bool {
 	}
 }
 
-func (w *World) judgeLeaveService(a plan.LeaveService) Breach {
+func (w *World) judgeLeaveService(a action.LeaveService) Breach {
 	out := maskOf(a.Members)
 	stay := w.voters(func(i int, n *node) bool { return out&(1<<i) == 0 && w.healthy(i) && n.clients == served })
 	return when(stay == 0 && w.size() > 1, "nobody is left to serve clients")

@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 const (
@@ -15,39 +17,39 @@ const (
 )
 
 // refused is what the API server says where it refuses larger volumes and another template.
-var refused = map[string]string{plan.Name(plan.ExpandVolumes{}): "exceeded quota", plan.Name(plan.UpdateTemplate{}): "exceeded quota"}
+var refused = map[string]string{action.Describe(action.ExpandVolumes{}).Name: "exceeded quota", action.Describe(action.UpdateTemplate{}).Name: "exceeded quota"}
 
 // desired is what the spec asks for.
-func (w *World) desired() plan.Desired {
-	return plan.Desired{
+func (w *World) desired() state.Desired {
+	return state.Desired{
 		Replicas: int(w.spec.replicas), Version: usualRelease, Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
-		Defragmentation: plan.Defragmentation{Now: w.options.Bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
+		Defragmentation: state.Defragmentation{Now: w.options.Bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
 		CompareEvery:    day,
 		Replace:         w.spec.replace.memberID(), StorageClass: classes[w.spec.class], StorageSize: int64(w.spec.size) * gib,
 	}
 }
 
 // observe is what an operator sees: through its cache, or live.
-func (w *World) observe(live bool) plan.Observation {
-	o := plan.Observation{
-		Self: self, Record: plan.Record{Operator: self, ClusterID: clusterID(w.bootstrap.formed), Epoch: 1, Bootstrap: w.bootstrap.view()},
-		Objects: []plan.Object{{Kind: "StatefulSet", Name: "demo", State: plan.ObjectCurrent}},
+func (w *World) observe(live bool) state.Observation {
+	o := state.Observation{
+		Self: self, Record: state.Record{Operator: self, ClusterID: clusterID(w.bootstrap.formed), Epoch: 1, Bootstrap: w.bootstrap.view()},
+		Objects: []state.Object{{Kind: "StatefulSet", Name: "demo", State: state.ObjectCurrent}},
 		Pods:    int(w.set.replicas),
 	}
 	if w.joining.id != 0 {
 		i := int(w.joining.ordinal)
-		o.Record.Joining = &plan.Joining{ID: w.joining.memberID(), Name: names[i], VolumeID: volumeIDs[i][w.joining.volume]}
+		o.Record.Joining = &state.Joining{ID: w.joining.memberID(), Name: names[i], VolumeID: volumeIDs[i][w.joining.volume]}
 	}
 	if w.set.absent {
-		o.Pods, o.Objects[0].State = plan.NoStatefulSet, plan.ObjectMissing
+		o.Pods, o.Objects[0].State = state.NoStatefulSet, state.ObjectMissing
 	} else if w.set.size != w.spec.size || w.spec.class != 0 && w.set.class != w.spec.class {
-		o.StaleClaims = "the claim template differs"
+		o.ClaimTemplateDiff = "the claim template differs"
 	}
 	o.Template.Wanted = revisions[w.spec.config]
 	if !w.set.absent && w.set.config != w.spec.config {
 		o.Template.Changes = specChanged
 		if w.validated == w.spec.config+1 {
-			o.Template.Validation = plan.ValidationPassed // what is bad shows on members only
+			o.Template.Validation = state.ValidationPassed // what is bad shows on members only
 		}
 	}
 	if w.options.Refuses {
@@ -57,7 +59,7 @@ func (w *World) observe(live bool) plan.Observation {
 	w.request(&o)
 	o.Etcd = w.list(live)
 	count := max(int(w.spec.replicas), int(w.set.replicas), w.highest((*node).exists))
-	o.Members = make([]plan.Member, count)
+	o.Members = make([]state.Member, count)
 	for i := range o.Members {
 		o.Members[i] = w.member(i, w.seen(i, live))
 	}
@@ -77,11 +79,11 @@ func (w *World) seen(i int, live bool) *node {
 }
 
 // list is the linearizable member list.
-func (w *World) list(live bool) plan.EtcdView {
+func (w *World) list(live bool) state.EtcdView {
 	if !w.reached() {
-		return plan.EtcdView{Error: "no endpoint answers"}
+		return state.EtcdView{Error: "no endpoint answers"}
 	}
-	view := plan.EtcdView{Reached: true, ClusterID: clusterID(w.bootstrap.list), Members: make(etcd.Members, 0, ordinals)}
+	view := state.EtcdView{QuorumReadOK: true, ClusterID: clusterID(w.bootstrap.list), Members: make(etcd.Members, 0, ordinals)}
 	for i := range w.nodes {
 		n := w.seen(i, live)
 		if n.id == 0 {
@@ -97,29 +99,29 @@ func (w *World) list(live bool) plan.EtcdView {
 }
 
 var (
-	podStates    = [...]plan.PodState{plan.PodAbsent, plan.PodPending, plan.PodRunning, plan.PodTerminating}
-	clientStates = [...]plan.Clients{plan.ClientsServed, plan.ClientsLeaving, plan.ClientsConnected, plan.ClientsGone}
+	podStates    = [...]state.PodState{state.PodAbsent, state.PodPending, state.PodRunning, state.PodTerminating}
+	clientStates = [...]state.Clients{state.ClientsServed, state.ClientsLeaving, state.ClientsConnected, state.ClientsGone}
 )
 
-func (w *World) member(i int, n *node) plan.Member {
-	m := plan.Member{
+func (w *World) member(i int, n *node) state.Member {
+	m := state.Member{
 		Name: names[i], PeerURL: peerURLs[i][0], Pod: podStates[n.pod], Clients: clientStates[n.clients],
 		NodeGone: n.nodeGone, AgentError: "its pod has no address",
 	}
 	if n.pod == absent {
-		m.Clients = plan.ClientsGone
+		m.Clients = state.ClientsGone
 	}
 	m.Claim = w.claimView(i, n)
 	if m.Claim != nil && n.stranded && !w.hibernates() {
-		m.Loss = "its volume is on a node that does not exist any more"
+		m.VolumeLossEvidence = "its volume is on a node that does not exist any more"
 	}
 	if n.pod == pending && n.stranded {
-		m.Trouble = &plan.Trouble{Reason: plan.ReasonUnschedulable, Message: "no node has its volume"}
+		m.Problem = &state.Problem{Reason: reason.Unschedulable, Message: "no node has its volume"}
 	}
 	switch {
 	case n.pod != running:
 	case !n.alive():
-		m.AgentError = plan.ConnectionRefused
+		m.AgentError = state.ConnectionRefused
 	case n.hidden:
 		m.AgentError = "timed out"
 	default:
@@ -137,13 +139,13 @@ func (w *World) member(i int, n *node) plan.Member {
 }
 
 // compare notes how a pod differs from the template, and from the spec.
-func (w *World) compare(m *plan.Member, n *node) {
+func (w *World) compare(m *state.Member, n *node) {
 	if n.pod == absent {
 		return
 	}
 	m.Outdated = !w.set.absent && n.config != w.set.config
 	if n.config != w.spec.config {
-		m.Stale = specChanged
+		m.RestartChanges = specChanged
 	}
 }
 
@@ -152,11 +154,11 @@ func (n *node) markedRight() bool {
 	return n.authorized == 0 || n.authorized == n.mark && n.token == n.marked
 }
 
-func (w *World) claimView(i int, n *node) *plan.Claim {
+func (w *World) claimView(i int, n *node) *state.Claim {
 	if n.claim == noClaim {
 		return nil
 	}
-	c := &plan.Claim{
+	c := &state.Claim{
 		Name: claimNames[1][i], Deleting: n.claim == deleting, Class: classes[n.class], Size: int64(n.size) * gib,
 		Growable: true, Member: memberID(i, n.mark), Formed: clusterID(n.marked), Unused: w.recovery.begun && n.marked == 0,
 	}
@@ -169,9 +171,9 @@ func (w *World) claimView(i int, n *node) *plan.Claim {
 
 // told is what is known of a member's clients: where none runs there is nobody
 // to tell them anything.
-func told(m plan.Member) plan.Clients {
-	if m.Clients == plan.ClientsConnected && (m.Agent == nil || m.Agent.State != memberapi.StateRunning) {
-		return plan.ClientsGone
+func told(m state.Member) state.Clients {
+	if m.Clients == state.ClientsConnected && (m.Agent == nil || m.Agent.State != memberapi.StateRunning) {
+		return state.ClientsGone
 	}
 	return m.Clients
 }

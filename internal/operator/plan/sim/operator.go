@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // operator is the next thing that an operator does that does not fail: it
@@ -28,7 +29,7 @@ func (w *World) operator(s *steps) {
 		}
 		return
 	}
-	live := plan.Live(d.Action) && !w.options.NoSecondLook
+	live := !action.Describe(d.Action).AllowCached && !w.options.NoSecondLook
 	if live && w.frozen.ordinal != 0 {
 		if again := w.Decide(true); !reflect.DeepEqual(again.Action, d.Action) {
 			s.add(decides, 0, next) // it looks anew
@@ -36,7 +37,7 @@ func (w *World) operator(s *steps) {
 		}
 	}
 	next.pending = w.order(d.Action, live)
-	if plan.Live(d.Action) {
+	if !action.Describe(d.Action).AllowCached {
 		next.broken = w.judge(d.Action)
 	} else if w.bootstrap.formed == 0 || w.simple() {
 		next.broken = judgeBootstrap(d.Action, w.observe(false))
@@ -63,14 +64,14 @@ const (
 func (w *World) simple() bool { return w.only == forming || w.only == restoring }
 
 // leaves reports whether an action is left out.
-func (w *World) leaves(a plan.Action) bool {
+func (w *World) leaves(a action.Action) bool {
 	switch a.(type) {
-	case plan.BeginRestore, plan.CancelRestore, plan.HaltEtcd, plan.DeleteLostMember, plan.MarkUniqueWrites, plan.ForceNewCluster:
+	case action.BeginRestore, action.CancelRestore, action.HaltEtcd, action.DeleteLostMember, action.MarkUniqueWrites, action.ForceNewCluster:
 		return false
-	case plan.ScaleStatefulSet:
-		return (w.only == forming || w.only == surviving && w.serves()) && plan.Live(a)
+	case action.ScaleStatefulSet:
+		return (w.only == forming || w.only == surviving && w.serves()) && !action.Describe(a).AllowCached
 	default:
-		return (w.only == forming || w.only == surviving) && plan.Live(a)
+		return (w.only == forming || w.only == surviving) && !action.Describe(a).AllowCached
 	}
 }
 

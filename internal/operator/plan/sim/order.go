@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // order is an action in a form that can be compared and delivered later, with
@@ -112,10 +112,10 @@ func (o order) String() string {
 
 // order turns an action that was decided into an order. What act is going to
 // compare is what the operator saw.
-func (w *World) order(a plan.Action, live bool) order {
-	known := slices.Index(kindNames[:], plan.Name(a))
+func (w *World) order(a action.Action, live bool) order {
+	known := slices.Index(kindNames[:], action.Describe(a).Name)
 	if known < 0 {
-		panic("no world has a use for " + a.String())
+		panic("no world has a use for " + action.Describe(a).String())
 	}
 	switch o := (order{kind: kind(known)}); {
 	case o.kind >= verifyBackup:
@@ -130,37 +130,37 @@ func (w *World) order(a plan.Action, live bool) order {
 }
 
 // aimed is an action on a formed cluster as an order.
-func (w *World) aimed(o order, a plan.Action) order {
+func (w *World) aimed(o order, a action.Action) order {
 	switch a := a.(type) {
-	case plan.Apply, plan.RecreateStatefulSet:
+	case action.Apply, action.RecreateStatefulSet:
 		o.number, o.config = w.set.replicas, w.set.config
-	case plan.RotateAuthorities:
+	case action.RotateAuthorities:
 		o.config = w.authorities.stage
-	case plan.UpdateTemplate, plan.ValidateSpec:
+	case action.UpdateTemplate, action.ValidateSpec:
 		o.config = w.spec.config
-	case plan.ScaleStatefulSet:
+	case action.ScaleStatefulSet:
 		o.from, o.number = int8(a.From), int8(a.To)
-	case plan.ExpandVolumes:
+	case action.ExpandVolumes:
 		o.members, o.number = maskOf(a.Claims), int8(a.Size/gib)
-	case plan.MarkVolumes:
+	case action.MarkVolumes:
 		o.members, o.token = maskOf(a.Claims), w.bootstrap.formed
-	case plan.LeaveService, plan.JoinService, plan.RecreatePods:
-		o.members = maskOf(plan.MembersOf(a))
-	case plan.AddLearner, plan.DeleteStaleClaim, plan.ForceDeletePod, plan.DisconnectClients, plan.WriteNoOp:
-		o.at = ordinal(plan.MembersOf(a)[0])
-	case plan.AuthorizeLearner:
+	case action.LeaveService, action.JoinService, action.RecreatePods:
+		o.members = maskOf(action.Describe(a).Members)
+	case action.AddLearner, action.DeleteStaleClaim, action.ForceDeletePod, action.DisconnectClients, action.WriteNoOp:
+		o.at = ordinal(action.Describe(a).Members[0])
+	case action.AuthorizeLearner:
 		o.at, o.id, o.volume = ordinal(a.Name), refOf(a.ID).id, volumeNumber(a.VolumeID)
-	case plan.Promote:
+	case action.Promote:
 		o.at, o.id = ordinal(a.Name), refOf(a.ID).id
-	case plan.RemoveMember:
+	case action.RemoveMember:
 		o.at, o.id = ordinal(a.Name), refOf(a.ID).id
-	case plan.RestartMember:
+	case action.RestartMember:
 		o.at, o.id = ordinal(a.Name), refOf(a.ID).id
-	case plan.Defragment:
+	case action.Defragment:
 		o.at, o.id = ordinal(a.Name), refOf(a.ID).id
-	case plan.DisarmCorrupt:
+	case action.DisarmCorrupt:
 		o.at, o.id = refOf(a.ID).ordinal, refOf(a.ID).id
-	case plan.MoveLeader:
+	case action.MoveLeader:
 		o.at, o.id, o.to = ordinal(a.From), refOf(a.FromID).id, refOf(a.ToID)
 	}
 	return o

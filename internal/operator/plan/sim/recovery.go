@@ -4,6 +4,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // recovery is a restore from a survivor, once quorum is lost for good: one member becomes the cluster.
@@ -171,38 +173,38 @@ func (w *World) halt(o order, n *node) {
 }
 
 // recovery is an action of a restore from a survivor as an order.
-func (o order) recovery(a plan.Action) order {
+func (o order) recovery(a action.Action) order {
 	switch a := a.(type) {
-	case plan.BeginRestore:
+	case action.BeginRestore:
 		o.number = int8(a.Epoch)
-	case plan.HaltEtcd:
+	case action.HaltEtcd:
 		o.members = maskOf(a.Members)
 		if a.Grant != "" {
 			o.token = 1
 		}
-	case plan.MarkUniqueWrites:
+	case action.MarkUniqueWrites:
 		o.members = maskOf(a.Members)
-	case plan.DeleteLostMember:
+	case action.DeleteLostMember:
 		o.at = ordinal(a.Name)
-	case plan.ForceNewCluster:
+	case action.ForceNewCluster:
 		o.at = ordinal(a.Name)
 	}
 	return o
 }
 
 // request shows the planner the restore.
-func (w *World) request(o *plan.Observation) {
+func (w *World) request(o *state.Observation) {
 	r := w.recovery
 	if r.asked {
-		o.Request = &plan.Request{Name: "back", UID: restoreUID, Survivor: true}
+		o.RestoreRequest = &state.RestoreRequest{Name: "back", UID: restoreUID, Survivor: true}
 		for i := range w.nodes {
 			if w.nodes[i].named {
-				o.Request.Lost = append(o.Request.Lost, memberID(i, 1))
+				o.RestoreRequest.Lost = append(o.RestoreRequest.Lost, memberID(i, 1))
 			}
 		}
 	}
 	if r.begun || r.completed {
-		o.Record.Restore = &plan.RestoreRecord{Name: "back", UID: restoreUID, Survivor: true, Epoch: 1, FormerEpoch: 1, Completed: r.completed}
+		o.Record.Restore = &state.RestoreRecord{Name: "back", UID: restoreUID, Survivor: true, Epoch: 1, FormerEpoch: 1, Completed: r.completed}
 		if r.chosen != 0 {
 			o.Record.Restore.Chosen = memberID(int(r.chosen)-1, 1)
 		}

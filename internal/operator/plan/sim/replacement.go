@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // maxRestores is how many are asked for at most; epochs is one more than the last that they bring.
@@ -168,13 +168,13 @@ func (w *World) drop(r *replacement, o order) {
 }
 
 // replacement is an action of a restore in place as an order.
-func (o order) replacement(a plan.Action) order {
+func (o order) replacement(a action.Action) order {
 	switch a := a.(type) {
-	case plan.SupersedeVolumes:
+	case action.SupersedeVolumes:
 		o.members = maskOf(a.Claims)
-	case plan.RecordEpoch:
+	case action.RecordEpoch:
 		o.number = int8(a.Epoch)
-	case plan.DeleteOldVolumes:
+	case action.DeleteOldVolumes:
 		for _, claim := range a.Claims {
 			for e := range claimNames {
 				if i := slices.Index(claimNames[e][:], claim); i >= 0 {

@@ -5,32 +5,32 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // restores shows the planner restores in place.
-func (w *World) restores(o *plan.Observation) {
+func (w *World) restores(o *state.Observation) {
 	r, explored := w.restore.(replacement)
 	if !explored {
 		return
 	}
 	o.Record.Epoch, o.StaleEpoch = int(r.epoch), !w.set.absent && r.set != r.epoch
 	if r.by != 0 {
-		o.Record.Restore = &plan.RestoreRecord{
+		o.Record.Restore = &state.RestoreRecord{
 			Name: restoreName(r.by), UID: restoreName(r.by), Epoch: int(r.to), FormerEpoch: int(r.from),
 			FormerClusterID: clusterID(r.cluster), Completed: r.completed,
 		}
 	}
 	if r.asked != 0 {
-		o.Request = &plan.Request{Name: restoreName(r.asked), UID: restoreName(r.asked), Origin: plan.Origin{Where: backup}}
+		o.RestoreRequest = &state.RestoreRequest{Name: restoreName(r.asked), UID: restoreName(r.asked), BackupSource: state.BackupSource{Location: backup}}
 		if r.verified {
-			o.Request.Verification.State = plan.JobSucceeded
+			o.RestoreRequest.Verification.State = state.JobSucceeded
 		}
 		if r.sent {
-			o.Request.Origin.State, o.Request.Origin.SHA256 = plan.JobSucceeded, snapshot
+			o.RestoreRequest.BackupSource.State, o.RestoreRequest.BackupSource.SHA256 = state.JobSucceeded, snapshot
 		}
 		if w.beginsWithBackup() {
-			o.Origin = &o.Request.Origin
+			o.BackupSource = &o.RestoreRequest.BackupSource
 		}
 	}
 	for i := range o.Members {
@@ -53,17 +53,17 @@ const (
 
 func restoreName(number uint8) string { return fmt.Sprintf("r%d", number) }
 
-func (r *replacement) former(o *plan.Observation) {
+func (r *replacement) former(o *state.Observation) {
 	for e, v := range r.volumes {
 		for i, n := range v.nodes {
 			if e == int(r.epoch) || n.claim == noClaim {
 				continue
 			}
-			volume := plan.Volume{Claim: claimNames[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due, Bound: true}
+			volume := state.Volume{Claim: claimNames[e][i], Epoch: e, Formed: clusterID(n.marked), Superseded: int(v.superseded[i]), Kept: v.kept, Due: v.due, Bound: true}
 			if volume.Superseded != 0 {
 				volume.SupersededBy = restoreName(v.by)
 			}
-			o.Former = append(o.Former, volume)
+			o.OtherEpochPVCs = append(o.OtherEpochPVCs, volume)
 		}
 	}
 }

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // maxSteps is how many steps a world may take to come to rest.
@@ -96,12 +98,12 @@ func (w *World) unfinished() string {
 	why := ""
 	switch r, _ := w.restore.(replacement); {
 	case w.spec.paused:
-		why = expect(d.Reason == plan.ReasonPaused, "it is paused and does not say so")
+		why = expect(d.Reason == reason.Paused, "it is paused and does not say so")
 	case w.spec.hibernated:
 		why = w.awake(d)
 	case w.stuck:
 		why = expect(!w.silent() || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
-	case r.stripped && d.Reason == plan.ReasonVolumeMismatch: // a person says which data it shall be
+	case r.stripped && d.Reason == reason.VolumeMismatch: // a person says which data it shall be
 		why = expect(!w.some(func(n *node) bool { return n.told }), "volumes that have served are not used")
 	case w.bootstrap.formed != 0 && r.servedLater():
 		why = "older data is served in the place of the latest"
@@ -123,7 +125,7 @@ func (w *World) awake(d plan.Decision) string {
 	if (w.stuck || !w.hasQuorum() || w.divided()) && w.podKeepsClaim() {
 		return expect(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
 	}
-	return expect(d.Reason == plan.ReasonHibernated && !w.hasPods(), "it does not hibernate")
+	return expect(d.Reason == reason.Hibernated && !w.hasPods(), "it does not hibernate")
 }
 
 // unhealed says why a cluster that has formed must not rest like this.
@@ -134,7 +136,7 @@ func (w *World) unhealed(d plan.Decision) string {
 	case !w.hasQuorum() && w.some(func(n *node) bool { return n.refuses() && n.able() && n.claim == deleting }): // only another pod would start etcd
 		return expect(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete the pods of"), "data would end with its pod, and nobody is warned")
 	case w.divided():
-		return expect(d.Reason == plan.ReasonKeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
+		return expect(d.Reason == reason.KeysDiffer || w.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
 	case w.spec.config == badConfig:
 		return expect(d.Outcome != plan.OutcomeSteady, "etcd refuses what the spec asks for, and it says that all is well")
 	default:
@@ -152,7 +154,7 @@ func (w *World) incomplete(d plan.Decision) string {
 	switch r, _ := w.restore.(replacement); {
 	case w.only == surviving:
 		return w.unrecovered(d)
-	case w.only == restoring && d.Reason == plan.ReasonSuperseded: // a person says which data it shall be
+	case w.only == restoring && d.Reason == reason.VolumesSuperseded: // a person says which data it shall be
 		return expect(r.reapplied && r.asked == 0, "nobody knows which data it shall have")
 	case w.bootstrap.formed == 0:
 		return "no cluster has formed"
@@ -168,7 +170,7 @@ func (w *World) incomplete(d plan.Decision) string {
 // unsaid is about a quorum that is lost for good.
 func (w *World) unsaid(d plan.Decision) string {
 	// Corrupt data still gives a quorum that answers.
-	said := d.Reason == plan.ReasonQuorumLost || w.alarm.id != 0
+	said := d.Reason == reason.QuorumLost || w.alarm.id != 0
 	// A StatefulSet that was made anew without a quorum counts claims: it
 	// cannot know of members that have none.
 	blind := int(w.set.replicas) < w.highest(func(n *node) bool { return n.id != 0 })
@@ -187,7 +189,7 @@ func (w *World) imperfect(d plan.Decision) string {
 	small := w.some(func(n *node) bool { return n.claim == bound && n.size < w.spec.size })
 	refused := w.options.Refuses && (small || w.set.config != w.spec.config)
 	switch {
-	case refused && d.Reason != plan.ReasonQuotaExceeded:
+	case refused && d.Reason != reason.QuotaExceeded:
 		return "a refused action keeps the rest from being done, or is not told"
 	case !refused && d.Outcome != plan.OutcomeSteady:
 		return "it must not end like this"
@@ -259,7 +261,7 @@ func (w *World) imperfectMember(i int) string {
 func tell(d plan.Decision) string {
 	head := fmt.Sprintf("%s %s/%s", d.Outcome, d.Rule, d.Reason)
 	if d.Action != nil {
-		head += ": " + d.Action.String()
+		head += ": " + action.Describe(d.Action).String()
 	}
 	return head + "\n    " + d.Message
 }

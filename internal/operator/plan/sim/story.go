@@ -3,7 +3,8 @@ package sim
 import (
 	"slices"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Story is one history of a World, told line by line: internal/operator/plan/testdata. The World does what
@@ -12,8 +13,8 @@ import (
 type Story struct {
 	w World
 	// desired and seen have what was told, and the World has no place for.
-	desired plan.Desired
-	seen    plan.Observation
+	desired state.Desired
+	seen    state.Observation
 	members [ordinals]toldMember
 	etcd    toldEtcd
 	// verdict is what the next validation finds; nil: that all is well.
@@ -21,20 +22,20 @@ type Story struct {
 	releases releases
 	keys     keyspace
 	restore  toldRestore
-	rotation plan.Rotation
+	rotation state.Rotation
 }
 
 // NewStory begins with a cluster that was just applied.
 func NewStory(replicas int) *Story {
-	s := &Story{desired: plan.Desired{Version: usualRelease}, keys: keyspace{revision: 100}}
+	s := &Story{desired: state.Desired{Version: usualRelease}, keys: keyspace{revision: 100}}
 	s.w.plain = plain{only: telling, stuck: true, leader: nobody, set: statefulSet{absent: true}}
 	s.w.options = &Options{}
 	s.w.spec = spec{replicas: int8(replicas), config: configs}
 	s.seen.Self = self
 	s.seen.Certificates.LostAuthorities = []string{"demo-peer-ca", "demo-client-ca"}
-	s.seen.Certificates.Wanted = []string{"demo-member-tls", "demo-client-tls"}
+	s.seen.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-client-tls"}
 	for _, kind := range []string{"Service", "NetworkPolicy", "PodDisruptionBudget", "StatefulSet"} {
-		s.seen.Objects = append(s.seen.Objects, plan.Object{Kind: kind, Name: "demo", State: plan.ObjectMissing})
+		s.seen.Objects = append(s.seen.Objects, state.Object{Kind: kind, Name: "demo", State: state.ObjectMissing})
 	}
 	return s
 }
@@ -99,7 +100,7 @@ func (s *Story) follow(v verb, i int) {
 }
 
 // Do carries an action out. With only, it reaches no others than these members.
-func (s *Story) Do(a plan.Action, only ...string) {
+func (s *Story) Do(a action.Action, only ...string) {
 	s.doObjects(a)
 	s.doReleases(a)
 	s.doKeys(a)
@@ -119,42 +120,42 @@ func (s *Story) Do(a plan.Action, only ...string) {
 }
 
 // concernsWorld reports whether an action changes something that a World has.
-func (s *Story) concernsWorld(a plan.Action) bool {
-	if apply, ok := a.(plan.Apply); ok {
+func (s *Story) concernsWorld(a action.Action) bool {
+	if apply, ok := a.(action.Apply); ok {
 		return slices.Contains(apply.Objects, "StatefulSet/demo")
 	}
-	return slices.Contains(kindNames[:], plan.Name(a))
+	return slices.Contains(kindNames[:], action.Describe(a).Name)
 }
 
 // doObjects does what an action does to the Kubernetes objects that a World leaves out.
-func (s *Story) doObjects(a plan.Action) {
+func (s *Story) doObjects(a action.Action) {
 	switch o := &s.seen; a := a.(type) {
-	case plan.AcquireOwnership:
+	case action.AcquireOwnership:
 		o.Record.Operator = o.Self
-	case plan.IssueCertificates: // what sources lack is not ours to issue
-		o.Certificates = plan.Certificates{Sources: o.Certificates.Sources, Incomplete: o.Certificates.Incomplete}
-	case plan.RotateAuthorities:
+	case action.IssueCertificates: // what sources lack is not ours to issue
+		o.Certificates = state.Certificates{Sources: o.Certificates.Sources, Incomplete: o.Certificates.Incomplete}
+	case action.RotateAuthorities:
 		s.rotation.Lagging, o.Certificates.LostAuthorities = false, nil
-		o.Certificates.Wanted = []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"}
-	case plan.ReplaceAuthorities:
-		o.Certificates, s.w.authorities = plan.Certificates{}, authorities{}
-	case plan.Apply:
+		o.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"}
+	case action.ReplaceAuthorities:
+		o.Certificates, s.w.authorities = state.Certificates{}, authorities{}
+	case action.Apply:
 		s.applied(a.Objects)
-	case plan.Adopt:
+	case action.Adopt:
 		s.applied(a.Objects)
-	case plan.DeleteObjects:
-		o.Objects = slices.DeleteFunc(o.Objects, func(o plan.Object) bool { return o.State == plan.ObjectSurplus })
-	case plan.Retain:
-		o.Unretained = plan.Retain{}
-	case plan.OwnOldVolumes:
-		o.Unowned = nil
-	case plan.UpdatePod:
+	case action.DeleteObjects:
+		o.Objects = slices.DeleteFunc(o.Objects, func(o state.Object) bool { return o.State == state.ObjectSurplus })
+	case action.Retain:
+		o.OwnerRefsToRemove = state.Retention{}
+	case action.OwnOldVolumes:
+		o.OwnerRefsToAdd = nil
+	case action.UpdatePod:
 		s.members[ordinal(a.Name)].pod.adjust = ""
-	case plan.DeleteEmptyClaim: // no pod of a World takes another's node
+	case action.DeleteEmptyClaim: // no pod of a World takes another's node
 		i := ordinal(a.Name)
 		s.w.nodes[i].claim, s.w.nodes[i].pod = deleting, terminating
 		s.members[i].made += 20
-	case plan.ValidateSpec:
+	case action.ValidateSpec:
 		s.validate()
 	}
 }
@@ -162,7 +163,7 @@ func (s *Story) doObjects(a plan.Action) {
 func (s *Story) applied(objects []string) {
 	for i, o := range s.seen.Objects {
 		if slices.Contains(objects, o.Kind+"/"+o.Name) {
-			s.seen.Objects[i].State = plan.ObjectCurrent
+			s.seen.Objects[i].State = state.ObjectCurrent
 		}
 	}
 }
@@ -170,10 +171,10 @@ func (s *Story) applied(objects []string) {
 func (s *Story) validate() {
 	switch t := &s.seen.Template; {
 	case s.verdict == nil:
-	case s.verdict[0] == string(plan.ValidationFailed):
-		t.Validation, t.Verdict = plan.ValidationFailed, s.verdict[1]
+	case s.verdict[0] == string(state.ValidationFailed):
+		t.Validation, t.Verdict = state.ValidationFailed, s.verdict[1]
 	default:
-		t.Validation, t.Trouble = plan.ValidationRuns, trouble(s.verdict[0])
+		t.Validation, t.Problem = state.ValidationRuns, trouble(s.verdict[0])
 	}
 	s.verdict = nil
 }

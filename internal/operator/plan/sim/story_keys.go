@@ -7,7 +7,8 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // keyspace is what etcd says of its keys. A World has none.
@@ -47,7 +48,7 @@ func (d *database) defragmented(compacted int64) {
 
 func (s *Story) tellDefragmentation(value string) {
 	d := &s.desired.Defragmentation
-	*d = plan.Defragmentation{}
+	*d = state.Defragmentation{}
 	if n, _ := fmt.Sscanf(value, "%d/%d/%f", &d.FreePercent, &d.MinFree, &d.MaxPause); n == 3 {
 		d.Now, d.MinFree = true, d.MinFree<<20
 	}
@@ -73,20 +74,20 @@ func (s *Story) tellHashed(seconds string) error {
 	return assign(&s.keys.comparing.Seconds, seconds)
 }
 
-func (s *Story) doKeys(a plan.Action) {
+func (s *Story) doKeys(a action.Action) {
 	switch k := &s.keys; a := a.(type) {
-	case plan.CompareKeys:
+	case action.CompareKeys:
 		k.hashes = append(k.hashes, memberapi.KeysHash{Revision: a.Revision, Round: a.Round})
 		k.comparing = &memberapi.Comparing{Round: a.Round}
-	case plan.Compact:
+	case action.Compact:
 		k.compacted = a.Revision
 		for i := range s.members {
 			db := &s.members[i].volume.db
 			db.freed = db.compacted >= 0 // which shows after the next write
 		}
-	case plan.Defragment:
+	case action.Defragment:
 		s.w.nodes[ordinal(a.Name)].bloated = true // the World copies no other database
-	case plan.DisarmNoSpace:
+	case action.DisarmNoSpace:
 		k.full = slices.DeleteFunc(k.full, func(id etcd.MemberID) bool { return slices.Contains(a.IDs, id) })
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // toldMember is what a story says of an ordinal, and its node has no place for. See podWords and
@@ -31,8 +31,8 @@ type toldPod struct {
 	silent, stale, adjust, adjusting string
 	outdated, hangs, emptied, early  bool
 	alone                            bool
-	trust                            plan.Trust
-	trouble, next                    *plan.Trouble
+	trust                            state.Trust
+	trouble, next                    *state.Problem
 	// says is why etcd does not run.
 	says agentSays
 	// late is what the next start finds on a volume that this one has found empty.
@@ -137,7 +137,7 @@ func (s *Story) podWords(i int) words {
 		// It is kept in that state. Kubernetes says why: for good, for a while, or of the pod that comes next.
 		"pod":     oneOf(podStates[:], func(state uint8) { s.holdPod(i, podState(state)) }),
 		"trouble": func(why string) { p.trouble = trouble(why) },
-		"passing": func(why string) { p.trouble = trouble(why); p.trouble.Passing = true },
+		"passing": func(why string) { p.trouble = trouble(why); p.trouble.Transient = true },
 		"next":    func(why string) { p.next = trouble(why) },
 		// What of the spec it was not made from; empty: it follows the spec.
 		"stale": func(what string) { p.stale, n.config = what, s.w.spec.config },

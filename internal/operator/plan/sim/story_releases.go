@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // releases is what etcd knows of release lines. In a World all members run the usual release.
@@ -25,22 +25,22 @@ func (s *Story) tellRelease(release string) {
 	}
 }
 
-func (s *Story) doReleases(a plan.Action) {
+func (s *Story) doReleases(a action.Action) {
 	switch a := a.(type) {
-	case plan.UpdateTemplate:
+	case action.UpdateTemplate:
 		s.seen.Template.Version = s.desired.Version
-	case plan.PrepareMember:
+	case action.PrepareMember:
 		if t := &s.members[ordinal(a.Name)]; t.volume.blocks != "" {
 			t.step = &memberapi.Step{To: a.To, State: memberapi.StepBlocked, Message: t.volume.blocks}
 		} else {
 			t.step, t.volume.kept = &memberapi.Step{To: a.To, State: memberapi.StepReady}, a.To
 		}
-	case plan.EndPreparation:
+	case action.EndPreparation:
 		t := &s.members[ordinal(a.Name)]
 		t.step, t.volume.kept = nil, ""
-	case plan.Downgrade:
+	case action.Downgrade:
 		s.releases.downgrade = a.To
-	case plan.CancelDowngrade:
+	case action.CancelDowngrade:
 		s.releases.downgrade = ""
 	}
 }

@@ -5,14 +5,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // toldRestore is what a story says of backups and of the EtcdRestore.
 type toldRestore struct {
-	request plan.Request
+	request state.RestoreRequest
 	// granted is the snapshot that the recorded bootstrap begins with.
 	granted *memberapi.Restore
 	// receiving is the member on whose volume it still arrives.
@@ -25,24 +27,24 @@ type toldRestore struct {
 
 // originWords have a new cluster begin with a backup. A World restores only in place.
 func (s *Story) originWords() words {
-	s.seen.Origin = cmp.Or(s.seen.Origin, &plan.Origin{Where: backup, Job: "demo-restore"})
-	o := s.seen.Origin
+	s.seen.BackupSource = cmp.Or(s.seen.BackupSource, &state.BackupSource{Location: backup, Job: "demo-restore"})
+	o := s.seen.BackupSource
 	return words{
-		"trouble": &o.Trouble, "version": &o.Version, "missing": missing(o),
+		"trouble": &o.PodProblem, "version": &o.Version, "missing": missing(o),
 		"exactly": &s.desired.Exactly, "receiving": &s.restore.receiving,
-		"sending": func(state string) { o.State = plan.JobState(state) },
+		"sending": func(stateName string) { o.State = state.JobState(stateName) },
 		"failure": &o.Failure,
 		// The volumes had data already. The SHA-256 of the backup, and of the one that this data began with.
-		"skipped":   func(sha256 string) { s.seen.SkippedRestore = &plan.SkippedRestore{SHA256: sha256} },
+		"skipped":   func(sha256 string) { s.seen.SkippedRestore = &state.SkippedRestore{SHA256: sha256} },
 		"beganWith": &s.restore.beganWith,
 		"lost":      oneOf(names[:], func(i uint8) { s.members[i].volume.staged = false }),
 	}
 }
 
-func missing(o *plan.Origin) func(string) {
+func missing(o *state.BackupSource) func(string) {
 	return func(why string) {
 		if o.Missing = nil; why != "" {
-			o.Missing = &plan.Trouble{Reason: plan.ReasonBackupMissing, Message: why}
+			o.Missing = &state.Problem{Reason: reason.BackupMissing, Message: why}
 		}
 	}
 }
@@ -51,24 +53,24 @@ func (s *Story) restoreWords() words {
 	w, r := &s.w, &s.restore.request
 	return words{
 		"old": &r.Verification.Old, "version": &r.Verification.Version, "size": &r.Verification.Size, "revision": &r.Verification.Revision,
-		"missing": missing(&r.Origin), "shortage": &r.Shortage, "runningBackup": &r.RunningBackup, "instead": &r.Instead, "ephemeral": &s.desired.Ephemeral,
+		"missing": missing(&r.BackupSource), "shortage": &r.Shortage, "runningBackup": &r.RunningBackup, "instead": &r.SupersededBy, "ephemeral": &s.desired.Ephemeral,
 
 		"name":     s.askForBackup,    // an EtcdRestore from a backup is applied
 		"survivor": &w.recovery.asked, // or one from a survivor
 		"sending": func(value string) { // the Job that copies the backup: Failed:"why"
-			state, failure, _ := strings.Cut(value, ":")
-			r.Origin.State, r.Origin.Job, r.Origin.Failure = plan.JobState(state), "back-send", failure
+			stateName, failure, _ := strings.Cut(value, ":")
+			r.BackupSource.State, r.BackupSource.Job, r.BackupSource.Failure = state.JobState(stateName), "back-send", failure
 		},
 		"stripped": parsed(w.strip), // the claims of this epoch and of later ones lose their annotations
 		"hidden":   &s.restore.hidden,
 		"gone":     w.deleteRestore,
 		"kept":     func() { w.change((*replacement).expire) }, // =over: the time of the former volumes
 		"unlabelled": parsed(func(epoch int) { // the claim of demo-0 in another epoch
-			s.seen.Unlabelled = plan.Unlabelled{Claims: []plan.Volume{{Claim: claimNames[epoch][0], Epoch: epoch}}, Labels: "LABELS"}
+			s.seen.Unlabelled = state.Unlabelled{Claims: []state.Volume{{Claim: claimNames[epoch][0], Epoch: epoch}}, Labels: "LABELS"}
 		}),
 		"proof": func(value string) { // Done, or Failed:"why"
-			state, failure, _ := strings.Cut(value, ":")
-			r.Verification.State, r.Verification.Job, r.Verification.Failure = plan.JobState(state), "back-verify", failure
+			stateName, failure, _ := strings.Cut(value, ":")
+			r.Verification.State, r.Verification.Job, r.Verification.Failure = state.JobState(stateName), "back-verify", failure
 		},
 		"lost": parsed(func(ids []string) { // spec.lostMembers
 			for i := range w.nodes {
@@ -83,46 +85,46 @@ func (s *Story) askForBackup(name string) {
 		s.w.restore = firstEpoch
 	}
 	s.w.change((*replacement).ask)
-	s.restore.request = plan.Request{Name: name, Origin: plan.Origin{Where: backup}}
+	s.restore.request = state.RestoreRequest{Name: name, BackupSource: state.BackupSource{Location: backup}}
 }
 
 // doRestore follows the World's part of an action.
-func (s *Story) doRestore(a plan.Action) {
+func (s *Story) doRestore(a action.Action) {
 	r := &s.restore.request
-	switch origin := cmp.Or(s.seen.Origin, &r.Origin); a := a.(type) {
-	case plan.BeginBootstrap:
+	switch origin := cmp.Or(s.seen.BackupSource, &r.BackupSource); a := a.(type) {
+	case action.BeginBootstrap:
 		s.restore.granted = a.Restore
-	case plan.FailBootstrap:
+	case action.FailBootstrap:
 		s.restore.granted = nil
-	case plan.VerifyBackup:
+	case action.VerifyBackup:
 		r.Verification.Old = false
-	case plan.CreateRestore:
+	case action.CreateRestore:
 		s.w.recovery.asked, r.Name = true, "demo-survivor-x"
-	case plan.CancelRestore:
-		if r.Instead != "" {
+	case action.CancelRestore:
+		if r.SupersededBy != "" {
 			s.w.deleteRestore()
-			s.askForBackup(r.Instead)
+			s.askForBackup(r.SupersededBy)
 		}
-	case plan.SendSnapshot:
-		origin.State, origin.SHA256 = plan.JobSucceeded, snapshot
+	case action.SendSnapshot:
+		origin.State, origin.SHA256 = state.JobSucceeded, snapshot
 		for _, m := range a.Members {
 			s.members[ordinal(m.Name)].volume.staged = true
 		}
-	case plan.DeleteSendJob:
+	case action.DeleteSendJob:
 		origin.State, origin.SHA256 = "", ""
 	}
 }
 
-func (s *Story) overlayRestore(o *plan.Observation) {
+func (s *Story) overlayRestore(o *state.Observation) {
 	if s.restore.hidden {
-		o.Former = nil
+		o.OtherEpochPVCs = nil
 	}
 	told := s.restore.request
-	if r := o.Request; r != nil {
+	if r := o.RestoreRequest; r != nil {
 		told.Verification.State = cmp.Or(told.Verification.State, r.Verification.State)
-		r.Name, r.Verification, r.Shortage, r.Instead = cmp.Or(told.Name, r.Name), told.Verification, told.Shortage, told.Instead
-		r.Origin, r.RunningBackup = told.Origin, told.RunningBackup
-		r.Origin.Revision = told.Verification.Revision
+		r.Name, r.Verification, r.Shortage, r.SupersededBy = cmp.Or(told.Name, r.Name), told.Verification, told.Shortage, told.SupersededBy
+		r.BackupSource, r.RunningBackup = told.BackupSource, told.RunningBackup
+		r.BackupSource.Revision = told.Verification.Revision
 	}
 	if r := o.Record.Restore; r != nil {
 		r.Name, r.LastRevision = cmp.Or(told.Name, r.Name), s.keys.revision
@@ -130,7 +132,7 @@ func (s *Story) overlayRestore(o *plan.Observation) {
 	if b := o.Record.Bootstrap; b != nil {
 		b.Restore = s.restore.granted
 	}
-	o.Origin = cmp.Or(o.Origin, s.seen.Origin)
+	o.BackupSource = cmp.Or(o.BackupSource, s.seen.BackupSource)
 	for i, m := range o.Members {
 		if m.Agent == nil || !s.members[i].volume.staged {
 			continue

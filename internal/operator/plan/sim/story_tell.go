@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Tell changes the world by one line: a subject, and what is said of it.
@@ -42,9 +43,9 @@ func (s *Story) Tell(line string) error {
 	case "refused":
 		s.seen.Refused = map[string]string{args[0]: args[1]}
 	case "unretained":
-		s.seen.Unretained = plan.Retain{Claims: commaList(args[0]), Secrets: args[1:]}
+		s.seen.OwnerRefsToRemove = state.Retention{Claims: commaList(args[0]), Secrets: args[1:]}
 	case "unowned":
-		s.seen.Unowned = commaList(args[0])
+		s.seen.OwnerRefsToAdd = commaList(args[0])
 	case "compacted":
 		return s.keys.tellCompacted(args)
 	default:
@@ -70,14 +71,14 @@ func (s *Story) changeSpec(changes string) {
 	if changes == "" { // the template follows already
 		s.w.set.config = s.w.spec.config
 	}
-	s.seen.Template = plan.Template{Wanted: fmt.Sprint("h", s.w.spec.config-configs), Version: s.seen.Template.Version, Changes: changes}
+	s.seen.Template = state.Template{Wanted: fmt.Sprint("h", s.w.spec.config-configs), Version: s.seen.Template.Version, Changes: changes}
 }
 
 func (s *Story) reapply() {
 	s.w.applyAgain()
 	s.seen.Record.Operator, s.restore.granted = "", nil
 	for i := range s.seen.Objects {
-		s.seen.Objects[i].State = plan.ObjectMissing
+		s.seen.Objects[i].State = state.ObjectMissing
 	}
 }
 
@@ -90,7 +91,7 @@ func (s *Story) clusterWords() words {
 		"podRefused": func(why string) { o.Template.PodRefused = trouble(why) },
 		"podInDoubt": func(why string) { o.Template.PodInDoubt = trouble(why) },
 		"dryRunFailed": func(why string) {
-			o.Template.PodInDoubt = &plan.Trouble{Reason: plan.ReasonCheckingAdmission, Message: why, Passing: true}
+			o.Template.PodInDoubt = &state.Problem{Reason: reason.CheckingAdmission, Message: why, Transient: true}
 		},
 
 		"wanted":     &d.SurvivorWanted,            // spec.quorumLoss is Survivor
@@ -100,9 +101,9 @@ func (s *Story) clusterWords() words {
 		"defragment": s.tellDefragmentation,        // percent/MiB/seconds, or off
 		"quota":      parsed(func(mib int64) { o.Template.Quota = mib << 20 }),
 		"newQuota":   parsed(func(mib int64) { d.NewVolumeQuota = mib << 20 }),
-		"class":      oneOf(classes[:], func(c uint8) { spec.class, o.StaleClaims = c, "storageClassName is "+classes[c] }),
+		"class":      oneOf(classes[:], func(c uint8) { spec.class, o.ClaimTemplateDiff = c, "storageClassName is "+classes[c] }),
 		"size": parsed(func(bytes int64) { // whole GiB
-			spec.size, o.StaleClaims = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
+			spec.size, o.ClaimTemplateDiff = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
 		}),
 		"replace": func(id string) {
 			if assign(&d.Replace, id) != nil {
@@ -117,11 +118,11 @@ func (s *Story) tellObject(args []string) error {
 	if !ok || len(args) < 2 {
 		return errors.New("want Kind/name State [detail]")
 	}
-	told := plan.Object{Kind: kind, Name: name, State: plan.ObjectState(args[1]), Detail: strings.Join(args[2:], " "), ForClients: name == "demo-client"}
-	if kind == "StatefulSet" && told.State == plan.ObjectMissing {
+	told := state.Object{Kind: kind, Name: name, State: state.ObjectState(args[1]), Detail: strings.Join(args[2:], " "), ForClients: name == "demo-client"}
+	if kind == "StatefulSet" && told.State == state.ObjectMissing {
 		s.w.set = statefulSet{absent: true}
 	}
-	if i := slices.IndexFunc(s.seen.Objects, func(o plan.Object) bool { return o.Kind == kind && o.Name == name }); i >= 0 {
+	if i := slices.IndexFunc(s.seen.Objects, func(o state.Object) bool { return o.Kind == kind && o.Name == name }); i >= 0 {
 		s.seen.Objects[i] = told
 	} else {
 		s.seen.Objects = append(s.seen.Objects, told)
@@ -132,7 +133,7 @@ func (s *Story) tellObject(args []string) error {
 func (s *Story) certificateWords() words {
 	c := &s.seen.Certificates
 	return words{
-		"wanted": &c.Wanted, "lost": &c.LostAuthorities,
+		"wanted": &c.SecretsToIssue, "lost": &c.LostAuthorities,
 		"foreign": func(secret string) {
 			c.Foreign, c.ForeignTo, c.ForeignInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
 			c.ForeignToMembers = secret == "demo-member-tls"
@@ -142,7 +143,7 @@ func (s *Story) certificateWords() words {
 		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; empty: all is well
 			c.Sources = nil
 			if parts := strings.SplitN(value, ":", 3); len(parts) == 3 {
-				c.Sources = []plan.Source{{Name: parts[0], Reason: plan.Reason(parts[1]), Message: parts[2]}}
+				c.Sources = []state.Source{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2]}}
 			}
 		},
 	}
@@ -150,7 +151,7 @@ func (s *Story) certificateWords() words {
 
 // rotationWords ask for other certificate authorities.
 func (s *Story) rotationWords() words {
-	s.rotation, s.w.authorities = plan.Rotation{}, authorities{asked: true}
+	s.rotation, s.w.authorities = state.Rotation{}, authorities{asked: true}
 	return words{
 		"name": &s.rotation.Name, "lagging": &s.rotation.Lagging, "until": &s.rotation.Until,
 		"stage": oneOf(stageNames[:], func(stage uint8) { // all members have come that far
@@ -164,7 +165,7 @@ func (s *Story) rotationWords() words {
 
 // toldEtcd is what the operator hears of etcd beside, or in place of, the World's member list.
 type toldEtcd struct {
-	answer plan.EtcdView
+	answer state.EtcdView
 	// unknown are listed, and none of the pods.
 	unknown etcd.Members
 	urls    toldURLs
@@ -184,10 +185,10 @@ func (s *Story) etcdWords() words {
 		"corrupt":      member(func(r ref) { w.alarm = r }),
 		"alarms":       &s.keys.alarms,
 		"full":         member(func(r ref) { s.keys.full = append(s.keys.full, r.memberID()) }),
-		"error":        func(why string) { e.answer = plan.EtcdView{Error: why} },
-		"unauthorized": func(why string) { e.answer = plan.EtcdView{Error: why, Unauthorized: true} },
-		"cluster":      parsed(func(id etcd.ClusterID) { e.answer = plan.EtcdView{Reached: true, ClusterID: id} }),
-		"free":         func() { e.answer = plan.EtcdView{} },
+		"error":        func(why string) { e.answer = state.EtcdView{Error: why} },
+		"unauthorized": func(why string) { e.answer = state.EtcdView{Error: why, Unauthorized: true} },
+		"cluster":      parsed(func(id etcd.ClusterID) { e.answer = state.EtcdView{QuorumReadOK: true, ClusterID: id} }),
+		"free":         func() { e.answer = state.EtcdView{} },
 		"stranger": parsed(func(id etcd.MemberID) {
 			e.unknown = append(e.unknown, etcd.Member{ID: id, Name: "stranger", PeerURLs: []string{"https://elsewhere:2380"}, ClientURLs: []string{"https://elsewhere:2379"}})
 		}),

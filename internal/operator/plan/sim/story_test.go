@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -107,5 +108,5 @@ func brief(s Step, w World) string {
 	if d.Outcome != plan.OutcomeAct {
 		return fmt.Sprintf("%s %s/%s\n", d.Outcome, d.Rule, d.Reason)
 	}
-	return fmt.Sprintf("%s/%s: %s\n", d.Rule, d.Reason, d.Action)
+	return fmt.Sprintf("%s/%s: %s\n", d.Rule, d.Reason, action.Describe(d.Action))
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // toldURLs are peer URLs that differ from those of the World, where each member has that of its pod.
@@ -27,7 +27,7 @@ func (u *toldURLs) update(value string) {
 	u.updated[etcd.MemberName(name)] = fmt.Sprintf("https://%s.demo-peers:2380", host)
 }
 
-func (u *toldURLs) overlay(o *plan.Observation) {
+func (u *toldURLs) overlay(o *state.Observation) {
 	if u.pods != "" {
 		u.overlaySchemes(o)
 	}
@@ -39,12 +39,12 @@ func (u *toldURLs) overlay(o *plan.Observation) {
 		o.Etcd.Members[i].PeerURLs = []string{url}
 		at := slices.IndexFunc(peerURLs[:], func(urls []string) bool { return urls[0] == url })
 		for n := len(o.Members); n <= at; n++ {
-			o.Members = append(o.Members, plan.Member{Name: names[n], PeerURL: peerURLs[n][0], Pod: plan.PodAbsent, Clients: plan.ClientsGone})
+			o.Members = append(o.Members, state.Member{Name: names[n], PeerURL: peerURLs[n][0], Pod: state.PodAbsent, Clients: state.ClientsGone})
 		}
 	}
 }
 
-func (u *toldURLs) overlaySchemes(o *plan.Observation) {
+func (u *toldURLs) overlaySchemes(o *state.Observation) {
 	with := func(scheme, url string) string { return scheme + strings.TrimPrefix(url, "https") }
 	lists := []etcd.Members{o.Etcd.Members}
 	for i := range o.Members {

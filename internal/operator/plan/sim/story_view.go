@@ -8,27 +8,28 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Desired is what the spec asks for.
-func (s *Story) Desired() plan.Desired {
+func (s *Story) Desired() state.Desired {
 	d, world := s.desired, s.w.desired()
 	d.Replicas, d.Paused, d.Hibernated = world.Replicas, world.Paused, world.Hibernated
-	d.StorageClass, d.StorageSize, d.Restores = world.StorageClass, world.StorageSize, world.Restores || s.seen.Origin != nil
+	d.StorageClass, d.StorageSize, d.Restores = world.StorageClass, world.StorageSize, world.Restores || s.seen.BackupSource != nil
 	return d
 }
 
 // Observe is the World's observation, with what was told laid over it.
-func (s *Story) Observe() plan.Observation {
+func (s *Story) Observe() state.Observation {
 	o, told := s.w.observe(true), &s.seen
-	o.Self, o.Record.Operator, o.Unretained, o.Refused = told.Self, told.Record.Operator, told.Unretained, told.Refused
-	o.Deleting, o.Waking, o.LostLong, o.Unowned = told.Deleting, told.Waking, told.LostLong, told.Unowned
+	o.Self, o.Record.Operator, o.OwnerRefsToRemove, o.Refused = told.Self, told.Record.Operator, told.OwnerRefsToRemove, told.Refused
+	o.Deleting, o.Waking, o.LostLong, o.OwnerRefsToAdd = told.Deleting, told.Waking, told.LostLong, told.OwnerRefsToAdd
 	o.Unlabelled, o.SkippedRestore = told.Unlabelled, told.SkippedRestore
-	o.StaleClaims = reword(o.StaleClaims, told.StaleClaims)
+	o.ClaimTemplateDiff = reword(o.ClaimTemplateDiff, told.ClaimTemplateDiff)
 	o.Objects = slices.Clone(told.Objects)
-	if i := slices.IndexFunc(o.Objects, func(o plan.Object) bool { return o.Kind == "StatefulSet" && o.State == plan.ObjectCurrent }); i >= 0 && s.w.set.absent {
-		o.Objects[i].State = plan.ObjectMissing
+	if i := slices.IndexFunc(o.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectCurrent }); i >= 0 && s.w.set.absent {
+		o.Objects[i].State = state.ObjectMissing
 	}
 
 	template := told.Template
@@ -43,7 +44,7 @@ func (s *Story) Observe() plan.Observation {
 	o.Certificates.Rotation, o.Certificates.Trust = rotation, [...]string{"", "both", "new"}[bundle(s.w.authorities.told)]
 
 	o.Etcd.Members = s.withUnknown(o.Etcd.Members)
-	if a := s.etcd.answer; a.Reached || a.Error != "" {
+	if a := s.etcd.answer; a.QuorumReadOK || a.Error != "" {
 		o.Etcd = a
 	}
 	for i := range o.Members {
@@ -71,16 +72,16 @@ func (s *Story) withUnknown(list etcd.Members) etcd.Members {
 	return append(list, s.etcd.unknown...)
 }
 
-func (s *Story) overlayMember(i int, m *plan.Member) {
+func (s *Story) overlayMember(i int, m *state.Member) {
 	t := &s.members[i]
 	p, v := &t.pod, &t.volume
-	if m.Stale == specChanged {
-		m.Stale = s.seen.Template.Changes
+	if m.RestartChanges == specChanged {
+		m.RestartChanges = s.seen.Template.Changes
 	}
-	m.Node, m.Cordoned, m.Adjust, m.Adjusting = t.host, t.cordoned, p.adjust, p.adjusting
-	m.Stale, m.Trust, m.Trouble = cmp.Or(p.stale, m.Stale), cmp.Or(p.trust, m.Trust), cmp.Or(p.trouble, m.Trouble)
+	m.Node, m.Cordoned, m.InPlaceChanges, m.Adjusting = t.host, t.cordoned, p.adjust, p.adjusting
+	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.stale, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.trouble, m.Problem)
 	m.Outdated, m.Ready = m.Outdated || p.outdated, m.Ready && !p.hangs && !p.alone
-	m.AgentError, m.Loss = reword(m.AgentError, p.silent), reword(m.Loss, v.evidence)
+	m.AgentError, m.VolumeLossEvidence = reword(m.AgentError, p.silent), reword(m.VolumeLossEvidence, v.evidence)
 	if c := m.Claim; c != nil {
 		c.ByHand, c.Growable, c.Growing = v.byHand, !v.cannotGrow, cmp.Or(v.growing, c.Growing)
 		c.Size = cmp.Or(v.size, c.Size, gib)
@@ -142,7 +143,7 @@ func (s *Story) Show() string {
 	r := o.Record
 	fmt.Fprintf(&out, "record: operator=%s cluster=%s", r.Operator, r.ClusterID)
 	if b := r.Bootstrap; b != nil {
-		_, volumes, _ := strings.Cut(plan.BeginBootstrap{Members: b.Members}.String(), " ")
+		volumes := action.Describe(action.BeginBootstrap{Members: b.Members}).Target
 		fmt.Fprintf(&out, " bootstrap=%s discarding=%t of %s", b.Token, b.Discarding, volumes)
 	}
 	if r.Epoch > 1 {
@@ -154,7 +155,7 @@ func (s *Story) Show() string {
 	if r.Bootstrap != nil && r.Bootstrap.Restore != nil {
 		fmt.Fprintf(&out, " bump=%d", r.Bootstrap.Restore.BumpRevisions)
 	}
-	for _, v := range o.Former {
+	for _, v := range o.OtherEpochPVCs {
 		fmt.Fprintf(&out, " former=%s(%s)", v.Claim, v.Formed)
 	}
 	for i := range s.members {

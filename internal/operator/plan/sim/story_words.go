@@ -6,7 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // words are the keys that a line may have: each with a pointer to where its value goes, or with a
@@ -77,12 +78,12 @@ func commaList(value string) []string {
 }
 
 // trouble reads Reason:"message"; nil for anything else.
-func trouble(value string) *plan.Trouble {
-	reason, message, ok := strings.Cut(value, ":")
+func trouble(value string) *state.Problem {
+	reasonCode, message, ok := strings.Cut(value, ":")
 	if !ok {
 		return nil
 	}
-	return &plan.Trouble{Reason: plan.Reason(reason), Message: message}
+	return &state.Problem{Reason: reason.Reason(reasonCode), Message: message}
 }
 
 // fields splits a line at spaces that are not within double quotes.

@@ -1,8 +1,9 @@
-package plan
+package state
 
 import (
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -30,22 +31,22 @@ type Member struct {
 	Clients Clients
 	// Outdated: the pod was made from an older template than the present one.
 	Outdated bool
-	// Stale says what of the spec the pod was not made from, as far as it has to
+	// RestartChanges says what of the spec the pod was not made from, as far as it has to
 	// restart for it, as a clause for people; empty when it has not.
-	Stale string
-	// Adjust says what of the spec can be changed on the pod as it runs, and
+	RestartChanges string
+	// InPlaceChanges says what of the spec can be changed on the pod as it runs, and
 	// Adjusting what its node has not done yet of that; empty when nothing is.
-	Adjust, Adjusting string
+	InPlaceChanges, Adjusting string
 	// Trust says whether the member has loaded whom it is to trust; empty where its
 	// agent does not tell.
 	Trust Trust
-	// Trouble is why the pod or its claim does not come up; nil if nothing is
+	// Problem is why the pod or its claim does not come up; nil if nothing is
 	// known to hinder it.
-	Trouble *Trouble
-	// Loss is the evidence from Kubernetes that the member's volume is gone for
+	Problem *Problem
+	// VolumeLossEvidence is the evidence from Kubernetes that the member's volume is gone for
 	// good, as a clause for people; empty when there is none. A claim that is
 	// absent shows as Claim being nil.
-	Loss string
+	VolumeLossEvidence string
 	// NodeGone: the pod's node was confirmed absent by a live read.
 	NodeGone bool
 	// Node is where the pod runs; empty where that is not known.
@@ -85,21 +86,21 @@ const (
 	ClientsGone Clients = "Gone"
 )
 
-// Trouble is a cause outside Quorate, with its reason for a condition.
-type Trouble struct {
-	Reason  Reason
+// Problem is a cause outside Quorate, with its reason for a condition.
+type Problem struct {
+	Reason  reason.Reason
 	Message string
-	// Passing: it may well end by itself, as where a node is being added for the pod.
-	Passing bool
+	// Transient: it may well end by itself, as where a node is being added for the pod.
+	Transient bool
 }
 
 // PinnedByVolume reports whether the scheduler finds no node for a pod because its volume is bound to one.
-func (t *Trouble) PinnedByVolume() bool {
+func (t *Problem) PinnedByVolume() bool {
 	return t.unschedulable("PersistentVolume's node affinity") || t.unschedulable("volume node affinity conflict")
 }
 
-func (t *Trouble) unschedulable(cause string) bool {
-	return t != nil && t.Reason == ReasonUnschedulable && strings.Contains(t.Message, cause)
+func (t *Problem) unschedulable(cause string) bool {
+	return t != nil && t.Reason == reason.Unschedulable && strings.Contains(t.Message, cause)
 }
 
 // Claim is a member's PersistentVolumeClaim.

@@ -1,6 +1,11 @@
-package plan
+package state
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -15,10 +20,10 @@ type Observation struct {
 	Record Record
 	// Objects are the Kubernetes objects of the cluster, Secrets included.
 	Objects []Object
-	// Unretained is what would go with the EtcdCluster, and is to stay.
-	Unretained Retain
-	// Unowned are claims from before a restore that would stay, and are to go with the EtcdCluster.
-	Unowned []string
+	// OwnerRefsToRemove is what would go with the EtcdCluster, and is to stay.
+	OwnerRefsToRemove Retention
+	// OwnerRefsToAdd are claims from before a restore that would stay, and are to go with the EtcdCluster.
+	OwnerRefsToAdd []string
 	// Certificates is what the Secrets hold.
 	Certificates Certificates
 	// Members has one entry for each ordinal that exists or shall exist, in
@@ -28,27 +33,27 @@ type Observation struct {
 	// Pods is how many pods the StatefulSet shall run; NoStatefulSet when there
 	// is none.
 	Pods int
-	// StaleClaims says how the StatefulSet's claim template differs from what
+	// ClaimTemplateDiff says how the StatefulSet's claim template differs from what
 	// the spec asks for; empty when it does not.
-	StaleClaims string
+	ClaimTemplateDiff string
 	// Etcd is the cluster's own linearizable answer.
 	Etcd EtcdView
 	// Template is how the pods' template stands to the spec.
 	Template Template
-	// Origin is the backup to begin with; nil where there is none, or the cluster
+	// BackupSource is the backup to begin with; nil where there is none, or the cluster
 	// was formed.
-	Origin *Origin
+	BackupSource *BackupSource
 	// SkippedRestore is not nil while the cluster is to begin with a backup, and has not. Any data is then from before.
 	SkippedRestore *SkippedRestore
-	// Request is the EtcdRestore that is carried out or, where none is, the next
+	// RestoreRequest is the EtcdRestore that is carried out or, where none is, the next
 	// one; nil for none.
-	Request *Request
+	RestoreRequest *RestoreRequest
 	// LostLong: quorum has been lost for as long as spec.quorumLossAfter says.
 	LostLong bool
 	// Waking: the cluster was hibernated until a moment ago, and has not had a quorum since.
 	Waking bool
-	// Former are the claims of other epochs than the record's.
-	Former []Volume
+	// OtherEpochPVCs are the claims of other epochs than the record's.
+	OtherEpochPVCs []Volume
 	// Unlabelled are looked for only before a cluster has a StatefulSet of its epoch, and before a restore goes over to new volumes.
 	Unlabelled Unlabelled
 	// StaleEpoch: the StatefulSet makes volumes of another epoch than the record's.
@@ -56,6 +61,19 @@ type Observation struct {
 	// Refused says why the API server has refused an action for good, by its name: only
 	// of those that Deferrable names.
 	Refused map[string]string
+}
+
+// Retention lists the PVCs and Secrets whose owner reference must be removed, so that they outlive the EtcdCluster.
+type Retention struct {
+	Claims, Secrets []string
+	// Recorded is true while the status reports that volumes may be deleted with the EtcdCluster.
+	// An admission policy rejects the deletion until that is cleared.
+	Recorded bool
+}
+
+// Names joins the names of the PVCs and Secrets for a message. It returns "Volumes" if there are none.
+func (r Retention) Names() string {
+	return cmp.Or(strings.Join(slices.Concat(r.Claims, r.Secrets), ", "), "Volumes")
 }
 
 // Template is how the StatefulSet's pod template stands to what the spec asks
@@ -72,12 +90,12 @@ type Template struct {
 	Quota int64
 	// PodRefused is why a new pod would not start: all nodes are too small, or a ResourceQuota or a LimitRange is against it.
 	// PodInDoubt is why that is not known: a policy may refuse only the operator's dry run. Both follow the word "because".
-	PodRefused, PodInDoubt *Trouble
+	PodRefused, PodInDoubt *Problem
 	// Validation is what the image to come makes of it; Verdict is why it does
 	// not accept it, Trouble why it cannot be asked.
 	Validation Validation
 	Verdict    string
-	Trouble    *Trouble
+	Problem    *Problem
 }
 
 // Validation is how far the validation of a change has come; empty when it was
@@ -139,8 +157,8 @@ type BootstrapMember struct {
 	VolumeID string
 }
 
-// volume returns the volume that the grant names for a member.
-func (b *Bootstrap) volume(name etcd.MemberName) (string, bool) {
+// GrantedVolumeID returns the volume that the grant names for a member.
+func (b *Bootstrap) GrantedVolumeID(name etcd.MemberName) (string, bool) {
 	for _, m := range b.Members {
 		if m.Name == name {
 			return m.VolumeID, true
@@ -188,15 +206,15 @@ type Object struct {
 type Source struct {
 	// Name is the Secret's; empty when it is about all of them.
 	Name   string
-	Reason Reason
+	Reason reason.Reason
 	// Message names the object, the field and the way out, without a full stop.
 	Message string
 }
 
 // Certificates is what the cluster's Secrets hold, already assessed.
 type Certificates struct {
-	// Wanted are the Secrets to issue or renew, authorities first.
-	Wanted []string
+	// SecretsToIssue are the Secrets to issue or renew, authorities first.
+	SecretsToIssue []string
 	// Due: one of them is wanted because of its age.
 	Due bool
 	// Early: all that is wanted is to renew certificates that are valid still.
@@ -246,9 +264,9 @@ type Certificates struct {
 
 // EtcdView is a linearizable member list: proof of a quorum at that moment.
 type EtcdView struct {
-	// Reached is false when no member answered; Error then says why.
-	Reached bool
-	Error   string
+	// QuorumReadOK is false when no member answered; Error then says why.
+	QuorumReadOK bool
+	Error        string
 	// Unauthorized: etcd answers, and refuses the operator.
 	Unauthorized bool
 	ClusterID    etcd.ClusterID

@@ -1,4 +1,4 @@
-package plan
+package state
 
 import (
 	"fmt"
@@ -7,12 +7,12 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Why says in one clause what is known of a member that is not as it should
+// NotReadyMessage says in one clause what is known of a member that is not as it should
 // be, the nearest cause first.
-func (m Member) Why() string {
+func (m Member) NotReadyMessage() string {
 	switch {
-	case m.Trouble != nil:
-		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Trouble.Message, "."))
+	case m.Problem != nil:
+		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Problem.Message, "."))
 	case m.Pod == PodAbsent && m.Claim != nil && m.Claim.Deleting:
 		return fmt.Sprintf("%s: its old PVC %q must be deleted first", m.Name, m.Claim.Name)
 	case m.Pod == PodAbsent:
@@ -23,12 +23,12 @@ func (m Member) Why() string {
 		return fmt.Sprintf("%s: its pod is starting", m.Name)
 	case m.Agent == nil:
 		return fmt.Sprintf("%s: its pod does not answer the operator: %s", m.Name, m.AgentError)
-	case m.saysGone() && !m.dataGone():
+	case m.saysGone() && !m.IsDataLossConfirmed():
 		said := strings.TrimSuffix(strings.TrimSuffix(m.Agent.Message, " Replace this member."), ".")
 		return fmt.Sprintf("%s: %s. Its pod runs an older release of Quorate, which may be wrong about this. Delete the pod to check again", m.Name, said)
-	case m.seemsEmptied():
+	case m.SeemsEmptied():
 		return fmt.Sprintf("%s: its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute", m.Name)
-	case m.diskHangs():
+	case m.IsDiskStalled():
 		return fmt.Sprintf("%s: its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.Name, m.onClaim())
 	case m.Agent.Message != "":
 		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Agent.Message, "."))

@@ -1,28 +1,36 @@
-package plan
+package state
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
 // What is true of a cluster is judged here, each question in one function. Rules, status and
 // restores ask it, and none of them judges by itself. What is true of one member is in facts_member.go, the
 // evidence for a loss in lost_member_evidence.go, that for wrong keys in key_hashes.go.
 
-// formed reports whether the cluster was recorded as formed.
-func (w *world) formed() bool { return w.Record.ClusterID != 0 }
-
-// HasQuorum reports whether etcd itself, asked through a linearizable read,
-// answered as the cluster of that ID.
-func (w *Observation) HasQuorum(id etcd.ClusterID) bool {
-	return w.Etcd.Reached && w.Etcd.ClusterID == id
+// IsOwnedByOther reports whether another operator manages the cluster, or is assigned to it (see Desired.Operator).
+// The recorded operator keeps a cluster until the assigned one has taken over, so a mistyped name leaves no cluster unmanaged.
+func (w *Observation) IsOwnedByOther(assigned string) bool {
+	return w.Record.Operator != w.Self && cmp.Or(assigned, w.Record.Operator, w.Self) != w.Self
 }
 
-// hasQuorum reports that of the recorded cluster.
-func (w *Observation) hasQuorum() bool { return w.HasQuorum(w.Record.ClusterID) }
+// IsFormed reports whether the cluster was recorded as formed.
+func (w *Cluster) IsFormed() bool { return w.Record.ClusterID != 0 }
+
+// HasQuorumAs reports whether etcd itself, asked through a linearizable read,
+// answered as the cluster of that ID.
+func (w *Observation) HasQuorumAs(id etcd.ClusterID) bool {
+	return w.Etcd.QuorumReadOK && w.Etcd.ClusterID == id
+}
+
+// HasQuorum reports that of the recorded cluster.
+func (w *Observation) HasQuorum() bool { return w.HasQuorumAs(w.Record.ClusterID) }
 
 // Leader is the member that leads by the word of the highest term; zero when
 // nobody knows.
@@ -72,15 +80,15 @@ func (w *Observation) LostAuthority() bool {
 
 // OnDeletedClaims names the members whose data ends with their pod; empty where there is none.
 func (w *Observation) OnDeletedClaims() string {
-	return join(memberNames(keep(w.Members, Member.keepsDeletedClaim)))
+	return list.Join(MemberNames(list.Filter(w.Members, Member.keepsDeletedClaim)))
 }
 
 // Leaderless reports whether a member says itself that it finds no quorum.
-func (w *Observation) Leaderless() bool { return slices.ContainsFunc(w.Members, leaderless) }
+func (w *Observation) Leaderless() bool { return slices.ContainsFunc(w.Members, IsLeaderless) }
 
 // FormedClaims counts the claims that are marked as those of a formed cluster.
 func (w *Observation) FormedClaims() int {
-	return len(keep(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))
+	return len(list.Filter(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))
 }
 
 // KnownVoters counts the voters without a linearizable answer. A voter whose claim was made anew
@@ -95,71 +103,71 @@ func (w *Observation) KnownVoters() int {
 	return count
 }
 
-// inQuorum reports whether a voter takes part in the quorum: it runs, follows the
+// IsInQuorum reports whether a voter takes part in the quorum: it runs, follows the
 // leader that the others follow, its data is good, and it answers: not one that
 // copies its database. Kubernetes' own
 // readiness comes later and means less: a CORRUPT alarm makes all unready.
-func (w *world) inQuorum(s listedMember) bool {
+func (w *Cluster) IsInQuorum(s ListedMember) bool {
 	lead := w.Leader()
-	return s.runs() && !s.entry.IsLearner && lead != 0 && s.at.Agent.Etcd.Leader == lead && !s.at.Agent.Etcd.Defragmenting && w.loss(s) == ""
+	return s.IsRunning() && !s.Entry.IsLearner && lead != 0 && s.Replica.Agent.Etcd.Leader == lead && !s.Replica.Agent.Etcd.Defragmenting && w.LossEvidence(s) == ""
 }
 
-// inQuorumWithout are the voters in the quorum other than one.
-func (w *world) inQuorumWithout(id etcd.MemberID) []listedMember {
-	return slices.DeleteFunc(w.voters(), func(s listedMember) bool { return s.entry.ID == id || !w.inQuorum(s) })
+// VotersInQuorumExcept are the voters in the quorum other than one.
+func (w *Cluster) VotersInQuorumExcept(id etcd.MemberID) []ListedMember {
+	return slices.DeleteFunc(w.Voters(), func(s ListedMember) bool { return s.Entry.ID == id || !w.IsInQuorum(s) })
 }
 
-// outOfQuorum are the voters, other than one, that do not take part.
-func (w *world) outOfQuorum(but etcd.MemberID) []listedMember {
-	return slices.DeleteFunc(w.voters(), func(s listedMember) bool { return s.entry.ID == but || w.inQuorum(s) })
+// VotersOutOfQuorumExcept are the voters, other than one, that do not take part.
+func (w *Cluster) VotersOutOfQuorumExcept(but etcd.MemberID) []ListedMember {
+	return slices.DeleteFunc(w.Voters(), func(s ListedMember) bool { return s.Entry.ID == but || w.IsInQuorum(s) })
 }
 
-// healthyWithout are the voters other than one that can acknowledge the next write. One that is far behind follows the
+// HealthyVotersExcept are the voters other than one that can acknowledge the next write. One that is far behind follows the
 // leader, and answers, long before it can.
-func (w *world) healthyWithout(id etcd.MemberID) []listedMember {
-	return slices.DeleteFunc(w.inQuorumWithout(id), func(s listedMember) bool { return !w.caughtUp(s) })
+func (w *Cluster) HealthyVotersExcept(id etcd.MemberID) []ListedMember {
+	return slices.DeleteFunc(w.VotersInQuorumExcept(id), func(s ListedMember) bool { return !w.IsCaughtUp(s) })
 }
 
-// canBeRemoved reports whether the voters that remain without one are a quorum of
+// CanRemove reports whether the voters that remain without one are a quorum of
 // themselves by those that are healthy: only then may it be taken away.
-func (w *world) canBeRemoved(s listedMember) bool {
-	if s.entry.IsLearner {
+func (w *Cluster) CanRemove(s ListedMember) bool {
+	if s.Entry.IsLearner {
 		return true
 	}
-	return etcd.HasQuorum(len(w.healthyWithout(s.entry.ID)), len(w.voters())-1)
+	return etcd.HasQuorum(len(w.HealthyVotersExcept(s.Entry.ID)), len(w.Voters())-1)
 }
 
-// caughtUp reports whether a running member holds nearly all that the leader
+// IsCaughtUp reports whether a running member holds nearly all that the leader
 // holds: not further behind than a moment's writes, nor than a tenth of the
 // log, which etcd refuses.
-func (w *world) caughtUp(s listedMember) bool {
-	if !s.runs() {
+func (w *Cluster) IsCaughtUp(s ListedMember) bool {
+	if !s.IsRunning() {
 		return false
 	}
 	var newest uint64
-	for _, other := range w.listedMembers() {
-		if other.runs() {
-			newest = max(newest, other.at.Agent.Etcd.Index)
+	for _, other := range w.ListedMembers() {
+		if other.IsRunning() {
+			newest = max(newest, other.Replica.Agent.Etcd.Index)
 		}
 	}
-	has := s.at.Agent.Etcd.AppliedIndex
-	return has+maxGap >= newest && has*10 >= newest*9
+	has := s.Replica.Agent.Etcd.AppliedIndex
+	return has+MaxLagEntries >= newest && has*10 >= newest*9
 }
 
-// livesElsewhere is the pod that has a listed member's data, where the member's peer URL is not that
+// ReplicaAtOtherPeerURL is the pod that has a listed member's data, where the member's peer URL is not that
 // pod's; nil otherwise. The list has the name under which the member last started. The pod's agent must
 // confirm it or, while that does not answer or cannot tell, the claim.
-func (w *world) livesElsewhere(s listedMember) *Member {
-	if s.at != nil && s.at.Name == s.entry.Name {
+func (w *Cluster) ReplicaAtOtherPeerURL(s ListedMember) *Member {
+	if s.Replica != nil && s.Replica.Name == s.Entry.Name {
 		return nil
 	}
 	for i, m := range w.Members {
-		if m.Name != s.entry.Name || slices.Contains(s.entry.PeerURLs, m.PeerURL) {
+		if m.Name != s.Entry.Name || slices.Contains(s.Entry.PeerURLs, m.PeerURL) {
 			continue
 		}
-		found, _ := w.verdictOf(m)
-		unread := m.Agent == nil || found == verdictUnknown
-		if w.holds(m) && authorizedMember(m) == s.entry.ID || unread && claimMember(m) == s.entry.ID {
+		found, _ := w.DataVerdict(m)
+		unread := m.Agent == nil || found == VerdictUnknown
+		if w.HasClusterData(m) && AuthorizedMemberID(m) == s.Entry.ID || unread && PVCMemberID(m) == s.Entry.ID {
 			return &w.Members[i]
 		}
 	}
@@ -198,22 +206,27 @@ func (w *Observation) alarmed(named func(*memberapi.Etcd) []etcd.MemberID) (ids 
 	return ids
 }
 
-// holds reports whether a member's volume holds data of the formed cluster.
-func (w *world) holds(m Member) bool {
-	if m.Agent == nil || m.Agent.Volume.Authorization == nil || m.hasForeignVolume() {
+// HasClusterData reports whether a member's volume holds data of the formed cluster.
+func (w *Cluster) HasClusterData(m Member) bool {
+	if m.Agent == nil || m.Agent.Volume.Authorization == nil || m.HasForeignVolume() {
 		return false
 	}
 	return m.Agent.Volume.Authorization.ClusterID == w.Record.ClusterID && m.Agent.Volume.Contents == memberapi.ContentsData
 }
 
-// notReady are the voters other than one without which no other may be taken away,
+// NotReadyVotersExcept are the voters other than one without which no other may be taken away,
 // even for a moment.
-func (w *world) notReady(but listedMember) []listedMember {
-	return slices.DeleteFunc(w.voters(), func(s listedMember) bool {
-		return s.entry.ID == but.entry.ID || w.inQuorum(s) && s.at.Ready && w.caughtUp(s)
+func (w *Cluster) NotReadyVotersExcept(but ListedMember) []ListedMember {
+	return slices.DeleteFunc(w.Voters(), func(s ListedMember) bool {
+		return s.Entry.ID == but.Entry.ID || w.IsInQuorum(s) && s.Replica.Ready && w.IsCaughtUp(s)
 	})
 }
 
-// maxGap is how many entries a member may be behind and still count as caught
+// MaxLagEntries is how many entries a member may be behind and still count as caught
 // up: at any rate of writes it has them within milliseconds.
-const maxGap = 1000
+const MaxLagEntries = 1000
+
+// KeepsDeletedClaims reports whether some member's data would be lost if all pods stopped.
+func (w *Observation) KeepsDeletedClaims() bool {
+	return slices.ContainsFunc(w.Members, Member.keepsDeletedClaim)
+}

@@ -1,4 +1,4 @@
-package plan
+package state
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
@@ -52,8 +52,20 @@ type Desired struct {
 	CompactOnNoSpace bool
 }
 
-// supportedVersion returns the version, or the reason why it cannot be run.
-func (d Desired) supportedVersion() (etcd.Version, bool) {
+// SupportedVersion returns the version, or the reason why it cannot be run.
+func (d Desired) SupportedVersion() (etcd.Version, bool) {
 	v, err := etcd.ParseVersion(d.Version)
 	return v, err == nil && v.Supported()
+}
+
+// Defragmentation is when a member's database is copied without its free pages.
+type Defragmentation struct {
+	// Now: it may begin; false while it is disabled, or out of its hours.
+	Now bool
+	// Malformed says why the schedule cannot be read; empty when it can.
+	Malformed string
+	// FreePercent of the database and MinFree bytes must be free.
+	FreePercent, MinFree int64
+	// MaxPause is how many seconds a member may take.
+	MaxPause float64
 }

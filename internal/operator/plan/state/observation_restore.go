@@ -1,21 +1,23 @@
-package plan
+package state
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// Request is an EtcdRestore that is carried out, or wants to be.
-type Request struct {
+// RestoreRequest is an EtcdRestore that is carried out, or wants to be.
+type RestoreRequest struct {
 	Name, UID string
 	// Survivor: the data is that of a member; otherwise that of Origin.
 	Survivor bool
 	// Lost are the members that a person declares lost, for a survivor.
 	Lost []etcd.MemberID
-	// Instead names a later EtcdRestore from a backup: it takes the place of one from a
+	// SupersededBy names a later EtcdRestore from a backup: it takes the place of one from a
 	// survivor where nobody can survive. Empty for none.
-	Instead string
-	// Origin is the backup, and how far the Job is that brings it.
-	Origin Origin
+	SupersededBy string
+	// BackupSource is the backup, and how far the Job is that brings it.
+	BackupSource BackupSource
 	// Verification is how far the Job is that reads it through beforehand.
 	Verification Verification
 	// Shortage says which quota leaves no room for new volumes beside those that are kept, as
@@ -35,7 +37,7 @@ type Verification struct {
 	// Old: it was read through a while ago, and may be gone since; or what was found is lost.
 	Old bool
 	// Job is the name of the Job. Trouble is why its pod does not start, Failure why it failed.
-	Job, Trouble, Failure string
+	Job, PodProblem, Failure string
 	// Revision is the backup's; zero where nobody knows. Version is the etcd release
 	// that it is from.
 	Revision int64
@@ -60,12 +62,12 @@ type RestoreRecord struct {
 	Completed bool
 }
 
-// active reports whether a restore is under way.
-func (r *RestoreRecord) active() bool { return r != nil && !r.Completed }
+// InProgress reports whether a restore is under way.
+func (r *RestoreRecord) InProgress() bool { return r != nil && !r.Completed }
 
 // StoppedFor names the EtcdRestore for which no member serves; empty when there is none.
 func (w *Observation) StoppedFor() string {
-	if r := w.Record.Restore; r.active() && !r.Survivor && !w.Etcd.Reached {
+	if r := w.Record.Restore; r.InProgress() && !r.Survivor && !w.Etcd.QuorumReadOK {
 		return r.Name
 	}
 	return ""
@@ -92,4 +94,53 @@ type Volume struct {
 type Unlabelled struct {
 	Claims []Volume
 	Labels string
+}
+
+// BackupSource is the backup that a new cluster begins with, and the Job that brings it.
+type BackupSource struct {
+	// Location is the backup for people; empty while it is not known.
+	Location string
+	// Unchecked: whoever can write to the store may have made it.
+	Unchecked bool
+	// Missing says what is wanted and not there: the backup itself, or a Secret.
+	Missing *Problem
+	// State is how far the Job of that name is; Trouble is why its pod does not start, Failure
+	// why it failed.
+	State                    JobState
+	Job, PodProblem, Failure string
+	// SHA256, Version and Revision are of the snapshot that the Job has brought to
+	// every volume, once it has; Version is the etcd release that it is from and
+	// Revision its last, where they are known.
+	SHA256, Version string
+	Revision        int64
+}
+
+// JobState is how far a Job is that brings a snapshot to the members.
+type JobState string
+
+// The states of a Job; it is absent where nothing else is said.
+const (
+	JobRunning   JobState = "Runs"
+	JobSucceeded JobState = "Done"
+	JobFailed    JobState = "Failed"
+)
+
+// SkippedRestore says that spec.bootstrap.restore names a backup that was not restored. On volumes with data it never is.
+// That is right for a manifest that is applied again, and wrong for a person who wants the backup.
+type SkippedRestore struct {
+	// SHA256 is that of the backup; empty where no EtcdBackup tells it.
+	SHA256 string
+}
+
+// ServesOtherData reports whether a volume proves that the data did not come from the backup in spec.bootstrap.restore.
+// Only the first members know how a cluster began, and later volumes began with an EtcdRestore.
+func (w *Observation) ServesOtherData() bool {
+	skipped := w.SkippedRestore
+	return skipped != nil && w.Record.Epoch <= 1 && slices.ContainsFunc(w.Members, func(m Member) bool {
+		if !m.HasFormedVolume() || m.HasForeignVolume() {
+			return false
+		}
+		a := m.Agent.Volume.Authorization
+		return a.Token != "" && (a.Restored == nil || skipped.SHA256 != "" && a.Restored.SHA256 != skipped.SHA256)
+	})
 }

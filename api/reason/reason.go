@@ -1,0 +1,8 @@
+// Package reason declares the reasons in the conditions and Events of EtcdCluster and EtcdRestore.
+// Programs compare these values. Messages are for people, and may change in any release.
+//
+// docs/conditions.md is generated from the comment of each constant. The text after "Next:" is the advice to the user.
+package reason
+
+// Reason is the machine-readable cause of a condition or an Event, in CamelCase.
+type Reason string

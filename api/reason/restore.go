@@ -1,0 +1,25 @@
+package reason
+
+// Reasons that only the condition of an EtcdRestore has.
+const (
+	// Complete: the cluster serves the restored data.
+	Complete Reason = "Complete"
+	// DryRun: spec.dryRun is true: the message says what the restore would do, and what would be lost.
+	// Next: Set spec.dryRun to false to do it.
+	DryRun Reason = "DryRun"
+	// QuorumAvailable: the cluster has a quorum, so it needs no recovery from a survivor.
+	// Next: Delete the EtcdRestore.
+	QuorumAvailable Reason = "QuorumAvailable"
+	// WaitingForOtherRestore: another EtcdRestore of this cluster is carried out first.
+	// Next: Wait, or delete the other one.
+	WaitingForOtherRestore Reason = "WaitingForOtherRestore"
+	// WaitingForBackup: an earlier EtcdBackup of this cluster still runs. The restore would interrupt it.
+	// Next: Wait, or delete that EtcdBackup.
+	WaitingForBackup Reason = "WaitingForBackup"
+	// ClusterNotFound: there is no EtcdCluster with this name.
+	// Next: Create it, or delete the EtcdRestore and apply one with the right name.
+	ClusterNotFound Reason = "ClusterNotFound"
+	// AlreadyRestored: an EtcdRestore with this name was carried out before. This one changes nothing.
+	// Next: To restore again, use another name.
+	AlreadyRestored Reason = "AlreadyRestored"
+)
