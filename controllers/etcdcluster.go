@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -99,8 +98,7 @@ func (r *EtcdClusterReconciler) step(ctx context.Context, seen *look) (ctrl.Resu
 
 // underWay says what an action that is tried again waits for.
 func underWay(d plan.Decision, failure error) string {
-	_, cause, _ := strings.Cut(quote(failure), act.ErrNotYet.Error()+": ")
-	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", d.Message, cause)
+	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", d.Message, quote(failure))
 }
 
 // act performs the decided action, if there is one, and says so once.

@@ -42,7 +42,7 @@ func TestHostilePod(t *testing.T) {
 			t.Errorf("a pass took %s", took)
 		}
 		_, sight := f.look()
-		said[sight.Observation.Members[0].AgentError] = true
+		said[sight.Observation.Members[0].AgentFailure.Message] = true
 		said[sight.Observation.Etcd.Error] = true
 	}
 	for s := range said {

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -35,7 +36,7 @@ func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.E
 	}
 	view.Observation.Record.ClusterID = formedID(cluster, sight)
 	if failure != nil {
-		view.Failure = quote(failure)
+		view.Failure = classify.APIError(quote(failure))
 	}
 	want := status.Of(view, cluster.Status.Conditions, r.now())
 	setMetrics(cluster, sight, decision, want)

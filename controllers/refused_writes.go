@@ -12,7 +12,9 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // refusals remembers what the API server has refused for good, a claim beyond a ResourceQuota
@@ -63,7 +65,7 @@ func (r *refusals) note(c *v1alpha1.EtcdCluster, step action.Action, failure err
 }
 
 // of says what is refused by now, and why.
-func (r *refusals) of(c *v1alpha1.EtcdCluster, now time.Time) map[string]string {
+func (r *refusals) of(c *v1alpha1.EtcdCluster, now time.Time) map[string]state.Failure {
 	cluster := client.ObjectKeyFromObject(c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -72,9 +74,9 @@ func (r *refusals) of(c *v1alpha1.EtcdCluster, now time.Time) map[string]string 
 		delete(r.all, cluster)
 		return nil
 	}
-	found := map[string]string{}
+	found := map[string]state.Failure{}
 	for name, one := range r.all[cluster] {
-		found[name] = one.why
+		found[name] = classify.APIError(one.why)
 	}
 	return found
 }

@@ -97,7 +97,7 @@ func TestSizeBelowVolumes(t *testing.T) {
 	c.Spec.Storage.Size.Set(1 << 30)
 	update(t, c)
 	_, sight := f.look()
-	if o := sight.Observation; sight.Desired.StorageSize != 1<<30 || o.ClaimTemplateDiff != "" || o.Template.Changes != "" {
+	if o := sight.Observation; sight.Desired.StorageSize != 1<<30 || o.ClaimTemplateDiff != "" || o.Template.Changes.Any() {
 		t.Errorf("size %d: claim template %q, pod template %q", sight.Desired.StorageSize, o.ClaimTemplateDiff, o.Template.Changes)
 	}
 }

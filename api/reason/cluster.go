@@ -155,7 +155,7 @@ const (
 	// Next: Wait. If a node has too few resources, free some or ask for less. If a memory limit is below what the member uses, raise it.
 	UpdatingPods Reason = "UpdatingPods"
 	// AwaitingApproval: a member must restart, and spec.update.mode is Supervised.
-	// Next: Set the annotation that the message gives.
+	// Next: Run kubectl quorate approve, or set the annotation etcd.quorate.dev/approve to status.pendingApproval.value.
 	AwaitingApproval Reason = "AwaitingApproval"
 	// Hibernating: spec.hibernated is true, and the pods are stopping.
 	Hibernating Reason = "Hibernating"

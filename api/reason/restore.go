@@ -7,6 +7,9 @@ const (
 	// DryRun: spec.dryRun is true: the message says what the restore would do, and what would be lost.
 	// Next: Set spec.dryRun to false to do it.
 	DryRun Reason = "DryRun"
+	// DryRunBlocked: spec.dryRun is true, and the restore could not start or would have no effect.
+	// Next: Fix the cause that the message names, or delete the EtcdRestore.
+	DryRunBlocked Reason = "DryRunBlocked"
 	// QuorumAvailable: the cluster has a quorum, so it needs no recovery from a survivor.
 	// Next: Delete the EtcdRestore.
 	QuorumAvailable Reason = "QuorumAvailable"

@@ -84,6 +84,10 @@ type EtcdClusterStatus struct {
 	// +optional
 	Operator string `json:"operator,omitempty"`
 
+	// The restart that waits for approval while spec.update.mode is Supervised. Not set if none waits.
+	// +optional
+	PendingApproval *PendingApproval `json:"pendingApproval,omitempty"`
+
 	// How the cluster was bootstrapped: with which token, and on which volumes.
 	// +optional
 	Bootstrap *BootstrapRecord `json:"bootstrap,omitempty"`
@@ -166,10 +170,33 @@ type MemberStatus struct {
 	// +optional
 	Ready bool `json:"ready"`
 
+	// Whether Quorate waits for this unavailable member, and could replace it without losing quorum.
+	// If its data is permanently lost, run kubectl quorate replace.
+	// +optional
+	Replaceable bool `json:"replaceable,omitempty"`
+
 	// Why it is not ready, and what to do.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Message string `json:"message,omitempty"`
+}
+
+// PendingApproval is a member restart that waits for approval.
+type PendingApproval struct {
+	// Name of the member that restarts next.
+	// +kubebuilder:validation:MaxLength=253
+	// +required
+	Member string `json:"member"`
+
+	// An opaque ID of the update, or of the stage of a CA rotation. It is the same for all members that restart for it.
+	// +kubebuilder:validation:MaxLength=128
+	// +required
+	Change string `json:"change"`
+
+	// To approve the restart, set the annotation etcd.quorate.dev/approve to this value.
+	// +kubebuilder:validation:MaxLength=382
+	// +required
+	Value string `json:"value"`
 }
 
 // BootstrapRecord authorizes a set of empty volumes to form a cluster, once.

@@ -30,7 +30,7 @@ func TestNewPodRefused(t *testing.T) {
 		r.Spec.DryRun = true
 		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
 	})
-	ns.remove(dryRun.waitForReason(reason.DryRun, "could not begin", "allows limits.memory=512Mi"))
+	ns.remove(dryRun.waitForReason(reason.DryRunBlocked, "could not begin", "allows limits.memory=512Mi"))
 	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
 	assertContains(t, string(out), quotaMessage, "Not restarted: demo-0.")
 	assertContains(t, c.runPlugin("restart", "demo", "--dry-run", "--force"), "Nothing was done")

@@ -599,6 +599,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: pendingApproval
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.PendingApproval
     - name: quorum
       type:
         scalar: string
@@ -826,6 +829,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: ready
       type:
         scalar: boolean
+    - name: replaceable
+      type:
+        scalar: boolean
     - name: role
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.MemberRole
@@ -834,6 +840,18 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.PendingApproval
+  map:
+    fields:
+    - name: change
+      type:
+        scalar: string
+    - name: member
+      type:
+        scalar: string
+    - name: value
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.PodMetadata
   map:
     fields:

@@ -3074,6 +3074,11 @@ spec:
                     ready:
                       description: Whether the member is healthy and serves clients.
                       type: boolean
+                    replaceable:
+                      description: |-
+                        Whether Quorate waits for this unavailable member, and could replace it without losing quorum.
+                        If its data is permanently lost, run kubectl quorate replace.
+                      type: boolean
                     role:
                       description: Leader, Voter, Learner or Joining.
                       enum:
@@ -3122,6 +3127,30 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: atomic
+              pendingApproval:
+                description: The restart that waits for approval while spec.update.mode
+                  is Supervised. Not set if none waits.
+                properties:
+                  change:
+                    description: An opaque ID of the update, or of the stage of a
+                      CA rotation. It is the same for all members that restart for
+                      it.
+                    maxLength: 128
+                    type: string
+                  member:
+                    description: Name of the member that restarts next.
+                    maxLength: 253
+                    type: string
+                  value:
+                    description: To approve the restart, set the annotation etcd.quorate.dev/approve
+                      to this value.
+                    maxLength: 382
+                    type: string
+                required:
+                - change
+                - member
+                - value
+                type: object
               quorum:
                 description: Healthy voters out of all voters, such as "3/3".
                 maxLength: 16

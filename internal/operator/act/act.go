@@ -65,6 +65,13 @@ type Scope struct {
 // way and wants to be tried again soon.
 var ErrNotYet = errors.New("not yet")
 
+// notYetError matches ErrNotYet, and has only the cause as its text, so that a condition can quote it.
+type notYetError struct{ error }
+
+func (e notYetError) Unwrap() []error { return []error{ErrNotYet, e.error} }
+
+func notYetf(format string, args ...any) error { return notYetError{fmt.Errorf(format, args...)} }
+
 // Do performs one action. A conflict means that the world has moved since it
 // was observed: observe again.
 func (a *Actor) Do(ctx context.Context, s *Scope, step action.Action) error {
@@ -79,14 +86,14 @@ func (a *Actor) Do(ctx context.Context, s *Scope, step action.Action) error {
 
 // do fences all that is not itself a record: of two operators with the same view only one goes on.
 func (a *Actor) do(ctx context.Context, s *Scope, step action.Action) error {
-	i := slices.IndexFunc(performers, func(p performer) bool { return p.of == reflect.TypeOf(step) })
+	i := slices.IndexFunc(handlers, func(p actionHandler) bool { return p.actionType == reflect.TypeOf(step) })
 	if i < 0 {
 		return fmt.Errorf("unknown action %T", step)
 	}
-	if !performers[i].records {
+	if !handlers[i].recordsIntent {
 		if err := a.record(ctx, s, step, func(*v1alpha1.EtcdClusterStatus) {}); err != nil {
 			return err
 		}
 	}
-	return performers[i].do(a, ctx, s, step)
+	return handlers[i].do(a, ctx, s, step)
 }

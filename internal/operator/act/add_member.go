@@ -77,7 +77,7 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Scope, step action.Auth
 	if answered(err) {
 		return err
 	}
-	return fmt.Errorf("%w: %s: %w", ErrNotYet, step.Name, err) // it may have heard, and then goes on by itself
+	return notYetf("%s: %w", step.Name, err) // it may have heard, and then goes on by itself
 }
 
 // joinable asks the agent once more whether its volume may bear the member: the

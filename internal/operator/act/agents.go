@@ -59,7 +59,7 @@ func (a *Actor) report(ctx context.Context, s *Scope, name etcd.MemberName) (*me
 func (a *Actor) reportAgain(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
 	report, err := a.report(ctx, s, name)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNotYet, err)
+		return nil, notYetf("%w", err)
 	}
 	return report, nil
 }
@@ -70,7 +70,7 @@ func retryUnanswered(err error) error {
 	if answered(err) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", ErrNotYet, err)
+	return notYetf("%w", err)
 }
 
 // answered reports whether an agent has done what it was told, or has refused it.

@@ -29,7 +29,7 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.Rot
 		return err
 	}
 	if now := s.PKI.Stage(contents, step.Name); now != from {
-		return fmt.Errorf("%w: the rotation has come to %s", ErrNotYet, now)
+		return notYetf("the rotation has come to %s", now)
 	}
 	for _, kind := range s.PKI.CAs() {
 		turned, err := pki.Turn(s.PKI, kind, from, step.Name, contents, a.Now())
@@ -54,7 +54,7 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.Re
 		return err
 	}
 	if len(pods) > 0 || !s.Cluster.Spec.Hibernated {
-		return fmt.Errorf("%w: %d members run, and trust the old authorities", ErrNotYet, len(pods))
+		return notYetf("%d members run, and trust the old authorities", len(pods))
 	}
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {

@@ -40,7 +40,7 @@ func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backuppla
 			return fmt.Errorf("read EtcdCluster %q: %w", s.Cluster.Name, err)
 		}
 		if live.UID != s.Cluster.UID {
-			return fmt.Errorf("%w: EtcdCluster %q is another one by now", ErrNotYet, live.Name)
+			return notYetf("EtcdCluster %q is another one by now", live.Name)
 		}
 		return a.startBackup(ctx, b, resource.SaveJob(b, live, s.Images))
 	case backupplan.Stop:
@@ -56,10 +56,10 @@ func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backuppla
 			return client.IgnoreNotFound(err)
 		}
 		if live.UID != b.UID || live.DeletionTimestamp != nil || live.Annotations[v1alpha1.AnnotationDeleteData] != backupplan.Asked {
-			return fmt.Errorf("%w: nobody asks any more for the data of EtcdBackup %q to be deleted", ErrNotYet, b.Name)
+			return notYetf("nobody asks any more for the data of EtcdBackup %q to be deleted", b.Name)
 		}
 		if live.Spec.Job.ServiceAccountName != b.Spec.Job.ServiceAccountName {
-			return fmt.Errorf("%w: EtcdBackup %q names another ServiceAccount than the one that was checked", ErrNotYet, b.Name)
+			return notYetf("EtcdBackup %q names another ServiceAccount than the one that was checked", b.Name)
 		}
 		return a.createJob(ctx, resource.EraseJob(live, s.Images))
 	case backupplan.Remove:

@@ -69,7 +69,7 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.Dis
 		return err
 	}
 	if report.Etcd == nil {
-		return fmt.Errorf("%w: %s does not run etcd", ErrNotYet, step.Name)
+		return notYetf("%s does not run etcd", step.Name)
 	}
 	request := memberapi.DrainRequest{
 		ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID,
@@ -79,5 +79,5 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.Dis
 	if answered(err) {
 		return err
 	}
-	return fmt.Errorf("%w: %s: %w", ErrNotYet, step.Name, err) // it may have heard
+	return notYetf("%s: %w", step.Name, err) // it may have heard
 }

@@ -26,12 +26,12 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 	switch d.Action {
 	case drill.Begin:
 		if s.Like == nil {
-			return fmt.Errorf("%w: EtcdCluster %q was not observed", ErrNotYet, s.Schedule.Spec.ClusterName)
+			return notYetf("EtcdCluster %q was not observed", s.Schedule.Spec.ClusterName)
 		}
 		made := resource.DrillCluster(s.Schedule, s.Like, d.Name, d.Backup, a.Self)
 		err := a.Client.Create(ctx, made, client.FieldOwner(FieldManager))
 		if apierrors.IsAlreadyExists(err) {
-			return fmt.Errorf("%w: there is an EtcdCluster %q already", ErrNotYet, d.Name) // whose it is the next look shows
+			return notYetf("there is an EtcdCluster %q already", d.Name) // whose it is the next look shows
 		}
 		if err != nil {
 			return fmt.Errorf("create EtcdCluster %q: %w", d.Name, err)
@@ -42,7 +42,7 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 		c := s.Drilled
 		switch {
 		case c == nil || c.Name != d.Name:
-			return fmt.Errorf("%w: EtcdCluster %q was not observed", ErrNotYet, d.Name)
+			return notYetf("EtcdCluster %q was not observed", d.Name)
 		case !resource.OwnDrill(s.Schedule, c):
 			return fmt.Errorf("EtcdCluster %q belongs to no drill of EtcdBackupSchedule %q", c.Name, s.Schedule.Name)
 		}

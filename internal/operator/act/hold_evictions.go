@@ -41,7 +41,7 @@ func (a *Actor) holdEvictions(ctx context.Context, s *Scope, leaving etcd.Member
 			return err
 		}
 		if _, evicted := budget.Status.DisruptedPods[string(name)]; evicted || pod == nil || pod.DeletionTimestamp != nil {
-			return fmt.Errorf("%w: pod %q is being evicted or deleted", ErrNotYet, name)
+			return notYetf("pod %q is being evicted or deleted", name)
 		}
 	}
 	return nil

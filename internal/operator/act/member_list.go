@@ -30,7 +30,7 @@ func (a *Actor) memberList(ctx context.Context, s *Scope) (etcd.Members, error) 
 // retryable marks what etcd refuses only for now.
 func retryable(err error) error {
 	if etcdclient.NotYet(err) {
-		return fmt.Errorf("%w: %w", ErrNotYet, err)
+		return notYetf("%w", err)
 	}
 	return err
 }

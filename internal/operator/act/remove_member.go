@@ -26,7 +26,7 @@ func (a *Actor) removeMember(ctx context.Context, s *Scope, step action.RemoveMe
 			return fmt.Errorf("%s is the last voter", step.ID)
 		}
 		if a.leads(ctx, s, step.Name, step.ID) {
-			return fmt.Errorf("%w: %s leads again, and leadership moves first", ErrNotYet, step.Name)
+			return notYetf("%s leads again, and leadership moves first", step.Name)
 		}
 		if err := a.holdEvictions(ctx, s, step.Name, len(members.Voters())-1); err != nil {
 			return err

@@ -66,7 +66,7 @@ func (a *Actor) noPods(ctx context.Context, s *Scope) error {
 		return err
 	}
 	if len(pods) > 0 {
-		return fmt.Errorf("%w: pod %q is still there", ErrNotYet, pods[0].Name)
+		return notYetf("pod %q is still there", pods[0].Name)
 	}
 	return nil
 }

@@ -72,7 +72,7 @@ func (a *Actor) restartMember(ctx context.Context, s *Scope, step action.Restart
 	err = a.Client.SubResource("eviction").Create(ctx, pod, eviction)
 	switch {
 	case apierrors.IsTooManyRequests(err):
-		return fmt.Errorf("%w: the PodDisruptionBudget does not let pod %q go: %w", ErrNotYet, pod.Name, err)
+		return notYetf("the PodDisruptionBudget does not let pod %q go: %w", pod.Name, err)
 	case client.IgnoreNotFound(err) != nil:
 		return fmt.Errorf("evict pod %q: %w", pod.Name, err)
 	default:

@@ -37,7 +37,7 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 	case series.Delete:
 		b := s.Backups[d.Backup]
 		if b == nil {
-			return fmt.Errorf("%w: EtcdBackup %q was not observed", ErrNotYet, d.Backup)
+			return notYetf("EtcdBackup %q was not observed", d.Backup)
 		}
 		if err := a.retire(ctx, b, d.Because); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete EtcdBackup %q: %w", d.Backup, err)

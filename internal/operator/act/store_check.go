@@ -26,7 +26,7 @@ func (a *Actor) checkStore(ctx context.Context, s *ScheduleSituation) error {
 		if err := a.deleteJob(ctx, old); err != nil {
 			return err
 		}
-		return fmt.Errorf("%w: Job %q of the last time goes first", ErrNotYet, old.Name)
+		return notYetf("Job %q of the last time goes first", old.Name)
 	}
 	request := resource.StoreCheckRequest{Before: schedule.Before(s.Schedule.Name), Expect: expected(s)}
 	return a.createJob(ctx, resource.StoreCheckJob(s.Schedule, request, resource.BackupImages{Backup: a.BackupImage}))
@@ -55,7 +55,7 @@ func expected(s *ScheduleSituation) []string {
 func (a *Actor) mark(ctx context.Context, s *ScheduleSituation, d series.Decision) error {
 	b := s.Backups[d.Backup]
 	if b == nil {
-		return fmt.Errorf("%w: EtcdBackup %q was not observed", ErrNotYet, d.Backup)
+		return notYetf("EtcdBackup %q was not observed", d.Backup)
 	}
 	marked, status := b.DeepCopy(), metav1.ConditionTrue
 	if d.Because == series.ReasonMissingInStore {

@@ -47,7 +47,7 @@ func (a *Actor) recovering(ctx context.Context, s *Scope, grant string) error {
 		return nil
 	}
 	if list, err := s.Etcd.MemberList(ctx); err == nil {
-		return fmt.Errorf("%w: a quorum of cluster %s answers", ErrNotYet, list.ClusterID)
+		return notYetf("a quorum of cluster %s answers", list.ClusterID)
 	}
 	return nil
 }

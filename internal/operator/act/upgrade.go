@@ -25,7 +25,7 @@ func (a *Actor) sendPrepare(ctx context.Context, s *Scope, name etcd.MemberName,
 		return err
 	}
 	if report.Etcd == nil {
-		return fmt.Errorf("%w: %s does not run etcd", ErrNotYet, name)
+		return notYetf("%s does not run etcd", name)
 	}
 	request := memberapi.PrepareRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, To: to}
 	if _, err := a.Agents.Client(s.Agents[name]).Prepare(ctx, request); err != nil {

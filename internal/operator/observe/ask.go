@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -31,7 +32,7 @@ func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) 
 	config, err := pki.ControlTLS(operator)
 	if err != nil {
 		for i := range s.Observation.Members {
-			s.Observation.Members[i].AgentError = "the operator's own certificate is missing or unusable"
+			s.Observation.Members[i].AgentFailure.Message = "the operator's own certificate is missing or unusable"
 		}
 		s.Observation.Etcd.Error = "the operator's own certificate is missing or unusable"
 		return nil
@@ -41,7 +42,7 @@ func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) 
 		m := &s.Observation.Members[i]
 		pod := s.Pods[m.Name]
 		if pod == nil || pod.Status.PodIP == "" || finished(pod) {
-			m.AgentError = noAddress
+			m.AgentFailure.Message = noAddress
 			continue
 		}
 		agent := memberclient.Agent{
@@ -55,14 +56,14 @@ func (o *Observer) ask(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) 
 		wg.Go(func() {
 			report, err := o.Agents.Report(ctx, agent)
 			if err == nil && report.State == memberapi.StateStarting && report.Volume.ID == "" {
-				m.AgentError = "it is reading its volume" // what it says of the volume means nothing yet
+				m.AgentFailure.Message = "it is reading its volume" // what it says of the volume means nothing yet
 				return
 			}
 			if err == nil && report.Member != m.Name {
-				m.AgentError = "its address answers as " + string(report.Member) // the address of a former pod
+				m.AgentFailure.Message = "its address answers as " + string(report.Member) // the address of a former pod
 				return
 			}
-			m.Agent, m.AgentError = report, describe(err)
+			m.Agent, m.AgentFailure = report, classify.ConnectionError(describe(err))
 		})
 	}
 	wg.Wait()
@@ -129,7 +130,7 @@ func describe(err error) string {
 	case err == nil:
 		return ""
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return state.ConnectionRefused
+		return "connection refused"
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return "no route to it"
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():

@@ -68,7 +68,7 @@ func (o *Observer) evidenceOn(ctx context.Context, s *Result, m *state.Member) e
 // blind says that evidence cannot be had, so that nobody waits for it.
 func blind(m *state.Member, of string) {
 	note := fmt.Sprintf(" (the operator may not read %s, so it cannot tell whether the member is lost)", of)
-	m.AgentError += note
+	m.AgentFailure.Message += note
 	if m.Problem != nil {
 		m.Problem.Message += note
 	}

@@ -104,7 +104,7 @@ func TestEvidenceIsOnlySoughtWhereItCounts(t *testing.T) {
 		s := missed(nil, claimOf("data-demo-0"))
 		change(s)
 		must(t, observer([]string{"Node", "PersistentVolume"}).evidence(t.Context(), s))
-		if m := s.Observation.Members[0]; m.AgentError != "" || m.VolumeLossEvidence != "" || m.NodeGone {
+		if m := s.Observation.Members[0]; m.AgentFailure.Message != "" || m.VolumeLossEvidence != "" || m.NodeGone {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}
@@ -158,14 +158,14 @@ func TestNodeGone(t *testing.T) {
 func TestForbiddenEvidence(t *testing.T) {
 	for _, kind := range []string{"Node", "PersistentVolume"} {
 		s := missed(pod("demo-0", "set", onNode), claimOf("data-demo-0", func(c *corev1.PersistentVolumeClaim) { c.Status.Phase = corev1.ClaimLost }))
-		s.Observation.Members[0].AgentError = "no answer in time"
+		s.Observation.Members[0].AgentFailure.Message = "no answer in time"
 		s.Observation.Members[0].Problem = &state.Problem{Message: "its node is not ready"}
 		must(t, observer([]string{kind}, node("a")).evidence(t.Context(), s))
 		m := s.Observation.Members[0]
 		if m.VolumeLossEvidence != "" || m.NodeGone {
 			t.Errorf("%s: evidence out of nothing: %+v", kind, m)
 		}
-		for _, text := range []string{m.AgentError, m.Problem.Message} {
+		for _, text := range []string{m.AgentFailure.Message, m.Problem.Message} {
 			if !strings.Contains(text, "may not read") {
 				t.Errorf("%s: %q does not say why", kind, text)
 			}

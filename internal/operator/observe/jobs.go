@@ -15,6 +15,8 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -117,7 +119,7 @@ func (o *Observer) conclude(ctx context.Context, job *batchv1.Job, out *backuppl
 	case p.own == 0 && out.State != backupplan.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= patience:
 		var err error
 		out.Trouble, err = o.warning(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
-		if strings.Contains(out.Trouble, "exceeded quota") {
+		if classify.APIError(out.Trouble).Cause == state.CauseQuotaExceeded {
 			out.Trouble = strings.TrimSuffix(out.Trouble, ".") + ". Raise the namespace's ResourceQuota"
 		}
 		return err

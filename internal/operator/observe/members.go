@@ -175,7 +175,7 @@ func after(name, prefix string) int {
 func (s *Result) addListed(c *v1alpha1.EtcdCluster) {
 	for n := len(s.Observation.Members); n < listed(c, s.Observation.Etcd.Members); n++ {
 		m := member(c, nil, n, s)
-		m.AgentError = noAddress
+		m.AgentFailure.Message = noAddress
 		s.Observation.Members = append(s.Observation.Members, m)
 	}
 }

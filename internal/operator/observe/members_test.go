@@ -109,7 +109,7 @@ func TestListedOrdinals(t *testing.T) {
 		t.Fatalf("%d members, want 5", n)
 	}
 	last := s.Observation.Members[4]
-	if last.Name != "demo-4" || last.PeerURL != url(4)[0] || last.Pod != state.PodAbsent || last.AgentError == "" {
+	if last.Name != "demo-4" || last.PeerURL != url(4)[0] || last.Pod != state.PodAbsent || last.AgentFailure.Message == "" {
 		t.Errorf("the last member is %+v", last)
 	}
 	s.addListed(c)

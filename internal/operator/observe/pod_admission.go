@@ -17,7 +17,7 @@ import (
 // admission finds out whether the API server would refuse a member's next pod. It asks only while members may have to stop.
 func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
 	seen := &s.Observation
-	changes := slices.ContainsFunc(seen.Members, func(m state.Member) bool { return m.RestartChanges != "" || m.InPlaceChanges != "" })
+	changes := slices.ContainsFunc(seen.Members, func(m state.Member) bool { return m.RestartChanges != "" || m.InPlaceChanges.Any() })
 	r := seen.RestoreRequest
 	restores := r != nil && !r.Survivor && (seen.Record.Restore == nil || seen.Record.Restore.UID != r.UID)
 	replaced := slices.IndexFunc(seen.Members, func(m state.Member) bool {

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -88,7 +90,7 @@ func (o *Observer) absentPod(ctx context.Context, live *appsv1.StatefulSet, m *s
 	if passing {
 		step = "This ends by itself once the old PVC is gone."
 	}
-	if strings.Contains(message, "exceeded quota") {
+	if classify.APIError(message).Cause == state.CauseQuotaExceeded {
 		reasonCode, step = reason.QuotaExceeded, "Raise the namespace's ResourceQuota."
 		if strings.Contains(message, "cpu=") || strings.Contains(message, "memory=") {
 			step += " Or ask for less in spec.podTemplate.resources."
@@ -161,7 +163,7 @@ func (o *Observer) provisioning(claim *corev1.PersistentVolumeClaim, class *stor
 // aboutVolumes reports whether the scheduler waits for a volume: no further
 // node would help.
 func aboutVolumes(message string) bool {
-	return strings.Contains(message, "unbound immediate PersistentVolumeClaims") || strings.Contains(message, "available persistent volumes to bind")
+	return slices.Contains(classify.Scheduling(message), state.CauseVolumeUnbound)
 }
 
 // pendingPod says why a pod does not run: no node, no image, no mount, or a

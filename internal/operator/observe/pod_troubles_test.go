@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -177,7 +178,7 @@ func TestSchedulingAdvice(t *testing.T) {
 	}
 	for scheduler, want := range fields {
 		for _, field := range fields {
-			if advice := schedulingAdvice(scheduler); strings.Contains(advice, field) != (field == want) {
+			if advice := schedulingAdvice(&state.Problem{Causes: classify.Scheduling(scheduler)}); strings.Contains(advice, field) != (field == want) {
 				t.Errorf("after %q the advice is %q, want only %s", scheduler, advice, want)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -27,9 +28,9 @@ func unscheduled(pod *corev1.Pod) *state.Problem {
 	if message == "" {
 		return nil
 	}
-	advice := schedulingAdvice(message)
-	trouble := &state.Problem{Reason: reason.Unschedulable, Message: "its pod cannot be scheduled: " + message}
-	if trouble.PinnedByVolume() && strings.Contains(message, "were unschedulable") {
+	trouble := &state.Problem{Reason: reason.Unschedulable, Message: "its pod cannot be scheduled: " + message, Causes: classify.Scheduling(message)}
+	advice := schedulingAdvice(trouble)
+	if trouble.Has(state.CauseVolumeNodeAffinity) && trouble.Has(state.CauseNodeCordoned) {
 		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
 	}
 	trouble.Message += " " + advice
@@ -37,16 +38,19 @@ func unscheduled(pod *corev1.Pod) *state.Problem {
 }
 
 // schedulingAdvice names only the fields that the scheduler's message is about.
-func schedulingAdvice(scheduler string) string {
+func schedulingAdvice(problem *state.Problem) string {
 	advice := "Add a node that fits"
-	for _, a := range []struct{ cause, step string }{
-		{"Insufficient", "free resources on one, or lower the requests in spec.podTemplate.resources"},
-		{"affinity/selector", "correct spec.podTemplate.nodeSelector or spec.podTemplate.affinity"},
-		{"affinity rules", "relax spec.podTemplate.affinity"},
-		{"untolerated taint", "set spec.podTemplate.tolerations, if members are meant to run on a tainted node"},
-		{"topology spread", "let members share nodes: set spec.podTemplate.topologySpreadConstraints (docs/install.md)"},
+	for _, a := range []struct {
+		cause state.Cause
+		step  string
+	}{
+		{state.CauseInsufficientResources, "free resources on one, or lower the requests in spec.podTemplate.resources"},
+		{state.CauseNodeSelector, "correct spec.podTemplate.nodeSelector or spec.podTemplate.affinity"},
+		{state.CausePodAffinity, "relax spec.podTemplate.affinity"},
+		{state.CauseTaint, "set spec.podTemplate.tolerations, if members are meant to run on a tainted node"},
+		{state.CauseTopologySpread, "let members share nodes: set spec.podTemplate.topologySpreadConstraints (docs/install.md)"},
 	} {
-		if strings.Contains(scheduler, a.cause) {
+		if problem.Has(a.cause) {
 			advice += ". Or " + a.step
 		}
 	}

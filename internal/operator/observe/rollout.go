@@ -36,7 +36,7 @@ func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *R
 			continue
 		}
 		stateName, message := verdict(pod)
-		if t.Changes == "" || pod.Name != resource.ValidatorName(c.Name, t.Wanted) || stateName == "" {
+		if !t.Changes.Any() || pod.Name != resource.ValidatorName(c.Name, t.Wanted) || stateName == "" {
 			s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectSurplus})
 			continue
 		}

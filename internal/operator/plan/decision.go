@@ -2,6 +2,7 @@ package plan
 
 import (
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
@@ -29,7 +30,37 @@ type Decision struct {
 	Action  action.Action
 	Reason  reason.Reason
 	Message string
+	// Phase is set by the rules that handle a cluster whose members are not all available.
+	Phase Phase
+	// PendingApproval is the restart that waits for approval, or nil.
+	PendingApproval *Approval
+	// Replaceable lists the unavailable members that the message offers to declare lost.
+	Replaceable []etcd.MemberID
 }
+
+// Phase classifies the availability of a cluster independently of the Reason, which names the nearest cause.
+type Phase string
+
+const (
+	// PhaseBootstrap means that the cluster is not formed yet.
+	PhaseBootstrap Phase = "Bootstrap"
+	// PhaseRecovery means that a recovery from a survivor is requested or in progress.
+	PhaseRecovery Phase = "Recovery"
+	// PhaseNoQuorum means that a formed cluster answers no linearizable read.
+	PhaseNoQuorum Phase = "NoQuorum"
+	// PhaseDegraded means that the cluster has a quorum, and waits for an unhealthy voter.
+	PhaseDegraded Phase = "Degraded"
+)
+
+// Approval identifies one restart of a supervised update.
+type Approval struct {
+	Member etcd.MemberName
+	// Change is the hash of the desired pod template, followed by that of the CA bundle if the member must load a new one.
+	Change string
+}
+
+// Value returns the value of the annotation etcd.quorate.dev/approve that approves this restart.
+func (a Approval) Value() string { return string(a.Member) + "@" + a.Change }
 
 func act(a action.Action, reason reason.Reason, message string) *Decision {
 	return &Decision{Outcome: OutcomeAct, Action: a, Reason: reason, Message: message}

@@ -79,10 +79,10 @@ func (w *planner) cannotRemove(s state.ListedMember, reasonCode reason.Reason, w
 	others := slices.DeleteFunc(w.Voters(), func(o state.ListedMember) bool {
 		return o.Entry.ID == s.Entry.ID || slices.ContainsFunc(healthy, func(good state.ListedMember) bool { return good.Entry.ID == o.Entry.ID })
 	})
-	message := fmt.Sprintf("%s must be removed (%s). Quorate does that once it is safe. Other voters that are healthy: %d of %d, and %d are needed. Waiting for %s.%s",
-		s, why, len(healthy), remaining, etcd.Quorum(remaining), w.ExplainNotReady(others), w.replaceAdvice(others))
+	message := fmt.Sprintf("%s must be removed (%s). Quorate does that once it is safe. Other voters that are healthy: %d of %d, and %d are needed. Waiting for %s.",
+		s, why, len(healthy), remaining, etcd.Quorum(remaining), w.ExplainNotReady(others))
 	if w.LossEvidence(s) != "" && len(w.VotersOutOfQuorumExcept(s.Entry.ID)) > 0 {
-		return blocked(reason.MemberLost, message)
+		return w.withReplaceAdvice(others, blocked(reason.MemberLost, message))
 	}
-	return awaitListed(others, reasonCode, message)
+	return w.withReplaceAdvice(others, awaitListed(others, reasonCode, message))
 }

@@ -26,7 +26,7 @@ func (w *planner) cannotComeBack(s state.ListedMember) *state.Problem {
 
 // postponeReplacement says what the replacement waits for. A changed spec may be the fix: it comes first.
 func (w *planner) postponeReplacement(s state.ListedMember, t *state.Problem) *Decision {
-	if w.Template.Changes != "" {
+	if w.Template.Changes.Any() {
 		return nil // see rollout
 	}
 	return awaitProblem(t, fmt.Sprintf("%s%s is not replaced yet, because %s Rollouts, CA rotation and defragmentation are on hold too. "+

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +15,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -33,8 +36,24 @@ func decidePurely(t *testing.T, desired state.Desired, seen state.Observation) p
 	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == plan.OutcomeAct) {
 		t.Fatalf("a decision is incomplete: %+v", d)
 	}
+	requireFieldsMatchMessage(t, d)
 	return d
 }
+
+// requireFieldsMatchMessage verifies that programs find the same advice in a decision's fields as people do in its message.
+func requireFieldsMatchMessage(t *testing.T, d plan.Decision) {
+	t.Helper()
+	pending := d.PendingApproval
+	if (pending != nil) != (d.Reason == reason.AwaitingApproval) || pending != nil && !strings.Contains(d.Message, "approve="+pending.Value()+".") {
+		t.Fatalf("the pending approval is %+v, but the message is: %s", pending, d.Message)
+	}
+	offered := list.Map(replaceOffer.FindAllStringSubmatch(d.Message, -1), func(match []string) string { return match[1] })
+	if list.JoinIDs(d.Replaceable) != list.Join(offered) {
+		t.Fatalf("the replaceable members are %v, but the message is: %s", d.Replaceable, d.Message)
+	}
+}
+
+var replaceOffer = regexp.MustCompile(`replace=(\w+) for `)
 
 func clone(t *testing.T, seen state.Observation) state.Observation {
 	t.Helper()

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -12,19 +11,19 @@ import (
 // deferred reports whether what a rule decides was refused for good a moment ago: the rules
 // below go on, and one of them says so.
 func (w *planner) deferred(d *Decision) bool {
-	return d.Outcome == OutcomeAct && action.Describe(d.Action).Deferrable && w.Refused[action.Describe(d.Action).Name] != ""
+	return d.Outcome == OutcomeAct && action.Describe(d.Action).Deferrable && w.Refused[action.Describe(d.Action).Name].Failed()
 }
 
 // refusal says what was refused; nil when nothing was.
 func (w *planner) refusal(step action.Action, what string) *Decision {
 	why := w.Refused[action.Describe(step).Name]
 	switch {
-	case why == "":
+	case !why.Failed():
 		return nil
-	case strings.Contains(why, "exceeded quota"):
-		return blocked(reason.QuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why, w.alternative(step), meanwhile(step)))
+	case why.Cause == state.CauseQuotaExceeded:
+		return blocked(reason.QuotaExceeded, fmt.Sprintf("%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.", what, why.Message, w.alternative(step), meanwhile(step)))
 	default:
-		return blocked(reason.Forbidden, fmt.Sprintf("%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.", what, why, w.alternative(step), meanwhile(step)))
+		return blocked(reason.Forbidden, fmt.Sprintf("%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.", what, why.Message, w.alternative(step), meanwhile(step)))
 	}
 }
 

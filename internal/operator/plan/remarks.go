@@ -19,13 +19,13 @@ func (w *planner) remark(d Decision) Decision {
 	if w.hibernatesLater() {
 		d.Message += " The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod."
 	}
-	if keys := differentKeys(w); keys != nil && d.Reason != reason.KeysDiffer {
+	if keys := reportHashMismatch(w); keys != nil && d.Reason != reason.KeysDiffer {
 		d.Message += " " + keys.Message
 	}
-	if held := w.OnDeletedClaims(); (d.Rule == "quorumLoss" || d.Reason == reason.Paused) && held != "" {
+	if held := w.OnDeletedClaims(); (d.Phase == PhaseNoQuorum || d.Reason == reason.Paused) && held != "" {
 		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", held)
 	}
-	if d.Rule == "bootstrap" || d.Rule == "quorumLoss" || d.Rule == "membersNotReady" {
+	if d.Phase == PhaseBootstrap || d.Phase == PhaseNoQuorum || d.Phase == PhaseDegraded {
 		d = w.blameCertificates(d)
 	}
 	if d.Reason == reason.CertificateAuthorityLost || d.Reason == reason.Hibernated { // they say that the data is kept

@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// replaceAdvice tells how a person can declare members lost that do not answer. It names none that
+// withReplaceAdvice tells how a person can declare members lost that do not answer. It names none that
 // the others need for their quorum: where several are merely slow, following all of it would lose that.
-func (w *planner) replaceAdvice(entries []state.ListedMember) string {
+func (w *planner) withReplaceAdvice(entries []state.ListedMember, d *Decision) *Decision {
 	var ids []string
 	then := ""
 	for _, s := range entries {
@@ -23,10 +23,12 @@ func (w *planner) replaceAdvice(entries []state.ListedMember) string {
 		case s.Replica.Agent != nil || s.Replica.Pod != state.PodRunning && s.Replica.Problem == nil:
 			continue
 		}
+		d.Replaceable = append(d.Replaceable, s.Entry.ID)
 		ids = append(ids, fmt.Sprintf("etcd.quorate.dev/replace=%s for %s", s.Entry.ID, s.Replica.Name))
 	}
 	if len(ids) == 0 {
-		return ""
+		return d
 	}
-	return " Only if a member's data will never come back, have it replaced: annotate the EtcdCluster with " + strings.Join(ids, " or ") + "." + then
+	d.Message += " Only if a member's data will never come back, have it replaced: annotate the EtcdCluster with " + strings.Join(ids, " or ") + "." + then
+	return d
 }

@@ -46,7 +46,7 @@ func RestoreStatusOf(desired state.Desired, observation state.Observation, decis
 		return RestoreComplete(r.BackupSource.Unchecked)
 	case rec.InProgress() && rec.UID == r.UID:
 		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
-	case w.Paused || ownership(w) != nil || nameConflicts(w) != nil:
+	case w.Paused || acquireOwnership(w) != nil || resolveNameConflicts(w) != nil:
 		return RestoreStatus{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case r.Survivor:
 		return w.survivorStatus(decision)
@@ -86,13 +86,13 @@ func DryRun(desired state.Desired, observation state.Observation) RestoreStatus 
 		return w.survivorDryRun(r)
 	}
 	if t := w.restoreBlocker(r); t != nil {
-		return RestoreStatus{Blocked: true, Reason: reason.DryRun, Message: "It could not begin. " + t.Message}
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It could not begin. " + t.Message}
 	}
 	lost := "Writes since the backup would be lost"
 	if seen := w.lastRevision(); seen > 0 {
 		lost += fmt.Sprintf(" (the members are at revision %d)", seen)
 	}
-	return RestoreStatus{Reason: reason.DryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept. Set spec.dryRun to false to do it.", r.BackupSource.Location, w.Replicas, lost)}
+	return RestoreStatus{Reason: reason.DryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept.", r.BackupSource.Location, w.Replicas, lost)}
 }
 
 // lastRevision is the highest that any member has, by its agent.

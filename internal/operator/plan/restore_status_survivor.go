@@ -21,11 +21,11 @@ func (w *planner) survivorStatus(d Decision) RestoreStatus {
 // survivorDryRun says who would survive, and what may be lost.
 func (w *planner) survivorDryRun(r *state.RestoreRequest) RestoreStatus {
 	if !w.IsFormed() || w.HasQuorum() {
-		return RestoreStatus{Blocked: true, Reason: reason.DryRun, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
 	f := w.surveyMembers(r.Lost)
-	if d := cmp.Or(tlsMismatch(w), w.unrecoverable(f, r.Name)); d != nil {
-		return RestoreStatus{Blocked: true, Reason: reason.DryRun, Message: "It could not begin. " + d.Message}
+	if d := cmp.Or(reportTLSMismatch(w), w.unrecoverable(f, r.Name)); d != nil {
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It could not begin. " + d.Message}
 	}
 	voters := list.Filter(f.membersWithData, state.Member.IsVoter)
 	has := list.Map(voters, func(m state.Member) string {
@@ -42,5 +42,5 @@ func (w *planner) survivorDryRun(r *state.RestoreRequest) RestoreStatus {
 	if m, found := mostCompleteDatabase(w.Members); found {
 		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.", m.Name, m.Agent.Database.Revision)
 	}
-	return RestoreStatus{Reason: reason.DryRun, Message: message + f.warning() + " Writes that only other members have would be lost. Set spec.dryRun to false to do it."}
+	return RestoreStatus{Reason: reason.DryRun, Message: message + f.warning() + " Writes that only other members have would be lost."}
 }

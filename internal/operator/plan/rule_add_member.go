@@ -35,8 +35,8 @@ func addMember(w *planner) *Decision {
 		return await(missing, reason, fmt.Sprintf("A member is added once its pod runs with an empty volume. Waiting for %s.%s", state.NotReadyMessages(missing), wrongVolumeAdvice(missing)))
 	}
 	if n > 1 && !etcd.HasQuorum(healthy, n+1) || healthy == 0 {
-		return awaitListed(w.VotersOutOfQuorumExcept(0), reason, fmt.Sprintf("%s cannot join yet: only %d of the %d voters are healthy, and etcd needs %d to add a member. The cluster keeps serving. Waiting for %s.%s",
-			ready[0].Name, healthy, n, etcd.Quorum(n+1), w.ExplainOutOfQuorum(w.VotersOutOfQuorumExcept(0)), w.replaceAdvice(w.VotersOutOfQuorumExcept(0))))
+		return w.withReplaceAdvice(w.VotersOutOfQuorumExcept(0), awaitListed(w.VotersOutOfQuorumExcept(0), reason, fmt.Sprintf("%s cannot join yet: only %d of the %d voters are healthy, and etcd needs %d to add a member. The cluster keeps serving. Waiting for %s.",
+			ready[0].Name, healthy, n, etcd.Quorum(n+1), w.ExplainOutOfQuorum(w.VotersOutOfQuorumExcept(0)))))
 	}
 	m := ready[0]
 	return act(action.AddLearner{Name: m.Name, PeerURL: m.PeerURL, VolumeID: m.Agent.Volume.ID}, reason, fmt.Sprintf("Adding %s as a learner.", m.Name))

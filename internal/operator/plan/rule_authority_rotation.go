@@ -22,10 +22,10 @@ func finishRotationStep(w *planner) *Decision {
 	return act(action.RotateAuthorities{Name: r.Name, From: r.Stage}, reason.RotatingCertificateAuthorities, rotationStep(r))
 }
 
-// authorityRotation replaces the authorities: the new ones are trusted beside the old, then
+// rotateCAs replaces the authorities: the new ones are trusted beside the old, then
 // sign, then are trusted alone. Each stage begins once every member has loaded
 // the one before; the restarts for that are a rollout.
-func authorityRotation(w *planner) *Decision {
+func rotateCAs(w *planner) *Decision {
 	r := w.Certificates.Rotation
 	if r == nil || !w.WasFormed() || len(w.Certificates.Foreign) > 0 || r.Stage == state.RotationOver {
 		return nil // members are never told of what their Secret does not get
@@ -38,7 +38,7 @@ func authorityRotation(w *planner) *Decision {
 	}
 	for _, s := range w.Voters() {
 		if s.Replica.Trust == "" {
-			return blocked(reason.RotatingCertificateAuthorities, fmt.Sprintf("The certificate authorities cannot be replaced yet (%s): %s runs an older release, which does not report whom it trusts. Restart it: kubectl delete pod %s.", r.Name, s, s.Replica.Name))
+			return blocked(reason.RotatingCertificateAuthorities, fmt.Sprintf("The certificate authorities cannot be replaced yet (%s): %s does not report which authorities it trusts. Restart it: kubectl delete pod %s.", r.Name, s, s.Replica.Name))
 		}
 	}
 	if r.Stage != state.RotationNotBegun {

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// bootstrap forms a cluster, once: grant, authorize, and the quorum's own word.
-func bootstrap(w *planner) *Decision {
+// bootstrapCluster forms a cluster, once: grant, authorize, and the quorum's own word.
+func bootstrapCluster(w *planner) *Decision {
 	switch {
 	case w.IsFormed():
 		return nil

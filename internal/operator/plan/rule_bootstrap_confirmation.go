@@ -10,10 +10,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// confirmation completes a formed cluster: claims are marked first, so that
+// confirmBootstrap completes a formed cluster: claims are marked first, so that
 // what was served is remembered even by a new object; then agents are told to
 // serve, and late members of the grant are authorized.
-func confirmation(w *planner) *Decision {
+func confirmBootstrap(w *planner) *Decision {
 	if !w.IsFormed() {
 		return nil
 	}

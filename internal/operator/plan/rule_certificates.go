@@ -17,10 +17,10 @@ func (w *planner) trusted() bool {
 	return w.WasFormed() || w.Record.Restore.InProgress() || len(w.SupersededPVCsWithData()) > 0
 }
 
-// certificates issues what is missing or due. An authority is created only
+// issueCertificates issues what is missing or due. An authority is created only
 // while no volume of the cluster was ever formed: a second authority would
 // lock every client and peer out.
-func certificates(w *planner) *Decision {
+func issueCertificates(w *planner) *Decision {
 	lost := w.Certificates.LostAuthorities
 	if len(lost) > 0 && w.trusted() {
 		c := w.Certificates
@@ -31,7 +31,7 @@ func certificates(w *planner) *Decision {
 		case c.OperatorLockedOut:
 			return operatorCertificateLost(w)
 		case c.Unsigned:
-			return missingCertificates(w)
+			return reportMissingCertificates(w)
 		}
 		lost = nil // what the others can sign is signed
 	}
@@ -46,8 +46,8 @@ func certificates(w *planner) *Decision {
 	return act(action.IssueCertificates{Secrets: secrets, Early: early}, reason.IssuingCertificates, fmt.Sprintf("Issuing %s.", strings.Join(secrets, ", ")))
 }
 
-// renewalProgress says why certificates that end soon are not renewed.
-func renewalProgress(w *planner) *Decision {
+// reportRejectedRenewal says why certificates that end soon are not renewed.
+func reportRejectedRenewal(w *planner) *Decision {
 	if len(w.Certificates.SecretsToIssue)+len(w.Certificates.Misowned) == 0 {
 		return nil
 	}
@@ -79,9 +79,9 @@ func (w *planner) keepServing(but string) string {
 	return fmt.Sprintf("Running members keep serving, but %s.", but)
 }
 
-// missingCertificates keeps members running that could not start again, and says so: nothing below is done that
+// reportMissingCertificates keeps members running that could not start again, and says so: nothing below is done that
 // restarts one, or needs another one.
-func missingCertificates(w *planner) *Decision {
+func reportMissingCertificates(w *planner) *Decision {
 	if w.usesForeignCertificates() && slices.ContainsFunc(w.Members, state.Member.HasOutdatedCertificates) {
 		return w.foreignCertificates() // where only the authority was replaced, members still start
 	}
@@ -91,8 +91,8 @@ func missingCertificates(w *planner) *Decision {
 	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf("The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s", list.JoinQuoted(w.Certificates.LostAuthorities), w.keepServing("none could start again: none is restarted, added or replaced"), w.renewalAdvice("")))
 }
 
-// lostAuthorities says that an authority is lost, which only a person can fix.
-func lostAuthorities(w *planner) *Decision {
+// reportLostCAs says that an authority is lost, which only a person can fix.
+func reportLostCAs(w *planner) *Decision {
 	lost := w.Certificates.LostAuthorities
 	if !w.WasFormed() {
 		return nil
@@ -106,9 +106,9 @@ func lostAuthorities(w *planner) *Decision {
 	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace all authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. The members then restart one at a time, and clients must load their Secret again (docs/certificates.md#new-authorities). Until you do one of these, certificates that it signed are not renewed.", list.JoinQuoted(lost)))
 }
 
-// certificatePropagation waits for nodes to bring members what their Secret holds by now: only
+// awaitCertificatePropagation waits for nodes to bring members what their Secret holds by now: only
 // then is it known who has to restart for it.
-func certificatePropagation(w *planner) *Decision {
+func awaitCertificatePropagation(w *planner) *Decision {
 	var without []string
 	for _, s := range w.Voters() {
 		if s.Replica != nil && s.Replica.Trust == state.TrustAwaited {
@@ -125,7 +125,7 @@ func certificatePropagation(w *planner) *Decision {
 func (w *planner) withoutCertificates() *Decision {
 	switch c := w.Certificates; {
 	case c.Incomplete:
-		return externalCertificates(w)
+		return reportExternalCertificates(w)
 	case c.OperatorLockedOut && len(c.LostAuthorities) > 0:
 		return operatorCertificateLost(w)
 	case w.usesForeignCertificates():
@@ -133,6 +133,6 @@ func (w *planner) withoutCertificates() *Decision {
 	case len(c.SecretsToIssue) > 0 && !c.Early && !c.Unsigned:
 		return wait(reason.IssuingCertificates, fmt.Sprintf("Secret %s must be issued first. If this lasts, the EtcdCluster's condition Ready says why.", list.JoinQuoted(c.SecretsToIssue)))
 	default:
-		return missingCertificates(w)
+		return reportMissingCertificates(w)
 	}
 }

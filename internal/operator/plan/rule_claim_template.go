@@ -9,11 +9,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// claimTemplate makes the StatefulSet anew, around its running pods, when its claim
+// updateClaimTemplate makes the StatefulSet anew, around its running pods, when its claim
 // template is not what the spec asks for: Kubernetes cannot change it. Not while
 // the pods' template does not follow the spec: what was refused stays so.
-func claimTemplate(w *planner) *Decision {
-	if !w.IsFormed() || w.ClaimTemplateDiff == "" || w.Pods == state.NoStatefulSet || w.Template.Changes != "" {
+func updateClaimTemplate(w *planner) *Decision {
+	if !w.IsFormed() || w.ClaimTemplateDiff == "" || w.Pods == state.NoStatefulSet || w.Template.Changes.Any() {
 		return nil
 	}
 	if w.growing() && !w.onOtherClass() {
@@ -31,8 +31,8 @@ func (w *planner) onOtherClass() bool {
 	return w.StorageClass != "" && slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.Claim != nil && m.Claim.Class != w.StorageClass })
 }
 
-// claimTemplateProgress says why new volumes do not follow the spec.
-func claimTemplateProgress(w *planner) *Decision {
+// reportOutdatedClaimTemplate says why new volumes do not follow the spec.
+func reportOutdatedClaimTemplate(w *planner) *Decision {
 	if w.ClaimTemplateDiff == "" {
 		return nil
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/quorate/quorate/api/reason"
 )
 
-// cordon moves leadership away from a node that may be drained next, to a voter
+// moveLeaderOffCordonedNode moves leadership away from a node that may be drained next, to a voter
 // on one that is not: then the drain costs no election and no time.
-func cordon(w *planner) *Decision {
+func moveLeaderOffCordonedNode(w *planner) *Decision {
 	s, ok := w.LeaderInQuorum()
 	if !ok || !s.Replica.Cordoned {
 		return nil

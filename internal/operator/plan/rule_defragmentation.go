@@ -9,10 +9,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// defragmentation gives space back: one member at a time, the leader last, after
+// defragmentMembers gives space back: one member at a time, the leader last, after
 // all else. A member answers nobody meanwhile, so it is drained first, as one
 // that restarts.
-func defragmentation(w *planner) *Decision {
+func defragmentMembers(w *planner) *Decision {
 	if w.Defragmentation.Malformed != "" {
 		return blocked(reason.BadConfig, fmt.Sprintf("spec.maintenance.defragmentation.schedule is invalid: %s. Correct it. Until then, nothing is defragmented.", w.Defragmentation.Malformed))
 	}

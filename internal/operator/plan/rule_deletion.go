@@ -2,9 +2,9 @@ package plan
 
 import "github.com/quorate/quorate/api/reason"
 
-// deletion leaves a cluster that is being deleted alone: the garbage collector
+// skipDeletedCluster leaves a cluster that is being deleted alone: the garbage collector
 // takes what it owns, and the volumes stay unless they are owned too. Quorate sets no finalizer on an EtcdCluster.
-func deletion(w *planner) *Decision {
+func skipDeletedCluster(w *planner) *Decision {
 	if !w.Deleting {
 		return nil
 	}

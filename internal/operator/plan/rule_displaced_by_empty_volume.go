@@ -12,10 +12,10 @@ import (
 // sameStartSeconds is within how many seconds the pods and the claims of one start of the cluster are made.
 const sameStartSeconds = 30
 
-// displacement frees a node for a member with data, where a pod with a new volume was scheduled first.
+// freeNodeForMember frees a node for a member with data, where a pod with a new volume was scheduled first.
 // The claim must be as old as the pod that waits. An older one may have a disk that is mounted late. A newer one
 // came in place of one that was deleted in vain: that ends the attempts.
-func displacement(w *planner) *Decision {
+func freeNodeForMember(w *planner) *Decision {
 	if !w.WasFormed() || w.Record.Restore.InProgress() {
 		return nil
 	}

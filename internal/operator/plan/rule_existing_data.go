@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// existingData takes the volumes' word: one that was ever formed means formed, even
+// adoptExistingData takes the volumes' word: one that was ever formed means formed, even
 // when the EtcdCluster object is new.
-func existingData(w *planner) *Decision {
+func adoptExistingData(w *planner) *Decision {
 	found := w.FormedEvidence()
 	if len(found) == 0 {
 		return nil
@@ -28,7 +28,7 @@ func existingData(w *planner) *Decision {
 		if w.Hibernated || w.Pods == 0 {
 			return nil // they are asked once the cluster wakes
 		}
-		if d := displacement(w); d != nil && len(foreign) == 0 {
+		if d := freeNodeForMember(w); d != nil && len(foreign) == 0 {
 			return d // the pod that is waited for cannot start otherwise
 		}
 		if silent := w.notReportedYet(); len(silent) > 0 {

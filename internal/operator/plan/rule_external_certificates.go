@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// issuer asks cert-manager for what is missing or differs, before anything that
+// requestCertificates asks cert-manager for what is missing or differs, before anything that
 // needs certificates. Where members have theirs, that is an object like any other.
-func issuer(w *planner) *Decision {
+func requestCertificates(w *planner) *Decision {
 	if w.IsFormed() && !w.Certificates.Incomplete {
 		return nil
 	}
@@ -23,20 +23,20 @@ func issuer(w *planner) *Decision {
 	return act(action.Apply{Objects: targets}, reason.IssuingCertificates, "Asking the issuer for "+strings.Join(targets, ", ")+".")
 }
 
-// requiredSecrets waits for certificates from elsewhere, without which no pod can start
+// awaitRequiredSecrets waits for certificates from elsewhere, without which no pod can start
 // and the operator reaches none. A cluster that answers has them already: what
 // else is to be done comes first.
-func requiredSecrets(w *planner) *Decision {
+func awaitRequiredSecrets(w *planner) *Decision {
 	if !w.Certificates.Incomplete || w.Etcd.QuorumReadOK {
 		return nil
 	}
-	return externalCertificates(w)
+	return reportExternalCertificates(w)
 }
 
-// externalCertificates says what is wrong with the Secrets that certificates come from. A
+// reportExternalCertificates says what is wrong with the Secrets that certificates come from. A
 // Certificate that is not issued yet may be at any moment; all else takes a
 // person.
-func externalCertificates(w *planner) *Decision {
+func reportExternalCertificates(w *planner) *Decision {
 	troubles := w.Certificates.Sources
 	if len(troubles) == 0 {
 		return nil

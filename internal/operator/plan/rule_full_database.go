@@ -13,7 +13,7 @@ import (
 
 // A database that has reached its quota raises the NOSPACE alarm, and then no
 // member of the cluster takes a write before the alarm is disarmed. Where there
-// is space to be had, fullDatabase takes it. Where there is none, noSpace says so,
+// is space to be had, clearNoSpaceAlarm takes it. Where there is none, reportNoSpace says so,
 // after all that may bring some: a rollout with a larger quota above all.
 
 // nearQuota reports whether so many bytes are too near to a quota to end the alarm:
@@ -32,9 +32,9 @@ func worthDefragmenting(e *memberapi.Etcd) bool {
 // wellBelowQuota reports whether so many bytes leave room for a good while.
 func wellBelowQuota(size, quota int64) bool { return size <= quota/4*3 }
 
-// fullDatabase brings a full cluster back to writing: history goes if the spec allows
+// clearNoSpaceAlarm brings a full cluster back to writing: history goes if the spec allows
 // it, then every database that gains by it is copied, then the alarm ends.
-func fullDatabase(w *planner) *Decision {
+func clearNoSpaceAlarm(w *planner) *Decision {
 	raised := w.Full()
 	if len(raised) == 0 {
 		return nil
@@ -44,12 +44,12 @@ func fullDatabase(w *planner) *Decision {
 	}
 	if s, why, ok := w.nextDefragment(); ok {
 		if len(w.NotReadyVotersExcept(s)) > 0 && !s.Replica.Agent.Etcd.Defragmenting {
-			return nil // see noSpace
+			return nil // see reportNoSpace
 		}
 		return w.defragment(s, "etcd refuses writes; "+why, reason.NoSpace)
 	}
 	if len(w.votersNearQuota()) > 0 || len(w.VotersOutOfQuorumExcept(0)) > 0 {
-		return nil // see noSpace
+		return nil // see reportNoSpace
 	}
 	return act(action.DisarmNoSpace{IDs: raised}, reason.NoSpace, fmt.Sprintf("Every database is well below its quota again. Disarming the NOSPACE alarm of %s, so that etcd accepts writes.", w.JoinNamesByID(raised)))
 }
@@ -78,8 +78,8 @@ func (w *planner) votersNearQuota() []state.ListedMember {
 	})
 }
 
-// noSpace says what a person can do about a full database.
-func noSpace(w *planner) *Decision {
+// reportNoSpace says what a person can do about a full database.
+func reportNoSpace(w *planner) *Decision {
 	raised := w.Full()
 	if len(raised) == 0 {
 		return nil

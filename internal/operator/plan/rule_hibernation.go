@@ -10,10 +10,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// hibernation stops all pods together and keeps everything else; waking starts
+// hibernateOrWake stops all pods together and keeps everything else; waking starts
 // as many as there are volumes, whatever the spec says by then: the cluster
 // needs its quorum before it can change.
-func hibernation(w *planner) *Decision {
+func hibernateOrWake(w *planner) *Decision {
 	if w.Pods == state.NoStatefulSet {
 		return nil
 	}

@@ -17,8 +17,8 @@ const recompareSeconds, retrySeconds = 10, 600
 // validSeconds is for how many seconds a comparison is good enough to remove a member.
 const validSeconds = 600
 
-// secondComparison has all keys hashed again once a majority has named a member for the first time.
-func secondComparison(w *planner) *Decision {
+// repeatHashComparison has all keys hashed again once a majority has named a member for the first time.
+func repeatHashComparison(w *planner) *Decision {
 	all, voters := w.HashComparisons(), len(w.Voters())
 	if len(all) == 0 || namedTwice(all, voters) {
 		return nil
@@ -34,8 +34,8 @@ func secondComparison(w *planner) *Decision {
 	return w.compare(reason.KeysDiffer, differs(minority, c)+" Comparing it again.")
 }
 
-// dailyComparison has all keys hashed where no compaction has done it for a day.
-func dailyComparison(w *planner) *Decision {
+// compareHashesDaily has all keys hashed where no compaction has done it for a day.
+func compareHashesDaily(w *planner) *Decision {
 	if w.CompareEvery <= 0 || !w.comparesAfter(w.CompareEvery) {
 		return nil
 	}

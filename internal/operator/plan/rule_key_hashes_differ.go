@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// outvotedLeader takes leadership from a member whose keys are others, once one comparison has found so:
+// moveOutvotedLeader takes leadership from a member whose keys are others, once one comparison has found so:
 // what it sends to a new member would be wrong too. It is replaced when another one finds the
 // same (see loss).
-func outvotedLeader(w *planner) *Decision {
+func moveOutvotedLeader(w *planner) *Decision {
 	s, ok := w.LeaderInQuorum()
 	if outvoted, _ := w.IsOutvoted(s.Entry.ID); !ok || !outvoted {
 		return nil
@@ -23,8 +23,8 @@ func outvotedLeader(w *planner) *Decision {
 	return act(moveLeader(s, to), reason.KeysDiffer, fmt.Sprintf("%s is the leader, and its data differs from that of the other members. Moving leadership to %s.", s, to))
 }
 
-// differentKeys says whose keys are others, and what comes of it.
-func differentKeys(w *planner) *Decision {
+// reportHashMismatch says whose keys are others, and what comes of it.
+func reportHashMismatch(w *planner) *Decision {
 	all := w.HashComparisons()
 	if len(all) == 0 {
 		return nil
@@ -36,7 +36,7 @@ func differentKeys(w *planner) *Decision {
 		return nil
 	case !named:
 		return w.undecidedKeys()
-	case !slices.ContainsFunc(minority, func(s state.ListedMember) bool { return !w.HasCorruptKeys(s.Entry.ID) }): // lostMembers replaces them
+	case !slices.ContainsFunc(minority, func(s state.ListedMember) bool { return !w.HasCorruptKeys(s.Entry.ID) }): // removeLostMembers replaces them
 		return wait(reason.KeysDiffer, differs(minority, c)+" Clients may read wrong values from it until it is replaced.")
 	case namedTwice(all, voters):
 		return blocked(reason.KeysDiffer, fmt.Sprintf("The data of %s differs from that of the other members: two comparisons found it. Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. If this member is wrong, annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.", state.JoinListedNames(minority), minority[0].Entry.ID))

@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// incompleteComparison keeps a difference from being forgotten when the members change: one that has
+// completeHashComparison keeps a difference from being forgotten when the members change: one that has
 // joined since has no hash of that revision, so no majority names anybody any more.
-func incompleteComparison(w *planner) *Decision {
+func completeHashComparison(w *planner) *Decision {
 	at, found := w.UnresolvedHashMismatch()
 	if !found {
 		return nil

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// learner sees the one learner through: joined, caught up, promoted. One that
+// advanceLearner sees the one learner through: joined, caught up, promoted. One that
 // is not wanted any more leaves at once.
-func learner(w *planner) *Decision {
+func advanceLearner(w *planner) *Decision {
 	for _, s := range w.Learners() {
 		if s.Replica == nil {
 			continue // an unknown member's
@@ -40,14 +40,14 @@ func (w *planner) nextLearnerStep(s state.ListedMember) *Decision {
 	case m.Agent != nil && m.Agent.State == memberapi.StateWaiting:
 		return act(action.AuthorizeLearner{Name: m.Name, ID: s.Entry.ID, VolumeID: m.Agent.Volume.ID}, reason, fmt.Sprintf("%s joins the cluster as a learner.", s))
 	case !s.IsRunning() || !s.Entry.Started():
-		return await([]state.Member{*m}, reason, fmt.Sprintf("Waiting for learner %s to start: %s.%s", s, m.NotReadyMessage(), w.replaceAdvice([]state.ListedMember{s})))
+		return w.withReplaceAdvice([]state.ListedMember{s}, await([]state.Member{*m}, reason, fmt.Sprintf("Waiting for learner %s to start: %s.", s, m.NotReadyMessage())))
 	case !w.IsCaughtUp(s):
 		return wait(reason, fmt.Sprintf("Learner %s is catching up with the leader.", s))
 	}
 	n, healthy := len(w.Voters()), len(w.VotersInQuorumExcept(0))
 	if !etcd.HasQuorum(healthy+1, n+1) {
-		return awaitListed(w.VotersOutOfQuorumExcept(0), reason, fmt.Sprintf("Learner %s has caught up. It becomes a voter once %d of the %d voters are healthy. Waiting for %s.%s",
-			s, etcd.Quorum(n+1)-1, n, w.ExplainOutOfQuorum(w.VotersOutOfQuorumExcept(0)), w.replaceAdvice(w.VotersOutOfQuorumExcept(0))))
+		return w.withReplaceAdvice(w.VotersOutOfQuorumExcept(0), awaitListed(w.VotersOutOfQuorumExcept(0), reason, fmt.Sprintf("Learner %s has caught up. It becomes a voter once %d of the %d voters are healthy. Waiting for %s.",
+			s, etcd.Quorum(n+1)-1, n, w.ExplainOutOfQuorum(w.VotersOutOfQuorumExcept(0)))))
 	}
 	return act(action.Promote{Name: m.Name, ID: s.Entry.ID}, reason, fmt.Sprintf("Learner %s has caught up. Promoting it to voter.", s))
 }

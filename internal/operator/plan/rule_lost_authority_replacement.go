@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// authorityReplacement replaces lost authorities of a cluster that is hibernated, when a person
+// replaceLostCAs replaces lost authorities of a cluster that is hibernated, when a person
 // asks for new ones. It is the way out where the operator's own certificate went with them.
-func authorityReplacement(w *planner) *Decision {
+func replaceLostCAs(w *planner) *Decision {
 	r := w.Certificates.Rotation
 	if r == nil || r.Stage == state.RotationOver || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() || !w.fullyHibernated() {
 		return nil

@@ -11,10 +11,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// lostMembers removes members whose data is gone, learners first: a lost voter
+// removeLostMembers removes members whose data is gone, learners first: a lost voter
 // makes the quorum harder to reach for as long as it is counted, so removing
 // comes before adding.
-func lostMembers(w *planner) *Decision {
+func removeLostMembers(w *planner) *Decision {
 	var refused *Decision
 	for _, s := range append(w.Learners(), w.Voters()...) {
 		why := w.LossEvidence(s)
@@ -32,9 +32,9 @@ func lostMembers(w *planner) *Decision {
 	return refused
 }
 
-// corruptAlarms ends the CORRUPT alarm of members that are gone: until then etcd
+// disarmCorruptAlarms ends the CORRUPT alarm of members that are gone: until then etcd
 // answers no request of any client.
-func corruptAlarms(w *planner) *Decision {
+func disarmCorruptAlarms(w *planner) *Decision {
 	for _, id := range w.Corrupt() {
 		if id == 0 {
 			return blocked(reason.MemberLost, "etcd raised a CORRUPT alarm and does not say for which member. Compare `etcdctl endpoint hashkv` of all members. Declare the one that differs lost: annotate the EtcdCluster with etcd.quorate.dev/replace=<its ID, from status.members>. Then run `etcdctl alarm disarm`.")

@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// membersNotReady says what is awaited of members that the cluster counts and that do
+// awaitUnhealthyMembers says what is awaited of members that the cluster counts and that do
 // not serve. Unknown is not dead: one that cannot be reached is left alone.
-func membersNotReady(w *planner) *Decision {
+func awaitUnhealthyMembers(w *planner) *Decision {
 	entries := slices.DeleteFunc(w.Voters(), func(s state.ListedMember) bool { return s.Replica == nil || s.Replica.Healthy() })
 	if len(entries) == 0 {
 		return nil
@@ -21,6 +21,6 @@ func membersNotReady(w *planner) *Decision {
 		d.Message = fmt.Sprintf("%s First bring %s back, and do not replace it: its data can tell who is right.", d.Message, list.Join(state.MemberNames(absent)))
 		return d
 	}
-	message := fmt.Sprintf("The cluster has a quorum. Waiting for %s.%s", state.NotReadyMessages(absent), w.replaceAdvice(entries))
-	return await(absent, reason.MemberNotReady, message)
+	message := fmt.Sprintf("The cluster has a quorum. Waiting for %s.", state.NotReadyMessages(absent))
+	return w.withReplaceAdvice(entries, await(absent, reason.MemberNotReady, message))
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// nameConflicts refuses what others own and waits for what a former life leaves. Members that serve
-// need no Service for clients: see objectsProgress.
-func nameConflicts(w *planner) *Decision {
+// resolveNameConflicts refuses what others own and waits for what a former life leaves. Members that serve
+// need no Service for clients: see reportUnappliedObjects.
+func resolveNameConflicts(w *planner) *Decision {
 	needed := func(o state.Object) bool { return !w.IsFormed() || !o.ForClients }
 	return cmp.Or(w.taken(needed), orphans(w), w.undeleted(needed))
 }

@@ -8,12 +8,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// noOpEntry has an entry committed that changes nothing, for a member that has all that
+// commitNoOpEntry has an entry committed that changes nothing, for a member that has all that
 // the leader has and does not count it as applied. After the leader has sent it its
 // whole database etcd does not before the next entry comes; until then it may refuse
 // every write, its own entry into the member list too, and in a cluster that nobody
 // writes to it would for ever (decision 0026).
-func noOpEntry(w *planner) *Decision {
+func commitNoOpEntry(w *planner) *Decision {
 	for _, s := range w.ListedMembers() {
 		if !w.unapplied(s) {
 			continue

@@ -22,11 +22,11 @@ func objectNames(all []state.Object) []string {
 	return list.Map(all, func(o state.Object) string { return o.Kind + "/" + o.Name })
 }
 
-// objects creates what is missing and repairs what drifted, all at once: each
+// applyObjects creates what is missing and repairs what drifted, all at once: each
 // object is applied by itself and none of it disturbs a running member. Once the
 // cluster is formed, what is optional comes last and alone: all else goes on
 // where the API server refuses it.
-func objects(w *planner) *Decision {
+func applyObjects(w *planner) *Decision {
 	if d := surplus(w); d != nil {
 		return d
 	}
@@ -61,8 +61,8 @@ func (w *planner) repair(broken []state.Object, optional bool) *Decision {
 	}
 }
 
-// objectsProgress says which objects the API server refuses, or somebody else has.
-func objectsProgress(w *planner) *Decision {
+// reportUnappliedObjects says which objects the API server refuses, or somebody else has.
+func reportUnappliedObjects(w *planner) *Decision {
 	all := func(state.Object) bool { return true }
 	if d := cmp.Or(w.taken(all), w.undeleted(all)); d != nil {
 		return d

@@ -9,10 +9,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// outdatedPods deletes pods of an older template where no voter can be hurt. The
+// recreateOutdatedPods deletes pods of an older template where no voter can be hurt. The
 // StatefulSet, being OnDelete, would keep a pod with a mistyped image for ever.
-func outdatedPods(w *planner) *Decision {
-	stale := list.Filter(w.Members, func(m state.Member) bool { return (m.Outdated || m.InPlaceChanges != "") && w.runsNoVoter(m) })
+func recreateOutdatedPods(w *planner) *Decision {
+	stale := list.Filter(w.Members, func(m state.Member) bool { return (m.Outdated || m.InPlaceChanges.Any()) && w.runsNoVoter(m) })
 	if len(stale) == 0 {
 		return nil
 	}

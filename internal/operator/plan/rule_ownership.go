@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// ownership lets exactly one operator act on a cluster, and records it in the status. See state.Observation.IsOwnedByOther.
-func ownership(w *planner) *Decision {
+// acquireOwnership lets exactly one operator act on a cluster, and records it in the status. See state.Observation.IsOwnedByOther.
+func acquireOwnership(w *planner) *Decision {
 	switch {
 	case w.IsOwnedByOther(w.Desired.Operator) && w.Desired.Operator != "":
 		return wait(reason.OtherOperator, fmt.Sprintf("The annotation etcd.quorate.dev/operator assigns this cluster to operator %s. This operator, %s, changes nothing.", w.Desired.Operator, w.Self))

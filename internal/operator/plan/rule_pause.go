@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// pause stops every action of the rules that follow it in rules.go; the status stays true. Two come before
-// it: ownership records the operator, and claimRetention keeps volumes from being deleted with the EtcdCluster.
-func pause(w *planner) *Decision {
+// stopIfPaused stops every action of the rules that follow it in rules.go; the status stays true. Two come before
+// it: ownership records the operator, and retainPVCs keeps volumes from being deleted with the EtcdCluster.
+func stopIfPaused(w *planner) *Decision {
 	if !w.Paused {
 		return nil
 	}

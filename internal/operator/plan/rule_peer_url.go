@@ -7,10 +7,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// wrongPeerURL stops changes of the membership while etcd lists a member at another address than that of
+// reportWrongPeerURL stops changes of the membership while etcd lists a member at another address than that of
 // its pod. Every rule below finds a member's pod by that address, and would take the member for
 // lost and its volume for a leftover.
-func wrongPeerURL(w *planner) *Decision {
+func reportWrongPeerURL(w *planner) *Decision {
 	var first *Decision
 	for _, s := range w.ListedMembers() {
 		home := w.ReplicaAtOtherPeerURL(s)

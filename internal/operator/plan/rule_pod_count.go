@@ -21,10 +21,10 @@ func (w *planner) wantedPods() int {
 	return want
 }
 
-// podCount brings the StatefulSet to the wanted number of pods. A new pod comes
+// scaleStatefulSet brings the StatefulSet to the wanted number of pods. A new pod comes
 // before its member is counted, one at a time, and only where no old disk waits
 // for it; old ones go after they are not counted any more.
-func podCount(w *planner) *Decision {
+func scaleStatefulSet(w *planner) *Decision {
 	want := w.wantedPods()
 	switch {
 	case w.Pods == state.NoStatefulSet || w.Pods == want:
@@ -75,10 +75,10 @@ func (w *planner) between(a, b int) []etcd.MemberName {
 	return names
 }
 
-// scaledByHand starts the pods of members again that ended because somebody scaled the
-// StatefulSet, as tools do that save money at night. While a quorum answers, podCount does so by
+// revertManualScaleDown starts the pods of members again that ended because somebody scaled the
+// StatefulSet, as tools do that save money at night. While a quorum answers, scaleStatefulSet does so by
 // the member list.
-func scaledByHand(w *planner) *Decision {
+func revertManualScaleDown(w *planner) *Decision {
 	if !w.IsFormed() || w.Pods == state.NoStatefulSet || w.Etcd.QuorumReadOK {
 		return nil
 	}

@@ -3,19 +3,15 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// resources is how a change of them begins: it may take from a member what it needs to serve.
-const resources = "spec.podTemplate.resources"
-
-// podUpdate changes on pods, as they run, what needs no restart: one after the
+// updatePodsInPlace changes on pods, as they run, what needs no restart: one after the
 // other, as what it does to a pod shows only then.
-func podUpdate(w *planner) *Decision {
+func updatePodsInPlace(w *planner) *Decision {
 	if !w.WasFormed() || slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.Adjusting != "" }) {
 		return nil
 	}
@@ -24,25 +20,25 @@ func podUpdate(w *planner) *Decision {
 		notReady = w.NotReadyVotersExcept(state.ListedMember{})
 	}
 	for _, m := range w.Members {
-		spared := strings.Contains(m.InPlaceChanges, resources) && len(notReady) > 0 && !slices.ContainsFunc(notReady, func(s state.ListedMember) bool { return s.Replica != nil && s.Replica.Name == m.Name })
-		if m.InPlaceChanges != "" && m.Pod == state.PodRunning && !spared {
+		spared := m.InPlaceChanges.Has(state.FieldResources) && len(notReady) > 0 && !slices.ContainsFunc(notReady, func(s state.ListedMember) bool { return s.Replica != nil && s.Replica.Name == m.Name })
+		if m.InPlaceChanges.Any() && m.Pod == state.PodRunning && !spared {
 			return act(action.UpdatePod{Name: m.Name}, reason.UpdatingPods, fmt.Sprintf("Updating %s of pod %q without a restart.", m.InPlaceChanges, m.Name))
 		}
 	}
 	return nil
 }
 
-// podUpdateNotReady names the update where a member is not ready.
-func podUpdateNotReady(w *planner) *Decision {
+// reportUnhealthyPodUpdate names the update where a member is not ready.
+func reportUnhealthyPodUpdate(w *planner) *Decision {
 	if len(w.NotReadyVotersExcept(state.ListedMember{})) == 0 {
 		return nil
 	}
-	return podUpdateProgress(w)
+	return reportPendingPodUpdate(w)
 }
 
-// podUpdateProgress waits for nodes. That may never end, so maintenance comes first.
-func podUpdateProgress(w *planner) *Decision {
-	if d := w.refusal(action.UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.InPlaceChanges != "" }) {
+// reportPendingPodUpdate waits for nodes. That may never end, so maintenance comes first.
+func reportPendingPodUpdate(w *planner) *Decision {
+	if d := w.refusal(action.UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.InPlaceChanges.Any() }) {
 		if t := w.Template.PodRefused; t != nil && t.Reason == reason.PodRejected { // a LimitRange
 			return blocked(t.Reason, "The running pods keep their resources, because "+t.Message+" Until then, a pod that ends does not come back.")
 		}
@@ -55,8 +51,8 @@ func podUpdateProgress(w *planner) *Decision {
 		}
 	}
 	for _, m := range w.Members {
-		if strings.Contains(m.InPlaceChanges, resources) && len(notReady) > 0 {
-			return awaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.%s", m.InPlaceChanges, m.Name, w.ExplainNotReady(notReady), w.replaceAdvice(notReady)))
+		if m.InPlaceChanges.Has(state.FieldResources) && len(notReady) > 0 {
+			return w.withReplaceAdvice(notReady, awaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.", m.InPlaceChanges, m.Name, w.ExplainNotReady(notReady))))
 		}
 	}
 	return nil

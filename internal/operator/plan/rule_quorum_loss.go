@@ -11,10 +11,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// quorumLoss answers a formed cluster that gives no linearizable answer.
+// reportQuorumLoss answers a formed cluster that gives no linearizable answer.
 // Nothing is restarted, removed or wiped: without a quorum every act destroys
 // evidence.
-func quorumLoss(w *planner) *Decision {
+func reportQuorumLoss(w *planner) *Decision {
 	if w.HasQuorum() {
 		return nil
 	}

@@ -115,7 +115,7 @@ func (w *planner) nextToRemove() (state.ListedMember, reason.Reason, bool) {
 	switch {
 	case len(replaced) > 0 && n >= w.Replicas && n > 1:
 		return w.firstRemovable(replaced), reason.ReplacingMember, true
-	case w.HasHashMismatch(): // who leaves may have the right ones: see differentKeys
+	case w.HasHashMismatch(): // who leaves may have the right ones: see reportHashMismatch
 		return state.ListedMember{}, "", false
 	case len(beyond) > 0 && n > w.Replicas:
 		return w.firstRemovable(beyond), reason.ScalingIn, true

@@ -133,7 +133,7 @@ func awaitPodsGone(w *planner, rec *state.RestoreRecord) *Decision {
 	if len(running) == 0 {
 		return nil
 	}
-	if d := orphanedPods(w); d != nil {
+	if d := deleteOrphanedPods(w); d != nil {
 		return d
 	}
 	return awaitStop(running, reason.StoppingForRestore, fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop. No member serves meanwhile. To roll back, delete the EtcdRestore.", rec.Name, list.Join(state.MemberNames(running))))
@@ -182,9 +182,9 @@ func (w *planner) allServe() bool {
 	return !unhealthy && len(w.Learners()) == 0 && len(w.Voters()) >= w.Replicas
 }
 
-// formerVolumes deletes claims of other epochs whose time has passed. A missing annotation proves nothing:
+// deleteExpiredVolumes deletes claims of other epochs whose time has passed. A missing annotation proves nothing:
 // a restore that is rolled back says so on its own claims.
-func formerVolumes(w *planner) *Decision {
+func deleteExpiredVolumes(w *planner) *Decision {
 	if !w.IsFormed() || w.Record.Restore.InProgress() || !w.HasQuorum() {
 		return nil
 	}

@@ -46,7 +46,7 @@ func useLatestVolumes(w *planner) *Decision {
 	case w.Pods > 0:
 		return act(action.ScaleStatefulSet{From: w.Pods, To: 0}, reason.Restoring, cause+"Stopping the pods that use the old ones.")
 	case len(running) > 0:
-		return cmp.Or(orphanedPods(w), awaitStop(running, reason.Restoring, fmt.Sprintf(cause+"Waiting for the pods of %s to stop.", list.Join(state.MemberNames(running)))))
+		return cmp.Or(deleteOrphanedPods(w), awaitStop(running, reason.Restoring, fmt.Sprintf(cause+"Waiting for the pods of %s to stop.", list.Join(state.MemberNames(running)))))
 	default:
 		return act(action.RecreateStatefulSet{}, reason.Restoring, cause+"Recreating the StatefulSet for the new ones.")
 	}

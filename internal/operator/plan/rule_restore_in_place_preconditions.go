@@ -50,7 +50,7 @@ func (w *planner) specCannotStart() *Decision {
 		return blocked(reason.NoStorageClass, fmt.Sprintf("The restore needs new volumes, and none can be made. %s.", state.NotReadyMessages(classless)))
 	}
 	switch {
-	case !w.IsFormed() || w.Template.Changes == "":
+	case !w.IsFormed() || !w.Template.Changes.Any():
 		return nil
 	case w.Template.Validation != "":
 		return w.unvalidated()

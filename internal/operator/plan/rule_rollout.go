@@ -10,11 +10,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// templateUpdate makes the pods' template what the spec asks for, unless that is
+// updateTemplate makes the pods' template what the spec asks for, unless that is
 // refused. It comes early: a corrected spec has to reach members that do not
 // run because of what it corrects.
-func templateUpdate(w *planner) *Decision {
-	if !w.WasFormed() || w.Pods == state.NoStatefulSet || w.Template.Changes == "" || w.specRefused() != nil {
+func updateTemplate(w *planner) *Decision {
+	if !w.WasFormed() || w.Pods == state.NoStatefulSet || !w.Template.Changes.Any() || w.specRefused() != nil {
 		return nil
 	}
 	switch w.Template.Validation {
@@ -56,7 +56,7 @@ func (w *planner) unvalidated() *Decision {
 	switch {
 	case t.Validation == state.ValidationFailed:
 		fields := "spec.etcd"
-		if strings.Contains(t.Changes, "spec.podTemplate.env") {
+		if t.Changes.Has(state.FieldEnv) {
 			fields = "spec.podTemplate.env or spec.etcd"
 		}
 		return blocked(reason.BadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct %s. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), fields, membersKeepRunning))
@@ -69,10 +69,10 @@ func (w *planner) unvalidated() *Decision {
 	}
 }
 
-// rollout restarts the members whose pods were made from another spec: one at a
+// restartOutdatedMembers restarts the members whose pods were made from another spec: one at a
 // time, those that do not serve first, the leader last.
-func rollout(w *planner) *Decision {
-	if w.Template.Changes != "" {
+func restartOutdatedMembers(w *planner) *Decision {
+	if w.Template.Changes.Any() {
 		if d := w.specRefused(); d != nil {
 			return d
 		}
@@ -107,16 +107,19 @@ func (w *planner) unapproved() *Decision {
 	if !ok {
 		return nil
 	}
-	return w.awaitApproval(s, w.Template.Changes)
+	return w.awaitApproval(s, w.Template.Changes.String())
 }
 
 func (w *planner) awaitApproval(s state.ListedMember, change string) *Decision {
-	return blocked(reason.AwaitingApproval, fmt.Sprintf("%s must restart (%s), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve=%s.", s, change, w.approval(s)))
+	approval := w.approval(s)
+	d := blocked(reason.AwaitingApproval, fmt.Sprintf("%s must restart (%s), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve=%s.", s, change, approval.Value()))
+	d.PendingApproval = &approval
+	return d
 }
 
 // nextRestart picks the voter that restarts next, once the template is what it restarts for.
 func (w *planner) nextRestart() (state.ListedMember, bool) {
-	if w.Template.Changes != "" {
+	if w.Template.Changes.Any() {
 		return state.ListedMember{}, false
 	}
 	return w.nextStale()
@@ -178,7 +181,7 @@ func (w *planner) restart(s state.ListedMember) *Decision {
 	if t := w.newPodTrouble(); t != nil {
 		return awaitProblem(t, "The rollout is on hold, because "+t.Message+" CA rotation and defragmentation are on hold too. Do not delete pods now: they might not come back.")
 	}
-	if w.IsInQuorum(s) && w.Supervised && w.Approved != w.approval(s) {
+	if w.IsInQuorum(s) && w.Supervised && w.Approved != w.approval(s).Value() {
 		return w.awaitApproval(s, s.Replica.RestartChanges)
 	}
 	if len(w.Voters()) == 1 {
@@ -192,10 +195,10 @@ func (w *planner) restart(s state.ListedMember) *Decision {
 
 // approval names one restart: of this member, for what the spec asks for now, and
 // for whom it has to trust.
-func (w *planner) approval(s state.ListedMember) string {
-	approval := fmt.Sprintf("%s@%s", s.Replica.Name, w.Template.Wanted)
+func (w *planner) approval(s state.ListedMember) Approval {
+	approval := Approval{Member: s.Replica.Name, Change: w.Template.Wanted}
 	if s.Replica.Trust == state.TrustOnDisk {
-		approval += "-" + w.Certificates.Trust
+		approval.Change += "-" + w.Certificates.Trust
 	}
 	return approval
 }

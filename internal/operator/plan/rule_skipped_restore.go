@@ -8,8 +8,8 @@ import (
 
 const restoreInPlaceAdvice = "To replace this data with the backup, apply an EtcdRestore (docs/restore.md)."
 
-// skippedRestore lets a person choose between the data on the volumes and the backup.
-func skippedRestore(w *planner) *Decision {
+// reportSkippedRestore lets a person choose between the data on the volumes and the backup.
+func reportSkippedRestore(w *planner) *Decision {
 	if !w.ServesOtherData() {
 		return nil
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// staleClaims deletes claims that no member lives on: of members that were
+// deleteStalePVCs deletes claims that no member lives on: of members that were
 // removed, and those that would give a new member an old disk.
-func staleClaims(w *planner) *Decision {
+func deleteStalePVCs(w *planner) *Decision {
 	if w.Pods == state.NoStatefulSet {
 		return nil
 	}
@@ -25,7 +25,7 @@ func staleClaims(w *planner) *Decision {
 			continue
 		}
 		if w.misplaced(m) != nil {
-			continue // the others are cared for, and staleClaimProgress or addMember tells it
+			continue // the others are cared for, and reportStalePVCs or addMember tells it
 		}
 		if m.Claim.Deleting && (i >= w.Pods || m.Pod == state.PodAbsent || m.Pod == state.PodTerminating) {
 			continue // it goes by itself; whoever needs its name waits
@@ -65,8 +65,8 @@ func (w *planner) deletedForeignClaim() (state.Member, bool) {
 	return list.First(w.Members, func(m state.Member) bool { return m.HasForeignPVC() && m.Claim.Deleting && !w.IsListed(m) })
 }
 
-// staleClaimProgress tells which claims should not be there: that wait to be deleted, or for a person.
-func staleClaimProgress(w *planner) *Decision {
+// reportStalePVCs tells which claims should not be there: that wait to be deleted, or for a person.
+func reportStalePVCs(w *planner) *Decision {
 	if d := w.undeletedClaim(); d != nil {
 		return d
 	}

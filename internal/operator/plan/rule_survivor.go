@@ -12,11 +12,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// survivor brings a cluster without a quorum back from one of its members. Nothing
+// recoverFromSurvivor brings a cluster without a quorum back from one of its members. Nothing
 // begins before every other member is there, or lost by evidence or by a person's
 // word; nobody survives before those that are lost are out of reach. Then the
 // ordinary rules take the cluster of one back to its size.
-func survivor(w *planner) *Decision {
+func recoverFromSurvivor(w *planner) *Decision {
 	if !w.IsFormed() || w.Etcd.QuorumReadOK && !w.HasQuorum() {
 		return nil
 	}

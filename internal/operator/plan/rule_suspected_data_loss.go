@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// suspectedDataLoss has data looked at again that one start of a pod has found lost or
+// recheckSuspectedDataLoss has data looked at again that one start of a pod has found lost or
 // corrupt. No etcd runs there, so this costs nobody anything, with a quorum or without.
-func suspectedDataLoss(w *planner) *Decision {
+func recheckSuspectedDataLoss(w *planner) *Decision {
 	suspects := list.Filter(w.Members, func(m state.Member) bool { return m.IsDataLossSuspected() && w.runsNoVoter(m) })
 	if len(suspects) == 0 {
 		return nil

@@ -13,9 +13,9 @@ import (
 // applyAgain is how a field is changed that cannot be changed.
 const applyAgain = "Make sure that spec.storage.whenDeleted is Retain, and that the PVCs have no ownerReferences. Then delete the EtcdCluster and apply it again"
 
-// tlsMismatch answers volumes that were made with TLS under a spec without it, or the reverse. etcd has the
+// reportTLSMismatch answers volumes that were made with TLS under a spec without it, or the reverse. etcd has the
 // peer URLs in its data, so the members do not find each other, although none of them is lost.
-func tlsMismatch(w *planner) *Decision {
+func reportTLSMismatch(w *planner) *Decision {
 	i := slices.IndexFunc(w.Members, w.hasOtherScheme)
 	if i < 0 {
 		return nil

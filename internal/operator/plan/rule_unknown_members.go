@@ -6,9 +6,9 @@ import (
 	"github.com/quorate/quorate/api/reason"
 )
 
-// unknownMembers stops changes of the membership while the member list shows
+// reportUnknownMembers stops changes of the membership while the member list shows
 // members that are none of this cluster's pods: somebody else changes it.
-func unknownMembers(w *planner) *Decision {
+func reportUnknownMembers(w *planner) *Decision {
 	for _, s := range w.ListedMembers() {
 		if s.Replica == nil {
 			return blocked(reason.UnknownMember, fmt.Sprintf("etcd lists a member that is no pod of this cluster: %s. Until it is gone, Quorate adds and removes no members. Remove it: etcdctl member remove %s.", s, s.Entry.ID))

@@ -21,7 +21,7 @@ import (
 func (w *planner) minorChange() (from, to etcd.Version, ok bool) {
 	to, supported := w.SupportedVersion()
 	from, known := w.templateVersion()
-	return from, to, w.Template.Changes != "" && supported && known && from.Line() != to.Line()
+	return from, to, w.Template.Changes.Any() && supported && known && from.Line() != to.Line()
 }
 
 // templateVersion is the release in the template or, where that does not tell,
@@ -178,7 +178,7 @@ func finishUpgrade(w *planner) *Decision {
 	if line := w.downgradeTarget(); line != "" && line != to.Line() {
 		return act(action.CancelDowngrade{To: line}, reason.RollingOut, fmt.Sprintf("spec.version is %s: cancelling etcd's downgrade to %s.", to, line))
 	}
-	if w.Template.Changes != "" || !w.upgradeComplete(to) {
+	if w.Template.Changes.Any() || !w.upgradeComplete(to) {
 		return nil
 	}
 	for _, s := range w.Voters() {

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// version starts nothing that cannot be run. Once formed, the members run what
+// rejectUnsupportedVersion starts nothing that cannot be run. Once formed, the members run what
 // they run: see versionRefused. Only a StatefulSet or a pod says what that is.
-func version(w *planner) *Decision {
+func rejectUnsupportedVersion(w *planner) *Decision {
 	if w.WasFormed() && (w.Pods != state.NoStatefulSet || len(w.MembersWithPods()) > 0) {
 		return nil
 	}

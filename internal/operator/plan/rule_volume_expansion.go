@@ -16,11 +16,11 @@ func (w *planner) growing() bool {
 	return slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.Claim != nil && !m.Claim.Deleting && m.Claim.Growing != "" })
 }
 
-// volumeExpansion asks for larger volumes where the StorageClass allows it. It disturbs
+// expandVolumes asks for larger volumes where the StorageClass allows it. It disturbs
 // nobody, and a full volume may be what keeps a member down, or a snapshot from
 // reaching it before the cluster has formed. A claim that no pod uses yet may not
 // be bound, and then it cannot grow.
-func volumeExpansion(w *planner) *Decision {
+func expandVolumes(w *planner) *Decision {
 	small := list.Filter(w.Members, func(m state.Member) bool { return (w.IsFormed() || m.Agent != nil) && w.expandable(m) })
 	if len(small) == 0 {
 		return nil
@@ -38,16 +38,17 @@ func (w *planner) smallerThanSpec(m state.Member) bool {
 	return m.Claim != nil && !m.Claim.Deleting && m.Claim.Size < w.StorageSize && !w.wrongClass(m)
 }
 
-// volumeExpansionProgress says which volumes cannot grow, and which have not grown yet.
-func volumeExpansionProgress(w *planner) *Decision {
-	var stuck, growing []string
+// reportPendingExpansion says which volumes cannot grow, and which have not grown yet.
+func reportPendingExpansion(w *planner) *Decision {
+	var stuck []string
+	var growing []state.Explanation
 	for _, m := range w.Members {
 		switch {
 		case m.Claim == nil:
 		case w.smallerThanSpec(m):
 			stuck = append(stuck, fmt.Sprintf("%s (StorageClass %q)", m.Claim.Name, m.Claim.Class))
 		case m.Claim.Growing != "":
-			growing = append(growing, fmt.Sprintf("%s: %s", m.Claim.Name, m.Claim.Growing))
+			growing = append(growing, state.Explanation{Subject: m.Claim.Name, Cause: m.Claim.Growing})
 		}
 	}
 	if len(stuck) > 0 {

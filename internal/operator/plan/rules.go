@@ -1,99 +1,199 @@
 package plan
 
-import "github.com/quorate/quorate/internal/operator/plan/state"
+import "slices"
 
-// rule looks at the world and decides, or returns nil for "not mine".
-type rule struct {
-	name   string
-	decide func(*planner) *Decision
+// rules lists all rules in order of priority. The first rule that returns a decision wins; see Next.
+var rules = slices.Concat(
+	preconditionRules,
+	restoreRules,
+	certificateRules,
+	workloadRules,
+	lifecycleRules,
+	quorumRules,
+	repairRules,
+	membershipRules,
+	disruptionRules,
+	healthRules,
+	maintenanceRules,
+	followUpRules,
+)
+
+// preconditionRules decide whether this operator may act on the cluster at all.
+var preconditionRules = []rule{
+	// Change nothing while the EtcdCluster is being deleted.
+	{"deletion", skipDeletedCluster},
+	// Record this operator as the cluster's manager, or leave the cluster to another one.
+	{"ownership", acquireOwnership},
+	// Protect PVCs and CAs from garbage collection if spec.storage.whenDeleted is Retain, even while paused.
+	{"claimRetention", retainPVCs},
+	// Stop here while spec.paused is true.
+	{"pause", stopIfPaused},
+	// Start no pod with an etcd version that Quorate does not support.
+	{"version", rejectUnsupportedVersion},
+	// Stop if an object with a needed name has another owner. Adopt objects that have none.
+	{"nameConflicts", resolveNameConflicts},
 }
 
-// rules is the priority ladder: the first rule that decides is the decision.
-var rules = []rule{
-	{"deletion", deletion},                               // what is being deleted is never repaired
-	{"ownership", ownership},                             // one operator acts, and has said so
-	{"claimRetention", claimRetention},                   // what is to outlive the EtcdCluster
-	{"pause", pause},                                     // spec.paused stops every action below
-	{"version", version},                                 // a version that cannot be run starts nothing
-	{"nameConflicts", nameConflicts},                     // what others own is never touched
-	{"restoreInPlace", restoreInPlace},                   // other data in place of the cluster's own
-	{"issuer", issuer},                                   // what cert-manager is asked for
-	{"authorityReplacement", authorityReplacement},       // new authorities while nobody runs
-	{"finishRotationStep", finishRotationStep},           // no half of a step with authorities is told
-	{"certificates", certificates},                       // no pod before its Secrets
-	{"requiredSecrets", requiredSecrets},                 // nor before they can be copied from elsewhere
-	{"objects", objects},                                 // create what is missing, repair what drifted
-	{"templateUpdate", templateUpdate},                   // the pods' template follows the spec
-	{"outdatedPods", outdatedPods},                       // pods of an old template that hold no voter
-	{"suspectedDataLoss", suspectedDataLoss},             // data is lost once two starts have found so
-	{"podUpdate", podUpdate},                             // what changes on pods as they run
-	{"orphanedPods", orphanedPods},                       // pods of nodes that do not exist any more
-	{"existingData", existingData},                       // volumes that were ever formed mean formed
-	{"hibernation", hibernation},                         // no pods, or as many as there were
-	{"volumeExpansion", volumeExpansion},                 // larger volumes disturb nobody
-	{"bootstrap", bootstrap},                             // form a cluster, once
-	{"confirmation", confirmation},                       // formed: serve clients, mark the volumes
-	{"oldVolumeOwners", oldVolumeOwners},                 // and those from before a restore
-	{"scaledByHand", scaledByHand},                       // pods of members that somebody stopped
-	{"tlsMismatch", tlsMismatch},                         // members that cannot meet are not lost
-	{"displacement", displacement},                       // an empty volume takes no node from one with data
-	{"survivor", survivor},                               // one member's data becomes the cluster
-	{"quorumLoss", quorumLoss},                           // without a quorum nothing else is decided
-	{"wrongPeerURL", wrongPeerURL},                       // nor while a member is listed at another pod
-	{"noOpEntry", noOpEntry},                             // what came whole is applied once another entry is
-	{"lostMembers", lostMembers},                         // members whose data is gone leave first
-	{"corruptAlarms", corruptAlarms},                     // and their alarms with them
-	{"outvotedLeader", outvotedLeader},                   // nobody leads whose keys are others
-	{"secondComparison", secondComparison},               // nor serves for longer than it must
-	{"unknownMembers", unknownMembers},                   // members that are none of our pods
-	{"missingCertificates", missingCertificates},         // no member could start: those that run stay
-	{"claimTemplate", claimTemplate},                     // new volumes follow the spec
-	{"staleClaims", staleClaims},                         // no new member on an old disk
-	{"podCount", podCount},                               // pods to come, and pods to go
-	{"learner", learner},                                 // see the one learner through
-	{"removeMember", removeMember},                       // scale in, move, replace what is to be replaced
-	{"addMember", addMember},                             // scale out, or come back
-	{"fullDatabase", fullDatabase},                       // a full database is brought back to writing
-	{"finishUpgrade", finishUpgrade},                     // end what was begun for another release line
-	{"rollout", rollout},                                 // restart what does not run what the spec asks for
-	{"podUpdateNotReady", podUpdateNotReady},             // a change to running pods may be why a member is down
-	{"cordon", cordon},                                   // leadership leaves a node that may be drained
-	{"noSpace", noSpace},                                 // or a person is told why not
-	{"membersNotReady", membersNotReady},                 // absent members are waited for
-	{"dailyComparison", dailyComparison},                 // nobody else would notice
-	{"differentKeys", differentKeys},                     // members whose keys are others
-	{"incompleteComparison", incompleteComparison},       // also where a new member took no part
-	{"defragmentation", defragmentation},                 // give space back
-	{"authorityRotation", authorityRotation},             // new authorities in place of the old
-	{"certificatePropagation", certificatePropagation},   // nodes that have not brought certificates
-	{"lostAuthorities", lostAuthorities},                 // a formed cluster never gets a new CA
-	{"externalCertificates", externalCertificates},       // what is wrong with certificates from elsewhere
-	{"renewalProgress", renewalProgress},                 // certificates that cannot be renewed
-	{"podUpdateProgress", podUpdateProgress},             // changes to running pods that have not ended
-	{"objectsProgress", objectsProgress},                 // objects that are refused
-	{"volumeExpansionProgress", volumeExpansionProgress}, // volumes that have not grown
-	{"claimTemplateProgress", claimTemplateProgress},     // new volumes that would not follow the spec
-	{"formerVolumes", formerVolumes},                     // volumes from before a restore
-	{"staleClaimProgress", staleClaimProgress},           // volumes that have not gone
-	{"skippedRestore", skippedRestore},                   // old data in place of the backup that was asked for
+// restoreRules come before the objects, because they choose which set of PVCs the StatefulSet uses.
+var restoreRules = []rule{
+	// Stop all members and switch to new PVCs for an EtcdRestore, or roll that back.
+	{"restoreInPlace", restoreInPlace},
 }
 
-// Next decides what is to be done next. It is pure: equal arguments, equal
-// decision.
-func Next(desired state.Desired, observation state.Observation) Decision {
-	w := newPlanner(desired, observation)
-	for _, r := range rules {
-		if d := r.decide(w); d != nil && !w.deferred(d) {
-			d.Rule = r.name
-			return w.remark(*d)
-		}
-	}
-	return w.remark(steady(w))
+// certificateRules provide the Secrets that every pod mounts.
+var certificateRules = []rule{
+	// Create the cert-manager Certificates for spec.tls.issuerRef.
+	{"issuer", requestCertificates},
+	// Replace lost CAs on request while the cluster is hibernated.
+	{"authorityReplacement", replaceLostCAs},
+	// Complete an interrupted stage of a CA rotation, so that members restart only once for it.
+	{"finishRotationStep", finishRotationStep},
+	// Issue missing certificates, and renew those that are due.
+	{"certificates", issueCertificates},
+	// Wait for the Secrets that the user or cert-manager must provide.
+	{"requiredSecrets", awaitRequiredSecrets},
 }
 
-// planner is the receiver of the rules and their helpers. It adds decisions to the facts of state.Cluster.
-type planner struct{ state.Cluster }
+// workloadRules keep the Kubernetes objects and pods up to date. They need no quorum, and may be what brings it back.
+var workloadRules = []rule{
+	// Create missing objects, repair drift, and delete objects that are no longer needed.
+	{"objects", applyObjects},
+	// Validate a changed spec, then write it to the StatefulSet's pod template.
+	{"templateUpdate", updateTemplate},
+	// Recreate pods that have an outdated spec and run no voter.
+	{"outdatedPods", recreateOutdatedPods},
+	// Restart a pod that found its data missing or corrupt. Only a second start confirms the loss.
+	{"suspectedDataLoss", recheckSuspectedDataLoss},
+	// Change labels, annotations and resources of running pods.
+	{"podUpdate", updatePodsInPlace},
+	// Force-delete pods whose Node no longer exists.
+	{"orphanedPods", deleteOrphanedPods},
+}
 
-func newPlanner(desired state.Desired, observation state.Observation) *planner {
-	return &planner{state.Cluster{Desired: desired, Observation: observation}}
+// lifecycleRules form the cluster exactly once, and stop and start it as a whole.
+var lifecycleRules = []rule{
+	// Take the cluster ID from volumes that already have data, which prevents a second bootstrap.
+	{"existingData", adoptExistingData},
+	// Scale to zero for spec.hibernated, and back to one pod for each PVC afterwards.
+	{"hibernation", hibernateOrWake},
+	// Expand PVCs to spec.storage.size. A full volume may be what keeps a member down.
+	{"volumeExpansion", expandVolumes},
+	// Form a new cluster on empty volumes, or from a backup.
+	{"bootstrap", inPhase(PhaseBootstrap, bootstrapCluster)},
+	// Annotate the PVCs with the cluster ID, then allow the members to serve clients.
+	{"confirmation", confirmBootstrap},
+	// Apply spec.storage.whenDeleted: Delete to PVCs from before a restore.
+	{"oldVolumeOwners", ownOldVolumes},
+}
+
+// quorumRules handle a formed cluster without a usable member list. All later rules can rely on a quorum.
+var quorumRules = []rule{
+	// Start the members again if the StatefulSet was scaled below the quorum by hand.
+	{"scaledByHand", revertManualScaleDown},
+	// Report volumes that were created with another spec.tls.disabled, which looks like a lost quorum.
+	{"tlsMismatch", reportTLSMismatch},
+	// Delete a new, empty PVC whose pod occupies the only node on which a member with data can run.
+	{"displacement", freeNodeForMember},
+	// Rebuild the cluster from the member with the most complete log, on request.
+	{"survivor", inPhase(PhaseRecovery, recoverFromSurvivor)},
+	// Stop here without a quorum, and explain how to get it back.
+	{"quorumLoss", inPhase(PhaseNoQuorum, reportQuorumLoss)},
+	// Stop here if a peer URL was changed by hand. Later rules match members to pods by that URL.
+	{"wrongPeerURL", reportWrongPeerURL},
+}
+
+// repairRules deal with members whose data is stuck, lost or corrupt.
+var repairRules = []rule{
+	// Commit a no-op so that a member applies the snapshot that it received.
+	{"noOpEntry", commitNoOpEntry},
+	// Remove members whose data is proven lost. They raise the quorum for as long as they are listed.
+	{"lostMembers", removeLostMembers},
+	// Disarm the CORRUPT alarms of removed members.
+	{"corruptAlarms", disarmCorruptAlarms},
+	// Move leadership off a member whose key hash differs from the majority.
+	{"outvotedLeader", moveOutvotedLeader},
+	// Compare the key hashes again to confirm such a difference.
+	{"secondComparison", repeatHashComparison},
+}
+
+// membershipRules scale the cluster and replace members, one member at a time.
+var membershipRules = []rule{
+	// Stop here if etcd lists a member that is not one of the cluster's pods.
+	{"unknownMembers", reportUnknownMembers},
+	// Stop here if a new or restarted pod would have no usable certificates.
+	{"missingCertificates", reportMissingCertificates},
+	// Recreate the StatefulSet when the spec asks for another volume size or StorageClass.
+	{"claimTemplate", updateClaimTemplate},
+	// Delete the PVCs of removed members, so that no new member starts on old data.
+	{"staleClaims", deleteStalePVCs},
+	// Start the pod of the next member, and stop the pods of removed members.
+	{"podCount", scaleStatefulSet},
+	// Start the learner, wait until it has caught up, and promote it.
+	{"learner", advanceLearner},
+	// Drain and remove a running voter, to scale in, replace it, or change its StorageClass.
+	{"removeMember", removeMember},
+	// Add a learner for a pod that waits on an empty volume.
+	{"addMember", addMember},
+}
+
+// disruptionRules take one member at a time out of service, for causes that cannot wait for maintenance.
+var disruptionRules = []rule{
+	// Compact and defragment databases that have reached their quota, then disarm the NOSPACE alarm.
+	{"fullDatabase", clearNoSpaceAlarm},
+	// Clean up after a completed or abandoned change of etcd's minor version.
+	{"finishUpgrade", finishUpgrade},
+	// Restart members that run an outdated spec, the leader last.
+	{"rollout", restartOutdatedMembers},
+	// Report an in-place pod update that may be why a member is unhealthy.
+	{"podUpdateNotReady", reportUnhealthyPodUpdate},
+	// Move leadership off a cordoned node before it is drained.
+	{"cordon", moveLeaderOffCordonedNode},
+}
+
+// healthRules stop here while the cluster is degraded. All later rules can rely on healthy voters.
+var healthRules = []rule{
+	// Report a full database that needs a larger quota or fewer keys.
+	{"noSpace", reportNoSpace},
+	// Wait for unhealthy voters. An unreachable member never counts as lost.
+	{"membersNotReady", inPhase(PhaseDegraded, awaitUnhealthyMembers)},
+}
+
+// maintenanceRules do the periodic work on a healthy cluster.
+var maintenanceRules = []rule{
+	// Compare the key hashes of all members, because etcd does not detect silent disk corruption.
+	{"dailyComparison", compareHashesDaily},
+	// Stop here while the key hashes differ.
+	{"differentKeys", reportHashMismatch},
+	// Repeat a comparison that found a difference before a new member joined.
+	{"incompleteComparison", completeHashComparison},
+	// Defragment one member at a time, the leader last.
+	{"defragmentation", defragmentMembers},
+	// Advance a CA rotation once all members have loaded the previous stage.
+	{"authorityRotation", rotateCAs},
+}
+
+// followUpRules report problems that must not delay other work, and clean up.
+var followUpRules = []rule{
+	// Wait until the kubelets have updated the certificates in the pods.
+	{"certificatePropagation", awaitCertificatePropagation},
+	// Report a lost or replaced CA. A formed cluster gets a new one only on request.
+	{"lostAuthorities", reportLostCAs},
+	// Report invalid Secrets of the user or of cert-manager.
+	{"externalCertificates", reportExternalCertificates},
+	// Report that the API server rejects renewed certificates.
+	{"renewalProgress", reportRejectedRenewal},
+	// Report in-place pod updates that are rejected or incomplete.
+	{"podUpdateProgress", reportPendingPodUpdate},
+	// Report optional objects that cannot be applied.
+	{"objectsProgress", reportUnappliedObjects},
+	// Report PVCs that cannot expand, or are still expanding.
+	{"volumeExpansionProgress", reportPendingExpansion},
+	// Report that the StatefulSet cannot be recreated with a new volume claim template.
+	{"claimTemplateProgress", reportOutdatedClaimTemplate},
+	// Delete PVCs from before a restore when their retention time has expired.
+	{"formerVolumes", deleteExpiredVolumes},
+	// Report PVCs of removed members that still exist.
+	{"staleClaimProgress", reportStalePVCs},
+	// Report that spec.bootstrap.restore was skipped because the PVCs already had data.
+	{"skippedRestore", reportSkippedRestore},
 }

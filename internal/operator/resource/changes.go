@@ -8,13 +8,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // changes says in one clause how two inputs differ, field by field. It quotes
 // values of etcd's own settings only: what is in env may be a secret.
-func changes(have, want restartInputs) string {
-	found := differences("", fields(have), fields(want))
-	return strings.Join(found, "; ")
+func changes(have, want restartInputs) state.Changes {
+	return differences("", fields(have), fields(want))
 }
 
 func fields(in restartInputs) map[string]any {
@@ -26,8 +27,8 @@ func fields(in restartInputs) map[string]any {
 }
 
 // differences lists what differs below a path.
-func differences(path string, have, want map[string]any) []string {
-	var found []string
+func differences(path string, have, want map[string]any) state.Changes {
+	var found state.Changes
 	for _, key := range union(have, want) {
 		at := strings.TrimPrefix(path+"."+key, ".")
 		a, b := have[key], want[key]
@@ -44,16 +45,16 @@ func differences(path string, have, want map[string]any) []string {
 	return found
 }
 
-func difference(at string, have, want any) string {
+func difference(at string, have, want any) state.Change {
 	switch {
 	case at == "quotaBytes":
-		return fmt.Sprintf("spec.etcd.quotaBackend %s -> %s", size(have), size(want))
+		return state.Change{Field: "spec.etcd.quotaBackend", Detail: size(have) + " -> " + size(want)}
 	case at == "plaintext":
-		return "spec.tls.disabled"
+		return state.Change{Field: "spec.tls.disabled"}
 	case at == "version" || strings.HasPrefix(at, "etcd."):
-		return fmt.Sprintf("spec.%s %s -> %s", at, value(have), value(want))
+		return state.Change{Field: state.Field("spec." + at), Detail: value(have) + " -> " + value(want)}
 	default:
-		return "spec." + at
+		return state.Change{Field: state.Field("spec." + at)}
 	}
 }
 

@@ -28,7 +28,7 @@ func TestLowerStorageSize(t *testing.T) {
 				p.StatefulSet.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests["storage"] = *amount(tc.template)
 			}
 			r := renderer.Render(c, p)
-			if r.Quota != quota || r.Changes != "" || strings.Join(stale(r), "") != "" {
+			if r.Quota != quota || r.Changes.String() != "" || strings.Join(stale(r), "") != "" {
 				t.Errorf("quota %d, want %d; changes %q, pods to restart %q", r.Quota, quota, r.Changes, stale(r))
 			}
 			if r.StaleClaims != "" { // the planner recreates the StatefulSet

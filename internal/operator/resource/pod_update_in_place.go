@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // inPlace is what of the spec can change on a pod that runs. Each pod bears
@@ -38,36 +39,36 @@ type PodDifference struct {
 	// Stale is what it has to restart for.
 	Stale string
 	// Adjust is what can be changed on it as it runs.
-	Adjust string
+	Adjust state.Changes
 	// Adjusting is what its node has not done yet of that.
 	Adjusting string
 }
 
 // adjustable says what can change on a pod as it runs and, where that is not
 // possible, what it has to restart for.
-func (r Renderer) adjustable(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) (adjust, restart string) {
+func (r Renderer) adjustable(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) (adjust state.Changes, restart string) {
 	have, ok := bears(pod)
 	want := inPlaceOf(spec)
-	var found []string
+	var found state.Changes
 	if !Labelled(pod) {
-		found = append(found, "metadata.labels")
+		found = append(found, state.Change{Field: "metadata.labels"})
 	}
 	if !ok || equality.Semantic.DeepEqual(have, want) {
-		return strings.Join(found, ""), ""
+		return found, ""
 	}
 	if !maps.Equal(have.Labels, want.Labels) {
-		found = append(found, "spec.podTemplate.metadata.labels")
+		found = append(found, state.Change{Field: "spec.podTemplate.metadata.labels"})
 	}
 	if !maps.Equal(have.Annotations, want.Annotations) {
-		found = append(found, "spec.podTemplate.metadata.annotations")
+		found = append(found, state.Change{Field: "spec.podTemplate.metadata.annotations"})
 	}
 	if !equality.Semantic.DeepEqual(have.Resources, want.Resources) {
 		if why := r.unresizable(pod, have.Resources, want.Resources); why != "" {
-			return "", fmt.Sprintf("spec.podTemplate.resources, which cannot change in place: %s", why)
+			return nil, fmt.Sprintf("spec.podTemplate.resources, which cannot change in place: %s", why)
 		}
-		found = append(found, "spec.podTemplate.resources")
+		found = append(found, state.Change{Field: state.FieldResources})
 	}
-	return strings.Join(found, "; "), ""
+	return found, ""
 }
 
 // unresizable says why Kubernetes would not change resources in place.

@@ -1,6 +1,7 @@
 package resource_test
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -55,16 +56,16 @@ func TestInPlace(t *testing.T) {
 		p := resource.Present{StatefulSet: live, Formed: true, Pods: []*corev1.Pod{podOf(live)}}
 		tc.change(&c.Spec.PodTemplate)
 		got := renderer.Render(c, p).Pods[0]
-		if got.Adjust != tc.adjust || (got.Stale == "") != (tc.stale == "") || !strings.Contains(got.Stale, tc.stale) {
+		if got.Adjust.String() != tc.adjust || (got.Stale == "") != (tc.stale == "") || !strings.Contains(got.Stale, tc.stale) {
 			t.Errorf("%s: %+v, want to adjust %q, and to restart for %q", tc.name, got, tc.adjust, tc.stale)
 		}
 		next := set(t, renderer.Render(c, p))
-		if again := renderer.Render(c, resource.Present{StatefulSet: next, Formed: true, Pods: []*corev1.Pod{podOf(next)}}); again.Changes != "" || again.Pods[0] != (resource.PodDifference{}) {
+		if again := renderer.Render(c, resource.Present{StatefulSet: next, Formed: true, Pods: []*corev1.Pod{podOf(next)}}); again.Changes.String() != "" || !reflect.DeepEqual(again.Pods[0], resource.PodDifference{}) {
 			t.Errorf("%s: a pod of the new template differs: %+v", tc.name, again.Pods[0])
 		}
 		old := renderer
 		old.ResizesPods = false
-		if d := old.Render(c, p).Pods[0]; strings.Contains(tc.adjust, "resources") && (d.Adjust != "" || !strings.Contains(d.Stale, "does not do that")) {
+		if d := old.Render(c, p).Pods[0]; strings.Contains(tc.adjust, "resources") && (d.Adjust.String() != "" || !strings.Contains(d.Stale, "does not do that")) {
 			t.Errorf("%s, where pods cannot be resized: %+v", tc.name, d)
 		}
 	}
@@ -90,7 +91,7 @@ func TestAdjusted(t *testing.T) {
 		t.Error("an annotation that the spec gave up is still there")
 	}
 	p := resource.Present{StatefulSet: live, Formed: true, Pods: []*corev1.Pod{next}}
-	if d := renderer.Render(c, p).Pods[0]; d != (resource.PodDifference{}) {
+	if d := renderer.Render(c, p).Pods[0]; !reflect.DeepEqual(d, resource.PodDifference{}) {
 		t.Errorf("adjusted, it still differs: %+v", d)
 	}
 }
@@ -104,7 +105,7 @@ func TestResizePending(t *testing.T) {
 	} {
 		c, p := formed(t)
 		p.Pods[0].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodResizePending, Status: corev1.ConditionTrue, Reason: reason, Message: "too much"}}
-		if got := renderer.Render(c, p).Pods[0]; got != want {
+		if got := renderer.Render(c, p).Pods[0]; !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", reason, got, want)
 		}
 	}
@@ -118,7 +119,7 @@ func TestResizeFails(t *testing.T) {
 		t.Errorf("failed: %+v", d)
 	}
 	c.Spec.PodTemplate.Resources.Requests = amounts("cpu", "1", "memory", "1Gi")
-	if d := renderer.Render(c, p).Pods[0]; d.Adjusting != "" || d.Adjust == "" {
+	if d := renderer.Render(c, p).Pods[0]; d.Adjusting != "" || !d.Adjust.Any() {
 		t.Errorf("corrected: %+v", d)
 	}
 }
@@ -131,7 +132,7 @@ func TestResizeUnseen(t *testing.T) {
 		t.Errorf("unseen: %+v", d)
 	}
 	p.Pods[0].Status.ObservedGeneration = 2
-	if d := renderer.Render(c, p).Pods[0]; d != (resource.PodDifference{}) {
+	if d := renderer.Render(c, p).Pods[0]; !reflect.DeepEqual(d, resource.PodDifference{}) {
 		t.Errorf("seen: %+v", d)
 	}
 }
@@ -142,11 +143,11 @@ func TestResizeRefused(t *testing.T) {
 	c, p := formed(t)
 	c.Spec.PodTemplate.Resources.Requests = amounts("cpu", "5000", "memory", "1Gi")
 	p.Pods[0] = resource.ResizeRefused(p.Pods[0], c.Spec, "node did not have enough")
-	if d := renderer.Render(c, p).Pods[0]; d.Adjust != "" || !strings.Contains(d.Stale, "node did not have enough") {
+	if d := renderer.Render(c, p).Pods[0]; d.Adjust.String() != "" || !strings.Contains(d.Stale, "node did not have enough") {
 		t.Errorf("refused: %+v", d)
 	}
 	c.Spec.PodTemplate.Resources.Requests = amounts("cpu", "1", "memory", "1Gi")
-	if d := renderer.Render(c, p).Pods[0]; d.Adjust != "spec.podTemplate.resources" || d.Stale != "" {
+	if d := renderer.Render(c, p).Pods[0]; d.Adjust.String() != "spec.podTemplate.resources" || d.Stale != "" {
 		t.Errorf("something else: %+v", d)
 	}
 }

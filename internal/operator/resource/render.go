@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Renderer renders the objects of any cluster; it is the operator's settings.
@@ -67,7 +68,7 @@ type Rendered struct {
 	Version string
 	// Changes says what of it the StatefulSet's template does not follow, as a
 	// clause for people; empty when it follows.
-	Changes string
+	Changes state.Changes
 	// Quota is the largest size of etcd's database that the spec asks for.
 	Quota int64
 	// Next is the StatefulSet as the spec asks for it; nil when nothing changes.

@@ -1,6 +1,7 @@
 package resource_test
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -179,11 +180,11 @@ func TestChanges(t *testing.T) {
 				p.StatefulSet = nil
 			}
 			r := renderer.Render(c, p)
-			if r.Changes != tc.want {
+			if r.Changes.String() != tc.want {
 				t.Errorf("%s, and the StatefulSet %s: changes %q, want %q", tc.name, made, r.Changes, tc.want)
 			}
 			for _, pod := range r.Pods {
-				if (pod != resource.PodDifference{Stale: tc.want}) {
+				if (!reflect.DeepEqual(pod, resource.PodDifference{Stale: tc.want})) {
 					t.Errorf("%s: a pod differs by %+v, want %q", tc.name, pod, tc.want)
 				}
 			}
@@ -191,7 +192,7 @@ func TestChanges(t *testing.T) {
 				t.Errorf("%s, and the StatefulSet %s: the template of running members changed:\n%s", tc.name, made, cmp.Diff(running, got))
 			}
 			p.Formed = false
-			if r := renderer.Render(c, p); r.Changes != "" || r.Next != nil {
+			if r := renderer.Render(c, p); r.Changes.String() != "" || r.Next != nil {
 				t.Errorf("%s: a cluster that is not formed follows the spec, but %q has changed", tc.name, r.Changes)
 			}
 		}
@@ -216,7 +217,7 @@ func TestNext(t *testing.T) {
 	asked := r.Wanted
 	p.StatefulSet, p.Pods[0] = r.Next, podOf(r.Next)
 	r = renderer.Render(c, p)
-	if r.Changes != "" || r.Next != nil || r.Wanted != asked || !slices.Equal(stale(r), []string{"", "spec.version 3.7.3 -> 3.7.2", "spec.version 3.7.3 -> 3.7.2"}) {
+	if r.Changes.String() != "" || r.Next != nil || r.Wanted != asked || !slices.Equal(stale(r), []string{"", "spec.version 3.7.3 -> 3.7.2", "spec.version 3.7.3 -> 3.7.2"}) {
 		t.Errorf("once it is there: %q has changed, and of pods %q", r.Changes, stale(r))
 	}
 	if drift := resource.Drift(p.StatefulSet, set(t, r)); drift != "" {
@@ -257,12 +258,12 @@ func TestQuotaWaitsForTheVolumes(t *testing.T) {
 	}
 	live := p.StatefulSet
 	p.StatefulSet = nil
-	if r := renderer.Render(c, p); quota(r) != before || r.Changes != "" {
+	if r := renderer.Render(c, p); quota(r) != before || r.Changes.String() != "" {
 		t.Errorf("made anew before the volumes grew: quota %s, changes %q", quota(r), r.Changes)
 	}
 	for _, set := range []*appsv1.StatefulSet{live, nil} {
 		p.StatefulSet, p.Smallest = set, amount("16Gi")
-		if r := renderer.Render(c, p); quota(r) == before || r.Changes != "" || strings.Join(stale(r), "") != "" {
+		if r := renderer.Render(c, p); quota(r) == before || r.Changes.String() != "" || strings.Join(stale(r), "") != "" {
 			t.Errorf("the volumes grew: quota %s, changes %q; nobody restarts for it, but %q", quota(r), r.Changes, stale(r))
 		}
 	}
@@ -280,7 +281,7 @@ func TestQuotaTakenBack(t *testing.T) {
 	own.Spec.Etcd.QuotaBackend = amount("5Gi")
 	p.StatefulSet = set(t, renderer.Render(own, resource.Present{Replicas: 3}))
 	p.Pods = []*corev1.Pod{podOf(p.StatefulSet)}
-	if r := renderer.Render(c, p); r.Changes != "spec.etcd.quotaBackend 5Gi -> 3840Mi" || stale(r)[0] != r.Changes {
+	if r := renderer.Render(c, p); r.Changes.String() != "spec.etcd.quotaBackend 5Gi -> 3840Mi" || stale(r)[0] != r.Changes.String() {
 		t.Errorf("changes %q, of the pod %q", r.Changes, stale(r))
 	}
 }
@@ -294,7 +295,7 @@ func TestWishTakenBack(t *testing.T) {
 	p.Pods[2] = podOf(p.StatefulSet)
 	c.Spec.Version = "3.7.3"
 	r := renderer.Render(c, p)
-	if back := "spec.version 3.7.2 -> 3.7.3"; r.Changes != back || !slices.Equal(stale(r), []string{"", "", back}) {
+	if back := "spec.version 3.7.2 -> 3.7.3"; r.Changes.String() != back || !slices.Equal(stale(r), []string{"", "", back}) {
 		t.Errorf("changes %q, of pods %q", r.Changes, stale(r))
 	}
 }

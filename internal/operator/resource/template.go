@@ -56,7 +56,7 @@ func (r Renderer) differs(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, asked 
 	case d.Stale != "":
 	case restart != "":
 		d.Stale = restart
-	case adjust != "":
+	case adjust.Any():
 		d.Adjust = adjust
 	case never:
 		d.Stale = pending
@@ -80,7 +80,7 @@ func stale(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, asked restartInputs) 
 	if have.follows(asked, spec) {
 		return ""
 	}
-	return changes(*have, asked)
+	return changes(*have, asked).String()
 }
 
 // restore puts into a spec what members are started with.

@@ -52,7 +52,7 @@ func (v View) issuing() (reason.Reason, string) {
 	case len(v.Observation.Certificates.SecretsToIssue) == 0:
 	case v.Decision.Reason == reason.Paused:
 		return reason.Paused, v.overdue() + ", and spec.paused is true."
-	case v.Observation.Refused[action.Describe(action.IssueCertificates{}).Name] != "":
+	case v.Observation.Refused[action.Describe(action.IssueCertificates{}).Name].Failed():
 		return reason.Forbidden, v.overdue() + ", and Kubernetes refuses that. See condition Stalled."
 	case v.Decision.Outcome == plan.OutcomeBlocked:
 		return v.Decision.Reason, v.overdue() + ", but Quorate cannot continue. See condition Stalled."

@@ -3,7 +3,6 @@ package status
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -53,7 +52,7 @@ func (v View) Served() bool {
 		if _, listed := o.Etcd.Members.ByPeerURL(m.PeerURL); !listed {
 			continue
 		}
-		if i >= v.Desired.Replicas || !v.fits(m.Claim) || m.RestartChanges != "" || m.InPlaceChanges != "" || m.Adjusting != "" {
+		if i >= v.Desired.Replicas || !v.fits(m.Claim) || m.RestartChanges != "" || m.InPlaceChanges.Any() || m.Adjusting != "" {
 			return false
 		}
 		atTheirURL++
@@ -65,7 +64,7 @@ func (v View) Served() bool {
 func (v View) unsettled() bool {
 	o := v.Observation
 	_, replaced := o.Etcd.Members.ByID(v.Desired.Replace)
-	return replaced || o.OnDeletedClaims() != "" || o.Template.Changes != "" || o.ClaimTemplateDiff != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
+	return replaced || o.OnDeletedClaims() != "" || o.Template.Changes.Any() || o.ClaimTemplateDiff != "" || len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
 }
 
 // fits reports whether a volume is as large as it shall be, and of the right
@@ -81,10 +80,10 @@ func (v View) fits(c *state.Claim) bool {
 // are what `kubectl get` shows.
 func ready(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: statusOf(v.Served()), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
-	if wrong := v.neglected(); v.Decision.Reason == reason.Paused && !strings.Contains(c.Message, wrong) {
+	if wrong, inDecision := v.neglected(); v.Decision.Reason == reason.Paused && wrong != "" && !inDecision {
 		c.Message = wrong + ". " + c.Message
 	}
-	if v.Failure != "" {
+	if v.Failure.Failed() {
 		c.Reason, c.Message = failure(v)
 	}
 	return c
@@ -110,7 +109,7 @@ func quorumAvailable(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.TLSMismatch), "The members do not reach each other. See condition Ready."
 	case o.Etcd.Unauthorized:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: "+o.Etcd.Error+"."
-	case v.Decision.Reason == reason.QuorumLost || v.Decision.Rule == "survivor" && v.Decision.Reason != reason.MembersUnreachable:
+	case v.Decision.Reason == reason.QuorumLost || v.Decision.Phase == plan.PhaseRecovery && v.Decision.Reason != reason.MembersUnreachable:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.QuorumLost), "etcd answers no linearizable read: "+o.Etcd.Error+"."
 	default:
 		c.Status, c.Reason, c.Message = v.unanswered()
@@ -151,7 +150,7 @@ func (v View) runs() bool {
 func progressing(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: "No changes are under way."}
 	idle := v.Decision.Reason == reason.Paused || v.Decision.Reason == reason.Deleting
-	if v.Failure == "" && !idle && (v.Decision.Outcome == plan.OutcomeAct || v.Decision.Outcome == plan.OutcomeWait) {
+	if !v.Failure.Failed() && !idle && (v.Decision.Outcome == plan.OutcomeAct || v.Decision.Outcome == plan.OutcomeWait) {
 		c.Status, c.Message = metav1.ConditionTrue, "Quorate is changing the cluster, or is waiting. See condition Ready."
 	}
 	return c
@@ -160,16 +159,17 @@ func progressing(v View) metav1.Condition {
 // stalled says that a person is needed. A step that has failed once may succeed a moment later.
 func stalled(v View, before []metav1.Condition) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: "No action required."}
+	neglected, _ := v.neglected()
 	switch {
-	case v.Failure != "":
+	case v.Failure.Failed():
 		c.Reason, c.Message = failure(v)
 		if was := meta.FindStatusCondition(before, v1alpha1.ConditionReady); c.Reason != string(reason.ActionFailed) || was != nil && was.Reason == c.Reason {
 			c.Status = metav1.ConditionTrue
 		}
 	case v.Decision.Outcome == plan.OutcomeBlocked:
 		c.Status, c.Message = metav1.ConditionTrue, v.Decision.Message
-	case v.Decision.Reason == reason.Paused && v.neglected() != "":
-		c.Status, c.Message = metav1.ConditionTrue, fmt.Sprintf("%s. Quorate does nothing about it while spec.paused is true. Set it to false.", v.neglected())
+	case v.Decision.Reason == reason.Paused && neglected != "":
+		c.Status, c.Message = metav1.ConditionTrue, fmt.Sprintf("%s. Quorate does nothing about it while spec.paused is true. Set it to false.", neglected)
 	case v.Decision.Reason == reason.Paused:
 		c.Message = "Quorate repairs nothing while spec.paused is true."
 	case v.Decision.Outcome == plan.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Problem != nil }):
@@ -179,38 +179,40 @@ func stalled(v View, before []metav1.Condition) metav1.Condition {
 }
 
 // neglected says what a paused cluster needs; empty when that is nothing.
-func (v View) neglected() string {
+// inDecision is true if the planner reports the same problem in its message.
+func (v View) neglected() (problem string, inDecision bool) {
 	asleep := v.Desired.Hibernated && !v.runs()
 	switch {
 	case v.Observation.StoppedFor() != "":
-		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedFor())
+		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedFor()), true
 	case v.Observation.LostAuthority():
-		return unusable(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see docs/certificates.md for new authorities"
+		return unusable(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see docs/certificates.md for new authorities", false
 	case len(v.Observation.Certificates.SecretsToIssue) > 0:
-		return v.overdue()
+		return v.overdue(), false
 	case v.mismatch() != "":
-		return v.mismatch()
+		return v.mismatch(), false
 	case v.Observation.Record.ClusterID != 0 && !v.Observation.Etcd.QuorumReadOK && !asleep:
-		return "No quorum answers"
+		cluster := state.Cluster{Observation: v.Observation}
+		return "No quorum answers", slices.ContainsFunc(cluster.ExpectedMembers(), func(m state.Member) bool { return !m.Healthy() })
 	case v.Observation.OnDeletedClaims() != "":
-		return "The PVC of a member is being deleted"
+		return "The PVC of a member is being deleted", false
 	case len(v.Observation.Full()) > 0:
-		return "etcd refuses writes, because a database has reached its quota"
+		return "etcd refuses writes, because a database has reached its quota", false
 	case v.Observation.KeysDiffer():
-		return "The data of the members differs"
+		return "The data of the members differs", false
 	default:
-		return ""
+		return "", false
 	}
 }
 
 // failure says what was tried, and names the cause by what the API server or the member answered.
 func failure(v View) (reasonCode, message string) {
-	text := v.Decision.Message + " Quorate's action failed: " + v.Failure
+	text := v.Decision.Message + " Quorate's action failed: " + v.Failure.Message
 	reasonCode = string(reason.ActionFailed)
-	switch {
-	case strings.Contains(v.Failure, "exceeded quota"):
+	switch v.Failure.Cause {
+	case state.CauseQuotaExceeded:
 		return string(reason.QuotaExceeded), text + ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
-	case strings.Contains(v.Failure, "is forbidden"):
+	case state.CauseForbidden:
 		reasonCode = string(reason.Forbidden)
 	}
 	return reasonCode, text + ". Quorate tries again."

@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
@@ -35,6 +36,7 @@ func members(v View) []v1alpha1.MemberStatus {
 				s.Version = v.String()
 			}
 		}
+		s.Replaceable = slices.Contains(v.Decision.Replaceable, entry.ID)
 		if !s.Ready {
 			s.Message = bounds.Cut(whyNotReady(v, m, listed || wanted), 1024)
 		}

@@ -18,7 +18,7 @@ func Restore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.Rest
 	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: statusOf(s.Complete), Reason: string(s.Reason), Message: s.Message}
 	wait := v1alpha1.ConditionReconciling
 	switch {
-	case s.Complete, s.Reason == reason.DryRun: // a dry run has said all that it was asked for
+	case s.Complete, s.Reason == reason.DryRun, s.Reason == reason.DryRunBlocked: // a dry run has said all that it was asked for
 		wait = ""
 	case s.Blocked:
 		wait = v1alpha1.ConditionStalled

@@ -21,7 +21,7 @@ type View struct {
 	// Backups is how the cluster's backups are.
 	Backups series.Health
 	// Failure is why the decided action failed; empty when it did not.
-	Failure string
+	Failure state.Failure
 	// Selector and ServiceName are the cluster's, from its builders.
 	Selector, ServiceName string
 }
@@ -48,6 +48,9 @@ func Of(v View, before []metav1.Condition, now metav1.Time) v1alpha1.EtcdCluster
 	}
 	for _, id := range v.Observation.Outvoted() {
 		s.OutvotedMembers = append(s.OutvotedMembers, id.String())
+	}
+	if a := v.Decision.PendingApproval; a != nil {
+		s.PendingApproval = &v1alpha1.PendingApproval{Member: string(a.Member), Change: a.Change, Value: a.Value()}
 	}
 	s.Leader = leader(&v.Observation)
 	s.Quorum = quorum(v)

@@ -45,6 +45,8 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The operator that manages this cluster, as namespace/name. Other operators do not change
 	// the cluster.
 	Operator *string `json:"operator,omitempty"`
+	// The restart that waits for approval while spec.update.mode is Supervised. Not set if none waits.
+	PendingApproval *PendingApprovalApplyConfiguration `json:"pendingApproval,omitempty"`
 	// How the cluster was bootstrapped: with which token, and on which volumes.
 	Bootstrap *BootstrapRecordApplyConfiguration `json:"bootstrap,omitempty"`
 	// The most recently added learner: its ID and its volume.
@@ -195,6 +197,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithCompletedCARotation(value stri
 // If called multiple times, the Operator field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithOperator(value string) *EtcdClusterStatusApplyConfiguration {
 	b.Operator = &value
+	return b
+}
+
+// WithPendingApproval sets the PendingApproval field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PendingApproval field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithPendingApproval(value *PendingApprovalApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.PendingApproval = value
 	return b
 }
 

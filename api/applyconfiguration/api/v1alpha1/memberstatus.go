@@ -21,6 +21,9 @@ type MemberStatusApplyConfiguration struct {
 	Version *string `json:"version,omitempty"`
 	// Whether the member is healthy and serves clients.
 	Ready *bool `json:"ready,omitempty"`
+	// Whether Quorate waits for this unavailable member, and could replace it without losing quorum.
+	// If its data is permanently lost, run kubectl quorate replace.
+	Replaceable *bool `json:"replaceable,omitempty"`
 	// Why it is not ready, and what to do.
 	Message *string `json:"message,omitempty"`
 }
@@ -68,6 +71,14 @@ func (b *MemberStatusApplyConfiguration) WithVersion(value string) *MemberStatus
 // If called multiple times, the Ready field is set to the value of the last call.
 func (b *MemberStatusApplyConfiguration) WithReady(value bool) *MemberStatusApplyConfiguration {
 	b.Ready = &value
+	return b
+}
+
+// WithReplaceable sets the Replaceable field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Replaceable field is set to the value of the last call.
+func (b *MemberStatusApplyConfiguration) WithReplaceable(value bool) *MemberStatusApplyConfiguration {
+	b.Replaceable = &value
 	return b
 }
 

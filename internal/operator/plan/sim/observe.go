@@ -4,6 +4,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -17,7 +18,10 @@ const (
 )
 
 // refused is what the API server says where it refuses larger volumes and another template.
-var refused = map[string]string{action.Describe(action.ExpandVolumes{}).Name: "exceeded quota", action.Describe(action.UpdateTemplate{}).Name: "exceeded quota"}
+var refused = map[string]state.Failure{
+	action.Describe(action.ExpandVolumes{}).Name:  classify.APIError("exceeded quota"),
+	action.Describe(action.UpdateTemplate{}).Name: classify.APIError("exceeded quota"),
+}
 
 // desired is what the spec asks for.
 func (w *World) desired() state.Desired {
@@ -47,7 +51,7 @@ func (w *World) observe(live bool) state.Observation {
 	}
 	o.Template.Wanted = revisions[w.spec.config]
 	if !w.set.absent && w.set.config != w.spec.config {
-		o.Template.Changes = specChanged
+		o.Template.Changes = state.Changes{{Field: specChanged}}
 		if w.validated == w.spec.config+1 {
 			o.Template.Validation = state.ValidationPassed // what is bad shows on members only
 		}
@@ -106,7 +110,7 @@ var (
 func (w *World) member(i int, n *node) state.Member {
 	m := state.Member{
 		Name: names[i], PeerURL: peerURLs[i][0], Pod: podStates[n.pod], Clients: clientStates[n.clients],
-		NodeGone: n.nodeGone, AgentError: "its pod has no address",
+		NodeGone: n.nodeGone, AgentFailure: state.Failure{Message: "its pod has no address"},
 	}
 	if n.pod == absent {
 		m.Clients = state.ClientsGone
@@ -121,11 +125,11 @@ func (w *World) member(i int, n *node) state.Member {
 	switch {
 	case n.pod != running:
 	case !n.alive():
-		m.AgentError = state.ConnectionRefused
+		m.AgentFailure = state.Failure{Cause: state.CauseConnectionRefused, Message: "connection refused"}
 	case n.hidden:
-		m.AgentError = "timed out"
+		m.AgentFailure.Message = "timed out"
 	default:
-		m.Agent, m.AgentError = w.report(i, n), ""
+		m.Agent, m.AgentFailure.Message = w.report(i, n), ""
 		w.lie(i, m.Agent)
 		m.Ready = m.Agent.Etcd != nil && m.Agent.Etcd.Ready
 	}

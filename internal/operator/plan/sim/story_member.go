@@ -146,7 +146,7 @@ func (s *Story) podWords(i int) words {
 		// Reason:"message". Each start finds that; only this one does; an agent that does not look twice does.
 		"refuses":    func(why string) { t.refuse(n, refusal(why)) },
 		"misreads":   func(why string) { t.volume.damage, n.written = refusal(why), true; n.start() },
-		"olderagent": func(why string) { p.says = refusal(why) },
+		"incomplete": func(why string) { p.says = refusal(why) },
 		"starting":   func(why string) { p.says = agentSays{state: memberapi.StateStarting, message: why} },
 		// Its database came from the leader, and nobody has written since.
 		"idle": func() { s.w.options.Idle, n.unapplied = true, true },

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -41,7 +42,7 @@ func (s *Story) Tell(line string) error {
 	case "validation":
 		s.verdict = args
 	case "refused":
-		s.seen.Refused = map[string]string{args[0]: args[1]}
+		s.seen.Refused = map[string]state.Failure{args[0]: classify.APIError(args[1])}
 	case "unretained":
 		s.seen.OwnerRefsToRemove = state.Retention{Claims: commaList(args[0]), Secrets: args[1:]}
 	case "unowned":
@@ -71,7 +72,7 @@ func (s *Story) changeSpec(changes string) {
 	if changes == "" { // the template follows already
 		s.w.set.config = s.w.spec.config
 	}
-	s.seen.Template = state.Template{Wanted: fmt.Sprint("h", s.w.spec.config-configs), Version: s.seen.Template.Version, Changes: changes}
+	s.seen.Template = state.Template{Wanted: fmt.Sprint("h", s.w.spec.config-configs), Version: s.seen.Template.Version, Changes: parseChanges(changes)}
 }
 
 func (s *Story) reapply() {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -33,7 +34,10 @@ func (s *Story) Observe() state.Observation {
 	}
 
 	template := told.Template
-	template.Changes, template.Validation = reword(o.Template.Changes, template.Changes), cmp.Or(template.Validation, o.Template.Validation)
+	if !o.Template.Changes.Any() || !template.Changes.Any() {
+		template.Changes = o.Template.Changes
+	}
+	template.Validation = cmp.Or(template.Validation, o.Template.Validation)
 	o.Template = template
 
 	rotation := o.Certificates.Rotation
@@ -76,12 +80,13 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	t := &s.members[i]
 	p, v := &t.pod, &t.volume
 	if m.RestartChanges == specChanged {
-		m.RestartChanges = s.seen.Template.Changes
+		m.RestartChanges = s.seen.Template.Changes.String()
 	}
-	m.Node, m.Cordoned, m.InPlaceChanges, m.Adjusting = t.host, t.cordoned, p.adjust, p.adjusting
+	m.Node, m.Cordoned, m.InPlaceChanges, m.Adjusting = t.host, t.cordoned, parseChanges(p.adjust), p.adjusting
 	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.stale, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.trouble, m.Problem)
 	m.Outdated, m.Ready = m.Outdated || p.outdated, m.Ready && !p.hangs && !p.alone
-	m.AgentError, m.VolumeLossEvidence = reword(m.AgentError, p.silent), reword(m.VolumeLossEvidence, v.evidence)
+	m.AgentFailure = classify.ConnectionError(reword(m.AgentFailure.Message, p.silent))
+	m.VolumeLossEvidence = reword(m.VolumeLossEvidence, v.evidence)
 	if c := m.Claim; c != nil {
 		c.ByHand, c.Growable, c.Growing = v.byHand, !v.cannotGrow, cmp.Or(v.growing, c.Growing)
 		c.Size = cmp.Or(v.size, c.Size, gib)

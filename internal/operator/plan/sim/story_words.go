@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -83,7 +84,16 @@ func trouble(value string) *state.Problem {
 	if !ok {
 		return nil
 	}
-	return &state.Problem{Reason: reason.Reason(reasonCode), Message: message}
+	return &state.Problem{Reason: reason.Reason(reasonCode), Message: message, Causes: classify.Scheduling(message)}
+}
+
+// parseChanges parses a story's "spec.version 3.7.2 -> 3.7.3". An empty text is no change.
+func parseChanges(text string) state.Changes {
+	if text == "" {
+		return nil
+	}
+	field, detail, _ := strings.Cut(text, " ")
+	return state.Changes{{Field: state.Field(field), Detail: detail}}
 }
 
 // fields splits a line at spaces that are not within double quotes.

@@ -48,12 +48,12 @@ func (m Member) HasOutdatedCertificates() bool {
 
 // FailsTLSHandshake reports whether the pod answers, and it or the operator rejects the other's certificate.
 func (m Member) FailsTLSHandshake() bool {
-	return m.Agent == nil && strings.Contains(m.AgentError, "tls: ")
+	return m.Agent == nil && m.AgentFailure.Cause == CauseTLSHandshake
 }
 
 // SeemsToRestart reports whether nothing listens in a pod, and its kubelet agrees. A firewall alone leaves the pod Ready.
 func (m Member) SeemsToRestart() bool {
-	return m.Agent == nil && !m.Ready && m.AgentError == ConnectionRefused
+	return m.Agent == nil && !m.Ready && m.AgentFailure.Cause == CauseConnectionRefused
 }
 
 // IsLearner reports whether a learner believes in a leader, as it does for ever: it
@@ -129,7 +129,7 @@ func (m *Member) CanAnswerClients() bool {
 // IsPinnedToNewVolume reports whether a pod cannot run on the node of a volume that Quorate made and no member has used.
 func (m Member) IsPinnedToNewVolume() bool {
 	c := m.Claim
-	return c != nil && c.Member == 0 && !c.ByHand && !c.Inherited && m.Problem.PinnedByVolume()
+	return c != nil && c.Member == 0 && !c.ByHand && !c.Inherited && m.Problem.Has(CauseVolumeNodeAffinity)
 }
 
 // CanJoin reports whether a member waits on an empty volume that stays.
@@ -143,7 +143,7 @@ func (m Member) WaitsOnNewVolume() bool {
 
 // IsBlockedByTopologySpread reports whether the scheduler keeps a member that may have data off a node because another member runs there.
 func (m Member) IsBlockedByTopologySpread() bool {
-	return m.Claim != nil && (m.Claim.Member != 0 || m.Claim.Inherited) && m.Problem.unschedulable("topology spread")
+	return m.Claim != nil && (m.Claim.Member != 0 || m.Claim.Inherited) && m.Problem.Has(CauseTopologySpread)
 }
 
 // IsLeaderless reports whether a member is up and finds no quorum, by its own

@@ -80,27 +80,29 @@ func (s ListedMember) IsRunning() bool { return s.IsStarted() && s.Replica.Runs(
 
 // ExplainOutOfQuorum joins what is known of listed members that do not take part.
 func (w *Cluster) ExplainOutOfQuorum(entries []ListedMember) string {
-	parts := make([]string, len(entries))
-	for i, s := range entries {
-		switch {
-		case s.Replica == nil:
-			parts[i] = DescribeUnknownMember(s.Entry)
-		case w.LossEvidence(s) != "":
-			parts[i] = fmt.Sprintf("%s: %s", s.Replica.Name, w.LossEvidence(s))
-		default:
-			parts[i] = s.Replica.NotReadyMessage()
-		}
-	}
-	return JoinCauses(parts)
+	return JoinCauses(list.Map(entries, w.explainAbsence))
 }
+
+func (w *Cluster) explainAbsence(s ListedMember) Explanation {
+	switch {
+	case s.Replica == nil:
+		return Explanation{s.String(), unknownMemberCause}
+	case w.LossEvidence(s) != "":
+		return Explanation{s.String(), w.LossEvidence(s)}
+	default:
+		return s.Replica.explainNotReady()
+	}
+}
+
+const unknownMemberCause = "it is no pod of this cluster"
 
 // ExplainNotReady says of each what it lacks.
 func (w *Cluster) ExplainNotReady(entries []ListedMember) string {
-	return JoinCauses(list.Map(entries, func(s ListedMember) string {
+	return JoinCauses(list.Map(entries, func(s ListedMember) Explanation {
 		if w.IsInQuorum(s) && !w.IsCaughtUp(s) {
-			return fmt.Sprintf("%s: it is catching up with the leader", s.Replica.Name)
+			return Explanation{s.String(), "it is catching up with the leader"}
 		}
-		return w.ExplainOutOfQuorum([]ListedMember{s})
+		return w.explainAbsence(s)
 	}))
 }
 
@@ -126,7 +128,7 @@ func (w *Cluster) JoinNamesByID(of []etcd.MemberID) string {
 
 // DescribeUnknownMember names a member that is none of the pods.
 func DescribeUnknownMember(entry etcd.Member) string {
-	return ListedMember{Entry: entry}.String() + ": it is no pod of this cluster"
+	return ListedMember{Entry: entry}.String() + ": " + unknownMemberCause
 }
 
 // MembersListedByAgents are all members that any agent lists.

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -17,28 +16,36 @@ func PVCNames(ms []Member) []string {
 	return list.Map(ms, func(m Member) string { return m.Claim.Name })
 }
 
-// NotReadyMessages joins what is known of members that are not as they should be.
-func NotReadyMessages(ms []Member) string { return JoinCauses(list.Map(ms, Member.NotReadyMessage)) }
+// NotReadyMessages explains why these members are not ready, in the format of JoinCauses.
+func NotReadyMessages(members []Member) string {
+	return JoinCauses(list.Map(members, Member.explainNotReady))
+}
 
-// JoinCauses joins clauses of the form "name: cause". Causes that differ at most in the name are told once:
+// Explanation is a clause for people about one member or PVC.
+type Explanation struct{ Subject, Cause string }
+
+// String returns "subject: cause".
+func (e Explanation) String() string { return e.Subject + ": " + e.Cause }
+
+// JoinCauses joins explanations for a message. Causes that differ at most in the name of their subject appear once:
 // "demo-0 (also demo-1, demo-2): its pod is starting".
-func JoinCauses(clauses []string) string {
-	var told []string
-	for len(clauses) > 0 {
-		clause, also, others := clauses[0], []string{}, []string{}
-		name, cause, _ := strings.Cut(clause, ": ")
-		for _, other := range clauses[1:] {
-			otherName, otherCause, ok := strings.Cut(other, ": ")
-			if ok && (otherCause == cause || otherCause == strings.ReplaceAll(cause, name, otherName)) {
-				also = append(also, otherName)
+func JoinCauses(explanations []Explanation) string {
+	var clauses []string
+	for len(explanations) > 0 {
+		first := explanations[0]
+		var sameCause []string
+		var remaining []Explanation
+		for _, other := range explanations[1:] {
+			if other.Cause == first.Cause || other.Cause == strings.ReplaceAll(first.Cause, first.Subject, other.Subject) {
+				sameCause = append(sameCause, other.Subject)
 			} else {
-				others = append(others, other)
+				remaining = append(remaining, other)
 			}
 		}
-		if len(also) > 0 {
-			clause = fmt.Sprintf("%s (also %s): %s", name, strings.Join(also, ", "), cause)
+		if len(sameCause) > 0 {
+			first.Subject += " (also " + list.Join(sameCause) + ")"
 		}
-		told, clauses = append(told, clause), others
+		clauses, explanations = append(clauses, first.String()), remaining
 	}
-	return strings.Join(told, "; ")
+	return strings.Join(clauses, "; ")
 }

@@ -60,7 +60,7 @@ type Observation struct {
 	StaleEpoch bool
 	// Refused says why the API server has refused an action for good, by its name: only
 	// of those that Deferrable names.
-	Refused map[string]string
+	Refused map[string]Failure
 }
 
 // Retention lists the PVCs and Secrets whose owner reference must be removed, so that they outlive the EtcdCluster.
@@ -85,7 +85,7 @@ type Template struct {
 	Version string
 	// Changes says what of it the template does not follow, as a clause for
 	// people; empty when it follows.
-	Changes string
+	Changes Changes
 	// Quota is the largest size of etcd's database that the spec asks for, in bytes; 0 if not known.
 	Quota int64
 	// PodRefused is why a new pod would not start: all nodes are too small, or a ResourceQuota or a LimitRange is against it.

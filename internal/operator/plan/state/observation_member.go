@@ -1,7 +1,7 @@
 package state
 
 import (
-	"strings"
+	"slices"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -36,7 +36,8 @@ type Member struct {
 	RestartChanges string
 	// InPlaceChanges says what of the spec can be changed on the pod as it runs, and
 	// Adjusting what its node has not done yet of that; empty when nothing is.
-	InPlaceChanges, Adjusting string
+	InPlaceChanges Changes
+	Adjusting      string
 	// Trust says whether the member has loaded whom it is to trust; empty where its
 	// agent does not tell.
 	Trust Trust
@@ -55,9 +56,9 @@ type Member struct {
 	Cordoned bool
 	Claim    *Claim
 	// Agent is what the agent reported; nil when it was not reached, and then
-	// AgentError says why.
-	Agent      *memberapi.Report
-	AgentError string
+	// AgentFailure says why.
+	Agent        *memberapi.Report
+	AgentFailure Failure
 }
 
 // Trust says how far a change of whom to trust has come to a member.
@@ -92,16 +93,12 @@ type Problem struct {
 	Message string
 	// Transient: it may well end by itself, as where a node is being added for the pod.
 	Transient bool
+	// Causes are the scheduler's causes if Reason is Unschedulable.
+	Causes []Cause
 }
 
-// PinnedByVolume reports whether the scheduler finds no node for a pod because its volume is bound to one.
-func (t *Problem) PinnedByVolume() bool {
-	return t.unschedulable("PersistentVolume's node affinity") || t.unschedulable("volume node affinity conflict")
-}
-
-func (t *Problem) unschedulable(cause string) bool {
-	return t != nil && t.Reason == reason.Unschedulable && strings.Contains(t.Message, cause)
-}
+// Has reports whether the problem has this cause. It is false for nil.
+func (t *Problem) Has(cause Cause) bool { return t != nil && slices.Contains(t.Causes, cause) }
 
 // Claim is a member's PersistentVolumeClaim.
 type Claim struct {
@@ -141,6 +138,3 @@ type Claim struct {
 	// Growing says what of a growth is not done yet; empty when all is.
 	Growing string
 }
-
-// ConnectionRefused is the AgentError of a pod in which nothing listens.
-const ConnectionRefused = "connection refused"

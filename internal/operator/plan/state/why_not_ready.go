@@ -9,31 +9,34 @@ import (
 
 // NotReadyMessage says in one clause what is known of a member that is not as it should
 // be, the nearest cause first.
-func (m Member) NotReadyMessage() string {
+func (m Member) NotReadyMessage() string { return m.explainNotReady().String() }
+
+func (m Member) explainNotReady() Explanation { return Explanation{string(m.Name), m.notReadyCause()} }
+
+func (m Member) notReadyCause() string {
 	switch {
 	case m.Problem != nil:
-		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Problem.Message, "."))
+		return strings.TrimSuffix(m.Problem.Message, ".")
 	case m.Pod == PodAbsent && m.Claim != nil && m.Claim.Deleting:
-		return fmt.Sprintf("%s: its old PVC %q must be deleted first", m.Name, m.Claim.Name)
+		return fmt.Sprintf("its old PVC %q must be deleted first", m.Claim.Name)
 	case m.Pod == PodAbsent:
-		return fmt.Sprintf("%s: its pod does not exist yet", m.Name)
+		return "its pod does not exist yet"
 	case m.Pod == PodTerminating:
-		return fmt.Sprintf("%s: its pod is being deleted", m.Name)
+		return "its pod is being deleted"
 	case m.Pod == PodPending:
-		return fmt.Sprintf("%s: its pod is starting", m.Name)
+		return "its pod is starting"
 	case m.Agent == nil:
-		return fmt.Sprintf("%s: its pod does not answer the operator: %s", m.Name, m.AgentError)
+		return fmt.Sprintf("its pod does not answer the operator: %s", m.AgentFailure.Message)
 	case m.saysGone() && !m.IsDataLossConfirmed():
-		said := strings.TrimSuffix(strings.TrimSuffix(m.Agent.Message, " Replace this member."), ".")
-		return fmt.Sprintf("%s: %s. Its pod runs an older release of Quorate, which may be wrong about this. Delete the pod to check again", m.Name, said)
+		return strings.TrimSuffix(m.Agent.Message, ".") + ". Its report is incomplete, and may be wrong. Delete the pod to check again"
 	case m.SeemsEmptied():
-		return fmt.Sprintf("%s: its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute", m.Name)
+		return "its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute"
 	case m.IsDiskStalled():
-		return fmt.Sprintf("%s: its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.Name, m.onClaim())
+		return fmt.Sprintf("its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.onClaim())
 	case m.Agent.Message != "":
-		return fmt.Sprintf("%s: %s", m.Name, strings.TrimSuffix(m.Agent.Message, "."))
+		return strings.TrimSuffix(m.Agent.Message, ".")
 	}
-	return fmt.Sprintf("%s: %s", m.Name, m.stateClause())
+	return m.stateClause()
 }
 
 // onClaim names the PVC of a member's volume, if there is one.

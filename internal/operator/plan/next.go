@@ -1,0 +1,44 @@
+package plan
+
+import "github.com/quorate/quorate/internal/operator/plan/state"
+
+// Next returns the one next step for a cluster. It is pure: it modifies no argument, and equal arguments give an equal
+// decision. It cannot fail. If no rule applies, the outcome is OutcomeSteady.
+func Next(desired state.Desired, observation state.Observation) Decision {
+	w := newPlanner(desired, observation)
+	for _, r := range rules {
+		if d := r.decide(w); d != nil && !w.deferred(d) {
+			d.Rule = r.name
+			return w.remark(*d)
+		}
+	}
+	return w.remark(steady(w))
+}
+
+// planner is the receiver of the rules and their helpers. It adds decisions to the facts of state.Cluster.
+type planner struct{ state.Cluster }
+
+func newPlanner(desired state.Desired, observation state.Observation) *planner {
+	return &planner{state.Cluster{Desired: desired, Observation: observation}}
+}
+
+// rule is one entry of rules.go.
+type rule struct {
+	// name identifies the rule in logs and stories.
+	name   string
+	decide decideFunc
+}
+
+// decideFunc returns a decision, or nil if its rule does not apply.
+type decideFunc func(*planner) *Decision
+
+// inPhase sets the phase on all decisions of a rule.
+func inPhase(phase Phase, decide decideFunc) decideFunc {
+	return func(p *planner) *Decision {
+		d := decide(p)
+		if d != nil {
+			d.Phase = phase
+		}
+		return d
+	}
+}

@@ -1,0 +1,39 @@
+package state
+
+// Cause classifies a message from another program. Package observe/classify assigns it, so that no rule reads text.
+// It is empty for a message that is not recognized.
+type Cause string
+
+// Causes for which the scheduler rules out a node.
+const (
+	CauseInsufficientResources Cause = "InsufficientResources"
+	CauseNodeSelector          Cause = "NodeSelector"
+	CausePodAffinity           Cause = "PodAffinity"
+	CauseTaint                 Cause = "Taint"
+	CauseNodeCordoned          Cause = "NodeCordoned"
+	CauseTopologySpread        Cause = "TopologySpread"
+	CauseVolumeNodeAffinity    Cause = "VolumeNodeAffinity"
+	CauseVolumeUnbound         Cause = "VolumeUnbound"
+)
+
+// Causes for which the API server rejects a request.
+const (
+	CauseQuotaExceeded Cause = "QuotaExceeded"
+	CauseForbidden     Cause = "Forbidden"
+)
+
+// Causes for which a connection to a member fails.
+const (
+	CauseConnectionRefused Cause = "ConnectionRefused"
+	CauseTLSHandshake      Cause = "TLSHandshake"
+)
+
+// Failure is a failed request to the API server or to a member. The zero value means that nothing failed.
+type Failure struct {
+	Cause Cause
+	// Message is a clause for people, without a final period.
+	Message string
+}
+
+// Failed reports whether there is a failure.
+func (f Failure) Failed() bool { return f != Failure{} }
