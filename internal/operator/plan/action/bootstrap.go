@@ -85,10 +85,9 @@ type DiscardBootstrap struct {
 
 func (a DiscardBootstrap) describe() Description {
 	return Description{
-		Name:        "DiscardBootstrap",
-		Target:      a.Token + " on " + list.Join(a.Members),
-		Members:     a.Members,
-		AllowCached: true,
+		Name:    "DiscardBootstrap",
+		Target:  a.Token + " on " + list.Join(a.Members),
+		Members: a.Members,
 	}
 }
 

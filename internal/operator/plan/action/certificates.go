@@ -36,5 +36,5 @@ type ReplaceAuthorities struct {
 }
 
 func (a ReplaceAuthorities) describe() Description {
-	return Description{Name: "ReplaceAuthorities", Target: "for " + a.Name, AllowCached: true}
+	return Description{Name: "ReplaceAuthorities", Target: "for " + a.Name}
 }

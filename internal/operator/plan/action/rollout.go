@@ -53,7 +53,7 @@ func (a RestartMember) describe() Description {
 type RecreatePods struct{ Members []etcd.MemberName }
 
 func (a RecreatePods) describe() Description {
-	return Description{Name: "RecreatePods", Target: list.Join(a.Members), Members: a.Members, AllowCached: true}
+	return Description{Name: "RecreatePods", Target: list.Join(a.Members), Members: a.Members}
 }
 
 // ForceDeletePod deletes a pod without a grace period, after a live read has confirmed that its Node no longer exists.
