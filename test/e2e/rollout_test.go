@@ -81,7 +81,7 @@ func TestSupervised(t *testing.T) {
 			if c.identities().podUIDs[member] == before.podUIDs[member] {
 				return errors.New("it still has its old pod")
 			}
-			if strings.Contains(formatConditions(o.Status.Conditions), "approve="+member) {
+			if pending := o.Status.PendingApproval; pending != nil && pending.Member == member {
 				return errors.New("its approval is still requested")
 			}
 			return nil
@@ -169,14 +169,13 @@ func withSnapshotCount(n int64) clusterOption {
 
 func withSupervisedUpdates(o *v1alpha1.EtcdCluster) { o.Spec.Update.Mode = v1alpha1.UpdateSupervised }
 
-// requestedApproval returns the value of the approval annotation that the condition requests.
+// requestedApproval returns the value of the approval annotation that the status requests.
 func requestedApproval(t *testing.T, o *v1alpha1.EtcdCluster) string {
 	t.Helper()
-	_, after, found := strings.Cut(formatConditions(o.Status.Conditions), v1alpha1.AnnotationApprove+"=")
-	if !found {
-		t.Fatalf("no condition requests an approval: %s", formatConditions(o.Status.Conditions))
+	if o.Status.PendingApproval == nil {
+		t.Fatalf("no approval is pending: %s", formatConditions(o.Status.Conditions))
 	}
-	return strings.TrimRight(strings.Fields(after)[0], `.");`)
+	return o.Status.PendingApproval.Value
 }
 
 // approve sets the approval annotation with kubectl, and returns the name of the approved member.
