@@ -21,7 +21,7 @@ import (
 )
 
 func main() {
-	// Members are reached directly: etcd would dial its peers through a proxy that the environment names.
+	// Peers must be reached directly, but etcd would dial them through a proxy that the environment sets.
 	for _, name := range []string{"HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"} {
 		_ = os.Unsetenv(name)
 	}
@@ -34,7 +34,7 @@ func main() {
 	case "validate":
 		os.Exit(validate(os.Args[2:], os.Stdout, os.Stderr))
 	case "prove":
-		os.Exit(prove(os.Args[2:], os.Stdout, os.Stderr))
+		os.Exit(verifySnapshot(os.Args[2:], os.Stdout, os.Stderr))
 	case "version":
 		fmt.Println("etcd", etcdline.BinaryVersion())
 	default:
@@ -48,7 +48,7 @@ func usage() {
 }
 
 func run(args []string) int {
-	config, err := parse(args, os.Stderr)
+	config, err := parseRunFlags(args, os.Stderr)
 	if errors.Is(err, flag.ErrHelp) {
 		return 0
 	}
@@ -63,7 +63,7 @@ func run(args []string) int {
 		log.Error("member cannot start", zap.Error(err))
 		return 2
 	}
-	ctx := stopSignals(m)
+	ctx := handleStopSignals(m)
 	go member.FollowMemoryLimit(ctx)
 	if err := m.Run(ctx); err != nil {
 		log.Error("member failed", zap.Error(err))
@@ -72,8 +72,8 @@ func run(args []string) int {
 	return 0
 }
 
-// stopSignals ends the context at the first signal and the drain at the second.
-func stopSignals(m *member.Member) context.Context {
+// handleStopSignals returns a context that the first signal cancels. The second signal skips the drain.
+func handleStopSignals(m *member.Member) context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
@@ -81,13 +81,13 @@ func stopSignals(m *member.Member) context.Context {
 		<-signals
 		cancel()
 		<-signals
-		m.Hurry()
+		m.SkipDrain()
 	}()
 	return ctx
 }
 
-// parse writes to usage what the flags are, where they are asked for or wrong.
-func parse(args []string, usage io.Writer) (server.Config, error) {
+// parseRunFlags parses the flags of "member run". It writes the help text to usage on request or after an invalid flag.
+func parseRunFlags(args []string, usage io.Writer) (server.Config, error) {
 	config := server.Config{Listen: server.DefaultListen()}
 	flags := flag.NewFlagSet("member run", flag.ContinueOnError)
 	flags.SetOutput(usage)
@@ -99,10 +99,11 @@ func parse(args []string, usage io.Writer) (server.Config, error) {
 	flags.StringVar(&config.Dir, "data", "/var/lib/etcd", "mount point of the volume")
 	flags.StringVar(&config.TLSDir, "tls", "/etc/quorate/tls", "directory with the certificates")
 	flags.StringVar(&config.Listen.Host, "listen", "", "IP address to listen on; all addresses if empty")
-	flags.DurationVar(&config.Drain, "drain", 2*time.Second, "how long to continue serving after a stop signal")
-	flags.Var((*mutual)(&config.ClientTLS), "client-tls", "mtls or disabled")
-	flags.Var((*mutual)(&config.PeerTLS), "peer-tls", "mtls or disabled")
-	flags.BoolVar(&config.SharedAuthority, "shared-authority", false, "the peer CA also signs other certificates: accept only peers whose certificate is valid for this member's host name")
+	flags.DurationVar(&config.DrainDelay, "drain", 2*time.Second, "how long to continue serving after a stop signal")
+	flags.Var((*tlsModeFlag)(&config.ClientTLS), "client-tls", "mtls or disabled")
+	flags.Var((*tlsModeFlag)(&config.PeerTLS), "peer-tls", "mtls or disabled")
+	flags.BoolVar(&config.SharedCA, "shared-authority", false,
+		"the peer CA also signs other certificates: accept only peers whose certificate is valid for this member's host name")
 	flags.Func("etcd", "etcd setting as KEY=VALUE; may be repeated", func(s string) error {
 		config.Options = append(config.Options, s)
 		return nil
@@ -117,17 +118,17 @@ func parse(args []string, usage io.Writer) (server.Config, error) {
 	return config, nil
 }
 
-// mutual is a flag that says mtls or disabled.
-type mutual bool
+// tlsModeFlag is a flag with the values "mtls" (true) and "disabled" (false).
+type tlsModeFlag bool
 
-func (m *mutual) String() string {
+func (m *tlsModeFlag) String() string {
 	if m != nil && bool(*m) {
 		return "mtls"
 	}
 	return "disabled"
 }
 
-func (m *mutual) Set(s string) error {
+func (m *tlsModeFlag) Set(s string) error {
 	switch s {
 	case "mtls":
 		*m = true

@@ -8,11 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// validate judges etcd's settings as this release does before it starts: one
-// line, whatever it finds. It takes the flags of run, touches no volume and
-// listens nowhere.
+// validate checks etcd's settings as a member does before it starts, and always prints one line. It accepts the flags
+// of run, and opens no volume and no port.
 func validate(args []string, out, errOut io.Writer) int {
-	config, err := parse(args, io.Discard)
+	config, err := parseRunFlags(args, io.Discard)
 	if err == nil {
 		err = config.Validate()
 	}

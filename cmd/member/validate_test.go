@@ -12,18 +12,18 @@ func TestValidate(t *testing.T) {
 	t.Parallel()
 	version := etcdline.BinaryVersion().String()
 	for name, c := range map[string]struct {
-		args []string
-		says string // of what is refused
+		args        []string
+		wantMessage string // substring of the error; empty if the settings are valid
 	}{
 		"nothing set":           {},
 		"good settings":         {args: []string{"--etcd=snapshot-count=5000", "--etcd=election-timeout=2000", "--etcd=log-level=warn"}},
 		"all that run takes":    {args: []string{"--name=demo-0", "--namespace=ns", "--client-tls=disabled", "--etcd=max-txn-ops=200"}},
 		"unknown":               {[]string{"--etcd=no-such-setting=1"}, "etcd " + version + ` has no setting "no-such-setting"`},
 		"Quorate's own":         {[]string{"--etcd=data-dir=/elsewhere"}, "set by Quorate"},
-		"the second API":        {[]string{"--etcd=enable-v2=true"}, "set by Quorate"},
+		"the v2 API":            {[]string{"--etcd=enable-v2=true"}, "set by Quorate"},
 		"no value":              {[]string{"--etcd=snapshot-count"}, "want KEY=VALUE"},
 		"not a number":          {[]string{"--etcd=quota-backend-bytes=much"}, "quota-backend-bytes"},
-		"what etcd refuses":     {[]string{"--etcd=election-timeout=100"}, "election-timeout"},
+		"rejected by etcd":      {[]string{"--etcd=election-timeout=100"}, "election-timeout"},
 		"a wrong retention":     {[]string{"--etcd=auto-compaction-retention=now"}, "auto-compaction-retention"},
 		"a wrong level":         {[]string{"--etcd=log-level=loud"}, "log-level"},
 		"a flag that run lacks": {[]string{"--etcd-options=a"}, "etcd-options"},
@@ -31,15 +31,15 @@ func TestValidate(t *testing.T) {
 	} {
 		var out, errOut bytes.Buffer
 		code := validate(c.args, &out, &errOut)
-		said, silent, want := out.String(), errOut.String(), 0
-		if c.says != "" {
-			said, silent, want = errOut.String(), out.String(), 1
+		output, otherOutput, want := out.String(), errOut.String(), 0
+		if c.wantMessage != "" {
+			output, otherOutput, want = errOut.String(), out.String(), 1
 		}
-		if code != want || silent != "" || strings.Count(said, "\n") != 1 {
-			t.Errorf("%s: exit %d, %q and %q", name, code, said, silent)
+		if code != want || otherOutput != "" || strings.Count(output, "\n") != 1 {
+			t.Errorf("%s: exit %d, %q and %q", name, code, output, otherOutput)
 		}
-		if !strings.Contains(said, c.says) || (c.says == "" && !strings.Contains(said, version)) {
-			t.Errorf("%s: says %q", name, said)
+		if !strings.Contains(output, c.wantMessage) || (c.wantMessage == "" && !strings.Contains(output, version)) {
+			t.Errorf("%s: says %q", name, output)
 		}
 	}
 }

@@ -7,40 +7,39 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/types"
 )
 
-// What the planner's rule "idle" and docs/decisions/0026 rest on: a member that gets
-// the leader's whole database has all that the leader has, says that it has applied
-// nothing of it, and refuses what it would have to propose, until the cluster commits
-// another entry: one that changes nothing will do.
-func TestWholeDatabaseCountsWithTheNextEntry(t *testing.T) {
+// TestSnapshotIsAppliedWithNextEntry verifies the etcd behavior behind the planner's no-op write
+// (docs/decisions/0026). A member that receives the leader's snapshot has all data, but reports an old applied index
+// and rejects proposals until the cluster commits another entry. A no-op entry is enough.
+func TestSnapshotIsAppliedWithNextEntry(t *testing.T) {
 	t.Parallel()
-	// etcd 3.5 shortens its log only as it takes a snapshot.
-	often := setting("snapshot-count=100")
-	pods := grow(t, formedCluster(t, 1, often, calm), often, calm)
-	leader, away := pods[0], pods[2]
-	waitFor(t, "readiness", func() bool { return away.ready() && pods[1].ready() })
+	// etcd 3.5 compacts its log only when it takes a snapshot.
+	frequentSnapshots := withSettings("snapshot-count=100")
+	pods := addTwoVoters(t, newFormedCluster(t, 1, frequentSnapshots, withLongElectionTimeout), frequentSnapshots, withLongElectionTimeout)
+	leader, follower := pods[0], pods[2]
+	waitFor(t, "readiness", func() bool { return follower.isReady() && pods[1].isReady() })
 	if e := leader.report().Etcd; e.Leader != e.MemberID {
 		t.Fatalf("%s leads, and not the first", e.Leader)
 	}
-	server, id := leader.member.View().Server.Server, types.ID(away.report().Etcd.MemberID)
-	const maxBehind = 5000 // etcd's own, of entries to apply, which it does not export
+	server, id := leader.member.View().Server.Server, types.ID(follower.report().Etcd.MemberID)
+	const maxBehind = 5000 // etcd's unexported limit on committed entries that are not applied yet
 	server.CutPeer(id)
-	fillFast(t, leader, maxBehind+500, 10)
+	putKeysParallel(t, leader, maxBehind+500, 10)
 	server.MendPeer(id)
 
-	awaitLastWrite(t, away, leader)
-	e := away.report().Etcd
+	awaitLastWrite(t, follower, leader)
+	e := follower.report().Etcd
 	if e.Index != leader.report().Etcd.Index || e.AppliedIndex+maxBehind >= e.Index {
-		t.Fatalf("it says that it has applied %d of %d", e.AppliedIndex, e.Index)
+		t.Fatalf("the follower has applied %d of %d", e.AppliedIndex, e.Index)
 	}
-	through := etcdClient(t, away)
-	if _, err := through.Put(t.Context(), "k", "v"); err == nil || err.Error() != rpctypes.ErrTooManyRequests.Error() {
+	followerClient := etcdClient(t, follower)
+	if _, err := followerClient.Put(t.Context(), "k", "v"); err == nil || err.Error() != rpctypes.ErrTooManyRequests.Error() {
 		t.Errorf("a write through it: %v", err)
 	}
 	_, err := leader.etcd().AlarmList(t.Context())
 	must(t, err)
-	waitFor(t, "it to count all as applied", func() bool {
-		e := away.report().Etcd
+	waitFor(t, "the applied index to catch up", func() bool {
+		e := follower.report().Etcd
 		return e.AppliedIndex == e.Index
 	})
-	putKey(t, through, "k", "v")
+	putKey(t, followerClient, "k", "v")
 }

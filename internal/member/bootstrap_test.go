@@ -21,9 +21,9 @@ func TestThreeMembersBootstrap(t *testing.T) {
 			t.Fatalf("before authorization: %+v", r)
 		}
 	}
-	began := time.Now()
+	startTime := time.Now()
 	bootstrap(t, pods, "token")
-	t.Logf("authorization to all running: %v", time.Since(began))
+	t.Logf("authorization to all running: %v", time.Since(startTime))
 	for _, p := range pods {
 		r := p.report()
 		if got, want := r.Etcd.ClusterID, r.Volume.Authorization.ClusterID; got != want {
@@ -32,16 +32,16 @@ func TestThreeMembersBootstrap(t *testing.T) {
 		if got, want := r.Etcd.MemberID, r.Volume.Authorization.MemberID; got != want {
 			t.Errorf("etcd says member %s, the authorization %s", got, want)
 		}
-		if p.ready() {
+		if p.isReady() {
 			t.Errorf("%s is ready before the cluster is confirmed as formed", p.config.Name)
 		}
 	}
-	confirm(t, pods)
+	confirmFormed(t, pods)
 	checkAgreement(t, pods)
-	restartsByItself(t, pods)
+	checkRestartWithoutOperator(t, pods)
 }
 
-// checkAgreement holds the members to one view of the cluster.
+// checkAgreement checks that all members are started voters and have the same keys.
 func checkAgreement(t *testing.T, pods []*pod) {
 	t.Helper()
 	putKey(t, etcdClient(t, pods...), "k", "v")
@@ -55,7 +55,7 @@ func checkAgreement(t *testing.T, pods []*pod) {
 			t.Errorf("member %v", m)
 		}
 	}
-	sameKeysAt(t, pods, 2)
+	requireSameKeysAt(t, pods, 2)
 	for _, p := range pods {
 		if got := p.report().Etcd.Revision; got != 2 {
 			t.Errorf("after one write %s is at revision %d", p.config.Name, got)
@@ -63,14 +63,14 @@ func checkAgreement(t *testing.T, pods []*pod) {
 	}
 }
 
-// restartsByItself stops all members and starts them again, with no operator.
-func restartsByItself(t *testing.T, pods []*pod) {
+// checkRestartWithoutOperator stops all members and checks that they start again with the same IDs, without any request.
+func checkRestartWithoutOperator(t *testing.T, pods []*pod) {
 	t.Helper()
 	ids := map[etcd.MemberName]etcd.MemberID{}
 	for _, p := range pods {
 		ids[p.config.Name] = p.report().Etcd.MemberID
 	}
-	must(t, stop(pods...))
+	must(t, stopPods(pods...))
 	startReady(pods...)
 	for _, p := range pods {
 		if got := p.report(); got.Etcd.MemberID != ids[p.config.Name] || got.State != memberapi.StateRunning {
@@ -81,106 +81,106 @@ func restartsByItself(t *testing.T, pods []*pod) {
 
 func TestBootstrapOfOne(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
-	began := time.Now()
-	form(t, []*pod{p})
-	t.Logf("authorization to ready: %v", time.Since(began))
+	p := newCluster(t, 1, withoutTLS)[0]
+	startTime := time.Now()
+	formCluster(t, []*pod{p})
+	t.Logf("authorization to ready: %v", time.Since(startTime))
 }
 
-// A second authorization that is the same changes nothing; any other is refused.
+// TestAuthorization verifies that repeating an authorization has no effect, and that a different one is rejected.
 func TestAuthorization(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
+	pods := newCluster(t, 3, withoutTLS)
 	p := pods[0]
-	volume := p.report().Volume.ID
+	volumeID := p.report().Volume.ID
 	send := func(req memberapi.AuthorizeRequest) error {
 		_, err := p.control().Authorize(t.Context(), req)
 		return err
 	}
-	good := memberapi.AuthorizeRequest{VolumeID: volume, Token: "one", Members: peersOf(pods)}
-	turned := memberapi.AuthorizeRequest{VolumeID: volume, Token: "one", Members: []memberapi.Peer{good.Members[2], good.Members[0], good.Members[1]}}
+	valid := memberapi.AuthorizeRequest{VolumeID: volumeID, Token: "one", Members: peersOf(pods)}
+	reordered := memberapi.AuthorizeRequest{VolumeID: volumeID, Token: "one", Members: []memberapi.Peer{valid.Members[2], valid.Members[0], valid.Members[1]}}
 
-	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: "another", Token: "one", Members: good.Members}), "This volume is "+volume)
-	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: volume, Members: good.Members}), "no token")
-	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: volume, Token: "one", Members: good.Members[1:]}), "do not include")
-	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: volume, Token: "one",
+	requireRefusal(t, send(memberapi.AuthorizeRequest{VolumeID: "another", Token: "one", Members: valid.Members}), "This volume is "+volumeID)
+	requireRefusal(t, send(memberapi.AuthorizeRequest{VolumeID: volumeID, Members: valid.Members}), "no token")
+	requireRefusal(t, send(memberapi.AuthorizeRequest{VolumeID: volumeID, Token: "one", Members: valid.Members[1:]}), "do not include")
+	requireRefusal(t, send(memberapi.AuthorizeRequest{VolumeID: volumeID, Token: "one",
 		Members: []memberapi.Peer{{Name: p.config.Name, PeerURL: "http://elsewhere:2380"}}}), "another peer URL")
-	p.wantUntouched()
-	must(t, send(good))
-	must(t, send(good))
-	must(t, send(turned))
-	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: volume, Token: "two", Members: good.Members}), "another token")
-	refusedWith(t, send(memberapi.AuthorizeRequest{VolumeID: volume, Token: "one", Members: good.Members[:1]}), "other members")
+	p.requireUntouched()
+	must(t, send(valid))
+	must(t, send(valid))
+	must(t, send(reordered))
+	requireRefusal(t, send(memberapi.AuthorizeRequest{VolumeID: volumeID, Token: "two", Members: valid.Members}), "another token")
+	requireRefusal(t, send(memberapi.AuthorizeRequest{VolumeID: volumeID, Token: "one", Members: valid.Members[:1]}), "other members")
 	bootstrap(t, pods, "one")
-	_, err := p.control().Formed(t.Context(), memberapi.FormedRequest{VolumeID: volume, ClusterID: 1})
-	refusedWith(t, err, "not for 1")
+	_, err := p.control().Formed(t.Context(), memberapi.FormedRequest{VolumeID: volumeID, ClusterID: 1})
+	requireRefusal(t, err, "not for 1")
 	for range 2 {
-		must(t, p.formed())
+		must(t, p.markFormed())
 	}
-	refusedWith(t, send(good), "formed cluster")
+	requireRefusal(t, send(valid), "formed cluster")
 }
 
-func refusedWith(t *testing.T, err error, says string) {
+func requireRefusal(t *testing.T, err error, wantMessage string) {
 	t.Helper()
-	if refused, ok := errors.AsType[*memberapi.Refusal](err); !ok || !strings.Contains(refused.Message, says) {
-		t.Errorf("got %v, want a refusal that says %q", err, says)
+	if refusal, ok := errors.AsType[*memberapi.Refusal](err); !ok || !strings.Contains(refusal.Message, wantMessage) {
+		t.Errorf("got %v, want a refusal that says %q", err, wantMessage)
 	}
 }
 
-// refusedFor reports whether an error is a refusal for that reason.
-func refusedFor(err error, reason memberapi.Reason) bool {
-	refused, ok := errors.AsType[*memberapi.Refusal](err)
-	return ok && refused.Reason == reason
+// isRefusal reports whether err is a refusal with the given reason.
+func isRefusal(err error, reason memberapi.Reason) bool {
+	refusal, ok := errors.AsType[*memberapi.Refusal](err)
+	return ok && refusal.Reason == reason
 }
 
-// What a kill within etcd's own first start would leave counts as empty, until
-// the same authorization makes it a member.
+// TestInterruptedBootstrapIsAuthorizedAgain verifies that the leftovers of a kill during etcd's first start count as
+// empty, and that the same authorization starts the member.
 func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 	t.Parallel()
-	p := newPod(t, newAuthorities(t), "demo-0", plain)
-	authorization, err := volume.Identity("demo-0", "token", []memberapi.Peer{p.peer()})
+	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	authorization, err := volume.DeriveIdentity("demo-0", "token", []memberapi.Peer{p.peer()})
 	must(t, err)
-	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorized: &authorization}.Write(p.layout()))
-	metadataOnly(t, p.layout(), authorization)
+	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorization: &authorization}.Write(p.layout()))
+	writeMetadataOnlyWAL(t, p.layout(), authorization)
 	p.start()
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Contents != memberapi.ContentsNotBootstrapped || r.Volume.Authorization == nil {
 		t.Fatalf("got %+v", r)
 	}
-	refusedWith(t, p.formed(), "no data yet")
-	refusedWith(t, p.authorize("other", p), "another token")
+	requireRefusal(t, p.markFormed(), "no data yet")
+	requireRefusal(t, p.authorize("other", p), "another token")
 	bootstrap(t, []*pod{p}, "token")
-	confirm(t, []*pod{p})
+	confirmFormed(t, []*pod{p})
 }
 
-// A bootstrap without a quorum is discarded and begun anew under another token.
+// TestDiscard verifies that a bootstrap without a quorum can be discarded and repeated with another token.
 func TestDiscard(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
+	pods := newCluster(t, 3, withoutTLS)
 	p := pods[0]
-	volume := p.report().Volume.ID
+	volumeID := p.report().Volume.ID
 	must(t, p.discard("nothing to discard")) // idempotent: a reply may have been lost
 	must(t, p.authorize("one", pods...))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
-	refusedWith(t, p.discard("two"), "another token")
+	requireRefusal(t, p.discard("two"), "another token")
 	must(t, p.discard("one"))
 	must(t, p.discard("one"))
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Contents != memberapi.ContentsEmpty ||
-		r.Volume.Authorization != nil || r.Volume.ID != volume || r.Etcd != nil {
+		r.Volume.Authorization != nil || r.Volume.ID != volumeID || r.Etcd != nil {
 		t.Fatalf("after discard: %+v", r)
 	}
 	bootstrap(t, pods, "two")
 	putKey(t, etcdClient(t, pods...), "k", "v")
 	waitFor(t, "the write", func() bool { return p.report().Etcd.Revision > 1 })
-	refusedWith(t, p.discard("two"), "Keys were written")
-	must(t, p.formed())
-	refusedWith(t, p.discard("two"), "formed cluster")
+	requireRefusal(t, p.discard("two"), "Keys were written")
+	must(t, p.markFormed())
+	requireRefusal(t, p.discard("two"), "formed cluster")
 }
 
-// A volume that was bootstrapped and then emptied, before its cluster was formed, may
-// have voted: it says so, and only a discarded bootstrap makes it empty again.
+// TestEmptiedDuringBootstrap verifies that a member that loses its data before the cluster is formed reports the loss,
+// because it may have voted. Its volume counts as empty only after the bootstrap is discarded.
 func TestEmptiedDuringBootstrap(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, plain)
+	pods := newCluster(t, 3, withoutTLS)
 	p := pods[0]
 	must(t, p.authorize("one", pods...))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
@@ -191,26 +191,26 @@ func TestEmptiedDuringBootstrap(t *testing.T) {
 	if r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonDataLost || !r.Confirmed {
 		t.Fatalf("got %+v", r)
 	}
-	refusedWith(t, p.authorize("one", pods...), "cannot continue this bootstrap")
+	requireRefusal(t, p.authorize("one", pods...), "cannot continue this bootstrap")
 	must(t, p.discard("one"))
 	bootstrap(t, pods, "two")
 }
 
-// An authorization that is not durable must start nothing: after a crash the
-// volume would be empty again and could be authorized to another bootstrap.
+// TestAuthorizationThatCannotBeRecordedStartsNothing verifies that etcd starts only after the authorization is
+// durable. Otherwise a crash would leave an empty volume that another bootstrap could authorize.
 func TestAuthorizationThatCannotBeRecordedStartsNothing(t *testing.T) {
 	t.Parallel()
 	p := newCluster(t, 1)[0]
-	obstruct(t, p, func() {
-		refusedWith(t, p.authorize("token", p), "cannot be recorded")
-		p.wantUntouched()
+	withUnwritableRecord(t, p, func() {
+		requireRefusal(t, p.authorize("token", p), "cannot be recorded")
+		p.requireUntouched()
 	})
 	bootstrap(t, []*pod{p}, "token")
 }
 
-// obstruct runs f while volume.json cannot be written, whoever runs the test:
-// there is a directory in its place.
-func obstruct(t *testing.T, p *pod, f func()) {
+// withUnwritableRecord runs f while volume.json cannot be written. A directory blocks the temporary file, which works
+// even for root.
+func withUnwritableRecord(t *testing.T, p *pod, f func()) {
 	t.Helper()
 	obstacle := p.layout().RecordFile() + ".tmp"
 	must(t, os.Mkdir(obstacle, 0o700))

@@ -16,14 +16,14 @@ import (
 
 func TestOnlyTheOperatorIsServed(t *testing.T) {
 	t.Parallel()
-	as := newAuthorities(t)
-	p := newPod(t, as, "demo-0")
+	cas := newClusterCAs(t)
+	p := newPod(t, cas, "demo-0")
 	p.start()
 	for name, config := range map[string]*tls.Config{
-		"another name under the control CA": as.control.client("somebody"),
-		"the right name under another CA":   trusting(as.client.client(memberapi.OperatorCommonName), as),
-		"no certificate":                    trusting(&tls.Config{MinVersion: tls.VersionTLS12}, as),
-		"TLS 1.2":                           oldTLS(as),
+		"another name under the control CA": cas.control.clientTLS("somebody"),
+		"the right name under another CA":   trustControlCA(cas.client.clientTLS(memberapi.OperatorCommonName), cas),
+		"no certificate":                    trustControlCA(&tls.Config{MinVersion: tls.VersionTLS12}, cas),
+		"TLS 1.2":                           operatorWithTLS12(cas),
 	} {
 		c := memberclient.New(p.host, p.host, config, 5*time.Second)
 		defer c.Close()
@@ -39,46 +39,47 @@ func TestOnlyTheOperatorIsServed(t *testing.T) {
 			t.Error("plaintext was served")
 		}
 	}
-	p.report() // and the operator is
+	p.report() // the operator is still served
 }
 
-func trusting(c *tls.Config, as authorities) *tls.Config {
-	c.RootCAs = as.operator().RootCAs
+func trustControlCA(c *tls.Config, cas clusterCAs) *tls.Config {
+	c.RootCAs = cas.operatorTLS().RootCAs
 	return c
 }
 
-func oldTLS(as authorities) *tls.Config {
-	c := as.operator()
+func operatorWithTLS12(cas clusterCAs) *tls.Config {
+	c := cas.operatorTLS()
 	c.MaxVersion = tls.VersionTLS12
 	return c
 }
 
-// A new leaf, and even a new CA, is used from the next handshake on.
+// TestControlCertificatesAreReadAtEachHandshake verifies that a new certificate and a new CA take effect at the next
+// handshake.
 func TestControlCertificatesAreReadAtEachHandshake(t *testing.T) {
 	t.Parallel()
-	old, renewed := newAuthorities(t), newAuthorities(t)
+	old, renewed := newClusterCAs(t), newClusterCAs(t)
 	p := newPod(t, old, "demo-0")
 	p.start()
 	p.report()
-	fresh := renewed.mount(t, p.host)
+	renewedDir := renewed.writeSecret(t, p.host)
 	for _, name := range []string{"control.crt", "control.key", "control-ca.crt"} {
-		content, err := os.ReadFile(filepath.Join(fresh, name))
+		content, err := os.ReadFile(filepath.Join(renewedDir, name))
 		must(t, err)
 		must(t, os.WriteFile(filepath.Join(p.config.TLSDir, name), content, 0o600))
 	}
-	c := memberclient.New(p.host, p.host, old.operator(), 5*time.Second)
+	c := memberclient.New(p.host, p.host, old.operatorTLS(), 5*time.Second)
 	defer c.Close()
 	if _, err := c.Report(t.Context()); err == nil {
 		t.Error("the old CA is still trusted")
 	}
-	p.as = renewed
+	p.cas = renewed
 	p.report()
 }
 
 func TestMalformedRequestsAreRefusedAsSuch(t *testing.T) {
 	t.Parallel()
 	p := newCluster(t, 1)[0]
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: p.as.operator()}}
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: p.cas.operatorTLS()}}
 	defer client.CloseIdleConnections()
 	for path, want := range map[string]int{
 		memberapi.PathAuthorize: http.StatusBadRequest, memberapi.PathFormed: http.StatusBadRequest,
@@ -94,14 +95,15 @@ func TestMalformedRequestsAreRefusedAsSuch(t *testing.T) {
 	}
 }
 
-// Clients and peers without the cluster's certificates get nowhere.
+// TestEtcdPortsNeedCertificates verifies that the client and peer ports reject callers without a certificate of the
+// right CA.
 func TestEtcdPortsNeedCertificates(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t)
+	p := newSingleMember(t)
 	putKey(t, p.etcd(), "k", "v")
 	for _, u := range []string{p.config.ClientURL + "/health", p.config.PeerURL + "/members"} {
-		for _, config := range []*tls.Config{{InsecureSkipVerify: true}, p.as.control.client("root")} {
-			config.InsecureSkipVerify = true // it is the server that must refuse
+		for _, config := range []*tls.Config{{InsecureSkipVerify: true}, p.cas.control.clientTLS("root")} {
+			config.InsecureSkipVerify = true // the server, not the client, must reject the connection
 			client := &http.Client{Transport: &http.Transport{TLSClientConfig: config}, Timeout: 5 * time.Second}
 			resp, err := client.Get(u)
 			client.CloseIdleConnections()
@@ -113,9 +115,9 @@ func TestEtcdPortsNeedCertificates(t *testing.T) {
 	}
 }
 
-func TestBadConfigIsSaidAndNotStarted(t *testing.T) {
+func TestBadConfigIsReportedAndNotStarted(t *testing.T) {
 	t.Parallel()
-	for option, says := range map[string]string{
+	for option, wantMessage := range map[string]string{
 		"no-such-setting=1":             `no setting "no-such-setting"`,
 		"quota-backend-bytes=much":      "quota-backend-bytes",
 		"election-timeout=100":          "election-timeout",
@@ -125,14 +127,14 @@ func TestBadConfigIsSaidAndNotStarted(t *testing.T) {
 	} {
 		t.Run(option, func(t *testing.T) {
 			t.Parallel()
-			p := newCluster(t, 1, setting(option))[0]
-			p.await(memberapi.StateRefused)
+			p := newCluster(t, 1, withSettings(option))[0]
+			p.awaitState(memberapi.StateRefused)
 			r := p.report()
-			if r.Reason != memberapi.ReasonBadConfig || !strings.Contains(r.Message, says) {
+			if r.Reason != memberapi.ReasonBadConfig || !strings.Contains(r.Message, wantMessage) {
 				t.Errorf("got %+v", r)
 			}
-			refusedWith(t, p.authorize("one", p), says)
-			if _, body := p.probe("/readyz"); !strings.Contains(body, says) {
+			requireRefusal(t, p.authorize("one", p), wantMessage)
+			if _, body := p.probe("/readyz"); !strings.Contains(body, wantMessage) {
 				t.Errorf("readyz says %q", body)
 			}
 		})

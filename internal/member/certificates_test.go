@@ -12,90 +12,92 @@ import (
 	"testing"
 )
 
-// A member tells whom it is to trust, and whom etcd has loaded, which takes a
-// restart: until then a client of the new authority is refused, as it says.
+// TestTrustIsReported verifies that the report distinguishes the mounted CA bundle from the loaded one, and that
+// clients of a new CA are accepted only after a restart.
 func TestTrustIsReported(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t)
-	first := *p.report().Trust
-	if first.Loaded == "" || first.Loaded != first.OnDisk {
-		t.Fatalf("at first: %+v", first)
+	p := newSingleMember(t)
+	initial := *p.report().Trust
+	if initial.Loaded == "" || initial.Loaded != initial.OnDisk {
+		t.Fatalf("at first: %+v", initial)
 	}
-	next := newAuthority(t, "next")
-	bundle := append(p.as.client.pem(), next.pem()...)
+	newCA := newTestCA(t, "next")
+	bundle := append(p.cas.client.pem(), newCA.pem()...)
 	must(t, os.WriteFile(filepath.Join(p.config.TLSDir, "client-ca.crt"), bundle, 0o600))
-	told := *p.report().Trust
-	if told.OnDisk == first.OnDisk || told.Loaded != first.Loaded || told.Control != first.Control || told.Leaves != first.Leaves {
-		t.Errorf("with a larger bundle: %+v, before %+v", told, first)
+	updated := *p.report().Trust
+	if updated.OnDisk == initial.OnDisk || updated.Loaded != initial.Loaded || updated.Control != initial.Control || updated.Leaves != initial.Leaves {
+		t.Errorf("with a larger bundle: %+v, before %+v", updated, initial)
 	}
-	if p.takes(next) {
-		t.Error("etcd takes the new authority before it says so: then no restart was needed")
+	if p.acceptsClientOf(newCA) {
+		t.Error("etcd accepts the new CA before it reports it as loaded, so the restart is unnecessary")
 	}
 	p.restart()
-	if now := *p.report().Trust; now.Loaded != told.OnDisk || now.OnDisk != told.OnDisk {
+	if now := *p.report().Trust; now.Loaded != updated.OnDisk || now.OnDisk != updated.OnDisk {
 		t.Errorf("after the restart: %+v", now)
 	}
-	if !p.takes(next) {
-		t.Error("etcd has loaded the new authority and does not take its clients")
+	if !p.acceptsClientOf(newCA) {
+		t.Error("etcd has loaded the new CA and rejects its clients")
 	}
 }
 
-// takes reports whether etcd takes a client that another authority has signed. It shows in the
-// first answer: by TLS 1.3 a client learns only after its handshake that it was refused.
-func (p *pod) takes(signer authority) bool {
+// acceptsClientOf reports whether etcd accepts a client certificate from signer. It reads the first response, because
+// in TLS 1.3 a client sees a rejection only after its handshake.
+func (p *pod) acceptsClientOf(signer testCA) bool {
 	p.t.Helper()
-	config := signer.client("user")
-	config.RootCAs, config.NextProtos = p.as.client.client("any").RootCAs, []string{"h2"}
+	config := signer.clientTLS("user")
+	config.RootCAs, config.NextProtos = p.cas.client.clientTLS("any").RootCAs, []string{"h2"}
 	conn, err := tls.Dial("tcp", p.host+":2379", config)
 	must(p.t, err)
 	defer func() { _ = conn.Close() }()
 	const settings = "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
-	_, _ = io.WriteString(conn, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"+settings) // the answer tells
+	_, _ = io.WriteString(conn, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"+settings) // the following Read reports a rejection
 	_, err = conn.Read(make([]byte, 1))
 	return err == nil
 }
 
-// The kubelet may renew the Secret after a handshake has opened the certificate, and before it opens the key.
+// TestRenewalDuringAHandshake verifies that a handshake succeeds if the kubelet renews the Secret between the reads of
+// the certificate and the key.
 func TestRenewalDuringAHandshake(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t)
+	p := newSingleMember(t)
 	for _, port := range []struct {
-		number, files string
-		signer        authority
-		caller        *tls.Config
+		number, certName string
+		signer           testCA
+		clientTLS        *tls.Config
 	}{
-		{"2379", "server", p.as.client, p.as.client.client("user")},
-		{"2382", "control", p.as.control, p.as.operator()},
+		{"2379", "server", p.cas.client, p.cas.client.clientTLS("user")},
+		{"2382", "control", p.cas.control, p.cas.operatorTLS()},
 	} {
-		renewed := p.renewWhileRead(port.files, port.signer)
-		conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port.number), port.caller)
+		requireRenewed := p.renewWhileRead(port.certName, port.signer)
+		conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port.number), port.clientTLS)
 		if err != nil {
 			t.Errorf("port %s: %v", port.number, err)
 		} else {
 			_ = conn.Close()
 		}
-		renewed()
+		requireRenewed()
 	}
 }
 
-// A port with a wrong key refuses every caller, and logs why. Anybody may call, so not for each of them.
+// TestWrongKeyIsLogged verifies that a port with a mismatched key rejects every client and logs the cause, but not for
+// each connection.
 func TestWrongKeyIsLogged(t *testing.T) {
 	t.Parallel()
 	const calls = 100
 	for port, name := range map[string]string{"2379": "server", "2382": "control"} {
-		p := formedOne(t)
-		caller := map[string]*tls.Config{"server": p.as.client.client("user"), "control": p.as.operator()}[name]
+		p := newSingleMember(t)
+		clientTLS := map[string]*tls.Config{"server": p.cas.client.clientTLS("user"), "control": p.cas.operatorTLS()}[name]
 		handshake := func() error {
-			conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port), caller)
+			conn, err := tls.Dial("tcp", net.JoinHostPort(p.host, port), clientTLS)
 			if err == nil {
 				_ = conn.Close()
 			}
 			return err
 		}
 		must(t, handshake()) // with the right key
-		_, wrong := p.as.client.leaf("another")
-		must(t, os.WriteFile(p.config.TLSFile(name+".key"), wrong, 0o600))
-		for range calls { // others' errors must not hide the cause
+		_, wrongKey := p.cas.client.issueCert("another")
+		must(t, os.WriteFile(p.config.TLSFile(name+".key"), wrongKey, 0o600))
+		for range calls { // unrelated errors must not hide the cause
 			junk, err := net.Dial("tcp", net.JoinHostPort(p.host, port))
 			must(t, err)
 			_ = junk.Close()
@@ -105,22 +107,22 @@ func TestWrongKeyIsLogged(t *testing.T) {
 				t.Fatalf("port %s takes a caller", port)
 			}
 		}
-		lines := func() int { return strings.Count(p.said.String(), "private key does not match") }
-		waitFor(t, "the cause in the log of port "+port, func() bool { return lines() > 0 })
-		if n := lines(); n > calls/2 {
+		countLogLines := func() int { return strings.Count(p.logs.String(), "private key does not match") }
+		waitFor(t, "the cause in the log of port "+port, func() bool { return countLogLines() > 0 })
+		if n := countLogLines(); n > calls/2 {
 			t.Errorf("port %s logs %d lines for %d calls", port, n, calls)
 		}
 	}
 }
 
-// renewWhileRead gives the next reader the old certificate, through a pipe, and then the new key.
-// It returns a function that checks that this has happened.
-func (p *pod) renewWhileRead(name string, signer authority) (renewed func()) {
+// renewWhileRead serves the old certificate to the next reader through a named pipe, and then installs a new
+// certificate and key. The returned function checks that this has happened.
+func (p *pod) renewWhileRead(name string, signer testCA) (requireRenewed func()) {
 	p.t.Helper()
 	certFile, keyFile := p.config.TLSFile(name+".crt"), p.config.TLSFile(name+".key")
 	old, err := os.ReadFile(certFile)
 	must(p.t, err)
-	cert, key := signer.leaf(name, net.ParseIP(p.host))
+	cert, key := signer.issueCert(name, net.ParseIP(p.host))
 	must(p.t, os.Remove(certFile))
 	must(p.t, syscall.Mkfifo(certFile, 0o600))
 	done := make(chan error, 1)

@@ -10,40 +10,40 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// newCluster starts a set of pods that are bootstrapped together.
+// newCluster starts n pods with empty volumes and shared CAs.
 func newCluster(t *testing.T, n int, change ...func(*server.Config)) []*pod {
 	t.Helper()
-	as := newAuthorities(t)
+	cas := newClusterCAs(t)
 	pods := make([]*pod, n)
 	for i := range pods {
-		pods[i] = newPod(t, as, fmt.Sprintf("demo-%d", i), change...)
+		pods[i] = newPod(t, cas, fmt.Sprintf("demo-%d", i), change...)
 		pods[i].start()
 	}
 	return pods
 }
 
-// formedCluster is a new cluster whose members are ready.
-func formedCluster(t *testing.T, n int, change ...func(*server.Config)) []*pod {
+// newFormedCluster bootstraps a cluster and waits until its members are ready.
+func newFormedCluster(t *testing.T, n int, change ...func(*server.Config)) []*pod {
 	t.Helper()
 	pods := newCluster(t, n, change...)
-	form(t, pods)
+	formCluster(t, pods)
 	return pods
 }
 
-// formedOne is the only member of such a cluster.
-func formedOne(t *testing.T, change ...func(*server.Config)) *pod {
+// newSingleMember bootstraps a single-member cluster and returns its ready pod.
+func newSingleMember(t *testing.T, change ...func(*server.Config)) *pod {
 	t.Helper()
-	return formedCluster(t, 1, change...)[0]
+	return newFormedCluster(t, 1, change...)[0]
 }
 
-// setting gives members settings of etcd.
-func setting(options ...string) func(*server.Config) {
+// withSettings adds etcd settings to a member's configuration.
+func withSettings(options ...string) func(*server.Config) {
 	return func(c *server.Config) { c.Options = append(c.Options, options...) }
 }
 
-// calm lets no member stand for election because a busy machine holds up the leader, where a
-// test counts elections or needs one leader throughout.
-var calm = setting("election-timeout=10000")
+// withLongElectionTimeout prevents elections when a busy machine delays the leader. It is for tests that count
+// elections or need a stable leader.
+var withLongElectionTimeout = withSettings("election-timeout=10000")
 
 func peersOf(pods []*pod) []memberapi.Peer {
 	var peers []memberapi.Peer
@@ -60,30 +60,30 @@ func bootstrap(t *testing.T, pods []*pod, token string) {
 		must(t, p.authorize(token, pods...))
 	}
 	for _, p := range pods {
-		p.await(memberapi.StateRunning)
+		p.awaitState(memberapi.StateRunning)
 	}
 }
 
-// confirm tells the pods that their cluster is formed, and waits until all are ready.
-func confirm(t *testing.T, pods []*pod) {
+// confirmFormed marks the cluster as formed on each pod and waits until all are ready.
+func confirmFormed(t *testing.T, pods []*pod) {
 	t.Helper()
 	for _, p := range pods {
-		must(t, p.formed())
+		must(t, p.markFormed())
 	}
 	awaitReady(pods...)
 }
 
-// form bootstraps the pods and confirms them.
-func form(t *testing.T, pods []*pod) {
+// formCluster bootstraps the pods and marks the cluster as formed.
+func formCluster(t *testing.T, pods []*pod) {
 	t.Helper()
 	bootstrap(t, pods, "token-of-bootstrap")
-	confirm(t, pods)
+	confirmFormed(t, pods)
 }
 
 // putKey writes a key, and returns the revision.
 func putKey(t *testing.T, c *clientv3.Client, key, value string) int64 {
 	t.Helper()
-	answer, err := c.Put(t.Context(), key, value)
+	response, err := c.Put(t.Context(), key, value)
 	must(t, err)
-	return answer.Header.Revision
+	return response.Header.Revision
 }

@@ -9,37 +9,38 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// copyOf is a pod elsewhere, of the same name and with the same certificates, on a copy of
-// another's volume.
-func copyOf(t *testing.T, p *pod) *pod {
+// clonePod returns a pod with the same name and CAs as p, at another address and with a copy of p's volume.
+func clonePod(t *testing.T, p *pod) *pod {
 	t.Helper()
-	c := newPod(t, p.as, string(p.config.Name))
+	c := newPod(t, p.cas, string(p.config.Name))
 	must(t, os.CopyFS(c.config.Dir, os.DirFS(p.config.Dir)))
 	return c
 }
 
-// A namespace is restored under another name from snapshots of its volumes, Secrets
-// included: the copies would find the original's members in their databases, and vote there.
+// TestCopyOfAVolumeNeverStarts simulates a namespace that is restored under another name from volume snapshots,
+// including its Secrets. The copies must not start, because they would contact the original members and vote in their
+// cluster.
 func TestCopyOfAVolumeNeverStarts(t *testing.T) {
 	t.Parallel()
-	original := formedCluster(t, 3, calm)
-	joined := newPod(t, original[0].as, "demo-3")
+	original := newFormedCluster(t, 3, withLongElectionTimeout)
+	joined := newPod(t, original[0].cas, "demo-3")
 	joined.start()
 	joinAsVoter(t, original, joined)
-	must(t, stop(append(original, joined)...))
+	must(t, stopPods(append(original, joined)...))
 
-	older := copyOf(t, original[1]) // a member that recorded no owner
+	older := clonePod(t, original[1]) // a member that recorded no owner
 	record, err := volume.ReadRecord(older.layout())
 	must(t, err)
 	record.Owner = ""
 	must(t, record.Write(older.layout()))
 
-	for what, c := range map[string]*pod{"copy": copyOf(t, original[0]), "copy of an older member's": older, "copy of a later member's": copyOf(t, joined)} {
-		for range 2 { // it does not become its own by being mounted
+	for name, c := range map[string]*pod{"copy": clonePod(t, original[0]), "copy of an older member's": older, "copy of a later member's": clonePod(t, joined)} {
+		for range 2 { // mounting the copy must not change its owner
 			c.start()
 			r := c.report()
-			if r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonCopiedVolume || !strings.Contains(r.Message, "is a copy of the volume of another pod, 127.") || r.Confirmed {
-				t.Errorf("%s: %+v", what, r)
+			if r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonCopiedVolume ||
+				!strings.Contains(r.Message, "is a copy of the volume of another pod, 127.") || r.Confirmed {
+				t.Errorf("%s: %+v", name, r)
 			}
 			must(t, c.stop())
 		}
@@ -47,19 +48,19 @@ func TestCopyOfAVolumeNeverStarts(t *testing.T) {
 	startReady(original...)
 }
 
-// A copy of a volume that holds nothing is an empty volume, and another one.
-func TestCopyOfAnEmptyVolumeIsAnother(t *testing.T) {
+// TestCopyOfAnEmptyVolumeGetsNewID verifies that the copy of a blank volume is an empty volume with its own ID.
+func TestCopyOfAnEmptyVolumeGetsNewID(t *testing.T) {
 	t.Parallel()
 	p := newCluster(t, 1)[0]
-	was := p.report().Volume
+	original := p.report().Volume
 	must(t, p.stop())
-	c := copyOf(t, p)
+	c := clonePod(t, p)
 	c.start()
-	if v := c.report().Volume; v.ID == was.ID || v.Starts != 1 || c.report().State != memberapi.StateWaiting {
-		t.Errorf("the copy is %+v, the original %+v", v, was)
+	if v := c.report().Volume; v.ID == original.ID || v.Starts != 1 || c.report().State != memberapi.StateWaiting {
+		t.Errorf("the copy is %+v, the original %+v", v, original)
 	}
 	p.start()
-	if v := p.report().Volume; v.ID != was.ID || v.Starts != 1 || v.Again {
-		t.Errorf("started again at once it is %+v, it was %+v", v, was)
+	if v := p.report().Volume; v.ID != original.ID || v.Starts != 1 || v.Again {
+		t.Errorf("started again at once it is %+v, it was %+v", v, original)
 	}
 }

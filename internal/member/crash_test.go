@@ -25,55 +25,55 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// etcd ends the process when it cannot go on, so these tests run the member in
-// a process of its own: this test binary with a configuration in this variable.
-const memberVariable = "MEMBER_TEST_MEMBER"
+// memberEnv makes the test binary run a member with the configuration in this variable. Crash tests need a separate
+// process, because etcd exits the process on a fatal error.
+const memberEnv = "MEMBER_TEST_MEMBER"
 
 func TestMain(m *testing.M) {
-	if encoded := os.Getenv(memberVariable); encoded != "" {
+	if encoded := os.Getenv(memberEnv); encoded != "" {
 		os.Exit(runMember(encoded))
 	}
-	if encoded := os.Getenv(traceVariable); encoded != "" {
+	if encoded := os.Getenv(traceEnv); encoded != "" {
 		os.Exit(runTracer(encoded))
 	}
-	if encoded := os.Getenv(restoreVariable); encoded != "" {
+	if encoded := os.Getenv(restoreEnv); encoded != "" {
 		os.Exit(runRestore(encoded))
 	}
-	if os.Getenv(starterVariable) != "" {
+	if os.Getenv(starterEnv) != "" {
 		os.Exit(runStarter())
 	}
-	besideEachOther()
-	endStarter, err := startStarter()
+	raiseParallelism()
+	stopStarter, err := startStarter()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 	code := m.Run()
-	if err := endStarter(); code == 0 && err != nil {
+	if err := stopStarter(); code == 0 && err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}
-	if err := leaked(); code == 0 && err != nil {
+	if err := findLeakedGoroutines(); code == 0 && err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}
 	os.Exit(code)
 }
 
-// besideEachOther has more tests run at once than there are processors: members wait for
-// disks, elections and each other most of the time. -parallel has the last word.
-func besideEachOther() {
+// raiseParallelism runs more tests at once than there are CPUs, because members mostly wait for disks, elections and
+// each other. An explicit -parallel takes precedence.
+func raiseParallelism() {
 	flag.Parse()
-	asked := false
-	flag.Visit(func(f *flag.Flag) { asked = asked || f.Name == "test.parallel" })
-	if !asked {
-		_ = flag.Set("test.parallel", strconv.Itoa(4*runtime.GOMAXPROCS(0))) // the flag is there
+	isSet := false
+	flag.Visit(func(f *flag.Flag) { isSet = isSet || f.Name == "test.parallel" })
+	if !isSet {
+		_ = flag.Set("test.parallel", strconv.Itoa(4*runtime.GOMAXPROCS(0))) // package testing defines the flag
 	}
 }
 
-// leaked says what is left of the members and etcds that the tests stopped.
-// etcd's connections between peers take up to their timeout of five seconds.
-func leaked() error {
+// findLeakedGoroutines reports goroutines that outlive the tests. It retries, because etcd's peer connections take up
+// to five seconds to time out.
+func findLeakedGoroutines() error {
 	deadline := time.Now().Add(15 * time.Second)
 	for {
 		err := goleak.Find()
@@ -89,13 +89,13 @@ func runMember(encoded string) int {
 		return 3
 	}
 	level := zap.NewAtomicLevel()
-	a, err := New(config, NewLogger(os.Stderr, level), level)
+	agent, err := New(config, NewLogger(os.Stderr, level), level)
 	if err != nil {
 		return 3
 	}
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer cancel()
-	if err := a.Run(ctx); err != nil {
+	if err := agent.Run(ctx); err != nil {
 		return 1
 	}
 	return 0
@@ -104,20 +104,20 @@ func runMember(encoded string) int {
 // spawn runs the pod's member as a process.
 func (p *pod) spawn() *process { return p.spawnFrom(os.Args[0]) }
 
-// spawnFrom runs it from a test binary, which may be of another release line.
+// spawnFrom runs the pod's member from a test binary, which may embed another release line.
 func (p *pod) spawnFrom(binary string) *process {
 	p.t.Helper()
-	p.calls.end()
-	member := launch(p.t, binary, encode(p.t, memberVariable, p.config))
+	p.agentConn.close()
+	member := launch(p.t, binary, encodeEnv(p.t, memberEnv, p.config))
 	p.t.Cleanup(func() {
 		_ = member.Kill()
 		_ = member.Wait()
-		_, _ = p.said.Write(member.ErrOut)
+		_, _ = p.logs.Write(member.ErrOut)
 	})
 	return member
 }
 
-// spawnUntil runs the member as a process, and waits until that reports a state.
+// spawnUntil runs the member as a process and waits until it reports the state.
 func (p *pod) spawnUntil(state memberapi.State) *process {
 	p.t.Helper()
 	member := p.spawn()
@@ -128,8 +128,8 @@ func (p *pod) spawnUntil(state memberapi.State) *process {
 	return member
 }
 
-// damageDeepDown spoils a record where only reading all of the database finds it.
-func damageDeepDown(t *testing.T, p *pod) {
+// corruptInnerRecord corrupts a record so that only a full read of the database detects it.
+func corruptInnerRecord(t *testing.T, p *pod) {
 	t.Helper()
 	p.start()
 	c := p.etcd()
@@ -137,7 +137,7 @@ func damageDeepDown(t *testing.T, p *pod) {
 		putKey(t, c, fmt.Sprintf("deep-%d", i), strings.Repeat("v", 4000))
 	}
 	must(t, p.stop())
-	edit(t, p.layout().Database(), func(b []byte) []byte {
+	editFile(t, p.layout().Database(), func(b []byte) []byte {
 		return bytes.ReplaceAll(b, []byte("\x0a\x07deep-30"), bytes.Repeat([]byte{0xff}, 9))
 	})
 	disk := p.inspect()
@@ -148,11 +148,11 @@ func damageDeepDown(t *testing.T, p *pod) {
 
 func TestCrashesAreReportedNotOnlyRepeated(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
-	damageDeepDown(t, p)
+	p := newStoppedMemberWithKeys(t)
+	corruptInnerRecord(t, p)
 	for i := range volume.MaxCrashes {
 		err := p.spawn().Wait()
-		if code, ended := errors.AsType[exitCode](err); !ended || code <= 0 {
+		if code, exited := errors.AsType[exitCode](err); !exited || code <= 0 {
 			t.Fatalf("run %d: %v", i, err)
 		}
 	}
@@ -164,11 +164,11 @@ func TestCrashesAreReportedNotOnlyRepeated(t *testing.T) {
 	member.terminate(t)
 }
 
-// A member that is killed comes back by itself, as often as it is killed, once
-// it has lived for a while or was told to stop.
+// TestKilledMemberComesBack verifies that a killed member restarts without the operator, and that a graceful stop
+// resets its crash count.
 func TestKilledMemberComesBack(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
+	p := newStoppedMemberWithKeys(t)
 	for range 2 {
 		member := p.spawn()
 		awaitReady(p)

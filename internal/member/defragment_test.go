@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// defragment has a member copy its database, and returns what came of it. It
-// reports all the while.
+// defragment runs a defragmentation and returns the status afterwards. It checks that the member keeps reporting in
+// the meantime.
 func (p *pod) defragment() memberapi.Etcd {
 	p.t.Helper()
 	e := p.report().Etcd
@@ -26,29 +26,29 @@ func (p *pod) defragment() memberapi.Etcd {
 	r, err := p.control().Defragment(p.t.Context(), request)
 	must(p.t, err)
 	for r.Etcd.Defragmenting {
-		asked := time.Now()
+		start := time.Now()
 		r = p.report()
-		if took := time.Since(asked); took > 5*time.Second && r.Etcd.Defragmenting {
-			p.t.Errorf("while the database is copied a report takes %s", took)
+		if elapsed := time.Since(start); elapsed > 5*time.Second && r.Etcd.Defragmenting {
+			p.t.Errorf("while the database is copied a report takes %s", elapsed)
 		}
 	}
 	if d := r.Etcd.Defragmented; d == nil || d.Error != "" {
-		p.t.Fatalf("the defragmentation came to %+v", d)
+		p.t.Fatalf("the defragmentation ended with %+v", d)
 	}
 	number := r.Etcd.Defragmented.Number
-	r, err = p.control().Defragment(p.t.Context(), request) // it comes late
+	r, err = p.control().Defragment(p.t.Context(), request) // a delayed duplicate
 	must(p.t, err)
 	if r.Etcd.Defragmenting || r.Etcd.Defragmented.Number != number || number != request.After+1 {
-		p.t.Errorf("a request that comes late began another: %+v", r.Etcd.Defragmented)
+		p.t.Errorf("a duplicate request started another defragmentation: %+v", r.Etcd.Defragmented)
 	}
 	return *r.Etcd
 }
 
-// A defragmented database is smaller and holds the same.
+// TestDefragment verifies that a defragmented database is smaller and has the same data.
 func TestDefragment(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
-	fillFast(t, p, 800, 64<<10)
+	p := newSingleMember(t, withoutTLS)
+	putKeysParallel(t, p, 800, 64<<10)
 	_, err := p.etcd().Delete(t.Context(), "filled-", clientv3.WithPrefix())
 	must(t, err)
 	putKey(t, p.etcd(), "left", "v")
@@ -58,23 +58,23 @@ func TestDefragment(t *testing.T) {
 	if before.Compacted != before.Revision || before.Defragmented != nil {
 		t.Errorf("before it reports %+v", before)
 	}
-	// Whoever says that a snapshot is wanted, and no more, is not waited for.
+	// A snapshot stream without a request must not delay the defragmentation.
 	_, err = p.etcd().ActiveConnection().NewStream(t.Context(), &grpc.StreamDesc{ServerStreams: true}, "/etcdserverpb.Maintenance/Snapshot")
 	must(t, err)
 	after := p.defragment()
 	if after.DBSize*2 > before.DBSize || after.Revision != before.Revision {
 		t.Errorf("the database had %d bytes at revision %d, and has %d at %d", before.DBSize, before.Revision, after.DBSize, after.Revision)
 	}
-	wantKey(t, p, "left")
+	requireKey(t, p, "left")
 	_, err = p.control().Defragment(t.Context(), memberapi.DefragmentRequest{ClusterID: after.ClusterID, MemberID: after.MemberID + 1})
-	refusedWith(t, err, "This is member")
+	requireRefusal(t, err, "This is member")
 }
 
-// A database that reaches its quota takes no writes. Compacting and defragmenting
-// it work all the same, and then the alarm may end.
+// TestNoSpace verifies that compaction and defragmentation work when the database has reached its quota, and that
+// writes succeed after the alarm is disarmed.
 func TestNoSpace(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain, setting("quota-backend-bytes=16777216"))
+	p := newSingleMember(t, withoutTLS, withSettings("quota-backend-bytes=16777216"))
 	var err error
 	c := p.etcd()
 	for i := 0; err == nil; i++ {
@@ -100,12 +100,12 @@ func TestNoSpace(t *testing.T) {
 	}
 }
 
-// A report comes at any moment of a stop, and does not bring the process down.
+// TestReportsWhileStopping verifies that a report at any moment of a shutdown does not crash the process.
 func TestReportsWhileStopping(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
+	p := newSingleMember(t, withoutTLS)
 	for range 5 {
-		a, stopped, done := p.member, make(chan struct{}), make(chan struct{})
+		agent, stopped, done := p.member, make(chan struct{}), make(chan struct{})
 		go func() {
 			defer close(done)
 			for {
@@ -113,7 +113,7 @@ func TestReportsWhileStopping(t *testing.T) {
 				case <-stopped:
 					return
 				default:
-					a.Report()
+					agent.Report()
 				}
 			}
 		}()

@@ -1,20 +1,19 @@
-// Package member runs one etcd member in its pod: it reads what lies on the
-// volume, decides whether etcd may start on it, runs etcd, answers the kubelet's
-// probes, and serves the operator.
+// Package member is the agent that runs one etcd member in its pod. It inspects the volume, decides whether etcd may
+// start on it, runs etcd, and serves the kubelet's probes and the operator's requests.
 //
-// Each concern has a package of its own. From the bottom up:
+// Each concern has its own package. From the bottom up:
 //
-//   - etcdline: what differs between etcd 3.5, 3.6 and 3.7
-//   - volume: what is on the disk, and whose it is
-//   - boot: decides how to start; a pure function
-//   - server: etcd itself: start, certificates, settings, leadership, maintenance, end
-//   - restore: data from a backup, and a cluster from one survivor
-//   - control: what the operator is told, and what it can ask for
+//   - memberapi: the protocol between the operator and the agent; memberclient is the operator's client
+//   - etcdline: the differences between etcd 3.5, 3.6 and 3.7
+//   - volume: the contents and the identity of the volume
+//   - boot: the pure function that decides how to start
+//   - server: the embedded etcd, with its certificates, settings, leadership and maintenance
+//   - restore: restoring a backup, and recovering a cluster from one survivor
+//   - control: the report and the handlers of the operator's requests
 //
-// This package ties them together: start.go, tasks.go, etcd_exited.go, stop.go.
-// Whatever changes the volume or etcd runs in one task at a time, so that no two
-// requests interleave.
+// This package connects them in start.go, tasks.go, etcd_exited.go and stop.go. Changes to the volume or to etcd run
+// as tasks, one at a time, so that requests never interleave.
 //
-// It is the only one that imports go.etcd.io/etcd/server/v3/embed. It knows nothing of
-// Kubernetes: no controllers, plan, act, resource or client-go.
+// Only the packages in this tree import go.etcd.io/etcd/server/v3/embed. They import neither the operator's packages
+// nor client-go.
 package member

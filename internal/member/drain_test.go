@@ -15,63 +15,62 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-func drainRequest(p *pod, withdrawal string) memberapi.DrainRequest {
+func drainRequest(p *pod, drainID string) memberapi.DrainRequest {
 	e := p.report().Etcd
-	return memberapi.DrainRequest{ClusterID: e.ClusterID, MemberID: e.MemberID, Withdrawal: withdrawal}
+	return memberapi.DrainRequest{ClusterID: e.ClusterID, MemberID: e.MemberID, Withdrawal: drainID}
 }
 
-// A drained member's clients connect anew, and miss nothing: what they asked is
-// answered, a watch goes on. Nobody but that very member heeds it, and whoever
-// still comes is served. So it goes again and again.
+// TestDrain verifies that each drain makes clients reconnect without losing a response or a watch event. The member
+// still serves new connections, and rejects a drain for another member.
 func TestDrain(t *testing.T) {
 	t.Parallel()
-	bothWays(t, func(t *testing.T, p *pod) {
+	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
 		c := p.etcd()
-		watching, stop := context.WithCancel(t.Context())
+		watchCtx, stop := context.WithCancel(t.Context())
 		defer stop()
-		events := c.Watch(watching, "k", clientv3.WithCreatedNotify())
+		events := c.Watch(watchCtx, "k", clientv3.WithCreatedNotify())
 		<-events
-		p.silent()
-		w := startWriters(t, 10*time.Second, c) // an answer that is lost would take so long
-		for _, withdrawal := range []string{"first", "second"} {
-			before := connection(t, c)
-			r, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
+		p.connectSilentClient()
+		w := startWriters(t, 10*time.Second, c) // a write whose response is lost fails after this timeout
+		for _, drainID := range []string{"first", "second"} {
+			before := localAddress(t, c)
+			r, err := p.control().Drain(t.Context(), drainRequest(p, drainID))
 			must(t, err)
-			if d := *r.Etcd.Drained; d != withdrawal {
+			if d := *r.Etcd.Drained; d != drainID {
 				t.Errorf("it reports %q as drained", d)
 			}
-			waitFor(t, "the client to connect anew", func() bool { return connection(t, c) != before })
-			putKey(t, c, "k", withdrawal)
-			told := time.Now()
-			if e := <-events; e.Err() != nil || len(e.Events) != 1 || string(e.Events[0].Kv.Value) != withdrawal {
-				t.Errorf("the watch did not go on: %v: %+v", e.Err(), e)
+			waitFor(t, "the client to reconnect", func() bool { return localAddress(t, c) != before })
+			putKey(t, c, "k", drainID)
+			writeTime := time.Now()
+			if e := <-events; e.Err() != nil || len(e.Events) != 1 || string(e.Events[0].Kv.Value) != drainID {
+				t.Errorf("the watch did not resume: %v: %+v", e.Err(), e)
 			}
-			if took := time.Since(told); took > 20*time.Second {
-				t.Errorf("the watch went on after %s, beside a client that says nothing", took)
+			if elapsed := time.Since(writeTime); elapsed > 20*time.Second {
+				t.Errorf("the watch resumed after %s; a silent client delayed it", elapsed)
 			}
-			_, err = p.control().Drain(t.Context(), drainRequest(p, withdrawal))
+			_, err = p.control().Drain(t.Context(), drainRequest(p, drainID))
 			must(t, err)
 		}
 		w.stop()
-		if w.failed > 1 { // the one that was under way when it was stopped
+		if w.failed > 1 { // stop may cancel one write in progress
 			t.Errorf("%d writes failed", w.failed)
 		}
-		if !p.ready() {
+		if !p.isReady() {
 			t.Error("it is not ready any more")
 		}
 		other := drainRequest(p, "third")
 		other.MemberID++
 		_, err := p.control().Drain(t.Context(), other)
-		refusedWith(t, err, "This is member")
-		p.restart() // a new process has sent nobody away
+		requireRefusal(t, err, "This is member")
+		p.restart() // a new process has no drain to report
 		if d := *p.report().Etcd.Drained; d != "" {
 			t.Errorf("after a restart it reports %q as drained", d)
 		}
 	})
 }
 
-// silent connects as gRPC does, and says nothing more.
-func (p *pod) silent() {
+// connectSilentClient opens a connection that looks like gRPC and then sends nothing.
+func (p *pod) connectSilentClient() {
 	p.t.Helper()
 	conn, err := (&net.Dialer{}).DialContext(p.t.Context(), "tcp", p.host+":2379")
 	must(p.t, err)
@@ -81,29 +80,29 @@ func (p *pod) silent() {
 		must(p.t, err)
 		return
 	}
-	config := p.as.client.client("root")
+	config := p.cas.client.clientTLS("root")
 	config.ServerName, config.NextProtos = p.host, []string{"h2"}
 	must(p.t, tls.Client(conn, config).HandshakeContext(p.t.Context()))
 }
 
-// connection names the connection that the client uses now, by its own address.
-func connection(t *testing.T, c *clientv3.Client) string {
+// localAddress identifies the client's current connection by its local address.
+func localAddress(t *testing.T, c *clientv3.Client) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	var used peer.Peer
-	_, err := pb.NewKVClient(c.ActiveConnection()).Range(ctx, &pb.RangeRequest{Key: []byte("k")}, grpc.Peer(&used), grpc.WaitForReady(true))
+	var peerInfo peer.Peer
+	_, err := pb.NewKVClient(c.ActiveConnection()).Range(ctx, &pb.RangeRequest{Key: []byte("k")}, grpc.Peer(&peerInfo), grpc.WaitForReady(true))
 	must(t, err)
-	return used.LocalAddr.String()
+	return peerInfo.LocalAddr.String()
 }
 
-// A member without etcd has no clients to send away.
+// TestDrainRefused verifies that a drain needs an authorized member and a drain ID.
 func TestDrainRefused(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
+	p := newCluster(t, 1, withoutTLS)[0]
 	_, err := p.control().Drain(t.Context(), memberapi.DrainRequest{Withdrawal: "first"})
-	refusedWith(t, err, "never authorized")
-	form(t, []*pod{p})
+	requireRefusal(t, err, "never authorized")
+	formCluster(t, []*pod{p})
 	_, err = p.control().Drain(t.Context(), drainRequest(p, ""))
-	refusedWith(t, err, "names no withdrawal")
+	requireRefusal(t, err, "names no withdrawal")
 }

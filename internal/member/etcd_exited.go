@@ -12,62 +12,62 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// settledAfter is how long etcd must have lived for a start to count as good.
-const settledAfter = 10 * time.Second
+// minStableUptime is how long etcd must run for a start to count as successful.
+const minStableUptime = 10 * time.Second
 
-// watch follows one etcd until it ends.
-func (m *Member) watch(s *server.Server, began time.Time) {
-	go m.settle(s)
+// superviseEtcd tracks one etcd server from its start until it exits.
+func (m *Member) superviseEtcd(s *server.Server, startTime time.Time) {
+	go m.resetCrashesWhenStable(s)
 	switch joined := s.AwaitJoined(); {
-	case joined && m.startsQuickly(s):
+	case joined && m.isRestartFaster(s):
 		select {
-		case m.tasks <- func() error { return m.restart(s) }:
-		case <-s.Ended:
+		case m.tasks <- func() error { return m.restartEtcd(s) }:
+		case <-s.Stopped:
 		case <-m.quit:
 		}
 	case joined:
-		m.Log.Info("etcd has joined its cluster", zap.Duration("took", time.Since(began)), zap.Bool("serves", s.Joined()))
-		m.running(s)
+		m.Log.Info("etcd has joined its cluster", zap.Duration("took", time.Since(startTime)), zap.Bool("serves", s.HasJoined()))
+		m.markRunning(s)
 	}
-	if err := s.Dead(); err != nil {
+	if err := s.WaitForExit(); err != nil {
 		m.exited <- err
 	}
 }
 
-// settle forgets earlier crashes once etcd has lived for a while.
-func (m *Member) settle(s *server.Server) {
+// resetCrashesWhenStable clears the crash count once etcd has run for minStableUptime.
+func (m *Member) resetCrashesWhenStable(s *server.Server) {
 	select {
-	case <-time.After(settledAfter):
-		m.ForgetCrashes()
+	case <-time.After(minStableUptime):
+		m.ResetCrashes()
 	case <-s.Server.StopNotify():
-	case <-s.Ended:
+	case <-s.Stopped:
 	}
 }
 
-// running declares that an etcd has joined its cluster.
-func (m *Member) running(s *server.Server) {
-	m.Change(func(v *control.View) {
+// markRunning reports that etcd has joined its cluster.
+func (m *Member) markRunning(s *server.Server) {
+	m.UpdateView(func(v *control.View) {
 		if v.Server == s && v.State == memberapi.StateStarting {
 			v.State, v.Message = memberapi.StateRunning, ""
 		}
 	})
 }
 
-// restart ends an etcd that has joined and does not serve, and starts
-// another on the same data. The cluster still has the member as a learner.
-func (m *Member) restart(s *server.Server) error {
-	if v := m.View(); v.Server != s || v.Stopping || s.Joined() {
-		m.running(s)
+// restartEtcd restarts an etcd that has joined but does not serve yet. The member is still a learner, so the quorum is
+// not affected.
+func (m *Member) restartEtcd(s *server.Server) error {
+	if v := m.View(); v.Server != s || v.Stopping || s.HasJoined() {
+		m.markRunning(s)
 		return nil
 	}
 	m.Log.Info("etcd has the cluster's data and starts again")
 	m.CloseEtcd(s)
-	return m.start()
+	return m.startEtcd()
 }
 
-// etcdExited decides what the end of etcd means: removed by its cluster, or a
-// crash that ends the process.
-func (m *Member) etcdExited(cause error) error {
+// handleEtcdExit records that the cluster removed the member, or treats the exit as a crash and returns its cause,
+// which exits the process.
+func (m *Member) handleEtcdExit(cause error) error {
 	s := m.View().Server
 	if s == nil {
 		return nil
@@ -75,28 +75,28 @@ func (m *Member) etcdExited(cause error) error {
 	removed := m.removed.Load() || s.Server.IsIDRemoved(uint64(s.ID()))
 	s.End()
 	if !removed {
-		m.Crashes.Crashed(cause.Error())
+		m.Crashes.RecordCrash(cause.Error())
 		return cause
 	}
-	if err := m.Removed(); err != nil {
+	if err := m.MarkRemoved(); err != nil {
 		return fmt.Errorf("record the removal: %w", err)
 	}
 	return nil
 }
 
-// listen hears etcd's log: why it ends, and that it was removed.
-func (m *Member) listen(e zapcore.Entry, fields []zapcore.Field) {
+// inspectEtcdLog detects fatal errors and the member's removal in etcd's log entries.
+func (m *Member) inspectEtcdLog(e zapcore.Entry, fields []zapcore.Field) {
 	if e.Level >= zapcore.DPanicLevel {
-		m.Crashes.Crashed(sentence(e, fields))
+		m.Crashes.RecordCrash(formatEntry(e, fields))
 	}
-	if saysRemoved(e, fields) {
+	if isRemovalLogEntry(e, fields) {
 		m.removed.Store(true)
 	}
 }
 
-// saysRemoved recognises what etcd logs when it applies its own removal, and
-// when a peer of the same cluster answers that it was removed.
-func saysRemoved(e zapcore.Entry, fields []zapcore.Field) bool {
+// isRemovalLogEntry recognizes the entry that etcd logs when it applies its own removal, or when a peer of the same
+// cluster reports it.
+func isRemovalLogEntry(e zapcore.Entry, fields []zapcore.Field) bool {
 	err := errorField(fields)
 	return e.Message == "server error" && err != nil &&
 		err.Error() == "the member has been permanently removed from the cluster"

@@ -19,32 +19,32 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// caller asks a member's client port by HTTP, as curl, APISIX and Patroni do.
-type caller struct {
+// httpClient calls a member's client port over HTTP, as curl, APISIX and Patroni do.
+type httpClient struct {
 	t     *testing.T
 	url   string
 	http  *http.Client
 	token string
 }
 
-// callers are HTTP clients that offer different protocols in TLS: HTTP/2, HTTP/1.1, and none at all.
-func (p *pod) callers() map[string]*caller {
-	callers := map[string]*caller{}
-	for name, offers := range map[string][]string{"HTTP/2.0": {"h2", "http/1.1"}, "HTTP/1.1": {"http/1.1"}, "no ALPN": nil} {
+// httpClients returns clients that offer different ALPN protocols: HTTP/2, HTTP/1.1 and none.
+func (p *pod) httpClients() map[string]*httpClient {
+	clients := map[string]*httpClient{}
+	for name, protocols := range map[string][]string{"HTTP/2.0": {"h2", "http/1.1"}, "HTTP/1.1": {"http/1.1"}, "no ALPN": nil} {
 		transport := &http.Transport{}
 		if p.config.ClientTLS {
-			transport.TLSClientConfig = p.as.client.client("root")
-			transport.TLSClientConfig.NextProtos, transport.ForceAttemptHTTP2 = offers, len(offers) > 1
-		} else if len(offers) != 1 {
+			transport.TLSClientConfig = p.cas.client.clientTLS("root")
+			transport.TLSClientConfig.NextProtos, transport.ForceAttemptHTTP2 = protocols, len(protocols) > 1
+		} else if len(protocols) != 1 {
 			continue
 		}
 		p.t.Cleanup(transport.CloseIdleConnections)
-		callers[name] = &caller{t: p.t, url: p.config.ClientURL, http: &http.Client{Transport: transport}}
+		clients[name] = &httpClient{t: p.t, url: p.config.ClientURL, http: &http.Client{Transport: transport}}
 	}
-	return callers
+	return clients
 }
 
-func (c *caller) open(ctx context.Context, path, body string) (*http.Response, error) {
+func (c *httpClient) send(ctx context.Context, path, body string) (*http.Response, error) {
 	method := http.MethodPost
 	if body == "" {
 		method = http.MethodGet
@@ -57,39 +57,39 @@ func (c *caller) open(ctx context.Context, path, body string) (*http.Response, e
 	return c.http.Do(r)
 }
 
-// ask returns the answer's status, protocol and text. A body makes it a POST.
-func (c *caller) ask(path, body string) (status int, protocol, text string, err error) {
-	r, err := c.open(c.t.Context(), path, body)
+// fetch returns the status, protocol and body of the response. It uses POST if body is not empty.
+func (c *httpClient) fetch(path, body string) (status int, protocol, text string, err error) {
+	r, err := c.send(c.t.Context(), path, body)
 	if err != nil {
 		return 0, "", "", err
 	}
 	defer func() { _ = r.Body.Close() }()
-	all, err := io.ReadAll(r.Body)
-	return r.StatusCode, r.Proto, string(all), err
+	content, err := io.ReadAll(r.Body)
+	return r.StatusCode, r.Proto, string(content), err
 }
 
-// want fails unless the answer is good and contains the text.
-func (c *caller) want(path, body, text string) string {
+// requireOK checks that the response has status 200 and contains text.
+func (c *httpClient) requireOK(path, body, text string) string {
 	c.t.Helper()
-	status, _, got, err := c.ask(path, body)
+	status, _, got, err := c.fetch(path, body)
 	if err != nil || status != http.StatusOK || !strings.Contains(got, text) {
 		c.t.Errorf("%s %s: got %d %s %v, want %s", path, body, status, got, err, text)
 	}
 	return got
 }
 
-// watch returns the lines of a watch on the key "k", of which the first says that it has begun.
-func (c *caller) watch(ctx context.Context) *json.Decoder {
+// watch starts a watch on the key "k", waits until it is created, and returns a decoder for its events.
+func (c *httpClient) watch(ctx context.Context) *json.Decoder {
 	c.t.Helper()
-	r, err := c.open(ctx, "/v3/watch", `{"create_request":{"key":"aw=="}}`)
+	r, err := c.send(ctx, "/v3/watch", `{"create_request":{"key":"aw=="}}`)
 	must(c.t, err)
 	c.t.Cleanup(func() { _ = r.Body.Close() })
 	lines := json.NewDecoder(r.Body)
-	wantLine(c.t, lines, `"created":true`)
+	requireLine(c.t, lines, `"created":true`)
 	return lines
 }
 
-func wantLine(t *testing.T, lines *json.Decoder, text string) {
+func requireLine(t *testing.T, lines *json.Decoder, text string) {
 	t.Helper()
 	var line json.RawMessage
 	if err := lines.Decode(&line); err != nil || !bytes.Contains(line, []byte(text)) {
@@ -97,55 +97,55 @@ func wantLine(t *testing.T, lines *json.Decoder, text string) {
 	}
 }
 
-// bothWays runs a test in TLS and in plain text.
-func bothWays(t *testing.T, test func(t *testing.T, p *pod), change ...func(*server.Config)) {
-	for name, way := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": plain} {
+// runWithAndWithoutTLS runs a test against a single member, once with mutual TLS and once in plain text.
+func runWithAndWithoutTLS(t *testing.T, test func(t *testing.T, p *pod), change ...func(*server.Config)) {
+	for name, setTLSMode := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": withoutTLS} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := formedOne(t, append(change, way)...)
+			p := newSingleMember(t, append(change, setTLSMode)...)
 			test(t, p)
 		})
 	}
 }
 
-// Everything that etcd serves on its client URL is there, for each protocol that a client may offer.
+// TestGateway verifies that all endpoints of etcd's client URL work with each protocol that a client may offer.
 func TestGateway(t *testing.T) {
 	t.Parallel()
-	bothWays(t, func(t *testing.T, p *pod) {
-		for name, c := range p.callers() {
-			if _, protocol, _, err := c.ask("/version", ""); err != nil || strings.HasPrefix(name, "HTTP/") && protocol != name {
+	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
+		for name, c := range p.httpClients() {
+			if _, protocol, _, err := c.fetch("/version", ""); err != nil || strings.HasPrefix(name, "HTTP/") && protocol != name {
 				t.Errorf("%s: answered by %s, %v", name, protocol, err)
 			}
-			c.want("/version", "", fmt.Sprintf(`"etcdserver":"%s"`, etcdline.BinaryVersion()))
-			c.want("/health", "", `"health":"true"`)
-			c.want("/livez", "", "ok")
-			c.want("/readyz", "", "ok")
-			c.want("/metrics", "", "etcd_server_has_leader")
-			c.want("/v3/kv/put", `{"key":"aw==","value":"djE="}`, `"revision"`)
-			c.want("/v3beta/kv/range", `{"key":"aw=="}`, `"value":"djE="`)
-			c.want("/v3/kv/txn", `{"compare":[{"key":"aw==","target":"VALUE","result":"EQUAL","value":"djE="}],
+			c.requireOK("/version", "", fmt.Sprintf(`"etcdserver":"%s"`, etcdline.BinaryVersion()))
+			c.requireOK("/health", "", `"health":"true"`)
+			c.requireOK("/livez", "", "ok")
+			c.requireOK("/readyz", "", "ok")
+			c.requireOK("/metrics", "", "etcd_server_has_leader")
+			c.requireOK("/v3/kv/put", `{"key":"aw==","value":"djE="}`, `"revision"`)
+			c.requireOK("/v3beta/kv/range", `{"key":"aw=="}`, `"value":"djE="`)
+			c.requireOK("/v3/kv/txn", `{"compare":[{"key":"aw==","target":"VALUE","result":"EQUAL","value":"djE="}],
 				"success":[{"request_put":{"key":"aw==","value":"djI="}}]}`, `"succeeded":true`)
-			c.want("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`)
-			c.want("/v3/cluster/member/list", `{}`, p.config.ClientURL)
+			c.requireOK("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`)
+			c.requireOK("/v3/cluster/member/list", `{}`, p.config.ClientURL)
 		}
-		if strings.Contains(p.said.String(), onePort) {
+		if strings.Contains(p.logs.String(), singlePortWarning) {
 			t.Error("etcd warns of a port that it does not have")
 		}
 		if p.config.ClientTLS { // some gRPC clients offer HTTP/1.1 too
-			secure := p.as.client.client("root")
-			secure.NextProtos = []string{"h2", "http/1.1"}
-			putKey(t, etcdClientWith(t, secure, p), "k", "v")
+			tlsConfig := p.cas.client.clientTLS("root")
+			tlsConfig.NextProtos = []string{"h2", "http/1.1"}
+			putKey(t, etcdClientWithTLS(t, tlsConfig, p), "k", "v")
 		}
 	})
 }
 
-// A WebSocket watches too.
+// TestGatewayWebSocket verifies that a watch works over a WebSocket.
 func TestGatewayWebSocket(t *testing.T) {
 	t.Parallel()
-	bothWays(t, func(t *testing.T, p *pod) {
+	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
 		dialer := websocket.Dialer{}
 		if p.config.ClientTLS {
-			dialer.TLSClientConfig = p.as.client.client("root")
+			dialer.TLSClientConfig = p.cas.client.clientTLS("root")
 		}
 		conn, r, err := dialer.DialContext(t.Context(), "ws"+strings.TrimPrefix(p.config.ClientURL, "http")+"/v3/watch", nil)
 		must(t, err)
@@ -161,39 +161,39 @@ func TestGatewayWebSocket(t *testing.T) {
 	})
 }
 
-// A drain ends watches, answers every request, and lets clients connect anew.
+// TestGatewayDrain verifies that a drain ends HTTP watches, fails no request, and lets clients reconnect.
 func TestGatewayDrain(t *testing.T) {
 	t.Parallel()
-	bothWays(t, func(t *testing.T, p *pod) {
-		callers := p.callers()
-		writing, stop := context.WithCancel(t.Context())
+	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
+		clients := p.httpClients()
+		writeCtx, stop := context.WithCancel(t.Context())
 		var writers sync.WaitGroup
-		for name, c := range callers {
+		for name, c := range clients {
 			writers.Go(func() {
-				for n := 0; writing.Err() == nil; n++ {
-					if status, _, text, err := c.ask("/v3/kv/put", `{"key":"dw==","value":"djE="}`); err != nil || status != http.StatusOK {
+				for n := 0; writeCtx.Err() == nil; n++ {
+					if status, _, text, err := c.fetch("/v3/kv/put", `{"key":"dw==","value":"djE="}`); err != nil || status != http.StatusOK {
 						t.Errorf("%s: write %d: %d %s %v", name, n, status, text, err)
 					}
 				}
 			})
 		}
-		for n := range 20 { // a request that meets a closing connection is rare
+		for n := range 20 { // repeated, because a request rarely races with a closing connection
 			_, err := p.control().Drain(t.Context(), drainRequest(p, fmt.Sprint(n)))
 			must(t, err)
 		}
-		for _, withdrawal := range []string{"first", "second"} {
+		for _, drainID := range []string{"first", "second"} {
 			watches := map[string]*json.Decoder{}
-			for name, c := range p.callers() {
+			for name, c := range p.httpClients() {
 				watches[name] = c.watch(t.Context())
 			}
 			putKey(t, p.etcd(), "k", "v1")
 			for _, lines := range watches {
-				wantLine(t, lines, `"value":"djE="`)
+				requireLine(t, lines, `"value":"djE="`)
 			}
-			_, err := p.control().Drain(t.Context(), drainRequest(p, withdrawal))
+			_, err := p.control().Drain(t.Context(), drainRequest(p, drainID))
 			must(t, err)
 			for name, lines := range watches {
-				wantLine(t, lines, "member is stopping")
+				requireLine(t, lines, "member is stopping")
 				if err := lines.Decode(&struct{}{}); err != io.EOF {
 					t.Errorf("%s: the watch goes on: %v", name, err)
 				}
@@ -203,49 +203,50 @@ func TestGatewayDrain(t *testing.T) {
 		writers.Wait()
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 		defer cancel()
-		lines := p.callers()["HTTP/1.1"].watch(ctx)
+		lines := p.httpClients()["HTTP/1.1"].watch(ctx)
 		must(t, p.stop())
-		wantLine(t, lines, "member is stopping")
+		requireLine(t, lines, "member is stopping")
 	})
 }
 
-// With etcd's auth on, a certificate alone makes nobody a user by HTTP. A password does.
+// TestGatewayAuth verifies that with etcd's authentication enabled, HTTP clients need a password. A certificate alone
+// is not enough.
 func TestGatewayAuth(t *testing.T) {
 	t.Parallel()
-	bothWays(t, func(t *testing.T, p *pod) {
-		for _, c := range p.callers() {
-			if status, _, _, _ := c.ask("/v3/auth/status", `{}`); status != http.StatusOK {
+	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
+		for _, c := range p.httpClients() {
+			if status, _, _, _ := c.fetch("/v3/auth/status", `{}`); status != http.StatusOK {
 				t.Errorf("status of auth: %d", status)
 			}
 		}
-		c := p.callers()["HTTP/1.1"]
-		c.want("/v3/auth/user/add", `{"name":"root","password":"secret"}`, "revision")
-		c.want("/v3/auth/role/add", `{"name":"root"}`, "revision")
-		c.want("/v3/auth/user/grant", `{"user":"root","role":"root"}`, "revision")
-		c.want("/v3/auth/enable", `{}`, "revision")
-		for name, c := range p.callers() {
-			if status, _, text, err := c.ask("/v3/kv/range", `{"key":"aw=="}`); status != http.StatusBadRequest || !strings.Contains(text, "user name is empty") {
+		c := p.httpClients()["HTTP/1.1"]
+		c.requireOK("/v3/auth/user/add", `{"name":"root","password":"secret"}`, "revision")
+		c.requireOK("/v3/auth/role/add", `{"name":"root"}`, "revision")
+		c.requireOK("/v3/auth/user/grant", `{"user":"root","role":"root"}`, "revision")
+		c.requireOK("/v3/auth/enable", `{}`, "revision")
+		for name, c := range p.httpClients() {
+			if status, _, text, err := c.fetch("/v3/kv/range", `{"key":"aw=="}`); status != http.StatusBadRequest || !strings.Contains(text, "user name is empty") {
 				t.Errorf("%s: without a token: %d %s %v", name, status, text, err)
 			}
-			var answer struct{ Token string }
-			must(t, json.Unmarshal([]byte(c.want("/v3/auth/authenticate", `{"name":"root","password":"secret"}`, "token")), &answer))
-			c.token = answer.Token
-			c.want("/v3/kv/range", `{"key":"aw=="}`, "revision")
+			var response struct{ Token string }
+			must(t, json.Unmarshal([]byte(c.requireOK("/v3/auth/authenticate", `{"name":"root","password":"secret"}`, "token")), &response))
+			c.token = response.Token
+			c.requireOK("/v3/kv/range", `{"key":"aw=="}`, "revision")
 		}
-		if p.config.ClientTLS { // by gRPC the certificate's name is the user's, whatever the client offers
-			for _, offers := range [][]string{{"h2"}, {"h2", "http/1.1"}} {
-				secure := p.as.client.client("root")
-				secure.NextProtos = offers
-				putKey(t, etcdClientWith(t, secure, p), "k", "v")
+		if p.config.ClientTLS { // over gRPC the certificate's common name is the user, for every ALPN offer
+			for _, protocols := range [][]string{{"h2"}, {"h2", "http/1.1"}} {
+				tlsConfig := p.cas.client.clientTLS("root")
+				tlsConfig.NextProtos = protocols
+				putKey(t, etcdClientWithTLS(t, tlsConfig, p), "k", "v")
 			}
 		}
 	})
 }
 
-// In plain text etcd's host-whitelist and cors hold.
+// TestGatewayHosts verifies that etcd's cors setting applies, and that host-whitelist applies without TLS.
 func TestGatewayHosts(t *testing.T) {
 	t.Parallel()
-	bothWays(t, func(t *testing.T, p *pod) {
+	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
 		want := http.StatusMisdirectedRequest
 		if p.config.ClientTLS {
 			want = http.StatusOK
@@ -255,7 +256,7 @@ func TestGatewayHosts(t *testing.T) {
 			must(t, err)
 			r.Host = host
 			r.Header.Set("Origin", "https://app.example:443")
-			got, err := p.callers()["HTTP/1.1"].http.Do(r)
+			got, err := p.httpClients()["HTTP/1.1"].http.Do(r)
 			must(t, err)
 			_ = got.Body.Close()
 			if got.StatusCode != want {
@@ -265,25 +266,26 @@ func TestGatewayHosts(t *testing.T) {
 				t.Errorf("%s: allowed origin %q", host, origin)
 			}
 		}
-	}, setting("host-whitelist=listed.example", "cors=https://app.example:443"))
+	}, withSettings("host-whitelist=listed.example", "cors=https://app.example:443"))
 }
 
-// Whoever connects and says nothing, or nonsense, holds up neither others nor the end.
+// TestGatewaySilentClients verifies that clients which send nothing or garbage delay neither other clients nor the
+// shutdown.
 func TestGatewaySilentClients(t *testing.T) {
 	t.Parallel()
-	bothWays(t, func(t *testing.T, p *pod) {
-		for _, says := range []string{"", "P", "PRI * HTTP/2.0\r\n", "GET / HT", "\x16\x03\x01\x00\xff"} {
+	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
+		for _, payload := range []string{"", "P", "PRI * HTTP/2.0\r\n", "GET / HT", "\x16\x03\x01\x00\xff"} {
 			conn, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", p.host+":2379")
 			must(t, err)
 			defer func() { _ = conn.Close() }()
-			_, err = conn.Write([]byte(says))
+			_, err = conn.Write([]byte(payload))
 			must(t, err)
 		}
-		p.callers()["HTTP/1.1"].want("/health", "", `"health":"true"`)
-		began := time.Now()
+		p.httpClients()["HTTP/1.1"].requireOK("/health", "", `"health":"true"`)
+		startTime := time.Now()
 		must(t, p.stop())
-		if took := time.Since(began); took > 20*time.Second {
-			t.Errorf("the stop took %v", took)
+		if elapsed := time.Since(startTime); elapsed > 20*time.Second {
+			t.Errorf("the stop took %v", elapsed)
 		}
 	})
 }

@@ -13,11 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// TestHashKV: the hash that is read in pieces is etcd's own, whatever was written,
-// deleted and compacted.
+// TestHashKV verifies that the chunked hash equals etcd's hash after random writes, deletions and compactions.
 func TestHashKV(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
+	p := newSingleMember(t, withoutTLS)
 	client, s := p.etcd(), p.member.View().Server
 	seed := time.Now().UnixNano()
 	t.Log("seed", seed)
@@ -27,7 +26,7 @@ func TestHashKV(t *testing.T) {
 		for range random.Intn(20) {
 			key := fmt.Sprint("key-", random.Intn(12))
 			switch random.Intn(5) {
-			case 4: // etcd keeps what it has read from, and it grows old
+			case 4: // a read makes etcd cache its read buffer, which then becomes stale
 				_, err := client.Get(t.Context(), "", clientv3.WithPrefix())
 				must(t, err)
 			case 0:
@@ -42,7 +41,7 @@ func TestHashKV(t *testing.T) {
 				last = putKey(t, client, key, fmt.Sprint(random.Int()))
 			}
 		}
-		if round%10 == 9 { // nothing is left
+		if round%10 == 9 { // delete all keys
 			r, err := client.Delete(t.Context(), "", clientv3.WithPrefix())
 			must(t, err)
 			last = r.Header.Revision
@@ -52,22 +51,22 @@ func TestHashKV(t *testing.T) {
 			_, err := client.Compact(t.Context(), compacted, clientv3.WithCompactPhysical())
 			must(t, err)
 		}
-		at := max(compacted, 1) + random.Int63n(last-max(compacted, 1)+1)
+		revision := max(compacted, 1) + random.Int63n(last-max(compacted, 1)+1)
 		kv := s.Server.KV()
-		ours, err := s.HashKV(t.Context(), at)
+		got, err := s.HashKV(t.Context(), revision)
 		must(t, err)
-		theirs, _, err := kv.HashStorage().HashByRev(at)
+		want, _, err := kv.HashStorage().HashByRev(revision)
 		must(t, err)
-		if theirs.Revision == at && theirs.CompactRevision == kv.FirstRev() && ours.Hash != theirs.Hash {
-			t.Fatalf("round %d: at revision %d, compacted at %d, ours is %d and etcd's %d", round, at, compacted, ours.Hash, theirs.Hash)
+		if want.Revision == revision && want.CompactRevision == kv.FirstRev() && got.Hash != want.Hash {
+			t.Fatalf("round %d: at revision %d, compacted at %d, ours is %d and etcd's %d", round, revision, compacted, got.Hash, want.Hash)
 		}
 	}
 }
 
-// TestHashKVOfNothing: a history that ends with the deletion of the last key has a hash too.
-func TestHashKVOfNothing(t *testing.T) {
+// TestHashKVWithoutKeys verifies that a history that ends with the deletion of the last key can be hashed.
+func TestHashKVWithoutKeys(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
+	p := newSingleMember(t, withoutTLS)
 	client := p.etcd()
 	putKey(t, client, "k", "v")
 	last, err := client.Delete(t.Context(), "k")
@@ -78,17 +77,17 @@ func TestHashKVOfNothing(t *testing.T) {
 	must(t, err)
 }
 
-// TestHashKVIsAnswered: whoever asks etcd gets the hash that was read in pieces, read
-// anew each time; and the member reports those that the operator has asked for.
+// TestHashKVIsAnswered verifies that etcd clients get the chunked hash, and that the report lists only the hashes that
+// the operator requested.
 func TestHashKVIsAnswered(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
+	p := newSingleMember(t, withoutTLS)
 	revision := putKey(t, p.etcd(), "k", "v")
-	answer, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, 0)
+	response, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, 0)
 	must(t, err)
-	want := memberapi.KeysHash{Revision: revision, CompactRevision: answer.CompactRevision, Hash: answer.Hash, Round: 1}
-	if answer.Header.Revision != want.Revision || answer.Header.MemberId != uint64(p.member.View().Server.ID()) {
-		t.Errorf("the answer's header is %v", answer.Header)
+	want := memberapi.KeysHash{Revision: revision, CompactRevision: response.CompactRevision, Hash: response.Hash, Round: 1}
+	if response.Header.Revision != want.Revision || response.Header.MemberId != uint64(p.member.View().Server.ID()) {
+		t.Errorf("the answer's header is %v", response.Header)
 	}
 	if _, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, want.Revision+5); err == nil {
 		t.Error("there is a hash of the future")
@@ -98,27 +97,27 @@ func TestHashKVIsAnswered(t *testing.T) {
 	if len(before.Hashes) > 0 || before.Comparing.Round != 0 {
 		t.Errorf("it reports %+v before the operator has asked", before)
 	}
-	ask := memberapi.CompareRequest{ClusterID: before.ClusterID, MemberID: before.MemberID, Revision: want.Revision, Round: 1}
-	for range 2 { // asked twice it is done once
-		_, err := p.control().Compare(t.Context(), ask)
+	request := memberapi.CompareRequest{ClusterID: before.ClusterID, MemberID: before.MemberID, Revision: want.Revision, Round: 1}
+	for range 2 { // a repeated request hashes only once
+		_, err := p.control().Compare(t.Context(), request)
 		must(t, err)
 		waitFor(t, "the report to have the hash", func() bool {
 			now := p.report().Etcd
 			return !now.Comparing.Runs && len(now.Hashes) == 1 && now.Hashes[0] == want
 		})
 	}
-	ask.MemberID++
-	if _, err := p.control().Compare(t.Context(), ask); err == nil {
+	request.MemberID++
+	if _, err := p.control().Compare(t.Context(), request); err == nil {
 		t.Error("it answers for another member")
 	}
 }
 
-// TestHashesOutliveARestart: a member that starts again still tells what it has hashed before. Only so is it known that its
-// keys were the same as those of the others before a byte has changed on its disk.
+// TestHashesOutliveARestart verifies that a member still reports its hashes after a restart. They are the only
+// evidence that its keys matched those of its peers before a disk corruption.
 func TestHashesOutliveARestart(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
-	told := func(hashes int) *memberapi.Etcd {
+	p := newSingleMember(t, withoutTLS)
+	waitForHashes := func(hashes int) *memberapi.Etcd {
 		waitFor(t, fmt.Sprint(hashes, " hashes"), func() bool { now := p.report().Etcd; return !now.Comparing.Runs && len(now.Hashes) == hashes })
 		return p.report().Etcd
 	}
@@ -128,27 +127,28 @@ func TestHashesOutliveARestart(t *testing.T) {
 		must(t, err)
 	}
 	compact()
-	before := told(1)
-	_, err := p.control().Compare(t.Context(), memberapi.CompareRequest{ClusterID: before.ClusterID, MemberID: before.MemberID, Revision: before.Revision, Round: 7})
+	before := waitForHashes(1)
+	_, err := p.control().Compare(t.Context(),
+		memberapi.CompareRequest{ClusterID: before.ClusterID, MemberID: before.MemberID, Revision: before.Revision, Round: 7})
 	must(t, err)
-	before = told(2)
+	before = waitForHashes(2)
 	for range 2 {
 		p.restart()
 		if now := p.report().Etcd; !slices.Equal(now.Hashes, before.Hashes) || now.Comparing.Round != 7 {
-			t.Fatalf("after a restart it tells %+v and %+v, before %+v", now.Hashes, now.Comparing, before.Hashes)
+			t.Fatalf("after a restart it reports %+v and %+v, before %+v", now.Hashes, now.Comparing, before.Hashes)
 		}
 	}
 	compact()
-	if now := told(3).Hashes; now[0] != before.Hashes[0] || now[1].Revision <= now[0].Revision || now[2] != before.Hashes[1] {
-		t.Errorf("with the next compaction it tells %+v, before %+v", now, before.Hashes)
+	if now := waitForHashes(3).Hashes; now[0] != before.Hashes[0] || now[1].Revision <= now[0].Revision || now[2] != before.Hashes[1] {
+		t.Errorf("with the next compaction it reports %+v, before %+v", now, before.Hashes)
 	}
 }
 
-// TestHashKVEnds: etcd that is told to end does not wait for a hash, nor crash.
+// TestHashKVEnds verifies that a stopping etcd neither waits for a running hash nor crashes.
 func TestHashKVEnds(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
-	fillFast(t, p, 2000, 16<<10)
+	p := newSingleMember(t, withoutTLS)
+	putKeysParallel(t, p, 2000, 16<<10)
 	s, done := p.member.View().Server, make(chan struct{})
 	go func() {
 		for {
@@ -158,7 +158,7 @@ func TestHashKVEnds(t *testing.T) {
 			}
 		}
 	}()
-	time.Sleep(50 * time.Millisecond) // it has begun; any moment is a good one
+	time.Sleep(50 * time.Millisecond) // let the hashing start; the exact moment does not matter
 	must(t, p.stop())
 	select {
 	case <-done:

@@ -18,21 +18,21 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// segmentSize is what etcd reserves at a time for a log, and each test reads and copies. It
-// reserves 64 MB otherwise, of which most tests write a thousandth.
+// segmentSize is the preallocated size of a WAL segment in tests, which read and copy entire segments. Most tests
+// write a thousandth of etcd's default of 64 MB.
 const segmentSize = 4 << 20
 
-// plain runs members without TLS on their etcd ports.
-func plain(c *server.Config) {
+// withoutTLS disables TLS on a member's etcd ports.
+func withoutTLS(c *server.Config) {
 	c.PeerTLS, c.ClientTLS = false, false
 	c.PeerURL = "http://" + c.Listen.Host + ":2380"
 	c.ClientURL = "http://" + c.Listen.Host + ":2379"
 }
 
-// grown returns the stopped pod of a formed cluster of one that holds keys.
-func grown(t *testing.T) *pod {
+// newStoppedMemberWithKeys returns the stopped pod of a single-member cluster with 50 keys.
+func newStoppedMemberWithKeys(t *testing.T) *pod {
 	t.Helper()
-	p := formedOne(t, plain)
+	p := newSingleMember(t, withoutTLS)
 	c := p.etcd()
 	for i := range 50 {
 		putKey(t, c, fmt.Sprintf("key-%d", i), "value")
@@ -43,7 +43,7 @@ func grown(t *testing.T) *pod {
 
 func (p *pod) layout() volume.Layout { return volume.Layout(p.config.Dir) }
 
-// inspect looks at its volume as its process does.
+// inspect reads the pod's volume as the agent does.
 func (p *pod) inspect() volume.Disk {
 	disk := volume.Inspect(p.config.Dir)
 	disk.Host = volume.HostOf(p.config.PeerURL)
@@ -59,16 +59,16 @@ func lastSegment(t *testing.T, l volume.Layout) string {
 	return names[len(names)-1]
 }
 
-// edit rewrites a file's content.
-func edit(t *testing.T, path string, f func([]byte) []byte) {
+// editFile rewrites a file's content.
+func editFile(t *testing.T, path string, f func([]byte) []byte) {
 	t.Helper()
 	content, err := os.ReadFile(path)
 	must(t, err)
 	must(t, os.WriteFile(path, f(content), 0o600))
 }
 
-// used returns how much of a preallocated segment holds records.
-func used(content []byte) int {
+// usedBytes returns how many bytes of a preallocated segment hold records.
+func usedBytes(content []byte) int {
 	end := len(bytes.TrimRight(content, "\x00"))
 	return (end + 7) / 8 * 8
 }
@@ -77,42 +77,42 @@ func TestInspectDamage(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		damage func(t *testing.T, p *pod)
-		want   memberapi.Reason // empty: starts
+		want   memberapi.Reason // empty if etcd must start
 	}{
 		"none": {func(*testing.T, *pod) {}, ""},
 		"a bit of an early log record": {func(t *testing.T, p *pod) {
-			edit(t, p.segment(), func(b []byte) []byte {
-				at := used(b) / 3
-				for b[at] < 'a' || b[at] > 'z' { // what fills a record up, or says by how much, no checksum covers
-					at++
+			editFile(t, p.segment(), func(b []byte) []byte {
+				offset := usedBytes(b) / 3
+				for b[offset] < 'a' || b[offset] > 'z' { // the checksum covers neither a record's padding nor the padding's length
+					offset++
 				}
-				b[at] ^= 0x10
+				b[offset] ^= 0x10
 				return b
 			})
 		}, memberapi.ReasonCorruptWAL},
 		"the log's first page": {func(t *testing.T, p *pod) {
-			edit(t, p.segment(), func(b []byte) []byte { copy(b, make([]byte, 4096)); return b })
+			editFile(t, p.segment(), func(b []byte) []byte { copy(b, make([]byte, 4096)); return b })
 		}, memberapi.ReasonCorruptWAL},
 		"a segment that is missing": {func(t *testing.T, p *pod) {
 			later := filepath.Join(p.layout().WALDir(), fmt.Sprintf("%016x-%016x.wal", 2, 100))
-			edit(t, p.segment(), func(b []byte) []byte { must(t, os.WriteFile(later, b, 0o600)); return b })
+			editFile(t, p.segment(), func(b []byte) []byte { must(t, os.WriteFile(later, b, 0o600)); return b })
 		}, memberapi.ReasonCorruptWAL},
 		"the log cut off within what is committed": {func(t *testing.T, p *pod) {
-			edit(t, p.segment(), func(b []byte) []byte { clear(b[used(b)/2/8*8:]); return b })
+			editFile(t, p.segment(), func(b []byte) []byte { clear(b[usedBytes(b)/2/8*8:]); return b })
 		}, memberapi.ReasonCorruptWAL},
 		"the whole log": {func(t *testing.T, p *pod) { must(t, os.RemoveAll(p.layout().WALDir())) }, memberapi.ReasonCorruptWAL},
 		"a torn tail": {func(t *testing.T, p *pod) {
-			edit(t, p.segment(), func(b []byte) []byte {
-				end := used(b)
+			editFile(t, p.segment(), func(b []byte) []byte {
+				end := usedBytes(b)
 				copy(b[end:], []byte{0x00, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x08}) // a frame of 2 KiB whose later sectors were never written
 				return b
 			})
 		}, ""},
 		"a database cut short": {func(t *testing.T, p *pod) {
-			edit(t, p.layout().Database(), func(b []byte) []byte { return b[:3*os.Getpagesize()] })
+			editFile(t, p.layout().Database(), func(b []byte) []byte { return b[:3*os.Getpagesize()] })
 		}, memberapi.ReasonCorruptDatabase},
 		"a database of garbage": {func(t *testing.T, p *pod) {
-			edit(t, p.layout().Database(), func(b []byte) []byte {
+			editFile(t, p.layout().Database(), func(b []byte) []byte {
 				for i := range b {
 					b[i] = byte(i * 7)
 				}
@@ -120,7 +120,7 @@ func TestInspectDamage(t *testing.T) {
 			})
 		}, memberapi.ReasonCorruptDatabase},
 		"a database whose pages are garbage": {func(t *testing.T, p *pod) {
-			edit(t, p.layout().Database(), func(b []byte) []byte {
+			editFile(t, p.layout().Database(), func(b []byte) []byte {
 				for i := 2 * os.Getpagesize(); i < len(b); i++ {
 					b[i] = 0xff
 				}
@@ -132,28 +132,28 @@ func TestInspectDamage(t *testing.T) {
 		}, memberapi.ReasonCorruptDatabase},
 		"no database": {func(t *testing.T, p *pod) { must(t, os.Remove(p.layout().Database())) }, memberapi.ReasonCorruptDatabase},
 		"a newer storage version": {func(t *testing.T, p *pod) {
-			update(t, p.layout().Database(), putting(volume.MetaBucket, "storageVersion", "3.8.0"))
+			updateDatabase(t, p.layout().Database(), putEntry(volume.MetaBucket, "storageVersion", "3.8.0"))
 		}, memberapi.ReasonNewerData},
 		"a newer cluster version": {func(t *testing.T, p *pod) {
-			update(t, p.layout().Database(), putting(volume.ClusterBucket, "clusterVersion", "3.8.0"))
+			updateDatabase(t, p.layout().Database(), putEntry(volume.ClusterBucket, "clusterVersion", "3.8.0"))
 		}, memberapi.ReasonNewerData},
 		"the data of another cluster": {func(t *testing.T, p *pod) {
-			other := grown(t)
+			other := newStoppedMemberWithKeys(t)
 			must(t, os.RemoveAll(p.layout().EtcdDir()))
 			must(t, os.CopyFS(p.layout().EtcdDir(), os.DirFS(other.layout().EtcdDir())))
 		}, memberapi.ReasonForeignData},
 		"the volume's identity gone": {func(t *testing.T, p *pod) { must(t, os.Remove(p.layout().RecordFile())) }, memberapi.ReasonNotAuthorized},
 		"the volume's identity cut short": {func(t *testing.T, p *pod) {
-			edit(t, p.layout().RecordFile(), func(b []byte) []byte { return b[:len(b)/2] })
+			editFile(t, p.layout().RecordFile(), func(b []byte) []byte { return b[:len(b)/2] })
 		}, memberapi.ReasonVolumeUnusable},
 		"the data": {func(t *testing.T, p *pod) { must(t, os.RemoveAll(p.layout().EtcdDir())) }, memberapi.ReasonDataLost},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := grown(t)
+			p := newStoppedMemberWithKeys(t)
 			c.damage(t, p)
-			evidence := slices.Contains([]memberapi.Reason{memberapi.ReasonCorruptWAL, memberapi.ReasonCorruptDatabase, memberapi.ReasonDataLost}, c.want)
-			if evidence {
+			isDataLoss := slices.Contains([]memberapi.Reason{memberapi.ReasonCorruptWAL, memberapi.ReasonCorruptDatabase, memberapi.ReasonDataLost}, c.want)
+			if isDataLoss {
 				p.startTwice()
 			} else {
 				p.start()
@@ -162,11 +162,11 @@ func TestInspectDamage(t *testing.T) {
 				awaitReady(p)
 				return
 			}
-			p.await(memberapi.StateRefused)
-			if r := p.report(); r.Reason != c.want || r.Confirmed != evidence || r.Message == "" || r.Etcd != nil {
+			p.awaitState(memberapi.StateRefused)
+			if r := p.report(); r.Reason != c.want || r.Confirmed != isDataLoss || r.Message == "" || r.Etcd != nil {
 				t.Errorf("got %+v, want %s", r, c.want)
 			}
-			// grown has written 50 keys, and an empty database is at revision 1.
+			// The member has 50 keys, and an empty database is at revision 1.
 			if d := p.report().Database; c.want == memberapi.ReasonCorruptWAL && (d == nil || d.Revision != 51 || d.Index < 50 || d.Term == 0) {
 				t.Errorf("the database beside the log goes up to %+v", d)
 			}
@@ -177,29 +177,29 @@ func TestInspectDamage(t *testing.T) {
 	}
 }
 
-// A read-only mount shows as such, not as a crash of etcd.
+// TestInspectReadOnlyVolume verifies that a read-only volume is detected before etcd can crash on it.
 func TestInspectReadOnlyVolume(t *testing.T) {
 	t.Parallel()
 	if _, err := os.Stat("/proc/self/attr"); err != nil && !os.IsNotExist(err) {
 		t.Fatal(err)
 	}
-	disk := volume.Inspect("/proc/self") // no file can be made there
-	if disk.Unusable == "" {
+	disk := volume.Inspect("/proc/self") // no file can be created there
+	if disk.AccessError == "" {
 		t.Errorf("got %+v", disk)
 	}
 }
 
-// What a bootstrap leaves at any point of its writing of the log is either unstarted
-// or complete: there is no state in between that would hang or be refused.
+// TestEveryPrefixOfAFirstLog verifies that a crash at any point while a bootstrap writes its WAL leaves either no hard
+// state or a complete WAL. No intermediate state may hang or be refused.
 func TestEveryPrefixOfAFirstLog(t *testing.T) {
 	t.Parallel()
-	l, segment, whole := firstLog(t)
-	must(t, os.RemoveAll(l.SnapDir())) // the database is what may be missing first
+	l, segment, original := writeBootstrapVolume(t)
+	must(t, os.RemoveAll(l.SnapDir())) // the database may be missing after such a crash
 	var unstartedSeen, startSeen bool
-	for _, end := range cuts(whole, headEnd(t, whole)) {
-		cut := make([]byte, used(whole)+4096)
-		copy(cut, whole[:end])
-		must(t, os.WriteFile(segment, cut, 0o600))
+	for _, end := range crashOffsets(original, walHeaderEnd(t, original)) {
+		truncated := make([]byte, usedBytes(original)+4096)
+		copy(truncated, original[:end])
+		must(t, os.WriteFile(segment, truncated, 0o600))
 		log := volume.ScanWAL(l.WALDir())
 		if log.Condition != volume.Readable {
 			t.Fatalf("cut at %d: %+v", end, log)
@@ -214,50 +214,50 @@ func TestEveryPrefixOfAFirstLog(t *testing.T) {
 	}
 }
 
-// firstLog is a volume as a bootstrap leaves it, and the name and content of its log's one segment.
-func firstLog(t *testing.T) (l volume.Layout, segment string, whole []byte) {
+// writeBootstrapVolume returns a newly bootstrapped volume, and the path and content of its only WAL segment.
+func writeBootstrapVolume(t *testing.T) (l volume.Layout, segment string, original []byte) {
 	t.Helper()
 	l = volume.Layout(t.TempDir())
-	authorization, err := volume.Identity("a", "token", []memberapi.Peer{{Name: "a", PeerURL: "http://a:1"}, {Name: "b", PeerURL: "http://b:1"}})
+	authorization, err := volume.DeriveIdentity("a", "token", []memberapi.Peer{{Name: "a", PeerURL: "http://a:1"}, {Name: "b", PeerURL: "http://b:1"}})
 	must(t, err)
-	must(t, l.WriteFounder(authorization, zap.NewNop()))
+	must(t, l.WriteBootstrapData(authorization, zap.NewNop()))
 	segment = lastSegment(t, l)
-	whole, err = os.ReadFile(segment)
+	original, err = os.ReadFile(segment)
 	must(t, err)
-	return l, segment, whole
+	return l, segment, original
 }
 
-// cuts are the ends that a crash can leave: a whole number of sectors, which a
-// disk writes as one, or of records, which etcd writes as one.
-func cuts(whole []byte, from int) []int {
+// crashOffsets returns the offsets at which a crash can end a WAL: the boundaries of sectors, which a disk writes
+// atomically, and of records, which etcd writes in one call.
+func crashOffsets(original []byte, from int) []int {
 	var ends []int
-	for end := from; end < used(whole); end += 8 + int(binary.LittleEndian.Uint64(whole[end:])&0xffffff+7)/8*8 {
+	for end := from; end < usedBytes(original); end += 8 + int(binary.LittleEndian.Uint64(original[end:])&0xffffff+7)/8*8 {
 		ends = append(ends, end)
 	}
-	for end := 512; end < used(whole); end += 512 {
+	for end := 512; end < usedBytes(original); end += 512 {
 		if end > from {
 			ends = append(ends, end)
 		}
 	}
-	return append(ends, used(whole))
+	return append(ends, usedBytes(original))
 }
 
-// headEnd is where the log's head (checksum, metadata, snapshot mark) ends:
-// etcd syncs that before the log gets its name.
-func headEnd(t *testing.T, whole []byte) int {
+// walHeaderEnd returns the offset after the WAL's checksum, metadata and snapshot records. etcd syncs them before it
+// renames the WAL into place.
+func walHeaderEnd(t *testing.T, original []byte) int {
 	t.Helper()
 	l := volume.Layout(t.TempDir())
-	metadataOnly(t, l, memberapi.Authorization{ClusterID: 1 << 63, MemberID: 1 << 63})
+	writeMetadataOnlyWAL(t, l, memberapi.Authorization{ClusterID: 1 << 63, MemberID: 1 << 63})
 	head, err := os.ReadFile(lastSegment(t, l))
 	must(t, err)
-	if used(head) >= used(whole) {
+	if usedBytes(head) >= usedBytes(original) {
 		t.Fatal("the bootstrap wrote nothing after the head")
 	}
-	return used(head)
+	return usedBytes(head)
 }
 
-// metadataOnly makes the log that a kill within etcd's own first start leaves.
-func metadataOnly(t *testing.T, l volume.Layout, a memberapi.Authorization) {
+// writeMetadataOnlyWAL creates the WAL that remains if etcd is killed during its first start.
+func writeMetadataOnlyWAL(t *testing.T, l volume.Layout, a memberapi.Authorization) {
 	t.Helper()
 	must(t, os.MkdirAll(l.SnapDir(), 0o700))
 	metadata, err := etcdline.EncodeMetadata(uint64(a.ClusterID), uint64(a.MemberID))
@@ -267,10 +267,10 @@ func metadataOnly(t *testing.T, l volume.Layout, a memberapi.Authorization) {
 	must(t, w.Close())
 }
 
-// Nothing is left beside the files that the layout names.
+// TestVolumeHoldsOnlyItsOwnFiles verifies that a member leaves no temporary or unknown files on its volume.
 func TestVolumeHoldsOnlyItsOwnFiles(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
+	p := newStoppedMemberWithKeys(t)
 	known := map[string]bool{"volume.json": true, "data": true, "crash.log": true, "agent.lock": true, "comparisons.json": true}
 	entries, err := fs.ReadDir(os.DirFS(p.config.Dir), ".")
 	must(t, err)

@@ -16,73 +16,73 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// record puts the member's authorization on p's volume, as it stands when the
-// member was killed after it had become durable.
-func (p *pod) record(req memberapi.JoinRequest, bootstrapped bool) memberapi.Authorization {
+// writeJoinRecord writes the record that remains if a member is killed after its authorization to join became durable.
+func (p *pod) writeJoinRecord(req memberapi.JoinRequest, hadData bool) memberapi.Authorization {
 	p.t.Helper()
 	authorization := memberapi.Authorization{ClusterID: req.ClusterID, MemberID: req.MemberID, Members: req.Members, Formed: true}
-	must(p.t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorized: &authorization, HadData: bootstrapped}.Write(p.layout()))
+	must(p.t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorization: &authorization, HadData: hadData}.Write(p.layout()))
 	return authorization
 }
 
-// Cut short after any of its durable steps, a join is finished: by itself once
-// there is data, by the same request before.
-func TestJoinCutShort(t *testing.T) {
+// TestJoinInterrupted verifies that a join completes after an interruption at each durable step. The member continues
+// by itself if it has data, and otherwise waits for the same request.
+func TestJoinInterrupted(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		prepare func(t *testing.T, p *pod, req memberapi.JoinRequest)
-		waits   bool
+		prepare     func(t *testing.T, p *pod, req memberapi.JoinRequest)
+		wantWaiting bool
 	}{
-		"authorized": {func(_ *testing.T, p *pod, req memberapi.JoinRequest) { p.record(req, false) }, true},
+		"authorized": {func(_ *testing.T, p *pod, req memberapi.JoinRequest) { p.writeJoinRecord(req, false) }, true},
 		"data half made": {func(t *testing.T, p *pod, req memberapi.JoinRequest) {
-			p.record(req, false)
-			aside := volume.Layout(p.layout().AsideDir())
-			must(t, os.MkdirAll(aside.WALDir(), 0o700))
-			must(t, os.WriteFile(aside.WALDir()+"/0000000000000000-0000000000000000.wal", []byte("half"), 0o600))
+			p.writeJoinRecord(req, false)
+			temp := volume.Layout(p.layout().TempDir())
+			must(t, os.MkdirAll(temp.WALDir(), 0o700))
+			must(t, os.WriteFile(temp.WALDir()+"/0000000000000000-0000000000000000.wal", []byte("half"), 0o600))
 		}, true},
 		"data made, not in place": {func(t *testing.T, p *pod, req memberapi.JoinRequest) {
-			must(t, p.layout().WriteLearner(p.record(req, false), zap.NewNop()))
-			must(t, os.MkdirAll(p.layout().AsideDir(), 0o700))
-			must(t, os.Rename(p.layout().EtcdDir(), volume.Layout(p.layout().AsideDir()).EtcdDir()))
+			must(t, p.layout().WriteLearnerData(p.writeJoinRecord(req, false), zap.NewNop()))
+			must(t, os.MkdirAll(p.layout().TempDir(), 0o700))
+			must(t, os.Rename(p.layout().EtcdDir(), volume.Layout(p.layout().TempDir()).EtcdDir()))
 		}, true},
 		"data in place": {func(t *testing.T, p *pod, req memberapi.JoinRequest) {
-			must(t, p.layout().WriteLearner(p.record(req, false), zap.NewNop()))
+			must(t, p.layout().WriteLearnerData(p.writeJoinRecord(req, false), zap.NewNop()))
 		}, false},
 		"known to have had data": {func(t *testing.T, p *pod, req memberapi.JoinRequest) {
-			must(t, p.layout().WriteLearner(p.record(req, true), zap.NewNop()))
+			must(t, p.layout().WriteLearnerData(p.writeJoinRecord(req, true), zap.NewNop()))
 		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			voter, p, req := learner(t, plain)
+			voter, p, req := newClusterWithLearner(t, withoutTLS)
 			c.prepare(t, p, req)
 			p.start()
-			if c.waits {
+			if c.wantWaiting {
 				r := p.report()
 				if r.State != memberapi.StateWaiting || r.Volume.Authorization == nil || !strings.Contains(r.Message, "learner "+req.MemberID.String()) {
 					t.Fatalf("got %+v", r)
 				}
 				other := req
 				other.MemberID++
-				refusedWith(t, p.join(other), "cannot become another")
-				refusedWith(t, p.formed(), "no data yet")
+				requireRefusal(t, p.join(other), "cannot become another")
+				requireRefusal(t, p.markFormed(), "no data yet")
 				must(t, p.join(req))
 			}
 			promote(t, []*pod{voter}, req.MemberID)
 			awaitReady(p)
-			must(t, p.join(req)) // its reply may have been lost
-			must(t, p.formed())
-			if _, err := os.Stat(p.layout().AsideDir()); !errors.Is(err, fs.ErrNotExist) {
+			must(t, p.join(req)) // the first response may have been lost
+			must(t, p.markFormed())
+			if _, err := os.Stat(p.layout().TempDir()); !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("what an earlier join left is still there: %v", err)
 			}
 		})
 	}
 }
 
-// A learner that lost its data may have acknowledged entries under its ID.
+// TestLearnerEmptied verifies that a learner that lost its data cannot join again, because it may have acknowledged
+// entries under its ID.
 func TestLearnerEmptied(t *testing.T) {
 	t.Parallel()
-	_, p, req := learner(t, plain)
+	_, p, req := newClusterWithLearner(t, withoutTLS)
 	p.start()
 	must(t, p.join(req))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
@@ -92,37 +92,36 @@ func TestLearnerEmptied(t *testing.T) {
 	if r := p.report(); r.State != memberapi.StateRefused || r.Reason != memberapi.ReasonDataLost || !r.Confirmed {
 		t.Fatalf("got %+v", r)
 	}
-	refusedWith(t, p.join(req), "its data is gone")
+	requireRefusal(t, p.join(req), "its data is gone")
 }
 
-// Catching up goes through a time at which the database lists one member. That
-// one is another, and the learner leaves the election to it.
+// TestLearnerThatKnowsOneMember verifies that a learner does not campaign while it is catching up and its database
+// lists only one other member.
 func TestLearnerThatKnowsOneMember(t *testing.T) {
 	t.Parallel()
-	voter, p, req := learner(t, plain)
-	founding, err := volume.FoundingCluster(voter.authorization(), zap.NewNop())
+	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	initialCluster, err := volume.InitialCluster(voter.authorization(), zap.NewNop())
 	must(t, err)
-	additions, err := volume.FoundingAdditions(founding)
+	confChanges, err := volume.InitialConfChanges(initialCluster)
 	must(t, err)
 	must(t, voter.stop())
-	must(t, p.layout().WriteFirstData(p.record(req, true), founding, additions, zap.NewNop()))
+	must(t, p.layout().WriteInitialData(p.writeJoinRecord(req, true), initialCluster, confChanges, zap.NewNop()))
 	p.start()
 	waitFor(t, "the first entry", func() bool { r := p.report(); return r.Etcd != nil && r.Etcd.AppliedIndex == 1 })
 	v := p.member.View()
-	if n := len(v.Server.Members()); n != 1 || v.Server.MayStand(v.Record.Authorized) {
+	if n := len(v.Server.Members()); n != 1 || v.Server.ShouldCampaign(v.Record.Authorization) {
 		t.Errorf("it knows %d members and would stand for election", n)
 	}
-	if r := p.report(); !r.Etcd.IsLearner || r.State != memberapi.StateStarting || p.ready() {
+	if r := p.report(); !r.Etcd.IsLearner || r.State != memberapi.StateStarting || p.isReady() {
 		t.Errorf("got %+v %+v", r, r.Etcd)
 	}
 	voter.start()
 	promote(t, []*pod{voter}, req.MemberID)
-	sameKeys(t, []*pod{voter, p})
+	requireSameKeys(t, []*pod{voter, p})
 }
 
-// insist does what the operator does: it repeats the request for as long as
-// the member waits for it.
-func (p *pod) insist(ctx context.Context, req memberapi.JoinRequest) {
+// retryJoin repeats the request whenever the member waits for it, as the operator does.
+func (p *pod) retryJoin(ctx context.Context, req memberapi.JoinRequest) {
 	c := p.control()
 	for ctx.Err() == nil {
 		if r, err := c.Report(ctx); err == nil && r.State == memberapi.StateWaiting {
@@ -132,8 +131,8 @@ func (p *pod) insist(ctx context.Context, req memberapi.JoinRequest) {
 	}
 }
 
-// caught says how far a learner had come.
-func caught(d volume.Disk) string {
+// describeProgress describes how far a learner had caught up.
+func describeProgress(d volume.Disk) string {
 	switch {
 	case d.Contents() != memberapi.ContentsData:
 		return "nothing written"
@@ -150,41 +149,41 @@ func caught(d volume.Disk) string {
 	}
 }
 
-// A learner is killed again and again, from before it is authorized until it has
-// caught up, and joins all the same.
+// TestJoinKilledAtAnyTime verifies that a learner joins although it is killed repeatedly, from before its
+// authorization until it has caught up.
 func TestJoinKilledAtAnyTime(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		keys, size int
 	}{
-		"the log":            {80, 200_000},
-		"the whole database": {400, 100_000},
+		"from the log":    {80, 200_000},
+		"from a snapshot": {400, 100_000},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			voter, p, req := learner(t, plain)
-			fillFast(t, voter, c.keys, c.size)
-			seen := map[string]int{}
+			voter, p, req := newClusterWithLearner(t, withoutTLS)
+			putKeysParallel(t, voter, c.keys, c.size)
+			killsByStage := map[string]int{}
 			for range 12 {
 				member := p.spawn()
 				waitFor(t, "the member", func() bool { _, err := p.control().Report(t.Context()); return err == nil })
 				ctx, cancel := context.WithTimeout(t.Context(), time.Duration(rand.IntN(int(600*time.Millisecond))))
-				p.insist(ctx, req)
+				p.retryJoin(ctx, req)
 				cancel()
 				member.kill(t)
 				disk := p.inspect()
-				seen[caught(disk)]++
-				must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
+				killsByStage[describeProgress(disk)]++
+				must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
 			}
-			t.Logf("killed at: %v", seen)
+			t.Logf("killed at: %v", killsByStage)
 			member := p.spawn()
 			waitFor(t, "the member", func() bool { _, err := p.control().Report(t.Context()); return err == nil })
 			ctx, cancel := context.WithCancel(t.Context())
-			go p.insist(ctx, req)
+			go p.retryJoin(ctx, req)
 			promote(t, []*pod{voter}, req.MemberID)
 			cancel()
 			awaitReady(p)
-			sameKeys(t, []*pod{voter, p})
+			requireSameKeys(t, []*pod{voter, p})
 			member.terminate(t)
 		})
 	}

@@ -6,59 +6,59 @@ import (
 	"time"
 )
 
-// A learner joins by what the leader sends: peers that cannot be reached, or
-// whose name nobody resolves, do not hold it up. etcd's own join asks all.
-func TestJoinBesideAPeerThatIsOut(t *testing.T) {
+// TestJoinWithUnreachablePeer verifies that a peer which hangs or does not resolve does not delay a learner. The
+// learner needs only the leader, whereas etcd's own join queries all peers.
+func TestJoinWithUnreachablePeer(t *testing.T) {
 	if testing.Short() {
 		t.Skip("measures the duration of a join, which needs an idle machine")
 	}
 	t.Parallel()
 	for name, c := range map[string]struct {
-		writes int
-		spoil  func(t *testing.T, out, through *pod, id uint64)
+		writes    int
+		breakPeer func(t *testing.T, downPeer, leader *pod, id uint64)
 	}{
-		"its name does not resolve":                         {ofLog, unresolvable},
-		"its name does not resolve, and the whole database": {ofDatabase, unresolvable},
-		"it hangs":                         {ofLog, hanging},
-		"it hangs, and the whole database": {ofDatabase, hanging},
+		"its name does not resolve":                       {writesForLogJoin, setUnresolvableURL},
+		"its name does not resolve, join from a snapshot": {writesForSnapshotJoin, setUnresolvableURL},
+		"it hangs":                       {writesForLogJoin, listenAndHang},
+		"it hangs, join from a snapshot": {writesForSnapshotJoin, listenAndHang},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			pods := formedCluster(t, 3, plain)
-			fill(t, pods[0], c.writes, 100)
-			p := newMember(t, pods, plain)
+			pods := newFormedCluster(t, 3, withoutTLS)
+			putKeys(t, pods[0], c.writes, 100)
+			p := newMember(t, pods, withoutTLS)
 			p.start()
 			req := addLearner(t, pods, p)
-			leader, followers := leaderOf(t, pods)
-			out, stay := followers[0], []*pod{leader, followers[1]}
-			id := uint64(out.report().Etcd.MemberID)
-			must(t, out.stop())
-			c.spoil(t, out, leader, id)
+			leader, followers := waitForLeader(t, pods)
+			downPeer, healthy := followers[0], []*pod{leader, followers[1]}
+			id := uint64(downPeer.report().Etcd.MemberID)
+			must(t, downPeer.stop())
+			c.breakPeer(t, downPeer, leader, id)
 
-			began := time.Now()
+			startTime := time.Now()
 			p.joinAndRun(req)
-			runs := time.Since(began)
-			promote(t, stay, req.MemberID)
-			votes := time.Since(began)
-			t.Logf("runs after %v, votes after %v", runs, votes)
-			if votes > 10*time.Second { // etcd's own join takes 14 where a peer hangs, and 30 where a name does not resolve
-				t.Errorf("the peer that is out held the learner up for %v", votes)
+			timeToRun := time.Since(startTime)
+			promote(t, healthy, req.MemberID)
+			timeToPromote := time.Since(startTime)
+			t.Logf("runs after %v, votes after %v", timeToRun, timeToPromote)
+			if timeToPromote > 10*time.Second { // etcd's own join takes 14 s if a peer hangs, and 30 s if a name does not resolve
+				t.Errorf("the unreachable peer delayed the learner for %v", timeToPromote)
 			}
-			sameKeys(t, append(stay, p))
+			requireSameKeys(t, append(healthy, p))
 		})
 	}
 }
 
-func unresolvable(t *testing.T, _, through *pod, id uint64) {
+func setUnresolvableURL(t *testing.T, _, leader *pod, id uint64) {
 	t.Helper()
-	_, err := through.etcd().MemberUpdate(t.Context(), id, []string{"http://nowhere.invalid:2380"})
+	_, err := leader.etcd().MemberUpdate(t.Context(), id, []string{"http://nowhere.invalid:2380"})
 	must(t, err)
 }
 
-// hanging accepts connections in the place of out and says nothing.
-func hanging(t *testing.T, out, _ *pod, _ uint64) {
+// listenAndHang accepts connections at the address of downPeer and never responds.
+func listenAndHang(t *testing.T, downPeer, _ *pod, _ uint64) {
 	t.Helper()
-	l, err := net.Listen("tcp", out.host+":2380")
+	l, err := net.Listen("tcp", downPeer.host+":2380")
 	must(t, err)
 	t.Cleanup(func() { _ = l.Close() })
 	go func() {

@@ -11,24 +11,24 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// A second join that is the same changes nothing; any other is refused.
+// TestJoinRefusals verifies that repeating a join has no effect, and that an invalid or different join is rejected.
 func TestJoinRefusals(t *testing.T) {
 	t.Parallel()
-	voter, p, good := learner(t, plain)
+	voter, p, valid := newClusterWithLearner(t, withoutTLS)
 	p.start()
-	good.VolumeID = p.report().Volume.ID
+	valid.VolumeID = p.report().Volume.ID
 	send := func(change func(*memberapi.JoinRequest)) error {
-		req := good
-		req.Members = slices.Clone(good.Members)
+		req := valid
+		req.Members = slices.Clone(valid.Members)
 		change(&req)
 		_, err := p.control().Join(t.Context(), req)
 		return err
 	}
-	self := slices.IndexFunc(good.Members, func(m memberapi.Peer) bool { return m.PeerURL == p.config.PeerURL })
-	if self < 0 || good.Members[self].Name != "" {
-		t.Fatalf("a learner that never started has no name yet: %+v", good.Members)
+	self := slices.IndexFunc(valid.Members, func(m memberapi.Peer) bool { return m.PeerURL == p.config.PeerURL })
+	if self < 0 || valid.Members[self].Name != "" {
+		t.Fatalf("a learner that never started has no name yet: %+v", valid.Members)
 	}
-	for says, change := range map[string]func(*memberapi.JoinRequest){
+	for wantMessage, change := range map[string]func(*memberapi.JoinRequest){
 		"This volume is":           func(r *memberapi.JoinRequest) { r.VolumeID = "another" },
 		"needs the cluster's ID":   func(r *memberapi.JoinRequest) { r.ClusterID = 0 },
 		"needs the cluster's ID a": func(r *memberapi.JoinRequest) { r.MemberID = 0 },
@@ -37,34 +37,34 @@ func TestJoinRefusals(t *testing.T) {
 		"does not name demo-1 at ": func(r *memberapi.JoinRequest) { r.Members[self].Name = "demo-7" },
 		"does not":                 func(r *memberapi.JoinRequest) { r.Members = nil },
 	} {
-		refusedWith(t, send(change), says)
+		requireRefusal(t, send(change), wantMessage)
 	}
-	p.wantUntouched()
+	p.requireUntouched()
 	must(t, send(func(*memberapi.JoinRequest) {}))
 	must(t, send(func(*memberapi.JoinRequest) {}))
 	must(t, send(func(r *memberapi.JoinRequest) { r.Members[self].Name = "demo-1"; slices.Reverse(r.Members) }))
-	refusedWith(t, send(func(r *memberapi.JoinRequest) { r.MemberID++ }), "cannot become another")
-	refusedWith(t, send(func(r *memberapi.JoinRequest) { r.ClusterID++ }), "cannot become another")
-	refusedWith(t, p.authorize("token", p), "formed cluster")
-	refusedWith(t, p.discard(""), "formed cluster")
-	promote(t, []*pod{voter}, good.MemberID)
+	requireRefusal(t, send(func(r *memberapi.JoinRequest) { r.MemberID++ }), "cannot become another")
+	requireRefusal(t, send(func(r *memberapi.JoinRequest) { r.ClusterID++ }), "cannot become another")
+	requireRefusal(t, p.authorize("token", p), "formed cluster")
+	requireRefusal(t, p.discard(""), "formed cluster")
+	promote(t, []*pod{voter}, valid.MemberID)
 	must(t, send(func(*memberapi.JoinRequest) {}))
 
-	founder := good
-	founder.MemberID = voter.report().Etcd.MemberID
-	founder.Members = []memberapi.Peer{voter.peer()}
-	refusedWith(t, voter.join(founder), "bootstrap cluster")
+	voterRequest := valid
+	voterRequest.MemberID = voter.report().Etcd.MemberID
+	voterRequest.Members = []memberapi.Peer{voter.peer()}
+	requireRefusal(t, voter.join(voterRequest), "bootstrap cluster")
 }
 
-// A volume with data that nobody authorized is not wiped to make room.
+// TestJoinLeavesForeignDataAlone verifies that a join does not wipe a volume with unauthorized data.
 func TestJoinLeavesForeignDataAlone(t *testing.T) {
 	t.Parallel()
-	_, p, req := learner(t, plain)
-	p.record(req, true)
-	must(t, p.layout().WriteLearner(memberapi.Authorization{ClusterID: 1, MemberID: 2}, p.log))
+	_, p, req := newClusterWithLearner(t, withoutTLS)
+	p.writeJoinRecord(req, true)
+	must(t, p.layout().WriteLearnerData(memberapi.Authorization{ClusterID: 1, MemberID: 2}, p.log))
 	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11"}.Write(p.layout()))
 	p.start()
-	refusedWith(t, p.join(req), "never authorized")
+	requireRefusal(t, p.join(req), "never authorized")
 	if disk := p.inspect(); disk.WAL.MemberID != 2 {
 		t.Errorf("the data is gone: %+v", disk)
 	}
@@ -72,27 +72,27 @@ func TestJoinLeavesForeignDataAlone(t *testing.T) {
 
 func TestJoinThatCannotBeRecordedStartsNothing(t *testing.T) {
 	t.Parallel()
-	voter, p, req := learner(t, plain)
+	voter, p, req := newClusterWithLearner(t, withoutTLS)
 	p.start()
-	obstruct(t, p, func() {
-		refusedWith(t, p.join(req), "cannot be recorded")
-		p.wantUntouched()
+	withUnwritableRecord(t, p, func() {
+		requireRefusal(t, p.join(req), "cannot be recorded")
+		p.requireUntouched()
 	})
 	must(t, p.join(req))
 	promote(t, []*pod{voter}, req.MemberID)
 }
 
-// The members that a CORRUPT alarm names are said; other alarms name nobody.
+// TestCorruptMembersAreNamed verifies that Etcd.Corrupt lists the members of CORRUPT alarms and of no other alarm.
 func TestCorruptMembersAreNamed(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
-	raise(t, p, etcdserverpb.AlarmType_NOSPACE, 7)
+	p := newSingleMember(t, withoutTLS)
+	raiseAlarm(t, p, etcdserverpb.AlarmType_NOSPACE, 7)
 	if r := p.report(); r.Etcd.Corrupt != nil || !slices.Equal(r.Etcd.Alarms, []string{"NOSPACE"}) {
 		t.Errorf("got %+v", r.Etcd)
 	}
-	raise(t, p, etcdserverpb.AlarmType_CORRUPT, 9)
-	raise(t, p, etcdserverpb.AlarmType_CORRUPT, 3)
-	if r := p.report(); !slices.Equal(r.Etcd.Corrupt, []etcd.MemberID{3, 9}) || p.ready() {
+	raiseAlarm(t, p, etcdserverpb.AlarmType_CORRUPT, 9)
+	raiseAlarm(t, p, etcdserverpb.AlarmType_CORRUPT, 3)
+	if r := p.report(); !slices.Equal(r.Etcd.Corrupt, []etcd.MemberID{3, 9}) || p.isReady() {
 		t.Errorf("got %+v", r.Etcd)
 	}
 }

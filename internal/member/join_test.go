@@ -17,14 +17,13 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// newMember makes another pod of the cluster, on an empty volume.
-func newMember(t *testing.T, of []*pod, change ...func(*server.Config)) *pod {
+// newMember creates the next pod of the cluster, with an empty volume.
+func newMember(t *testing.T, cluster []*pod, change ...func(*server.Config)) *pod {
 	t.Helper()
-	return newPod(t, of[0].as, fmt.Sprintf("demo-%d", len(of)), change...)
+	return newPod(t, cluster[0].cas, fmt.Sprintf("demo-%d", len(cluster)), change...)
 }
 
-// addLearner adds p to the cluster, as the operator does before it lets it
-// join, and returns what to send to p.
+// addLearner adds p to the cluster as the operator does, and returns the join request for p.
 func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 	t.Helper()
 	peerURL := p.config.PeerURL
@@ -33,7 +32,7 @@ func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
 		_, err := c.MemberAddAsLearner(ctx, []string{peerURL})
-		return err == nil || errors.Is(err, rpctypes.ErrPeerURLExist) // the answer came too late
+		return err == nil || errors.Is(err, rpctypes.ErrPeerURLExist) // an attempt that timed out has succeeded
 	})
 	list, err := c.MemberList(t.Context())
 	must(t, err)
@@ -47,7 +46,7 @@ func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 	return req
 }
 
-// join sends the request to p, for the volume that p has.
+// join sends the request to p, with the ID of p's volume.
 func (p *pod) join(req memberapi.JoinRequest) error {
 	req.VolumeID = p.report().Volume.ID
 	_, err := p.control().Join(p.t.Context(), req)
@@ -58,23 +57,23 @@ func (p *pod) join(req memberapi.JoinRequest) error {
 func (p *pod) joinAndRun(req memberapi.JoinRequest) {
 	p.t.Helper()
 	must(p.t, p.join(req))
-	p.await(memberapi.StateRunning)
+	p.awaitState(memberapi.StateRunning)
 }
 
-// promote makes a voter of a member once the leader finds it caught up.
+// promote promotes a learner as soon as the leader considers it caught up.
 func promote(t *testing.T, members []*pod, id etcd.MemberID) {
 	t.Helper()
-	c, began := etcdClient(t, members...), time.Now()
-	var refused string
+	c, startTime := etcdClient(t, members...), time.Now()
+	var lastError string
 	waitFor(t, "promotion of "+id.String(), func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
 		_, err := c.MemberPromote(ctx, uint64(id))
-		if err != nil && err.Error() != refused {
-			refused = err.Error()
-			t.Logf("not promoted after %v: %s", time.Since(began), refused)
+		if err != nil && err.Error() != lastError {
+			lastError = err.Error()
+			t.Logf("not promoted after %v: %s", time.Since(startTime), lastError)
 		}
-		return err == nil || errors.Is(err, rpctypes.ErrMemberNotLearner) // the answer came too late
+		return err == nil || errors.Is(err, rpctypes.ErrMemberNotLearner) // an attempt that timed out has succeeded
 	})
 }
 
@@ -82,29 +81,29 @@ func promote(t *testing.T, members []*pod, id etcd.MemberID) {
 func joinAsVoter(t *testing.T, members []*pod, p *pod) {
 	t.Helper()
 	req := addLearner(t, members, p)
-	began := time.Now()
+	startTime := time.Now()
 	must(t, p.join(req))
-	listed := awaitListed(t, members[0], req.MemberID)
-	p.await(memberapi.StateRunning)
-	running := time.Since(began)
-	t.Logf("%s runs %v after the cluster lists it as started; etcd alone may take seven seconds", p.config.Name, time.Since(listed))
-	if s := p.member.View().Server; s == nil || !s.Joined() {
+	listedAt := awaitListed(t, members[0], req.MemberID)
+	p.awaitState(memberapi.StateRunning)
+	timeToRun := time.Since(startTime)
+	t.Logf("%s runs %v after the cluster lists it as started; etcd alone may take seven seconds", p.config.Name, time.Since(listedAt))
+	if s := p.member.View().Server; s == nil || !s.HasJoined() {
 		t.Error("it says that it runs, and etcd does not serve clients yet")
 	}
 	r := p.report()
-	if r.Etcd.ClusterID != req.ClusterID || r.Etcd.MemberID != req.MemberID || !r.Etcd.IsLearner || p.ready() {
+	if r.Etcd.ClusterID != req.ClusterID || r.Etcd.MemberID != req.MemberID || !r.Etcd.IsLearner || p.isReady() {
 		t.Errorf("as a learner: %+v %+v", r, r.Etcd)
 	}
 	promote(t, members, req.MemberID)
-	t.Logf("%s runs %v after it was told to join, and votes after %v", p.config.Name, running, time.Since(began))
+	t.Logf("%s runs %v after it was told to join, and votes after %v", p.config.Name, timeToRun, time.Since(startTime))
 	awaitReady(p)
 	if r := p.report(); r.Etcd.IsLearner {
 		t.Errorf("as a voter: %+v", r.Etcd)
 	}
 }
 
-// grow adds two voters, one after the other, and returns all members.
-func grow(t *testing.T, pods []*pod, change ...func(*server.Config)) []*pod {
+// addTwoVoters adds two voters, one after the other, and returns all members.
+func addTwoVoters(t *testing.T, pods []*pod, change ...func(*server.Config)) []*pod {
 	t.Helper()
 	for range 2 {
 		p := newMember(t, pods, change...)
@@ -116,9 +115,9 @@ func grow(t *testing.T, pods []*pod, change ...func(*server.Config)) []*pod {
 }
 
 // awaitListed returns when the cluster lists the member as started.
-func awaitListed(t *testing.T, through *pod, id etcd.MemberID) time.Time {
+func awaitListed(t *testing.T, voter *pod, id etcd.MemberID) time.Time {
 	t.Helper()
-	c := through.etcd()
+	c := voter.etcd()
 	waitFor(t, "the list to show it as started", func() bool {
 		list, err := c.MemberList(t.Context())
 		return err == nil && slices.ContainsFunc(list.Members, func(m *etcdserverpb.Member) bool {
@@ -128,22 +127,22 @@ func awaitListed(t *testing.T, through *pod, id etcd.MemberID) time.Time {
 	return time.Now()
 }
 
-// sameKeys holds the members to one key space.
-func sameKeys(t *testing.T, pods []*pod) {
+// requireSameKeys writes a key and checks that all members then have the same hash.
+func requireSameKeys(t *testing.T, pods []*pod) {
 	t.Helper()
-	sameKeysAt(t, pods, putKey(t, pods[0].etcd(), "last", "one"))
+	requireSameKeysAt(t, pods, putKey(t, pods[0].etcd(), "last", "one"))
 }
 
-// sameKeysAt waits until all members have the last revision, and compares them at it.
-func sameKeysAt(t *testing.T, pods []*pod, last int64) {
+// requireSameKeysAt waits until all members have reached the revision, and compares their hashes at it.
+func requireSameKeysAt(t *testing.T, pods []*pod, revision int64) {
 	t.Helper()
 	hashes := map[uint32]int{}
 	for _, p := range pods {
 		waitFor(t, "the last write at "+string(p.config.Name), func() bool {
 			r := p.report()
-			return r.Etcd != nil && r.Etcd.Revision >= last
+			return r.Etcd != nil && r.Etcd.Revision >= revision
 		})
-		h, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, last)
+		h, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, revision)
 		must(t, err)
 		hashes[h.Hash]++
 	}
@@ -154,70 +153,71 @@ func sameKeysAt(t *testing.T, pods []*pod, last int64) {
 
 func TestClusterGrowsUnderLoad(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 1)
-	w := startWriters(t, brief, pods[0].etcd())
-	pods = grow(t, pods)
+	pods := newFormedCluster(t, 1)
+	w := startWriters(t, shortWriteTimeout, pods[0].etcd())
+	pods = addTwoVoters(t, pods)
 	w.stop()
-	t.Logf("the writer's longest gap was %v, %d writes failed", w.gap, w.failed)
-	sameKeys(t, pods)
-	restartsByItself(t, pods)
-	sameKeys(t, pods)
+	t.Logf("the writer's longest gap was %v, %d writes failed", w.maxGap, w.failed)
+	requireSameKeys(t, pods)
+	checkRestartWithoutOperator(t, pods)
+	requireSameKeys(t, pods)
 }
 
-// ofLog and ofDatabase are how many writes leave a leader with its whole log,
-// or with less, so that a new member is sent the database instead.
+// After writesForLogJoin writes, the leader still has its entire log. After writesForSnapshotJoin writes it has
+// compacted the log, and sends a snapshot to a new member.
 const (
-	ofLog      = 50
-	ofDatabase = 150
+	writesForLogJoin      = 50
+	writesForSnapshotJoin = 150
 )
 
-func TestJoinByTheWholeDatabase(t *testing.T) {
+func TestJoinFromSnapshot(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 1)
-	fill(t, pods[0], ofDatabase, 100)
-	pods = grow(t, pods)
-	sameKeys(t, pods)
-	restartsByItself(t, pods)
+	pods := newFormedCluster(t, 1)
+	putKeys(t, pods[0], writesForSnapshotJoin, 100)
+	pods = addTwoVoters(t, pods)
+	requireSameKeys(t, pods)
+	checkRestartWithoutOperator(t, pods)
 }
 
-// With much data another start would take longer than etcd's own way of
-// noticing that it has joined. It may be promoted at once all the same.
+// TestJoinByALargeDatabase verifies that etcd is not restarted if a restart would take longer than waiting, and that
+// the learner can still be promoted immediately.
 func TestJoinByALargeDatabase(t *testing.T) {
 	t.Parallel()
-	voter, p, req := learner(t, plain)
-	fillFast(t, voter, 1+server.QuickRestart/100_000, 100_000)
-	p.startsQuickly = func(*server.Server) bool { return false }
+	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)
+	p.isRestartFaster = func(*server.Server) bool { return false }
 	p.start()
 	p.joinAndRun(req)
-	first := p.member.View().Server
-	began := time.Now()
+	originalServer := p.member.View().Server
+	startTime := time.Now()
 	promote(t, []*pod{voter}, req.MemberID)
-	if took := time.Since(began); took > 6*time.Second { // etcd publishes it again after seven
-		t.Errorf("promoted %v after it runs", took)
+	if elapsed := time.Since(startTime); elapsed > 6*time.Second { // etcd publishes the member again after 7 s
+		t.Errorf("promoted %v after it runs", elapsed)
 	}
 	awaitReady(p)
-	if p.member.View().Server != first {
+	if p.member.View().Server != originalServer {
 		t.Error("etcd was started again")
 	}
-	sameKeys(t, []*pod{voter, p})
+	requireSameKeys(t, []*pod{voter, p})
 }
 
-// A large database that loads quickly is worth a second start. Whether it comes to one is a race inside etcd.
+// TestJoinByALargeDatabaseThatLoadsQuickly verifies that etcd is restarted for a large database that loads quickly. A
+// race inside etcd decides whether the restart is needed.
 func TestJoinByALargeDatabaseThatLoadsQuickly(t *testing.T) {
 	t.Parallel()
-	voter, p, req := learner(t, plain)
-	fillFast(t, voter, 1+server.QuickRestart/100_000, 100_000)
-	began := time.Now()
-	p.startsQuickly = func(s *server.Server) bool {
-		again := s.StartsQuickly()
-		if took := time.Since(began); !again && !s.Joined() && took < 2*time.Second { // etcd publishes it again after seven
-			t.Errorf("it has its data after %v, and waits for etcd", took)
+	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)
+	startTime := time.Now()
+	p.isRestartFaster = func(s *server.Server) bool {
+		restart := s.IsRestartFaster()
+		if elapsed := time.Since(startTime); !restart && !s.HasJoined() && elapsed < 2*time.Second { // etcd publishes the member again after 7 s
+			t.Errorf("it has its data after %v, and waits for etcd", elapsed)
 		}
-		return again
+		return restart
 	}
 	p.start()
 	p.joinAndRun(req)
 	promote(t, []*pod{voter}, req.MemberID)
 	awaitReady(p)
-	sameKeys(t, []*pod{voter, p})
+	requireSameKeys(t, []*pod{voter, p})
 }

@@ -14,9 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// linesVariable names a directory with this package's test binaries of the
-// other lines: 3.5.test and 3.6.test.
-const linesVariable = "MEMBER_TEST_LINES"
+// binariesDirEnv names a directory with this package's test binaries for the other release lines: 3.5.test and 3.6.test.
+const binariesDirEnv = "MEMBER_TEST_LINES"
 
 // processCluster is a cluster whose members are processes, of any release line.
 type processCluster struct {
@@ -30,14 +29,14 @@ func binaryOf(t *testing.T, line string) string {
 	if line == "3.7" {
 		return os.Args[0]
 	}
-	dir := os.Getenv(linesVariable)
+	dir := os.Getenv(binariesDirEnv)
 	if dir == "" {
-		t.Fatalf("%s must name the directory with the other lines' binaries: make test-lines", linesVariable)
+		t.Fatalf("%s must name the directory with the other lines' binaries: make test-lines", binariesDirEnv)
 	}
 	return filepath.Join(dir, line+".test")
 }
 
-// restart stops a member, if it runs, and starts it from a line's binary.
+// restart stops a member if it is running, and starts it with the binary of a release line.
 func (c *processCluster) restart(p *pod, line string) {
 	c.t.Helper()
 	if member := c.running[p]; member != nil {
@@ -46,46 +45,46 @@ func (c *processCluster) restart(p *pod, line string) {
 	c.running[p] = p.spawnFrom(binaryOf(c.t, line))
 	waitFor(c.t, "the member of "+string(p.config.Name), func() bool {
 		r, err := p.control().Report(c.t.Context())
-		return err == nil && r.Volume.ID != "" // it has read its volume
+		return err == nil && r.Volume.ID != "" // the agent has read its volume
 	})
 	if r := p.report(); !strings.HasPrefix(r.Binary, line+".") {
 		c.t.Fatalf("%s runs etcd %s, want %s", p.config.Name, r.Binary, line)
 	}
 }
 
-// roll restarts all members, one after the other, and writes between.
-func (c *processCluster) roll(line string) {
+// rollingRestart restarts the members one at a time and writes a key after each restart.
+func (c *processCluster) rollingRestart(line string) {
 	c.t.Helper()
 	for i, p := range c.pods {
 		c.restart(p, line)
-		waitFor(c.t, fmt.Sprintf("readiness of %s on %s", p.config.Name, line), p.ready)
+		waitFor(c.t, fmt.Sprintf("readiness of %s on %s", p.config.Name, line), p.isReady)
 		putKey(c.t, etcdClient(c.t, c.pods...), fmt.Sprintf("during-%s-%d", line, i), "v")
 	}
 	for _, p := range c.pods {
 		waitFor(c.t, "the cluster's version", func() bool { return strings.HasPrefix(p.report().Etcd.Version, line+".") })
 	}
-	sameKeys(c.t, c.pods)
+	requireSameKeys(c.t, c.pods)
 }
 
-// prepare has every member prepared for the next line.
-func (c *processCluster) prepare(to string) {
+// prepare prepares every member for the target release line.
+func (c *processCluster) prepare(target string) {
 	c.t.Helper()
 	for _, p := range c.pods {
 		awaitReady(p)
-		if _, r := p.prepareFor(to); r.Step.State != memberapi.StepReady || r.Volume.Kept != to {
-			c.t.Fatalf("%s is not prepared for %s: %+v, kept before %q", p.config.Name, to, *r.Step, r.Volume.Kept)
+		if _, r := p.prepareFor(target); r.Step.State != memberapi.StepReady || r.Volume.Kept != target {
+			c.t.Fatalf("%s is not prepared for %s: %+v, kept before %q", p.config.Name, target, *r.Step, r.Volume.Kept)
 		}
 	}
 }
 
-// step takes the cluster to the next line, and ends the step.
-func (c *processCluster) step(to string) {
+// upgrade moves the cluster to the target release line and then deletes the pre-upgrade snapshots.
+func (c *processCluster) upgrade(target string) {
 	c.t.Helper()
-	c.prepare(to)
-	c.roll(to)
+	c.prepare(target)
+	c.rollingRestart(target)
 	for _, p := range c.pods {
 		r := p.report()
-		if r.Volume.Kept != to {
+		if r.Volume.Kept != target {
 			c.t.Errorf("after its restart %s tells of a snapshot kept before %q", p.config.Name, r.Volume.Kept)
 		}
 		r, err := p.control().Prepare(c.t.Context(), memberapi.PrepareRequest{ClusterID: r.Etcd.ClusterID, MemberID: r.Etcd.MemberID})
@@ -96,42 +95,40 @@ func (c *processCluster) step(to string) {
 	}
 }
 
-// refuses checks that a member does not start on another line, and says why.
-func (c *processCluster) refuses(line, why string) {
+// requireOlderDataRefusal checks that a member refuses to start on the release line, with the given message.
+func (c *processCluster) requireOlderDataRefusal(line, wantMessage string) {
 	c.t.Helper()
 	p := c.pods[0]
 	c.restart(p, line)
-	p.await(memberapi.StateRefused)
-	if r := p.report(); r.Reason != memberapi.ReasonOlderData || !strings.Contains(r.Message, why) {
+	p.awaitState(memberapi.StateRefused)
+	if r := p.report(); r.Reason != memberapi.ReasonOlderData || !strings.Contains(r.Message, wantMessage) {
 		c.t.Errorf("on %s it says %s: %s", line, r.Reason, r.Message)
 	}
 }
 
-// downgrade tells etcd that the cluster goes back to a line, and waits until
-// every member has brought its data into that form.
-func (c *processCluster) downgrade(to string) {
+// downgrade enables etcd's downgrade and waits until every member has converted its storage version.
+func (c *processCluster) downgrade(target string) {
 	c.t.Helper()
 	client := etcdClient(c.t, c.pods...)
 	for _, action := range []clientv3.DowngradeAction{clientv3.DowngradeValidate, clientv3.DowngradeEnable} {
-		_, err := client.Downgrade(c.t.Context(), action, to+".0")
+		_, err := client.Downgrade(c.t.Context(), action, target+".0")
 		must(c.t, err)
 	}
 	for _, p := range c.pods {
-		waitFor(c.t, "the form of the data", func() bool { return p.report().Etcd.Storage == to })
-		if d := p.report().Etcd.Downgrade; d != to {
+		waitFor(c.t, "the storage version", func() bool { return p.report().Etcd.Storage == target })
+		if d := p.report().Etcd.Downgrade; d != target {
 			c.t.Errorf("%s reports a downgrade to %q", p.config.Name, d)
 		}
 	}
 }
 
-// A cluster goes from the line that it was bootstrapped on to 3.7 on its own data, and
-// gets a member on the way whose data a join has laid. Each step is prepared:
-// what 3.5 wrote into the log 3.7 cannot read, and begins to read behind it.
-// Where that was left out, the member does not start etcd.
+// TestLines verifies that a cluster can be upgraded from its initial release line to 3.7, including a member that
+// joins in between. Each upgrade needs a preparation, because 3.7 cannot read the WAL entries of 3.5. Without it, the
+// agent must refuse to start etcd.
 func TestLines(t *testing.T) {
 	for name, c := range map[string]struct {
-		lines []string // from the bootstrap on
-		joins string   // the line on which a member joins
+		lines  []string // release lines, starting with that of the bootstrap
+		joinOn string   // the release line on which a member joins
 	}{
 		"bootstrapped on 3.5, grown on 3.5": {[]string{"3.5", "3.6", "3.7"}, "3.5"},
 		"bootstrapped on 3.5, grown on 3.6": {[]string{"3.5", "3.6", "3.7"}, "3.6"},
@@ -139,22 +136,22 @@ func TestLines(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cluster := formedOn(t, c.lines[0])
+			cluster := newFormedProcessCluster(t, c.lines[0])
 			for i, line := range c.lines {
 				if i > 0 {
-					cluster.step(line)
+					cluster.upgrade(line)
 				} else {
-					cluster.roll(line)
+					cluster.rollingRestart(line)
 				}
-				if line == c.joins {
+				if line == c.joinOn {
 					cluster.join(line)
 				}
 				if i == 0 && line == "3.5" {
-					cluster.refuses("3.7", "Set spec.version to a release of 3.6 first")
+					cluster.requireOlderDataRefusal("3.7", "Set spec.version to a release of 3.6 first")
 					cluster.restart(cluster.pods[0], line)
 				}
 				if i == 1 && line == "3.6" {
-					cluster.refuses("3.7", "entries of etcd's v2 API")
+					cluster.requireOlderDataRefusal("3.7", "entries of etcd's v2 API")
 					cluster.restart(cluster.pods[0], line)
 				}
 			}
@@ -167,55 +164,55 @@ func TestLines(t *testing.T) {
 	}
 }
 
-// A cluster goes back a line by etcd's own downgrade, and forward again. A step
-// that was begun is undone without it, as long as not all members have done it.
+// TestLinesBack verifies that a cluster can go back one release line with etcd's downgrade, and forward again. An
+// upgrade that has not reached all members is rolled back without a downgrade.
 func TestLinesBack(t *testing.T) {
 	for _, lines := range [][2]string{{"3.7", "3.6"}, {"3.6", "3.5"}} {
 		newer, older := lines[0], lines[1]
 		t.Run(newer+" to "+older, func(t *testing.T) {
 			t.Parallel()
-			c := formedOn(t, newer)
+			c := newFormedProcessCluster(t, newer)
 			c.prepare(older)
 			c.downgrade(older)
-			c.roll(older)
+			c.rollingRestart(older)
 			for _, p := range c.pods {
 				waitFor(t, "the end of the downgrade", func() bool { return p.report().Etcd.Downgrade == "" })
 			}
 			c.prepare(newer)
 			c.restart(c.pods[0], newer)
 			c.prepare(older)
-			c.roll(older)
-			c.step(newer)
+			c.rollingRestart(older)
+			c.upgrade(newer)
 		})
 	}
 }
 
-// waitingOn is three members of a line that wait.
-func waitingOn(t *testing.T, line string) *processCluster {
+// newProcessCluster starts three members of a release line that wait for an authorization.
+func newProcessCluster(t *testing.T, line string) *processCluster {
 	t.Helper()
-	as := newAuthorities(t)
+	cas := newClusterCAs(t)
 	cluster := &processCluster{t: t, running: map[*pod]*process{}}
 	for i := range 3 {
-		p := newPod(t, as, fmt.Sprintf("demo-%d", i), plain)
+		p := newPod(t, cas, fmt.Sprintf("demo-%d", i), withoutTLS)
 		cluster.pods = append(cluster.pods, p)
 		cluster.restart(p, line)
-		p.await(memberapi.StateWaiting)
+		p.awaitState(memberapi.StateWaiting)
 	}
 	return cluster
 }
 
-// formedOn forms a cluster of three on a line.
-func formedOn(t *testing.T, line string) *processCluster {
+// newFormedProcessCluster bootstraps a cluster of three members on a release line.
+func newFormedProcessCluster(t *testing.T, line string) *processCluster {
 	t.Helper()
-	cluster := waitingOn(t, line)
-	form(t, cluster.pods)
+	cluster := newProcessCluster(t, line)
+	formCluster(t, cluster.pods)
 	return cluster
 }
 
-// join adds a member of the line.
+// join adds a voter that runs the given release line.
 func (c *processCluster) join(line string) {
 	c.t.Helper()
-	p := newMember(c.t, c.pods, plain)
+	p := newMember(c.t, c.pods, withoutTLS)
 	c.restart(p, line)
 	req := addLearner(c.t, c.pods, p)
 	p.joinAndRun(req)

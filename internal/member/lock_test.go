@@ -21,21 +21,21 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// A pod is deleted by force: the next process starts on the volume while the old one
-// still writes to it. Nothing is judged before that has ended, and then nothing is lost.
+// TestNextProcessWaitsForTheOldOne simulates a force-deleted pod whose process still writes to the volume. The next
+// process must not inspect the volume until the old one exits, and must then start as the same member.
 func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
+	pods := newFormedCluster(t, 3, withoutTLS)
 	p := pods[2]
 	must(t, p.stop())
 	old := p.spawn()
-	waitFor(t, "the old process", p.ready)
-	before := p.report().Etcd.MemberID
+	waitFor(t, "the old process", p.isReady)
+	originalID := p.report().Etcd.MemberID
 	w := startWriters(t, time.Second, slices.Repeat([]*clientv3.Client{etcdClient(t, pods[:2]...)}, 20)...)
 
 	next := *p // another pod, with an address of its own, on the same volume
 	next.host = newHost(t)
-	next.config.TLSDir = p.as.mount(t, next.host)
+	next.config.TLSDir = p.cas.writeSecret(t, next.host)
 	next.config.Listen.Host = next.host
 	next.start()
 	for range 20 {
@@ -52,17 +52,18 @@ func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 		t.Errorf("while it waits: %d %s", status, body)
 	}
 	old.kill(t)
-	next.await(memberapi.StateRunning)
-	if r := next.report(); r.Etcd.MemberID != before {
-		t.Errorf("it was member %s and is %s", before, r.Etcd.MemberID)
+	next.awaitState(memberapi.StateRunning)
+	if r := next.report(); r.Etcd.MemberID != originalID {
+		t.Errorf("it was member %s and is %s", originalID, r.Etcd.MemberID)
 	}
-	t.Logf("%d writes were acknowledged", w.acknowledged())
-	if w.acknowledged() == 0 {
+	t.Logf("%d writes were acknowledged", w.ackCount())
+	if w.ackCount() == 0 {
 		t.Error("nothing was written")
 	}
 }
 
-// A member of an older release has no lock but etcd's.
+// TestLocksOfEtcdAreAwaited verifies that the agent waits for an etcd that runs without an agent and so holds only
+// etcd's locks.
 func TestLocksOfEtcdAreAwaited(t *testing.T) {
 	t.Parallel()
 	for name, hold := range map[string]func(*testing.T, *pod) (release func() error){
@@ -79,10 +80,10 @@ func TestLocksOfEtcdAreAwaited(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := grown(t)
+			p := newStoppedMemberWithKeys(t)
 			release := hold(t, p)
 			p.start()
-			time.Sleep(3 * lockPoll)
+			time.Sleep(3 * lockPollInterval)
 			if r := p.report(); r.State != memberapi.StateStarting || !strings.Contains(r.Message, name+" is locked") {
 				t.Errorf("while it is held: %+v", r)
 			}
@@ -92,12 +93,12 @@ func TestLocksOfEtcdAreAwaited(t *testing.T) {
 	}
 }
 
-// Told to stop while it waits, it leaves the volume as it is.
+// TestStopWhileTheVolumeIsInUse verifies that an agent that stops while it waits for the lock does not change the volume.
 func TestStopWhileTheVolumeIsInUse(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
-	s := volume.Crashes{Layout: p.layout()}
-	must(t, s.Starting()) // of the other process
+	p := newStoppedMemberWithKeys(t)
+	s := volume.CrashCounter{Layout: p.layout()}
+	must(t, s.RecordStart()) // as the other process would
 	f, err := volume.TryLock(p.layout().LockFile(), 0)
 	must(t, err)
 	p.start()
@@ -108,12 +109,13 @@ func TestStopWhileTheVolumeIsInUse(t *testing.T) {
 	must(t, f.Close())
 }
 
-// A volume that cannot be locked is told at once, and tried again.
+// TestVolumeWithoutLocks verifies that a volume that cannot be locked is reported immediately and retried.
 func TestVolumeWithoutLocks(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
-	const openPath = 0x200000 // O_PATH: the kernel locks no such descriptor, as it does on some file systems
-	if _, err := volume.TryLock(p.layout().LockFile(), openPath); err == nil || errors.Is(err, volume.ErrInUse) || !strings.Contains(err.Error(), "gives no lock on agent.lock") {
+	p := newStoppedMemberWithKeys(t)
+	const openPath = 0x200000 // O_PATH: flock fails on such a descriptor, as it does on some file systems
+	if _, err := volume.TryLock(p.layout().LockFile(), openPath); err == nil || errors.Is(err, volume.ErrInUse) ||
+		!strings.Contains(err.Error(), "gives no lock on agent.lock") {
 		t.Errorf("got %v", err)
 	}
 	must(t, os.Remove(p.layout().LockFile()))
@@ -123,11 +125,12 @@ func TestVolumeWithoutLocks(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 	must(t, os.Remove(p.layout().LockFile()))
-	p.member.tasks <- p.member.bootAgain
+	p.member.tasks <- p.member.retryBoot
 	awaitReady(p)
 }
 
-// What cannot be read is not lost: directories in place of files fail as a bad disk does.
+// TestFailedReadIsNoLoss verifies that an I/O error is not reported as data loss. A directory in place of a file
+// simulates a bad disk.
 func TestFailedReadIsNoLoss(t *testing.T) {
 	t.Parallel()
 	for name, path := range map[string]func(*pod) string{
@@ -136,7 +139,7 @@ func TestFailedReadIsNoLoss(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := grown(t)
+			p := newStoppedMemberWithKeys(t)
 			file := path(p)
 			must(t, os.Remove(file))
 			must(t, os.Mkdir(file, 0o700))
@@ -150,91 +153,92 @@ func TestFailedReadIsNoLoss(t *testing.T) {
 	}
 }
 
-// cutLog ends the log of a stopped member after the entry with that index, at the end
-// of a record: as a kill within the next save leaves it.
-func cutLog(t *testing.T, p *pod, last uint64) {
+// truncateWAL cuts the WAL of a stopped member at the record boundary after entry lastIndex, as a kill during the next
+// save would.
+func truncateWAL(t *testing.T, p *pod, lastIndex uint64) {
 	t.Helper()
-	edit(t, p.segment(), func(whole []byte) []byte {
-		records := whole[:used(whole)] // the rest is only reserved
-		for _, end := range cuts(records, headEnd(t, records)) {
-			cut := make([]byte, len(records)+4096)
-			copy(cut, records[:end])
-			must(t, os.WriteFile(p.segment(), cut, 0o600))
-			if log := volume.ScanWAL(p.layout().WALDir()); log.Condition == volume.Readable && log.Last == last && log.Commit <= last {
-				return append(cut, make([]byte, len(whole)-len(cut))...)
+	editFile(t, p.segment(), func(original []byte) []byte {
+		records := original[:usedBytes(original)] // the rest is preallocated
+		for _, end := range crashOffsets(records, walHeaderEnd(t, records)) {
+			truncated := make([]byte, len(records)+4096)
+			copy(truncated, records[:end])
+			must(t, os.WriteFile(p.segment(), truncated, 0o600))
+			if log := volume.ScanWAL(p.layout().WALDir()); log.Condition == volume.Readable && log.Last == lastIndex && log.Commit <= lastIndex {
+				return append(truncated, make([]byte, len(original)-len(truncated))...)
 			}
 		}
-		t.Fatalf("the log has no end at %d", last)
+		t.Fatalf("the log has no end at %d", lastIndex)
 		return nil
 	})
 }
 
-// aheadOfLog stops a member and takes the last entries from its log, which its
-// database has.
-func aheadOfLog(t *testing.T, p *pod, by uint64) {
+// dropAppliedEntries stops a member and removes the last count entries from its WAL, so that its database is ahead of
+// the WAL.
+func dropAppliedEntries(t *testing.T, p *pod, count uint64) {
 	t.Helper()
 	must(t, p.stop())
 	disk := p.inspect()
-	cutLog(t, p, disk.Database.Applied-by)
-	if disk = p.inspect(); disk.Database.Applied != disk.WAL.Last+by {
+	truncateWAL(t, p, disk.Database.Applied-count)
+	if disk = p.inspect(); disk.Database.Applied != disk.WAL.Last+count {
 		t.Fatalf("the log ends at %d and the database at %d", disk.WAL.Last, disk.Database.Applied)
 	}
 }
 
-// A database ahead of its log is no loss: etcd takes the missing entries from the
-// leader and ends with the same keys.
+// TestDatabaseAheadOfItsLog verifies that a database ahead of its WAL is not a loss: etcd fetches the missing entries
+// from the leader and has the same keys.
 func TestDatabaseAheadOfItsLog(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
+	pods := newFormedCluster(t, 3, withoutTLS)
 	for i := range 40 {
 		putKey(t, pods[0].etcd(), fmt.Sprintf("key-%d", i%7), fmt.Sprint(i))
 	}
-	for _, by := range []uint64{1, 20} {
+	for _, count := range []uint64{1, 20} {
 		awaitLastWrite(t, pods[2], pods[0])
-		for _, p := range pods[:2] { // a leader would remember that it was told of what is cut off
+		for _, p := range pods[:2] { // a running leader would remember that the dropped entries were acknowledged
 			must(t, p.stop())
 		}
-		aheadOfLog(t, pods[2], by)
+		dropAppliedEntries(t, pods[2], count)
 		startReady(pods...)
-		sameKeys(t, pods)
+		requireSameKeys(t, pods)
 	}
 }
 
-// Where nobody has what the log lacks, etcd would skip the next writes: it is not started.
+// TestDatabaseAheadOfTheOnlyLog verifies that etcd is not started if no other voter has the missing entries, because
+// it would skip the next writes.
 func TestDatabaseAheadOfTheOnlyLog(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
+	p := newStoppedMemberWithKeys(t)
 	startReady(p)
-	aheadOfLog(t, p, 5)
+	dropAppliedEntries(t, p, 5)
 	p.startTwice()
 	if r := p.report(); r.Reason != memberapi.ReasonCorruptWAL || !r.Confirmed || !strings.Contains(r.Message, "nobody has what is missing") {
 		t.Errorf("got %+v", r)
 	}
 }
 
-// A start that finds all well forgets what the one before has found.
-func TestFindingIsForgotten(t *testing.T) {
+// TestSuspectedLossIsCleared verifies that a start with intact data clears the loss that the previous start suspected.
+func TestSuspectedLossIsCleared(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
-	aside := filepath.Join(t.TempDir(), "wal")
+	p := newStoppedMemberWithKeys(t)
+	movedWAL := filepath.Join(t.TempDir(), "wal")
 	for range 2 {
-		must(t, os.Rename(p.layout().WALDir(), aside))
+		must(t, os.Rename(p.layout().WALDir(), movedWAL))
 		p.start()
 		if r := p.report(); r.Reason != memberapi.ReasonSuspectedDataLoss || r.Confirmed {
 			t.Errorf("without its log: %+v", r)
 		}
 		must(t, p.stop())
-		must(t, os.Rename(aside, p.layout().WALDir()))
+		must(t, os.Rename(movedWAL, p.layout().WALDir()))
 		startReady(p)
 		must(t, p.stop())
 	}
 }
 
-// Who survives with a database ahead of its log keeps what both hold, and etcd takes the
-// writes that come next.
+// TestSurviveAheadOfTheLog verifies that a survivor whose database is ahead of its WAL keeps all its keys and applies
+// the next writes.
 func TestSurviveAheadOfTheLog(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
+	pods := newFormedCluster(t, 3, withoutTLS)
 	for i := range 40 {
 		putKey(t, pods[0].etcd(), fmt.Sprintf("before-%d", i), "v")
 	}
@@ -242,11 +246,11 @@ func TestSurviveAheadOfTheLog(t *testing.T) {
 	awaitLastWrite(t, p, pods[0])
 	must(t, pods[0].stop())
 	must(t, pods[1].stop())
-	aheadOfLog(t, p, 20)
+	dropAppliedEntries(t, p, 20)
 	p.start()
 	waitFor(t, "etcd without a quorum", func() bool { return len(p.report().Listed) == 3 })
 	must(t, p.halt("g"))
-	p.survive("g")
+	p.forceNewCluster("g")
 	for i := range 30 {
 		putKey(t, p.etcd(), fmt.Sprintf("after-%d", i), "v")
 	}

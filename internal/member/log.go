@@ -12,7 +12,7 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// NewLogger writes JSON lines, the member's and etcd's alike.
+// NewLogger returns the JSON logger for both the agent and etcd.
 func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 	encoding := zap.NewProductionEncoderConfig()
 	encoding.EncodeTime = zapcore.RFC3339NanoTimeEncoder
@@ -21,35 +21,35 @@ func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 	return zap.New(core, zap.AddCaller(), zap.AddStacktrace(zap.NewAtomicLevelAt(zapcore.DPanicLevel)))
 }
 
-// tapped returns a logger that also shows each line from warn upwards to tap,
-// before zap ends the process on a fatal one. etcd says some things nowhere
-// but in its log: why it dies, and that it was removed.
-func tapped(to *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
-	return to.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap} }))
+// withTap returns a logger that also passes each entry of level warn or higher to tap, before zap exits on a fatal
+// entry. etcd reports the cause of a crash and its own removal only in its log.
+func withTap(base *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
+	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap} }))
 }
 
-// callerLog is for what callers of a port do wrong. Anybody may call, and must not push etcd's lines out of the log.
-func callerLog(to *zap.Logger) *log.Logger {
-	return log.New(rateLimited{to, rate.NewLimiter(rate.Every(10*time.Second), 10)}, "", 0)
+// newHTTPErrorLog returns a rate-limited logger for client errors. Any client can connect, and must not be able to
+// push etcd's entries out of the log.
+func newHTTPErrorLog(base *zap.Logger) *log.Logger {
+	return log.New(rateLimitedWriter{base, rate.NewLimiter(rate.Every(10*time.Second), 10)}, "", 0)
 }
 
-type rateLimited struct {
-	log   *zap.Logger
-	lines *rate.Limiter
+type rateLimitedWriter struct {
+	log     *zap.Logger
+	limiter *rate.Limiter
 }
 
-func (r rateLimited) Write(line []byte) (int, error) {
-	if r.lines.Allow() {
+func (r rateLimitedWriter) Write(line []byte) (int, error) {
+	if r.limiter.Allow() {
 		r.log.Info(strings.TrimSpace(string(line)))
 	}
 	return len(line), nil
 }
 
-// onePort is a warning that etcd gives where it has no port for clients: it is ours, and
-// has a server for each protocol.
-const onePort = "Running http and grpc server on single port. This is not recommended for production."
+// singlePortWarning is logged by an etcd that has no client port. It does not apply, because the agent owns that port
+// and runs a server for each protocol.
+const singlePortWarning = "Running http and grpc server on single port. This is not recommended for production."
 
-// tapCore shows lines to tap at any log level, and passes on all but that warning.
+// tapCore passes entries to tap regardless of the configured log level, and suppresses singlePortWarning.
 type tapCore struct {
 	zapcore.Core
 	tap func(zapcore.Entry, []zapcore.Field)
@@ -67,20 +67,20 @@ func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.Check
 	if e.Level >= zapcore.WarnLevel {
 		ce = ce.AddCore(e, c)
 	}
-	if e.Message == onePort {
+	if e.Message == singlePortWarning {
 		return ce
 	}
 	return c.Core.Check(e, ce)
 }
 
-// Write only taps: the core below has added itself in Check.
+// Write only calls tap, because the wrapped core has added itself in Check.
 func (c tapCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
 	c.tap(e, fields)
 	return nil
 }
 
-// sentence puts a log line's message and its error into one string.
-func sentence(e zapcore.Entry, fields []zapcore.Field) string {
+// formatEntry joins the message and the error of a log entry.
+func formatEntry(e zapcore.Entry, fields []zapcore.Field) string {
 	if err := errorField(fields); err != nil {
 		return fmt.Sprintf("%s: %v", e.Message, err)
 	}

@@ -21,23 +21,23 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// Member is the lifecycle of one member.
+// Member runs the lifecycle of one etcd member.
 type Member struct {
 	*control.Handler
-	startID  string // of this start of the pod
+	startID  string // identifies this start of the pod
 	logLevel zap.AtomicLevel
-	lock     atomic.Pointer[os.File] // on the volume; nil until no other process uses it
-	removed  atomic.Bool             // etcd logged, or a peer said, that the cluster removed it
+	lock     atomic.Pointer[os.File] // the volume's lock; nil until it is acquired
+	removed  atomic.Bool             // set when etcd's log or a peer reports the member's removal
 
-	startsQuickly func(*server.Server) bool // tests have no database that is slow to load
+	isRestartFaster func(*server.Server) bool // replaced in tests, which have no database that is slow to load
 
-	tasks  chan func() error // the loop takes one when no other runs
-	pings  chan struct{}
-	exited chan error    // the running etcd ended on its own
-	hurry  chan struct{} // a second signal: do not drain
-	quit   chan struct{} // closed when Run returns; ends what the member started
+	tasks     chan func() error // received only while no other task runs
+	pings     chan struct{}
+	exited    chan error    // receives the cause when etcd stops by itself
+	skipDrain chan struct{} // closed on the second stop signal
+	quit      chan struct{} // closed when Run returns; stops the member's goroutines
 
-	closing sync.WaitGroup // what Run leaves to the end of the process: a boot, an etcd that closes
+	background sync.WaitGroup // work that may outlive Run: a boot, or an etcd that is closing
 }
 
 // New prepares a member; Run starts it. The level follows etcd's log-level
@@ -48,30 +48,29 @@ func New(config server.Config, log *zap.Logger, level zap.AtomicLevel) (*Member,
 		return nil, fmt.Errorf("configure the member: %w", err)
 	}
 	m := &Member{
-		startID: uuid.NewString(), logLevel: level, startsQuickly: (*server.Server).StartsQuickly,
-		tasks:  make(chan func() error),
-		pings:  make(chan struct{}),
-		exited: make(chan error, 1),
-		hurry:  make(chan struct{}),
-		quit:   make(chan struct{}),
+		startID: uuid.NewString(), logLevel: level, isRestartFaster: (*server.Server).IsRestartFaster,
+		tasks:     make(chan func() error),
+		pings:     make(chan struct{}),
+		exited:    make(chan error, 1),
+		skipDrain: make(chan struct{}),
+		quit:      make(chan struct{}),
 	}
-	own := log.Named("member").With(zap.String("cluster", config.Cluster), zap.String("member", string(config.Name)))
-	m.Handler = control.New(config, own, tapped(log.Named("etcd"), m.listen), m)
-	m.Show(memberapi.StateStarting, "", readingMessage)
+	agentLog := log.Named("member").With(zap.String("cluster", config.Cluster), zap.String("member", string(config.Name)))
+	m.Handler = control.New(config, agentLog, withTap(log.Named("etcd"), m.inspectEtcdLog), m)
+	m.SetState(memberapi.StateStarting, "", readingMessage)
 	return m, nil
 }
 
-// Run serves until ctx is done and the member has stopped in good order, or
-// until etcd dies. An error means that the process should end with a failure,
-// so that the kubelet starts it again.
+// Run serves until ctx is done and the member has stopped gracefully, or until etcd crashes. After an error the
+// process should exit with a failure, so that the kubelet restarts it.
 func (m *Member) Run(ctx context.Context) error {
-	servers, err := m.serve()
+	servers, err := m.startHTTPServers()
 	if err != nil {
 		return err
 	}
 	m.Log.Info("member is up", zap.String("peerURL", m.Config.PeerURL), zap.String("clientURL", m.Config.ClientURL),
 		zap.String("clientService", m.Config.ClientService), zap.Stringer("etcd", etcdline.BinaryVersion()))
-	err = m.loop(ctx)
+	err = m.runTaskLoop(ctx)
 	close(m.quit)
 	for _, s := range servers {
 		err = errors.Join(err, shutdown(s))
@@ -82,26 +81,26 @@ func (m *Member) Run(ctx context.Context) error {
 // headerTimeout is how long a caller may take for its TLS handshake, and for the header of a request.
 const headerTimeout = 5 * time.Second
 
-// serve opens the probe and the control port. They stay open to the very end.
-func (m *Member) serve() ([]*http.Server, error) {
+// startHTTPServers opens the probe port and the control port. Both stay open until Run returns.
+func (m *Member) startHTTPServers() ([]*http.Server, error) {
 	l := m.Config.Listen
-	probes := bounds.Server(&http.Server{Handler: m.probes(), ReadHeaderTimeout: headerTimeout, ErrorLog: callerLog(m.Log)})
-	protocol := bounds.Server(&http.Server{Handler: m.HTTP(), ReadHeaderTimeout: headerTimeout, ReadTimeout: 10 * time.Second,
-		TLSConfig: m.TLS(), ErrorLog: callerLog(m.Log)})
-	onProbe, err := net.Listen("tcp", l.Address(l.Probe))
+	probeServer := bounds.Server(&http.Server{Handler: m.probeHandler(), ReadHeaderTimeout: headerTimeout, ErrorLog: newHTTPErrorLog(m.Log)})
+	controlServer := bounds.Server(&http.Server{Handler: m.HTTPHandler(), ReadHeaderTimeout: headerTimeout, ReadTimeout: 10 * time.Second,
+		TLSConfig: m.TLSConfig(), ErrorLog: newHTTPErrorLog(m.Log)})
+	probeListener, err := net.Listen("tcp", l.Address(l.Probe))
 	if err != nil {
 		return nil, fmt.Errorf("listen for probes: %w", err)
 	}
-	onControl, err := net.Listen("tcp", l.Address(l.Control))
+	controlListener, err := net.Listen("tcp", l.Address(l.Control))
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("listen for the operator: %w", err), onProbe.Close())
+		return nil, errors.Join(fmt.Errorf("listen for the operator: %w", err), probeListener.Close())
 	}
-	go m.serveOn(func() error { return probes.Serve(onProbe) })
-	go m.serveOn(func() error { return protocol.ServeTLS(onControl, "", "") })
-	return []*http.Server{probes, protocol}, nil
+	go m.serveAndLogError(func() error { return probeServer.Serve(probeListener) })
+	go m.serveAndLogError(func() error { return controlServer.ServeTLS(controlListener, "", "") })
+	return []*http.Server{probeServer, controlServer}, nil
 }
 
-func (m *Member) serveOn(serve func() error) {
+func (m *Member) serveAndLogError(serve func() error) {
 	if err := serve(); err != nil && !errors.Is(err, http.ErrServerClosed) {
 		m.Log.Error("a port of the member stopped serving", zap.Error(err))
 	}

@@ -10,17 +10,17 @@ import (
 	"time"
 )
 
-// Where the kernel says how much memory the container may use: version 2 of control groups, and 1.
-var memoryLimits = []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}
+// memoryLimitFiles hold the container's memory limit in cgroup v2 and v1.
+var memoryLimitFiles = []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}
 
-// FollowMemoryLimit has Go collect garbage before the container's limit is reached, and goes along where that
-// changes in place. A GOMEMLIMIT in the environment stands.
+// FollowMemoryLimit keeps Go's soft memory limit equal to the container's limit, also after an in-place resize, until
+// ctx is done. It does nothing if GOMEMLIMIT is set.
 func FollowMemoryLimit(ctx context.Context) {
 	if os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
 	for {
-		debug.SetMemoryLimit(memoryLimit(memoryLimits))
+		debug.SetMemoryLimit(readMemoryLimit(memoryLimitFiles))
 		select {
 		case <-ctx.Done():
 			return
@@ -29,8 +29,8 @@ func FollowMemoryLimit(ctx context.Context) {
 	}
 }
 
-// memoryLimit is that of the first file that tells one, or none.
-func memoryLimit(files []string) int64 {
+// readMemoryLimit returns the limit in bytes from the first file that has one, or math.MaxInt64.
+func readMemoryLimit(files []string) int64 {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {

@@ -28,27 +28,27 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// Every member of every test has a loopback address of its own, so that all
-// use the ports of a real pod and tests run beside each other.
+// Every member of every test has its own loopback address, so that all use the ports of a real pod and tests can run
+// in parallel.
 var (
-	network  = sync.OnceValues(takeNetwork)
-	hostsOut atomic.Int32
+	reservedNetwork = sync.OnceValues(reserveNetwork)
+	allocatedHosts  atomic.Int32
 )
 
 func newHost(t *testing.T) string {
 	t.Helper()
-	held, err := network()
+	reservation, err := reservedNetwork()
 	must(t, err)
-	n := int(hostsOut.Add(1))
-	return fmt.Sprintf("127.%d.%d.%d", held.Addr().(*net.TCPAddr).IP.To4()[1], n/250, 1+n%250)
+	n := int(allocatedHosts.Add(1))
+	return fmt.Sprintf("127.%d.%d.%d", reservation.Addr().(*net.TCPAddr).IP.To4()[1], n/250, 1+n%250)
 }
 
-// takeNetwork holds a port in 127.N.0.0/16 for as long as this process lives, which keeps the
-// tests of another one out: members share their ports, and so would never notice a neighbour.
-func takeNetwork() (held net.Listener, err error) {
+// reserveNetwork reserves 127.N.0.0/16 for this process by holding a port in it. Without the reservation, members of
+// another test process could share the same ports unnoticed.
+func reserveNetwork() (reservation net.Listener, err error) {
 	for range 50 {
-		if held, err = net.Listen("tcp", fmt.Sprintf("127.%d.255.254:2380", 16+rand.IntN(200))); err == nil {
-			return held, nil
+		if reservation, err = net.Listen("tcp", fmt.Sprintf("127.%d.255.254:2380", 16+rand.IntN(200))); err == nil {
+			return reservation, nil
 		}
 	}
 	return nil, err
@@ -57,29 +57,29 @@ func takeNetwork() (held net.Listener, err error) {
 // pod is one member as the kubelet would run it: it can be stopped and started
 // again on the same volume.
 type pod struct {
-	t      *testing.T
-	host   string
-	as     authorities
-	config server.Config
-	log    *zap.Logger
-	said   *output
-	calls  *calls
-	member *Member
-	cancel context.CancelFunc
-	ended  chan error
+	t         *testing.T
+	host      string
+	cas       clusterCAs
+	config    server.Config
+	log       *zap.Logger
+	logs      *logBuffer
+	agentConn *cachedClient
+	member    *Member
+	cancel    context.CancelFunc
+	runResult chan error
 
-	startsQuickly func(*server.Server) bool // in place of the member's own judgement
+	isRestartFaster func(*server.Server) bool // overrides Member.isRestartFaster if set
 }
 
-// calls are the questions to the process of a pod that runs: on one connection, for a handshake
-// each would take more than all that is asked.
-type calls struct {
+// cachedClient reuses one connection to a pod's agent, because a handshake for each request would take longer than the
+// requests.
+type cachedClient struct {
 	mu     sync.Mutex
-	as     authorities
+	cas    clusterCAs
 	client *memberclient.Client
 }
 
-func (c *calls) end() {
+func (c *cachedClient) close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.client != nil {
@@ -88,47 +88,47 @@ func (c *calls) end() {
 	}
 }
 
-// output is all that the processes of a pod have logged, for whoever looks why a test failed.
-type output struct {
+// logBuffer collects the logs of a pod's processes, to help diagnose a failed test.
+type logBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (o *output) Write(line []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.Write(line)
+func (b *logBuffer) Write(line []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.Write(line)
 }
 
-func (o *output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.String()
+func (b *logBuffer) String() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.String()
 }
 
-// last returns the last lines.
-func (o *output) last(n int) string {
-	lines := strings.Split(strings.TrimSpace(o.String()), "\n")
+// tail returns the last n lines.
+func (b *logBuffer) tail(n int) string {
+	lines := strings.Split(strings.TrimSpace(b.String()), "\n")
 	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }
 
-func newPod(t *testing.T, as authorities, name string, change ...func(*server.Config)) *pod {
+func newPod(t *testing.T, cas clusterCAs, name string, change ...func(*server.Config)) *pod {
 	t.Helper()
-	p := &pod{t: t, host: newHost(t), as: as, said: &output{}, calls: &calls{}}
-	p.log = NewLogger(p.said, zap.NewAtomicLevel())
+	p := &pod{t: t, host: newHost(t), cas: cas, logs: &logBuffer{}, agentConn: &cachedClient{}}
+	p.log = NewLogger(p.logs, zap.NewAtomicLevel())
 	if os.Getenv("MEMBER_TEST_LOG") != "" {
 		p.log = NewLogger(os.Stderr, zap.NewAtomicLevel())
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("%s at %s logged last:\n%s", name, p.host, p.said.last(15))
+			t.Logf("%s at %s logged last:\n%s", name, p.host, p.logs.tail(15))
 		}
 	})
 	listen := server.DefaultListen()
 	listen.Host = p.host
 	p.config = server.Config{
 		Name: etcd.MemberName(name), Namespace: "test", Cluster: "demo", PeersService: "demo-peers",
-		Dir: t.TempDir(), TLSDir: as.mount(t, p.host), PeerTLS: true, ClientTLS: true, Listen: listen,
+		Dir: t.TempDir(), TLSDir: cas.writeSecret(t, p.host), PeerTLS: true, ClientTLS: true, Listen: listen,
 		PeerURL: "https://" + p.host + ":2380", ClientURL: "https://" + p.host + ":2379",
 	}
 	for _, f := range change {
@@ -140,66 +140,66 @@ func newPod(t *testing.T, as authorities, name string, change ...func(*server.Co
 // start runs the member until stop or the end of the test.
 func (p *pod) start() {
 	p.t.Helper()
-	p.calls.end()
-	a, err := New(p.config, p.log, zap.NewAtomicLevel())
+	p.agentConn.close()
+	agent, err := New(p.config, p.log, zap.NewAtomicLevel())
 	must(p.t, err)
-	if p.startsQuickly != nil {
-		a.startsQuickly = p.startsQuickly
+	if p.isRestartFaster != nil {
+		agent.isRestartFaster = p.isRestartFaster
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	p.member, p.cancel, p.ended = a, cancel, make(chan error, 1)
-	go func() { p.ended <- a.Run(ctx) }()
+	p.member, p.cancel, p.runResult = agent, cancel, make(chan error, 1)
+	go func() { p.runResult <- agent.Run(ctx) }()
 	p.t.Cleanup(func() {
 		if p.t.Failed() && p.member != nil {
 			p.t.Logf("%s at %s reported last: %s", p.config.Name, p.host, lastReport(p.member))
 		}
-		_ = p.end()
+		_ = p.stopAgent()
 	})
 	waitFor(p.t, "probes of "+p.host, func() bool { status, _ := p.probe("/livez"); return status == http.StatusOK })
-	waitFor(p.t, "boot of "+p.host, func() bool { return a.View().Message != readingMessage })
+	waitFor(p.t, "boot of "+p.host, func() bool { return agent.View().Message != readingMessage })
 }
 
-// lastReport is what a member sees, unless its database hangs.
-func lastReport(a *Member) string {
-	seen := make(chan string, 1)
+// lastReport returns the member's report as JSON, or its view if the database hangs.
+func lastReport(agent *Member) string {
+	result := make(chan string, 1)
 	go func() {
-		text, err := json.Marshal(a.Report())
-		seen <- fmt.Sprint(string(text), err)
+		text, err := json.Marshal(agent.Report())
+		result <- fmt.Sprint(string(text), err)
 	}()
 	select {
-	case text := <-seen:
+	case text := <-result:
 		return text
 	case <-time.After(5 * time.Second):
-		return fmt.Sprintf("nothing, and it is %+v", a.View())
+		return fmt.Sprintf("nothing, and it is %+v", agent.View())
 	}
 }
 
-// stop ends the members as SIGTERM does, one after the other, and returns what Run returned.
-func stop(pods ...*pod) error {
+// stopPods stops the members one after the other as SIGTERM does, and returns the errors of Run.
+func stopPods(pods ...*pod) error {
 	var closing []*Member
 	var err error
 	for _, p := range pods {
 		if p.member != nil {
 			closing = append(closing, p.member)
-			err = errors.Join(err, p.end())
+			err = errors.Join(err, p.stopAgent())
 		}
 	}
-	for _, a := range closing {
-		a.closing.Wait() // the process would end here, and free its ports and the volume; etcd takes a second for that
-		_ = a.lock.Load().Close()
+	for _, agent := range closing {
+		agent.background.Wait() // A real process would exit here and release its ports and the volume. In the test, etcd needs a second for that.
+		_ = agent.lock.Load().Close()
 	}
 	return err
 }
 
-func (p *pod) stop() error { return stop(p) }
+func (p *pod) stop() error { return stopPods(p) }
 
-// end is a stop that leaves the ports to etcd.
-func (p *pod) end() error {
+// stopAgent stops the member without waiting for etcd to release its ports.
+func (p *pod) stopAgent() error {
 	if p.member == nil {
 		return nil
 	}
 	p.cancel()
-	err := <-p.ended
+	err := <-p.runResult
 	p.member = nil
 	return err
 }
@@ -216,24 +216,24 @@ func startReady(pods ...*pod) {
 func awaitReady(pods ...*pod) {
 	for _, p := range pods {
 		p.t.Helper()
-		waitFor(p.t, "readiness of "+string(p.config.Name), p.ready)
+		waitFor(p.t, "readiness of "+string(p.config.Name), p.isReady)
 	}
 }
 
-// restart stops the member, and has it ready again.
+// restart stops and starts the member, and waits until it is ready.
 func (p *pod) restart() {
 	p.t.Helper()
 	must(p.t, p.stop())
 	startReady(p)
 }
 
-// await waits until the member reports a state.
-func (p *pod) await(state memberapi.State) {
+// awaitState waits until the member reports the state.
+func (p *pod) awaitState(state memberapi.State) {
 	p.t.Helper()
 	waitFor(p.t, fmt.Sprintf("%s to be %s", p.config.Name, state), func() bool { return p.report().State == state })
 }
 
-// startTwice is what it takes to find that data is lost.
+// startTwice starts the member twice, which confirms a data loss. The first start must only suspect it.
 func (p *pod) startTwice() {
 	p.t.Helper()
 	p.start()
@@ -249,11 +249,11 @@ func (p *pod) peer() memberapi.Peer {
 }
 
 func (p *pod) control() *memberclient.Client {
-	c := p.calls
+	c := p.agentConn
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.client == nil || c.as != p.as {
-		c.client, c.as = memberclient.New(p.host, p.host, p.as.operator(), 30*time.Second), p.as
+	if c.client == nil || c.cas != p.cas {
+		c.client, c.cas = memberclient.New(p.host, p.host, p.cas.operatorTLS(), 30*time.Second), p.cas
 		p.t.Cleanup(c.client.Close)
 	}
 	return c.client
@@ -266,7 +266,7 @@ func (p *pod) report() memberapi.Report {
 	return r
 }
 
-// authorize sends the grant to bootstrap a cluster of these pods.
+// authorize authorizes p to bootstrap a cluster of the given members.
 func (p *pod) authorize(token string, members ...*pod) error {
 	return p.authorizeRestore(token, nil, members...)
 }
@@ -283,15 +283,15 @@ func (p *pod) discard(token string) error {
 	return err
 }
 
-// wantUntouched checks that the member still waits on an empty volume that nobody has authorized.
-func (p *pod) wantUntouched() {
+// requireUntouched checks that the member still waits with an empty, unauthorized volume.
+func (p *pod) requireUntouched() {
 	p.t.Helper()
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Volume.Contents != memberapi.ContentsEmpty {
-		p.t.Fatalf("a refused authorization left its mark: %+v", r)
+		p.t.Fatalf("a refused authorization changed the volume: %+v", r)
 	}
 }
 
-func (p *pod) formed() error {
+func (p *pod) markFormed() error {
 	v := p.report().Volume
 	_, err := p.control().Formed(p.t.Context(), memberapi.FormedRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID})
 	return err
@@ -309,7 +309,7 @@ func (p *pod) probe(path string) (int, string) {
 	return resp.StatusCode, string(body)
 }
 
-func (p *pod) ready() bool {
+func (p *pod) isReady() bool {
 	status, _ := p.probe("/readyz")
 	return status == http.StatusOK
 }
@@ -318,20 +318,20 @@ func (p *pod) etcd() *clientv3.Client { return etcdClient(p.t, p) }
 
 func etcdClient(t *testing.T, pods ...*pod) *clientv3.Client {
 	t.Helper()
-	var secure *tls.Config
+	var tlsConfig *tls.Config
 	if pods[0].config.ClientTLS {
-		secure = pods[0].as.client.client("root")
+		tlsConfig = pods[0].cas.client.clientTLS("root")
 	}
-	return etcdClientWith(t, secure, pods...)
+	return etcdClientWithTLS(t, tlsConfig, pods...)
 }
 
-func etcdClientWith(t *testing.T, secure *tls.Config, pods ...*pod) *clientv3.Client {
+func etcdClientWithTLS(t *testing.T, tlsConfig *tls.Config, pods ...*pod) *clientv3.Client {
 	t.Helper()
 	var endpoints []string
 	for _, p := range pods {
 		endpoints = append(endpoints, p.config.ClientURL)
 	}
-	config := clientv3.Config{Endpoints: endpoints, TLS: secure, DialTimeout: 5 * time.Second, Logger: zap.NewNop()}
+	config := clientv3.Config{Endpoints: endpoints, TLS: tlsConfig, DialTimeout: 5 * time.Second, Logger: zap.NewNop()}
 	config.DialOptions = []grpc.DialOption{grpc.WithNoProxy()}
 	c, err := clientv3.New(config)
 	must(t, err)
@@ -339,14 +339,14 @@ func etcdClientWith(t *testing.T, secure *tls.Config, pods ...*pod) *clientv3.Cl
 	return c
 }
 
-// waitFor polls: what is waited for happens in another process's terms. What takes a moment
-// takes half a minute where thirty others want the processor.
-func waitFor(t testing.TB, what string, condition func() bool) {
+// waitFor polls until the condition is true. The timeout is generous, because a short step can take half a minute when
+// 30 processes compete for the CPU.
+func waitFor(t testing.TB, description string, condition func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(time.Minute)
 	for !condition() {
 		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
+			t.Fatalf("timed out waiting for %s", description)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}

@@ -10,83 +10,83 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// pingPatience is how long the loop may take to show that it is alive; it
-// never runs anything itself.
-const pingPatience = 5 * time.Second
+// pingTimeout is how long the task loop may take to answer a liveness ping. The loop itself never blocks on a task.
+const pingTimeout = 5 * time.Second
 
 const (
-	// readyWait ends before the readiness probe's timeout of one second.
-	readyWait = 800 * time.Millisecond
-	readyPoll = 25 * time.Millisecond
+	// maxReadyWait is shorter than the readiness probe's timeout of one second.
+	maxReadyWait      = 800 * time.Millisecond
+	readyPollInterval = 25 * time.Millisecond
 )
 
-// scrapesPerSecond is more than several collectors ask for together.
+// scrapesPerSecond is higher than the combined rate of several collectors.
 const scrapesPerSecond = 10
 
-// probes serves the kubelet and Prometheus. Whether a member is ready is judged in control/readiness.go.
-func (m *Member) probes() http.Handler {
+// probeHandler serves the kubelet and Prometheus. control/readiness.go decides whether a member is ready.
+func (m *Member) probeHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		select {
 		case <-m.pings:
-			answerProbe(w, http.StatusOK, "ok")
+			writeProbeResponse(w, http.StatusOK, "ok")
 		case <-m.quit:
-			answerProbe(w, http.StatusOK, "stopped")
-		case <-time.After(pingPatience):
-			answerProbe(w, http.StatusInternalServerError, "the member's lifecycle hangs")
+			writeProbeResponse(w, http.StatusOK, "stopped")
+		case <-time.After(pingTimeout):
+			writeProbeResponse(w, http.StatusInternalServerError, "the member's lifecycle hangs")
 		}
 	})
-	mux.Handle("GET /readyz", readiness(func() string { return m.View().Unready() }))
+	mux.Handle("GET /readyz", readinessHandler(func() string { return m.View().NotReadyMessage() }))
 	metrics := http.NewServeMux()
-	etcdhttp.HandleMetrics(metrics) // the process's registry: etcd's, Go's and ours
-	mux.Handle("/metrics", paced(metrics))
+	etcdhttp.HandleMetrics(metrics) // the process's registry, with the metrics of etcd, Go and the agent
+	mux.Handle("/metrics", limitScrapes(metrics))
 	return mux
 }
 
-// readiness answers whether the member should get clients. With ?wait, a member that was never ready holds the answer back
-// until it is: the kubelet would ask again only a second later. One that stops being ready says so at once.
-func readiness(unready func() string) http.Handler {
+// readinessHandler reports whether the member should get clients. With ?wait, a member that was never ready delays its
+// response until it is, because the kubelet would retry only a second later. A member that becomes unready responds
+// immediately.
+func readinessHandler(notReadyMessage func() string) http.Handler {
 	var wasReady atomic.Bool
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		why := unready()
+		message := notReadyMessage()
 		if r.URL.Query().Has("wait") && !wasReady.Load() {
-			for end := time.Now().Add(readyWait); why != "" && time.Now().Before(end); why = unready() {
+			for deadline := time.Now().Add(maxReadyWait); message != "" && time.Now().Before(deadline); message = notReadyMessage() {
 				select {
-				case <-time.After(readyPoll):
-				case <-r.Context().Done(): // only then do the port's bounds on connections hold for those who wait
-					answerProbe(w, http.StatusServiceUnavailable, why)
+				case <-time.After(readyPollInterval):
+				case <-r.Context().Done(): // without this case, waiting requests would escape the port's connection limit
+					writeProbeResponse(w, http.StatusServiceUnavailable, message)
 					return
 				}
 			}
 		}
-		if why != "" {
-			answerProbe(w, http.StatusServiceUnavailable, why)
+		if message != "" {
+			writeProbeResponse(w, http.StatusServiceUnavailable, message)
 			return
 		}
 		wasReady.Store(true)
-		answerProbe(w, http.StatusOK, "ok")
+		writeProbeResponse(w, http.StatusOK, "ok")
 	})
 }
 
-// paced answers few scrapes a second. Each takes milliseconds of processor time, and anybody may ask:
-// without a bound a stranger makes the member fail its probes.
-func paced(metrics http.Handler) http.Handler {
+// limitScrapes rate-limits requests for metrics. Each takes milliseconds of CPU time and needs no authentication, so
+// an untrusted client could otherwise make the member fail its probes.
+func limitScrapes(metrics http.Handler) http.Handler {
 	scrapes := rate.NewLimiter(scrapesPerSecond, scrapesPerSecond)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !scrapes.Allow() {
-			select { // a caller who asks again at once then costs little
+			select { // the delay slows down a client that retries immediately
 			case <-time.After(time.Second):
 			case <-r.Context().Done():
 			}
-			answerProbe(w, http.StatusTooManyRequests, "too many requests for metrics")
+			writeProbeResponse(w, http.StatusTooManyRequests, "too many requests for metrics")
 			return
 		}
 		metrics.ServeHTTP(w, r)
 	})
 }
 
-func answerProbe(w http.ResponseWriter, status int, text string) {
+func writeProbeResponse(w http.ResponseWriter, status int, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(status)
-	_, _ = io.WriteString(w, text+"\n") // the kubelet is gone if this fails
+	_, _ = io.WriteString(w, text+"\n") // fails only if the client has disconnected
 }

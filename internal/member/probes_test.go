@@ -19,8 +19,8 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// raise raises an alarm that names a member, as a member would.
-func raise(t *testing.T, p *pod, kind etcdserverpb.AlarmType, member etcd.MemberID) {
+// raiseAlarm activates an alarm for a member.
+func raiseAlarm(t *testing.T, p *pod, kind etcdserverpb.AlarmType, member etcd.MemberID) {
 	t.Helper()
 	conn := p.etcd().ActiveConnection()
 	_, err := etcdserverpb.NewMaintenanceClient(conn).Alarm(t.Context(), &etcdserverpb.AlarmRequest{
@@ -29,17 +29,17 @@ func raise(t *testing.T, p *pod, kind etcdserverpb.AlarmType, member etcd.Member
 	must(t, err)
 }
 
-// NOSPACE still lets clients read; CORRUPT lets them do nothing.
+// TestReadinessUnderAlarms verifies that a member stays ready under NOSPACE, which allows reads, but not under CORRUPT.
 func TestReadinessUnderAlarms(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
-	raise(t, p, etcdserverpb.AlarmType_NOSPACE, p.report().Etcd.MemberID)
+	p := newSingleMember(t, withoutTLS)
+	raiseAlarm(t, p, etcdserverpb.AlarmType_NOSPACE, p.report().Etcd.MemberID)
 	waitFor(t, "the alarm", func() bool { return len(p.report().Etcd.Alarms) == 1 })
-	if !p.ready() {
+	if !p.isReady() {
 		t.Error("NOSPACE took a member that can be read out of service")
 	}
-	raise(t, p, etcdserverpb.AlarmType_CORRUPT, p.report().Etcd.MemberID)
-	waitFor(t, "unreadiness", func() bool { return !p.ready() })
+	raiseAlarm(t, p, etcdserverpb.AlarmType_CORRUPT, p.report().Etcd.MemberID)
+	waitFor(t, "unreadiness", func() bool { return !p.isReady() })
 	if _, body := p.probe("/readyz"); !strings.Contains(body, "CORRUPT") {
 		t.Errorf("readyz says %q", body)
 	}
@@ -51,89 +51,91 @@ func TestReadinessUnderAlarms(t *testing.T) {
 	}
 }
 
-// Who is ready runs. etcd serves a moment before the member has seen that it does, and until
-// then neither a probe nor a report calls the member ready.
+// TestReadyMeansRunning verifies that neither the probe nor the report shows a starting member as ready, although etcd
+// serves shortly before the agent notices it.
 func TestReadyMeansRunning(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
-	p.member.Change(func(v *control.View) { v.State, v.Message = memberapi.StateStarting, "not seen yet" })
+	p := newSingleMember(t, withoutTLS)
+	p.member.UpdateView(func(v *control.View) { v.State, v.Message = memberapi.StateStarting, "not seen yet" })
 	if _, body := p.probe("/readyz"); p.report().Etcd.Ready || !strings.Contains(body, "not seen yet") {
 		t.Errorf("it is starting, and readyz says %q, the report %+v", body, p.report().Etcd)
 	}
-	p.member.running(p.member.View().Server)
-	if r := p.report(); !p.ready() || !r.Etcd.Ready || r.State != memberapi.StateRunning {
+	p.member.markRunning(p.member.View().Server)
+	if r := p.report(); !p.isReady() || !r.Etcd.Ready || r.State != memberapi.StateRunning {
 		t.Errorf("it runs, and reports %+v, %+v", r, r.Etcd)
 	}
 }
 
-// The kubelet hears at once that a member has become ready, and at once that it is so no longer.
+// TestReadinessWaitsOnlyForTheFirstTime verifies that the kubelet learns without delay when a member first becomes
+// ready, and when it becomes unready.
 func TestReadinessWaitsOnlyForTheFirstTime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const ms = time.Millisecond
-		began := time.Now()
-		handler := readiness(func() string {
-			if at := time.Since(began); at < 1100*ms || at >= 2000*ms {
+		startTime := time.Now()
+		handler := readinessHandler(func() string {
+			if elapsed := time.Since(startTime); elapsed < 1100*ms || elapsed >= 2000*ms {
 				return "not now"
 			}
 			return ""
 		})
 		for _, c := range []struct {
-			path            string
-			asked, answered time.Duration
-			status          int
+			path                      string
+			requestAt, wantResponseAt time.Duration
+			status                    int
 		}{
 			{"/readyz", 0, 0, http.StatusServiceUnavailable},
-			{"/readyz?wait", 0, readyWait, http.StatusServiceUnavailable},
+			{"/readyz?wait", 0, maxReadyWait, http.StatusServiceUnavailable},
 			{"/readyz?wait", 1000 * ms, 1100 * ms, http.StatusOK},
 			{"/readyz?wait", 2000 * ms, 2000 * ms, http.StatusServiceUnavailable},
 		} {
-			<-time.After(c.asked - time.Since(began))
-			answer := httptest.NewRecorder()
-			handler.ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodGet, c.path, nil))
-			if at := time.Since(began); answer.Code != c.status || at != c.answered {
-				t.Errorf("%s at %v: %d at %v, want %d at %v", c.path, c.asked, answer.Code, at, c.status, c.answered)
+			<-time.After(c.requestAt - time.Since(startTime))
+			response := httptest.NewRecorder()
+			handler.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, c.path, nil))
+			if elapsed := time.Since(startTime); response.Code != c.status || elapsed != c.wantResponseAt {
+				t.Errorf("%s at %v: %d at %v, want %d at %v", c.path, c.requestAt, response.Code, elapsed, c.status, c.wantResponseAt)
 			}
 		}
 	})
 }
 
-// Otherwise a stranger who asks and hangs up, again and again, fills the member's memory.
-func TestReadinessWaitsForNobodyWhoHasGone(t *testing.T) {
+// TestReadinessStopsWaitingOnDisconnect verifies that a canceled request returns immediately. Otherwise a client that
+// repeatedly connects and disconnects could fill the member's memory.
+func TestReadinessStopsWaitingOnDisconnect(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		gone, hangUp := context.WithCancel(t.Context())
-		hangUp()
-		began, answer := time.Now(), httptest.NewRecorder()
-		readiness(func() string { return "not now" }).ServeHTTP(answer, httptest.NewRequestWithContext(gone, http.MethodGet, "/readyz?wait", nil))
-		if took := time.Since(began); took > 0 || answer.Code != http.StatusServiceUnavailable {
-			t.Errorf("%d after %v", answer.Code, took)
+		canceledCtx, cancel := context.WithCancel(t.Context())
+		cancel()
+		startTime, response := time.Now(), httptest.NewRecorder()
+		readinessHandler(func() string { return "not now" }).ServeHTTP(response, httptest.NewRequestWithContext(canceledCtx, http.MethodGet, "/readyz?wait", nil))
+		if elapsed := time.Since(startTime); elapsed > 0 || response.Code != http.StatusServiceUnavailable {
+			t.Errorf("%d after %v", response.Code, elapsed)
 		}
 	})
 }
 
 func TestMetricsAreServedBeforeAndAfterBootstrap(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, plain)[0]
+	p := newCluster(t, 1, withoutTLS)[0]
 	if _, body := p.probe("/metrics"); !strings.Contains(body, "go_goroutines") {
 		t.Error("no Go metrics before bootstrap")
 	}
-	form(t, []*pod{p})
+	formCluster(t, []*pod{p})
 	if _, body := p.probe("/metrics"); !strings.Contains(body, "etcd_server_has_leader") {
 		t.Error("no etcd metrics")
 	}
 }
 
-// An etcd that ends on its own takes the process with it, so that the kubelet
-// starts it again.
+// TestDeathOfEtcdEndsTheMember verifies that Run fails when etcd stops by itself, so that the kubelet restarts the
+// container.
 func TestDeathOfEtcdEndsTheMember(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
+	p := newSingleMember(t, withoutTLS)
 	p.member.View().Server.Server.HardStop()
-	if err := <-p.ended; err == nil {
-		t.Error("the member ended as if it had been told to")
+	if err := <-p.runResult; err == nil {
+		t.Error("Run returned no error")
 	}
-	_ = p.member.lock.Load().Close() // the process would end here
+	_ = p.member.lock.Load().Close() // a real process would release the lock by exiting
 	p.member = nil
 	if disk := p.inspect(); disk.Crashes != 1 || disk.LastError == "" {
 		t.Errorf("got %d %q", disk.Crashes, disk.LastError)
@@ -141,18 +143,18 @@ func TestDeathOfEtcdEndsTheMember(t *testing.T) {
 	startReady(p)
 }
 
-// A volume that can be used again is found without deleting the pod.
+// TestVolumeIsTriedAgain verifies that the agent notices a repaired volume without a pod restart.
 func TestVolumeIsTriedAgain(t *testing.T) {
 	t.Parallel()
-	p := newPod(t, newAuthorities(t), "demo-0")
+	p := newPod(t, newClusterCAs(t), "demo-0")
 	must(t, os.WriteFile(p.layout().RecordFile(), []byte("{"), 0o600))
 	p.start()
 	if r := p.report(); r.Reason != memberapi.ReasonVolumeUnusable {
 		t.Fatalf("got %+v", r)
 	}
 	must(t, os.Remove(p.layout().RecordFile()))
-	p.member.tasks <- p.member.bootAgain
-	p.await(memberapi.StateWaiting)
+	p.member.tasks <- p.member.retryBoot
+	p.awaitState(memberapi.StateWaiting)
 }
 
 func TestAnyHostCanBeReachedOverIPv4(t *testing.T) {
@@ -167,11 +169,10 @@ func TestAnyHostCanBeReachedOverIPv4(t *testing.T) {
 	must(t, conn.Close())
 }
 
-// What is logged names neither keys nor certificates' contents, and each line
-// is JSON.
+// TestLogIsJSON verifies that every log line is JSON and contains no private key.
 func TestLogIsJSON(t *testing.T) {
 	t.Parallel()
-	p := grown(t)
+	p := newStoppedMemberWithKeys(t)
 	member := p.spawn()
 	awaitReady(p)
 	member.terminate(t)

@@ -14,33 +14,33 @@ import (
 	"testing"
 )
 
-// Until a forked process has become another program it holds all that was open here, and
-// with it the lock of any log that another test has just closed and opens again: "file
-// already locked". So all processes are started by one that has no files open.
+// Between fork and exec, a child holds all open files of its parent. That includes the lock of a WAL that another test
+// has just closed, whose reopening then fails with "file already locked". Therefore a helper process without open
+// files starts all other processes.
 
-const starterVariable = "MEMBER_TEST_STARTER"
+const starterEnv = "MEMBER_TEST_STARTER"
 
-// starter is what that process serves on its standard input and output.
+// starter is the RPC service that the helper process serves on its standard input and output.
 type starter struct {
 	mu      sync.Mutex
 	running map[int]*exec.Cmd
 }
 
-// Program is what to run, and Outcome what came of it.
+// Command is a process to start, and Outcome is its result. Both are exported for net/rpc.
 type (
-	Program struct {
+	Command struct {
 		Path string
 		Env  []string
 	}
 	Outcome struct {
-		Code        int // -1: a signal ended it
+		Code        int // -1 if a signal killed the process
 		Out, ErrOut []byte
 	}
 )
 
-func (s *starter) Start(what Program, pid *int) error {
-	cmd := exec.Command(what.Path)
-	cmd.Env, cmd.Stdout, cmd.Stderr = what.Env, &bytes.Buffer{}, &bytes.Buffer{}
+func (s *starter) Start(command Command, pid *int) error {
+	cmd := exec.Command(command.Path)
+	cmd.Env, cmd.Stdout, cmd.Stderr = command.Env, &bytes.Buffer{}, &bytes.Buffer{}
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -50,22 +50,22 @@ func (s *starter) Start(what Program, pid *int) error {
 	return nil
 }
 
-func (s *starter) Wait(pid int, came *Outcome) error {
+func (s *starter) Wait(pid int, outcome *Outcome) error {
 	s.mu.Lock()
 	cmd := s.running[pid]
 	s.mu.Unlock()
 	if cmd == nil {
 		return fmt.Errorf("process %d was not started here", pid)
 	}
-	_ = cmd.Wait() // the code tells
-	*came = Outcome{cmd.ProcessState.ExitCode(), cmd.Stdout.(*bytes.Buffer).Bytes(), cmd.Stderr.(*bytes.Buffer).Bytes()}
+	_ = cmd.Wait() // the exit code reports a failure
+	*outcome = Outcome{cmd.ProcessState.ExitCode(), cmd.Stdout.(*bytes.Buffer).Bytes(), cmd.Stderr.(*bytes.Buffer).Bytes()}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.running, pid)
 	return nil
 }
 
-// Read reads the next call. Once there is none any more the tests have ended, however they did.
+// Read reads the next RPC call. At the end of the input the test process has exited, so Read kills the remaining children.
 func (s *starter) Read(b []byte) (int, error) {
 	n, err := os.Stdin.Read(b)
 	if err != nil {
@@ -93,13 +93,13 @@ func runStarter() int {
 	return 0
 }
 
-// calling is the way to the starter.
-var calling *rpc.Client
+// starterClient is the RPC connection to the helper process.
+var starterClient *rpc.Client
 
-// startStarter returns what ends it.
-func startStarter() (end func() error, err error) {
+// startStarter starts the helper process and returns a function that stops it.
+func startStarter() (stop func() error, err error) {
 	cmd := exec.Command(os.Args[0])
-	cmd.Env, cmd.Stderr = append(os.Environ(), starterVariable+"=1"), os.Stderr
+	cmd.Env, cmd.Stderr = append(os.Environ(), starterEnv+"=1"), os.Stderr
 	in, err := cmd.StdinPipe()
 	out, outErr := cmd.StdoutPipe()
 	if err := errors.Join(err, outErr); err != nil {
@@ -108,11 +108,11 @@ func startStarter() (end func() error, err error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	calling = rpc.NewClient(pipe{out, in})
-	return func() error { return errors.Join(calling.Close(), cmd.Wait()) }, nil
+	starterClient = rpc.NewClient(pipe{out, in})
+	return func() error { return errors.Join(starterClient.Close(), cmd.Wait()) }, nil
 }
 
-// process is one that a test runs.
+// process is a child process of a test.
 type process struct {
 	*os.Process
 	Outcome
@@ -124,10 +124,10 @@ type process struct {
 func launch(t *testing.T, binary string, variables ...string) *process {
 	t.Helper()
 	var pid int
-	must(t, calling.Call("starter.Start", Program{binary, append(os.Environ(), variables...)}, &pid))
-	found, err := os.FindProcess(pid)
+	must(t, starterClient.Call("starter.Start", Command{binary, append(os.Environ(), variables...)}, &pid))
+	osProcess, err := os.FindProcess(pid)
 	must(t, err)
-	p := &process{Process: found}
+	p := &process{Process: osProcess}
 	t.Cleanup(func() {
 		_ = p.Kill()
 		_ = p.Wait()
@@ -135,37 +135,37 @@ func launch(t *testing.T, binary string, variables ...string) *process {
 	return p
 }
 
-// encode makes a variable of the environment for launch.
-func encode(t *testing.T, variable string, value any) string {
+// encodeEnv returns NAME=JSON, an environment variable for launch.
+func encodeEnv(t *testing.T, variable string, value any) string {
 	t.Helper()
 	encoded, err := json.Marshal(value)
 	must(t, err)
 	return variable + "=" + string(encoded)
 }
 
-// exitCode is the error of a process that did not end well.
+// exitCode is the error of a process that exited with a non-zero code.
 type exitCode int
 
 func (c exitCode) Error() string { return fmt.Sprintf("exit code %d", int(c)) }
 
-// terminate ends the process as the kubelet does. It has to end well.
+// terminate sends SIGTERM, as the kubelet does, and requires exit code 0.
 func (p *process) terminate(t *testing.T) {
 	t.Helper()
 	must(t, p.Signal(syscall.SIGTERM))
 	must(t, p.Wait())
 }
 
-// kill ends the process at once.
+// kill sends SIGKILL and waits for the process to exit.
 func (p *process) kill(t *testing.T) {
 	t.Helper()
 	must(t, p.Kill())
-	_ = p.Wait() // it was killed
+	_ = p.Wait() // a killed process always returns an error
 }
 
-// Wait returns once the process has ended. What it said is known from then on.
+// Wait waits for the process to exit and then sets its Outcome.
 func (p *process) Wait() error {
 	p.once.Do(func() {
-		if p.err = calling.Call("starter.Wait", p.Pid, &p.Outcome); p.err == nil && p.Code != 0 {
+		if p.err = starterClient.Call("starter.Wait", p.Pid, &p.Outcome); p.err == nil && p.Code != 0 {
 			p.err = exitCode(p.Code)
 		}
 	})

@@ -13,14 +13,13 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// All that the log holds counts as committed afterwards, also behind a torn tail,
-// and nothing is added to it.
+// TestRaiseCommit verifies that RaiseCommit commits all entries and adds none, even if the WAL ends with a torn write.
 func TestRaiseCommit(t *testing.T) {
 	t.Parallel()
-	for name, tear := range map[string]bool{"whole": false, "with a torn tail": true} {
+	for name, tornTail := range map[string]bool{"whole": false, "with a torn tail": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := grown(t)
+			p := newStoppedMemberWithKeys(t)
 			l, log := p.layout(), zap.NewNop()
 			w, state, end, err := etcdline.OpenWAL(log, l.WALDir())
 			must(t, err)
@@ -31,15 +30,15 @@ func TestRaiseCommit(t *testing.T) {
 			if before.Commit != end.Index-20 || before.Last != end.Index || before.LastTerm != end.Term {
 				t.Fatalf("the log %+v, read as %+v", before, end)
 			}
-			if tear {
-				edit(t, p.segment(), func(b []byte) []byte {
-					binary.LittleEndian.PutUint64(b[used(b):], 2048) // the length of a record of which nothing was written
+			if tornTail {
+				editFile(t, p.segment(), func(b []byte) []byte {
+					binary.LittleEndian.PutUint64(b[usedBytes(b):], 2048) // the length field of a record whose content was never written
 					return b
 				})
 			}
-			refused := restore.RaiseCommit(l, memberapi.LogPosition{Term: end.Term, Index: end.Index + 1}, log)
-			if refused == nil || !strings.Contains(refused.Error(), "the log ends at") {
-				t.Errorf("a log that lacks what was granted: %v", refused)
+			shortLogErr := restore.RaiseCommit(l, memberapi.LogPosition{Term: end.Term, Index: end.Index + 1}, log)
+			if shortLogErr == nil || !strings.Contains(shortLogErr.Error(), "the log ends at") {
+				t.Errorf("a log that ends before the requested position: %v", shortLogErr)
 			}
 			for range 2 {
 				must(t, restore.RaiseCommit(l, end, log))

@@ -2,15 +2,14 @@ package member
 
 import "testing"
 
-// The only member of a cluster leads again at once. It must not stand for
-// election before raft has applied its log: beyond a hundred entries etcd has
-// dropped them from memory by then, and raft panics for want of them.
+// TestTheOnlyMemberRestarts verifies that a single member does not campaign before raft has applied its log. Beyond
+// 100 entries, etcd has already dropped them from memory, and raft would panic.
 func TestTheOnlyMemberRestarts(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
-	fill(t, p, 300, 1)
+	p := newSingleMember(t, withoutTLS)
+	putKeys(t, p, 300, 1)
 	for range 10 {
 		p.restart()
 	}
-	wantKey(t, p, "filled-299")
+	requireKey(t, p, "filled-299")
 }

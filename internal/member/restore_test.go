@@ -25,33 +25,34 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-const bump = 1_000_000_000
+const revisionBump = 1_000_000_000
 
-// restore is the grant's part: bumped, as is the default.
-func (s snapshotOf) restore() *memberapi.Restore {
-	return &memberapi.Restore{SHA256: s.sha256, BumpRevisions: bump, MarkCompacted: true}
+// restoreOptions returns the default options for restoring the snapshot, which bump the revision.
+func (s testSnapshot) restoreOptions() *memberapi.Restore {
+	return &memberapi.Restore{SHA256: s.sha256, BumpRevisions: revisionBump, MarkCompacted: true}
 }
 
-// restoreInto stages a snapshot on the volumes of some of a bootstrap's members,
-// authorizes them and waits until they run.
-func restoreInto(t *testing.T, some, all []*pod, s snapshotOf, restore *memberapi.Restore) {
+// restoreInto stages a snapshot on targets, authorizes them to bootstrap a cluster of members, and waits until they
+// are ready.
+func restoreInto(t *testing.T, targets, members []*pod, s testSnapshot, restore *memberapi.Restore) {
 	t.Helper()
-	for _, p := range some {
+	for _, p := range targets {
 		must(t, p.stage(s))
 	}
-	for _, p := range some {
-		must(t, p.authorizeRestore("token-of-restore", restore, all...))
+	for _, p := range targets {
+		must(t, p.authorizeRestore("token-of-restore", restore, members...))
 	}
-	for _, p := range some {
-		p.await(memberapi.StateRunning)
+	for _, p := range targets {
+		p.awaitState(memberapi.StateRunning)
 	}
-	confirm(t, some)
+	confirmFormed(t, targets)
 }
 
-// lived is a cluster of one that has seen everything there is to see.
-type lived struct {
-	snapshotOf
-	revision int64 // the last one
+// sourceCluster holds the snapshot and the state of a single-member cluster with keys, a compaction, a lease,
+// authentication, alarms and a downgrade.
+type sourceCluster struct {
+	testSnapshot
+	revision int64 // the last revision
 	hash     *clientv3.HashKVResponse
 	keys     map[string]string
 	lease    clientv3.LeaseID
@@ -59,11 +60,11 @@ type lived struct {
 	cluster  etcd.ClusterID
 }
 
-func live(t *testing.T) lived {
+func newSourceCluster(t *testing.T) sourceCluster {
 	t.Helper()
-	p := formedOne(t) // with TLS: a certificate of root is root where auth is enabled
+	p := newSingleMember(t) // with TLS, so that the client certificate authenticates the user root
 	c := p.etcd()
-	fill(t, p, 40, 100)
+	putKeys(t, p, 40, 100)
 	_, err := c.Delete(t.Context(), "filled-7")
 	must(t, err)
 	_, err = c.Compact(t.Context(), 20)
@@ -79,27 +80,27 @@ func live(t *testing.T) lived {
 	_, err = c.AuthEnable(t.Context())
 	must(t, err)
 	r := p.report()
-	// The database has a CORRUPT alarm too, or nothing would show that it goes: NOSPACE alone lets members serve.
+	// Members still serve under NOSPACE, so only a CORRUPT alarm shows that the restore removes alarms.
 	for _, kind := range []etcdserverpb.AlarmType{etcdserverpb.AlarmType_NOSPACE, etcdserverpb.AlarmType_CORRUPT} {
 		_, err = p.member.View().Server.Server.Alarm(t.Context(), &etcdserverpb.AlarmRequest{
 			Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: uint64(r.Etcd.MemberID), Alarm: kind,
 		})
 		must(t, err)
 	}
-	l := lived{lease: lease.ID, revision: r.Etcd.Revision, cluster: r.Etcd.ClusterID, member: r.Etcd.MemberID, snapshotOf: take(t, p)}
-	l.hash, err = c.HashKV(t.Context(), p.config.ClientURL, l.revision)
+	source := sourceCluster{lease: lease.ID, revision: r.Etcd.Revision, cluster: r.Etcd.ClusterID, member: r.Etcd.MemberID, testSnapshot: takeSnapshot(t, p)}
+	source.hash, err = c.HashKV(t.Context(), p.config.ClientURL, source.revision)
 	must(t, err)
-	l.keys = everyKey(t, p)
+	source.keys = getAllKeys(t, p)
 	must(t, p.stop())
 	older := etcdline.BinaryVersion()
 	older.Minor--
-	l.snapshotOf = l.edited(t, func(tx *bbolt.Tx) error { // and a downgrade was under way
+	source.testSnapshot = source.withEdit(t, func(tx *bbolt.Tx) error { // simulate a downgrade in progress
 		return tx.Bucket(volume.ClusterBucket).Put([]byte("downgrade"), fmt.Appendf(nil, `{"target-version":%q,"enabled":true}`, older.Line()+".0"))
 	})
-	return l
+	return source
 }
 
-func everyKey(t *testing.T, p *pod) map[string]string {
+func getAllKeys(t *testing.T, p *pod) map[string]string {
 	t.Helper()
 	got, err := p.etcd().Get(t.Context(), "", clientv3.WithFromKey())
 	must(t, err)
@@ -110,51 +111,52 @@ func everyKey(t *testing.T, p *pod) map[string]string {
 	return keys
 }
 
-// Members that begin with the same snapshot, token and names are one cluster with
-// all that was in the old one, and none of its members and alarms.
+// TestRestore verifies that members with the same snapshot, token and names form one cluster, which has all data of
+// the source cluster and none of its members and alarms.
 func TestRestore(t *testing.T) {
 	t.Parallel()
-	l := live(t)
+	source := newSourceCluster(t)
 	for _, n := range []int{1, 3} {
 		t.Run(fmt.Sprintf("into %d, bumped", n), func(t *testing.T) {
 			t.Parallel()
 			pods := newCluster(t, n)
-			restoreInto(t, pods, pods, l.snapshotOf, l.restore())
-			checkRestored(t, pods, l, l.revision+bump)
-			checkRevisions(t, pods[0], l)
-			restartsByItself(t, pods)
+			restoreInto(t, pods, pods, source.testSnapshot, source.restoreOptions())
+			checkRestored(t, pods, source, source.revision+revisionBump)
+			checkRevisions(t, pods[0], source)
+			checkRestartWithoutOperator(t, pods)
 		})
-		t.Run(fmt.Sprintf("into %d, as it was", n), func(t *testing.T) {
+		t.Run(fmt.Sprintf("into %d, not bumped", n), func(t *testing.T) {
 			t.Parallel()
 			pods := newCluster(t, n)
-			restoreInto(t, pods, pods, l.snapshotOf, &memberapi.Restore{SHA256: l.sha256})
-			checkRestored(t, pods, l, l.revision)
+			restoreInto(t, pods, pods, source.testSnapshot, &memberapi.Restore{SHA256: source.sha256})
+			checkRestored(t, pods, source, source.revision)
 			for _, p := range pods {
-				h, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, l.revision)
+				h, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, source.revision)
 				must(t, err)
-				if h.Hash != l.hash.Hash || h.CompactRevision != l.hash.CompactRevision {
-					t.Errorf("hash %d at compact revision %d, and it was %d at %d", h.Hash, h.CompactRevision, l.hash.Hash, l.hash.CompactRevision)
+				if h.Hash != source.hash.Hash || h.CompactRevision != source.hash.CompactRevision {
+					t.Errorf("hash %d at compact revision %d, and it was %d at %d", h.Hash, h.CompactRevision, source.hash.Hash, source.hash.CompactRevision)
 				}
 			}
 		})
 	}
 }
 
-func checkRestored(t *testing.T, pods []*pod, l lived, first int64) {
+func checkRestored(t *testing.T, pods []*pod, source sourceCluster, firstRevision int64) {
 	t.Helper()
 	for _, p := range pods {
 		r := p.report()
 		if r.Snapshot != nil || len(p.snapshotFiles()) != 0 {
 			t.Errorf("the snapshot is still there: %+v, %v", r.Snapshot, p.snapshotFiles())
 		}
-		if r.Etcd.Revision != first || r.Volume.Authorization.Restored.Revision != first {
-			t.Errorf("revision %d, authorized with %d, want %d", r.Etcd.Revision, r.Volume.Authorization.Restored.Revision, first)
+		if r.Etcd.Revision != firstRevision || r.Volume.Authorization.Restored.Revision != firstRevision {
+			t.Errorf("revision %d, authorized with %d, want %d", r.Etcd.Revision, r.Volume.Authorization.Restored.Revision, firstRevision)
 		}
-		if len(r.Etcd.Alarms) != 0 || r.Etcd.Downgrade != "" || r.Etcd.ClusterID == l.cluster || r.Etcd.ClusterID != r.Volume.Authorization.ClusterID || r.Etcd.Voters != len(pods) {
+		if len(r.Etcd.Alarms) != 0 || r.Etcd.Downgrade != "" || r.Etcd.ClusterID == source.cluster ||
+			r.Etcd.ClusterID != r.Volume.Authorization.ClusterID || r.Etcd.Voters != len(pods) {
 			t.Errorf("got %+v", r.Etcd)
 		}
-		if got := everyKey(t, p); !maps.Equal(got, l.keys) {
-			promise.Broken(t, "keys %v, want %v", got, l.keys)
+		if got := getAllKeys(t, p); !maps.Equal(got, source.keys) {
+			promise.Broken(t, "keys %v, want %v", got, source.keys)
 		}
 	}
 	c := pods[0].etcd()
@@ -164,77 +166,76 @@ func checkRestored(t *testing.T, pods []*pod, l lived, first int64) {
 		t.Errorf("members %v", list.Members)
 	}
 	for _, m := range list.Members {
-		if m.ID == uint64(l.member) {
+		if m.ID == uint64(source.member) {
 			t.Errorf("the old member is listed: %v", m)
 		}
 	}
-	left, err := c.TimeToLive(t.Context(), l.lease, clientv3.WithAttachedKeys())
+	lease, err := c.TimeToLive(t.Context(), source.lease, clientv3.WithAttachedKeys())
 	must(t, err)
-	if left.TTL < 3000 || len(left.Keys) != 1 || string(left.Keys[0]) != "leased" {
-		t.Errorf("the lease is %+v", left)
+	if lease.TTL < 3000 || len(lease.Keys) != 1 || string(lease.Keys[0]) != "leased" {
+		t.Errorf("the lease is %+v", lease)
 	}
-	stranger := etcdClientWith(t, pods[0].as.client.client("stranger"), pods[0])
-	if _, err := stranger.Get(t.Context(), "leased"); err == nil {
-		t.Error("a stranger is served, so authentication is off")
+	unknownUser := etcdClientWithTLS(t, pods[0].cas.client.clientTLS("stranger"), pods[0])
+	if _, err := unknownUser.Get(t.Context(), "leased"); err == nil {
+		t.Error("an unknown user is served, so authentication is off")
 	}
 }
 
-// checkRevisions: who was there before never sees revisions go backwards, and is told
-// that it has missed something.
-func checkRevisions(t *testing.T, p *pod, l lived) {
+// checkRevisions checks that revisions never decrease for a client of the source cluster, and that its old revisions
+// are reported as compacted.
+func checkRevisions(t *testing.T, p *pod, source sourceCluster) {
 	t.Helper()
 	c := p.etcd()
-	watch := <-c.Watch(t.Context(), "", clientv3.WithPrefix(), clientv3.WithRev(l.revision-3))
-	if !errors.Is(watch.Err(), rpctypes.ErrCompacted) || watch.CompactRevision != l.revision+bump {
+	watch := <-c.Watch(t.Context(), "", clientv3.WithPrefix(), clientv3.WithRev(source.revision-3))
+	if !errors.Is(watch.Err(), rpctypes.ErrCompacted) || watch.CompactRevision != source.revision+revisionBump {
 		t.Errorf("a watch from before: %v, compacted %d", watch.Err(), watch.CompactRevision)
 	}
-	if _, err := c.Get(t.Context(), "leased", clientv3.WithRev(l.revision)); !errors.Is(err, rpctypes.ErrCompacted) {
+	if _, err := c.Get(t.Context(), "leased", clientv3.WithRev(source.revision)); !errors.Is(err, rpctypes.ErrCompacted) {
 		t.Errorf("a read of before: %v", err)
 	}
-	if next := putKey(t, c, "after", "v"); next != l.revision+bump+1 {
+	if next := putKey(t, c, "after", "v"); next != source.revision+revisionBump+1 {
 		t.Errorf("the next write has revision %d", next)
 	}
 }
 
-// The restored cluster has the old one's names and addresses. A member of the old
-// one that comes back is turned away and leads nothing; the one that shall take its
-// place may be restored later.
-func TestRestoredClusterTurnsTheOldAway(t *testing.T) {
+// TestRestoredClusterRejectsOldMember verifies that a returning member of the old cluster is rejected and gets no
+// leader, although both clusters have the same names and addresses. Its replacement can be restored later.
+func TestRestoredClusterRejectsOldMember(t *testing.T) {
 	t.Parallel()
-	old := formedCluster(t, 3, plain)
-	fill(t, old[0], 10, 10)
-	s := take(t, old[0])
-	must(t, stop(old...))
+	old := newFormedCluster(t, 3, withoutTLS)
+	putKeys(t, old[0], 10, 10)
+	s := takeSnapshot(t, old[0])
+	must(t, stopPods(old...))
 	pods := make([]*pod, len(old))
 	for i, p := range old {
-		again := *p
-		again.config.Dir = t.TempDir()
-		pods[i] = &again
+		replacement := *p
+		replacement.config.Dir = t.TempDir()
+		pods[i] = &replacement
 	}
-	core, logged := observer.New(zapcore.WarnLevel)
+	core, logs := observer.New(zapcore.WarnLevel)
 	old[2].log = zap.New(core)
 	old[2].start()
 	for _, p := range pods[:2] {
 		p.start()
 	}
-	restoreInto(t, pods[:2], pods, s, s.restore())
-	waitFor(t, "the old member to be turned away", func() bool { return says(logged, "cluster ID mismatch") })
+	restoreInto(t, pods[:2], pods, s, s.restoreOptions())
+	waitFor(t, "the old member to be rejected", func() bool { return logsContain(logs, "cluster ID mismatch") })
 	putKey(t, pods[0].etcd(), "new", "v")
 	if r := old[2].report(); r.Etcd == nil || r.Etcd.Leader != 0 || r.Etcd.Revision != 11 {
 		t.Errorf("the old member: %+v", r.Etcd)
 	}
 	must(t, old[2].stop())
 	pods[2].start()
-	restoreInto(t, pods[2:], pods, s, s.restore())
-	waitFor(t, "the write to reach it", func() bool { return pods[2].report().Etcd.Revision == 11+bump+1 })
-	sameKeys(t, pods)
+	restoreInto(t, pods[2:], pods, s, s.restoreOptions())
+	waitFor(t, "the write to reach it", func() bool { return pods[2].report().Etcd.Revision == 11+revisionBump+1 })
+	requireSameKeys(t, pods)
 }
 
-// says looks in messages and in errors.
-func says(logged *observer.ObservedLogs, words string) bool {
-	for _, e := range logged.All() {
+// logsContain reports whether the message or the error of any entry contains text.
+func logsContain(logs *observer.ObservedLogs, text string) bool {
+	for _, e := range logs.All() {
 		err := errorField(e.Context)
-		if strings.Contains(e.Message, words) || err != nil && strings.Contains(err.Error(), words) {
+		if strings.Contains(e.Message, text) || err != nil && strings.Contains(err.Error(), text) {
 			return true
 		}
 	}
@@ -243,62 +244,62 @@ func says(logged *observer.ObservedLogs, words string) bool {
 
 func TestRestoreRefused(t *testing.T) {
 	t.Parallel()
-	s := source(t)
-	p := newCluster(t, 1, plain)[0]
+	s := newSnapshot(t)
+	p := newCluster(t, 1, withoutTLS)[0]
 	pods := []*pod{p}
-	grant := func(change func(*memberapi.Restore)) error {
-		r := s.restore()
+	authorize := func(change func(*memberapi.Restore)) error {
+		r := s.restoreOptions()
 		change(r)
 		return p.authorizeRestore("token", r, pods...)
 	}
-	refusedWith(t, grant(func(*memberapi.Restore) {}), "is not staged")
+	requireRefusal(t, authorize(func(*memberapi.Restore) {}), "is not staged")
 	must(t, p.stage(s))
-	refusedWith(t, grant(func(r *memberapi.Restore) { r.SHA256 = strings.Repeat("0", 64) }), "is not staged")
+	requireRefusal(t, authorize(func(r *memberapi.Restore) { r.SHA256 = strings.Repeat("0", 64) }), "is not staged")
 	for _, change := range []func(*memberapi.Restore){
 		func(r *memberapi.Restore) { r.BumpRevisions = 0 },
 		func(r *memberapi.Restore) { r.MarkCompacted = false },
 		func(r *memberapi.Restore) { r.BumpRevisions = -1 },
 		func(r *memberapi.Restore) { r.BumpRevisions = math.MaxInt64 },
 	} {
-		refusedWith(t, grant(change), "one only with the other")
+		requireRefusal(t, authorize(change), "one only with the other")
 	}
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Snapshot == nil {
-		t.Fatalf("a refused grant left its mark: %+v", r)
+		t.Fatalf("a refused authorization changed the volume: %+v", r)
 	}
-	must(t, grant(func(*memberapi.Restore) {}))
-	must(t, grant(func(*memberapi.Restore) {}))
-	refusedWith(t, grant(func(r *memberapi.Restore) { r.BumpRevisions++ }), "other data")
-	refusedWith(t, p.authorizeRestore("token", nil, pods...), "other data")
-	p.await(memberapi.StateRunning)
-	refusedWith(t, p.stage(s), "in use")
+	must(t, authorize(func(*memberapi.Restore) {}))
+	must(t, authorize(func(*memberapi.Restore) {}))
+	requireRefusal(t, authorize(func(r *memberapi.Restore) { r.BumpRevisions++ }), "other data")
+	requireRefusal(t, p.authorizeRestore("token", nil, pods...), "other data")
+	p.awaitState(memberapi.StateRunning)
+	requireRefusal(t, p.stage(s), "in use")
 }
 
-// A snapshot that this release cannot read is refused also where it was staged by
-// another one's member, and the volume is left as it is.
+// TestRestoreOfOtherReleases verifies that the authorization rejects a snapshot of an unreadable version, even if an
+// agent with another etcd release staged it. The volume stays unchanged.
 func TestRestoreOfOtherReleases(t *testing.T) {
 	t.Parallel()
-	s := source(t)
-	p := newCluster(t, 1, plain)[0]
+	s := newSnapshot(t)
+	p := newCluster(t, 1, withoutTLS)[0]
 	must(t, p.stage(s))
-	newer := s.edited(t, putting(volume.ClusterBucket, "clusterVersion", "3.8.0"))
-	edit(t, p.layout().SnapshotFile(s.sha256), func([]byte) []byte { return newer.content })
-	if err := p.authorizeRestore("token", s.restore(), p); !refusedFor(err, memberapi.ReasonNewerData) {
+	newer := s.withEdit(t, putEntry(volume.ClusterBucket, "clusterVersion", "3.8.0"))
+	editFile(t, p.layout().SnapshotFile(s.sha256), func([]byte) []byte { return newer.content })
+	if err := p.authorizeRestore("token", s.restoreOptions(), p); !isRefusal(err, memberapi.ReasonNewerData) {
 		t.Errorf("got %v", err)
 	}
-	p.wantUntouched()
+	p.requireUntouched()
 }
 
-// A file that was spoilt where it lay while no member ran is found by its sum, nothing
-// starts on it, and it is not taken for the snapshot again.
+// TestRestoreOfAChangedFile verifies that the checksum detects a staged snapshot that was corrupted while the agent
+// was stopped. The agent deletes the file and does not start etcd.
 func TestRestoreOfAChangedFile(t *testing.T) {
 	t.Parallel()
-	s := source(t)
-	p := newCluster(t, 1, plain)[0]
+	s := newSnapshot(t)
+	p := newCluster(t, 1, withoutTLS)[0]
 	must(t, p.stage(s))
 	must(t, p.stop())
-	edit(t, p.layout().SnapshotFile(s.sha256), func(b []byte) []byte { b[len(b)-5000] ^= 1; return b })
+	editFile(t, p.layout().SnapshotFile(s.sha256), func(b []byte) []byte { b[len(b)-5000] ^= 1; return b })
 	p.start()
-	must(t, p.authorizeRestore("token", s.restore(), p))
+	must(t, p.authorizeRestore("token", s.restoreOptions(), p))
 	waitFor(t, "the snapshot to be deleted", func() bool { return strings.Contains(p.report().Message, "expected sha256") })
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Snapshot != nil || r.Volume.Contents != memberapi.ContentsEmpty || r.Etcd != nil {
 		t.Errorf("got %+v", r)
@@ -308,42 +309,43 @@ func TestRestoreOfAChangedFile(t *testing.T) {
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil {
 		t.Errorf("after the discard: %+v", r)
 	}
-	must(t, p.authorizeRestore("token", s.restore(), p))
-	p.await(memberapi.StateRunning)
+	must(t, p.authorizeRestore("token", s.restoreOptions(), p))
+	p.awaitState(memberapi.StateRunning)
 }
 
-// A restored bootstrap can be discarded until something is written to it.
+// TestRestoredBootstrapIsDiscarded verifies that a restored bootstrap can be discarded until a key is written.
 func TestRestoredBootstrapIsDiscarded(t *testing.T) {
 	t.Parallel()
-	s := source(t)
-	p := newCluster(t, 1, plain)[0]
-	begin := func() {
+	s := newSnapshot(t)
+	p := newCluster(t, 1, withoutTLS)[0]
+	restoreAndRun := func() {
 		t.Helper()
 		must(t, p.stage(s))
-		must(t, p.authorizeRestore("token", s.restore(), p))
-		p.await(memberapi.StateRunning)
+		must(t, p.authorizeRestore("token", s.restoreOptions(), p))
+		p.awaitState(memberapi.StateRunning)
 	}
-	begin()
+	restoreAndRun()
 	must(t, p.discard("token"))
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Snapshot != nil {
 		t.Errorf("after the discard: %+v", r)
 	}
-	begin()
+	restoreAndRun()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	_, err := p.etcd().Put(ctx, "k", "v")
 	must(t, err)
-	refusedWith(t, p.discard("token"), "Keys were written")
+	requireRefusal(t, p.discard("token"), "Keys were written")
 }
 
-// A restored member has applied nothing until it finds its peers. That is no fault of its disk.
+// TestRestoredMemberWithoutPeers verifies that a restored member, which applies no entry until it finds its peers,
+// does not report a stalled disk.
 func TestRestoredMemberWithoutPeers(t *testing.T) {
 	t.Parallel()
-	s, pods := take(t, formedOne(t)), newCluster(t, 3)
+	s, pods := takeSnapshot(t, newSingleMember(t)), newCluster(t, 3)
 	must(t, pods[0].stage(s))
-	must(t, pods[0].authorizeRestore("token-of-restore", s.restore(), pods...))
+	must(t, pods[0].authorizeRestore("token-of-restore", s.restoreOptions(), pods...))
 	waitFor(t, "etcd has started", func() bool { return pods[0].report().Etcd != nil })
-	for began := time.Now(); time.Since(began) < 4*time.Second; time.Sleep(100 * time.Millisecond) { // longer than a disk may take
+	for startTime := time.Now(); time.Since(startTime) < 4*time.Second; time.Sleep(100 * time.Millisecond) { // longer than the stall timeout
 		if pods[0].report().Etcd.Stalled {
 			t.Fatal("it says that its disk does not answer")
 		}

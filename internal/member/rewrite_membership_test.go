@@ -20,14 +20,14 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// What a restore makes of a snapshot is, entry by entry and in the log byte by byte,
-// what etcd's own restore makes of it, but for what RemoveOldCluster takes out. It is that too
-// where it goes on after it was cut short behind the change of the database.
+// TestRewrittenMembershipIsEtcdsRestore verifies that a restore produces the same database entries and WAL bytes as
+// etcd's own restore followed by RemoveOldCluster. This also holds if the restore is repeated after the database was
+// changed.
 func TestRewrittenMembershipIsEtcdsRestore(t *testing.T) {
 	t.Parallel()
-	l := live(t)
+	source := newSourceCluster(t)
 	for name, edit := range map[string]func(*bbolt.Tx, memberapi.Authorization) error{
-		"lived": func(*bbolt.Tx, memberapi.Authorization) error { return nil },
+		"unchanged": func(*bbolt.Tx, memberapi.Authorization) error { return nil },
 		"no keys": func(tx *bbolt.Tx, _ memberapi.Authorization) error {
 			if err := tx.DeleteBucket(volume.KeyBucket); err != nil {
 				return err
@@ -36,96 +36,96 @@ func TestRewrittenMembershipIsEtcdsRestore(t *testing.T) {
 			return err
 		},
 		"no bucket":        func(tx *bbolt.Tx, _ memberapi.Authorization) error { return tx.DeleteBucket([]byte("members_removed")) },
-		"as many entries":  applied,
-		"the same members": theSame,
+		"as many entries":  setAppliedToMemberCount,
+		"the same members": setInitialMembers,
 	} {
 		for _, n := range []int{1, 3} {
-			for _, by := range []int64{0, bump} {
-				authorized := founding(t, n, memberapi.Restore{BumpRevisions: by, MarkCompacted: by > 0})
-				s := l.edited(t, func(tx *bbolt.Tx) error { return edit(tx, authorized) })
-				t.Run(fmt.Sprintf("%s, into %d, bumped by %d", name, n, by), func(t *testing.T) {
+			for _, bump := range []int64{0, revisionBump} {
+				authorization := newRestoreAuthorization(t, n, memberapi.Restore{BumpRevisions: bump, MarkCompacted: bump > 0})
+				s := source.withEdit(t, func(tx *bbolt.Tx) error { return edit(tx, authorization) })
+				t.Run(fmt.Sprintf("%s, into %d, bumped by %d", name, n, bump), func(t *testing.T) {
 					t.Parallel()
-					checkRewritten(t, s, authorized)
+					checkRewritten(t, s, authorization)
 				})
 			}
 		}
 	}
 }
 
-// applied makes a database say that it has applied one entry for each member.
-func applied(tx *bbolt.Tx, authorized memberapi.Authorization) error {
-	return tx.Bucket(volume.MetaBucket).Put(volume.AppliedKey, binary.BigEndian.AppendUint64(nil, uint64(len(authorized.Members))))
+// setAppliedToMemberCount sets the database's applied index to the number of members.
+func setAppliedToMemberCount(tx *bbolt.Tx, authorization memberapi.Authorization) error {
+	return tx.Bucket(volume.MetaBucket).Put(volume.AppliedKey, binary.BigEndian.AppendUint64(nil, uint64(len(authorization.Members))))
 }
 
-// theSame makes a database list the members of a bootstrap, and no others.
-func theSame(tx *bbolt.Tx, authorized memberapi.Authorization) error {
-	cluster, err := volume.FoundingCluster(authorized, zap.NewNop())
+// setInitialMembers replaces the database's members with those of the bootstrap.
+func setInitialMembers(tx *bbolt.Tx, authorization memberapi.Authorization) error {
+	cluster, err := volume.InitialCluster(authorization, zap.NewNop())
 	if err != nil {
 		return err
 	}
-	err = restore.Drop(tx.Bucket(volume.MembersBucket), func([]byte) bool { return true })
+	err = restore.DeleteEntries(tx.Bucket(volume.MembersBucket), func([]byte) bool { return true })
 	for _, id := range cluster.MemberIDs() {
-		member, bad := json.Marshal(cluster.Member(id))
-		err = errors.Join(err, bad, tx.Bucket(volume.MembersBucket).Put([]byte(id.String()), member))
+		member, marshalErr := json.Marshal(cluster.Member(id))
+		err = errors.Join(err, marshalErr, tx.Bucket(volume.MembersBucket).Put([]byte(id.String()), member))
 	}
 	return err
 }
 
-func founding(t *testing.T, n int, how memberapi.Restore) memberapi.Authorization {
+func newRestoreAuthorization(t *testing.T, n int, options memberapi.Restore) memberapi.Authorization {
 	t.Helper()
 	var members []memberapi.Peer
 	for i := range n {
 		members = append(members, memberapi.Peer{Name: etcd.MemberName(fmt.Sprintf("demo-%d", i)), PeerURL: fmt.Sprintf("http://127.0.0.1:%d", 1000+i)})
 	}
-	authorized, err := volume.Identity(members[0].Name, "token", members)
+	authorization, err := volume.DeriveIdentity(members[0].Name, "token", members)
 	must(t, err)
-	authorized.Restored = &memberapi.Restored{Restore: how}
-	return authorized
+	authorization.Restored = &memberapi.Restored{Restore: options}
+	return authorization
 }
 
-func checkRewritten(t *testing.T, s snapshotOf, authorized memberapi.Authorization) {
+func checkRewritten(t *testing.T, s testSnapshot, authorization memberapi.Authorization) {
 	t.Helper()
-	peer, log := volume.Layout(t.TempDir()), zap.NewNop()
-	file := s.file(t)
-	urls, err := volume.PeerURLs(authorized.Members)
+	reference, log := volume.Layout(t.TempDir()), zap.NewNop()
+	file := s.writeFile(t)
+	urls, err := volume.PeerURLs(authorization.Members)
 	must(t, err)
-	name := string(authorized.Members[0].Name)
+	name := string(authorization.Members[0].Name)
 	must(t, snapshot.NewV3(log).Restore(snapshot.RestoreConfig{
-		SnapshotPath: file, Name: name, OutputDataDir: peer.EtcdDir(), PeerURLs: urls[name].StringSlice(),
-		InitialCluster: urls.String(), InitialClusterToken: authorized.Token,
-		RevisionBump: uint64(authorized.Restored.BumpRevisions), MarkCompacted: authorized.Restored.MarkCompacted,
+		SnapshotPath: file, Name: name, OutputDataDir: reference.EtcdDir(), PeerURLs: urls[name].StringSlice(),
+		InitialCluster: urls.String(), InitialClusterToken: authorization.Token,
+		RevisionBump: uint64(authorization.Restored.BumpRevisions), MarkCompacted: authorization.Restored.MarkCompacted,
 	}))
-	members, err := volume.FoundingIDs(authorized)
+	members, err := volume.InitialMemberIDs(authorization)
 	must(t, err)
-	update(t, peer.Database(), func(tx *bbolt.Tx) error { return restore.RemoveOldCluster(tx, members) })
-	want := everything(t, peer, len(members))
-	for _, turn := range []string{"at once", "after it was cut short"} {
+	updateDatabase(t, reference.Database(), func(tx *bbolt.Tx) error { return restore.RemoveOldCluster(tx, members) })
+	want := dumpData(t, reference, len(members))
+	for _, attempt := range []string{"first attempt", "repeated attempt"} {
 		l := volume.Layout(t.TempDir())
-		must(t, restore.FromSnapshot(l, file, authorized.Members[0].Name, authorized, log))
-		if got := everything(t, l, len(members)); !maps.Equal(got, want) {
+		must(t, restore.FromSnapshot(l, file, authorization.Members[0].Name, authorization, log))
+		if got := dumpData(t, l, len(members)); !maps.Equal(got, want) {
 			for key := range got {
 				if got[key] != want[key] {
-					t.Errorf("%s: %s is %q, and etcd makes it %q", turn, key, got[key], want[key])
+					t.Errorf("%s: %s is %q, and etcd makes it %q", attempt, key, got[key], want[key])
 				}
 			}
 			for key := range want {
 				if _, ok := got[key]; !ok {
-					t.Errorf("%s: there is no %s, and etcd has %q", turn, key, want[key])
+					t.Errorf("%s: there is no %s, and etcd has %q", attempt, key, want[key])
 				}
 			}
 		}
 	}
 }
 
-// everything is each entry of a member's database, and each other file.
-func everything(t *testing.T, l volume.Layout, members int) map[string]string {
+// dumpData returns every entry of a member's database and the content of its other files.
+func dumpData(t *testing.T, l volume.Layout, members int) map[string]string {
 	t.Helper()
-	all := map[string]string{}
+	dump := map[string]string{}
 	must(t, volume.ViewFile(l.Database(), func(tx *bbolt.Tx) error {
 		return tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
-			all[string(name)] = ""
+			dump[string(name)] = ""
 			return bucket.ForEach(func(key, value []byte) error {
-				all[fmt.Sprintf("%s/%x", name, key)] = string(value)
+				dump[fmt.Sprintf("%s/%x", name, key)] = string(value)
 				return nil
 			})
 		})
@@ -137,12 +137,12 @@ func everything(t *testing.T, l volume.Layout, members int) map[string]string {
 			if path := filepath.Join(dir, e.Name()); !e.IsDir() && path != l.Database() && filepath.Ext(path) != ".tmp" {
 				content, err := os.ReadFile(path)
 				must(t, err)
-				if filepath.Ext(path) == ".snap" && members > 1 { // etcd lists them in the order of a map
+				if filepath.Ext(path) == ".snap" && members > 1 { // etcd writes the members in random map order
 					content = nil
 				}
-				all[e.Name()] = string(content)
+				dump[e.Name()] = string(content)
 			}
 		}
 	}
-	return all
+	return dump
 }

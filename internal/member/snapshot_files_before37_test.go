@@ -8,12 +8,11 @@ import (
 	"testing"
 )
 
-// Before 3.7 etcd begins with the newest snapshot file that it can read. Where
-// none is left, and the log goes back to its beginning, it begins with that: all
-// is still there, and the member has no reason to refuse.
+// TestSnapshotFilesDamaged verifies that damaged raft snapshot files do not prevent a start. Before 3.7, etcd starts
+// from the newest readable snapshot file, or from the beginning of a complete WAL, so no data is lost.
 func TestSnapshotFilesDamaged(t *testing.T) {
 	t.Parallel()
-	for name, spoil := range map[string]func(t *testing.T, files []string){
+	for name, damage := range map[string]func(t *testing.T, files []string){
 		"the newest is garbage": func(t *testing.T, files []string) {
 			must(t, os.WriteFile(files[len(files)-1], []byte("garbage"), 0o600))
 		},
@@ -25,17 +24,17 @@ func TestSnapshotFilesDamaged(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := formedOne(t, plain, setting("snapshot-count=10"))
-			fill(t, p, 60, 10)
+			p := newSingleMember(t, withoutTLS, withSettings("snapshot-count=10"))
+			putKeys(t, p, 60, 10)
 			must(t, p.stop())
 			files, err := filepath.Glob(filepath.Join(p.layout().SnapDir(), "*.snap"))
 			must(t, err)
 			if len(files) < 2 {
 				t.Fatalf("it made %d snapshots", len(files))
 			}
-			spoil(t, files)
+			damage(t, files)
 			startReady(p)
-			wantKey(t, p, "filled-59")
+			requireKey(t, p, "filled-59")
 		})
 	}
 }

@@ -17,159 +17,156 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// readingMessage is said until the first boot has decided what to do.
+// readingMessage is reported until the first boot decision.
 const readingMessage = "The member is reading its volume."
 
-// retryVolume is how long a member stays up to report that its volume cannot be used
-// before it looks again.
-const retryVolume = 30 * time.Second
+// volumeRetryInterval is how long a member reports an unusable volume before it inspects the volume again.
+const volumeRetryInterval = 30 * time.Second
 
-// Boot reads the volume and does what is decided about it.
+// Boot inspects the volume and applies the resulting decision.
 func (m *Member) Boot() error {
 	if err := m.waitForLock(); errors.Is(err, errStopped) {
 		return err
 	} else if err != nil {
-		return m.Follow(boot.Unusable(err.Error()))
+		return m.ApplyDecision(boot.RefuseUnusable(err.Error()))
 	}
-	began := time.Now()
+	startTime := time.Now()
 	disk := volume.Inspect(m.Config.Dir)
-	disk.Start, disk.Host = m.startID, volume.HostOf(m.Config.PeerURL)
+	disk.StartID, disk.Host = m.startID, volume.HostOf(m.Config.PeerURL)
 	m.Log.Info("volume inspected", zap.String("contents", string(disk.Contents())), zap.Any("log", disk.WAL),
-		zap.Any("database", disk.Database), zap.Int("crashes", disk.Crashes), zap.Duration("took", time.Since(began)))
-	decided := boot.Decide(disk)
-	m.Upgrade.Found(m.Layout.Kept())
-	if disk.Unusable == "" {
-		m.Snapshot.Find(disk.Contents(), m.Log)
+		zap.Any("database", disk.Database), zap.Int("crashes", disk.Crashes), zap.Duration("took", time.Since(startTime)))
+	decision := boot.Decide(disk)
+	m.Upgrade.SetSnapshotTarget(m.Layout.UpgradeSnapshotTarget())
+	if disk.AccessError == "" {
+		m.Snapshot.Load(disk.Contents(), m.Log)
 	}
-	record, err := m.Layout.UpdateRecord(disk, decided.Loss)
+	record, err := m.Layout.UpdateRecord(disk, decision.Loss)
 	if err != nil {
-		decided = boot.Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be written: %v. Repair the volume.", err)
+		decision = boot.Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be written: %v. Repair the volume.", err)
 	}
-	m.Change(func(v *control.View) {
+	m.UpdateView(func(v *control.View) {
 		v.Contents = disk.Contents()
 		if record.ID != "" {
 			v.Record = record
 		}
 	})
-	m.FoundStopped(disk.WAL, disk.Database)
-	level, err := m.Config.LogLevel() // finds what etcd would refuse, before anything is started
-	if err != nil && decided.Action != boot.Refuse && decided.Action != boot.StayRemoved {
-		decided = boot.Refusal(memberapi.ReasonBadConfig, "%v. Correct spec.etcd.", err)
+	m.SetStoppedPositions(disk.WAL, disk.Database)
+	level, err := m.Config.LogLevel() // also validates etcd's settings before etcd starts
+	if err != nil && decision.Action != boot.Refuse && decision.Action != boot.StayRemoved {
+		decision = boot.Refusal(memberapi.ReasonBadConfig, "%v. Correct spec.etcd.", err)
 	}
 	if err == nil {
 		m.logLevel.SetLevel(level)
 	}
-	return m.Follow(decided)
+	return m.ApplyDecision(decision)
 }
 
-// states are what a member shows that does not start etcd.
-var states = map[boot.Action]memberapi.State{
+// stateByAction holds the state that a member reports for each action that does not start etcd immediately.
+var stateByAction = map[boot.Action]memberapi.State{
 	boot.Wait: memberapi.StateWaiting, boot.StayRemoved: memberapi.StateRemoved, boot.StayHalted: memberapi.StateHalted, boot.Refuse: memberapi.StateRefused,
 	boot.BecomeSurvivor: memberapi.StateStarting,
 }
 
-// Follow does what was decided.
-func (m *Member) Follow(decided boot.Boot) error {
-	if decided.Action == boot.StartExisting {
-		return m.start()
+// ApplyDecision carries out a boot decision.
+func (m *Member) ApplyDecision(decision boot.Decision) error {
+	if decision.Action == boot.StartExisting {
+		return m.startEtcd()
 	}
-	m.Show(states[decided.Action], decided.Reason, decided.Message)
+	m.SetState(stateByAction[decision.Action], decision.Reason, decision.Message)
 	switch {
-	case decided.Action == boot.BecomeSurvivor:
+	case decision.Action == boot.BecomeSurvivor:
 		return m.becomeSurvivor()
-	case decided.Reason == memberapi.ReasonCrashed:
-		m.retryAfter(boot.RetryCrashed)
-	case decided.Reason == memberapi.ReasonVolumeUnusable:
-		m.retryAfter(retryVolume)
+	case decision.Reason == memberapi.ReasonCrashed:
+		m.retryAfter(boot.CrashRetryInterval)
+	case decision.Reason == memberapi.ReasonVolumeUnusable:
+		m.retryAfter(volumeRetryInterval)
 	}
 	return nil
 }
 
-// bootAgain tries once more after a refusal that may have passed.
-func (m *Member) bootAgain() error {
+// retryBoot boots again after a refusal whose cause may be transient.
+func (m *Member) retryBoot() error {
 	v := m.View()
 	if v.Server != nil || v.State != memberapi.StateRefused {
-		return nil // something else has come of it meanwhile
+		return nil // the state has changed in the meantime
 	}
 	if v.Reason == memberapi.ReasonCrashed {
-		if err := m.Crashes.AllowOneMore(); err != nil {
+		if err := m.Crashes.AllowRetry(); err != nil {
 			m.Log.Warn("that etcd may be started once more could not be recorded", zap.Error(err))
 		}
 	}
 	return m.Boot()
 }
 
-// start runs etcd on the data that is there. An error ends the process, and
-// the next one counts it.
-func (m *Member) start() error {
-	m.Show(memberapi.StateStarting, "", "etcd is starting and has not joined its cluster yet.")
-	if record := m.View().Record; !record.HadData { // recorded before etcd can promise anything
+// startEtcd runs etcd on the existing data. An error exits the process, and the next process counts it as a crash.
+func (m *Member) startEtcd() error {
+	m.SetState(memberapi.StateStarting, "", "etcd is starting and has not joined its cluster yet.")
+	if record := m.View().Record; !record.HadData { // must be durable before etcd can vote or acknowledge entries
 		record.HadData = true
-		if err := m.Write(record); err != nil {
+		if err := m.WriteRecord(record); err != nil {
 			return fmt.Errorf("record that the member has data: %w", err)
 		}
 	}
 	if err := m.waitForPorts(); err != nil {
 		return err
 	}
-	if err := m.Crashes.Starting(); err != nil {
+	if err := m.Crashes.RecordStart(); err != nil {
 		return err
 	}
-	began := time.Now()
+	startTime := time.Now()
 	s, err := server.Start(m.Config, m.EtcdLog)
 	if err != nil {
-		m.Crashes.Crashed(err.Error())
+		m.Crashes.RecordCrash(err.Error())
 		return err
 	}
-	m.Log.Info("etcd is up", zap.Duration("took", time.Since(began)))
-	m.Change(func(v *control.View) { v.Server, v.Contents = s, memberapi.ContentsData })
-	go m.watch(s, began)
-	authorized := m.View().Record.Authorized
-	if authorized != nil && s.Self() == nil {
+	m.Log.Info("etcd is up", zap.Duration("took", time.Since(startTime)))
+	m.UpdateView(func(v *control.View) { v.Server, v.Contents = s, memberapi.ContentsData })
+	go m.superviseEtcd(s, startTime)
+	authorization := m.View().Record.Authorization
+	if authorization != nil && s.Self() == nil {
 		go func() {
-			if s.RemovedUnseen(*authorized, m.Log) {
+			if s.PollForRemoval(*authorization, m.Log) {
 				m.removed.Store(true)
-				s.Server.HardStop() // and so etcd exits as removed
+				s.Server.HardStop() // handleEtcdExit then records the removal
 			}
 		}()
 	}
-	if s.MayStand(authorized) {
-		go s.StandForElection(context.Background(), m.Log, authorized != nil && !authorized.Formed)
+	if s.ShouldCampaign(authorization) {
+		go s.Campaign(context.Background(), m.Log, authorization != nil && !authorization.Formed)
 	}
 	return nil
 }
 
-// becomeSurvivor does what was granted, from wherever it was cut short, and then starts
-// etcd as always.
+// becomeSurvivor carries out or resumes the recorded SurvivorGrant, and then starts etcd normally.
 func (m *Member) becomeSurvivor() error {
-	if err := m.Crashes.Starting(); err != nil {
+	if err := m.Crashes.RecordStart(); err != nil {
 		return err
 	}
 	record := m.View().Record
 	if err := restore.BecomeSurvivor(m.Config, record.Survivor.Log, m.Log.Named("log"), m.EtcdLog); err != nil {
-		m.Crashes.Crashed(err.Error())
+		m.Crashes.RecordCrash(err.Error())
 		return fmt.Errorf("become a cluster of its own: %w", err)
 	}
 	record.Survived, record.Survivor, record.Halted = record.Survivor.Grant, nil, ""
-	if err := m.Write(record); err != nil {
+	if err := m.WriteRecord(record); err != nil {
 		return fmt.Errorf("record that the member is a cluster of its own: %w", err)
 	}
-	m.Change(func(v *control.View) { v.LogEnd, v.Database, v.Members = nil, nil, nil })
-	m.ForgetCrashes()
+	m.UpdateView(func(v *control.View) { v.LogEnd, v.Database, v.Members = nil, nil, nil })
+	m.ResetCrashes()
 	m.Log.Info("the member is a cluster of its own", zap.String("grant", record.Survived))
-	return m.start()
+	return m.startEtcd()
 }
 
 const (
-	// portPatience bounds the wait for the ports of the etcd before.
-	portPatience = 2 * time.Second
-	portPoll     = 10 * time.Millisecond
+	// portReleaseTimeout limits the wait for the previous etcd to release its ports.
+	portReleaseTimeout = 2 * time.Second
+	portPollInterval   = 10 * time.Millisecond
 )
 
-// waitForPorts waits until an etcd that is closing has left its ports.
+// waitForPorts waits until a closing etcd has released its ports.
 func (m *Member) waitForPorts() error {
 	l := m.Config.Listen
-	deadline := time.Now().Add(portPatience)
+	deadline := time.Now().Add(portReleaseTimeout)
 	for _, port := range []int{l.Peer, l.Client} {
 		for {
 			listener, err := net.Listen("tcp", l.Address(port))
@@ -180,7 +177,7 @@ func (m *Member) waitForPorts() error {
 			if time.Now().After(deadline) {
 				return fmt.Errorf("etcd's port is in use: %w", err)
 			}
-			<-time.After(portPoll)
+			<-time.After(portPollInterval)
 		}
 	}
 	return nil

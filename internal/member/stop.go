@@ -12,62 +12,62 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// stop is what SIGTERM leads to. It leaves the cluster in good order: leadership first,
-// then the clients, then etcd itself. The probes already say unready.
+// stop shuts the member down gracefully after SIGTERM: it transfers the leadership, drains the clients and closes
+// etcd. The readiness probe already fails at this point.
 func (m *Member) stop() error {
 	v := m.View()
-	m.Show(memberapi.StateStopping, "", "The pod was told to stop.")
+	m.SetState(memberapi.StateStopping, "", "The pod was told to stop.")
 	if v.Server == nil {
 		if v.Reason == memberapi.ReasonCrashed {
-			m.stopEarly() // what was wrong may be repaired: the next pod tries at once
+			m.recordCleanStop() // the cause may be fixed, so the next pod should start etcd immediately
 		}
 		return errStopped
 	}
-	m.Upgrade.End() // etcd waits until nobody reads its database
-	began := time.Now()
-	successor, err := v.Server.HandOver(context.Background())
+	m.Upgrade.Cancel() // etcd cannot close while its database is being read
+	startTime := time.Now()
+	successor, err := v.Server.TransferLeadership(context.Background())
 	if err != nil {
 		m.Log.Warn("leadership stays until etcd closes", zap.Error(err))
 	}
-	m.Log.Info("draining", zap.Stringer("leadershipTo", successor), zap.Duration("handOverTook", time.Since(began)),
-		zap.Duration("drain", m.Config.Drain))
+	m.Log.Info("draining", zap.Stringer("leadershipTo", successor), zap.Duration("handOverTook", time.Since(startTime)),
+		zap.Duration("drain", m.Config.DrainDelay))
 	select {
-	case <-time.After(m.Config.Drain):
-	case <-m.hurry:
+	case <-time.After(m.Config.DrainDelay):
+	case <-m.skipDrain:
 	case err := <-m.exited:
 		return fmt.Errorf("while draining: %w", err)
 	}
 	m.closeEtcd(v.Server)
-	m.Log.Info("etcd is closed", zap.Duration("took", time.Since(began)))
+	m.Log.Info("etcd is closed", zap.Duration("took", time.Since(startTime)))
 	return errStopped
 }
 
-// Hurry ends a drain at once.
-func (m *Member) Hurry() {
+// SkipDrain ends the drain delay of a shutdown immediately.
+func (m *Member) SkipDrain() {
 	select {
-	case <-m.hurry:
+	case <-m.skipDrain:
 	default:
-		close(m.hurry)
+		close(m.skipDrain)
 	}
 }
 
-// stopEarly ends before etcd was up. Being told to stop is no crash.
-func (m *Member) stopEarly() {
-	if m.lock.Load() != nil { // otherwise the volume is somebody else's
-		m.ForgetCrashes()
+// recordCleanStop clears the crash count when the pod stops before etcd is up, because a requested stop is not a crash.
+func (m *Member) recordCleanStop() {
+	if m.lock.Load() != nil { // otherwise another process uses the volume
+		m.ResetCrashes()
 	}
 }
 
-// CloseEtcd stops etcd and goes on without.
+// CloseEtcd stops etcd while the agent keeps running.
 func (m *Member) CloseEtcd(s *server.Server) {
-	m.Change(func(v *control.View) { v.Server = nil })
+	m.UpdateView(func(v *control.View) { v.Server = nil })
 	m.closeEtcd(s)
 }
 
-// closeEtcd returns once log and database are closed and synced. What etcd still waits
-// for, a second long, is its peers' connections.
+// closeEtcd returns once the WAL and the database are synced and closed. etcd then waits in the background for about a
+// second for its peer connections.
 func (m *Member) closeEtcd(s *server.Server) {
-	m.closing.Go(s.End)
+	m.background.Go(s.End)
 	<-s.Server.StopNotify()
-	m.ForgetCrashes()
+	m.ResetCrashes()
 }

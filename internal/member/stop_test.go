@@ -18,44 +18,44 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// leaderOf returns the pod that leads and the others.
-func leaderOf(t *testing.T, pods []*pod) (leader *pod, others []*pod) {
+// waitForLeader returns the leader and the followers once there is a leader.
+func waitForLeader(t *testing.T, pods []*pod) (leader *pod, followers []*pod) {
 	t.Helper()
 	waitFor(t, "a leader", func() bool {
-		leader, others = nil, nil
+		leader, followers = nil, nil
 		for _, p := range pods {
 			if r := p.report(); r.Etcd != nil && r.Etcd.Leader == r.Etcd.MemberID {
 				leader = p
 			} else {
-				others = append(others, p)
+				followers = append(followers, p)
 			}
 		}
 		return leader != nil
 	})
-	return leader, others
+	return leader, followers
 }
 
 func TestStopHandsLeadershipOver(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": plain} {
+	for name, change := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": withoutTLS} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			pods := formedCluster(t, 3, change, calm, func(c *server.Config) { c.Drain = 200 * time.Millisecond })
-			stopsAsLeader(t, pods)
+			pods := newFormedCluster(t, 3, change, withLongElectionTimeout, func(c *server.Config) { c.DrainDelay = 200 * time.Millisecond })
+			checkLeaderShutdown(t, pods)
 		})
 	}
 }
 
-func stopsAsLeader(t *testing.T, pods []*pod) {
+func checkLeaderShutdown(t *testing.T, pods []*pod) {
 	t.Helper()
-	leader, others := leaderOf(t, pods)
-	watching, stopWatching := context.WithCancel(t.Context())
+	leader, followers := waitForLeader(t, pods)
+	watchCtx, stopWatching := context.WithCancel(t.Context())
 	defer stopWatching()
-	watch := watchThrough(t, watching, leader, others)
-	w := startWriters(t, brief, etcdClient(t, others...))
-	term := others[0].report().Etcd.Term
+	watch := startWatch(t, watchCtx, leader, followers)
+	w := startWriters(t, shortWriteTimeout, etcdClient(t, followers...))
+	term := followers[0].report().Etcd.Term
 
-	began, member := time.Now(), leader.member
+	startTime, member := time.Now(), leader.member
 	leader.cancel()
 	waitFor(t, "a new leader while the old one still serves", func() bool {
 		r := member.Report()
@@ -68,57 +68,57 @@ func stopsAsLeader(t *testing.T, pods []*pod) {
 		t.Errorf("not live while stopping: %d", status)
 	}
 	must(t, leader.stop())
-	took := time.Since(began)
+	elapsed := time.Since(startTime)
 	w.stop()
-	t.Logf("stop with an open watch took %v; the writer's longest gap was %v, %d writes failed", took, w.gap, w.failed)
-	if took > 6*time.Second { // etcd alone takes seven
-		t.Errorf("the open watch held the stop up for %v", took)
+	t.Logf("stop with an open watch took %v; the writer's longest gap was %v, %d writes failed", elapsed, w.maxGap, w.failed)
+	if elapsed > 6*time.Second { // etcd by itself takes 7 s
+		t.Errorf("the open watch held the stop up for %v", elapsed)
 	}
-	putKey(t, others[0].etcd(), "watched", "after")
+	putKey(t, followers[0].etcd(), "watched", "after")
 	if event := <-watch; event.Err() != nil || len(event.Events) != 1 {
-		t.Errorf("the watch did not go on at another member: %+v", event)
+		t.Errorf("the watch did not resume at another member: %+v", event)
 	}
-	for _, p := range others {
+	for _, p := range followers {
 		if got := p.report().Etcd.Term; got != term+1 {
 			t.Errorf("term went from %d to %d: more than one election", term, got)
 		}
 	}
 }
 
-// watchThrough opens a watch on p, by a client that also knows the others.
-func watchThrough(t *testing.T, ctx context.Context, p *pod, others []*pod) clientv3.WatchChan {
+// startWatch opens a watch on p with a client that can fail over to the fallback members.
+func startWatch(t *testing.T, ctx context.Context, p *pod, fallbacks []*pod) clientv3.WatchChan {
 	t.Helper()
 	c := p.etcd()
 	watch := c.Watch(ctx, "watched", clientv3.WithCreatedNotify())
 	if created := <-watch; !created.Created {
 		t.Fatalf("got %+v", created)
 	}
-	c.SetEndpoints(p.config.ClientURL, others[0].config.ClientURL, others[1].config.ClientURL)
+	c.SetEndpoints(p.config.ClientURL, fallbacks[0].config.ClientURL, fallbacks[1].config.ClientURL)
 	return watch
 }
 
 func TestSecondSignalEndsTheDrain(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain, func(c *server.Config) { c.Drain = time.Hour })
+	p := newSingleMember(t, withoutTLS, func(c *server.Config) { c.DrainDelay = time.Hour })
 	p.cancel()
 	waitFor(t, "the drain", func() bool { return p.member.Report().State == memberapi.StateStopping })
 	if _, err := p.etcd().Put(t.Context(), "k", "v"); err != nil {
 		t.Errorf("a draining member does not serve: %v", err)
 	}
-	p.member.Hurry()
-	p.member.Hurry()
-	must(t, <-p.ended)
-	_ = p.member.lock.Load().Close() // the process would end here
+	p.member.SkipDrain()
+	p.member.SkipDrain()
+	must(t, <-p.runResult)
+	_ = p.member.lock.Load().Close() // a real process would release the lock by exiting
 	p.member = nil
 }
 
-// Without a quorum a member is live and not ready, and stops at once.
+// TestWithoutQuorum verifies that a member without a quorum is live, is not ready, and can stop.
 func TestWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
-	must(t, stop(pods[1:]...))
+	pods := newFormedCluster(t, 3, withoutTLS)
+	must(t, stopPods(pods[1:]...))
 	p := pods[0]
-	waitFor(t, "unreadiness", func() bool { return !p.ready() })
+	waitFor(t, "unreadiness", func() bool { return !p.isReady() })
 	if status, body := p.probe("/livez"); status != http.StatusOK {
 		t.Errorf("livez: %d %s", status, body)
 	}
@@ -129,7 +129,7 @@ func TestWithoutQuorum(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 	must(t, p.stop())
-	p.start() // alone it cannot join, and still says what it sees, and stops
+	p.start() // without peers the member cannot join, but must still report and stop
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 	if r := p.report(); r.State != memberapi.StateStarting {
 		t.Errorf("got %+v", r)
@@ -137,23 +137,23 @@ func TestWithoutQuorum(t *testing.T) {
 	must(t, p.stop())
 	pods[1].start()
 	p.start()
-	waitFor(t, "quorum again", func() bool { return p.ready() && pods[1].ready() })
+	waitFor(t, "quorum again", func() bool { return p.isReady() && pods[1].isReady() })
 }
 
-// removeMember removes a member through another pod.
-func removeMember(t *testing.T, id etcd.MemberID, through *pod) {
+// removeMember removes a member by sending the request to voter.
+func removeMember(t *testing.T, id etcd.MemberID, voter *pod) {
 	t.Helper()
-	c := through.etcd()
+	c := voter.etcd()
 	waitFor(t, "removal", func() bool {
 		_, err := c.MemberRemove(t.Context(), uint64(id))
-		return err == nil || errors.Is(err, rpctypes.ErrMemberNotFound) // the answer was lost
+		return err == nil || errors.Is(err, rpctypes.ErrMemberNotFound) // an earlier attempt succeeded, but its response was lost
 	})
 }
 
 func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
-	_, followers := leaderOf(t, pods)
+	pods := newFormedCluster(t, 3, withoutTLS)
+	_, followers := waitForLeader(t, pods)
 	removeMember(t, followers[0].report().Etcd.MemberID, followers[1])
 	checkRemoved(t, followers[0])
 	must(t, followers[0].stop())
@@ -161,57 +161,58 @@ func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	checkRemoved(t, followers[0])
 }
 
-// etcd panics if it is asked for its status after it has applied its own removal, or for a snapshot after it has closed its database.
-func TestRemovedMemberIsStillAsked(t *testing.T) {
+// TestRemovedMemberSurvivesRequests verifies that requests during a removal do not crash the agent. etcd panics on a
+// status request after it has applied its own removal, and on a snapshot request after it has closed its database.
+func TestRemovedMemberSurvivesRequests(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
-	_, followers := leaderOf(t, pods)
-	gone := followers[0]
-	maintenance := etcdserverpb.NewMaintenanceClient(gone.etcd().ActiveConnection())
-	asking, stop := context.WithCancel(t.Context())
+	pods := newFormedCluster(t, 3, withoutTLS)
+	_, followers := waitForLeader(t, pods)
+	removedPod := followers[0]
+	maintenance := etcdserverpb.NewMaintenanceClient(removedPod.etcd().ActiveConnection())
+	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	status := func() error {
-		_, err := maintenance.Status(asking, &etcdserverpb.StatusRequest{})
+		_, err := maintenance.Status(ctx, &etcdserverpb.StatusRequest{})
 		return err
 	}
 	snapshot := func() error {
-		reading, stop := context.WithCancel(asking)
+		streamCtx, stop := context.WithCancel(ctx)
 		defer stop()
-		stream, err := maintenance.Snapshot(reading, &etcdserverpb.SnapshotRequest{})
+		stream, err := maintenance.Snapshot(streamCtx, &etcdserverpb.SnapshotRequest{})
 		if err == nil {
 			_, err = stream.Recv()
 		}
 		return err
 	}
-	for _, ask := range []func() error{status, snapshot} {
-		must(t, ask())
+	for _, sendRequest := range []func() error{status, snapshot} {
+		must(t, sendRequest())
 		go func() {
-			for asking.Err() == nil {
-				_ = ask()
+			for ctx.Err() == nil {
+				_ = sendRequest()
 				<-time.After(time.Millisecond)
 			}
 		}()
 	}
-	removeMember(t, gone.report().Etcd.MemberID, followers[1])
-	checkRemoved(t, gone)
+	removeMember(t, removedPod.report().Etcd.MemberID, followers[1])
+	checkRemoved(t, removedPod)
 }
 
-// One that was down when it was removed learns it from its peers.
+// TestMemberRemovedWhileDown verifies that a member that was down during its removal learns of it from its peers.
 func TestMemberRemovedWhileDown(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
-	_, followers := leaderOf(t, pods)
-	gone := followers[0]
-	id := gone.report().Etcd.MemberID
-	must(t, gone.stop())
+	pods := newFormedCluster(t, 3, withoutTLS)
+	_, followers := waitForLeader(t, pods)
+	removedPod := followers[0]
+	id := removedPod.report().Etcd.MemberID
+	must(t, removedPod.stop())
 	removeMember(t, id, followers[1])
-	gone.start()
-	checkRemoved(t, gone)
+	removedPod.start()
+	checkRemoved(t, removedPod)
 }
 
 func checkRemoved(t *testing.T, p *pod) {
 	t.Helper()
-	p.await(memberapi.StateRemoved)
+	p.awaitState(memberapi.StateRemoved)
 	if r := p.report(); r.Etcd != nil || r.Message == "" {
 		t.Errorf("got %+v", r)
 	}
@@ -222,11 +223,11 @@ func checkRemoved(t *testing.T, p *pod) {
 		}
 		return err != nil
 	})
-	if status, _ := p.probe("/livez"); status != http.StatusOK || len(p.ended) > 0 {
+	if status, _ := p.probe("/livez"); status != http.StatusOK || len(p.runResult) > 0 {
 		t.Errorf("livez: %d", status)
 	}
 	if status, body := p.probe("/readyz"); status == http.StatusOK || !strings.Contains(body, "removed") {
 		t.Errorf("readyz: %d %s", status, body)
 	}
-	refusedWith(t, p.authorize("again", p), "removed")
+	requireRefusal(t, p.authorize("again", p), "removed")
 }

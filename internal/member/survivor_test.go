@@ -24,102 +24,101 @@ func (p *pod) halt(grant string) error {
 	return err
 }
 
-func (p *pod) survival(grant string) memberapi.SurviveRequest {
+func (p *pod) forceNewClusterRequest(grant string) memberapi.SurviveRequest {
 	r := p.report()
 	return memberapi.SurviveRequest{
 		VolumeID: r.Volume.ID, ClusterID: r.Volume.Authorization.ClusterID, MemberID: r.Volume.Authorization.MemberID, Grant: grant, Log: *r.Log,
 	}
 }
 
-func (p *pod) survive(grant string) {
+func (p *pod) forceNewCluster(grant string) {
 	p.t.Helper()
-	_, err := p.control().ForceNewCluster(p.t.Context(), p.survival(grant))
+	_, err := p.control().ForceNewCluster(p.t.Context(), p.forceNewClusterRequest(grant))
 	must(p.t, err)
-	waitFor(p.t, "readiness alone", p.ready)
+	waitFor(p.t, "readiness alone", p.isReady)
 	if r := p.report(); r.Volume.Survived != grant || r.Volume.Halted != "" || r.Log != nil || r.Etcd.Voters != 1 {
 		p.t.Errorf("after surviving: %+v", r)
 	}
 }
 
-// crashed is a cluster of three whose processes were killed at once, while clients
-// wrote through the first one.
-func crashed(t *testing.T) ([]*pod, *writers) {
+// newCrashedCluster returns three members whose processes were killed together while clients wrote through the first one.
+func newCrashedCluster(t *testing.T) ([]*pod, *writers) {
 	t.Helper()
-	as := newAuthorities(t)
+	cas := newClusterCAs(t)
 	pods, processes := make([]*pod, 3), make([]*process, 3)
 	for i := range pods {
-		// etcd starts alone from what the database has applied, if that is more than what
-		// the log says is committed: here it never is.
-		pods[i] = newPod(t, as, fmt.Sprintf("demo-%d", i), plain, setting("backend-batch-interval=10m", "backend-batch-limit=10000000"))
+		// A forced start uses the database's applied index if it is higher than the WAL's commit index. These settings
+		// delay the database's commits, so that it never is.
+		pods[i] = newPod(t, cas, fmt.Sprintf("demo-%d", i), withoutTLS, withSettings("backend-batch-interval=10m", "backend-batch-limit=10000000"))
 		processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
 	}
-	form(t, pods)
+	formCluster(t, pods)
 	clients := make([]*clientv3.Client, 20)
 	for i := range clients {
 		clients[i] = pods[0].etcd()
 	}
-	written, enough := startWriters(t, time.Minute, clients...), 200+rand.IntN(400)
-	waitFor(t, "writes", func() bool { return written.acknowledged() >= enough })
+	load, minWrites := startWriters(t, time.Minute, clients...), 200+rand.IntN(400)
+	waitFor(t, "writes", func() bool { return load.ackCount() >= minWrites })
 	for _, p := range processes {
 		must(t, p.Process.Kill())
 	}
 	for _, p := range processes {
-		_ = p.Wait() // it was killed
+		_ = p.Wait() // a killed process always returns an error
 	}
-	written.stop()
+	load.stop()
 	for _, p := range pods {
-		must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
+		must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
 	}
-	return pods, written
+	return pods, load
 }
 
-// Whatever the survivor has acknowledged is there, however its cluster ended.
+// TestSurvive verifies that a survivor keeps every write that it acknowledged, regardless of when its cluster crashed.
 func TestSurvive(t *testing.T) {
 	t.Parallel()
 	for range 6 {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
-			pods, written := crashed(t)
+			pods, load := newCrashedCluster(t)
 			p := pods[0]
-			cluster := p.authorization()
+			identity := p.authorization()
 			p.start()
 			waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
 			must(t, p.halt("lost"))
-			p.survive("lost")
-			written.wantAllAt(t, p)
-			if r := p.report(); r.Etcd.ClusterID != cluster.ClusterID || r.Etcd.MemberID != cluster.MemberID {
-				t.Errorf("it is another: %+v", r.Etcd)
+			p.forceNewCluster("lost")
+			load.requireNoLostWrites(t, p)
+			if r := p.report(); r.Etcd.ClusterID != identity.ClusterID || r.Etcd.MemberID != identity.MemberID {
+				t.Errorf("the IDs have changed: %+v", r.Etcd)
 			}
 		})
 	}
 }
 
-// authorization is what lies on the volume of a pod that does not run.
+// authorization reads the authorization from the volume, so it also works for a stopped pod.
 func (p *pod) authorization() memberapi.Authorization {
 	p.t.Helper()
 	record, err := volume.ReadRecord(p.layout())
 	must(p.t, err)
-	return *record.Authorized
+	return *record.Authorization
 }
 
-// Once it is done it is not done again: members that come later stay, through any
-// restart, and the same grant again changes nothing.
+// TestSurviveOnce verifies that neither a repeated request nor a restart forces a new cluster again, which would
+// remove the members that joined later.
 func TestSurviveOnce(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
+	pods := newFormedCluster(t, 3, withoutTLS)
 	p := pods[0]
-	must(t, stop(pods[1:]...))
+	must(t, stopPods(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
 	must(t, p.halt("lost"))
-	req := p.survival("lost")
-	p.survive("lost")
-	joined := newMember(t, []*pod{p}, plain)
+	req := p.forceNewClusterRequest("lost")
+	p.forceNewCluster("lost")
+	joined := newMember(t, []*pod{p}, withoutTLS)
 	joined.config.Name = "demo-9"
 	joined.start()
 	learner := addLearner(t, []*pod{p}, joined)
 	must(t, joined.join(learner))
 	promote(t, []*pod{p}, learner.MemberID)
-	waitFor(t, "readiness of the new member", joined.ready)
+	waitFor(t, "readiness of the new member", joined.isReady)
 	_, err := p.control().ForceNewCluster(t.Context(), req)
 	must(t, err)
 	p.restart()
@@ -129,21 +128,21 @@ func TestSurviveOnce(t *testing.T) {
 		t.Errorf("members %v", list.Members)
 	}
 	putKey(t, p.etcd(), "k", "v")
-	sameKeys(t, []*pod{p, joined})
+	requireSameKeys(t, []*pod{p, joined})
 }
 
-// Halted is for as long as the operator wants, and only without a quorum.
+// TestHalt verifies that a member can be halted only without a quorum, and stays halted until the operator ends the halt.
 func TestHalt(t *testing.T) {
 	t.Parallel()
-	pods := formedCluster(t, 3, plain)
+	pods := newFormedCluster(t, 3, withoutTLS)
 	p := pods[0]
-	refusedWith(t, p.halt("lost"), "has a quorum")
-	must(t, stop(pods[1:]...))
+	requireRefusal(t, p.halt("lost"), "has a quorum")
+	must(t, stopPods(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
-	lists(t, p, pods)
+	requireLocalMembers(t, p, pods)
 	r, err := p.control().Halt(t.Context(), p.haltRequest("lost"))
 	must(t, err)
-	lists(t, p, pods)
+	requireLocalMembers(t, p, pods)
 	if r.State != memberapi.StateHalted || r.Etcd != nil || r.Log == nil || r.Log.Index < 4 || r.Log.Term < 2 || r.Volume.Halted != "lost" {
 		t.Fatalf("got %+v, log %+v", r, r.Log)
 	}
@@ -153,24 +152,24 @@ func TestHalt(t *testing.T) {
 	if r := p.report(); r.State != memberapi.StateHalted || r.Log == nil || *r.Log != log {
 		t.Fatalf("after a restart: %+v, log %+v", r, r.Log)
 	}
-	lists(t, p, pods)
-	if status, _ := p.probe("/livez"); status != 200 || p.ready() {
+	requireLocalMembers(t, p, pods)
+	if status, _ := p.probe("/livez"); status != 200 || p.isReady() {
 		t.Error("a halted member is alive and not ready")
 	}
 	must(t, p.halt("lost"))
-	refusedWith(t, p.halt("another"), "another occasion")
-	good := p.survival("lost")
-	for says, change := range map[string]func(*memberapi.SurviveRequest){
+	requireRefusal(t, p.halt("another"), "another occasion")
+	valid := p.forceNewClusterRequest("lost")
+	for wantMessage, change := range map[string]func(*memberapi.SurviveRequest){
 		"This volume is":    func(r *memberapi.SurviveRequest) { r.VolumeID = "other" },
 		"This is member":    func(r *memberapi.SurviveRequest) { r.MemberID++ },
 		"Halt it first":     func(r *memberapi.SurviveRequest) { r.Grant = "another" },
 		"ends elsewhere":    func(r *memberapi.SurviveRequest) { r.Log.Index-- },
 		" is not halted on": func(r *memberapi.SurviveRequest) { r.Grant = "" },
 	} {
-		bad := good
-		change(&bad)
-		_, err = p.control().ForceNewCluster(t.Context(), bad)
-		refusedWith(t, err, says)
+		invalid := valid
+		change(&invalid)
+		_, err = p.control().ForceNewCluster(t.Context(), invalid)
+		requireRefusal(t, err, wantMessage)
 	}
 	must(t, p.halt(""))
 	for _, other := range pods[1:] {
@@ -182,91 +181,93 @@ func TestHalt(t *testing.T) {
 	}
 }
 
-// lists checks that a member without a quorum tells who is in its cluster.
-func lists(t *testing.T, p *pod, pods []*pod) {
+// requireLocalMembers checks that p, which has no quorum, reports pods as its member list.
+func requireLocalMembers(t *testing.T, p *pod, pods []*pod) {
 	t.Helper()
 	got := p.report().Listed
-	for _, of := range pods {
-		a := of.authorization()
-		if m, ok := got.ByID(a.MemberID); !ok || m.Name != of.config.Name || len(m.PeerURLs) != 1 || m.PeerURLs[0] != of.config.PeerURL || m.IsLearner {
-			t.Errorf("%s is told as %+v in %+v", of.config.Name, m, got)
+	for _, peer := range pods {
+		a := peer.authorization()
+		if m, ok := got.ByID(a.MemberID); !ok || m.Name != peer.config.Name || len(m.PeerURLs) != 1 || m.PeerURLs[0] != peer.config.PeerURL || m.IsLearner {
+			t.Errorf("%s is reported as %+v in %+v", peer.config.Name, m, got)
 		}
 	}
 	if len(got) != len(pods) {
-		t.Errorf("%d members are told: %+v", len(got), got)
+		t.Errorf("%d members are reported: %+v", len(got), got)
 	}
 }
 
-// A learner may lack what was acknowledged, and etcd panics over one.
-func TestLearnerSurvivesNothing(t *testing.T) {
+// TestLearnerCannotBeSurvivor verifies that a learner rejects a forced new cluster. It may lack acknowledged writes,
+// and etcd would panic.
+func TestLearnerCannotBeSurvivor(t *testing.T) {
 	t.Parallel()
-	voter, p, req := learner(t, plain)
+	voter, p, req := newClusterWithLearner(t, withoutTLS)
 	p.start()
 	must(t, p.join(req))
 	waitFor(t, "the learner to be listed", func() bool { r := p.report(); return r.Etcd != nil && r.Etcd.Voters == 1 && r.Etcd.Leader != 0 })
 	must(t, voter.stop())
 	must(t, p.halt("lost"))
-	_, err := p.control().ForceNewCluster(t.Context(), p.survival("lost"))
-	refusedWith(t, err, "is a learner")
+	_, err := p.control().ForceNewCluster(t.Context(), p.forceNewClusterRequest("lost"))
+	requireRefusal(t, err, "is a learner")
 	if self, ok := p.report().Listed.ByID(req.MemberID); !ok || !self.IsLearner {
-		t.Errorf("it is told as %+v", self)
+		t.Errorf("it is reported as %+v", self)
 	}
 	if r := p.report(); r.State != memberapi.StateHalted {
 		t.Errorf("got %+v", r)
 	}
 }
 
-// Killed before each change of a file, once more at another, and then left alone,
-// the survivor finishes what was granted, and loses nothing.
+// TestSurviveKilledAtEachChange kills a forced start before each of its file changes, and kills the retry at another
+// change. The next start must complete the recovery without losing a write.
 func TestSurviveKilledAtEachChange(t *testing.T) {
 	t.Parallel()
-	pods, written := crashed(t)
-	dead := &crashedMember{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), written}
-	sweep(t, 12, func(t *testing.T, n int) bool { return dead.survivesKill(t, traced{At: n}, 1+n%23) })
-	byName(t, []string{
+	pods, load := newCrashedCluster(t)
+	survivor := &crashedMember{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), load}
+	sweepByNumber(t, 12, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })
+	sweepByName(t, []string{
 		"create starts.json.tmp", "write data/member/wal", "sync data/member/wal", "write data/member/snap/db",
 		"create volume.json.tmp", "rename volume.json.tmp", "remove starts.json",
 	}, func(t *testing.T, i int, step string) {
-		if !dead.survivesKill(t, traced{Named: step}, 1+i) {
+		if !survivor.killAndResume(t, killSpec{ChangePrefix: step}, 1+i) {
 			t.Errorf("it was not killed at: %s", step)
 		}
 	})
 }
 
-// crashedMember is the survivor's volume as its processes' deaths have left it.
+// crashedMember is the survivor's state after its cluster was killed.
 type crashedMember struct {
 	*pod
 	authorization memberapi.Authorization
 	log           volume.WAL
-	written       *writers
+	load          *writers
 }
 
-// survivesKill grants survival to a copy of the volume, kills what comes of it twice,
-// and finishes it. It returns false once the first kill comes too late.
-func (c *crashedMember) survivesKill(t *testing.T, first traced, second int) bool {
+// killAndResume forces a new cluster on a copy of the volume, kills that twice, and then completes it. It returns
+// false if the recovery was complete before the first kill.
+func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) bool {
 	t.Helper()
-	p := newPod(t, c.as, string(c.config.Name), plain, setting(c.config.Options...))
+	p := newPod(t, c.cas, string(c.config.Name), withoutTLS, withSettings(c.config.Options...))
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))
-	record := volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Owner: volume.HostOf(p.config.PeerURL), Authorized: &c.authorization, HadData: true, Halted: "lost",
+	record := volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Owner: volume.HostOf(p.config.PeerURL),
+		Authorization: &c.authorization, HadData: true, Halted: "lost",
 		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: memberapi.LogPosition{Term: c.log.LastTerm, Index: c.log.Last}}}
 	must(t, record.Write(p.layout()))
-	variable := encode(t, restoreVariable, restoring{Config: p.config})
-	at := p.kill(variable, first)
-	done, err := volume.ReadRecord(p.layout())
+	variable := encodeEnv(t, restoreEnv, restoreSpec{Config: p.config})
+	killedAt := p.runAndKill(variable, first)
+	afterKill, err := volume.ReadRecord(p.layout())
 	must(t, err)
-	if at == "" || done.Survived == "lost" && strings.Contains(at, " data/") {
+	if killedAt == "" || afterKill.Survived == "lost" && strings.Contains(killedAt, " data/") {
 		return false
 	}
-	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // patience has its own tests
-	if again := p.kill(variable, traced{At: second}); again != "" {
-		at += ", then " + again
+	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
+	if secondKill := p.runAndKill(variable, killSpec{ChangeNumber: second}); secondKill != "" {
+		killedAt += ", then " + secondKill
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile()))
 	p.start()
-	waitFor(t, "readiness after a kill at "+at, p.ready)
-	c.written.wantAllAt(t, p)
+	waitFor(t, "readiness after a kill at "+killedAt, p.isReady)
+	c.load.requireNoLostWrites(t, p)
 	if r := p.report(); r.Volume.Survived != "lost" || r.Volume.Halted != "" || r.Etcd.Voters != 1 {
-		t.Errorf("killed at %s: %+v", at, r)
+		t.Errorf("killed at %s: %+v", killedAt, r)
 	}
 	must(t, p.stop())
 	return true

@@ -8,54 +8,54 @@ import (
 	"testing"
 )
 
-// What is killed before each of its changes in turn is run hundreds of times. make test
-// takes some of them, others each day; make soak, by sweepVariable, all of them.
+// Killing an operation before each of its file changes takes hundreds of runs. make test runs a random sample of them;
+// make soak sets sweepEnv to run all.
 const (
-	sweepVariable = "QUORATE_MEMBER_SWEEP" // "all", or a number that decides where a sweep begins
-	sweepRuns     = 4                      // at once; -short does the share of one
+	sweepEnv     = "QUORATE_MEMBER_SWEEP" // "all", or a number that selects the first change
+	sweepWorkers = 4                      // parallel workers; -short runs only the share of one
 )
 
-// sweep calls killed for one change of every so many, until one says that it came too late.
-func sweep(t *testing.T, every int, killed func(t *testing.T, n int) (inTime bool)) {
+// sweepByNumber calls killAt for every stride-th file change, until killAt reports that the operation was already complete.
+func sweepByNumber(t *testing.T, stride int, killAt func(t *testing.T, n int) (interrupted bool)) {
 	t.Helper()
-	runs := sweepRuns
+	workers := sweepWorkers
 	if testing.Short() {
-		runs, every = 1, every*sweepRuns
+		workers, stride = 1, stride*sweepWorkers
 	}
-	first := 1 + rand.IntN(every)
-	switch asked := os.Getenv(sweepVariable); asked {
+	first := 1 + rand.IntN(stride)
+	switch value := os.Getenv(sweepEnv); value {
 	case "":
 	case "all":
-		first, every = 1, 1
+		first, stride = 1, 1
 	default:
-		number, err := strconv.ParseUint(asked, 10, 31)
+		number, err := strconv.ParseUint(value, 10, 31)
 		must(t, err)
-		first = 1 + (int(number)+every-1)%every
+		first = 1 + (int(number)+stride-1)%stride
 	}
-	t.Logf("every %dth change, beginning with %d: %s=%d does the same again", every, first, sweepVariable, first)
+	t.Logf("every %dth change, beginning with %d: %s=%d does the same again", stride, first, sweepEnv, first)
 	t.Run("killed", func(t *testing.T) {
-		for run := range runs {
+		for worker := range workers {
 			t.Run("", func(t *testing.T) {
 				t.Parallel()
-				for n, more := first+run*every, true; more; n += runs * every {
-					more = false
-					t.Run(fmt.Sprintf("before change %d", n), func(t *testing.T) { more = killed(t, n) })
+				for n, interrupted := first+worker*stride, true; interrupted; n += workers * stride {
+					interrupted = false
+					t.Run(fmt.Sprintf("before change %d", n), func(t *testing.T) { interrupted = killAt(t, n) })
 				}
 			})
 		}
 	})
 }
 
-// byName calls killed for changes that a sweep by number may miss.
-func byName(t *testing.T, steps []string, killed func(t *testing.T, i int, step string)) {
+// sweepByName calls killAt for named file changes that sweepByNumber may miss.
+func sweepByName(t *testing.T, steps []string, killAt func(t *testing.T, i int, step string)) {
 	t.Helper()
 	for i, step := range steps {
-		if testing.Short() && i%sweepRuns != 0 {
+		if testing.Short() && i%sweepWorkers != 0 {
 			continue
 		}
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
-			killed(t, i, step)
+			killAt(t, i, step)
 		})
 	}
 }

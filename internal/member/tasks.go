@@ -10,17 +10,16 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// errStopped ends the loop in good order.
+// errStopped ends the task loop without a failure.
 var errStopped = errors.New("stopped")
 
-// loop runs one task at a time: a boot, a request or the stop. It never blocks
-// on any of them, and so goes on answering pings: that is what /livez asks.
-// A task that returns an error ends the member.
-func (m *Member) loop(ctx context.Context) error {
+// runTaskLoop runs one task at a time: a boot, a request or the shutdown. It never blocks on a task, so it keeps
+// answering the pings of /livez. A task that returns an error stops the member.
+func (m *Member) runTaskLoop(ctx context.Context) error {
 	busy, done := false, make(chan error, 1)
 	run := func(task func() error) {
 		busy = true
-		m.closing.Go(func() { done <- task() }) // a stop does not wait for a boot
+		m.background.Go(func() { done <- task() }) // a stop does not wait for a boot
 	}
 	run(m.Boot)
 	stop := ctx.Done()
@@ -37,9 +36,9 @@ func (m *Member) loop(ctx context.Context) error {
 		case m.pings <- struct{}{}:
 		case <-stop:
 			stop, stopping = nil, true
-			m.Change(func(v *control.View) { v.Stopping = true })
+			m.UpdateView(func(v *control.View) { v.Stopping = true })
 			if busy && m.View().Server == nil {
-				m.stopEarly()
+				m.recordCleanStop()
 				return nil
 			}
 		case err := <-done:
@@ -53,51 +52,51 @@ func (m *Member) loop(ctx context.Context) error {
 		case task := <-tasks:
 			run(task)
 		case err := <-exited:
-			run(func() error { return m.etcdExited(err) })
+			run(func() error { return m.handleEtcdExit(err) })
 		}
 	}
 }
 
-// Do hands a task to the loop and waits for its answer. That comes as soon as the outcome
-// is durable; the task may go on afterwards.
-func (m *Member) Do(ctx context.Context, task control.Task) (memberapi.Report, error) {
-	type answer struct {
+// RunTask passes a task to the loop and waits for its result. It returns as soon as the outcome is durable; the task's
+// follow-up may still be running.
+func (m *Member) RunTask(ctx context.Context, task control.Task) (memberapi.Report, error) {
+	type result struct {
 		report memberapi.Report
 		err    error
 	}
-	answered := make(chan answer, 1)
-	answering := func() error {
-		follows, err := task()
-		a := answer{err: err}
+	results := make(chan result, 1)
+	runAndReply := func() error {
+		followUp, err := task()
+		r := result{err: err}
 		if err == nil {
-			a.report = m.Report()
+			r.report = m.Report()
 		}
-		answered <- a
-		if follows == nil {
+		results <- r
+		if followUp == nil {
 			return nil
 		}
-		return follows()
+		return followUp()
 	}
 	select {
-	case m.tasks <- answering:
+	case m.tasks <- runAndReply:
 	case <-ctx.Done():
 		return memberapi.Report{}, fmt.Errorf("the member is busy: %w", ctx.Err())
 	case <-m.quit:
 		return memberapi.Report{}, errStopped
 	}
 	select {
-	case a := <-answered:
-		return a.report, a.err
+	case r := <-results:
+		return r.report, r.err
 	case <-ctx.Done():
 		return memberapi.Report{}, fmt.Errorf("the member is busy: %w", ctx.Err())
 	}
 }
 
-// retryAfter has the volume read again later, unless the member has ended.
+// retryAfter schedules another boot, which is skipped if the member has stopped by then.
 func (m *Member) retryAfter(d time.Duration) {
 	time.AfterFunc(d, func() {
 		select {
-		case m.tasks <- m.bootAgain:
+		case m.tasks <- m.retryBoot:
 		case <-m.quit:
 		}
 	})

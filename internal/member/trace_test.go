@@ -14,32 +14,31 @@ import (
 	"unsafe"
 )
 
-// A process is killed just before it changes a file for the n-th time, whoever
-// changes it: our code, etcd's or bbolt's. That takes a tracer, which has to be a
-// process of its own, for it waits for every child.
+// The tracer uses ptrace to kill a process just before its n-th file change, whether the agent, etcd or bbolt makes
+// it. The tracer is a separate process, because it waits for all of its children.
 
-const traceVariable = "MEMBER_TEST_TRACE"
+const traceEnv = "MEMBER_TEST_TRACE"
 
-// traced says what to trace: this test binary, with a variable.
-type traced struct {
-	Variable string
-	Dir      string // changes below it count
-	At       int    // the change before which to kill
-	Named    string // or the first one that begins so
+// killSpec describes when to kill a traced run of this test binary.
+type killSpec struct {
+	Env          string
+	Dir          string // only changes under this directory count
+	ChangeNumber int    // kill before the change with this number
+	ChangePrefix string // or before the first change whose description has this prefix
 }
 
 const (
-	exitKilled = 40 // of the tracer: it has killed
-	exitTracer = 41 // it could not trace
+	exitKilled      = 40 // the tracer killed the process
+	exitTraceFailed = 41 // the tracer itself failed
 )
 
-// kill runs this binary with a variable, and kills it before a change of a file on the pod's volume.
-// It returns before which, or nothing if the process ended before.
-func (p *pod) kill(variable string, what traced) string {
+// runAndKill runs this binary with an environment variable and kills it before a file change on the pod's volume. It
+// returns a description of that change, or "" if the process exited first.
+func (p *pod) runAndKill(variable string, spec killSpec) string {
 	t := p.t
 	t.Helper()
-	what.Variable, what.Dir = variable, p.config.Dir
-	tracer := launch(t, os.Args[0], encode(t, traceVariable, what))
+	spec.Env, spec.Dir = variable, p.config.Dir
+	tracer := launch(t, os.Args[0], encodeEnv(t, traceEnv, spec))
 	err := tracer.Wait()
 	switch tracer.Code {
 	case exitKilled:
@@ -47,39 +46,39 @@ func (p *pod) kill(variable string, what traced) string {
 	case 0:
 		return ""
 	default:
-		t.Fatalf("before change %d%s the process ended with %d: %v\n%s", what.At, what.Named, tracer.Code, err, tracer.ErrOut)
+		t.Fatalf("before change %d%s the process ended with %d: %v\n%s", spec.ChangeNumber, spec.ChangePrefix, tracer.Code, err, tracer.ErrOut)
 		return ""
 	}
 }
 
-// runTracer is the tracer. It ends with what the process ended with.
+// runTracer is the main function of the tracer. If the traced process exits by itself, runTracer returns its exit code.
 func runTracer(encoded string) int {
-	var what traced
-	if err := json.Unmarshal([]byte(encoded), &what); err != nil {
-		return exitTracer
+	var spec killSpec
+	if err := json.Unmarshal([]byte(encoded), &spec); err != nil {
+		return exitTraceFailed
 	}
-	runtime.LockOSThread() // who traces is a thread
+	runtime.LockOSThread() // all ptrace calls must come from the same thread
 	cmd := exec.Command(os.Args[0])
-	cmd.Env, cmd.Stderr = append(os.Environ(), traceVariable+"=", what.Variable), os.Stderr
+	cmd.Env, cmd.Stderr = append(os.Environ(), traceEnv+"=", spec.Env), os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Ptrace: true}
 	if err := cmd.Start(); err != nil {
 		fmt.Fprintln(os.Stderr, "trace:", err)
-		return exitTracer
+		return exitTraceFailed
 	}
-	tr := tracer{traced: what, pid: cmd.Process.Pid, inside: map[int]bool{}}
-	code, err := tr.follow()
+	tr := tracer{killSpec: spec, pid: cmd.Process.Pid, seenThreads: map[int]bool{}}
+	code, err := tr.run()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "trace:", err)
-		return exitTracer
+		return exitTraceFailed
 	}
 	return code
 }
 
 type tracer struct {
-	traced
-	pid     int
-	changes int
-	inside  map[int]bool // threads that have been seen to stop
+	killSpec
+	pid         int
+	changes     int
+	seenThreads map[int]bool // threads that have stopped at least once
 }
 
 const (
@@ -89,7 +88,7 @@ const (
 	getSyscallInfo = 0x420e
 )
 
-func (tr *tracer) follow() (int, error) {
+func (tr *tracer) run() (int, error) {
 	for first := true; ; first = false {
 		var status syscall.WaitStatus
 		pid, err := syscall.Wait4(-1, &status, syscall.WALL, nil)
@@ -107,26 +106,26 @@ func (tr *tracer) follow() (int, error) {
 		case pid == tr.pid && status.Signaled():
 			return exitKilled, nil
 		case !status.Stopped():
-			continue // a thread has ended
+			continue // a thread has exited
 		}
 		if status.StopSignal() == syscall.SIGTRAP|0x80 {
-			if change := tr.change(pid); change != "" {
-				if tr.changes++; tr.changes == tr.At || tr.Named != "" && strings.HasPrefix(change, tr.Named) {
+			if change := tr.describeChange(pid); change != "" {
+				if tr.changes++; tr.changes == tr.ChangeNumber || tr.ChangePrefix != "" && strings.HasPrefix(change, tr.ChangePrefix) {
 					fmt.Println(change)
 					return exitKilled, syscall.Kill(tr.pid, syscall.SIGKILL)
 				}
 			}
 		}
-		if err := syscall.PtraceSyscall(pid, tr.signal(pid, status)); err != nil && !errors.Is(err, syscall.ESRCH) {
+		if err := syscall.PtraceSyscall(pid, tr.signalToForward(pid, status)); err != nil && !errors.Is(err, syscall.ESRCH) {
 			return 0, fmt.Errorf("go on: %w", err)
 		}
 	}
 }
 
-// signal is what the thread is to get: not what only the tracer has to know.
-func (tr *tracer) signal(pid int, status syscall.WaitStatus) int {
-	seen := tr.inside[pid]
-	tr.inside[pid] = true
+// signalToForward returns the signal to deliver to a stopped thread, or 0 if the tracing caused the stop.
+func (tr *tracer) signalToForward(pid int, status syscall.WaitStatus) int {
+	seen := tr.seenThreads[pid]
+	tr.seenThreads[pid] = true
 	switch s := status.StopSignal(); {
 	case s&0x7f == syscall.SIGTRAP, s == syscall.SIGSTOP && !seen:
 		return 0
@@ -135,8 +134,8 @@ func (tr *tracer) signal(pid int, status syscall.WaitStatus) int {
 	}
 }
 
-// call is what the kernel tells of a system call (struct ptrace_syscall_info).
-type call struct {
+// syscallInfo is the kernel's struct ptrace_syscall_info.
+type syscallInfo struct {
 	op       uint8
 	_        [3]uint8
 	arch     uint32
@@ -146,47 +145,46 @@ type call struct {
 	_        [64]byte
 }
 
-// copyFileRange is a number that package syscall does not have.
+// copyFileRange is the number of the system call copy_file_range, which package syscall does not define.
 var copyFileRange = map[string]uint64{"amd64": 326, "arm64": 285}[runtime.GOARCH]
 
-// change describes the change of a file that a thread is about to make; empty when
-// it makes none.
-func (tr *tracer) change(pid int) string {
-	var c call
+// describeChange describes the file change that a thread is about to make, or returns "" for any other system call.
+func (tr *tracer) describeChange(pid int) string {
+	var c syscallInfo
 	_, _, errno := syscall.RawSyscall6(syscall.SYS_PTRACE, getSyscallInfo, uintptr(pid), unsafe.Sizeof(c), uintptr(unsafe.Pointer(&c)), 0, 0)
 	if errno != 0 || c.op != 1 {
 		return ""
 	}
-	var what, path string
+	var operation, path string
 	switch c.number {
 	case syscall.SYS_WRITE, syscall.SYS_PWRITE64, syscall.SYS_WRITEV:
-		what, path = "write", tr.opened(c.argument[0])
+		operation, path = "write", tr.descriptorPath(c.argument[0])
 	case copyFileRange:
-		what, path = "copy to", tr.opened(c.argument[2])
+		operation, path = "copy to", tr.descriptorPath(c.argument[2])
 	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
-		what, path = "sync", tr.opened(c.argument[0])
+		operation, path = "sync", tr.descriptorPath(c.argument[0])
 	case syscall.SYS_FTRUNCATE, syscall.SYS_FALLOCATE:
-		what, path = "size", tr.opened(c.argument[0])
+		operation, path = "size", tr.descriptorPath(c.argument[0])
 	case syscall.SYS_TRUNCATE:
-		what, path = "size", tr.text(c.argument[0])
+		operation, path = "size", tr.readString(c.argument[0])
 	case syscall.SYS_LINKAT:
-		what, path = "link", tr.text(c.argument[3])
+		operation, path = "link", tr.readString(c.argument[3])
 	case syscall.SYS_RENAMEAT, syscall.SYS_UNLINKAT, syscall.SYS_MKDIRAT:
-		what = map[uint64]string{syscall.SYS_RENAMEAT: "rename", syscall.SYS_UNLINKAT: "remove", syscall.SYS_MKDIRAT: "make"}[c.number]
-		path = tr.text(c.argument[1])
+		operation = map[uint64]string{syscall.SYS_RENAMEAT: "rename", syscall.SYS_UNLINKAT: "remove", syscall.SYS_MKDIRAT: "make"}[c.number]
+		path = tr.readString(c.argument[1])
 	case syscall.SYS_OPENAT:
 		if c.argument[2]&syscall.O_CREAT != 0 {
-			what, path = "create", tr.text(c.argument[1])
+			operation, path = "create", tr.readString(c.argument[1])
 		}
 	}
-	below, err := filepath.Rel(tr.Dir, path)
-	if what == "" || err != nil || strings.HasPrefix(below, "..") {
+	relative, err := filepath.Rel(tr.Dir, path)
+	if operation == "" || err != nil || strings.HasPrefix(relative, "..") {
 		return ""
 	}
-	return what + " " + below
+	return operation + " " + relative
 }
 
-func (tr *tracer) opened(descriptor uint64) string {
+func (tr *tracer) descriptorPath(descriptor uint64) string {
 	path, err := os.Readlink(fmt.Sprintf("/proc/%d/fd/%d", tr.pid, descriptor))
 	if err != nil {
 		return ""
@@ -194,15 +192,15 @@ func (tr *tracer) opened(descriptor uint64) string {
 	return path
 }
 
-// text reads a string of the process.
-func (tr *tracer) text(at uint64) string {
+// readString reads a C string from the memory of the traced process.
+func (tr *tracer) readString(address uint64) string {
 	f, err := os.Open(fmt.Sprintf("/proc/%d/mem", tr.pid))
 	if err != nil {
 		return ""
 	}
 	defer func() { _ = f.Close() }()
 	raw := make([]byte, 512)
-	n, _ := f.ReadAt(raw, int64(at))
+	n, _ := f.ReadAt(raw, int64(address))
 	path, _, _ := bytes.Cut(raw[:n], []byte{0})
 	return string(path)
 }

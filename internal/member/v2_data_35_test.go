@@ -14,20 +14,20 @@ import (
 
 func init() { wal.SegmentSizeBytes = segmentSize }
 
-// On data of the v2 API 3.6 does not start: no step there begins.
+// TestDataOfTheV2API verifies that v2 data blocks the upgrade to 3.6, which does not start on it.
 func TestDataOfTheV2API(t *testing.T) {
 	t.Parallel()
-	p := formedOne(t, plain)
+	p := newSingleMember(t, withoutTLS)
 	server := p.member.View().Server.Server
-	put := func(method string) {
+	sendV2Request := func(method string) {
 		_, err := server.Do(t.Context(), etcdserverpb.Request{Method: method, Path: "/1/old", Val: "v"})
 		must(t, err)
 	}
-	put("PUT")
+	sendV2Request("PUT")
 	_, r := p.prepareFor("3.6")
 	if r.Step.State != memberapi.StepBlocked || !strings.Contains(r.Step.Message, "v2 API") || r.Volume.Kept != "" {
 		t.Errorf("with data of the v2 API: %+v, kept before %q", r.Step, r.Volume.Kept)
 	}
-	put("DELETE")
+	sendV2Request("DELETE")
 	waitFor(t, "the preparation", func() bool { return p.report().Step.State == memberapi.StepReady })
 }

@@ -13,30 +13,29 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// Whatever a disk did to a log, this decoder calls it damaged where etcd's own
-// does, and torn where etcd cuts the tail off.
-func TestLogDecoderIsEtcdsOwn(t *testing.T) {
+// TestWALDecoderMatchesEtcd verifies that ScanWAL and etcd agree on which damage is corruption and which is a torn write.
+func TestWALDecoderMatchesEtcd(t *testing.T) {
 	t.Parallel()
-	l, segment, whole := firstLog(t)
-	head, end := headEnd(t, whole), used(whole)
+	l, segment, original := writeBootstrapVolume(t)
+	head, end := walHeaderEnd(t, original), usedBytes(original)
 	verdicts := map[bool]int{}
-	judge := func(what string, at int, content []byte) {
+	compareWithEtcd := func(damage string, offset int, content []byte) {
 		t.Helper()
 		must(t, os.WriteFile(segment, content, 0o600))
 		_, err := wal.Verify(zap.NewNop(), l.WALDir(), walpb.Snapshot{})
 		log := volume.ScanWAL(l.WALDir())
 		if (err != nil) != (log.Condition == volume.Corrupt) {
-			t.Errorf("%s at %d: etcd says %v, ScanWAL %+v", what, at, err, log)
+			t.Errorf("%s at %d: etcd says %v, ScanWAL %+v", damage, offset, err, log)
 		}
 		verdicts[err != nil]++
 	}
-	for at := head; at < end; at++ {
-		spoilt := append([]byte(nil), whole[:end+4096]...)
-		spoilt[at] ^= 1 << (at % 8)
-		judge("a flipped bit", at, spoilt)
-		clear(spoilt[at:])
-		judge("zeros from", at, spoilt)
-		judge("cut off", at, whole[:at])
+	for offset := head; offset < end; offset++ {
+		corrupted := append([]byte(nil), original[:end+4096]...)
+		corrupted[offset] ^= 1 << (offset % 8)
+		compareWithEtcd("a flipped bit", offset, corrupted)
+		clear(corrupted[offset:])
+		compareWithEtcd("zeros from", offset, corrupted)
+		compareWithEtcd("cut off", offset, original[:offset])
 	}
 	if verdicts[true] == 0 || verdicts[false] == 0 {
 		t.Errorf("damaged and not: %v", verdicts)

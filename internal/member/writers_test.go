@@ -13,37 +13,37 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// brief is for writes that are dropped when leadership moves: they hang.
-const brief = 300 * time.Millisecond
+// shortWriteTimeout is for tests that move the leadership. A write that is dropped during the move hangs until its timeout.
+const shortWriteTimeout = 300 * time.Millisecond
 
-// writers put one new key after another.
+// writers is a group of clients that continuously put new keys.
 type writers struct {
-	stop func() // returns once all have ended
+	stop func() // returns once all writers have stopped
 
 	mu     sync.Mutex
-	keys   []string      // whose writes a client was told of
-	gap    time.Duration // the longest pause between two of these
+	keys   []string      // keys whose writes were acknowledged
+	maxGap time.Duration // the longest time between two acknowledged writes
 	failed int
 }
 
-// startWriters writes through each client, for so long at most a key, until stop or the end of the test.
-func startWriters(t *testing.T, attempt time.Duration, clients ...*clientv3.Client) *writers {
+// startWriters writes through each client until stop is called or the test ends. timeout limits each write.
+func startWriters(t *testing.T, timeout time.Duration, clients ...*clientv3.Client) *writers {
 	ctx, cancel := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	w, last := &writers{stop: func() { cancel(); running.Wait() }}, time.Now()
+	var wg sync.WaitGroup
+	w, lastAck := &writers{stop: func() { cancel(); wg.Wait() }}, time.Now()
 	t.Cleanup(w.stop)
 	for n, c := range clients {
-		running.Go(func() {
+		wg.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
 				key := fmt.Sprintf("written-%d-%d", n, i)
-				try, cancel := context.WithTimeout(ctx, attempt)
-				_, err := c.Put(try, key, "v")
+				putCtx, cancel := context.WithTimeout(ctx, timeout)
+				_, err := c.Put(putCtx, key, "v")
 				cancel()
 				w.mu.Lock()
 				if err != nil {
 					w.failed++
 				} else {
-					w.keys, w.gap, last = append(w.keys, key), max(w.gap, time.Since(last)), time.Now()
+					w.keys, w.maxGap, lastAck = append(w.keys, key), max(w.maxGap, time.Since(lastAck)), time.Now()
 				}
 				w.mu.Unlock()
 			}
@@ -52,19 +52,19 @@ func startWriters(t *testing.T, attempt time.Duration, clients ...*clientv3.Clie
 	return w
 }
 
-// acknowledged is how many writes have succeeded so far.
-func (w *writers) acknowledged() int {
+// ackCount returns the number of acknowledged writes so far.
+func (w *writers) ackCount() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return len(w.keys)
 }
 
-// wantAllAt checks that a member has every key that writers who have stopped were told of.
-func (w *writers) wantAllAt(t *testing.T, p *pod) {
+// requireNoLostWrites checks that p has every acknowledged key. The writers must be stopped.
+func (w *writers) requireNoLostWrites(t *testing.T, p *pod) {
 	t.Helper()
-	there, lost := everyKey(t, p), 0
+	stored, lost := getAllKeys(t, p), 0
 	for _, key := range w.keys {
-		if _, ok := there[key]; !ok {
+		if _, ok := stored[key]; !ok {
 			lost++
 		}
 	}
@@ -73,8 +73,8 @@ func (w *writers) wantAllAt(t *testing.T, p *pod) {
 	}
 }
 
-// fill puts keys one after the other.
-func fill(t *testing.T, p *pod, keys, size int) {
+// putKeys puts keys with values of size bytes, one after the other.
+func putKeys(t *testing.T, p *pod, keys, size int) {
 	t.Helper()
 	c, value := p.etcd(), string(make([]byte, size))
 	for i := range keys {
@@ -82,13 +82,13 @@ func fill(t *testing.T, p *pod, keys, size int) {
 	}
 }
 
-// fillFast puts keys from many clients at once.
-func fillFast(t *testing.T, p *pod, keys, size int) {
+// putKeysParallel is like putKeys, with 20 concurrent writers.
+func putKeysParallel(t *testing.T, p *pod, keys, size int) {
 	t.Helper()
 	c, value := p.etcd(), strings.Repeat("v", size)
-	var running sync.WaitGroup
+	var wg sync.WaitGroup
 	for w := range 20 {
-		running.Go(func() {
+		wg.Go(func() {
 			for i := w; i < keys; i += 20 {
 				if _, err := c.Put(t.Context(), fmt.Sprintf("filled-%d", i), value); err != nil {
 					t.Error(err)
@@ -96,21 +96,21 @@ func fillFast(t *testing.T, p *pod, keys, size int) {
 			}
 		})
 	}
-	running.Wait()
+	wg.Wait()
 }
 
-// awaitLastWrite waits until a member reports the revision that another one serves, and returns it. Two reports
-// cannot be compared instead: while its database is slow, a member reports what it read last.
-func awaitLastWrite(t *testing.T, p, serving *pod) int64 {
+// awaitLastWrite waits until p reports the revision that reference serves, and returns it. Comparing two reports would
+// not work, because a member with a slow database reports cached values.
+func awaitLastWrite(t *testing.T, p, reference *pod) int64 {
 	t.Helper()
-	got, err := serving.etcd().Get(t.Context(), "any")
+	got, err := reference.etcd().Get(t.Context(), "any")
 	must(t, err)
 	waitFor(t, "the last write", func() bool { return p.report().Etcd.Revision == got.Header.Revision })
 	return got.Header.Revision
 }
 
-// wantKey checks that a member has a key that was written before.
-func wantKey(t *testing.T, p *pod, key string) {
+// requireKey checks that a member has a key that was written earlier.
+func requireKey(t *testing.T, p *pod, key string) {
 	t.Helper()
 	got, err := p.etcd().Get(t.Context(), key)
 	must(t, err)

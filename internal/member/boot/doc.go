@@ -1,3 +1,3 @@
-// Package boot decides how a member starts. It is pure: what was found on the disk goes
-// in, what to do comes out, with a reason and the next step.
+// Package boot decides how a member starts. It is pure: it takes the facts found on the volume and returns an action
+// with a reason and the next step.
 package boot

@@ -15,123 +15,124 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// Bootstrap makes an authorization durable and then starts a founding member. It boots
-// `new` whatever the peers' member lists say: they list members that never started.
-func (h *Handler) Bootstrap(req memberapi.AuthorizeRequest) (follows func() error, err error) {
+// Bootstrap persists an authorization and then starts an initial member. It ignores the peers' member lists, because
+// they also list members that never started.
+func (h *Handler) Bootstrap(req memberapi.AuthorizeRequest) (followUp func() error, err error) {
 	v := h.View()
-	identity, unfit := volume.Identity(h.Config.Name, req.Token, req.Members)
-	if r := refuseBootstrap(v, h.Config, req, identity, unfit); r != nil {
+	identity, identityErr := volume.DeriveIdentity(h.Config.Name, req.Token, req.Members)
+	if r := checkBootstrap(v, h.Config, req, identity, identityErr); r != nil {
 		return nil, r
 	}
-	if v.State != memberapi.StateWaiting { // the same authorization again
+	if v.State != memberapi.StateWaiting { // a repeated request
 		return nil, nil
 	}
-	restored, refused := h.Snapshot.Restorable(req.Restore, v.Record.Authorized)
-	if refused != nil {
-		return nil, refused
+	restored, refusal := h.Snapshot.CheckRestore(req.Restore, v.Record.Authorization)
+	if refusal != nil {
+		return nil, refusal
 	}
 	if restored == nil {
-		return h.begin(identity, h.Layout.WriteFounder)
+		return h.authorizeAndStart(identity, h.Layout.WriteBootstrapData)
 	}
 	identity.Restored = restored
-	return h.begin(identity, func(authorized memberapi.Authorization, _ *zap.Logger) error {
-		// Not into etcd's own log: what the restore says does not tell why etcd died.
-		return h.Snapshot.Restore(h.Config.Name, authorized, h.Log.Named("restore"))
+	return h.authorizeAndStart(identity, func(authorization memberapi.Authorization, _ *zap.Logger) error {
+		// The restore does not use EtcdLog, because its errors must not be recorded as etcd crashes.
+		return h.Snapshot.Restore(h.Config.Name, authorization, h.Log.Named("restore"))
 	})
 }
 
-// begin makes an authorization durable; then it writes the first data and starts etcd
-// on it. Cut short anywhere, the same authorization begins again.
-func (h *Handler) begin(authorized memberapi.Authorization, write func(memberapi.Authorization, *zap.Logger) error) (follows func() error, err error) {
+// authorizeAndStart persists an authorization. Its follow-up writes the initial data and starts etcd. After an
+// interruption at any point, repeating the authorization starts over.
+func (h *Handler) authorizeAndStart(
+	authorization memberapi.Authorization, writeData func(memberapi.Authorization, *zap.Logger) error,
+) (followUp func() error, err error) {
 	record := h.View().Record.Blank()
-	record.Authorized = &authorized
-	err = h.Layout.Wipe() // what is left of a bootstrap cut short
+	record.Authorization = &authorization
+	err = h.Layout.Wipe() // remove the leftovers of an interrupted bootstrap
 	if err == nil {
-		err = h.Write(record)
+		err = h.WriteRecord(record)
 	}
 	if err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The authorization cannot be recorded: %v. Repair the volume.", err)
 	}
-	if authorized.Restored == nil {
+	if authorization.Restored == nil {
 		h.Snapshot.Remove(h.Log)
 	} else {
-		h.Show(memberapi.StateStarting, "", "The snapshot is being restored.")
+		h.SetState(memberapi.StateStarting, "", "The snapshot is being restored.")
 	}
-	h.Log.Info("authorized", zap.Stringer("clusterID", authorized.ClusterID), zap.Stringer("memberID", authorized.MemberID),
-		zap.Int("members", len(authorized.Members)), zap.Bool("learner", volume.Joins(authorized)), zap.Any("restored", authorized.Restored))
+	h.Log.Info("authorized", zap.Stringer("clusterID", authorization.ClusterID), zap.Stringer("memberID", authorization.MemberID),
+		zap.Int("members", len(authorization.Members)), zap.Bool("learner", volume.IsJoin(authorization)), zap.Any("restored", authorization.Restored))
 	return func() error {
-		began := time.Now()
-		if err := write(authorized, h.EtcdLog); errors.Is(err, volume.ErrChanged) {
-			return h.Lifecycle.Follow(boot.Boot{Action: boot.Wait, Message: fmt.Sprintf("The snapshot cannot be restored: %v. It is deleted, and has to be brought again.", err)})
+		startTime := time.Now()
+		if err := writeData(authorization, h.EtcdLog); errors.Is(err, volume.ErrSnapshotChanged) {
+			return h.Lifecycle.ApplyDecision(boot.Decision{Action: boot.Wait,
+				Message: fmt.Sprintf("The snapshot cannot be restored: %v. It is deleted, and has to be brought again.", err)})
 		} else if err != nil {
-			return h.Lifecycle.Follow(boot.Refusal(memberapi.ReasonVolumeUnusable, "The first data cannot be written: %v. Repair the volume.", err))
+			return h.Lifecycle.ApplyDecision(boot.Refusal(memberapi.ReasonVolumeUnusable, "The first data cannot be written: %v. Repair the volume.", err))
 		}
-		h.Log.Info("first data is written", zap.Duration("took", time.Since(began)))
-		return h.Lifecycle.Follow(boot.Boot{Action: boot.StartExisting})
+		h.Log.Info("first data is written", zap.Duration("took", time.Since(startTime)))
+		return h.Lifecycle.ApplyDecision(boot.Decision{Action: boot.StartExisting})
 	}, nil
 }
 
-// refuseBootstrap returns why not; nil when the volume may be, or already is,
-// authorized by this request. identity is what follows from the request, unless
-// unfit says why nothing does.
-func refuseBootstrap(v View, c server.Config, req memberapi.AuthorizeRequest, identity memberapi.Authorization, unfit error) *memberapi.Refusal {
-	authorized := v.Record.Authorized
-	if refused := refuseVolume(v, req.VolumeID); refused != nil {
-		return refused
+// checkBootstrap returns nil if the request may authorize the volume or already has, and a refusal otherwise. identity
+// and identityErr are the result of deriving the IDs from the request.
+func checkBootstrap(v View, c server.Config, req memberapi.AuthorizeRequest, identity memberapi.Authorization, identityErr error) *memberapi.Refusal {
+	authorization := v.Record.Authorization
+	if refusal := checkVolume(v, req.VolumeID); refusal != nil {
+		return refusal
 	}
 	switch {
 	case req.Token == "":
 		return memberapi.Refuse("", "The authorization has no token.")
-	case unfit != nil:
-		return memberapi.Refuse("", "The authorization cannot be used: %v.", unfit)
+	case identityErr != nil:
+		return memberapi.Refuse("", "The authorization cannot be used: %v.", identityErr)
 	case !slices.Contains(req.Members, memberapi.Peer{Name: c.Name, PeerURL: c.PeerURL}):
 		return memberapi.Refuse("", "The authorization gives %s another peer URL than %s.", c.Name, c.PeerURL)
-	case authorized != nil && authorized.Formed:
-		return memberapi.Refuse("", "The volume belongs to the formed cluster %s.", authorized.ClusterID)
-	case authorized != nil && (authorized.ClusterID != identity.ClusterID || authorized.MemberID != identity.MemberID):
+	case authorization != nil && authorization.Formed:
+		return memberapi.Refuse("", "The volume belongs to the formed cluster %s.", authorization.ClusterID)
+	case authorization != nil && (authorization.ClusterID != identity.ClusterID || authorization.MemberID != identity.MemberID):
 		return memberapi.Refuse("", "The volume was authorized under another token or with other members. Discard that bootstrap first.")
-	case authorized != nil && !restore.SameRestore(authorized.Restored, req.Restore):
+	case authorization != nil && !restore.IsSameRestore(authorization.Restored, req.Restore):
 		return memberapi.Refuse("", "The volume was authorized with other data to restore. Discard that bootstrap first.")
 	default:
 		return nil
 	}
 }
 
-// formed records that the cluster is formed: from now on this volume never
-// counts as empty. A member that never had data cannot be formed; it is
-// authorized again first.
-func (h *Handler) formed(req memberapi.FormedRequest) (follows func() error, err error) {
+// markFormed records that the cluster is formed. From then on the volume never counts as empty. A member without data
+// must be authorized again first.
+func (h *Handler) markFormed(req memberapi.FormedRequest) (followUp func() error, err error) {
 	v := h.View()
-	authorized := v.Record.Authorized
+	authorization := v.Record.Authorization
 	switch {
 	case req.VolumeID != v.Record.ID:
-		return nil, wrongVolume(v)
-	case authorized == nil:
+		return nil, wrongVolumeRefusal(v)
+	case authorization == nil:
 		return nil, memberapi.Refuse("", "The volume was never authorized.")
-	case authorized.ClusterID != req.ClusterID:
-		return nil, memberapi.Refuse("", "The volume was authorized for cluster %s, not for %s.", authorized.ClusterID, req.ClusterID)
+	case authorization.ClusterID != req.ClusterID:
+		return nil, memberapi.Refuse("", "The volume was authorized for cluster %s, not for %s.", authorization.ClusterID, req.ClusterID)
 	case v.Contents != memberapi.ContentsData && v.State == memberapi.StateRefused:
 		return nil, memberapi.Refuse(v.Reason, "%s", v.Message)
 	case v.Contents != memberapi.ContentsData:
 		return nil, memberapi.Refuse("", "The member has no data yet. Repeat its authorization first.")
-	case authorized.Formed:
+	case authorization.Formed:
 		return nil, nil
 	}
-	record, confirmed := v.Record, *authorized
+	record, confirmed := v.Record, *authorization
 	confirmed.Formed = true
-	record.Authorized = &confirmed
-	if err := h.Write(record); err != nil {
+	record.Authorization = &confirmed
+	if err := h.WriteRecord(record); err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "That the cluster is formed cannot be recorded: %v. Repair the volume.", err)
 	}
 	h.Log.Info("formed", zap.Stringer("clusterID", confirmed.ClusterID))
 	return nil, nil
 }
 
-// discardBootstrap ends a bootstrap that never reached a quorum. The data goes first, then
-// the authorization: cut short in between, the same request finishes the work.
-func (h *Handler) discardBootstrap(req memberapi.DiscardRequest) (follows func() error, err error) {
+// discardBootstrap aborts a bootstrap that never reached a quorum. It deletes the data before the authorization, so
+// that repeating an interrupted request completes it.
+func (h *Handler) discardBootstrap(req memberapi.DiscardRequest) (followUp func() error, err error) {
 	v := h.View()
-	if r := refuseDiscard(v, req); r != nil {
+	if r := checkDiscard(v, req); r != nil {
 		return nil, r
 	}
 	if v.Server != nil {
@@ -140,7 +141,7 @@ func (h *Handler) discardBootstrap(req memberapi.DiscardRequest) (follows func()
 	record := v.Record.Blank()
 	err = h.Layout.Wipe()
 	if err == nil {
-		err = h.Snapshot.RemoveTaken()
+		err = h.Snapshot.RemoveRestoring()
 	}
 	if err == nil {
 		err = record.Write(h.Layout)
@@ -149,38 +150,38 @@ func (h *Handler) discardBootstrap(req memberapi.DiscardRequest) (follows func()
 		return func() error { return fmt.Errorf("discard: %w", err) },
 			memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The bootstrap cannot be discarded: %v. Repair the volume.", err)
 	}
-	h.ForgetCrashes()
-	h.Change(func(v *View) { v.Server, v.Record, v.Contents = nil, record, memberapi.ContentsEmpty })
+	h.ResetCrashes()
+	h.UpdateView(func(v *View) { v.Server, v.Record, v.Contents = nil, record, memberapi.ContentsEmpty })
 	h.Log.Info("bootstrap discarded")
-	return nil, h.Lifecycle.Follow(boot.EmptyVolume)
+	return nil, h.Lifecycle.ApplyDecision(boot.EmptyVolume)
 }
 
-// refuseDiscard returns why not. Without a server nobody can tell whether a
-// key was ever written, unless there is nothing that could hold one.
-func refuseDiscard(v View, req memberapi.DiscardRequest) *memberapi.Refusal {
-	authorized := v.Record.Authorized
+// checkDiscard returns a refusal unless the bootstrap can be discarded safely. If the volume holds data, only a
+// running etcd can show that no key was written.
+func checkDiscard(v View, req memberapi.DiscardRequest) *memberapi.Refusal {
+	authorization := v.Record.Authorization
 	switch {
 	case req.VolumeID != v.Record.ID:
-		return wrongVolume(v)
+		return wrongVolumeRefusal(v)
 	case v.Stopping:
 		return memberapi.Refuse("", "The pod is stopping. Ask again when it is back.")
-	case authorized != nil && authorized.Formed:
-		return memberapi.Refuse("", "The volume belongs to the formed cluster %s.", authorized.ClusterID)
-	case authorized != nil && authorized.Token != req.Token:
+	case authorization != nil && authorization.Formed:
+		return memberapi.Refuse("", "The volume belongs to the formed cluster %s.", authorization.ClusterID)
+	case authorization != nil && authorization.Token != req.Token:
 		return memberapi.Refuse("", "The volume was authorized under another token.")
 	case v.Server == nil && v.Contents == memberapi.ContentsData:
 		return memberapi.Refuse(v.Reason, "etcd does not run, so it cannot be seen whether a key was ever written. %s", v.Message)
-	case v.Server != nil && v.Server.Server.KV().Rev() > firstRevision(authorized):
+	case v.Server != nil && v.Server.Server.KV().Rev() > firstRevision(authorization):
 		return memberapi.Refuse("", "Keys were written to the cluster: its revision is %d.", v.Server.Server.KV().Rev())
 	default:
 		return nil
 	}
 }
 
-// firstRevision is that of a cluster to which nothing was written since its bootstrap.
-func firstRevision(authorized *memberapi.Authorization) int64 {
-	if authorized == nil || authorized.Restored == nil {
+// firstRevision returns the revision of a cluster that has had no write since its bootstrap.
+func firstRevision(authorization *memberapi.Authorization) int64 {
+	if authorization == nil || authorization.Restored == nil {
 		return 1
 	}
-	return authorized.Restored.Revision
+	return authorization.Restored.Revision
 }

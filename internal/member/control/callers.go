@@ -15,14 +15,14 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// TLS reads certificate and CA again at each handshake, so that neither
-// a new leaf nor a new CA needs a restart. Only known callers are let in.
-func (h *Handler) TLS() *tls.Config {
+// TLSConfig returns the configuration of the control port, which accepts only known clients. It reloads the
+// certificate and the CA at each handshake, so that renewing them needs no restart.
+func (h *Handler) TLSConfig() *tls.Config {
 	log := server.HandshakeLog(h.Log)
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
-			config, err := handshake(h.Config)
+			config, err := loadTLSConfig(h.Config)
 			if err != nil {
 				log.Error("the control port cannot be served", zap.Error(err))
 			}
@@ -31,7 +31,7 @@ func (h *Handler) TLS() *tls.Config {
 	}
 }
 
-func handshake(c server.Config) (*tls.Config, error) {
+func loadTLSConfig(c server.Config) (*tls.Config, error) {
 	certificate, err := pki.ReadMounted(c.TLSFile("control.crt"), c.TLSFile("control.key"))
 	if err != nil {
 		return nil, fmt.Errorf("load control certificate: %w", err)
@@ -50,12 +50,12 @@ func handshake(c server.Config) (*tls.Config, error) {
 		ClientAuth:             tls.RequireAndVerifyClientCert,
 		ClientCAs:              roots,
 		SessionTicketsDisabled: true,
-		VerifyConnection:       knownCaller,
+		VerifyConnection:       verifyClientName,
 	}, nil
 }
 
-// knownCaller lets in who has a name that anything is served to.
-func knownCaller(state tls.ConnectionState) error {
+// verifyClientName accepts only the certificates of the operator and of a restore Job.
+func verifyClientName(state tls.ConnectionState) error {
 	switch name := state.PeerCertificates[0].Subject.CommonName; name {
 	case memberapi.OperatorCommonName, memberapi.RestoreCommonName:
 		return nil
@@ -64,13 +64,12 @@ func knownCaller(state tls.ConnectionState) error {
 	}
 }
 
-// onlyWhatIsTheirs serves everything to the operator, and to a restore the one
-// request that it is for.
-func onlyWhatIsTheirs(next http.Handler) http.Handler {
+// authorizeClient allows the operator every request, and a restore Job only the snapshot upload.
+func authorizeClient(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := r.TLS.PeerCertificates[0].Subject.CommonName
-		stages := r.Method == http.MethodPut && r.URL.Path == memberapi.PathSnapshot
-		if name != memberapi.OperatorCommonName && (name != memberapi.RestoreCommonName || !stages) {
+		isUpload := r.Method == http.MethodPut && r.URL.Path == memberapi.PathSnapshot
+		if name != memberapi.OperatorCommonName && (name != memberapi.RestoreCommonName || !isUpload) {
 			writeJSON(w, http.StatusForbidden, memberapi.Refuse("", "This is not for %s to ask.", name))
 			return
 		}

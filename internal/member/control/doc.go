@@ -1,4 +1,4 @@
-// Package control is what a member tells the operator, and what the operator can ask
-// of it: the server of the protocol in internal/member/memberapi. Each request checks whether
-// it still fits, makes its outcome durable, and is answered then.
+// Package control is the server of the protocol in internal/member/memberapi: it reports the member's state and
+// handles the operator's requests. Each handler checks that its request still applies, and persists the outcome before
+// it responds.
 package control

@@ -9,10 +9,10 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// halt makes it durable that etcd does not run, then stops it. Without a grant it ends that.
-func (h *Handler) halt(req memberapi.HaltRequest) (follows func() error, err error) {
+// halt persists that etcd must not run, and then stops it. A request without a grant ends the halt.
+func (h *Handler) halt(req memberapi.HaltRequest) (followUp func() error, err error) {
 	v := h.View()
-	if r := refuseHalt(v, req); r != nil {
+	if r := checkHalt(v, req); r != nil {
 		return nil, r
 	}
 	record := v.Record
@@ -20,7 +20,7 @@ func (h *Handler) halt(req memberapi.HaltRequest) (follows func() error, err err
 		return nil, nil
 	}
 	record.Halted = req.Grant
-	if err := h.Write(record); err != nil {
+	if err := h.WriteRecord(record); err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "That etcd is halted cannot be recorded: %v.", err)
 	}
 	if req.Grant == "" {
@@ -30,17 +30,17 @@ func (h *Handler) halt(req memberapi.HaltRequest) (follows func() error, err err
 	if v.Server != nil {
 		h.Lifecycle.CloseEtcd(v.Server)
 	}
-	h.FoundStopped(volume.ScanWAL(h.Layout.WALDir()), volume.ReadDatabase(h.Layout))
+	h.SetStoppedPositions(volume.ScanWAL(h.Layout.WALDir()), volume.ReadDatabase(h.Layout))
 	h.Log.Info("etcd is halted", zap.String("grant", req.Grant), zap.Any("log", h.View().LogEnd))
-	return nil, h.Lifecycle.Follow(boot.Halted)
+	return nil, h.Lifecycle.ApplyDecision(boot.Halted)
 }
 
-// refuseHalt returns why not. A voter that knows a leader has a quorum; a learner
-// goes on believing in the last one.
-func refuseHalt(v View, req memberapi.HaltRequest) *memberapi.Refusal {
+// checkHalt returns a refusal unless the request may be applied. A known leader proves a quorum only for a voter,
+// because a learner keeps reporting its last leader.
+func checkHalt(v View, req memberapi.HaltRequest) *memberapi.Refusal {
 	record := v.Record
-	if refused := refuseUnformed(v, req.VolumeID, req.ClusterID, req.MemberID); refused != nil {
-		return refused
+	if refusal := checkFormedMember(v, req.VolumeID, req.ClusterID, req.MemberID); refusal != nil {
+		return refusal
 	}
 	switch {
 	case record.Survivor != nil:
@@ -49,7 +49,7 @@ func refuseHalt(v View, req memberapi.HaltRequest) *memberapi.Refusal {
 		return memberapi.Refuse(v.Reason, "etcd does not run. %s", v.Message)
 	case record.Halted != "" && req.Grant != "" && record.Halted != req.Grant:
 		return memberapi.Refuse("", "etcd was halted on another occasion, %s. End that first.", record.Halted)
-	case v.Server != nil && req.Grant != "" && v.Server.Votes() && v.Server.Server.Leader() != 0:
+	case v.Server != nil && req.Grant != "" && v.Server.IsVoter() && v.Server.Server.Leader() != 0:
 		return memberapi.Refuse("", "The member knows a leader, %s: the cluster has a quorum.", v.Server.Server.Leader())
 	case v.Contents != memberapi.ContentsData:
 		return memberapi.Refuse("", "The volume holds no data.")
@@ -58,51 +58,50 @@ func refuseHalt(v View, req memberapi.HaltRequest) *memberapi.Refusal {
 	}
 }
 
-// refuseUnformed refuses what is meant for another volume or member, or for a cluster
-// that was never formed.
-func refuseUnformed(v View, volume string, cluster etcd.ClusterID, member etcd.MemberID) *memberapi.Refusal {
+// checkFormedMember rejects a request for another volume or member, or for a cluster that was never formed.
+func checkFormedMember(v View, volume string, cluster etcd.ClusterID, member etcd.MemberID) *memberapi.Refusal {
 	if volume != v.Record.ID {
-		return wrongVolume(v)
+		return wrongVolumeRefusal(v)
 	}
-	if refused := refuseOther(v, cluster, member); refused != nil {
-		return refused
+	if refusal := checkMember(v, cluster, member); refusal != nil {
+		return refusal
 	}
-	if !v.Record.Authorized.Formed {
+	if !v.Record.Authorization.Formed {
 		return memberapi.Refuse("", "The cluster was never formed.")
 	}
 	return nil
 }
 
-// survive lets a halted member become a cluster of its own.
-func (h *Handler) survive(req memberapi.SurviveRequest) (follows func() error, err error) {
+// forceNewCluster turns a halted member into a single-member cluster.
+func (h *Handler) forceNewCluster(req memberapi.SurviveRequest) (followUp func() error, err error) {
 	v := h.View()
-	if refused := refuseUnformed(v, req.VolumeID, req.ClusterID, req.MemberID); refused != nil {
-		return nil, refused
+	if refusal := checkFormedMember(v, req.VolumeID, req.ClusterID, req.MemberID); refusal != nil {
+		return nil, refusal
 	}
 	if v.Record.Survived == req.Grant && req.Grant != "" {
 		return nil, nil
 	}
-	if refused := refuseSurvive(v, req); refused != nil {
-		return nil, refused
+	if refusal := checkForceNewCluster(v, req); refusal != nil {
+		return nil, refusal
 	}
 	record := v.Record
 	record.Survivor = &volume.SurvivorGrant{Grant: req.Grant, Log: req.Log}
-	if err := h.Write(record); err != nil {
+	if err := h.WriteRecord(record); err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The grant cannot be recorded: %v. Repair the volume.", err)
 	}
-	h.Show(memberapi.StateStarting, "", boot.Survivor.Message)
-	return func() error { return h.Lifecycle.Follow(boot.Survivor) }, nil
+	h.SetState(memberapi.StateStarting, "", boot.Survivor.Message)
+	return func() error { return h.Lifecycle.ApplyDecision(boot.Survivor) }, nil
 }
 
-// refuseSurvive returns why not.
-func refuseSurvive(v View, req memberapi.SurviveRequest) *memberapi.Refusal {
+// checkForceNewCluster returns a refusal unless the member is a halted voter that matches the request.
+func checkForceNewCluster(v View, req memberapi.SurviveRequest) *memberapi.Refusal {
 	switch {
 	case v.State != memberapi.StateHalted || req.Grant == "" || v.Record.Halted != req.Grant:
 		return memberapi.Refuse(v.Reason, "etcd is not halted on this occasion. Halt it first. %s", v.Message)
 	case v.LogEnd == nil || *v.LogEnd != req.Log:
 		return memberapi.Refuse("", "The log ends elsewhere: %+v. Read the report again.", v.LogEnd)
 	}
-	// A member that is not listed has caught up with nothing.
+	// A member that is missing from its own member list has never caught up.
 	if self, listed := v.Members.ByID(req.MemberID); !listed || self.IsLearner {
 		return memberapi.Refuse("", "The member is a learner, or its database does not list it: it may lack what was acknowledged. Choose a voter.")
 	}

@@ -14,73 +14,72 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// Handler is the member as the operator sees it, and all that the operator can ask of it.
+// Handler holds the state that a member reports, and handles the operator's requests.
 type Handler struct {
 	Config    server.Config
 	Layout    volume.Layout
-	Log       *zap.Logger // the member's own lines
-	EtcdLog   *zap.Logger // etcd's
-	Crashes   volume.Crashes
+	Log       *zap.Logger // logger of the agent
+	EtcdLog   *zap.Logger // logger of the embedded etcd
+	Crashes   volume.CrashCounter
 	Lifecycle Lifecycle
 
 	Upgrade          server.Preparation
 	Snapshot         restore.Staging
-	defragmentations server.Defragmentations
+	defragmentations server.Defragmenter
 
 	mu   sync.RWMutex
 	view View
 }
 
-// New returns the handler of a member that shows nothing yet.
+// New returns a Handler with an empty View.
 func New(config server.Config, log, etcdLog *zap.Logger, lifecycle Lifecycle) *Handler {
 	l := volume.Layout(config.Dir)
 	return &Handler{
 		Config: config, Layout: l, Log: log, EtcdLog: etcdLog, Lifecycle: lifecycle,
-		Crashes: volume.Crashes{Layout: l}, Snapshot: restore.Staging{Layout: l},
+		Crashes: volume.CrashCounter{Layout: l}, Snapshot: restore.Staging{Layout: l},
 	}
 }
 
-// Lifecycle runs the member. Requests use it to change what runs.
+// Lifecycle runs the member. Request handlers use it to start and stop etcd.
 type Lifecycle interface {
-	// Do runs a task when no other does, and waits for its answer.
-	Do(context.Context, Task) (memberapi.Report, error)
-	// Follow does what was decided about the volume.
-	Follow(boot.Boot) error
-	// Boot reads the volume anew, and follows what is decided then.
+	// RunTask runs a task once no other task is running, and waits for its result.
+	RunTask(context.Context, Task) (memberapi.Report, error)
+	// ApplyDecision carries out a boot decision.
+	ApplyDecision(boot.Decision) error
+	// Boot inspects the volume again and applies the resulting decision.
 	Boot() error
 	// CloseEtcd returns once the log and the database are closed.
 	CloseEtcd(*server.Server)
 }
 
-// Task changes the member; only one runs at a time. Whoever asked is answered once it
-// returns: by a report, or the error. What follows goes on after that, in the same
-// task, whatever the answer is; an error of it ends the process.
-type Task func() (follows func() error, err error)
+// Task changes the member. Only one task runs at a time. When the task returns, the caller receives a report or the
+// error. In both cases a non-nil followUp then runs before any other task; an error from followUp exits the process.
+type Task func() (followUp func() error, err error)
 
-// View is what the member shows. Only the running task changes it.
+// View is the state that the member reports. Only the running task changes it.
 type View struct {
 	State    memberapi.State
 	Reason   memberapi.Reason
 	Message  string
-	Record   volume.Record // of the volume
+	Record   volume.Record // content of volume.json
 	Contents memberapi.Contents
 	Server   *server.Server         // nil unless etcd runs
-	LogEnd   *memberapi.LogPosition // how far the log went when etcd was last seen not to run
-	Members  etcd.Members           // in the database, while etcd is halted
+	LogEnd   *memberapi.LogPosition // last WAL entry, read when etcd was last stopped
+	Members  etcd.Members           // member list in the database; set while etcd is halted
 	Stopping bool
-	// Database is how far the database went then; nil before the volume was read.
+	// Database is the last applied entry, read together with LogEnd. It is nil until the volume has been read.
 	Database *memberapi.DatabasePosition
 }
 
-// View returns what the member shows right now.
+// View returns a copy of the current view.
 func (h *Handler) View() View {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	return h.view
 }
 
-// Change alters the view, and logs a new state.
-func (h *Handler) Change(f func(*View)) {
+// UpdateView modifies the view and logs a change of state or reason.
+func (h *Handler) UpdateView(f func(*View)) {
 	h.mu.Lock()
 	before := h.view
 	f(&h.view)
@@ -92,33 +91,32 @@ func (h *Handler) Change(f func(*View)) {
 	}
 }
 
-// Show changes the state and what is said of it.
-func (h *Handler) Show(state memberapi.State, reason memberapi.Reason, message string) {
-	h.Change(func(v *View) { v.State, v.Reason, v.Message = state, reason, message })
+// SetState sets the reported state, reason and message.
+func (h *Handler) SetState(state memberapi.State, reason memberapi.Reason, message string) {
+	h.UpdateView(func(v *View) { v.State, v.Reason, v.Message = state, reason, message })
 }
 
-// Write makes a record durable, and then shows it.
-func (h *Handler) Write(r volume.Record) error {
+// WriteRecord persists the record and then updates the view.
+func (h *Handler) WriteRecord(r volume.Record) error {
 	if err := r.Write(h.Layout); err != nil {
 		return err
 	}
-	h.Change(func(v *View) { v.Record = r })
+	h.UpdateView(func(v *View) { v.Record = r })
 	return nil
 }
 
-// ForgetCrashes says that etcd did not crash, or that it is over.
-func (h *Handler) ForgetCrashes() {
-	if err := h.Crashes.Forget(); err != nil {
+// ResetCrashes clears the crash count. It logs a failure instead of returning it.
+func (h *Handler) ResetCrashes() {
+	if err := h.Crashes.Reset(); err != nil {
 		h.Log.Warn("that etcd did not crash could not be recorded", zap.Error(err))
 	}
 }
 
-// FoundStopped remembers what is on the disk while nobody writes to it: how far the log
-// and the database go, and, of a halted member, whom the database lists. By that the operator
-// chooses a survivor.
-func (h *Handler) FoundStopped(wal volume.WAL, db volume.Database) {
-	h.Change(func(v *View) {
-		v.LogEnd, v.Database, v.Members = wal.End(), new(db.End()), nil
+// SetStoppedPositions stores in the view the last entries of the WAL and the database, and the member list of a halted
+// member. The operator chooses a survivor by these values, so they must be read while etcd is stopped.
+func (h *Handler) SetStoppedPositions(wal volume.WAL, db volume.Database) {
+	h.UpdateView(func(v *View) {
+		v.LogEnd, v.Database, v.Members = wal.LastPosition(), new(db.LastPosition()), nil
 		if v.Record.Halted != "" {
 			v.Members = db.Members
 		}

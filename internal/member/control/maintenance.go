@@ -9,18 +9,17 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// drain tells every client to connect anew, once the operator has taken the pod out of
-// the client Service: they then go to another member, and none is left here when this one
-// leaves or stops.
-func (h *Handler) drain(req memberapi.DrainRequest) (follows func() error, err error) {
+// drain asks all clients to reconnect after the operator has taken the pod out of the client Service. The clients move
+// to other members, so none is connected when this member leaves or stops.
+func (h *Handler) drain(req memberapi.DrainRequest) (followUp func() error, err error) {
 	v := h.View()
 	if req.Withdrawal == "" {
 		return nil, memberapi.Refuse("", "The request names no withdrawal.")
 	}
-	if r := refuseStopped(v, req.ClusterID, req.MemberID); r != nil {
+	if r := checkRunningMember(v, req.ClusterID, req.MemberID); r != nil {
 		return nil, r
 	}
-	if v.Server.Clients.Drained() == req.Withdrawal {
+	if v.Server.Clients.LastDrainID() == req.Withdrawal {
 		return nil, nil
 	}
 	if err := v.Server.Clients.Drain(v.Server, req.Withdrawal); err != nil {
@@ -30,21 +29,20 @@ func (h *Handler) drain(req memberapi.DrainRequest) (follows func() error, err e
 	return nil, nil
 }
 
-// compare begins to hash all keys, so that the operator can compare members.
-func (h *Handler) compare(req memberapi.CompareRequest) (follows func() error, err error) {
+// startComparison starts hashing all keys, so that the operator can compare the members.
+func (h *Handler) startComparison(req memberapi.CompareRequest) (followUp func() error, err error) {
 	v := h.View()
-	if r := refuseStopped(v, req.ClusterID, req.MemberID); r != nil {
+	if r := checkRunningMember(v, req.ClusterID, req.MemberID); r != nil {
 		return nil, r
 	}
 	v.Server.Compare(req.Round, req.Revision, h.Log)
 	return nil, nil
 }
 
-// defragment begins a defragmentation, once the operator has taken the member out of the
-// client Service.
-func (h *Handler) defragment(req memberapi.DefragmentRequest) (follows func() error, err error) {
+// defragment starts a defragmentation after the operator has taken the member out of the client Service.
+func (h *Handler) defragment(req memberapi.DefragmentRequest) (followUp func() error, err error) {
 	v := h.View()
-	if r := refuseStopped(v, req.ClusterID, req.MemberID); r != nil {
+	if r := checkRunningMember(v, req.ClusterID, req.MemberID); r != nil {
 		return nil, r
 	}
 	switch s := v.Server; {
@@ -57,29 +55,29 @@ func (h *Handler) defragment(req memberapi.DefragmentRequest) (follows func() er
 	return nil, nil
 }
 
-// lineName is how a release line of etcd is written, and nothing that could lead
-// to another directory.
-var lineName = regexp.MustCompile(`^3\.[0-9]{1,2}$`)
+// releaseLinePattern matches an etcd release line. The value becomes part of a file name, so the pattern also prevents
+// path traversal.
+var releaseLinePattern = regexp.MustCompile(`^3\.[0-9]{1,2}$`)
 
-// prepareUpgrade begins or ends the preparation of an upgrade to another release line.
-// Its end needs no etcd that runs.
-func (h *Handler) prepareUpgrade(req memberapi.PrepareRequest) (follows func() error, err error) {
+// prepareUpgrade starts or ends the preparation of an upgrade to another release line. Ending it does not require a
+// running etcd.
+func (h *Handler) prepareUpgrade(req memberapi.PrepareRequest) (followUp func() error, err error) {
 	v := h.View()
 	if req.To == "" {
-		if r := refuseOther(v, req.ClusterID, req.MemberID); r != nil {
+		if r := checkMember(v, req.ClusterID, req.MemberID); r != nil {
 			return nil, r
 		}
-		h.Upgrade.End()
-		if err := h.Layout.RemoveKept(); err != nil {
+		h.Upgrade.Cancel()
+		if err := h.Layout.RemoveUpgradeSnapshots(); err != nil {
 			return nil, memberapi.Refuse("", "The snapshot that was kept cannot be deleted: %v.", err)
 		}
-		h.Upgrade.Found(h.Layout.Kept())
+		h.Upgrade.SetSnapshotTarget(h.Layout.UpgradeSnapshotTarget())
 		return nil, nil
 	}
-	if r := refuseStopped(v, req.ClusterID, req.MemberID); r != nil {
+	if r := checkRunningMember(v, req.ClusterID, req.MemberID); r != nil {
 		return nil, r
 	}
-	if !lineName.MatchString(req.To) {
+	if !releaseLinePattern.MatchString(req.To) {
 		return nil, memberapi.Refuse("", "%q is no release line of etcd.", req.To)
 	}
 	h.Upgrade.Start(v.Server, req.To, h.Log)

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Unready says why this member should get no clients; empty when it should.
-func (v View) Unready() string {
+// NotReadyMessage explains why this member should get no clients. It returns "" if the member is ready.
+func (v View) NotReadyMessage() string {
 	switch {
 	case v.Stopping:
 		return "the pod is stopping"
@@ -15,11 +15,11 @@ func (v View) Unready() string {
 		return fmt.Sprintf("%s: %s", v.Reason, v.Message)
 	case v.Server == nil:
 		return v.Message
-	case v.Record.Authorized == nil || !v.Record.Authorized.Formed:
+	case v.Record.Authorization == nil || !v.Record.Authorization.Formed:
 		return "the cluster is not confirmed as formed yet"
 	case v.State == memberapi.StateStarting:
-		return v.Message // etcd may serve already; but who is ready is never reported as starting
+		return v.Message // etcd may already be serving, but a member is never reported as both ready and starting
 	default:
-		return v.Server.Unready()
+		return v.Server.NotReadyMessage()
 	}
 }

@@ -6,35 +6,36 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// Report is all that the operator is told. It never waits for a task.
+// Report returns the member's report for the operator. It never waits for a task.
 func (h *Handler) Report() memberapi.Report {
-	// A member that waits is never reported without the snapshot that lies there: who
-	// takes one has left off waiting, and one is found before there is waiting.
-	snapshot := h.Snapshot.Look()
+	// A waiting member must never be reported without its staged snapshot, so the snapshot is read both before and
+	// after the view. A member leaves the waiting state before it consumes a snapshot, and loads a snapshot before it
+	// enters that state.
+	snapshot := h.Snapshot.Status()
 	v := h.View()
 	if snapshot == nil {
-		snapshot = h.Snapshot.Look()
+		snapshot = h.Snapshot.Status()
 	}
 	record := v.Record
 	r := memberapi.Report{
 		Member: h.Config.Name, State: v.State, Reason: v.Reason, Message: v.Message,
-		Confirmed: record.Found != nil && record.Found.Reason == v.Reason,
+		Confirmed: record.SuspectedLoss != nil && record.SuspectedLoss.Reason == v.Reason,
 		Volume: memberapi.Volume{
-			ID: record.ID, Contents: v.Contents, Starts: record.Starts, Again: record.StartAgain(volume.SinceBoot()),
-			Authorization: record.Authorized, Halted: record.Halted, Survived: record.Survived,
+			ID: record.ID, Contents: v.Contents, Starts: record.EmptyStarts, Again: record.RestartWouldCount(volume.CurrentUptime()),
+			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
 		},
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot,
 	}
-	r.Step, r.Volume.Kept = h.Upgrade.Look()
+	r.Step, r.Volume.Kept = h.Upgrade.Status()
 	if v.Server == nil {
 		r.Log, r.Database, r.Listed = v.LogEnd, v.Database, v.Members
 		return r
 	}
-	runs, last := h.defragmentations.Look() // first: the sizes must not be older than its end
-	r.Etcd = v.Server.Status(v.Unready() == "")
+	running, last := h.defragmentations.Status() // read first, so that the sizes are not older than the end of the defragmentation
+	r.Etcd = v.Server.Status(v.NotReadyMessage() == "")
 	if r.Etcd.Leader == 0 {
 		r.Listed = v.Server.Members()
 	}
-	r.Etcd.Defragmenting, r.Etcd.Defragmented = runs, last
+	r.Etcd.Defragmenting, r.Etcd.Defragmented = running, last
 	return r
 }

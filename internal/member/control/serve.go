@@ -11,49 +11,49 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// maxRequest bounds what is read of one request.
-const maxRequest = 1 << 20
+// maxRequestBytes limits the size of a JSON request body.
+const maxRequestBytes = 1 << 20
 
-// HTTP serves the protocol of internal/member/memberapi.
-func (h *Handler) HTTP() http.Handler {
+// HTTPHandler returns the handler for the protocol of internal/member/memberapi.
+func (h *Handler) HTTPHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+memberapi.PathReport, func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, h.Report())
 	})
 	mux.HandleFunc("POST "+memberapi.PathAuthorize, serveTask(h, h.Bootstrap))
-	mux.HandleFunc("POST "+memberapi.PathFormed, serveTask(h, h.formed))
+	mux.HandleFunc("POST "+memberapi.PathFormed, serveTask(h, h.markFormed))
 	mux.HandleFunc("POST "+memberapi.PathDiscard, serveTask(h, h.discardBootstrap))
 	mux.HandleFunc("POST "+memberapi.PathJoin, serveTask(h, h.join))
 	mux.HandleFunc("POST "+memberapi.PathLeave, serveTask(h, h.leave))
 	mux.HandleFunc("POST "+memberapi.PathDrain, serveTask(h, h.drain))
 	mux.HandleFunc("POST "+memberapi.PathPrepare, serveTask(h, h.prepareUpgrade))
 	mux.HandleFunc("POST "+memberapi.PathDefragment, serveTask(h, h.defragment))
-	mux.HandleFunc("POST "+memberapi.PathCompare, serveTask(h, h.compare))
+	mux.HandleFunc("POST "+memberapi.PathCompare, serveTask(h, h.startComparison))
 	mux.HandleFunc("POST "+memberapi.PathHalt, serveTask(h, h.halt))
-	mux.HandleFunc("POST "+memberapi.PathSurvive, serveTask(h, h.survive))
+	mux.HandleFunc("POST "+memberapi.PathSurvive, serveTask(h, h.forceNewCluster))
 	mux.HandleFunc("PUT "+memberapi.PathSnapshot, h.putSnapshot)
-	return onlyWhatIsTheirs(mux)
+	return authorizeClient(mux)
 }
 
 // serveTask decodes a request and runs it as a task.
-func serveTask[T any](h *Handler, run func(T) (follows func() error, err error)) http.HandlerFunc {
+func serveTask[T any](h *Handler, run func(T) (followUp func() error, err error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var body T
-		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequest)).Decode(&body); err != nil {
+		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequestBytes)).Decode(&body); err != nil {
 			writeJSON(w, http.StatusBadRequest, memberapi.Refuse("", "The request cannot be read: %v.", err))
 			return
 		}
-		report, err := h.Lifecycle.Do(r.Context(), func() (func() error, error) { return run(body) })
-		h.answer(w, r, report, err)
+		report, err := h.Lifecycle.RunTask(r.Context(), func() (func() error, error) { return run(body) })
+		h.writeResponse(w, r, report, err)
 	}
 }
 
-// answer writes what became of a request.
-func (h *Handler) answer(w http.ResponseWriter, r *http.Request, body any, err error) {
-	switch refused, ok := errors.AsType[*memberapi.Refusal](err); {
+// writeResponse writes body with status 200, a refusal with status 409, or any other error with status 503.
+func (h *Handler) writeResponse(w http.ResponseWriter, r *http.Request, body any, err error) {
+	switch refusal, ok := errors.AsType[*memberapi.Refusal](err); {
 	case ok:
-		h.Log.Info("request refused", zap.String("path", r.URL.Path), zap.String("message", refused.Message))
-		writeJSON(w, http.StatusConflict, refused)
+		h.Log.Info("request refused", zap.String("path", r.URL.Path), zap.String("message", refusal.Message))
+		writeJSON(w, http.StatusConflict, refusal)
 	case err != nil:
 		writeJSON(w, http.StatusServiceUnavailable, memberapi.Refusal{Message: err.Error()})
 	default:
@@ -64,15 +64,15 @@ func (h *Handler) answer(w http.ResponseWriter, r *http.Request, body any, err e
 func writeJSON(w http.ResponseWriter, status int, body any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(body) // the caller is gone if this fails
+	_ = json.NewEncoder(w).Encode(body) // fails only if the client has disconnected
 }
 
-// refuseVolume returns why nothing can be put on a volume, whatever it is; nil when
-// it is the one that is meant, and its member stays and refuses nothing itself.
-func refuseVolume(v View, id string) *memberapi.Refusal {
+// checkVolume rejects a request to write to the volume if it names another volume, or if the member is stopping, is
+// removed or refuses to start.
+func checkVolume(v View, id string) *memberapi.Refusal {
 	switch {
 	case id != v.Record.ID:
-		return wrongVolume(v)
+		return wrongVolumeRefusal(v)
 	case v.Stopping:
 		return memberapi.Refuse("", "The pod is stopping. Ask again when it is back.")
 	case v.State == memberapi.StateRefused || v.State == memberapi.StateRemoved:
@@ -82,13 +82,13 @@ func refuseVolume(v View, id string) *memberapi.Refusal {
 	}
 }
 
-func wrongVolume(v View) *memberapi.Refusal {
+func wrongVolumeRefusal(v View) *memberapi.Refusal {
 	return memberapi.Refuse("", "This volume is %s. Read the report again.", v.Record.ID)
 }
 
-// refuseOther refuses what is meant for another member, or comes too late.
-func refuseOther(v View, cluster etcd.ClusterID, member etcd.MemberID) *memberapi.Refusal {
-	switch a := v.Record.Authorized; {
+// checkMember rejects a request that names another member or arrives while the pod is stopping.
+func checkMember(v View, cluster etcd.ClusterID, member etcd.MemberID) *memberapi.Refusal {
+	switch a := v.Record.Authorization; {
 	case a == nil:
 		return memberapi.Refuse("", "The volume was never authorized for a cluster.")
 	case a.ClusterID != cluster || a.MemberID != member || member == 0:
@@ -100,10 +100,10 @@ func refuseOther(v View, cluster etcd.ClusterID, member etcd.MemberID) *memberap
 	}
 }
 
-// refuseStopped refuses what needs an etcd that runs, too.
-func refuseStopped(v View, cluster etcd.ClusterID, member etcd.MemberID) *memberapi.Refusal {
-	if refused := refuseOther(v, cluster, member); refused != nil {
-		return refused
+// checkRunningMember is like checkMember, but also requires that etcd is running.
+func checkRunningMember(v View, cluster etcd.ClusterID, member etcd.MemberID) *memberapi.Refusal {
+	if refusal := checkMember(v, cluster, member); refusal != nil {
+		return refusal
 	}
 	if v.Server == nil {
 		return memberapi.Refuse("", "etcd does not run.")

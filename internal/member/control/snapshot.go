@@ -16,24 +16,24 @@ import (
 	"github.com/quorate/quorate/internal/member/restore"
 )
 
-// silence is how long a snapshot that arrives may pause.
-const silence = time.Minute
+// uploadIdleTimeout is how long a snapshot upload may send no data.
+const uploadIdleTimeout = time.Minute
 
 var hexSHA256 = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
 // putSnapshot serves memberapi.PathSnapshot.
 func (h *Handler) putSnapshot(w http.ResponseWriter, r *http.Request) {
-	req, err := snapshotRequest(r)
+	req, err := parseSnapshotRequest(r)
 	if err != nil {
 		writeJSON(w, http.StatusBadRequest, memberapi.Refuse("", "The request cannot be read: %v.", err))
 		return
 	}
-	// A request that was begun is brought to an end, whether the client waits or not.
-	staged, err := h.Stage(context.WithoutCancel(r.Context()), req, arrivingBody{http.NewResponseController(w), r.Body})
-	h.answer(w, r, staged, err)
+	// The request runs to completion even if the client stops waiting.
+	staged, err := h.StageSnapshot(context.WithoutCancel(r.Context()), req, idleTimeoutReader{http.NewResponseController(w), r.Body})
+	h.writeResponse(w, r, staged, err)
 }
 
-func snapshotRequest(r *http.Request) (memberapi.SnapshotRequest, error) {
+func parseSnapshotRequest(r *http.Request) (memberapi.SnapshotRequest, error) {
 	query := r.URL.Query()
 	size, err := strconv.ParseInt(query.Get("size"), 10, 64)
 	req := memberapi.SnapshotRequest{VolumeID: query.Get("volume"), Size: size, SHA256: query.Get("sha256")}
@@ -49,82 +49,81 @@ func snapshotRequest(r *http.Request) (memberapi.SnapshotRequest, error) {
 	}
 }
 
-// Stage takes a snapshot onto the volume. Cut short anywhere it leaves nothing. One that
-// is there already does not need to arrive.
-func (h *Handler) Stage(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
-	var already *memberapi.Snapshot
-	if _, err := h.Lifecycle.Do(ctx, func() (func() error, error) {
-		have := h.Snapshot.Look()
-		if refused := refuseSnapshot(h.View(), have, req); refused != nil {
-			return nil, refused
+// StageSnapshot stores a snapshot on the volume. An interrupted upload leaves no file. If the same snapshot is already
+// staged, body is not read.
+func (h *Handler) StageSnapshot(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
+	var alreadyStaged *memberapi.Snapshot
+	if _, err := h.Lifecycle.RunTask(ctx, func() (func() error, error) {
+		current := h.Snapshot.Status()
+		if refusal := checkSnapshot(h.View(), current, req); refusal != nil {
+			return nil, refusal
 		}
-		if have != nil && have.SHA256 == req.SHA256 {
-			already = have
+		if current != nil && current.SHA256 == req.SHA256 {
+			alreadyStaged = current
 			return nil, nil
 		}
 		return nil, h.Snapshot.Begin(req)
 	}); err != nil {
 		return memberapi.Snapshot{}, err
 	}
-	if already != nil {
-		return *already, nil
+	if alreadyStaged != nil {
+		return *alreadyStaged, nil
 	}
-	staged, err := h.receive(ctx, req, body)
+	staged, err := h.receiveSnapshot(ctx, req, body)
 	if err != nil {
 		h.Log.Warn("a snapshot did not arrive", zap.Error(err))
-		return memberapi.Snapshot{}, errors.Join(err, h.Snapshot.GiveUp())
+		return memberapi.Snapshot{}, errors.Join(err, h.Snapshot.Abort())
 	}
 	return staged, nil
 }
 
-// receive puts a snapshot in place once it has arrived whole, unless the member has
-// come to something else meanwhile.
-func (h *Handler) receive(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
-	began := time.Now()
+// receiveSnapshot reads the upload and commits it, unless the member has stopped waiting in the meantime.
+func (h *Handler) receiveSnapshot(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
+	startTime := time.Now()
 	staged, err := h.Snapshot.Receive(req, body)
 	if err != nil {
 		return memberapi.Snapshot{}, err
 	}
-	h.Log.Info("a snapshot has arrived", zap.Int64("size", req.Size), zap.Duration("took", time.Since(began)))
-	_, err = h.Lifecycle.Do(ctx, func() (func() error, error) {
+	h.Log.Info("a snapshot has arrived", zap.Int64("size", req.Size), zap.Duration("took", time.Since(startTime)))
+	_, err = h.Lifecycle.RunTask(ctx, func() (func() error, error) {
 		if v := h.View(); v.Stopping || v.State != memberapi.StateWaiting || v.Record.ID != req.VolumeID {
 			return nil, memberapi.Refuse("", "The volume does not wait any more.")
 		}
-		return nil, h.Snapshot.End(staged)
+		return nil, h.Snapshot.Commit(staged)
 	})
 	return staged, err
 }
 
-// refuseSnapshot returns why not; nil when the volume may be, or already is, given
-// this snapshot.
-func refuseSnapshot(v View, have *memberapi.Snapshot, req memberapi.SnapshotRequest) *memberapi.Refusal {
-	authorized := v.Record.Authorized
-	if refused := refuseVolume(v, req.VolumeID); refused != nil {
-		return refused
+// checkSnapshot returns nil if the volume may receive this snapshot or already has it, and a refusal otherwise.
+func checkSnapshot(v View, current *memberapi.Snapshot, req memberapi.SnapshotRequest) *memberapi.Refusal {
+	authorization := v.Record.Authorization
+	if refusal := checkVolume(v, req.VolumeID); refusal != nil {
+		return refusal
 	}
 	switch {
 	case v.State != memberapi.StateWaiting:
 		return memberapi.Refuse("", "The volume is in use, and a snapshot is only put on one that waits empty.")
-	case authorized != nil && (authorized.Restored == nil || authorized.Restored.SHA256 != req.SHA256):
-		return memberapi.Refuse("", "The volume was authorized for cluster %s without this snapshot. Discard that bootstrap first.", authorized.ClusterID)
-	case have != nil && have.State == memberapi.SnapshotReceiving:
+	case authorization != nil && (authorization.Restored == nil || authorization.Restored.SHA256 != req.SHA256):
+		return memberapi.Refuse("", "The volume was authorized for cluster %s without this snapshot. Discard that bootstrap first.", authorization.ClusterID)
+	case current != nil && current.State == memberapi.SnapshotReceiving:
 		return memberapi.Refuse("", "A snapshot is arriving already, %d of %d MiB are there. Ask again when that has ended.",
-			have.Received>>20, have.Size>>20)
+			current.Received>>20, current.Size>>20)
 	case !restore.IsSnapshotSize(req.Size):
-		return memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "A file of %d bytes is no snapshot of etcd: that is a whole number of pages, and a SHA-256 behind them.", req.Size)
+		return memberapi.Refuse(memberapi.ReasonCorruptSnapshot,
+			"A file of %d bytes is no snapshot of etcd: that is a whole number of pages, and a SHA-256 behind them.", req.Size)
 	default:
 		return nil
 	}
 }
 
-// arrivingBody reads for as long as anything comes.
-type arrivingBody struct {
+// idleTimeoutReader extends the connection's read deadline before each read.
+type idleTimeoutReader struct {
 	connection *http.ResponseController
 	io.Reader
 }
 
-func (a arrivingBody) Read(b []byte) (int, error) {
-	if err := a.connection.SetReadDeadline(time.Now().Add(silence)); err != nil {
+func (a idleTimeoutReader) Read(b []byte) (int, error) {
+	if err := a.connection.SetReadDeadline(time.Now().Add(uploadIdleTimeout)); err != nil {
 		return 0, fmt.Errorf("set deadline: %w", err)
 	}
 	return a.Reader.Read(b)

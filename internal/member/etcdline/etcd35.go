@@ -24,19 +24,19 @@ import (
 	"go.uber.org/zap"
 )
 
-// etcd 3.5. Raft lies in its own repository, and its members live in a store of the
-// v2 API beside the database.
+// This file adapts etcd 3.5, which has raft in the etcd repository and keeps its members in a v2 store in addition to
+// the database.
 
 type (
 	// RaftStatus is raft's own view of the member and its followers.
 	RaftStatus = raft.Status
-	// RaftProgress is how far one follower has come.
+	// RaftProgress is the replication progress of one follower.
 	RaftProgress = tracker.Progress
-	// WALFile is a write-ahead log that is open to write.
+	// WALFile is a write-ahead log that is open for writing.
 	WALFile = etcdwal.WAL
 	// ReadTx reads from the database that etcd has open.
 	ReadTx = backend.ReadTx
-	// Backend is that database.
+	// Backend is etcd's open database.
 	Backend = backend.Backend
 
 	rangeOptions  = mvcc.RangeOptions
@@ -55,41 +55,40 @@ const (
 	changeEntry       = raftpb.EntryConfChange
 	timeoutNowMessage = raftpb.MsgTimeoutNow
 
-	// MembersAreReplayed: etcd takes its members from the store of the v2 API, which it
-	// makes from the last snapshot and the entries after it. Until it has applied those
-	// again, its list is empty or of the past, and the database knows better.
+	// MembersAreReplayed is true because etcd 3.5 reads its members from the v2 store, which it rebuilds from the last
+	// snapshot and the later entries. Until it has replayed them, its member list is empty or older than the list in
+	// the database.
 	MembersAreReplayed = true
 )
 
-// ErrCompacted says that a revision is no longer in the history.
+// ErrCompacted means that a revision is no longer in the history.
 var ErrCompacted = mvcc.ErrCompacted
 
 var (
-	// KeyRecords is the bucket of the keys' records.
-	KeyRecords = buckets.Key
-	// MetaKeys is the bucket of what is known of all keys.
-	MetaKeys = buckets.Meta
+	// KeyBucket holds the revisions of all keys.
+	KeyBucket = buckets.Key
+	// MetaBucket holds the metadata of the key space.
+	MetaBucket = buckets.Meta
 )
 
 var (
-	// CreateWAL makes a write-ahead log that holds its metadata.
+	// CreateWAL creates a write-ahead log with the given metadata.
 	CreateWAL = etcdwal.Create
-	// RepairWAL cuts off a torn tail.
+	// RepairWAL truncates a torn write at the end of the WAL.
 	RepairWAL = etcdwal.Repair
 
 	walSnapshots, walOpen = etcdwal.ValidSnapshotEntries, etcdwal.Open
 )
 
-// SetHashRevision does nothing: an answer of 3.5 does not name its revision.
+// SetHashRevision does nothing, because the response of etcd 3.5 has no such field.
 func SetHashRevision(*etcdserverpb.HashKVResponse, int64) {}
 
-// WriteDatabase writes the members, and that their entries are applied. The
-// store of the v2 API is on no disk before the first snapshot: etcd makes it
-// from the log whenever it starts, from the very entries that stand there, and
-// leaves the database alone for those that it has applied. That is what a bootstrap
-// by `new` leaves behind, too.
-// etcd's storage code panics where it cannot write; the caller's process then
-// ends, having promised nothing, and the same authorization begins anew.
+// WriteDatabase creates a database with the members and marks their entries as applied. The v2 store is not persisted
+// before the first snapshot: etcd rebuilds it from the WAL at each start, and does not reapply those entries to the
+// database. A bootstrap with cluster state `new` leaves the same state.
+//
+// etcd's storage code panics if it cannot write. The process then exits before the member has voted, and the same
+// authorization can start over.
 func WriteDatabase(path string, cluster *membership.RaftCluster, applied uint64, _ *zap.Logger) {
 	db := backend.NewDefaultBackend(path)
 	cindex.CreateMetaBucket(db.BatchTx())
@@ -98,43 +97,42 @@ func WriteDatabase(path string, cluster *membership.RaftCluster, applied uint64,
 		cluster.AddMember(m, membership.ApplyBoth)
 	}
 	cindex.UpdateConsistentIndex(db.BatchTx(), applied, firstTerm)
-	_ = db.Close() // commits and syncs; its failure is a panic
+	_ = db.Close() // commits and syncs; panics on failure
 }
 
-// MemberID is the member's own ID.
+// MemberID returns the server's member ID.
 func MemberID(s *etcdserver.EtcdServer) types.ID { return s.ID() }
 
 // TransferLeadership leaves the choice of the successor to etcd.
 func TransferLeadership(s *etcdserver.EtcdServer) error { return s.TransferLeadership() }
 
-// UpgradeObstacle says what of the data the release line to come could not read; empty when it reads all.
-func UpgradeObstacle(ctx context.Context, s *etcdserver.EtcdServer, _ func() V2Entries, to string) string {
-	if to != "3.6" {
+// PrepareUpgrade returns a message about data that the target release line cannot read, or "" if there is none.
+func PrepareUpgrade(ctx context.Context, s *etcdserver.EtcdServer, _ func() V2Entries, target string) string {
+	if target != "3.6" {
 		return ""
 	}
-	all, err := s.Do(ctx, etcdserverpb.Request{Method: http.MethodGet, Path: "/", Recursive: true})
+	response, err := s.Do(ctx, etcdserverpb.Request{Method: http.MethodGet, Path: "/", Recursive: true})
 	if err != nil {
 		return fmt.Sprintf("Whether there is data of etcd's v2 API cannot be found out: %v.", err)
 	}
-	ours, err := membership.IsMetaStoreOnly(wholeStore{event: all.Event})
+	onlyMetadata, err := membership.IsMetaStoreOnly(prefetchedStore{event: response.Event})
 	switch {
 	case err != nil:
 		return fmt.Sprintf("Whether there is data of etcd's v2 API cannot be found out: %v.", err)
-	case !ours:
+	case !onlyMetadata:
 		return "The member holds data of etcd's v2 API, on which etcd 3.6 does not start. Move it to the v3 API (etcd's guide for 3.5 says how), or delete it."
 	default:
 		return ""
 	}
 }
 
-// wholeStore is a store of the v2 API of which all was read.
-type wholeStore struct {
+// prefetchedStore is a v2 store that answers every Get with the result of one recursive read.
+type prefetchedStore struct {
 	v2store.Store
 	event *v2store.Event
 }
 
-func (w wholeStore) Get(string, bool, bool) (*v2store.Event, error) { return w.event, nil }
+func (w prefetchedStore) Get(string, bool, bool) (*v2store.Event, error) { return w.event, nil }
 
-// StorageVersion is the release line that the data has the form of, which 3.5 does not
-// record.
+// StorageVersion returns "", because etcd 3.5 does not record a storage version.
 func StorageVersion(*etcdserver.EtcdServer) string { return "" }

@@ -12,12 +12,12 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/rafthttp"
 )
 
-// renamed are the settings whose flag has another name than the key of the
-// configuration file, by which embed's fields are tagged.
-var renamed = map[string]string{"experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries"}
+// flagNameByConfigKey lists the settings whose flag name differs from their configuration file key, which is the JSON
+// tag in embed.Config.
+var flagNameByConfigKey = map[string]string{"experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries"}
 
-// AddFlags stands for what etcd 3.5 has only in its main: a flag for each field
-// of embed's configuration, by the key that it has in etcd's configuration file.
+// AddFlags defines a flag for each field of embed.Config, named after its configuration file key. etcd 3.5 defines its
+// flags only in its main package.
 func AddFlags(c *embed.Config, set *flag.FlagSet) {
 	set.Var(flags.NewUniqueURLsWithExceptions("*", "*"), "cors", "")
 	set.Var(flags.NewUniqueStringsValue("*"), "host-whitelist", "")
@@ -30,8 +30,8 @@ func AddFlags(c *embed.Config, set *flag.FlagSet) {
 	fields := reflect.ValueOf(c).Elem()
 	for i := range fields.NumField() {
 		name := fields.Type().Field(i).Tag.Get("json")
-		if other, ok := renamed[name]; ok {
-			name = other
+		if flagName, ok := flagNameByConfigKey[name]; ok {
+			name = flagName
 		}
 		if name == "" || name == "-" || set.Lookup(name) != nil || !fields.Type().Field(i).IsExported() {
 			continue
@@ -40,8 +40,8 @@ func AddFlags(c *embed.Config, set *flag.FlagSet) {
 	}
 }
 
-// addFlag leaves out what is no single value: certificates and URLs, all of
-// which Quorate sets itself.
+// addFlag defines a flag for a scalar field. It skips the other fields, which are certificates and URLs that Quorate
+// sets itself.
 func addFlag(set *flag.FlagSet, name string, field any) {
 	switch p := field.(type) {
 	case *bool:
@@ -61,8 +61,8 @@ func addFlag(set *flag.FlagSet, name string, field any) {
 	}
 }
 
-// FinishFlags gives the defaults of etcd's own flags where embed has others: by
-// itself, embed takes no retention without a mode.
+// FinishFlags applies the defaults of etcd's flags where package embed has different ones. Without them, embed rejects
+// a compaction retention that has no mode.
 func FinishFlags(c *embed.Config, _ *flag.FlagSet) error {
 	if c.AutoCompactionRetention == "" {
 		c.AutoCompactionRetention = "0"

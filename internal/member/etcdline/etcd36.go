@@ -18,7 +18,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// etcd 3.6.
+// This file adapts etcd 3.6.
 
 type (
 	rangeOptions  = mvcc.RangeOptions
@@ -35,26 +35,27 @@ const (
 	timeoutNowMessage = raftpb.MsgTimeoutNow
 )
 
-func recordOf(r *walpb.Record) WALRecord { return WALRecord{Kind: r.Type, Data: r.Data, CRC: r.Crc} }
+func convertRecord(r *walpb.Record) WALRecord {
+	return WALRecord{Kind: r.Type, Data: r.Data, CRC: r.Crc}
+}
 
-// UpgradeObstacle says what of the data the release line to come could not read; empty
-// when it reads all. What 3.5 has written into the log as requests of the v2 API is
-// nothing to 3.7, which begins to read at the last snapshot on the disk: the member takes
-// one beyond all of them, as it does by itself when the log has become long, or when
-// the cluster's version is lowered.
-func UpgradeObstacle(ctx context.Context, s *etcdserver.EtcdServer, read func() V2Entries, to string) string {
-	if to != "3.7" {
+// PrepareUpgrade returns a message about data that the target release line cannot read, or "" if there is none. etcd
+// 3.7 cannot read the v2 API requests that 3.5 wrote to the WAL, but it replays only the entries after the last
+// snapshot. PrepareUpgrade therefore forces a snapshot that covers them, as etcd does itself when the log grows long
+// or the cluster version is lowered.
+func PrepareUpgrade(ctx context.Context, s *etcdserver.EtcdServer, scanWAL func() V2Entries, target string) string {
+	if target != "3.7" {
 		return ""
 	}
-	log := read()
+	log := scanWAL()
 	if log.Problem == "" && log.Last > log.Snapshot {
 		s.ForceSnapshot()
-		// The next entry that is applied makes it. Asking for alarms is one.
+		// etcd takes the snapshot when it applies the next entry. Listing the alarms creates an entry.
 		if _, err := s.Alarm(ctx, &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_GET}); err != nil {
 			return fmt.Sprintf("No entry could be written to the log: %v.", err)
 		}
 		for range 50 {
-			if log = read(); log.Problem == "" && log.Last <= log.Snapshot {
+			if log = scanWAL(); log.Problem == "" && log.Last <= log.Snapshot {
 				break
 			}
 			select {
@@ -68,36 +69,36 @@ func UpgradeObstacle(ctx context.Context, s *etcdserver.EtcdServer, read func() 
 	case log.Problem != "":
 		return fmt.Sprintf("The log cannot be read: %s.", log.Problem)
 	case log.Last > log.Snapshot:
-		return fmt.Sprintf("The log holds entries of etcd's v2 API, up to index %d, that are in no snapshot on the disk: the last is of index %d.", log.Last, log.Snapshot)
+		return fmt.Sprintf("The log holds entries of etcd's v2 API, up to index %d, that are in no snapshot on the disk: the last is of index %d.",
+			log.Last, log.Snapshot)
 	default:
 		return ""
 	}
 }
 
-// FinishFlags does what etcd's own main does between parsing and validating:
-// 3.6 takes each setting by its old, experimental name too, into another field,
-// which embed itself ignores.
+// FinishFlags repeats the steps of etcd's main between parsing and validation. etcd 3.6 also accepts the old
+// "experimental-" name of each setting, but stores it in a separate field that package embed ignores.
 func FinishFlags(c *embed.Config, set *flag.FlagSet) error {
 	given := map[string]string{}
 	set.Visit(func(f *flag.Flag) { given[f.Name] = f.Value.String() })
-	for old, value := range given {
-		name, experimental := strings.CutPrefix(old, "experimental-")
+	for oldName, value := range given {
+		name, experimental := strings.CutPrefix(oldName, "experimental-")
 		if !experimental || set.Lookup(name) == nil {
 			continue
 		}
-		if _, both := given[name]; both {
-			return fmt.Errorf("etcd settings %q and %q are the same; keep %q", old, name, name)
+		if _, duplicate := given[name]; duplicate {
+			return fmt.Errorf("etcd settings %q and %q are the same; keep %q", oldName, name, name)
 		}
 		if err := set.Set(name, value); err != nil {
-			return fmt.Errorf("etcd setting %s=%q: %w", old, value, err)
+			return fmt.Errorf("etcd setting %s=%q: %w", oldName, value, err)
 		}
 	}
-	boolean := func(name string) *bool {
-		value, _ := flags.GetBoolFlagVal(set, name) // of etcd's own table; nil where it was not given
+	getBoolFlag := func(name string) *bool {
+		value, _ := flags.GetBoolFlagVal(set, name) // name comes from etcd's own table; value is nil if the flag is not set
 		return value
 	}
 	gates := set.Lookup(embed.ServerFeatureGateFlagName).Value.String()
-	if err := embed.SetFeatureGatesFromExperimentalFlags(c.ServerFeatureGate, boolean, gates); err != nil {
+	if err := embed.SetFeatureGatesFromExperimentalFlags(c.ServerFeatureGate, getBoolFlag, gates); err != nil {
 		return fmt.Errorf("etcd setting feature-gates: %w", err)
 	}
 	return nil

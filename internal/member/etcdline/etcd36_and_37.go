@@ -26,18 +26,18 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// What etcd 3.6 and 3.7 have in common and 3.5 has not.
+// This file holds the code that etcd 3.6 and 3.7 share.
 
 type (
 	// RaftStatus is raft's own view of the member and its followers.
 	RaftStatus = raft.Status
-	// RaftProgress is how far one follower has come.
+	// RaftProgress is the replication progress of one follower.
 	RaftProgress = tracker.Progress
-	// WALFile is a write-ahead log that is open to write.
+	// WALFile is a write-ahead log that is open for writing.
 	WALFile = etcdwal.WAL
 	// ReadTx reads from the database that etcd has open.
 	ReadTx = backend.ReadTx
-	// Backend is that database.
+	// Backend is etcd's open database.
 	Backend = backend.Backend
 )
 
@@ -45,38 +45,39 @@ const (
 	Replicating  = tracker.StateReplicate
 	DefaultQuota = storage.DefaultQuotaBytes
 
-	// MembersAreReplayed: etcd takes its members from the database, and so knows them as
-	// soon as it has started.
+	// MembersAreReplayed is false because etcd reads its members from the database, and so knows them as soon as it
+	// has started.
 	MembersAreReplayed = false
 )
 
-// ErrCompacted says that a revision is no longer in the history.
+// ErrCompacted means that a revision is no longer in the history.
 var ErrCompacted = mvcc.ErrCompacted
 
 var (
-	// KeyRecords is the bucket of the keys' records.
-	KeyRecords = schema.Key
-	// MetaKeys is the bucket of what is known of all keys.
-	MetaKeys = schema.Meta
+	// KeyBucket holds the revisions of all keys.
+	KeyBucket = schema.Key
+	// MetaBucket holds the metadata of the key space.
+	MetaBucket = schema.Meta
 )
 
 var (
-	// CreateWAL makes a write-ahead log that holds its metadata.
+	// CreateWAL creates a write-ahead log with the given metadata.
 	CreateWAL = etcdwal.Create
-	// RepairWAL cuts off a torn tail.
+	// RepairWAL truncates a torn write at the end of the WAL.
 	RepairWAL = etcdwal.Repair
 
 	walSnapshots, walOpen = etcdwal.ValidSnapshotEntries, etcdwal.Open
 )
 
-// SetHashRevision names the revision in etcd's answer.
-func SetHashRevision(answer *etcdserverpb.HashKVResponse, revision int64) {
-	answer.HashRevision = revision
+// SetHashRevision sets the hashed revision in a HashKV response.
+func SetHashRevision(response *etcdserverpb.HashKVResponse, revision int64) {
+	response.HashRevision = revision
 }
 
-// WriteDatabase writes the members, and that their entries are applied.
-// etcd's storage code panics where it cannot write; the caller's process then
-// ends, having promised nothing, and the same authorization begins anew.
+// WriteDatabase creates a database with the members and marks their entries as applied.
+//
+// etcd's storage code panics if it cannot write. The process then exits before the member has voted, and the same
+// authorization can start over.
 func WriteDatabase(path string, cluster *membership.RaftCluster, applied uint64, log *zap.Logger) {
 	db := backend.NewDefaultBackend(log, path)
 	schema.CreateMetaBucket(db.BatchTx())
@@ -85,33 +86,33 @@ func WriteDatabase(path string, cluster *membership.RaftCluster, applied uint64,
 		cluster.AddMember(m, membership.ApplyBoth)
 	}
 	cindex.UpdateConsistentIndexForce(db.BatchTx(), applied, firstTerm)
-	_ = db.Close() // commits and syncs; its failure is a panic
+	_ = db.Close() // commits and syncs; panics on failure
 }
 
-// etcdsDecoder is etcd's own.
-type etcdsDecoder struct{ etcdwal.Decoder }
+// upstreamDecoder adapts etcd's decoder to WALDecoder.
+type upstreamDecoder struct{ etcdwal.Decoder }
 
-// NewWALDecoder reads the segments of a write-ahead log.
+// NewWALDecoder returns a decoder for the segments of a write-ahead log.
 func NewWALDecoder(segments []*os.File) WALDecoder {
 	readers := make([]fileutil.FileReader, len(segments))
 	for i, f := range segments {
 		readers[i] = fileutil.NewFileReader(f)
 	}
-	return etcdsDecoder{etcdwal.NewDecoder(readers...)}
+	return upstreamDecoder{etcdwal.NewDecoder(readers...)}
 }
 
-func (d etcdsDecoder) Next() (WALRecord, error) {
+func (d upstreamDecoder) Next() (WALRecord, error) {
 	var r walpb.Record
 	if err := d.Decode(&r); err != nil {
 		return WALRecord{}, err
 	}
-	return recordOf(&r), nil
+	return convertRecord(&r), nil
 }
 
-// MemberID is the member's own ID.
+// MemberID returns the server's member ID.
 func MemberID(s *etcdserver.EtcdServer) types.ID { return s.MemberID() }
 
-// StorageVersion is the release line that the data has the form of; empty if unknown.
+// StorageVersion returns the storage version as a release line, or "" if it is unknown.
 func StorageVersion(s *etcdserver.EtcdServer) string {
 	if v := s.StorageVersion(); v != nil {
 		return etcd.Version{Major: int(v.Major), Minor: int(v.Minor)}.Line()

@@ -13,10 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// firstTerm is the raft term of the entries with which a member's log begins.
+// firstTerm is the raft term of a member's initial log entries.
 const firstTerm = 1
 
-// BinaryVersion is the etcd release that this program embeds.
+// BinaryVersion returns the etcd release that this binary embeds.
 func BinaryVersion() etcd.Version {
 	v, err := etcd.ParseVersion(version.Version)
 	if err != nil {
@@ -25,11 +25,11 @@ func BinaryVersion() etcd.Version {
 	return v
 }
 
-// HardState is raft's, as every release line has it.
+// HardState is raft's hard state, independent of the release line.
 type HardState struct{ Term, Vote, Commit uint64 }
 
-// StateOf is the hard state in raft's status.
-func StateOf(s RaftStatus) HardState { return stateOf(s.HardState) }
+// HardStateOf returns the hard state in raft's status.
+func HardStateOf(s RaftStatus) HardState { return fromRaftHardState(s.HardState) }
 
 // The kinds of records in a write-ahead log.
 const (
@@ -49,13 +49,13 @@ type WALRecord struct {
 
 // WALDecoder reads the records of a write-ahead log one after the other.
 type WALDecoder interface {
-	Next() (WALRecord, error) // io.EOF at the end; io.ErrUnexpectedEOF where the last record is torn
+	Next() (WALRecord, error) // io.EOF at the end; io.ErrUnexpectedEOF if the last record is torn
 	LastCRC() uint32
 	UpdateCRC(previous uint32)
 }
 
-// OpenWAL opens a log to write to, at its last snapshot that is committed, and reads
-// it to its end.
+// OpenWAL opens a WAL for writing at its last committed snapshot and reads it to the end. It also returns the hard
+// state and the position of the last entry.
 func OpenWAL(log *zap.Logger, dir string) (*WALFile, HardState, memberapi.LogPosition, error) {
 	snapshots, err := walSnapshots(log, dir)
 	if err == nil && len(snapshots) == 0 {
@@ -73,31 +73,32 @@ func OpenWAL(log *zap.Logger, dir string) (*WALFile, HardState, memberapi.LogPos
 	if err != nil {
 		return nil, HardState{}, memberapi.LogPosition{}, errors.Join(fmt.Errorf("read from the last snapshot mark: %w", err), w.Close())
 	}
-	return w, stateOf(state), endOf(last, entries), nil
+	return w, fromRaftHardState(state), lastPosition(last, entries), nil
 }
 
 // SaveState writes a hard state to the end of a log.
-func SaveState(w *WALFile, s HardState) error { return w.Save(raftState(s), nil) }
+func SaveState(w *WALFile, s HardState) error { return w.Save(toRaftHardState(s), nil) }
 
-// SaveFirst completes the first save: the additions of members, all of them committed.
-func SaveFirst(w *WALFile, additions [][]byte) error {
+// SaveInitialEntries performs the first save of a WAL: it writes the ConfChanges that add the members, as committed
+// entries.
+func SaveInitialEntries(w *WALFile, confChanges [][]byte) error {
 	var entries []raftEntry
-	for i, data := range additions {
-		entries = append(entries, memberChange(firstTerm, uint64(i+1), data))
+	for i, data := range confChanges {
+		entries = append(entries, newConfChangeEntry(firstTerm, uint64(i+1), data))
 	}
-	return w.Save(raftState(HardState{Term: firstTerm, Commit: uint64(len(entries))}), entries)
+	return w.Save(toRaftHardState(HardState{Term: firstTerm, Commit: uint64(len(entries))}), entries)
 }
 
 // CountKeys counts the keys at a revision.
 func CountKeys(ctx context.Context, e *embed.Etcd, revision int64) (int, error) {
-	r, err := e.Server.KV().Range(ctx, []byte{0}, []byte{}, countAt(revision))
+	r, err := e.Server.KV().Range(ctx, []byte{0}, []byte{}, countOptions(revision))
 	if err != nil {
 		return 0, err
 	}
 	return r.Count, nil
 }
 
-// V2Entries is how far a log holds entries of etcd's v2 API, and from where etcd replays it.
+// V2Entries holds the index of the last v2 API entry in a WAL, and the snapshot index from which etcd replays the WAL.
 type V2Entries struct {
 	Last, Snapshot uint64
 	Problem        string // why the log cannot be read

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/grpc"
 )
 
-// Gateway answers JSON with what etcd's gRPC services say at the other end of the connection.
-func Gateway(ctx context.Context, conn *grpc.ClientConn) (http.Handler, error) {
+// NewGateway returns a handler that translates JSON requests into calls of etcd's gRPC services on conn.
+func NewGateway(ctx context.Context, conn *grpc.ClientConn) (http.Handler, error) {
 	mux := newGatewayMux()
 	for _, register := range []func(context.Context, *gatewayMux, *grpc.ClientConn) error{
 		gw.RegisterKVHandler, gw.RegisterWatchHandler, gw.RegisterLeaseHandler, gw.RegisterClusterHandler,

@@ -15,7 +15,7 @@ type gatewayMux = runtime.ServeMux
 
 func newGatewayMux() *gatewayMux { return runtime.NewServeMux() }
 
-// HandleVersion answers /version, and /debug/vars.
+// HandleVersion registers /version and /debug/vars.
 func HandleVersion(log *zap.Logger, mux *http.ServeMux, s *etcdserver.EtcdServer) {
 	etcdhttp.HandleBasic(log, mux, s)
 }

@@ -14,7 +14,7 @@ import (
 
 type gatewayMux = runtime.ServeMux
 
-// newGatewayMux writes JSON as etcd does: fields by their names in etcd's API, and none that is zero.
+// newGatewayMux returns a mux that encodes JSON as etcd does: with protobuf field names and without zero values.
 func newGatewayMux() *gatewayMux {
 	return runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, &runtime.HTTPBodyMarshaler{
 		Marshaler: &runtime.JSONPb{
@@ -24,7 +24,7 @@ func newGatewayMux() *gatewayMux {
 	}))
 }
 
-// HandleVersion answers /version, and /debug/vars.
+// HandleVersion registers /version and /debug/vars.
 func HandleVersion(_ *zap.Logger, mux *http.ServeMux, s *etcdserver.EtcdServer) {
 	etcdhttp.HandleDebug(mux)
 	etcdhttp.HandleVersion(mux, s)

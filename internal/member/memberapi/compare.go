@@ -2,39 +2,37 @@ package memberapi
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// PathCompare takes a CompareRequest by POST and answers with a Report.
+// PathCompare accepts a CompareRequest by POST and responds with a Report.
 const PathCompare = "/v1/compare"
 
-// CompareRequest has a member hash all its keys up to a revision, to be compared with
-// those of the other members. It answers at once, and reads while clients are served;
-// the hash is then one of Etcd.Hashes. The agent refuses when it is another member, or
-// when etcd does not run.
+// CompareRequest asks a member to hash all its keys up to a revision, so that the operator can compare the members.
+// The agent responds immediately and hashes in the background while it serves clients; the result appears in
+// Etcd.Hashes. The agent rejects the request if the IDs name another member or if etcd is not running.
 type CompareRequest struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
 	Revision  int64          `json:"revision"`
-	// Round counts the comparisons: one that was begun, or an earlier one, begins no
-	// second time.
+	// Round numbers the comparisons. The agent ignores a round that it has already started, and every earlier round.
 	Round int64 `json:"round"`
 }
 
-// Comparing is how it stands with a member's hashes.
-type Comparing struct {
-	// Runs: it reads its keys.
-	Runs bool `json:"runs,omitempty"`
-	// Round is that of the last request; zero when there was none since etcd started.
+// ComparisonStatus is the state of a member's key hashing.
+type Comparing /*=>ComparisonStatus*/ struct {
+	// Running is true while the member is hashing its keys.
+	Runs/*=>Running*/ bool `json:"runs,omitempty"`
+	// Round is the round of the last request, or zero if there was none.
 	Round int64 `json:"round,omitempty"`
-	// Seconds is how long ago the last one ended, a compaction brought a hash, or etcd
-	// started: the latest of these.
+	// Seconds is the time since the last comparison finished or a compaction produced a hash. Without either, it
+	// counts from the start of etcd.
 	Seconds int64 `json:"seconds"`
 }
 
-// KeysHash is etcd's hash of all keys up to a revision, which each compaction computes
-// too. Members whose keys are the same have the same one for the same two revisions.
+// KeysHash is etcd's hash of all keys up to a revision. Every compaction also computes one. Members with the same keys
+// have the same Hash for the same Revision and CompactRevision.
 type KeysHash struct {
 	Revision        int64  `json:"revision"`
 	CompactRevision int64  `json:"compactRevision"`
 	Hash            uint32 `json:"hash"`
-	// Round is that of the request; zero where a compaction has brought it.
+	// Round is the round of the CompareRequest, or zero if a compaction produced the hash.
 	Round int64 `json:"round,omitempty"`
 }

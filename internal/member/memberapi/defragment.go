@@ -2,29 +2,28 @@ package memberapi
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// PathDefragment takes a DefragmentRequest by POST and answers with a Report.
+// PathDefragment accepts a DefragmentRequest by POST and responds with a Report.
 const PathDefragment = "/v1/defragment"
 
-// DefragmentRequest tells a member to copy its database into a new file without
-// the free pages of the old one. It answers at once; Etcd.Defragmenting is true
-// until that is done, and the member answers no client meanwhile. The agent
-// refuses when it is another member, a learner, or the leader of others, and when
-// etcd does not run.
+// DefragmentRequest asks a member to copy its database into a new file without the free pages. The agent responds
+// immediately. Until the copy is complete, Etcd.Defragmenting is true and the member serves no client. The agent
+// rejects the request if the IDs name another member, if the member is a learner or leads other voters, or if etcd is
+// not running.
 type DefragmentRequest struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
-	// After is Defragmentation.Number of the last one that the operator knows of,
-	// so that a request that comes late begins no second one.
+	// After is the last Defragmentation.Number that the operator has seen. It prevents a delayed request from starting
+	// a second defragmentation.
 	After int `json:"after"`
 }
 
-// Defragmentation is the last one since the agent started.
+// Defragmentation is the result of the last defragmentation since the agent started.
 type Defragmentation struct {
-	Number  int     `json:"number"`          // it is the so manieth; the first is 1
-	Seconds float64 `json:"seconds"`         // how long the member answered nobody
-	Error   string  `json:"error,omitempty"` // why it failed
-	// Bytes is the size of the copy.
+	Number  int     `json:"number"`          // sequence number, starting at 1
+	Seconds float64 `json:"seconds"`         // how long the member served no client
+	Error   string  `json:"error,omitempty"` // empty on success
+	// Bytes is the size of the database afterwards.
 	Bytes int64 `json:"bytes"`
-	// Compacted is Etcd.Compacted when it began.
+	// Compacted is the value of Etcd.Compacted when the defragmentation started.
 	Compacted int64 `json:"compacted"`
 }

@@ -1,15 +1,14 @@
 package memberapi
 
-// Port is where every agent serves this protocol.
+// Port is the TCP port on which every agent serves this protocol.
 const Port = 2382
 
-// OperatorCommonName is the client identity that an agent obeys: the common name
-// of the operator's certificate under the cluster's control CA. For the one other
-// see RestoreCommonName.
+// OperatorCommonName is the common name of the operator's client certificate, signed by the cluster's control CA. The
+// agent accepts all requests from this client. The only other permitted client is RestoreCommonName.
 const OperatorCommonName = "quorate-operator"
 
-// Paths of the protocol. Every answer is JSON; a refusal is a Refusal with
-// status 409, malformed input one with 400.
+// Paths of the protocol. Every response is JSON. A rejected request gets a Refusal with status 409, and a malformed
+// request gets a Refusal with status 400.
 const (
 	PathReport    = "/v1/report"  // GET: Report
 	PathAuthorize = "/v1/admit"   // POST AuthorizeRequest: Report. Idempotent.

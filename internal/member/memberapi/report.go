@@ -2,27 +2,27 @@ package memberapi
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// State says what an agent is doing.
+// State is the lifecycle state of an agent.
 type State string
 
 const (
-	// StateWaiting: the disk holds no cluster's data and waits to be authorized.
+	// StateWaiting means that the volume holds no cluster data and the agent waits for an authorization.
 	StateWaiting State = "Waiting"
-	// StateStarting: etcd was started and has not joined its cluster yet, or its
-	// first data is being restored from a snapshot.
+	// StateStarting means that etcd has not joined its cluster yet, or that its initial data is being restored from a
+	// snapshot.
 	StateStarting State = "Starting"
-	// StateRunning: etcd runs. It may still lack a leader.
+	// StateRunning means that etcd is running. It may still have no leader.
 	StateRunning State = "Running"
-	// StateRefused: the agent will not start etcd on this disk; Reason and
-	// Message say why and what to do.
+	// StateRefused means that the agent will not start etcd on this volume. Report.Reason and Report.Message give the
+	// cause and the next step.
 	StateRefused State = "Refused"
-	// StateRemoved: the cluster has removed this member; etcd is stopped.
+	// StateRemoved means that the cluster has removed this member and etcd is stopped.
 	StateRemoved State = "Removed"
-	// StateStopping: the pod was told to stop.
+	// StateStopping means that the pod is terminating.
 	StateStopping State = "Stopping"
 )
 
-// Reason names a refusal, CamelCase, for conditions and Events.
+// Reason is the CamelCase cause of a refusal, for use in conditions and Events.
 type Reason string
 
 const (
@@ -30,24 +30,26 @@ const (
 	// Next: Put the right volume back, or declare the member lost.
 	ReasonForeignData Reason = "ForeignData"
 	// ReasonCopiedVolume: the volume is a copy of one that belongs to another pod.
-	// Next: Make a new cluster of it: docs/restore.md#from-a-copied-volume.
+	// Next: Create a new cluster from it: docs/restore.md#from-a-copied-volume.
 	ReasonCopiedVolume Reason = "CopiedVolume"
 	// ReasonNotAuthorized: the volume has data that Quorate does not know.
-	// Next: Make a new cluster of it under another name: docs/restore.md#from-a-copied-volume. Only if nobody needs it, delete the PVC and the pod.
+	// Next: Create a new cluster from it under another name: docs/restore.md#from-a-copied-volume.
+	// Delete the PVC and the pod only if the data is not needed.
 	ReasonNotAuthorized Reason = "NotAuthorized"
 	// ReasonNewerData: a newer release of etcd has written the data.
 	// Next: Set spec.version to that release line or a newer one.
 	ReasonNewerData Reason = "NewerData"
-	// ReasonCorruptWAL: the write-ahead log is corrupt: two starts of the pod found it. The database may be whole.
-	// Next: None while the others are a quorum: the member is replaced. Without one: docs/lost-quorum.md#a-log-is-corrupt-and-its-database-is-whole.
+	// ReasonCorruptWAL: the write-ahead log is corrupt, as confirmed by two starts of the pod. The database may be intact.
+	// Next: None if the other members have a quorum: the member is replaced.
+	// Without a quorum: docs/lost-quorum.md#a-log-is-corrupt-and-its-database-is-whole.
 	ReasonCorruptWAL Reason = "CorruptWAL"
-	// ReasonCorruptDatabase: the database is corrupt: two starts of the pod found it.
-	// Next: None. The member is replaced while the others are a quorum.
+	// ReasonCorruptDatabase: the database is corrupt, as confirmed by two starts of the pod.
+	// Next: None. The member is replaced if the other members have a quorum.
 	ReasonCorruptDatabase Reason = "CorruptDatabase"
-	// ReasonDataLost: the data of the member is gone: two starts of the pod found it.
-	// Next: None. The member is replaced while the others are a quorum.
+	// ReasonDataLost: the data of the member is missing, as confirmed by two starts of the pod.
+	// Next: None. The member is replaced if the other members have a quorum.
 	ReasonDataLost Reason = "DataLost"
-	// ReasonSuspectedDataLoss: one start of the pod found the data gone or corrupt. That proves nothing until another
+	// ReasonSuspectedDataLoss: one start of the pod found the data missing or corrupt. The loss is not confirmed until another
 	// start finds the same.
 	// Next: None. The pod restarts to check again.
 	ReasonSuspectedDataLoss Reason = "SuspectedDataLoss"
@@ -62,62 +64,61 @@ const (
 	ReasonCrashed Reason = "Crashed"
 )
 
-// Contents says what lies on a volume.
+// Contents classifies the etcd data on a volume.
 type Contents string
 
 const (
-	// ContentsEmpty: no data directory.
+	// ContentsEmpty means that the volume has no data directory.
 	ContentsEmpty Contents = "Empty"
-	// ContentsNotBootstrapped: a WAL with only metadata, killed while being bootstrapped.
-	// While the cluster is not formed it counts as empty.
+	// ContentsNotBootstrapped means that the WAL holds only metadata, because the member was killed during its
+	// bootstrap. The volume counts as empty until the cluster is formed.
 	ContentsNotBootstrapped Contents = "Unborn"
-	// ContentsData: a WAL with a hard state or an entry.
+	// ContentsData means that the WAL holds a hard state or an entry.
 	ContentsData Contents = "Data"
 )
 
-// Volume is what an agent knows of the disk below it.
+// Volume describes the agent's volume.
 type Volume struct {
-	// ID is a UUID that the agent created when it first saw this volume. An
-	// emptied or replaced volume has another one.
+	// ID is a UUID that the agent generated when it first saw this volume. An emptied or replaced volume gets a new ID.
 	ID       string   `json:"id"`
 	Contents Contents `json:"contents"`
-	// Starts is how many starts of the pod, some minutes apart, have found the volume empty and
-	// never authorized; zero from an agent that does not count them. Again: the next would count.
-	Starts int  `json:"starts,omitempty"`
-	Again  bool `json:"again,omitempty"`
-	// Authorization is what the operator authorized this volume to; nil if nothing.
+	// EmptyStarts counts the pod starts, at least a minute apart, that found the volume empty and never authorized. It
+	// is zero if none was counted. RestartWouldCount is true if another start would increase the count.
+	Starts/*=>EmptyStarts*/ int       `json:"starts,omitempty"`
+	Again/*=>RestartWouldCount*/ bool `json:"again,omitempty"`
+	// Authorization is the identity that the operator authorized for this volume, or nil if there is none.
 	Authorization *Authorization `json:"admission,omitempty"`
-	// Kept is the release line before the step to which a snapshot of the database
-	// was taken that lies on the volume; empty when none does.
-	Kept string `json:"kept,omitempty"`
-	// Halted is the grant under which etcd is kept from starting; empty when it is not.
+	// UpgradeSnapshot is the target release line, such as "3.7", of the pre-upgrade snapshot on the volume. It is
+	// empty if there is no such snapshot.
+	Kept/*=>UpgradeSnapshot*/ string `json:"kept,omitempty"`
+	// Halted is the HaltRequest.Grant that keeps etcd from starting. It is empty if etcd is not halted.
 	Halted string `json:"halted,omitempty"`
-	// Survived is the last grant under which this member became a cluster of its own.
+	// Survived is the Grant of the last ForceNewClusterRequest that this member completed.
 	Survived string `json:"survived,omitempty"`
 }
 
-// Authorization is the identity under which a volume may start by itself. The
-// agent writes and syncs it beside the data before the first start.
+// Authorization is the identity under which the agent may start etcd on a volume without the operator. The agent syncs
+// it to the volume, next to the data, before the first start.
 type Authorization struct {
-	// Token is the bootstrap's; empty for a member that joined later.
+	// Token is the initial cluster token of the bootstrap. It is empty for a member that joined later.
 	Token     string         `json:"token"`
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
-	// Members are the names and peer URLs of the bootstrap, or at the time of joining.
+	// Members are the names and peer URLs of the cluster at the time of the bootstrap or the join.
 	Members []Peer `json:"members"`
-	// Formed is set once the operator has confirmed, and recorded, that the
-	// cluster was seen with a quorum. Until then no client is served.
+	// Formed is set once the operator has seen the cluster with a quorum and has recorded that. Until then the member
+	// is not ready for clients.
 	Formed bool `json:"formed"`
-	// Restored is the snapshot with whose data the bootstrap began; nil for one that
-	// began empty, and for a member that joined later.
+	// Restored is the snapshot from which the cluster was bootstrapped. It is nil if the cluster started empty or the
+	// member joined later.
 	Restored *Restored `json:"restored,omitempty"`
 }
 
-// Restored is a Restore that was granted.
+// Restored is a Restore that the agent has accepted.
 type Restored struct {
 	Restore
-	// Revision is the first one of the restored cluster: no key was written to it
-	// for as long as it is the last.
+	// Revision is the first revision of the restored cluster. While it is also the current revision, no key has been
+	// written since the restore.
 	Revision int64 `json:"revision"`
 }
 
@@ -127,79 +128,74 @@ type Peer struct {
 	PeerURL string          `json:"peerURL"`
 }
 
-// Report is all that an agent sees.
+// Report is the agent's complete view of its member.
 type Report struct {
 	Member  etcd.MemberName `json:"member"`
 	State   State           `json:"state"`
 	Reason  Reason          `json:"reason,omitempty"`
 	Message string          `json:"message,omitempty"`
-	// Confirmed: an earlier start of the pod, or of its container, found the same Reason.
-	// Only then is a corrupt log or database, or lost data, evidence of a loss. An agent of
-	// an older release never says it: it may have read a log that was being written.
+	// Confirmed is true if an earlier start of the pod or its container found the same Reason. A corrupt WAL, a
+	// corrupt database or missing data is evidence of data loss only when it is confirmed.
 	Confirmed bool   `json:"confirmed,omitempty"`
 	Volume    Volume `json:"volume"`
 	// Binary is the etcd release that the agent embeds, such as "3.7.3".
 	Binary string `json:"binary"`
-	// Etcd is what the embedded server says of itself; nil unless it runs.
+	// Etcd is the status of the embedded server, or nil if etcd is not running.
 	Etcd *Etcd `json:"etcd,omitempty"`
-	// Step is the preparation for another release line, since the agent started;
-	// nil when there is none.
-	Step *Step `json:"step,omitempty"`
-	// Trust is whom the member trusts; nil from an agent that does not tell.
+	// Upgrade is the preparation for another release line, or nil if none was requested since the agent started.
+	Step/*=>Upgrade*/ *Step `json:"step,omitempty"`
+	// Trust holds the digests of the member's CA bundles and certificates. Nil means unknown.
 	Trust *Trust `json:"trust,omitempty"`
-	// Snapshot is what of a snapshot lies on the volume; nil when nothing does.
+	// Snapshot describes the snapshot that is staged on the volume or being received, or is nil if there is none.
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
-	// Log is how far the member's log goes; nil while etcd runs, or where that cannot
-	// be read.
+	// Log is the position of the last WAL entry. It is nil while etcd is running or if the WAL cannot be read.
 	Log *LogPosition `json:"log,omitempty"`
-	// Database is how far the member's database goes, whatever became of the log beside it; nil
-	// while etcd runs, and from an agent of an older release.
+	// Database is the last entry that the database applied, regardless of the state of the WAL. It is nil while etcd
+	// is running and before the agent has read the volume.
 	Database *DatabasePosition `json:"database,omitempty"`
-	// Listed is the cluster as this member has applied it, told while it knows no
-	// leader or is halted. It may be of the past.
-	Listed etcd.Members `json:"listed,omitempty"`
+	// LocalMembers is the member list as this member has applied it, and may be stale. It is set only while the member
+	// knows no leader or is halted.
+	Listed/*=>LocalMembers*/ etcd.Members `json:"listed,omitempty"`
 }
 
-// Etcd is what an embedded server says of itself. All of it is local: nothing
-// here was agreed on by a quorum.
+// Etcd is the status of an embedded server. All values are local; none is confirmed by a quorum.
 type Etcd struct {
 	ClusterID    etcd.ClusterID `json:"clusterID"`
 	MemberID     etcd.MemberID  `json:"memberID"`
-	Leader       etcd.MemberID  `json:"leader"`            // zero: none known
-	Stalled      bool           `json:"stalled,omitempty"` // its disk has not answered for some seconds, and no leader is told
+	Leader       etcd.MemberID  `json:"leader"`            // zero if no leader is known
+	Stalled      bool           `json:"stalled,omitempty"` // the disk has not responded for several seconds; Leader is then zero
 	IsLearner    bool           `json:"isLearner,omitempty"`
-	Voters       int            `json:"voters,omitempty"` // that it knows of, itself included; zero: not told
+	Voters       int            `json:"voters,omitempty"` // known voters, including this member; zero if unknown
 	Term         uint64         `json:"term"`
-	Index        uint64         `json:"index"`               // raft index committed
-	AppliedIndex uint64         `json:"appliedIndex"`        // raft index applied
-	Revision     int64          `json:"revision"`            // of the key space; 1 when nothing was ever written
+	Index        uint64         `json:"index"`               // committed raft index
+	AppliedIndex uint64         `json:"appliedIndex"`        // applied raft index
+	Revision     int64          `json:"revision"`            // revision of the key space; 1 if no key was ever written
 	DBSize       int64          `json:"dbSize"`              // bytes allocated
 	DBSizeInUse  int64          `json:"dbSizeInUse"`         // bytes in use
 	Quota        int64          `json:"quota"`               // bytes; the configured backend quota
 	Version      string         `json:"version"`             // cluster version, such as "3.7.0"; empty while undecided
-	Storage      string         `json:"storage,omitempty"`   // release line that the data has the form of; empty if that is not recorded
+	Storage      string         `json:"storage,omitempty"`   // storage version as a release line; empty if not recorded
 	Downgrade    string         `json:"downgrade,omitempty"` // release line that the cluster is being downgraded to
 	Alarms       []string       `json:"alarms,omitempty"`
-	// Corrupt are the members that a CORRUPT alarm names; zero stands for one
-	// that etcd could not tell.
+	// Corrupt lists the members with a CORRUPT alarm. ID zero stands for a member that etcd could not identify.
 	Corrupt []etcd.MemberID `json:"corrupt,omitempty"`
-	// NoSpace are the members that a NOSPACE alarm names: nobody can write.
+	// NoSpace lists the members with a NOSPACE alarm. The cluster rejects writes while the list is not empty.
 	NoSpace []etcd.MemberID `json:"noSpace,omitempty"`
-	// Compacted is the revision before which nothing of the history is left.
+	// Compacted is the compaction revision. The history before it is deleted.
 	Compacted int64 `json:"compacted"`
-	// Hashes are those of the latest compactions, and then those that the operator has
-	// asked for, each oldest first.
+	// Hashes lists the hashes of the latest compactions, followed by the hashes that the operator requested. Each
+	// group is ordered oldest first.
 	Hashes []KeysHash `json:"hashes,omitempty"`
-	// Comparing is nil from an agent that hashes nothing by itself.
+	// Comparing is the state of the key hashing. Nil means unknown.
 	Comparing *Comparing `json:"comparing,omitempty"`
-	// Defragmenting: the database is being copied, and the member answers nobody.
-	// What is reported of the database is what was known before.
+	// Defragmenting is true while the database is being copied. The member serves no client during that time, and the
+	// database fields hold their last known values.
 	Defragmenting bool `json:"defragmenting,omitempty"`
 	// Defragmented is the last defragmentation; nil when there was none since the
 	// agent started.
 	Defragmented *Defragmentation `json:"defragmented,omitempty"`
-	Ready        bool             `json:"ready"` // what /readyz answers
-	// Drained is the withdrawal for which this server's clients were last told to
-	// connect anew; empty when none was, nil from an agent that knows no drain.
+	Ready        bool             `json:"ready"` // the result of /readyz
+	// Drained is the DrainID of the last drain. It points to an empty string if this server was never drained. Nil
+	// means unknown.
 	Drained *string `json:"drained,omitempty"`
 }

@@ -6,40 +6,35 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// AuthorizeRequest authorizes an empty volume to the bootstrap of a cluster. The agent
-// refuses when the volume's ID differs, when it holds data, or when it was
-// authorized under another token.
+// AuthorizeRequest authorizes an empty volume to take part in the bootstrap of a cluster. The agent rejects the
+// request if the volume has another ID, holds data, or was authorized with another token.
 type AuthorizeRequest struct {
 	VolumeID string `json:"volumeID"`
 	Token    string `json:"token"`
 	Members  []Peer `json:"members"`
-	// Restore is the snapshot with whose data the cluster begins; nil: with none.
-	// The agent refuses when that snapshot is not staged, or when its etcd cannot
-	// read it. An agent that knows no snapshots ignores the field: hand it only to
-	// one that reports the snapshot as staged.
+	// Restore selects the snapshot from which the cluster starts. Nil means that it starts empty. The agent rejects
+	// the request if the snapshot is not staged or if its etcd release cannot read it.
 	Restore *Restore `json:"restore,omitempty"`
 }
 
-// FormedRequest tells an authorized volume that its cluster is formed. The
-// agent refuses when its authorization names another cluster.
+// FormedRequest confirms to an authorized member that its cluster is formed. The agent rejects the request if its
+// authorization names another cluster.
 type FormedRequest struct {
 	VolumeID  string         `json:"volumeID"`
 	ClusterID etcd.ClusterID `json:"clusterID"`
 }
 
-// DiscardRequest ends a bootstrap that never reached a quorum: the agent stops
-// etcd, wipes the data and forgets the authorization. It refuses when the volume
-// was formed, when the token is another one, or when any key was ever written
-// since the bootstrap. A restored snapshot has to be staged anew for the next one.
+// DiscardRequest aborts a bootstrap that never reached a quorum: the agent stops etcd and deletes the data and the
+// authorization. It rejects the request if the cluster is formed, if the token differs, or if any key was written
+// since the bootstrap. A restored snapshot must be staged again for the next bootstrap.
 type DiscardRequest struct {
 	VolumeID string `json:"volumeID"`
 	Token    string `json:"token"`
 }
 
-// JoinRequest authorizes an empty volume to a formed cluster, as the learner that
-// a linearizable member list shows as added and never started. The agent
-// refuses when the volume's ID differs, when it holds data, or when it was
-// authorized as anything else.
+// JoinRequest authorizes an empty volume to join a formed cluster as a learner. A linearizable member list must show
+// that learner as added and never started. The agent rejects the request if the volume has another ID, holds data, or
+// has a different authorization.
 type JoinRequest struct {
 	VolumeID  string         `json:"volumeID"`
 	ClusterID etcd.ClusterID `json:"clusterID"`
@@ -49,38 +44,34 @@ type JoinRequest struct {
 	Members []Peer `json:"members"`
 }
 
-// LeaveRequest tells a member that the cluster has removed it: it ends etcd at
-// once and never starts it again. Without it a member hears of its removal from
-// a peer that turns it away, and serves its clients until then, in vain. The
-// agent refuses when it is another member.
+// LeaveRequest notifies a member that the cluster has removed it. The agent stops etcd immediately and never starts it
+// again. Without this request, the member would accept client requests that cannot succeed until a peer rejects it.
+// The agent rejects the request if the IDs name another member.
 type LeaveRequest struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
 }
 
-// DrainRequest tells a member that its pod has left the client Service: every
-// client that is connected is told to connect anew, and so goes to another
-// member. What it has asked is still answered, and who addresses this very
-// member is served as before. The agent refuses when it is another member, or
-// when etcd does not run.
+// DrainRequest notifies a member that its pod has left the client Service. The member asks all connected clients to
+// reconnect, which moves them to other members. It still completes requests in progress, and still serves clients that
+// address it directly. The agent rejects the request if the IDs name another member or if etcd is not running.
 type DrainRequest struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
-	// Withdrawal names the occasion; it is reported as Etcd.Drained. The same one
-	// again changes nothing.
-	Withdrawal string `json:"withdrawal"`
+	// DrainID identifies this drain and is reported as Etcd.Drained. Repeating a request with the same ID has no effect.
+	Withdrawal/*=>DrainID*/ string `json:"withdrawal"`
 }
 
-// Refusal is the body of every answer that is not a success.
+// Refusal is the body of every unsuccessful response.
 type Refusal struct {
 	Reason  Reason `json:"reason,omitempty"`
 	Message string `json:"message"`
 }
 
-// Error makes a Refusal an error, as the client returns it.
+// Error implements error, so that the client can return a Refusal.
 func (r *Refusal) Error() string { return r.Message }
 
-// Refuse makes a Refusal. The message says the cause and the next step.
+// Refuse returns a Refusal with a formatted message. The message should give the cause and the next step.
 func Refuse(reason Reason, format string, args ...any) *Refusal {
 	return &Refusal{Reason: reason, Message: fmt.Sprintf(format, args...)}
 }

@@ -1,43 +1,39 @@
 package memberapi
 
-// PathSnapshot takes a snapshot of etcd's database by PUT, the SnapshotRequest in
-// the query (volume, size, sha256) and the whole plain file in the body, and
-// answers with a Snapshot. Idempotent. It is the one request that is also taken
-// from RestoreCommonName.
+// PathSnapshot accepts an etcd snapshot by PUT and responds with a Snapshot. The query holds the SnapshotRequest
+// (volume, size, sha256) and the body holds the complete plain file. The request is idempotent. It is the only request
+// that RestoreCommonName may send.
 const PathSnapshot = "/v1/snapshot"
 
-// RestoreCommonName is the common name, under the cluster's control CA, of the
-// certificate that a restore's Job bears. An agent takes PathSnapshot from it and
-// nothing else: it can put a file onto a volume that waits empty, and neither
-// read a report nor make anybody restore it.
+// RestoreCommonName is the common name of a restore Job's client certificate, signed by the cluster's control CA. The
+// agent allows this client only PathSnapshot: it can upload a file to an empty, waiting volume, but cannot read a
+// report or start a restore.
 const RestoreCommonName = "quorate-restore"
 
-// ReasonNoRoom is of a volume that is too small for what should be put on it.
+// ReasonNoRoom means that the volume has too little free space for the snapshot or the WAL.
 const ReasonNoRoom Reason = "NoRoom"
 
-// ReasonCorruptSnapshot is of a snapshot that is not what was announced, or that is
-// none of etcd's.
+// ReasonCorruptSnapshot means that the file does not match the request or is not an etcd snapshot.
 const ReasonCorruptSnapshot Reason = "CorruptSnapshot"
 
-// SnapshotRequest announces a snapshot. The agent takes it only while its volume
-// is empty and waits, and refuses one that its etcd cannot read or for which
-// there is no room. What is cut short leaves nothing; the same file again changes
-// nothing, and another one takes its place.
+// SnapshotRequest describes a snapshot upload. The agent accepts it only while it waits with an empty volume. It
+// rejects a snapshot that its etcd release cannot read or that does not fit. An interrupted upload leaves no file.
+// Uploading the same snapshot again has no effect, and a different snapshot replaces the staged one.
 type SnapshotRequest struct {
 	VolumeID string
-	Size     int64  // bytes of the whole file, as `etcdctl snapshot save` writes it
-	SHA256   string // of the whole file, in lower-case hexadecimal digits
+	Size     int64  // file size in bytes, as `etcdctl snapshot save` writes it
+	SHA256   string // checksum of the entire file, in lowercase hex
 }
 
-// Snapshot is what of a snapshot lies on a volume.
+// Snapshot describes a snapshot that is stored on a volume or being received.
 type Snapshot struct {
-	SHA256 string        `json:"sha256"` // of the whole file, in lower-case hexadecimal digits
-	Size   int64         `json:"size"`   // bytes of the whole file
+	SHA256 string        `json:"sha256"` // checksum of the entire file, in lowercase hex
+	Size   int64         `json:"size"`   // file size in bytes
 	State  SnapshotState `json:"state"`
-	// Received is how many bytes have arrived.
+	// Received is the number of bytes received so far.
 	Received int64 `json:"received"`
-	// Revision is the last one in the snapshot, Etcd the release line that wrote it;
-	// zero and empty until it is staged, or where it does not tell.
+	// Revision is the last revision in the snapshot, and Etcd is the release line that wrote it. Both are unset until
+	// the snapshot is staged, or if it does not record them.
 	Revision int64  `json:"revision,omitempty"`
 	Etcd     string `json:"etcd,omitempty"`
 }
@@ -46,25 +42,23 @@ type Snapshot struct {
 type SnapshotState string
 
 const (
-	// SnapshotReceiving: it is arriving.
+	// SnapshotReceiving means that the upload is in progress.
 	SnapshotReceiving SnapshotState = "Receiving"
-	// SnapshotStaged: all of it is there, synced, and has the SHA-256 that was
-	// announced. It waits for an authorization that names it.
+	// SnapshotStaged means that the file is complete, is synced and has the expected SHA-256. It is not used until an
+	// authorization names it.
 	SnapshotStaged SnapshotState = "Staged"
-	// SnapshotRestoring: it is being restored under an authorization.
+	// SnapshotRestoring means that an authorized restore of the snapshot is in progress.
 	SnapshotRestoring SnapshotState = "Restoring"
 )
 
-// Restore says that a bootstrap begins with the data of a snapshot. All members of
-// the bootstrap have the same.
+// Restore makes a bootstrap start from the data of a snapshot. All members of the bootstrap get the same value.
 type Restore struct {
-	// SHA256 is that of the snapshot that lies on every volume.
+	// SHA256 is the checksum of the snapshot that is staged on every volume.
 	SHA256 string `json:"sha256"`
-	// BumpRevisions is by how much the restored cluster's first revision lies above
-	// the snapshot's last, so that no client sees revisions go backwards. Zero or
-	// MarkCompacted: etcd knows one only with the other.
+	// BumpRevisions is added to the snapshot's last revision, so that clients never see the revision decrease. It must
+	// be positive exactly when MarkCompacted is set, because etcd supports the two only together.
 	BumpRevisions int64 `json:"bumpRevisions,omitempty"`
-	// MarkCompacted makes all of the snapshot's history count as compacted: who
-	// watches from a revision of it is told so.
+	// MarkCompacted marks the snapshot's entire history as compacted. A watch from one of its revisions then fails
+	// with a compaction error.
 	MarkCompacted bool `json:"markCompacted,omitempty"`
 }

@@ -2,7 +2,7 @@ package memberapi
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// PathPrepare takes a PrepareRequest by POST and answers with a Report. Idempotent.
+// PathPrepare accepts a PrepareRequest by POST and responds with a Report. The request is idempotent.
 const PathPrepare = "/v1/prepare"
 
 const (
@@ -11,32 +11,31 @@ const (
 	ReasonOlderData Reason = "OlderData"
 )
 
-// PrepareRequest tells a member to prepare for a step to another release line of
-// etcd: to find out whether that can read the data, to fix what it could not,
-// and to keep a snapshot of the database on the volume. The agent refuses when
-// it is another member, or when etcd does not run.
+// PrepareRequest asks a member to prepare for a change to another etcd release line. The member checks that the target
+// can read its data, fixes incompatible data, and saves a snapshot of the database on the volume. The agent rejects
+// the request if the IDs name another member or if etcd is not running.
 type PrepareRequest struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
-	// To is the release line, such as "3.7". Empty: the step is over, or given up;
-	// the kept snapshot is deleted.
+	// To is the target release line, such as "3.7". An empty value means that the upgrade is complete or canceled, and
+	// deletes the snapshot.
 	To string `json:"to"`
 }
 
-// Step is how far a member is prepared.
-type Step struct {
-	To    string    `json:"to"`
-	State StepState `json:"state"`
-	// Message is the cause and the next step, of a StepBlocked.
+// UpgradePreparation is the progress of a PrepareRequest.
+type Step /*=>UpgradePreparation*/ struct {
+	To    string           `json:"to"`
+	State PreparationState `json:"state"`
+	// Message gives the cause and the next step if State is PreparationBlocked.
 	Message string `json:"message,omitempty"`
 }
 
-// StepState is a state of a preparation.
-type StepState string
+// PreparationState is the state of an UpgradePreparation.
+type PreparationState string
 
 const (
-	StepWorking StepState = "Working"
-	StepReady   StepState = "Ready"
-	// StepBlocked: something is in the way; the agent looks again now and then.
-	StepBlocked StepState = "Blocked"
+	StepWorking/*=>PreparationWorking*/ PreparationState = "Working"
+	StepReady/*=>PreparationReady*/ PreparationState     = "Ready"
+	// PreparationBlocked means that a problem prevents the upgrade. The agent retries periodically.
+	StepBlocked/*=>PreparationBlocked*/ PreparationState = "Blocked"
 )

@@ -5,20 +5,19 @@ import (
 	"encoding/hex"
 )
 
-// Trust is whom a member trusts and what it shows, as digests: TrustDigest.
+// Trust holds digests of a member's CA bundles and certificates. See TrustDigest.
 type Trust struct {
-	// OnDisk is what its mounted Secret holds by now, Loaded what etcd has read as
-	// it started; empty while etcd does not run.
+	// OnDisk covers the peer and client CA bundles that are now in the mounted Secret. Loaded covers the bundles that
+	// etcd read at startup, and is empty while etcd is not running.
 	OnDisk string `json:"onDisk"`
 	Loaded string `json:"loaded,omitempty"`
-	// Control is what the control port goes by, which reads it at each handshake.
+	// Control covers the CA bundle of the control port, which is read at each handshake.
 	Control string `json:"control"`
-	// Leaves are the member's own certificates on its disk, which are read at each
-	// handshake.
+	// Leaves covers the member's own mounted certificates, which are read at each handshake.
 	Leaves string `json:"leaves"`
 }
 
-// TrustDigest names the contents of files. One that is not there counts as empty.
+// TrustDigest returns a digest of the contents of several files, as 16 hex digits. A missing file counts as empty.
 func TrustDigest(contents ...[]byte) string {
 	h := sha256.New()
 	for _, b := range contents {

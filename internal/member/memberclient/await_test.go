@@ -8,22 +8,22 @@ import (
 	"time"
 )
 
-// nobody is an address where nothing listens. TestRestoreBeforeNamesResolve has a member that comes late.
-const nobody = "127.19.1.1:1"
+// closedAddress has no listener. TestRestoreBeforeNamesResolve covers a member that becomes reachable later.
+const closedAddress = "127.19.1.1:1"
 
-// The wait for a member ends, and the error says what the attempts met.
+// TestAwaitConnectionGivesUp verifies that the wait times out and returns the error of the attempts.
 func TestAwaitConnectionGivesUp(t *testing.T) {
-	began := time.Now()
-	_, err := awaitConnection(t.Context(), nobody, 8*attemptPause)
-	if took := time.Since(began); !errors.Is(err, syscall.ECONNREFUSED) || took < 8*attemptPause {
-		t.Errorf("after %s: %v", took, err)
+	startTime := time.Now()
+	_, err := awaitConnection(t.Context(), closedAddress, 8*retryInterval)
+	if elapsed := time.Since(startTime); !errors.Is(err, syscall.ECONNREFUSED) || elapsed < 8*retryInterval {
+		t.Errorf("after %s: %v", elapsed, err)
 	}
 }
 
 func TestAwaitConnectionIsCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := awaitConnection(ctx, nobody, time.Hour); !errors.Is(err, context.Canceled) {
-		t.Errorf("it ends with %v", err)
+	if _, err := awaitConnection(ctx, closedAddress, time.Hour); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want context.Canceled", err)
 	}
 }

@@ -20,11 +20,11 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Client speaks to one agent.
+// Client sends requests to one agent. If the agent rejects a request, the error is a *memberapi.Refusal.
 type Client struct {
-	base string
-	http *http.Client
-	long *http.Client // bounded by the call's context alone
+	baseURL string
+	http    *http.Client
+	upload  *http.Client // has no timeout; only the call's context limits it
 }
 
 // New returns a client for the agent at address (host or IP, without
@@ -33,8 +33,8 @@ type Client struct {
 func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duration) *Client {
 	config := tlsConfig.Clone()
 	config.ServerName = serverName
-	at := net.JoinHostPort(address, strconv.Itoa(memberapi.Port))
-	transport := func(dial func(context.Context) (net.Conn, error)) http.RoundTripper {
+	hostPort := net.JoinHostPort(address, strconv.Itoa(memberapi.Port))
+	newTransport := func(dial func(context.Context) (net.Conn, error)) http.RoundTripper {
 		return fault.Agent(&http.Transport{
 			DialContext:            func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
 			TLSClientConfig:        config,
@@ -46,30 +46,30 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 			ExpectContinueTimeout:  timeout,
 		})
 	}
-	once := func(ctx context.Context) (net.Conn, error) { return bounds.Dial(ctx, at) }
-	await := func(ctx context.Context) (net.Conn, error) { return awaitConnection(ctx, at, connectLimit) }
+	dialOnce := func(ctx context.Context) (net.Conn, error) { return bounds.Dial(ctx, hostPort) }
+	dialWithRetry := func(ctx context.Context) (net.Conn, error) { return awaitConnection(ctx, hostPort, connectTimeout) }
 	return &Client{
-		base: "https://" + at,
-		http: &http.Client{Timeout: timeout, Transport: transport(once), CheckRedirect: stay},
-		long: &http.Client{Transport: transport(await), CheckRedirect: stay},
+		baseURL: "https://" + hostPort,
+		http:    &http.Client{Timeout: timeout, Transport: newTransport(dialOnce), CheckRedirect: ignoreRedirect},
+		upload:  &http.Client{Transport: newTransport(dialWithRetry), CheckRedirect: ignoreRedirect},
 	}
 }
 
-// stay makes a redirect an answer like any other: an agent has none to give.
-func stay(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+// ignoreRedirect stops the client from following a redirect, because a genuine agent never sends one.
+func ignoreRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 // Close drops the client's idle connections.
 func (c *Client) Close() {
 	c.http.CloseIdleConnections()
-	c.long.CloseIdleConnections()
+	c.upload.CloseIdleConnections()
 }
 
-// Report asks what the agent sees.
+// Report returns the agent's current report.
 func (c *Client) Report(ctx context.Context) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodGet, memberapi.PathReport, nil)
 }
 
-// Authorize authorizes the agent's empty volume to the bootstrap of a cluster.
+// Authorize authorizes the agent's empty volume to take part in a bootstrap.
 func (c *Client) Authorize(ctx context.Context, req memberapi.AuthorizeRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathAuthorize, req)
 }
@@ -79,67 +79,67 @@ func (c *Client) Formed(ctx context.Context, req memberapi.FormedRequest) (membe
 	return c.call(ctx, http.MethodPost, memberapi.PathFormed, req)
 }
 
-// Discard ends a bootstrap that never reached a quorum.
+// Discard aborts a bootstrap that never reached a quorum.
 func (c *Client) Discard(ctx context.Context, req memberapi.DiscardRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathDiscard, req)
 }
 
-// Join authorizes the agent's empty volume to a formed cluster, as a learner.
+// Join authorizes the agent's empty volume to join a formed cluster as a learner.
 func (c *Client) Join(ctx context.Context, req memberapi.JoinRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathJoin, req)
 }
 
-// Leave tells the agent's member that the cluster has removed it.
+// Leave notifies the member that the cluster has removed it.
 func (c *Client) Leave(ctx context.Context, req memberapi.LeaveRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathLeave, req)
 }
 
-// Drain tells the agent's member to send its clients elsewhere.
+// Drain asks the member to make its clients reconnect.
 func (c *Client) Drain(ctx context.Context, req memberapi.DrainRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathDrain, req)
 }
 
-// Prepare tells the agent's member to prepare for a step to another release line.
+// Prepare asks the member to prepare for a change to another etcd release line.
 func (c *Client) Prepare(ctx context.Context, req memberapi.PrepareRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathPrepare, req)
 }
 
-// Compare has the agent's member hash all its keys.
+// Compare asks the member to hash all its keys.
 func (c *Client) Compare(ctx context.Context, req memberapi.CompareRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathCompare, req)
 }
 
-// Defragment tells the agent's member to copy its database.
+// Defragment asks the member to defragment its database.
 func (c *Client) Defragment(ctx context.Context, req memberapi.DefragmentRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathDefragment, req)
 }
 
-// Halt stops etcd on the agent's member, or ends that.
+// Halt stops etcd on the member, or ends the halt if req.Grant is empty.
 func (c *Client) Halt(ctx context.Context, req memberapi.HaltRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathHalt, req)
 }
 
-// ForceNewCluster makes the agent's halted member a cluster of its own.
+// ForceNewCluster turns the halted member into a single-member cluster.
 func (c *Client) ForceNewCluster(ctx context.Context, req memberapi.SurviveRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathSurvive, req)
 }
 
-// PutSnapshot puts a snapshot onto the agent's empty volume. It takes as long as
-// body does and is bounded by ctx alone; body is not read where the agent refuses,
-// or has that very snapshot. An agent that cannot be reached yet is waited for.
+// PutSnapshot uploads a snapshot to the agent's empty volume. Only ctx limits its duration. It does not read body if
+// the agent rejects the request or already has the snapshot. It waits up to connectTimeout for an agent that is not
+// reachable yet.
 func (c *Client) PutSnapshot(ctx context.Context, req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
 	query := url.Values{"volume": {req.VolumeID}, "size": {strconv.FormatInt(req.Size, 10)}, "sha256": {req.SHA256}}
-	put, err := http.NewRequestWithContext(ctx, http.MethodPut, c.base+memberapi.PathSnapshot+"?"+query.Encode(), body)
+	put, err := http.NewRequestWithContext(ctx, http.MethodPut, c.baseURL+memberapi.PathSnapshot+"?"+query.Encode(), body)
 	if err != nil {
 		return memberapi.Snapshot{}, fmt.Errorf("build request %s: %w", memberapi.PathSnapshot, err)
 	}
 	put.ContentLength = req.Size
 	put.Header.Set("Content-Type", "application/octet-stream")
 	put.Header.Set("Expect", "100-continue")
-	return send[memberapi.Snapshot](c.long, put)
+	return send[memberapi.Snapshot](c.upload, put)
 }
 
-// call returns the report of a success. A refusal of the agent is a *Refusal.
+// call sends a JSON request and returns the report in the response.
 func (c *Client) call(ctx context.Context, method, path string, body any) (memberapi.Report, error) {
 	var payload io.Reader
 	if body != nil {
@@ -149,7 +149,7 @@ func (c *Client) call(ctx context.Context, method, path string, body any) (membe
 		}
 		payload = bytes.NewReader(encoded)
 	}
-	req, err := http.NewRequestWithContext(ctx, method, c.base+path, payload)
+	req, err := http.NewRequestWithContext(ctx, method, c.baseURL+path, payload)
 	if err != nil {
 		return memberapi.Report{}, fmt.Errorf("build request %s: %w", path, err)
 	}
@@ -157,23 +157,24 @@ func (c *Client) call(ctx context.Context, method, path string, body any) (membe
 	return send[memberapi.Report](c.http, req)
 }
 
-// send returns the body of a success. What an agent says is bounded, also in errors.
+// send performs a request and decodes the response. The agent is untrusted, so the sizes of responses and error texts
+// are limited.
 func send[T any](client *http.Client, req *http.Request) (T, error) {
-	var answer, none T
+	var result, zero T
 	resp, err := client.Do(req)
 	if err != nil {
-		return none, fmt.Errorf("call agent: %w", bounds.Error(err))
+		return zero, fmt.Errorf("call agent: %w", bounds.Error(err))
 	}
 	defer func() { _ = resp.Body.Close() }()
 	if resp.StatusCode != http.StatusOK {
 		refusal := &memberapi.Refusal{}
 		if err := bounds.Decode(resp.Body, refusal); err != nil {
-			return none, fmt.Errorf("agent answered %s: %s", req.URL.Path, bounds.Text(resp.Status))
+			return zero, fmt.Errorf("agent answered %s: %s", req.URL.Path, bounds.Text(resp.Status))
 		}
-		return none, refusal
+		return zero, refusal
 	}
-	if err := bounds.Decode(resp.Body, &answer); err != nil {
-		return none, fmt.Errorf("answer to %s: %w", req.URL.Path, bounds.Error(err))
+	if err := bounds.Decode(resp.Body, &result); err != nil {
+		return zero, fmt.Errorf("answer to %s: %w", req.URL.Path, bounds.Error(err))
 	}
-	return answer, nil
+	return result, nil
 }

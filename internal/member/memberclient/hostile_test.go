@@ -23,17 +23,17 @@ import (
 	"github.com/quorate/quorate/test/hostile"
 )
 
-// An agent whose owner means harm costs the operator little memory and bounded time,
-// leads it nowhere, and says little in an error.
+// TestHostileAgent verifies that a malicious agent cannot make the operator use much memory or time, follow a
+// redirect, or return long or unsafe error text.
 func TestHostileAgent(t *testing.T) {
-	var misled atomic.Bool
-	other := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		misled.Store(true)
+	var redirected atomic.Bool
+	redirectTarget := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		redirected.Store(true)
 		_, _ = w.Write([]byte(`{"member":"demo-0","message":"password=hunter2"}`))
 	}))
-	t.Cleanup(other.Close)
+	t.Cleanup(redirectTarget.Close)
 	trusted := x509.NewCertPool()
-	trusted.AddCert(other.Certificate())
+	trusted.AddCert(redirectTarget.Certificate())
 	for i, lie := range hostile.Lies {
 		t.Run(string(lie), func(t *testing.T) {
 			slow := lie == hostile.Trickle || lie == hostile.Silent
@@ -46,52 +46,54 @@ func TestHostileAgent(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer func() { _ = l.Close() }()
-			go hostile.Serve(l, &tls.Config{Certificates: other.TLS.Certificates}, hostile.Agent{Lie: lie, Elsewhere: other.URL, Member: "demo-0"})
+			go hostile.Serve(l, &tls.Config{Certificates: redirectTarget.TLS.Certificates}, hostile.Agent{Lie: lie, Elsewhere: redirectTarget.URL, Member: "demo-0"})
 			pool := NewPool()
 			agent := Agent{Cluster: "x", Address: address, ServerName: "example.com", TLS: &tls.Config{RootCAs: trusted}}
 			defer pool.Drop("x")
-			ask := func() error { _, err := pool.Report(t.Context(), agent); return err }
+			fetchReport := func() error { _, err := pool.Report(t.Context(), agent); return err }
 			if !slow {
-				_ = ask() // the first time the lie itself is made, in this process too
+				_ = fetchReport() // the first call builds the hostile response in this process, which must not be measured
 			}
-			judge(t, "report", bounds.AskAgent, ask)
-			judge(t, "authorize", bounds.TellAgent, func() error {
+			requireBoundedFailure(t, "report", bounds.AskAgent, fetchReport)
+			requireBoundedFailure(t, "authorize", bounds.TellAgent, func() error {
 				_, err := pool.Client(agent).Authorize(context.Background(), memberapi.AuthorizeRequest{Token: "secret"})
 				return err
 			})
-			if misled.Load() {
+			if redirected.Load() {
 				t.Error("the operator followed the agent elsewhere")
 			}
 		})
 	}
 }
 
-func judge(t *testing.T, name string, within time.Duration, call func() error) {
+func requireBoundedFailure(t *testing.T, name string, timeout time.Duration, call func() error) {
 	t.Helper()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	began := time.Now()
+	startTime := time.Now()
 	err := call()
-	took := time.Since(began)
+	elapsed := time.Since(startTime)
 	runtime.ReadMemStats(&after)
 	allocated := (after.TotalAlloc - before.TotalAlloc) >> 10
-	t.Logf("%-6s %5d ms %6d KiB %.100q", name, took.Milliseconds(), allocated, fmt.Sprint(err))
+	t.Logf("%-6s %5d ms %6d KiB %.100q", name, elapsed.Milliseconds(), allocated, fmt.Sprint(err))
 	if err == nil {
 		t.Errorf("%s: the lie was believed", name)
 		return
 	}
-	if allocated > 16<<10 { // a server's megabytes are among them
+	if allocated > 16<<10 { // includes the allocations of the test server
 		t.Errorf("%s: the answer took %d MiB", name, allocated>>10)
 	}
-	if took > within+10*time.Second { // a busy machine; without a bound it never ends
-		t.Errorf("%s took %s", name, took)
+	if elapsed > timeout+10*time.Second { // margin for a busy machine; without a timeout the call would never return
+		t.Errorf("%s took %s", name, elapsed)
 	}
-	if said := err.Error(); len(said) > bounds.MaxText+100 || !utf8.ValidString(said) || strings.ContainsAny(said, "\x1b\r\n\u202e") || strings.Contains(said, "hunter2") {
-		t.Errorf("%s: an error says what it should not: %q", name, said)
+	if message := err.Error(); len(message) > bounds.MaxText+100 || !utf8.ValidString(message) ||
+		strings.ContainsAny(message, "\x1b\r\n\u202e") || strings.Contains(message, "hunter2") {
+		t.Errorf("%s: the error text is too long or unsafe: %q", name, message)
 	}
 }
 
-// The longest report of nine members that can be honest arrives as it is.
+// TestLongestHonestReport verifies that the size limits do not alter the longest valid report of a cluster with nine
+// members.
 func TestLongestHonestReport(t *testing.T) {
 	name := strings.Repeat("a", 54)
 	url := "https://" + name + "." + strings.Repeat("b", 61) + "." + strings.Repeat("n", 63) + ".svc:2379"
@@ -108,11 +110,11 @@ func TestLongestHonestReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var back memberapi.Report
-	if err := bounds.Decode(strings.NewReader(string(encoded)), &back); err != nil {
+	var decoded memberapi.Report
+	if err := bounds.Decode(strings.NewReader(string(encoded)), &decoded); err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := json.Marshal(back); string(again) != string(encoded) || 6*len(encoded) > bounds.MaxAnswer {
-		t.Errorf("of %d bytes there remained: %s", len(encoded), again)
+	if reencoded, _ := json.Marshal(decoded); string(reencoded) != string(encoded) || 6*len(encoded) > bounds.MaxAnswer {
+		t.Errorf("of %d bytes there remained: %s", len(encoded), reencoded)
 	}
 }

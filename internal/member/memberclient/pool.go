@@ -9,14 +9,14 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Agent is one agent to speak to.
+// Agent holds the address and the credentials for one agent.
 type Agent struct {
-	// Cluster is the one whose member it is, in any form that names it.
+	// Cluster is any key that identifies the agent's cluster.
 	Cluster string
-	// Address is the pod's IP; ServerName the name its certificate must bear.
+	// Address is the pod's IP. ServerName is the name for which its certificate must be valid.
 	Address, ServerName string
 	TLS                 *tls.Config
-	// Version names the credentials, so that a client with old ones is dropped.
+	// Version identifies the credentials. The pool replaces a client when it changes.
 	Version string
 }
 
@@ -34,8 +34,8 @@ type pooledAgent struct {
 // NewPool returns an empty pool.
 func NewPool() *Pool { return &Pool{clusters: map[string]map[string]pooledAgent{}} }
 
-// Client returns the client for an agent. One to a former address, or with former
-// credentials, is closed.
+// Client returns the client for an agent. It closes and replaces a cached client if the address or the credentials
+// have changed.
 func (p *Pool) Client(agent Agent) *Client {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -44,19 +44,19 @@ func (p *Pool) Client(agent Agent) *Client {
 		agents = map[string]pooledAgent{}
 		p.clusters[agent.Cluster] = agents
 	}
-	have, ok := agents[agent.ServerName]
-	if ok && have.address == agent.Address && have.version == agent.Version {
-		return have.Client
+	cached, ok := agents[agent.ServerName]
+	if ok && cached.address == agent.Address && cached.version == agent.Version {
+		return cached.Client
 	}
 	if ok {
-		have.Close()
+		cached.Close()
 	}
-	made := New(agent.Address, agent.ServerName, agent.TLS, bounds.TellAgent)
-	agents[agent.ServerName] = pooledAgent{made, agent.Address, agent.Version}
-	return made
+	client := New(agent.Address, agent.ServerName, agent.TLS, bounds.TellAgent)
+	agents[agent.ServerName] = pooledAgent{client, agent.Address, agent.Version}
+	return client
 }
 
-// Drop closes the connections to a cluster that is gone.
+// Drop closes the connections to a deleted cluster.
 func (p *Pool) Drop(cluster string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,7 +66,7 @@ func (p *Pool) Drop(cluster string) {
 	delete(p.clusters, cluster)
 }
 
-// Report asks one agent.
+// Report fetches the report of one agent, with a timeout.
 func (p *Pool) Report(ctx context.Context, agent Agent) (*memberapi.Report, error) {
 	ctx, cancel := context.WithTimeout(ctx, bounds.AskAgent)
 	defer cancel()

@@ -1,3 +1,3 @@
-// Package restore makes a member's data of a backup, proves backups by doing so, and
-// lets one surviving member go on as a cluster of its own.
+// Package restore creates a member's data from a backup, verifies backups by restoring them, and turns a surviving
+// member into a single-member cluster.
 package restore

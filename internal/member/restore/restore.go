@@ -17,41 +17,41 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// restore makes a member's data of the staged snapshot aside, and puts it in place in
-// one step. Cut short anywhere, the same restore goes on.
-func restore(l volume.Layout, name etcd.MemberName, authorized memberapi.Authorization, log *zap.Logger) error {
-	taken, err := l.TakeSnapshot(authorized.Restored.SHA256)
+// restoreStaged builds a member's data from the staged snapshot in a temporary directory and installs it atomically.
+// It can be repeated after an interruption at any point.
+func restoreStaged(l volume.Layout, name etcd.MemberName, authorization memberapi.Authorization, log *zap.Logger) error {
+	file, err := l.MarkRestoring(authorization.Restored.SHA256)
 	if err != nil {
 		return err
 	}
-	aside, err := l.NewDataAside()
+	temp, err := l.NewTempLayout()
 	if err != nil {
 		return err
 	}
-	if err := FromSnapshot(aside, taken, name, authorized, log); err != nil {
+	if err := FromSnapshot(temp, file, name, authorization, log); err != nil {
 		return err
 	}
-	return l.PutDataInPlace(aside)
+	return l.InstallData(temp)
 }
 
-// FromSnapshot makes a member's data of a snapshot, which becomes its database, and
-// syncs the files. The snapshot goes on having its own name too, if it can.
-func FromSnapshot(l volume.Layout, file string, name etcd.MemberName, authorized memberapi.Authorization, log *zap.Logger) error {
-	urls, err := volume.PeerURLs(authorized.Members)
+// FromSnapshot builds a member's data from a snapshot and syncs it. The snapshot file is modified and becomes the
+// database. It also keeps its original path if the file system supports hard links.
+func FromSnapshot(l volume.Layout, file string, name etcd.MemberName, authorization memberapi.Authorization, log *zap.Logger) error {
+	urls, err := volume.PeerURLs(authorization.Members)
 	if err != nil {
 		return err
 	}
 	config := snapshot.RestoreConfig{
 		Name: string(name), OutputDataDir: l.EtcdDir(),
-		PeerURLs: urls[string(name)].StringSlice(), InitialCluster: urls.String(), InitialClusterToken: authorized.Token,
+		PeerURLs: urls[string(name)].StringSlice(), InitialCluster: urls.String(), InitialClusterToken: authorization.Token,
 	}
-	if r := authorized.Restored; r != nil {
+	if r := authorization.Restored; r != nil {
 		config.RevisionBump, config.MarkCompacted = uint64(r.BumpRevisions), r.MarkCompacted
 	}
-	if err := cutSum(file); err != nil {
+	if err := stripChecksum(file); err != nil {
 		return err
 	}
-	if err := volume.WithoutPanic(func() error { return rewriteFile(l, file, config, authorized, log) }); err != nil {
+	if err := volume.WithoutPanic(func() error { return rewriteFile(l, file, config, authorization, log) }); err != nil {
 		return fmt.Errorf("restore the snapshot: %w", err)
 	}
 	if err := linkOver(file, l.Database()); err != nil {
@@ -60,17 +60,17 @@ func FromSnapshot(l volume.Layout, file string, name etcd.MemberName, authorized
 	return syncFiles(l.EtcdDir())
 }
 
-func rewriteFile(l volume.Layout, file string, config snapshot.RestoreConfig, authorized memberapi.Authorization, log *zap.Logger) (err error) {
-	db, err := bbolt.Open(file, 0o600, &bbolt.Options{Timeout: volume.LockPatience})
+func rewriteFile(l volume.Layout, file string, config snapshot.RestoreConfig, authorization memberapi.Authorization, log *zap.Logger) (err error) {
+	db, err := bbolt.Open(file, 0o600, &bbolt.Options{Timeout: volume.LockTimeout})
 	if err != nil {
 		return fmt.Errorf("open database: %w", err)
 	}
-	defer func() { err = errors.Join(err, db.Close()) }() // after a panic too, or nobody could open it again
-	return rewriteMembership(l, db, config, authorized, log)
+	defer func() { err = errors.Join(err, db.Close()) }() // also after a panic, or the file would stay locked
+	return rewriteMembership(l, db, config, authorization, log)
 }
 
-// cutSum takes the sum off the end that etcd has put there.
-func cutSum(file string) error {
+// stripChecksum removes the checksum that etcd appends to a snapshot.
+func stripChecksum(file string) error {
 	stat, err := os.Stat(file)
 	if err == nil && IsSnapshotSize(stat.Size()) {
 		err = os.Truncate(file, stat.Size()-sha256.Size)
@@ -81,9 +81,8 @@ func cutSum(file string) error {
 	return nil
 }
 
-// linkOver gives a file another name, which something else may have. Where there are
-// no links the file loses its first name, and if the restore is cut short then, the
-// snapshot has to arrive once more.
+// linkOver replaces name with a hard link to file. Without support for hard links it renames the file; if the restore
+// is interrupted after that, the snapshot must be uploaded again.
 func linkOver(file, name string) error {
 	if err := os.Remove(name); err != nil {
 		return fmt.Errorf("remove the stub: %w", err)
@@ -97,8 +96,7 @@ func linkOver(file, name string) error {
 	return nil
 }
 
-// syncFiles syncs every file of a tree; the directories are synced as it is put in
-// place.
+// syncFiles syncs every file under root. Layout.InstallData syncs the directories.
 func syncFiles(root string) error {
 	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {

@@ -14,18 +14,17 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// leaseBucket is where every release line keeps leases.
+// leaseBucket holds the leases in every release line.
 var leaseBucket = []byte("lease")
 
-// rewriteMembership makes a backup's database that of a new member, where it lies. etcd's own
-// restore would copy all of it first and read it all once more, for the sake of a
-// few entries. Here it restores a stub, a database with the same entries but for
-// the keys and the leases, and what it has changed there is changed in the database
-// too, in one transaction. The stub's log and raft snapshot become the member's.
+// rewriteMembership converts a backup's database in place into the database of a new member. etcd's own restore would
+// copy and reread the entire file to change a few entries. Instead, etcd restores a stub, which is a copy of the
+// database without keys and leases. The changes to the stub are then applied to the database in one transaction. The
+// member uses the stub's WAL and raft snapshot.
 //
-// It may be repeated after it was cut short anywhere, also behind the transaction.
-func rewriteMembership(l volume.Layout, db *bbolt.DB, config snapshot.RestoreConfig, authorized memberapi.Authorization, log *zap.Logger) error {
-	members, err := volume.FoundingIDs(authorized)
+// The function can be repeated after an interruption at any point, even after the transaction.
+func rewriteMembership(l volume.Layout, db *bbolt.DB, config snapshot.RestoreConfig, authorization memberapi.Authorization, log *zap.Logger) error {
+	members, err := volume.InitialMemberIDs(authorization)
 	if err != nil {
 		return err
 	}
@@ -33,14 +32,14 @@ func rewriteMembership(l volume.Layout, db *bbolt.DB, config snapshot.RestoreCon
 	if err := db.View(func(tx *bbolt.Tx) error { return writeStub(tx, stub) }); err != nil {
 		return fmt.Errorf("make a stub of the database: %w", err)
 	}
-	config.SnapshotPath, config.SkipHashCheck = stub, true // it has no sum; the backup's was compared
+	config.SnapshotPath, config.SkipHashCheck = stub, true // the stub has no checksum, and the backup's is already verified
 	if err := snapshot.NewV3(log).Restore(config); err != nil {
 		return fmt.Errorf("restore a stub of the database: %w", err)
 	}
 	if err := volume.ViewFile(stub, func(before *bbolt.Tx) error {
 		return volume.ViewFile(l.Database(), func(after *bbolt.Tx) error {
 			return db.Update(func(tx *bbolt.Tx) error {
-				if rewritten(tx, after, members) {
+				if isRewritten(tx, after, members) {
 					return nil
 				}
 				return errors.Join(putChanged(tx, before, after), RemoveOldCluster(tx, members))
@@ -52,10 +51,9 @@ func rewriteMembership(l volume.Layout, db *bbolt.DB, config snapshot.RestoreCon
 	return volume.RemoveDurable(stub)
 }
 
-// rewritten reports whether the transaction of rewriteMembership is in the database already: it has
-// the members of the restored stub, whose IDs nobody had before, and has applied one
-// entry for each.
-func rewritten(tx, stub *bbolt.Tx, members map[string]bool) bool {
+// isRewritten reports whether the transaction of rewriteMembership is already committed. The database then lists the
+// restored stub's members, whose IDs are new, and has applied one entry for each.
+func isRewritten(tx, stub *bbolt.Tx, members map[string]bool) bool {
 	have, want := tx.Bucket(volume.MembersBucket), stub.Bucket(volume.MembersBucket)
 	for id := range members {
 		if have == nil || !bytes.Equal(have.Get([]byte(id)), want.Get([]byte(id))) {
@@ -66,10 +64,10 @@ func rewritten(tx, stub *bbolt.Tx, members map[string]bool) bool {
 	return meta != nil && bytes.Equal(meta.Get(volume.AppliedKey), stub.Bucket(volume.MetaBucket).Get(volume.AppliedKey))
 }
 
-// writeStub copies a database without its leases and with no key but the last, from
-// which a restore counts the revisions on.
+// writeStub copies a database without its leases and keys. It keeps only the last key, from which a restore continues
+// the revisions.
 func writeStub(from *bbolt.Tx, path string) (err error) {
-	stub, err := bbolt.Open(path, 0o600, &bbolt.Options{Timeout: volume.LockPatience, NoSync: true})
+	stub, err := bbolt.Open(path, 0o600, &bbolt.Options{Timeout: volume.LockTimeout, NoSync: true})
 	if err != nil {
 		return fmt.Errorf("create %s: %w", filepath.Base(path), err)
 	}
@@ -92,29 +90,29 @@ func writeStub(from *bbolt.Tx, path string) (err error) {
 	})
 }
 
-// putChanged puts what after has and before has not, or has otherwise. All that a
-// restore deletes is members, and RemoveOldCluster deletes those.
-func putChanged(into, before, after *bbolt.Tx) error {
+// putChanged writes to dst every entry that was added or changed between before and after. It ignores deletions,
+// because a restore deletes only members and RemoveOldCluster handles those.
+func putChanged(dst, before, after *bbolt.Tx) error {
 	return after.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
-		to, err := into.CreateBucketIfNotExists(name)
+		to, err := dst.CreateBucketIfNotExists(name)
 		if err != nil {
 			return fmt.Errorf("bucket %s: %w", name, err)
 		}
-		return putChangedIn(to, before.Bucket(name), bucket)
+		return putChangedInBucket(to, before.Bucket(name), bucket)
 	})
 }
 
-func putChangedIn(into, before, after *bbolt.Bucket) error {
+func putChangedInBucket(dst, before, after *bbolt.Bucket) error {
 	return after.ForEach(func(key, value []byte) error {
-		if was, ok := entry(before, key); ok && bytes.Equal(was, value) {
+		if oldValue, ok := lookupKey(before, key); ok && bytes.Equal(oldValue, value) {
 			return nil
 		}
-		return into.Put(key, value)
+		return dst.Put(key, value)
 	})
 }
 
-// entry tells an empty value from none, which Get does not promise.
-func entry(bucket *bbolt.Bucket, key []byte) ([]byte, bool) {
+// lookupKey distinguishes an empty value from a missing key, which Bucket.Get does not guarantee.
+func lookupKey(bucket *bbolt.Bucket, key []byte) ([]byte, bool) {
 	if bucket == nil {
 		return nil, false
 	}

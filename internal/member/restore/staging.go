@@ -12,18 +12,18 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// Staging is what of a snapshot lies on the volume. It arrives beside the tasks,
-// for that may take minutes; its beginning and its end are tasks.
+// Staging tracks the snapshot on the volume. An upload may take minutes, so it runs outside the member's task loop;
+// only Begin and Commit run as tasks.
 type Staging struct {
 	Layout volume.Layout
 
 	mu       sync.Mutex
-	snapshot *memberapi.Snapshot // nil: nothing
-	received string              // the SHA-256 of the last one that this process has received whole
+	snapshot *memberapi.Snapshot // nil if there is none
+	received string              // SHA-256 of the last snapshot that this process received completely
 }
 
-// Look returns what lies there; nil: nothing.
-func (s *Staging) Look() *memberapi.Snapshot {
+// Status returns a copy of the snapshot's state, or nil if there is no snapshot.
+func (s *Staging) Status() *memberapi.Snapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.snapshot == nil {
@@ -32,20 +32,20 @@ func (s *Staging) Look() *memberapi.Snapshot {
 	return new(*s.snapshot)
 }
 
-func (s *Staging) settle(snapshot *memberapi.Snapshot) {
+func (s *Staging) setStatus(snapshot *memberapi.Snapshot) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.snapshot, s.received = snapshot, ""
 }
 
-func (s *Staging) receivedHere(sha256 string) bool {
+func (s *Staging) wasReceivedByThisProcess(sha256 string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.received == sha256
 }
 
-// change alters what there is.
-func (s *Staging) change(f func(*memberapi.Snapshot)) {
+// updateStatus modifies the snapshot's state, if there is a snapshot.
+func (s *Staging) updateStatus(f func(*memberapi.Snapshot)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.snapshot != nil {
@@ -53,32 +53,32 @@ func (s *Staging) change(f func(*memberapi.Snapshot)) {
 	}
 }
 
-// Write counts what arrives.
+// Write counts the received bytes and discards them.
 func (s *Staging) Write(p []byte) (int, error) {
-	s.change(func(snapshot *memberapi.Snapshot) { snapshot.Received += int64(len(p)) })
+	s.updateStatus(func(snapshot *memberapi.Snapshot) { snapshot.Received += int64(len(p)) })
 	return len(p), nil
 }
 
-// Begin makes way for a snapshot: it deletes what was staged before, and looks whether
-// there is room for this one, which becomes the database.
+// Begin prepares for an upload. It deletes any earlier snapshot and checks that there is space for the new one, which
+// becomes the database.
 func (s *Staging) Begin(req memberapi.SnapshotRequest) error {
 	err := s.Layout.RemoveSnapshots()
 	if err == nil {
-		err = os.RemoveAll(s.Layout.AsideDir())
+		err = os.RemoveAll(s.Layout.TempDir())
 	}
 	if err != nil {
 		return memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The volume cannot be cleared for a snapshot: %v. Repair the volume.", err)
 	}
-	if err := s.Layout.RoomFor(req.Size); err != nil {
+	if err := s.Layout.CheckSpace(req.Size); err != nil {
 		return memberapi.Refuse(memberapi.ReasonNoRoom, "There is no room for the snapshot, which becomes the database, and for a log: %v.", err)
 	}
-	s.settle(&memberapi.Snapshot{SHA256: req.SHA256, Size: req.Size, State: memberapi.SnapshotReceiving})
+	s.setStatus(&memberapi.Snapshot{SHA256: req.SHA256, Size: req.Size, State: memberapi.SnapshotReceiving})
 	return nil
 }
 
-// End puts a snapshot that arrived whole in place.
-func (s *Staging) End(staged memberapi.Snapshot) error {
-	if err := s.Layout.PutSnapshotInPlace(staged.SHA256); err != nil {
+// Commit stages a completely received snapshot.
+func (s *Staging) Commit(staged memberapi.Snapshot) error {
+	if err := s.Layout.CommitSnapshot(staged.SHA256); err != nil {
 		return memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The snapshot cannot be put in place: %v. Repair the volume.", err)
 	}
 	s.mu.Lock()
@@ -87,15 +87,15 @@ func (s *Staging) End(staged memberapi.Snapshot) error {
 	return nil
 }
 
-// GiveUp forgets a snapshot that did not arrive.
-func (s *Staging) GiveUp() error {
-	s.settle(nil)
-	return volume.RemoveDurable(s.Layout.ArrivingSnapshot())
+// Abort deletes an incomplete upload.
+func (s *Staging) Abort() error {
+	s.setStatus(nil)
+	return volume.RemoveDurable(s.Layout.PartialSnapshotFile())
 }
 
-// Find remembers what the process before has left: a whole snapshot that
-// waits, or nothing. Beside data it has served its purpose.
-func (s *Staging) Find(contents memberapi.Contents, log *zap.Logger) {
+// Load finds a complete snapshot that an earlier process staged, and deletes all other leftovers. If the volume holds
+// data, the snapshot is no longer needed and is deleted too.
+func (s *Staging) Load(contents memberapi.Contents, log *zap.Logger) {
 	sha256 := s.Layout.StagedSnapshot()
 	var found *memberapi.Snapshot
 	if sha256 != "" && contents != memberapi.ContentsData {
@@ -106,51 +106,51 @@ func (s *Staging) Find(contents memberapi.Contents, log *zap.Logger) {
 			log.Warn("a staged snapshot cannot be read and is deleted", zap.Error(err))
 		}
 	}
-	s.settle(found)
-	err := volume.RemoveDurable(s.Layout.ArrivingSnapshot())
+	s.setStatus(found)
+	err := volume.RemoveDurable(s.Layout.PartialSnapshotFile())
 	if err == nil && found == nil {
 		err = s.Layout.RemoveSnapshots()
 	}
 	if err == nil {
-		err = os.RemoveAll(s.Layout.AsideDir()) // of one that was cut short; the next begins anew, and needs the room
+		err = os.RemoveAll(s.Layout.TempDir()) // left by an interrupted restore; the next one starts over and needs the space
 	}
 	if err != nil {
 		log.Warn("what is left of a snapshot cannot be deleted", zap.Error(err))
 	}
 }
 
-// Remove deletes what was staged and will not be used.
+// Remove deletes a staged snapshot that is no longer needed.
 func (s *Staging) Remove(log *zap.Logger) {
-	s.settle(nil)
+	s.setStatus(nil)
 	if err := s.Layout.RemoveSnapshots(); err != nil {
 		log.Warn("a staged snapshot cannot be deleted", zap.Error(err))
 	}
 }
 
-// RemoveTaken deletes what a bootstrap that is discarded has made of a snapshot.
-func (s *Staging) RemoveTaken() error {
-	have := s.Look()
-	if have != nil && s.Layout.StagedFile(have.SHA256) == s.Layout.TakenFile(have.SHA256) {
-		s.settle(nil)
+// RemoveRestoring deletes a snapshot that a discarded bootstrap has started to modify.
+func (s *Staging) RemoveRestoring() error {
+	staged := s.Status()
+	if staged != nil && s.Layout.StagedFile(staged.SHA256) == s.Layout.RestoringFile(staged.SHA256) {
+		s.setStatus(nil)
 	}
-	return s.Layout.RemoveTaken()
+	return s.Layout.RemoveRestoring()
 }
 
-// Restore makes the first data of a founding member from the staged snapshot.
-func (s *Staging) Restore(name etcd.MemberName, authorized memberapi.Authorization, log *zap.Logger) error {
-	s.change(func(s *memberapi.Snapshot) { s.State = memberapi.SnapshotRestoring })
-	// What this process has received it has hashed on the way, and would read from memory.
+// Restore creates the data of an initial member from the staged snapshot.
+func (s *Staging) Restore(name etcd.MemberName, authorization memberapi.Authorization, log *zap.Logger) error {
+	s.updateStatus(func(s *memberapi.Snapshot) { s.State = memberapi.SnapshotRestoring })
+	// A snapshot that this process received was hashed during the upload. A second check would only read the page cache.
 	var err error
-	if !s.receivedHere(authorized.Restored.SHA256) {
-		err = s.Layout.CheckStaged(authorized.Restored.SHA256)
+	if !s.wasReceivedByThisProcess(authorization.Restored.SHA256) {
+		err = s.Layout.CheckStaged(authorization.Restored.SHA256)
 	}
 	if err == nil {
-		err = restore(s.Layout, name, authorized, log)
+		err = restoreStaged(s.Layout, name, authorization, log)
 	}
-	if err == nil || errors.Is(err, volume.ErrChanged) {
+	if err == nil || errors.Is(err, volume.ErrSnapshotChanged) {
 		s.Remove(log)
 	} else {
-		s.change(func(s *memberapi.Snapshot) { s.State = memberapi.SnapshotStaged })
+		s.updateStatus(func(s *memberapi.Snapshot) { s.State = memberapi.SnapshotStaged })
 	}
 	return err
 }

@@ -19,38 +19,36 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// etcd's force-new-cluster drops what lies above the log's last hard state, and the
-// hard state lags behind what was acknowledged. So that is raised first: whatever
-// is in the log may have been acknowledged. Of what is not, only a follower that crashed can have
-// acknowledged something: it applies what a quorum has before its own log does.
+// etcd's force-new-cluster drops the entries after the commit index in the WAL's last hard state, and that index lags
+// behind the acknowledged writes. Any entry in the WAL may have been acknowledged, so the commit index is raised
+// first. Only a crashed follower can have acknowledged entries that are not in its WAL, because it applies committed
+// entries before it has written them.
 //
-// The forced start is done in private, with no client and no peer: it is over, and
-// that is recorded, before anybody could add a member. Killed before, it is done
-// again, which then changes nothing that was not changed already. A forced start
-// after a member was added would remove that.
+// The forced start accepts no clients and no peers. It completes, and is recorded, before a member can be added; a
+// later forced start would remove that member. If the process is killed earlier, the forced start is repeated, which
+// is idempotent.
 
-// forcedPatience is how long etcd may take to start alone.
-const forcedPatience = 2 * time.Minute
+// forcedStartTimeout is how long etcd may take to start with force-new-cluster.
+const forcedStartTimeout = 2 * time.Minute
 
-// BecomeSurvivor makes a member whose etcd does not run a cluster of its own, from
-// wherever that was cut short. The log has to go as far as it did when that was granted.
-func BecomeSurvivor(config server.Config, least memberapi.LogPosition, log, etcdLog *zap.Logger) error {
-	if err := RaiseCommit(volume.Layout(config.Dir), least, log); err != nil {
+// BecomeSurvivor turns a stopped member into a single-member cluster. It can be repeated after an interruption at any
+// point. It returns an error if the WAL ends before minEnd, the position in the operator's request.
+func BecomeSurvivor(config server.Config, minEnd memberapi.LogPosition, log, etcdLog *zap.Logger) error {
+	if err := RaiseCommit(volume.Layout(config.Dir), minEnd, log); err != nil {
 		return err
 	}
-	return startAlone(config, etcdLog)
+	return forceNewCluster(config, etcdLog)
 }
 
-// startAlone starts etcd with force-new-cluster, out of everybody's reach, and stops
-// it once it leads itself.
-func startAlone(c server.Config, log *zap.Logger) error {
+// forceNewCluster starts an unreachable etcd with force-new-cluster, and stops it once it is the leader.
+func forceNewCluster(c server.Config, log *zap.Logger) error {
 	config, err := server.EmbedConfig(c)
 	if err != nil {
 		return fmt.Errorf("configure etcd: %w", err)
 	}
 	config.ForceNewCluster = true
 	config.ListenPeerUrls, config.PeerTLSInfo = []url.URL{loopback}, transport.TLSInfo{}
-	e, err := server.StartAlone(context.Background(), config, forcedPatience, log)
+	e, err := server.StartAlone(context.Background(), config, forcedStartTimeout, log)
 	if err != nil {
 		return err
 	}
@@ -58,18 +56,18 @@ func startAlone(c server.Config, log *zap.Logger) error {
 	return nil
 }
 
-// RaiseCommit makes all of the log count as committed. What has been raised, and
-// added to since, is raised again.
-func RaiseCommit(l volume.Layout, least memberapi.LogPosition, log *zap.Logger) error {
+// RaiseCommit marks all entries in the WAL as committed. A repeated call also commits the entries that were appended
+// in the meantime.
+func RaiseCommit(l volume.Layout, minEnd memberapi.LogPosition, log *zap.Logger) error {
 	w, state, end, err := etcdline.OpenWAL(log, l.WALDir())
-	if errors.Is(err, io.ErrUnexpectedEOF) && etcdline.RepairWAL(log, l.WALDir()) { // a torn tail, as a crash leaves it
+	if errors.Is(err, io.ErrUnexpectedEOF) && etcdline.RepairWAL(log, l.WALDir()) { // a crash left a torn write
 		w, state, end, err = etcdline.OpenWAL(log, l.WALDir())
 	}
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
 	}
-	if end.Term < least.Term || end.Index < least.Index {
-		return errors.Join(fmt.Errorf("the log ends at %+v, before %+v that was granted", end, least), w.Close())
+	if end.Term < minEnd.Term || end.Index < minEnd.Index {
+		return errors.Join(fmt.Errorf("the log ends at %+v, before %+v that was granted", end, minEnd), w.Close())
 	}
 	if state.Commit < end.Index {
 		log.Info("what the log holds counts as committed", zap.Uint64("committed", state.Commit), zap.Any("last", end))
@@ -79,18 +77,18 @@ func RaiseCommit(l volume.Layout, least memberapi.LogPosition, log *zap.Logger) 
 	if err := errors.Join(err, w.Close()); err != nil {
 		return fmt.Errorf("write log: %w", err)
 	}
-	return rewind(l, end)
+	return rewindAppliedIndex(l, end)
 }
 
-// rewind makes a database that is ahead of its log take the entries that come next.
-// Nobody sends again what the log lacks, so they get its indexes, and by those etcd
-// skips what it has applied. The keys stay as they are.
-func rewind(l volume.Layout, end memberapi.LogPosition) error {
-	var found volume.Database
-	if err := volume.ViewFile(l.Database(), found.ReadMeta); err != nil || found.Applied <= end.Index {
+// rewindAppliedIndex lowers the applied index of a database that is ahead of its WAL. No leader will resend the
+// missing entries, so new entries reuse their indexes, and etcd would skip them as already applied. The keys are not
+// changed.
+func rewindAppliedIndex(l volume.Layout, end memberapi.LogPosition) error {
+	var current volume.Database
+	if err := volume.ViewFile(l.Database(), current.ReadMeta); err != nil || current.Applied <= end.Index {
 		return err
 	}
-	db, err := bbolt.Open(l.Database(), 0o600, &bbolt.Options{Timeout: volume.LockPatience})
+	db, err := bbolt.Open(l.Database(), 0o600, &bbolt.Options{Timeout: volume.LockTimeout})
 	if err != nil {
 		return fmt.Errorf("open the database: %w", err)
 	}

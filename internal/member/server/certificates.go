@@ -14,13 +14,12 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// A renewed certificate needs no restart: etcd and the control port read their own from
-// the mounted Secret at each handshake. Whom to trust, the CA bundles, etcd reads only as
-// it starts. So the operator compares what lies there with what etcd has loaded, and
-// restarts members for the difference.
+// A renewed certificate needs no restart, because etcd and the control port read their certificates from the mounted
+// Secret at each handshake. But etcd reads the CA bundles only at startup. The operator therefore compares the mounted
+// bundles with the loaded ones, and restarts a member if they differ.
 
-// HandshakeLog is for why a port cannot read its own certificates: the caller learns only of an
-// "internal error". Anybody may call, so it writes a message once a minute.
+// HandshakeLog returns a logger for failures to read a port's certificates, which the client sees only as "internal
+// error". Any client can trigger them, so each message is logged at most once a minute.
 func HandshakeLog(log *zap.Logger) *zap.Logger {
 	return log.WithOptions(zap.WrapCore(func(c zapcore.Core) zapcore.Core { return zapcore.NewSamplerWithOptions(c, time.Minute, 1, 0) }))
 }
@@ -37,9 +36,8 @@ func certificateForClients(info transport.TLSInfo, log *zap.Logger) func(*tls.Cl
 	}
 }
 
-// setTLS names files. Our own peer CA signs nothing but this cluster's peers, so the
-// address from which a peer calls proves nothing more: checking it would only cost
-// reverse lookups.
+// setTLS sets the paths of the certificates. Quorate's own peer CA signs only this cluster's peers, so checking a
+// peer's source address would add no security and would cost reverse DNS lookups.
 func setTLS(e *embed.Config, c Config) {
 	if c.PeerTLS {
 		e.PeerTLSInfo = transport.TLSInfo{
@@ -47,9 +45,9 @@ func setTLS(e *embed.Config, c Config) {
 			TrustedCAFile: c.TLSFile("peer-ca.crt"), ClientCertAuth: true,
 			SkipClientSANVerify: true,
 		}
-		if c.SharedAuthority {
-			// All members show the same certificate: one that is good for us is a peer's.
-			e.PeerTLSInfo.AllowedHostname = e.AdvertisePeerUrls[0].Hostname() //nolint:staticcheck // etcd 3.5.0 knows no other
+		if c.SharedCA {
+			// All members present the same certificate, so a peer's certificate must be valid for this member's host name.
+			e.PeerTLSInfo.AllowedHostname = e.AdvertisePeerUrls[0].Hostname() //nolint:staticcheck // etcd 3.5.0 has no alternative
 		}
 	}
 	if c.ClientTLS {
@@ -60,22 +58,22 @@ func setTLS(e *embed.Config, c Config) {
 	}
 }
 
-// trustOnDisk digests the CA bundles for peers and clients.
-func (c Config) trustOnDisk() string { return c.digest("peer-ca.crt", "client-ca.crt") }
+// trustOnDisk returns the digest of the mounted peer and client CA bundles.
+func (c Config) trustOnDisk() string { return c.digestFiles("peer-ca.crt", "client-ca.crt") }
 
-// Trust is what lies on the disk, and what the server, if one runs, has loaded.
+// Trust returns the digests of the mounted files and of the CA bundles that s has loaded. s is nil if etcd is not running.
 func (c Config) Trust(s *Server) *memberapi.Trust {
 	t := &memberapi.Trust{
-		OnDisk: c.trustOnDisk(), Control: c.digest("control-ca.crt"), Leaves: c.digest("peer.crt", "server.crt", "control.crt"),
+		OnDisk: c.trustOnDisk(), Control: c.digestFiles("control-ca.crt"), Leaves: c.digestFiles("peer.crt", "server.crt", "control.crt"),
 	}
 	if s != nil {
-		t.Loaded = s.trusts
+		t.Loaded = s.loadedTrust
 	}
 	return t
 }
 
-// digest covers files that may not be there: a cluster in plain text has none.
-func (c Config) digest(names ...string) string {
+// digestFiles hashes files of the mounted Secret. They may be missing, because a cluster without TLS has none.
+func (c Config) digestFiles(names ...string) string {
 	contents := make([][]byte, len(names))
 	for i, name := range names {
 		contents[i], _ = os.ReadFile(c.TLSFile(name))

@@ -14,86 +14,86 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// clientPort is where clients reach etcd, by gRPC and by HTTP. Etcd itself listens for
-// peers only. The servers on the port are ours, on every release line: so they can end
-// gracefully, which tells clients to connect anew, while others go on.
+// clientPort serves etcd's clients over gRPC and HTTP; the embedded etcd listens only for peers. The agent owns these
+// servers in every release line, so that it can stop them gracefully, which makes clients reconnect, while new servers
+// take over the port.
 type clientPort struct {
-	listener net.Listener
-	failed   chan error // why the port does not serve
-	reads    snapshotReads
-	greeting bounds.Unauthenticated // connections whose TLS handshake is not done
+	listener      net.Listener
+	failed        chan error // receives the error that stopped the port
+	snapshotReads snapshotReads
+	handshaking   bounds.Unauthenticated // connections whose TLS handshake is not done
 
-	open  context.Context // done once the port closes
-	close context.CancelFunc
+	ctx    context.Context // done once the port closes
+	cancel context.CancelFunc
 
-	mu         sync.RWMutex
-	serving    *clientServers          // nil until etcd is ready
-	leaving    map[*clientServers]bool // those of before a drain that still answer something
-	withdrawal string
+	mu          sync.RWMutex
+	current     *clientServers          // nil until etcd is ready
+	draining    map[*clientServers]bool // drained servers that still have requests in progress
+	lastDrainID string
 }
 
-// openClientPort opens the port. Who connects waits until etcd is ready.
+// openClientPort starts listening. Connections wait in the backlog until etcd is ready.
 func openClientPort(address string) (*clientPort, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listen for clients: %w", err)
 	}
-	if files, err := runtime.FDLimit(); err == nil && files > ownFiles {
-		l = transport.LimitListener(l, int(min(files-ownFiles, 1<<30)))
+	if fdLimit, err := runtime.FDLimit(); err == nil && fdLimit > reservedFDs {
+		l = transport.LimitListener(l, int(min(fdLimit-reservedFDs, 1<<30)))
 	}
-	p := &clientPort{listener: l, failed: make(chan error, 1), greeting: bounds.Unauthenticated{Max: maxGreeting}, leaving: map[*clientServers]bool{}}
-	p.open, p.close = context.WithCancel(context.Background())
+	p := &clientPort{listener: l, failed: make(chan error, 1), handshaking: bounds.Unauthenticated{Max: maxHandshakes}, draining: map[*clientServers]bool{}}
+	p.ctx, p.cancel = context.WithCancel(context.Background())
 	return p, nil
 }
 
 const (
-	// ownFiles are the file descriptors that clients leave to etcd, which ends where it cannot open its log.
-	ownFiles = 150
-	// helloPatience is how long a client may take to show which protocol it speaks.
-	helloPatience = 2 * time.Minute
-	// maxGreeting is how many clients may do so at once. They have shown no certificate yet, and each takes memory.
-	maxGreeting = 256
-	// lateRequests is how long requests by HTTP are answered on connections of before a drain. HTTP/1.1 has no
-	// word for "connect anew" but in an answer.
-	lateRequests = time.Second
-	// acceptPause is how long no connection is accepted after one could not be.
-	acceptPause = 10 * time.Millisecond
+	// reservedFDs is the number of file descriptors that clients cannot use, because etcd exits if it cannot open its WAL.
+	reservedFDs = 150
+	// handshakeTimeout is how long a client may take to reveal its protocol.
+	handshakeTimeout = 2 * time.Minute
+	// maxHandshakes limits concurrent handshakes. These clients are not authenticated yet, and each uses memory.
+	maxHandshakes = 256
+	// httpDrainGrace is how long existing HTTP connections are still served after a drain. HTTP/1.1 can ask a client
+	// to reconnect only in a response.
+	httpDrainGrace = time.Second
+	// acceptRetryDelay is the delay after a temporary error of Accept.
+	acceptRetryDelay = 10 * time.Millisecond
 )
 
-// serve lets clients in once etcd is ready for them.
+// serve accepts clients once etcd is ready.
 func (p *clientPort) serve(s *Server) {
-	split, err := newSplit(s.Config().ClientTLSInfo, s.GetLogger())
+	detector, err := newProtocolDetector(s.Config().ClientTLSInfo, s.GetLogger())
 	if err != nil {
 		p.failed <- err
 		return
 	}
 	select {
 	case <-s.Server.ReadyNotify():
-	case <-p.open.Done():
+	case <-p.ctx.Done():
 		return
 	}
-	first, err := s.newClientServers()
+	servers, err := s.newClientServers()
 	if err != nil {
 		p.failed <- err
 		return
 	}
 	p.mu.Lock()
-	p.serving = first
+	p.current = servers
 	p.mu.Unlock()
-	if p.open.Err() != nil { // end may have come too early to see them
-		first.stop()
+	if p.ctx.Err() != nil { // shutdown may have run before these servers were stored
+		servers.stop()
 		return
 	}
 	for {
 		conn, err := p.listener.Accept()
-		var passing interface{ Temporary() bool }
+		var temporary interface{ Temporary() bool }
 		switch {
 		case err == nil:
-			go p.welcome(conn, split)
-		case p.open.Err() != nil:
+			go p.dispatchConn(conn, detector)
+		case p.ctx.Err() != nil:
 			return
-		case errors.As(err, &passing) && passing.Temporary():
-			_ = pause(p.open, acceptPause)
+		case errors.As(err, &temporary) && temporary.Temporary():
+			_ = sleepContext(p.ctx, acceptRetryDelay)
 		default:
 			p.failed <- fmt.Errorf("accept clients: %w", err)
 			return
@@ -101,84 +101,84 @@ func (p *clientPort) serve(s *Server) {
 	}
 }
 
-// welcome hands a connection to the server that speaks its protocol.
-func (p *clientPort) welcome(conn net.Conn, split split) {
-	ctx, cancel := context.WithTimeout(p.greeting.Enter(p.open, conn), helloPatience)
-	defer p.greeting.Leave(conn)
+// dispatchConn passes a connection to the server for its protocol.
+func (p *clientPort) dispatchConn(conn net.Conn, detector protocolDetector) {
+	ctx, cancel := context.WithTimeout(p.handshaking.Enter(p.ctx, conn), handshakeTimeout)
+	defer p.handshaking.Leave(conn)
 	defer cancel()
-	inTime := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	client, isGRPC, err := split.hello(conn)
-	if !inTime() || err != nil {
+	stopTimeout := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	client, isGRPC, err := detector.detect(conn)
+	if !stopTimeout() || err != nil {
 		_ = conn.Close()
 		return
 	}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	to := p.serving.toHTTP
+	listener := p.current.httpListener
 	if isGRPC {
-		to = p.serving.toGRPC
+		listener = p.current.grpcListener
 	}
-	if !to.give(client) {
+	if !listener.deliver(client) {
 		_ = conn.Close()
 	}
 }
 
-// Drained is the withdrawal for which clients were last sent away.
-func (p *clientPort) Drained() string {
+// LastDrainID returns the ID of the last drain, or "" if there was none.
+func (p *clientPort) LastDrainID() string {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	return p.withdrawal
+	return p.lastDrainID
 }
 
-// Drain sends all clients away, and lets those who come serve anew. Streams are ended as by
-// a broken connection, which clients resume; requests under way are answered.
-func (p *clientPort) Drain(s *Server, withdrawal string) error {
+// Drain makes all connected clients reconnect, and starts new servers for new connections. Streams end as if the
+// connection broke, so clients resume them. Requests in progress are completed.
+func (p *clientPort) Drain(s *Server, drainID string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.serving != nil { // otherwise etcd serves nobody yet
+	if p.current != nil { // otherwise etcd has no clients yet
 		next, err := s.newClientServers()
 		if err != nil {
 			return err
 		}
-		p.retire(p.serving)
-		p.serving = next
+		p.drainServers(p.current)
+		p.current = next
 	}
-	p.withdrawal = withdrawal
+	p.lastDrainID = drainID
 	return nil
 }
 
-// retire lets servers answer what is under way. A snapshot may take minutes.
-func (p *clientPort) retire(old *clientServers) {
-	p.leaving[old] = true
+// drainServers stops the old servers gracefully in the background, because a snapshot download may take minutes.
+func (p *clientPort) drainServers(old *clientServers) {
+	p.draining[old] = true
 	go func() {
-		old.leave(lateRequests)
+		old.gracefulStop(httpDrainGrace)
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		delete(p.leaving, old)
+		delete(p.draining, old)
 	}()
 }
 
-// end closes the port within the given time: streams first, then what is asked.
-func (p *clientPort) end(grace time.Duration) {
-	p.close()
+// shutdown closes the port. It ends streams immediately and gives requests in progress the grace period.
+func (p *clientPort) shutdown(grace time.Duration) {
+	p.cancel()
 	_ = p.listener.Close()
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	serving := p.serving
-	if serving == nil {
+	servers := p.current
+	if servers == nil {
 		return
 	}
-	left := make(chan struct{})
+	stopped := make(chan struct{})
 	go func() {
-		serving.leave(0)
-		close(left)
+		servers.gracefulStop(0)
+		close(stopped)
 	}()
 	select {
-	case <-left:
+	case <-stopped:
 	case <-time.After(grace):
-		go serving.stop() // it waits for clients that connect and say nothing
+		go servers.stop() // in the background, because stop waits for clients that connect and send nothing
 	}
-	for old := range p.leaving { // etcd cannot close while a snapshot is read
+	for old := range p.draining { // etcd cannot close while a snapshot is read
 		go old.stop()
 	}
 }

@@ -15,100 +15,100 @@ import (
 	"google.golang.org/grpc/credentials"
 )
 
-// Go's HTTP server can carry gRPC too, at twice the CPU for each small request, and large
-// reads then starve watches. So each connection goes to a server of its own protocol, and
-// which that is shows in its first bytes: gRPC's clients offer nothing but HTTP/2.
+// Go's HTTP server can also carry gRPC, but it needs twice the CPU for each small request, and large reads then starve
+// watches. Each connection therefore goes to a dedicated server for its protocol. The first bytes reveal the protocol,
+// because gRPC clients offer only HTTP/2.
 
 const (
 	http1 = "http/1.1"
 	http2 = "h2"
 )
 
-// split tells gRPC's clients from others.
-type split struct {
-	secure *tls.Config // nil in plain text
+// protocolDetector distinguishes gRPC clients from HTTP clients.
+type protocolDetector struct {
+	tlsConfig *tls.Config // nil without TLS
 }
 
-func newSplit(info transport.TLSInfo, log *zap.Logger) (split, error) {
+func newProtocolDetector(info transport.TLSInfo, log *zap.Logger) (protocolDetector, error) {
 	if info.Empty() {
-		return split{}, nil
+		return protocolDetector{}, nil
 	}
 	onlyGRPC, err := info.ServerConfig()
 	if err != nil {
-		return split{}, fmt.Errorf("configure TLS for clients: %w", err)
+		return protocolDetector{}, fmt.Errorf("configure TLS for clients: %w", err)
 	}
 	onlyGRPC.GetCertificate = certificateForClients(info, log)
-	both := onlyGRPC.Clone()
-	both.NextProtos = []string{http2, http1}
+	withHTTP1 := onlyGRPC.Clone()
+	withHTTP1.NextProtos = []string{http2, http1}
 	onlyGRPC.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		if !slices.Contains(hello.SupportedProtos, http1) {
-			return nil, nil //nolint:nilnil // that is how to keep the configuration
+			return nil, nil //nolint:nilnil // nil keeps the original configuration
 		}
-		hello.Conn.(*arrival).offersHTTP1 = true
-		return both, nil
+		hello.Conn.(*sniffedConn).offersHTTP1 = true
+		return withHTTP1, nil
 	}
-	return split{secure: onlyGRPC}, nil
+	return protocolDetector{tlsConfig: onlyGRPC}, nil
 }
 
-// arrival is a connection whose client has not said all yet.
-type arrival struct {
+// sniffedConn is a connection whose first bytes are inspected to detect the protocol.
+type sniffedConn struct {
 	net.Conn
 	offersHTTP1 bool
-	read        []byte // what was read to find out, and is still to be read by the server
+	peeked      []byte // bytes that the detection consumed and the server must still read
 }
 
-func (a *arrival) Read(b []byte) (int, error) {
-	if len(a.read) == 0 {
-		return a.Conn.Read(b)
+func (c *sniffedConn) Read(b []byte) (int, error) {
+	if len(c.peeked) == 0 {
+		return c.Conn.Read(b)
 	}
-	n := copy(b, a.read)
-	a.read = a.read[n:]
+	n := copy(b, c.peeked)
+	c.peeked = c.peeked[n:]
 	return n, nil
 }
 
-// preface is how each HTTP/2 connection begins; no request of HTTP/1 does.
-var preface = []byte("PRI")
+// http2Preface is the start of every HTTP/2 connection. No HTTP/1 request starts with it.
+var http2Preface = []byte("PRI")
 
-// hello returns the connection as its server takes it.
-func (s split) hello(conn net.Conn) (_ net.Conn, isGRPC bool, _ error) {
-	a := &arrival{Conn: conn}
-	if s.secure == nil {
-		first := make([]byte, len(preface))
-		if _, err := io.ReadFull(conn, first); err != nil {
+// detect determines the protocol and returns the connection to pass to the server. With TLS it performs the handshake.
+func (d protocolDetector) detect(conn net.Conn) (_ net.Conn, isGRPC bool, _ error) {
+	sniffed := &sniffedConn{Conn: conn}
+	if d.tlsConfig == nil {
+		prefix := make([]byte, len(http2Preface))
+		if _, err := io.ReadFull(conn, prefix); err != nil {
 			return nil, false, err
 		}
-		a.read = first
-		return a, bytes.Equal(first, preface), nil
+		sniffed.peeked = prefix
+		return sniffed, bytes.Equal(prefix, http2Preface), nil
 	}
-	secured := tls.Server(a, s.secure)
-	if err := secured.Handshake(); err != nil {
+	tlsConn := tls.Server(sniffed, d.tlsConfig)
+	if err := tlsConn.Handshake(); err != nil {
 		return nil, false, err
 	}
-	return secured, !a.offersHTTP1 && secured.ConnectionState().NegotiatedProtocol == http2, nil
+	return tlsConn, !sniffed.offersHTTP1 && tlsConn.ConnectionState().NegotiatedProtocol == http2, nil
 }
 
-// greeted are gRPC's credentials for connections whose handshake is done: etcd takes the
-// user's name from the certificate.
-type greeted struct{}
+// establishedTLS implements gRPC transport credentials for connections whose handshake is already complete. etcd needs
+// them to read the user name from the certificate.
+type establishedTLS struct{}
 
-func (greeted) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	secured, ok := conn.(*tls.Conn)
+func (establishedTLS) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	tlsConn, ok := conn.(*tls.Conn)
 	if !ok {
 		return conn, nil, nil
 	}
 	return conn, credentials.TLSInfo{
-		State: secured.ConnectionState(), CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity},
+		State: tlsConn.ConnectionState(), CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity},
 	}, nil
 }
 
-func (greeted) ClientHandshake(context.Context, string, net.Conn) (net.Conn, credentials.AuthInfo, error) {
+func (establishedTLS) ClientHandshake(context.Context, string, net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	return nil, nil, errors.New("these credentials are a server's")
 }
 
-func (greeted) Info() credentials.ProtocolInfo {
+func (establishedTLS) Info() credentials.ProtocolInfo {
 	return credentials.ProtocolInfo{SecurityProtocol: "tls"}
 }
 
-func (g greeted) Clone() credentials.TransportCredentials { return g }
+func (e establishedTLS) Clone() credentials.TransportCredentials { return e }
 
-func (greeted) OverrideServerName(string) error { return nil }
+func (establishedTLS) OverrideServerName(string) error { return nil }

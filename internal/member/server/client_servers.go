@@ -22,60 +22,60 @@ import (
 	"google.golang.org/grpc/keepalive"
 )
 
-// clientServers serve the clients that have come since the last drain. What comes by HTTP is
-// answered through a gRPC server of its own, which only this process can reach.
+// clientServers serves the clients that have connected since the last drain. HTTP requests are forwarded to a separate
+// gRPC server that only this process can reach.
 type clientServers struct {
-	grpc, behindHTTP             *grpc.Server
-	http                         *http.Server
-	gateway                      *grpc.ClientConn // from the one to the other
-	toGRPC, toHTTP, toBehindHTTP *handover
-	endStreams                   context.CancelFunc
+	grpc, gatewayBackend                        *grpc.Server
+	http                                        *http.Server
+	gateway                                     *grpc.ClientConn // connects http to gatewayBackend
+	grpcListener, httpListener, backendListener *chanListener
+	endStreams                                  context.CancelFunc
 }
 
-// headerPatience is how long a client may take to send a request's header, as in etcd.
-const headerPatience = 5 * time.Minute
+// readHeaderTimeout is how long a client may take to send a request header. etcd uses the same value.
+const readHeaderTimeout = 5 * time.Minute
 
-// prefacePatience is how long gRPC waits for the first words of HTTP/2, also before it sends clients away: one that says
-// nothing would hold up all others.
-const prefacePatience = 2 * time.Second
+// prefaceTimeout is how long gRPC waits for the HTTP/2 preface. A graceful stop waits for it too, so one silent client
+// would otherwise delay the drain of all clients.
+const prefaceTimeout = 2 * time.Second
 
 func (s *Server) newClientServers() (*clientServers, error) {
-	streams, end := context.WithCancel(context.Background())
+	streamCtx, cancel := context.WithCancel(context.Background())
 	c := &clientServers{
-		grpc: s.grpcServer(streams), behindHTTP: s.grpcServer(streams), endStreams: end,
-		toGRPC: newHandover(), toHTTP: newHandover(), toBehindHTTP: newHandover(),
+		grpc: s.newGRPCServer(streamCtx), gatewayBackend: s.newGRPCServer(streamCtx), endStreams: cancel,
+		grpcListener: newChanListener(), httpListener: newChanListener(), backendListener: newChanListener(),
 	}
 	var err error
 	c.gateway, err = grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithContextDialer(c.toBehindHTTP.dial), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)))
+		grpc.WithContextDialer(c.backendListener.dial), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)))
 	if err != nil {
-		end()
+		cancel()
 		return nil, fmt.Errorf("connect HTTP to gRPC: %w", err)
 	}
-	handler, err := s.overHTTP(streams, c.behindHTTP, c.gateway)
+	handler, err := s.newHTTPHandler(streamCtx, c.gatewayBackend, c.gateway)
 	if err != nil {
-		end()
+		cancel()
 		_ = c.gateway.Close()
 		return nil, err
 	}
 	c.http = &http.Server{
-		Handler: handler, ReadHeaderTimeout: headerPatience, ErrorLog: log.New(io.Discard, "", 0),
+		Handler: handler, ReadHeaderTimeout: readHeaderTimeout, ErrorLog: log.New(io.Discard, "", 0),
 		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32))},
 	}
-	// They end when they are told to, and for no other reason: a handover never fails.
-	go func() { _ = c.grpc.Serve(c.toGRPC) }()
-	go func() { _ = c.behindHTTP.Serve(c.toBehindHTTP) }()
-	go func() { _ = c.http.Serve(c.toHTTP) }()
+	// Serve returns only when the server is stopped, because a chanListener never fails.
+	go func() { _ = c.grpc.Serve(c.grpcListener) }()
+	go func() { _ = c.gatewayBackend.Serve(c.backendListener) }()
+	go func() { _ = c.http.Serve(c.httpListener) }()
 	return c, nil
 }
 
-// grpcServer is a gRPC server like the one that etcd makes in embed.
-func (s *Server) grpcServer(streams context.Context) *grpc.Server {
+// newGRPCServer returns a gRPC server like the one that package embed creates.
+func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
 	c := s.Config()
 	options := []grpc.ServerOption{
-		grpc.Creds(greeted{}), grpc.ConnectionTimeout(prefacePatience),
+		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout),
 		grpc.ChainUnaryInterceptor(s.interceptRequest),
-		endStreams(streams), grpc.ChainStreamInterceptor(s.refuseLateStream), s.Clients.reads.counts(),
+		endStreams(streamCtx), grpc.ChainStreamInterceptor(s.interceptStream), s.Clients.snapshotReads.interceptor(),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))
@@ -90,73 +90,73 @@ func (s *Server) grpcServer(streams context.Context) *grpc.Server {
 	return server
 }
 
-// leave ends streams, answers what else is under way, and tells clients to connect anew.
-// By HTTP it answers late requests too.
-func (c *clientServers) leave(late time.Duration) {
+// gracefulStop ends streams, completes the other requests in progress, and asks clients to reconnect. It accepts new
+// HTTP requests for another httpGrace.
+func (c *clientServers) gracefulStop(httpGrace time.Duration) {
 	c.endStreams()
-	var both sync.WaitGroup
-	both.Go(c.grpc.GracefulStop)
-	both.Go(func() {
-		<-time.After(late)
+	var wg sync.WaitGroup
+	wg.Go(c.grpc.GracefulStop)
+	wg.Go(func() {
+		<-time.After(httpGrace)
 		_ = c.http.Shutdown(context.Background())
 		_ = c.gateway.Close()
-		c.behindHTTP.Stop() // gRPC cannot end gracefully what an HTTP server has given it
+		c.gatewayBackend.Stop() // gRPC cannot gracefully stop requests that came through ServeHTTP
 	})
-	both.Wait()
+	wg.Wait()
 }
 
-// stop ends all at once.
+// stop closes all connections immediately.
 func (c *clientServers) stop() {
 	_ = c.http.Close()
 	_ = c.gateway.Close()
-	c.behindHTTP.Stop()
+	c.gatewayBackend.Stop()
 	c.grpc.Stop()
 }
 
-// handover is the listener of a server whose connections another one has accepted.
-type handover struct {
+// chanListener is a net.Listener for connections that another listener has accepted.
+type chanListener struct {
 	conns  chan net.Conn
 	closed context.Context
 	close  context.CancelFunc
 }
 
-func newHandover() *handover {
-	h := &handover{conns: make(chan net.Conn)}
-	h.closed, h.close = context.WithCancel(context.Background())
-	return h
+func newChanListener() *chanListener {
+	l := &chanListener{conns: make(chan net.Conn)}
+	l.closed, l.close = context.WithCancel(context.Background())
+	return l
 }
 
-// give reports whether the server has taken the connection.
-func (h *handover) give(conn net.Conn) bool {
+// deliver passes a connection to the server. It returns false if the listener is closed.
+func (l *chanListener) deliver(conn net.Conn) bool {
 	select {
-	case h.conns <- conn:
+	case l.conns <- conn:
 		return true
-	case <-h.closed.Done():
+	case <-l.closed.Done():
 		return false
 	}
 }
 
-// dial connects this very process.
-func (h *handover) dial(context.Context, string) (net.Conn, error) {
-	here, there := net.Pipe()
-	if !h.give(there) {
+// dial opens an in-process connection to the server.
+func (l *chanListener) dial(context.Context, string) (net.Conn, error) {
+	clientEnd, serverEnd := net.Pipe()
+	if !l.deliver(serverEnd) {
 		return nil, net.ErrClosed
 	}
-	return here, nil
+	return clientEnd, nil
 }
 
-func (h *handover) Accept() (net.Conn, error) {
+func (l *chanListener) Accept() (net.Conn, error) {
 	select {
-	case conn := <-h.conns:
+	case conn := <-l.conns:
 		return conn, nil
-	case <-h.closed.Done():
+	case <-l.closed.Done():
 		return nil, net.ErrClosed
 	}
 }
 
-func (h *handover) Close() error {
-	h.close()
+func (l *chanListener) Close() error {
+	l.close()
 	return nil
 }
 
-func (h *handover) Addr() net.Addr { return &net.TCPAddr{} }
+func (l *chanListener) Addr() net.Addr { return &net.TCPAddr{} }

@@ -14,145 +14,147 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// comparingTime bounds the hash over all keys. The planner tells it: see awaitedHashes.
-const comparingTime = 2 * time.Hour
+// comparisonTimeout limits the hashing of all keys. The planner mentions this value in a message.
+const comparisonTimeout = 2 * time.Hour
 
-// comparing is what the member knows of the hashes of its keys. It is kept on the volume: a restart
-// neither forgets that the member was the same as the others, nor puts off the next comparison.
-type comparing struct {
-	mu    sync.Mutex
-	runs  bool
-	known volume.Comparisons
-	// of is the database that etcd has had open when it was last looked at, and former the last revision that
-	// hashes of another one may have.
-	of     any
-	former int64
+// hashHistory holds the hashes of the member's keys. It is persisted on the volume, so that a restart neither loses
+// the evidence that this member matched its peers nor delays the next comparison.
+type hashHistory struct {
+	mu      sync.Mutex
+	running bool
+	state   volume.Comparisons
+	// backend is the database that etcd had open at the last report. Hashes up to staleRevision may come from a
+	// previous database.
+	backend       any
+	staleRevision int64
 
-	on      volume.Layout
-	log     *zap.Logger
-	changed bool          // since it was written last
-	writes  chan struct{} // closed when nothing is left to be written; nil while nobody writes
-	closed  bool
+	layout    volume.Layout
+	log       *zap.Logger
+	dirty     bool          // state has changed since the last write
+	writeDone chan struct{} // closed when all changes are written; nil if no write is in progress
+	closed    bool
 }
 
-// recall begins with what an earlier etcd has left on the volume.
-func (c *comparing) recall(on volume.Layout, cluster etcd.ClusterID, member etcd.MemberID, log *zap.Logger) {
-	known, found := volume.ReadComparisons(on, cluster, member, etcdline.BinaryVersion().Line())
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.on, c.log, c.known, c.changed = on, log, known, !found
+// load reads the history from the volume.
+func (hh *hashHistory) load(layout volume.Layout, cluster etcd.ClusterID, member etcd.MemberID, log *zap.Logger) {
+	state, found := volume.ReadComparisons(layout, cluster, member, etcdline.BinaryVersion().Line())
+	hh.mu.Lock()
+	defer hh.mu.Unlock()
+	hh.layout, hh.log, hh.state, hh.dirty = layout, log, state, !found
 }
 
-// look adds the hashes that the operator has asked for to those of compactions, which etcd forgets when it ends.
-func (c *comparing) look(database any, revision int64, compactions []memberapi.KeysHash) ([]memberapi.KeysHash, *memberapi.Comparing) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.forget(database, revision)
+// report stores new compaction hashes, which etcd keeps only in memory. It returns the compaction hashes followed by
+// the requested hashes, and the comparison status.
+func (hh *hashHistory) report(database any, revision int64, compactions []memberapi.KeysHash) ([]memberapi.KeysHash, *memberapi.Comparing) {
+	hh.mu.Lock()
+	defer hh.mu.Unlock()
+	hh.resetIfReplaced(database, revision)
 	for _, h := range compactions {
-		if h.Revision <= c.former {
+		if h.Revision <= hh.staleRevision {
 			continue
 		}
-		if n := len(c.known.Compactions); n == 0 || h.Revision > c.known.Compactions[n-1].Revision {
-			c.known.Compactions = latest(append(c.known.Compactions, h))
-			c.known.Since, c.changed = time.Now(), true
+		if n := len(hh.state.Compactions); n == 0 || h.Revision > hh.state.Compactions[n-1].Revision {
+			hh.state.Compactions = keepLatest(append(hh.state.Compactions, h))
+			hh.state.Since, hh.dirty = time.Now(), true
 		}
 	}
-	c.write()
-	told := &memberapi.Comparing{Runs: c.runs, Round: c.known.Round, Seconds: int64(time.Since(c.known.Since).Seconds())}
-	return slices.Concat(c.known.Compactions, c.known.Asked), told
+	hh.saveAsync()
+	status := &memberapi.Comparing{Runs: hh.running, Round: hh.state.Round, Seconds: int64(time.Since(hh.state.Since).Seconds())}
+	return slices.Concat(hh.state.Compactions, hh.state.Requested), status
 }
 
-// forget drops the hashes of a former database. A leader sends its own to a member that is far behind: that member then has the
-// leader's keys, wrong ones too, and what it had before says nothing of them.
-func (c *comparing) forget(database any, revision int64) {
-	if c.of != nil && c.of != database {
-		c.known.Compactions, c.known.Asked, c.former, c.changed = nil, nil, revision, true
+// resetIfReplaced drops the hashes if the database was replaced. A leader sends its database to a member that is far
+// behind. That member then has the leader's keys, including corrupt ones, so its earlier hashes no longer apply.
+func (hh *hashHistory) resetIfReplaced(database any, revision int64) {
+	if hh.backend != nil && hh.backend != database {
+		hh.state.Compactions, hh.state.Requested, hh.staleRevision, hh.dirty = nil, nil, revision, true
 	}
-	c.of = database
+	hh.backend = database
 }
 
-func latest(hashes []memberapi.KeysHash) []memberapi.KeysHash {
+func keepLatest(hashes []memberapi.KeysHash) []memberapi.KeysHash {
 	return hashes[max(0, len(hashes)-volume.MaxHashes):]
 }
 
-// begin reports whether a round is to begin.
-func (c *comparing) begin(round int64) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.runs || c.closed || round <= c.known.Round {
+// tryStartRound marks a round as running. It returns false if the round is not new, another round is running, or the
+// history is closed.
+func (hh *hashHistory) tryStartRound(round int64) bool {
+	hh.mu.Lock()
+	defer hh.mu.Unlock()
+	if hh.running || hh.closed || round <= hh.state.Round {
 		return false
 	}
-	c.runs, c.known.Round = true, round
+	hh.running, hh.state.Round = true, round
 	return true
 }
 
-func (c *comparing) end(h memberapi.KeysHash, err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.runs = false
-	if c.closed {
-		return // what was cut short is due still
+func (hh *hashHistory) finishRound(h memberapi.KeysHash, err error) {
+	hh.mu.Lock()
+	defer hh.mu.Unlock()
+	hh.running = false
+	if hh.closed {
+		return // an interrupted comparison is still due after the restart
 	}
-	c.known.Since, c.changed = time.Now(), true
+	hh.state.Since, hh.dirty = time.Now(), true
 	if err == nil {
-		h.Round = c.known.Round
-		c.known.Asked = latest(append(c.known.Asked, h))
+		h.Round = hh.state.Round
+		hh.state.Requested = keepLatest(append(hh.state.Requested, h))
 	}
-	c.write()
+	hh.saveAsync()
 }
 
-// write has what has changed written to the volume, and waits for no disk.
-func (c *comparing) write() {
-	if c.writes != nil || c.closed || !c.changed {
+// saveAsync writes changes to the volume in the background. The caller must hold mu.
+func (hh *hashHistory) saveAsync() {
+	if hh.writeDone != nil || hh.closed || !hh.dirty {
 		return
 	}
-	c.writes = make(chan struct{})
+	hh.writeDone = make(chan struct{})
 	go func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		for c.changed {
-			c.changed = false
-			known := c.known
-			known.Compactions, known.Asked = slices.Clone(known.Compactions), slices.Clone(known.Asked)
-			c.mu.Unlock()
-			known.Database = c.on.DatabaseID()
-			err := known.Write(c.on)
-			c.mu.Lock()
+		hh.mu.Lock()
+		defer hh.mu.Unlock()
+		for hh.dirty {
+			hh.dirty = false
+			state := hh.state
+			state.Compactions, state.Requested = slices.Clone(state.Compactions), slices.Clone(state.Requested)
+			hh.mu.Unlock()
+			state.Database = hh.layout.DatabaseID()
+			err := state.Write(hh.layout)
+			hh.mu.Lock()
 			if err != nil {
-				c.log.Warn("the hashes of the keys are not kept beyond a restart", zap.Error(err))
+				hh.log.Warn("the hashes of the keys are not kept beyond a restart", zap.Error(err))
 			}
 		}
-		close(c.writes)
-		c.writes = nil
+		close(hh.writeDone)
+		hh.writeDone = nil
 	}()
 }
 
-// close changes the volume no more, once what is being written is there.
-func (c *comparing) close() {
-	c.mu.Lock()
-	c.closed = true
-	written := c.writes
-	c.mu.Unlock()
+// close prevents further writes, and waits up to closeGrace for a write in progress.
+func (hh *hashHistory) close() {
+	hh.mu.Lock()
+	hh.closed = true
+	written := hh.writeDone
+	hh.mu.Unlock()
 	if written != nil {
 		waitAtMost(written, closeGrace)
 	}
 }
 
-// Compare hashes all keys at a revision, unless that round has begun. It runs beside the
-// tasks: probes and reports go on.
+// Compare hashes all keys at a revision, unless that round has already started. It runs in the background, so probes
+// and reports continue.
 func (s *Server) Compare(round, revision int64, log *zap.Logger) {
-	if !s.comparing.begin(round) {
+	if !s.hashes.tryStartRound(round) {
 		return
 	}
 	go func() {
-		ctx, cancel := context.WithTimeout(context.Background(), comparingTime)
+		ctx, cancel := context.WithTimeout(context.Background(), comparisonTimeout)
 		defer cancel()
-		began, database := time.Now(), s.Server.Backend()
+		startTime, database := time.Now(), s.Server.Backend()
 		h, err := s.HashKV(ctx, revision)
 		if err == nil && s.Server.Backend() != database {
-			err = errMoving
+			err = errCompacting
 		}
-		log.Info("hashed all keys", zap.Int64("revision", revision), zap.Uint32("hash", h.Hash), zap.Duration("took", time.Since(began)), zap.Error(err))
-		s.comparing.end(h, err)
+		log.Info("hashed all keys", zap.Int64("revision", revision), zap.Uint32("hash", h.Hash), zap.Duration("took", time.Since(startTime)), zap.Error(err))
+		s.hashes.finishRound(h, err)
 	}()
 }

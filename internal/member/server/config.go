@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Config is all that a member is told from outside.
+// Config is the configuration of a member, as given on the command line.
 type Config struct {
 	Name          etcd.MemberName // the pod's name
 	Namespace     string
@@ -23,26 +23,26 @@ type Config struct {
 	Dir     string // mount point of the volume
 	TLSDir  string // mounted Secret with the certificates
 	PeerTLS bool   // mutual TLS between members
-	// SharedAuthority: the peers' authority signs for others too, so that a peer
-	// must also show a certificate for this cluster's members.
-	SharedAuthority bool
-	ClientTLS       bool     // mutual TLS for clients
-	Options         []string // etcd's own settings, KEY=VALUE
+	// SharedCA is true if the peer CA also signs other certificates. A peer's certificate must then be valid for this
+	// cluster's members.
+	SharedCA  bool
+	ClientTLS bool     // mutual TLS for clients
+	Options   []string // etcd's own settings, KEY=VALUE
 
-	// Drain is how long a stopping member goes on serving after it became
-	// unready, so that endpoints go away before connections do.
-	Drain time.Duration
+	// DrainDelay is how long a stopping member keeps serving after it became unready, so that its endpoints are
+	// removed before its connections close.
+	DrainDelay time.Duration
 
 	Listen Listen
 
-	// PeerURL and ClientURL override what is derived from names and Services.
-	// Tests on loopback need them; a pod has no use for them.
+	// PeerURL and ClientURL override the URLs that are derived from the names and Services. Only tests on the loopback
+	// interface set them.
 	PeerURL, ClientURL string
 }
 
-// Listen says where the member listens.
+// Listen holds the member's listen address and ports.
 type Listen struct {
-	Host                         string // IP address, empty: see AnyHost
+	Host                         string // IP address; empty means AnyHost
 	Client, Peer, Probe, Control int
 }
 
@@ -62,13 +62,13 @@ func AnyHost() string {
 	return "::"
 }
 
-// Address is where one of the ports is.
+// Address returns host:port for one of the ports.
 func (l Listen) Address(port int) string {
 	return net.JoinHostPort(l.Host, strconv.Itoa(port))
 }
 
-// Complete fills in what may be left out, and refuses what cannot even be reported from
-// a running member.
+// Complete fills in defaults. It returns an error only for missing values without which the agent cannot even serve a
+// report.
 func (c Config) Complete() (Config, error) {
 	for flag, value := range map[string]string{
 		"--name": string(c.Name), "--data": c.Dir, "--tls": c.TLSDir,
@@ -97,7 +97,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// TLSFile is one of the mounted Secret.
+// TLSFile returns the path of a file in the mounted Secret.
 func (c Config) TLSFile(name string) string { return filepath.Join(c.TLSDir, name) }
 
 func memberURL(tls bool, host string, port int) string {

@@ -10,139 +10,139 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// inDatabase is what only the database knows. While that is copied nobody gets
-// an answer from it; then what it said last is told.
-type inDatabase struct {
-	mu      sync.Mutex
-	asking  chan struct{} // closed with the answer; nil while nobody asks
-	closed  bool
-	said    databaseFacts
-	hasSaid bool
+// factsCache caches the values that must be read from the database. A defragmentation blocks all reads, and reports
+// then use the cached values.
+type factsCache struct {
+	mu        sync.Mutex
+	readDone  chan struct{} // closed when the read in progress completes; nil if there is none
+	closed    bool
+	cached    databaseFacts
+	hasCached bool
 }
 
 type databaseFacts struct {
 	revision, compacted int64
-	storage             string // release line that the data has the form of
+	storage             string // storage version as a release line
 	hashes              []memberapi.KeysHash
 	size, inUse         int64
 }
 
-// databasePatience is how long a report waits for the database.
-const databasePatience = 200 * time.Millisecond
+// databaseReadTimeout is how long a report waits for the database.
+const databaseReadTimeout = 200 * time.Millisecond
 
-// ask returns what the database says, or has said last. Until it has said
-// anything the caller waits: nothing is made up.
-func (d *inDatabase) ask(read func() databaseFacts) databaseFacts {
-	d.mu.Lock()
-	if d.closed || d.asking != nil && d.hasSaid {
-		defer d.mu.Unlock()
-		return d.said
+// get returns fresh values, or the cached values if the read is slow. Before the first successful read it waits
+// instead of returning zero values.
+func (c *factsCache) get(read func() databaseFacts) databaseFacts {
+	c.mu.Lock()
+	if c.closed || c.readDone != nil && c.hasCached {
+		defer c.mu.Unlock()
+		return c.cached
 	}
-	if d.asking == nil {
-		d.asking = make(chan struct{})
-		go d.read(read, d.asking)
+	if c.readDone == nil {
+		c.readDone = make(chan struct{})
+		go c.read(read, c.readDone)
 	}
-	answered, patience := d.asking, databasePatience
-	if !d.hasSaid {
-		patience = forGood
+	done, timeout := c.readDone, databaseReadTimeout
+	if !c.hasCached {
+		timeout = firstReadTimeout
 	}
-	d.mu.Unlock()
-	waitAtMost(answered, patience)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.said
+	c.mu.Unlock()
+	waitAtMost(done, timeout)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.cached
 }
 
-func (d *inDatabase) read(read func() databaseFacts, answered chan struct{}) {
-	said, ok := tolerant(read)
-	d.mu.Lock()
-	defer d.mu.Unlock()
+func (c *factsCache) read(read func() databaseFacts, done chan struct{}) {
+	facts, ok := tryRead(read)
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	if ok {
-		d.said, d.hasSaid = said, true
+		c.cached, c.hasCached = facts, true
 	}
-	d.asking = nil
-	close(answered)
+	c.readDone = nil
+	close(done)
 }
 
-// refresh returns once no later answer can be older than this call, or once etcd has ended.
-func (d *inDatabase) refresh(ask func() databaseFacts, ended <-chan struct{}) {
-	d.awaitAnswer(ended) // it may have been read before
-	ask()
-	d.awaitAnswer(ended)
+// refresh returns once the cache is at least as new as this call, or once etcd has stopped.
+func (c *factsCache) refresh(get func() databaseFacts, stopped <-chan struct{}) {
+	c.waitForRead(stopped) // a read in progress may have started before this call
+	get()
+	c.waitForRead(stopped)
 }
 
-func (d *inDatabase) awaitAnswer(ended <-chan struct{}) {
-	d.mu.Lock()
-	answered := d.asking
-	d.mu.Unlock()
-	if answered != nil {
+func (c *factsCache) waitForRead(stopped <-chan struct{}) {
+	c.mu.Lock()
+	done := c.readDone
+	c.mu.Unlock()
+	if done != nil {
 		select {
-		case <-answered:
-		case <-ended:
+		case <-done:
+		case <-stopped:
 		}
 	}
 }
 
-// refuse lets nobody ask any more. It returns what ends when whoever has asked is answered.
-func (d *inDatabase) refuse() (answered <-chan struct{}) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.closed = true
-	return d.asking
+// stopReads prevents further reads. It returns a channel that is closed when the read in progress completes, or nil if
+// there is none.
+func (c *factsCache) stopReads() (done <-chan struct{}) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed = true
+	return c.readDone
 }
 
-// close lets nobody ask any more, and waits for who has: etcd takes the database
-// away while it is being read.
-func (d *inDatabase) close() {
-	if answered := d.refuse(); answered != nil {
-		waitAtMost(answered, closeGrace)
+// close prevents further reads and waits for a read in progress, because etcd would close the database during that read.
+func (c *factsCache) close() {
+	if done := c.stopReads(); done != nil {
+		waitAtMost(done, closeGrace)
 	}
 }
 
-const forGood = time.Hour
+const firstReadTimeout = time.Hour
 
-func waitAtMost(done <-chan struct{}, atMost time.Duration) {
+func waitAtMost(done <-chan struct{}, timeout time.Duration) {
 	select {
 	case <-done:
-	case <-time.After(atMost):
+	case <-time.After(timeout):
 	}
 }
 
-// tolerant reads from a database that may be closing, where etcd has ended by
-// itself: it then follows a pointer that it has just taken away.
-func tolerant(read func() databaseFacts) (said databaseFacts, ok bool) {
+// tryRead recovers from a panic in read. If etcd has stopped by itself, reading its closing database dereferences a
+// nil pointer.
+func tryRead(read func() databaseFacts) (facts databaseFacts, ok bool) {
 	defer func() {
 		if recover() != nil {
-			said, ok = databaseFacts{}, false
+			facts, ok = databaseFacts{}, false
 		}
 	}()
 	return read(), true
 }
 
-// facts asks the database, unless etcd has ended by itself: who reads what it has closed
-// may keep a lock there, on which the next one would wait for ever.
-func (s *Server) facts() databaseFacts {
+// readFacts reads from the database, unless etcd has stopped by itself. A read of a closed database may leave a lock
+// held, and the next read would block forever.
+func (s *Server) readFacts() databaseFacts {
 	select {
 	case <-s.Server.StoppingNotify():
-		s.database.refuse()
+		s.database.stopReads()
 	default:
 	}
-	return s.database.ask(func() databaseFacts {
+	return s.database.get(func() databaseFacts {
 		kv := s.Server.KV()
-		said := databaseFacts{revision: kv.Rev(), compacted: kv.FirstRev(), storage: etcdline.StorageVersion(s.Server), hashes: s.hashes()}
-		if s.Self() != nil { // until then another database may be put in its place, unguarded
+		facts := databaseFacts{revision: kv.Rev(), compacted: kv.FirstRev(), storage: etcdline.StorageVersion(s.Server), hashes: s.compactionHashes()}
+		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
 			db := s.Server.Backend()
-			said.size, said.inUse = db.Size(), db.SizeInUse()
+			facts.size, facts.inUse = db.Size(), db.SizeInUse()
 		}
-		return said
+		return facts
 	})
 }
 
-func (s *Server) hashes() []memberapi.KeysHash {
-	var all []memberapi.KeysHash
+func (s *Server) compactionHashes() []memberapi.KeysHash {
+	var hashes []memberapi.KeysHash
 	for _, h := range s.Server.KV().HashStorage().Hashes() {
-		all = append(all, memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash})
+		hashes = append(hashes, memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash})
 	}
-	slices.SortFunc(all, func(a, b memberapi.KeysHash) int { return cmp.Compare(a.Revision, b.Revision) })
-	return all // etcd keeps ten
+	slices.SortFunc(hashes, func(a, b memberapi.KeysHash) int { return cmp.Compare(a.Revision, b.Revision) })
+	return hashes // etcd keeps ten
 }

@@ -13,70 +13,70 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// While the database answers nobody, what it said last is told.
+// TestFactsOfABusyDatabase verifies that the cached values are returned while the database blocks reads.
 func TestFactsOfABusyDatabase(t *testing.T) {
 	t.Parallel()
-	var d inDatabase
-	say := func(revision int64) func() databaseFacts {
+	var d factsCache
+	readRevision := func(revision int64) func() databaseFacts {
 		return func() databaseFacts { return databaseFacts{revision: revision} }
 	}
-	if got := d.ask(say(1)); got.revision != 1 {
-		t.Errorf("first it says %+v", got)
+	if got := d.get(readRevision(1)); got.revision != 1 {
+		t.Errorf("first read: got %+v", got)
 	}
 	release := make(chan struct{})
-	hang := func() databaseFacts { <-release; return databaseFacts{revision: 3} }
-	for range 2 { // the second is not even asked
-		if got := d.ask(hang); got.revision != 1 {
-			t.Errorf("while it hangs it says %+v", got)
+	blockingRead := func() databaseFacts { <-release; return databaseFacts{revision: 3} }
+	for range 2 { // the second call starts no read
+		if got := d.get(blockingRead); got.revision != 1 {
+			t.Errorf("while the read blocks: got %+v", got)
 		}
 	}
 	close(release)
-	for deadline := time.Now().Add(time.Minute); d.ask(say(3)).revision != 3; {
+	for deadline := time.Now().Add(time.Minute); d.get(readRevision(3)).revision != 3; {
 		if time.Now().After(deadline) {
 			t.Fatal("the answer does not come")
 		}
 	}
-	if got := d.ask(func() databaseFacts { panic("closed") }); got.revision != 3 {
-		t.Errorf("while it closes it says %+v", got)
+	if got := d.get(func() databaseFacts { panic("closed") }); got.revision != 3 {
+		t.Errorf("while the database closes: got %+v", got)
 	}
-	for deadline := time.Now().Add(time.Minute); d.ask(say(3)).revision != 3; {
+	for deadline := time.Now().Add(time.Minute); d.get(readRevision(3)).revision != 3; {
 		if time.Now().After(deadline) {
 			t.Fatal("the answer does not come")
 		}
 	}
 }
 
-// Who reads a database that etcd has closed may keep its lock for ever. So nobody asks one of an
-// etcd that has ended by itself: what it said last is told at once.
+// TestFactsOfADeadEtcd verifies that the cached values are returned immediately after etcd has stopped by itself. A
+// read of the closed database could hold its lock forever.
 func TestFactsOfADeadEtcd(t *testing.T) {
 	t.Parallel()
-	s := alone(t)
+	s := startSingleMember(t)
 	for range 50 {
 		_, err := v3client.New(s.Server).Put(t.Context(), "key", "value")
 		must(t, err)
 	}
-	before := s.facts()
+	before := s.readFacts()
 	s.Server.HardStop()
 	for range 3 {
-		if got := s.facts(); !reflect.DeepEqual(got, before) || before.revision < 50 {
-			t.Errorf("it says %+v, and said %+v", got, before)
+		if got := s.readFacts(); !reflect.DeepEqual(got, before) || before.revision < 50 {
+			t.Errorf("got %+v, want %+v", got, before)
 		}
 	}
 	s.database.mu.Lock()
 	defer s.database.mu.Unlock()
-	if s.database.asking != nil {
-		t.Error("somebody still waits for its answer")
+	if s.database.readDone != nil {
+		t.Error("a read is still in progress")
 	}
 }
 
-// alone starts the only member of a cluster, in plain text, and waits until it serves.
-func alone(t *testing.T) *Server {
+// startSingleMember starts a single-member cluster without TLS and waits until it serves.
+func startSingleMember(t *testing.T) *Server {
 	t.Helper()
 	const url = "http://127.0.0.1:0"
 	config := Config{Name: "a", Dir: t.TempDir(), TLSDir: t.TempDir(), Listen: Listen{Host: "127.0.0.2"}, PeerURL: url, ClientURL: url}
-	identity, err := volume.Identity(config.Name, "token", []memberapi.Peer{{Name: config.Name, PeerURL: url}})
+	identity, err := volume.DeriveIdentity(config.Name, "token", []memberapi.Peer{{Name: config.Name, PeerURL: url}})
 	must(t, err)
-	must(t, volume.Layout(config.Dir).WriteFounder(identity, zap.NewNop()))
+	must(t, volume.Layout(config.Dir).WriteBootstrapData(identity, zap.NewNop()))
 	s, err := Start(config, zap.NewNop())
 	must(t, err)
 	t.Cleanup(s.End)
@@ -84,22 +84,23 @@ func alone(t *testing.T) *Server {
 	return s
 }
 
-// A report once told the end of a defragmentation with the size from before it.
+// TestRefreshOutlastsSlowReads verifies that a report never combines a completed defragmentation with the size from
+// before it.
 func TestRefreshOutlastsSlowReads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var d inDatabase
-		ask := func(size int64) databaseFacts {
-			return d.ask(func() databaseFacts {
-				<-time.After(10 * databasePatience)
+		var d factsCache
+		getSlowly := func(size int64) databaseFacts {
+			return d.get(func() databaseFacts {
+				<-time.After(10 * databaseReadTimeout)
 				return databaseFacts{size: size}
 			})
 		}
-		ask(100)
-		ask(100) // still under way when the database shrinks
-		d.refresh(func() databaseFacts { return ask(1) }, nil)
-		if got := ask(1).size; got != 1 {
+		getSlowly(100)
+		getSlowly(100) // still in progress when the database shrinks
+		d.refresh(func() databaseFacts { return getSlowly(1) }, nil)
+		if got := getSlowly(1).size; got != 1 {
 			t.Errorf("the size is %d", got)
 		}
-		d.awaitAnswer(nil)
+		d.waitForRead(nil)
 	})
 }

@@ -10,63 +10,63 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// Defragmentations are those of one life of the pod, whatever becomes of its etcd.
-type Defragmentations struct {
-	mu   sync.Mutex
-	runs bool
-	done int
-	last *memberapi.Defragmentation
+// Defragmenter runs and counts the defragmentations of one agent process, across restarts of the embedded etcd.
+type Defragmenter struct {
+	mu        sync.Mutex
+	running   bool
+	completed int
+	last      *memberapi.Defragmentation
 }
 
-// Look tells whether one runs, and the last that is done.
-func (d *Defragmentations) Look() (runs bool, last *memberapi.Defragmentation) {
+// Status reports whether a defragmentation is running, and returns the last completed one or nil.
+func (d *Defragmenter) Status() (running bool, last *memberapi.Defragmentation) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.runs, d.last
+	return d.running, d.last
 }
 
-// begin reports whether one is to begin: none is under way, and none has come
-// after the one that is named.
-func (d *Defragmentations) begin(after int) bool {
+// tryStart marks a defragmentation as running. It returns false if one is already running or if after is not the
+// number of the last completed one.
+func (d *Defragmenter) tryStart(after int) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	begins := !d.runs && d.done == after
-	d.runs = d.runs || begins
-	return begins
+	canStart := !d.running && d.completed == after
+	d.running = d.running || canStart
+	return canStart
 }
 
-func (d *Defragmentations) end(last memberapi.Defragmentation, err error) {
+func (d *Defragmenter) finish(last memberapi.Defragmentation, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err != nil {
 		last.Error = err.Error()
 	}
-	d.done++
-	last.Number = d.done
-	d.runs, d.last = false, &last
+	d.completed++
+	last.Number = d.completed
+	d.running, d.last = false, &last
 }
 
-// Start begins one, unless another came after the one that is named. It runs beside the
-// tasks: probes and reports go on.
-func (d *Defragmentations) Start(s *Server, after int, log *zap.Logger) {
-	if !d.begin(after) {
+// Start starts a defragmentation if none is running and after is the number of the last completed one. It runs in the
+// background, so probes and reports continue.
+func (d *Defragmenter) Start(s *Server, after int, log *zap.Logger) {
+	if !d.tryStart(after) {
 		return
 	}
 	go func() {
-		err := s.Clients.reads.wait(s.Ended)
-		db, compacted := s.Server.Backend(), s.facts().compacted
-		before, began := db.Size(), time.Now()
+		err := s.Clients.snapshotReads.waitUntilIdle(s.Stopped)
+		db, compacted := s.Server.Backend(), s.readFacts().compacted
+		sizeBefore, startTime := db.Size(), time.Now()
 		if err == nil {
-			err = volume.Layout(s.config.Dir).RoomFor(db.SizeInUse())
+			err = volume.Layout(s.config.Dir).CheckSpace(db.SizeInUse())
 		}
 		if err == nil {
-			// Not the database's own: a snapshot from the leader may come meanwhile, and etcd keeps the two apart.
+			// Unlike the backend's Defrag, the server's method is safe against a concurrent snapshot from the leader.
 			err = s.Server.Defragment()
 		}
-		took := time.Since(began)
+		elapsed := time.Since(startTime)
 		db = s.Server.Backend()
-		log.Info("defragmented", zap.Duration("took", took), zap.Int64("bytes", db.Size()), zap.Int64("before", before), zap.Error(err))
-		s.database.refresh(s.facts, s.Ended) // with the former size, the member would seem to need another one
-		d.end(memberapi.Defragmentation{Seconds: took.Seconds(), Bytes: db.Size(), Compacted: compacted}, err)
+		log.Info("defragmented", zap.Duration("took", elapsed), zap.Int64("bytes", db.Size()), zap.Int64("before", sizeBefore), zap.Error(err))
+		s.database.refresh(s.readFacts, s.Stopped) // with the old size, the member would appear to need another defragmentation
+		d.finish(memberapi.Defragmentation{Seconds: elapsed.Seconds(), Bytes: db.Size(), Compacted: compacted}, err)
 	}()
 }

@@ -1,3 +1,3 @@
-// Package server is etcd, embedded: its configuration and certificates, its start
-// and end, who leads, what it says of itself, and its maintenance.
+// Package server embeds etcd. It covers configuration, certificates, startup and shutdown, the client port,
+// leadership, status and maintenance.
 package server

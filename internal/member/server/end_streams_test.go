@@ -14,11 +14,11 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// follower renews a lease as a member does that must ask the leader.
-type follower struct{ pb.UnimplementedLeaseServer }
+// followerLeaseServer renews a lease with the delay of a follower, which must ask the leader.
+type followerLeaseServer struct{ pb.UnimplementedLeaseServer }
 
-func (follower) LeaseKeepAlive(stream pb.Lease_LeaseKeepAliveServer) error {
-	asked, err := stream.Recv()
+func (followerLeaseServer) LeaseKeepAlive(stream pb.Lease_LeaseKeepAliveServer) error {
+	request, err := stream.Recv()
 	if err != nil {
 		return err
 	}
@@ -26,25 +26,26 @@ func (follower) LeaseKeepAlive(stream pb.Lease_LeaseKeepAliveServer) error {
 	case <-stream.Context().Done():
 		return stream.Context().Err()
 	case <-time.After(100 * time.Millisecond): // the leader's answer
-		return stream.Send(&pb.LeaseKeepAliveResponse{ID: asked.ID, TTL: 60})
+		return stream.Send(&pb.LeaseKeepAliveResponse{ID: request.ID, TTL: 60})
 	}
 }
 
-// TestEndStreams: while clients leave, a stream is ended. A lease that is renewed in JSON is a request, and is answered.
+// TestEndStreams verifies that a drain ends a gRPC keep-alive stream, but still answers a keep-alive request of the
+// JSON API.
 func TestEndStreams(t *testing.T) {
-	ended, end := context.WithCancel(t.Context())
-	end()
-	server := grpc.NewServer(endStreams(ended))
-	pb.RegisterLeaseServer(server, &follower{})
+	canceledCtx, cancel := context.WithCancel(t.Context())
+	cancel()
+	server := grpc.NewServer(endStreams(canceledCtx))
+	pb.RegisterLeaseServer(server, &followerLeaseServer{})
 	direct, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	json := newHandover()
-	go func() { _ = server.Serve(json) }()
+	gateway := newChanListener()
+	go func() { _ = server.Serve(gateway) }()
 	go func() { _ = server.Serve(direct) }()
 	defer server.Stop()
 
 	for want, dial := range map[codes.Code]func(context.Context, string) (net.Conn, error){
-		codes.OK: json.dial,
+		codes.OK: gateway.dial,
 		codes.Unavailable: func(ctx context.Context, _ string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(ctx, "tcp", direct.Addr().String())
 		},
@@ -61,32 +62,33 @@ func TestEndStreams(t *testing.T) {
 	}
 }
 
-// lateWatch answers as etcd does when it reads a new watch just after it has closed the stream.
-type lateWatch struct{ pb.UnimplementedWatchServer }
+// lateWatchServer responds as etcd does when it reads a new watch just after it has closed the stream.
+type lateWatchServer struct{ pb.UnimplementedWatchServer }
 
-func (lateWatch) Watch(stream pb.Watch_WatchServer) error {
+func (lateWatchServer) Watch(stream pb.Watch_WatchServer) error {
 	<-stream.Context().Done()
 	_ = stream.Send(&pb.WatchResponse{WatchId: -1, Created: true, Canceled: true, CancelReason: "mvcc: watcher range is empty"})
 	return stream.Context().Err()
 }
 
-// TestLateWatchCanResume: a watch that comes while clients leave is told Unavailable, and not that it is canceled.
-// etcd itself reads about one in a thousand that late.
+// TestLateWatchCanResume verifies that a watch created during a drain gets Unavailable and is not canceled. A real
+// etcd hits this race for about one watch in a thousand.
 func TestLateWatchCanResume(t *testing.T) {
 	t.Parallel()
-	ended, end := context.WithCancel(t.Context())
-	end()
-	always := grpc.NewServer(endStreams(ended))
-	pb.RegisterWatchServer(always, &lateWatch{})
-	watchUntilUnavailable(t, always, 1)
+	canceledCtx, cancel := context.WithCancel(t.Context())
+	cancel()
+	fakeServer := grpc.NewServer(endStreams(canceledCtx))
+	pb.RegisterWatchServer(fakeServer, &lateWatchServer{})
+	watchUntilUnavailable(t, fakeServer, 1)
 
-	s := alone(t)
-	watchUntilUnavailable(t, s.grpcServer(ended), 500)
+	s := startSingleMember(t)
+	watchUntilUnavailable(t, s.newGRPCServer(canceledCtx), 500)
 }
 
-// watchUntilUnavailable lets eight clients begin so many watches each.
+// watchUntilUnavailable starts the given number of watches from each of eight clients, and requires that all end with
+// Unavailable.
 func watchUntilUnavailable(t *testing.T, server *grpc.Server, watches int) {
-	listener := newHandover()
+	listener := newChanListener()
 	go func() { _ = server.Serve(listener) }()
 	defer server.Stop()
 	conn, err := grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(listener.dial))
@@ -97,16 +99,16 @@ func watchUntilUnavailable(t *testing.T, server *grpc.Server, watches int) {
 	for range 8 {
 		clients.Go(func() {
 			for range watches {
-				var answer *pb.WatchResponse
+				var response *pb.WatchResponse
 				stream, err := pb.NewWatchClient(conn).Watch(t.Context())
 				if err == nil {
-					_ = stream.Send(create) // Recv tells how the stream has ended
+					_ = stream.Send(create) // Recv returns the stream's error
 				}
-				for err == nil && !answer.GetCanceled() {
-					answer, err = stream.Recv()
+				for err == nil && !response.GetCanceled() {
+					response, err = stream.Recv()
 				}
 				if status.Code(err) != codes.Unavailable {
-					t.Errorf("a client is told %v, %v; want Unavailable", answer, err)
+					t.Errorf("a client got %v, %v; want Unavailable", response, err)
 					return
 				}
 			}

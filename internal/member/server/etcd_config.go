@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// EmbedConfig is etcd's configuration for this member, which only ever
-// starts on data that is there. All that is not set here is etcd's default.
+// EmbedConfig returns etcd's validated configuration for this member, which always starts on existing data. Settings
+// that it does not set keep etcd's defaults.
 func EmbedConfig(c Config) (*embed.Config, error) {
 	e := embed.NewConfig()
 	if err := applySettings(e, c.Options); err != nil {
@@ -22,7 +22,7 @@ func EmbedConfig(c Config) (*embed.Config, error) {
 	e.Dir = volume.Layout(c.Dir).EtcdDir()
 	e.StrictReconfigCheck = true
 	e.PreVote = true
-	e.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop()) // while it is checked
+	e.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop()) // no logging during validation
 	if err := setURLs(e, c); err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func EmbedConfig(c Config) (*embed.Config, error) {
 	return e, nil
 }
 
-// LogLevel is what etcd's configuration says of it, once all of that is found good.
+// LogLevel validates etcd's entire configuration and returns its log level.
 func (c Config) LogLevel() (zapcore.Level, error) {
 	e, err := EmbedConfig(c)
 	if err != nil {
@@ -44,8 +44,7 @@ func (c Config) LogLevel() (zapcore.Level, error) {
 	return zapcore.ParseLevel(e.LogLevel)
 }
 
-// Validate says what is wrong with etcd's settings, as a member does before it
-// starts etcd on any volume. It needs nothing of a pod.
+// Validate checks etcd's settings as a member does before it starts etcd. It does not need a pod or a volume.
 func (c Config) Validate() error {
 	_, err := c.withDefaults().LogLevel()
 	return err

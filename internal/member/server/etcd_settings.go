@@ -18,9 +18,9 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// owned are the settings that Quorate derives itself, or that would break a
-// promise: where etcd listens, who it is, what it trusts, that it syncs.
-var owned = []string{
+// reservedSettings matches the settings that Quorate derives itself or that could break a promise: listen addresses,
+// identity, trust and fsync.
+var reservedSettings = []string{
 	"name", "data-dir", "wal-dir", "listen-*", "initial-*", "*advertise*", "discovery*",
 	"*cert*", "*tls*", "*crl*", "*trusted-ca*", "*key-file", "peer-*", "client-*",
 	"force-new-cluster", "unsafe-*", "strict-reconfig-check", "pre-vote", "enable-grpc-gateway",
@@ -28,17 +28,16 @@ var owned = []string{
 	"experimental-enable-v2v3", "experimental-peer-*",
 }
 
-// etcdFlags guards the two package variables of rafthttp that etcd's flags set
-// and a starting server reads.
-var etcdFlags sync.RWMutex
+// etcdFlagsMu guards the two package variables of rafthttp that etcd's flags set and a starting server reads.
+var etcdFlagsMu sync.RWMutex
 
-// applySettings sets KEY=VALUE, KEY being the name of etcd's own flag.
+// applySettings applies options of the form KEY=VALUE, where KEY is the name of an etcd flag.
 func applySettings(c *embed.Config, options []string) error {
 	if len(options) == 0 {
 		return nil
 	}
-	etcdFlags.Lock()
-	defer etcdFlags.Unlock()
+	etcdFlagsMu.Lock()
+	defer etcdFlagsMu.Unlock()
 	set := flag.NewFlagSet("etcd", flag.ContinueOnError)
 	set.SetOutput(io.Discard)
 	etcdline.AddFlags(c, set)
@@ -47,7 +46,7 @@ func applySettings(c *embed.Config, options []string) error {
 		if !found {
 			return fmt.Errorf("etcd setting %q: want KEY=VALUE", option)
 		}
-		if isOwned(key) {
+		if isReserved(key) {
 			return fmt.Errorf("etcd setting %q is set by Quorate and cannot be changed; remove it", key)
 		}
 		if set.Lookup(key) == nil {
@@ -60,28 +59,27 @@ func applySettings(c *embed.Config, options []string) error {
 	if err := etcdline.FinishFlags(c, set); err != nil {
 		return err
 	}
-	collectLists(c, set)
-	return checkUnchecked(c)
+	copyUnboundFlags(c, set)
+	return validateStartupSettings(c)
 }
 
-func isOwned(key string) bool {
-	return slices.ContainsFunc(owned, func(pattern string) bool {
+func isReserved(key string) bool {
+	return slices.ContainsFunc(reservedSettings, func(pattern string) bool {
 		match, _ := path.Match(pattern, key)
 		return match
 	})
 }
 
-// collectLists copies the flags that AddFlags binds to nothing.
-func collectLists(c *embed.Config, set *flag.FlagSet) {
+// copyUnboundFlags copies the values of the flags that AddFlags does not bind to a field.
+func copyUnboundFlags(c *embed.Config, set *flag.FlagSet) {
 	c.CORS = flags.UniqueURLsMapFromFlag(set, "cors")
 	c.HostWhitelist = flags.UniqueStringsMapFromFlag(set, "host-whitelist")
 	c.CipherSuites = flags.StringsFromFlag(set, "cipher-suites")
 	c.MaxConcurrentStreams = flags.Uint32FromFlag(set, "max-concurrent-streams")
 }
 
-// checkUnchecked repeats what embed checks only while starting, and what it
-// panics at.
-func checkUnchecked(c *embed.Config) error {
+// validateStartupSettings checks the settings that package embed checks only at startup, or on which it panics.
+func validateStartupSettings(c *embed.Config) error {
 	if _, err := zapcore.ParseLevel(c.LogLevel); err != nil {
 		return fmt.Errorf("etcd setting log-level: %w", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 )
 
-// 3.5 has its flags in its main: each has to reach embed's configuration.
+// TestSettingsOf35 verifies that the flags which etcd 3.5 defines only in its main package reach embed.Config.
 func TestSettingsOf35(t *testing.T) {
 	t.Parallel()
 	c := embed.NewConfig()
@@ -26,20 +26,20 @@ func TestSettingsOf35(t *testing.T) {
 		c.MaxTxnOps != 200 || c.GRPCKeepAliveInterval != time.Hour {
 		t.Errorf("got %+v", c)
 	}
-	hours := embed.NewConfig()
-	must(t, applySettings(hours, []string{"auto-compaction-retention=8h"}))
-	if hours.AutoCompactionMode != embed.CompactorModePeriodic {
-		t.Errorf("a retention without a mode: %q", hours.AutoCompactionMode)
+	withRetention := embed.NewConfig()
+	must(t, applySettings(withRetention, []string{"auto-compaction-retention=8h"}))
+	if withRetention.AutoCompactionMode != embed.CompactorModePeriodic {
+		t.Errorf("a retention without a mode: %q", withRetention.AutoCompactionMode)
 	}
-	for option, says := range map[string]string{
+	for option, wantMessage := range map[string]string{
 		"feature-gates=InitialCorruptCheck=true": "no setting", // since 3.6
 		"corrupt-check-time=4h":                  "no setting",
 		"experimental-snapshot-catch-up-entries": "want KEY=VALUE",
-		"enable-v2=true":                         "set by Quorate", // 3.6 starts on no data of the v2 API
+		"enable-v2=true":                         "set by Quorate", // 3.6 does not start on data of the v2 API
 		"experimental-enable-v2v3=/x":            "set by Quorate",
 		"v2-deprecation=not-yet":                 "set by Quorate",
 	} {
-		if err := applySettings(embed.NewConfig(), []string{option}); err == nil || !strings.Contains(err.Error(), says) {
+		if err := applySettings(embed.NewConfig(), []string{option}); err == nil || !strings.Contains(err.Error(), wantMessage) {
 			t.Errorf("%s: %v", option, err)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/server/v3/features"
 )
 
-// 3.6 still takes the settings of 3.5, by their old names.
+// TestSettingsOf36 verifies that etcd 3.6 still accepts the setting names of 3.5.
 func TestSettingsOf36(t *testing.T) {
 	t.Parallel()
 	c := embed.NewConfig()
@@ -19,12 +19,12 @@ func TestSettingsOf36(t *testing.T) {
 	if c.CorruptCheckTime != 4*time.Hour || !c.ServerFeatureGate.Enabled(features.InitialCorruptCheck) {
 		t.Errorf("got %+v", c)
 	}
-	for _, both := range [][]string{
+	for _, conflicting := range [][]string{
 		{"experimental-corrupt-check-time=4h", "corrupt-check-time=5h"},
 		{"experimental-initial-corrupt-check=true", "feature-gates=InitialCorruptCheck=false"},
 	} {
-		if err := applySettings(embed.NewConfig(), both); err == nil || !strings.Contains(err.Error(), "etcd setting") {
-			t.Errorf("%q: %v", both, err)
+		if err := applySettings(embed.NewConfig(), conflicting); err == nil || !strings.Contains(err.Error(), "etcd setting") {
+			t.Errorf("%q: %v", conflicting, err)
 		}
 	}
 }

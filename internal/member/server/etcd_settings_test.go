@@ -22,16 +22,16 @@ func TestSettingsAreEtcdsOwnFlags(t *testing.T) {
 	}
 }
 
-// Without options, and with one that sets something else, every default stays.
+// TestSettingsLeaveDefaultsAlone verifies that setting one option does not change the defaults of the other options.
 func TestSettingsLeaveDefaultsAlone(t *testing.T) {
 	t.Parallel()
-	untouched, touched := embed.NewConfig(), embed.NewConfig()
-	must(t, applySettings(touched, []string{"snapshot-count=1"}))
-	if touched.MaxConcurrentStreams != untouched.MaxConcurrentStreams || touched.AutoCompactionMode != untouched.AutoCompactionMode ||
-		touched.MaxRequestBytes != untouched.MaxRequestBytes || touched.PreVote != untouched.PreVote ||
-		touched.StrictReconfigCheck != untouched.StrictReconfigCheck || touched.LogLevel != untouched.LogLevel ||
-		len(touched.CipherSuites) != 0 {
-		t.Errorf("a default changed: %+v", touched)
+	defaults, got := embed.NewConfig(), embed.NewConfig()
+	must(t, applySettings(got, []string{"snapshot-count=1"}))
+	if got.MaxConcurrentStreams != defaults.MaxConcurrentStreams || got.AutoCompactionMode != defaults.AutoCompactionMode ||
+		got.MaxRequestBytes != defaults.MaxRequestBytes || got.PreVote != defaults.PreVote ||
+		got.StrictReconfigCheck != defaults.StrictReconfigCheck || got.LogLevel != defaults.LogLevel ||
+		len(got.CipherSuites) != 0 {
+		t.Errorf("a default changed: %+v", got)
 	}
 }
 
@@ -52,7 +52,7 @@ func TestSettingsOfQuorateAreRefused(t *testing.T) {
 		}
 	}
 	if err := applySettings(embed.NewConfig(), []string{"snapshot-count"}); err == nil {
-		t.Error("an option without a value was taken")
+		t.Error("an option without a value was accepted")
 	}
 }
 

@@ -14,76 +14,75 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// At a bootstrap there is no leader to wait for, and yet raft waits out an
-// election timeout, half a second or more. One founding member, the same for
-// all, asks itself to stand for election as soon as its peers can be reached.
-// The only member of a cluster does so whenever it starts. Raft is safe
-// whenever an election is held; if this one fails, the ordinary timeout brings
+// A new cluster has no leader, but raft still waits for an election timeout of half a second or more. To save that
+// time, the initial member with the lowest ID starts an election as soon as its peers are reachable. The only member
+// of a cluster does so at every start. An election is safe at any time; if this one fails, the normal timeout starts
 // the next.
 
 const (
-	electionPatience = 2 * time.Second // then it is left to the timeout
-	electionPause    = 50 * time.Millisecond
-	// electionRetry: raft ignores the request while founding entries wait to be applied.
-	electionRetry = 10 * time.Millisecond
+	campaignTimeout  = 2 * time.Second // afterwards raft's election timeout applies
+	peerPollInterval = 50 * time.Millisecond
+	// campaignRetryInterval is needed because raft ignores the request until the initial entries are applied.
+	campaignRetryInterval = 10 * time.Millisecond
 )
 
-// MayStand reports whether nobody else can be expected to lead. A learner that
-// catches up goes through a time at which its database lists one member, and
-// that is another.
-func (s *Server) MayStand(authorized *memberapi.Authorization) bool {
+// ShouldCampaign reports whether no other member can be expected to lead. It checks the ID of a single member, because
+// a learner that is catching up temporarily lists only one other member.
+func (s *Server) ShouldCampaign(authorization *memberapi.Authorization) bool {
 	if members := s.Members(); len(members) == 1 {
 		return members[0].ID == s.ID() && !members[0].IsLearner
 	}
-	return authorized != nil && !authorized.Formed && s.hasLowestID()
+	return authorization != nil && !authorization.Formed && s.hasLowestID()
 }
 
-// hasApplied reports whether raft has applied all that it knows to be committed.
-// A candidate looks through what is left for changes of the membership, and raft
-// panics where etcd has dropped that from memory already: beyond a hundred
-// entries it does so as soon as it has applied them, which raft itself learns a
-// moment later. Where raft cannot be asked the ordinary timeout is waited for.
-func (s *Server) hasApplied() bool {
+// hasAppliedAllCommitted reports whether raft has applied all entries that it knows are committed. A candidate scans
+// the unapplied entries for membership changes, and raft panics if etcd has already dropped them from memory. Beyond
+// 100 entries, etcd drops them as soon as it applies them, and raft learns of that slightly later. If raft's status is
+// unavailable, the result is false and the normal timeout applies.
+func (s *Server) hasAppliedAllCommitted() bool {
 	status, known := s.raftStatus()
-	return known && status.Applied >= etcdline.StateOf(status).Commit
+	return known && status.Applied >= etcdline.HardStateOf(status).Commit
 }
 
-// StandForElection returns once an election has begun, or after electionPatience. Of
-// a bootstrap there are but a few entries.
-func (s *Server) StandForElection(ctx context.Context, log *zap.Logger, bootstrap bool) {
-	ctx, cancel := context.WithTimeout(ctx, electionPatience)
+// Campaign triggers an election. It returns once one has started, or after campaignTimeout. During a bootstrap it does
+// not wait for entries to be applied, because there are only a few.
+func (s *Server) Campaign(ctx context.Context, log *zap.Logger, bootstrap bool) {
+	ctx, cancel := context.WithTimeout(ctx, campaignTimeout)
 	defer cancel()
-	first := s.election()
+	initial := s.currentElection()
 	if !s.awaitPeers(ctx) {
 		return
 	}
-	for !s.election().begunSince(first) {
-		if bootstrap || s.hasApplied() {
+	for !s.currentElection().hasStartedSince(initial) {
+		if bootstrap || s.hasAppliedAllCommitted() {
 			if err := s.Server.Process(ctx, etcdline.TimeoutNow(uint64(s.ID()))); err != nil {
-				return // etcd is ending
+				return // etcd is stopping
 			}
 		}
-		if !s.sleep(ctx, electionRetry) {
+		if !s.sleep(ctx, campaignRetryInterval) {
 			return
 		}
 	}
 	log.Info("an election has begun")
 }
 
-// election is a term, and its leader as far as one is known.
+// election is a raft term and its leader, which is zero if unknown.
 type election struct{ term, leader uint64 }
 
-// election asks raft itself: etcd learns of a leader only after a write to the disk, and of a term once an entry of it is applied.
-func (s *Server) election() election {
+// currentElection reads raft's status directly. etcd learns of a leader only after a disk write, and of a term only
+// after it applies an entry of that term.
+func (s *Server) currentElection() election {
 	if status, known := s.raftStatus(); known {
-		return election{etcdline.StateOf(status).Term, status.Lead}
+		return election{etcdline.HardStateOf(status).Term, status.Lead}
 	}
 	return election{leader: s.Server.Lead()}
 }
 
-// begunSince reports whether anybody has stood. To stand then would depose the winner, and a member whose
-// first entry is lost with it serves seven seconds later.
-func (e election) begunSince(first election) bool { return e.leader != 0 || e.term > first.term }
+// hasStartedSince reports whether any member has campaigned since initial. Another campaign would depose the winner,
+// and a member whose first proposal is lost that way starts serving seven seconds later.
+func (e election) hasStartedSince(initial election) bool {
+	return e.leader != 0 || e.term > initial.term
+}
 
 // hasLowestID reports whether this member has the lowest ID.
 func (s *Server) hasLowestID() bool {
@@ -95,18 +94,18 @@ func (s *Server) awaitPeers(ctx context.Context) bool {
 	pending := slices.Clone(s.Members())
 	for {
 		pending = slices.DeleteFunc(pending, func(m etcd.Member) bool {
-			return m.ID == s.ID() || slices.ContainsFunc(m.PeerURLs, func(u string) bool { return accepts(ctx, u) })
+			return m.ID == s.ID() || slices.ContainsFunc(m.PeerURLs, func(u string) bool { return acceptsConnections(ctx, u) })
 		})
 		if len(pending) == 0 {
 			return true
 		}
-		if !s.sleep(ctx, electionPause) {
+		if !s.sleep(ctx, peerPollInterval) {
 			return false
 		}
 	}
 }
 
-func accepts(ctx context.Context, peerURL string) bool {
+func acceptsConnections(ctx context.Context, peerURL string) bool {
 	u, err := url.Parse(peerURL)
 	if err != nil {
 		return false

@@ -16,35 +16,34 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// etcd computes its hash over all keys, HashKV, under a lock for which every write
-// on that member waits. Here the same hash is read in small pieces, and etcd's answer
-// is given with it: whoever asks disturbs nobody. It is read anew each time, as a byte
-// on a disk can change while nothing is written.
+// etcd computes HashKV, its hash of all keys, under a lock that blocks every write on the member. The code in this
+// file computes the same hash in small chunks and uses it to answer HashKV requests, so that they do not stall other
+// clients. The result is never cached, because a byte on disk can change without a write.
 
-// hashing guards the database: etcd must not take it away while a piece is read.
-type hashing struct {
-	one    sync.Mutex
-	open   sync.RWMutex
-	closed bool
-	atOnce int   // how many keys are remembered at once; 0: maxKeys
-	coldAt int64 // at so many diskWaits the file is preloaded; 0: it was
+// hashState serializes hash computations, and keeps etcd from closing the database while a chunk is read.
+type hashState struct {
+	runMu            sync.Mutex
+	closeMu          sync.RWMutex
+	closed           bool
+	maxKeys          int   // keys held in memory at once; 0 means defaultMaxKeys
+	preloadThreshold int64 // value of majorFaults at which the file is preloaded; 0 after the preload
 }
 
-func (h *hashing) close() {
-	h.open.Lock()
-	defer h.open.Unlock()
+func (h *hashState) close() {
+	h.closeMu.Lock()
+	defer h.closeMu.Unlock()
 	h.closed = true
 }
 
 var (
-	errClosing = errors.New("the database is being closed")
-	errMoving  = errors.New("the history is being compacted")
+	errClosing    = errors.New("the database is being closed")
+	errCompacting = errors.New("the history is being compacted")
 )
 
-// answerHash gives our own hash in place of etcd's.
-func (s *Server) answerHash(ctx context.Context, request *etcdserverpb.HashKVRequest, etcd grpc.UnaryHandler) (any, error) {
-	if !s.mayHash(ctx) {
-		return etcd(ctx, request)
+// serveHashKV answers a HashKV request with the chunked hash instead of etcd's implementation.
+func (s *Server) serveHashKV(ctx context.Context, request *etcdserverpb.HashKVRequest, etcdHandler grpc.UnaryHandler) (any, error) {
+	if !s.isHashPermitted(ctx) {
+		return etcdHandler(ctx, request)
 	}
 	revision := request.Revision
 	if revision == 0 {
@@ -57,31 +56,34 @@ func (s *Server) answerHash(ctx context.Context, request *etcdserverpb.HashKVReq
 	case errors.Is(err, errClosing):
 		return nil, errStopping
 	case err != nil:
-		return etcd(ctx, request) // it says what is wrong, or computes it
+		return etcdHandler(ctx, request) // etcd returns its own error, or computes the hash
 	}
-	return s.hashAnswer(h), nil
+	return s.newHashKVResponse(h), nil
 }
 
-func (s *Server) hashAnswer(h memberapi.KeysHash) *etcdserverpb.HashKVResponse {
-	answer := &etcdserverpb.HashKVResponse{
-		Header: &etcdserverpb.ResponseHeader{ClusterId: uint64(s.Server.Cluster().ID()), MemberId: uint64(s.ID()), Revision: s.Server.KV().Rev(), RaftTerm: s.Server.Term()},
-		Hash:   h.Hash, CompactRevision: h.CompactRevision,
+func (s *Server) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVResponse {
+	response := &etcdserverpb.HashKVResponse{
+		Header: &etcdserverpb.ResponseHeader{
+			ClusterId: uint64(s.Server.Cluster().ID()), MemberId: uint64(s.ID()), Revision: s.Server.KV().Rev(), RaftTerm: s.Server.Term(),
+		},
+		Hash: h.Hash, CompactRevision: h.CompactRevision,
 	}
-	etcdline.SetHashRevision(answer, h.Revision)
-	return answer
+	etcdline.SetHashRevision(response, h.Revision)
+	return response
 }
 
-// mayHash reports whether etcd would answer whoever asks.
-func (s *Server) mayHash(ctx context.Context) bool {
-	who, err := s.Server.AuthInfoFromCtx(ctx)
-	return err == nil && s.Server.AuthStore().IsAdminPermitted(who) == nil
+// isHashPermitted reports whether etcd's authorization allows the caller to use HashKV.
+func (s *Server) isHashPermitted(ctx context.Context) bool {
+	authInfo, err := s.Server.AuthInfoFromCtx(ctx)
+	return err == nil && s.Server.AuthStore().IsAdminPermitted(authInfo) == nil
 }
 
-// HashKV is the hash of all keys up to a revision.
+// HashKV returns the hash of all keys up to a revision. It returns an error if the revision is not in the history, or
+// if compactions interrupt five attempts.
 func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash, error) {
-	s.hashing.one.Lock()
-	defer s.hashing.one.Unlock()
-	s.hashing.coldAt = diskWaits() + coldPages
+	s.hashing.runMu.Lock()
+	defer s.hashing.runMu.Unlock()
+	s.hashing.preloadThreshold = majorFaults() + maxColdPages
 	kv := s.Server.KV()
 	for range 5 {
 		compacted := kv.FirstRev()
@@ -90,55 +92,56 @@ func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash
 		}
 		sum, err := s.hashAt(ctx, revision, compacted)
 		if err == nil && kv.FirstRev() != compacted {
-			err = errMoving
+			err = errCompacting
 		}
 		if err == nil {
 			return memberapi.KeysHash{Revision: revision, CompactRevision: compacted, Hash: sum}, nil
 		}
-		if !errors.Is(err, errMoving) {
+		if !errors.Is(err, errCompacting) {
 			return memberapi.KeysHash{}, err
 		}
-		if err := pause(ctx, time.Second); err != nil {
+		if err := sleepContext(ctx, time.Second); err != nil {
 			return memberapi.KeysHash{}, err
 		}
 	}
-	return memberapi.KeysHash{}, errMoving
+	return memberapi.KeysHash{}, errCompacting
 }
 
-// hashAt is etcd's own hash: over all records but those that a compaction at the
-// revision would drop, as far as the last one has come.
+// hashAt computes the same hash as etcd. It covers all records, except those up to the last compaction that a
+// compaction at revision would drop.
 func (s *Server) hashAt(ctx context.Context, revision, compacted int64) (uint32, error) {
 	if compacted > 0 && !s.hasCompacted(compacted) {
-		return 0, errMoving
+		return 0, errCompacting
 	}
-	again, left, err := s.writtenAgain(ctx, compacted, revision)
+	isRewritten, anyLive, err := s.findRewrittenKeys(ctx, compacted, revision)
 	if err != nil {
 		return 0, err
 	}
-	sum, kept, err := s.sumOf(ctx, revision, compacted, again)
-	if err == nil && !kept && !left && compacted >= 0 {
-		// Where a compaction would leave no key at all, etcd leaves out nothing.
-		sum, _, err = s.sumOf(ctx, revision, compacted, func(record) bool { return false })
+	sum, anyKept, err := s.hashRecords(ctx, revision, compacted, isRewritten)
+	if err == nil && !anyKept && !anyLive && compacted >= 0 {
+		// If a compaction would leave no key at all, etcd skips no record.
+		sum, _, err = s.hashRecords(ctx, revision, compacted, func(record) bool { return false })
 	}
 	return sum, err
 }
 
-// sumOf is the hash of all records but those up to the compaction that are dropped. It tells whether any of these is kept.
-func (s *Server) sumOf(ctx context.Context, revision, compacted int64, dropped func(record) bool) (_ uint32, kept bool, _ error) {
+// hashRecords hashes all records, except tombstones and dropped records up to the compacted revision. anyKept reports
+// whether it hashed any record up to that revision.
+func (s *Server) hashRecords(ctx context.Context, revision, compacted int64, isDropped func(record) bool) (_ uint32, anyKept bool, _ error) {
 	sum := crc32.New(crc32.MakeTable(crc32.Castagnoli))
 	_, _ = sum.Write([]byte("key"))
 	hash := func(r record) {
 		_, _ = sum.Write(r.key)
 		_, _ = sum.Write(r.value)
 	}
-	err := s.walk(ctx, 0, min(compacted, revision), func(r record) {
-		if !dropped(r) && !r.deletes() { // asked of each record, in their order
-			kept = true
+	err := s.walkRecords(ctx, 0, min(compacted, revision), func(r record) {
+		if !isDropped(r) && !r.isTombstone() { // isDropped must be called for every record, in order
+			anyKept = true
 			hash(r)
 		}
 	})
 	if err == nil {
-		err = s.walk(ctx, max(compacted+1, 0), revision, hash)
+		err = s.walkRecords(ctx, max(compacted+1, 0), revision, hash)
 	}
-	return sum.Sum32(), kept, err
+	return sum.Sum32(), anyKept, err
 }

@@ -2,30 +2,28 @@ package server
 
 import "time"
 
-// A member that starts publishes itself through the cluster, and serves clients
-// once it sees that entry go by. A learner that gets the leader's whole database
-// (every one, where the cluster has seen more than a hundred entries) finds the
-// entry in it instead, and etcd publishes again only after seven seconds. A
-// start on the data that came takes about as long as it took to load them.
+// A starting member publishes its attributes through raft, and serves clients once it applies that entry. A learner
+// that receives a snapshot from the leader (every learner, once the cluster has more than 100 entries) gets the entry
+// inside the snapshot instead, and etcd publishes again only after seven seconds. Restarting etcd on the received data
+// can be faster: it takes about as long as loading the data did.
 
 const (
 	// serveGrace is how long etcd may take from being listed to serving.
 	serveGrace = 250 * time.Millisecond
-	// QuickRestart is the database, in bytes, up to which to start again is
-	// always quicker than to wait.
-	QuickRestart = 64 << 20
+	// QuickRestartBytes is the database size up to which a restart is always faster than waiting.
+	QuickRestartBytes = 64 << 20
 )
 
-// listedPoll is how often a new member looks whether it is listed as started.
-const listedPoll = 10 * time.Millisecond
+// listedPollInterval is how often a new member checks whether it is listed as started.
+const listedPollInterval = 10 * time.Millisecond
 
-// AwaitJoined returns whether the member has joined; false if it ended first.
-// One that was never listed as started has joined once it is.
+// AwaitJoined waits until the member has joined its cluster. It returns false if etcd stops first. A new member counts
+// as joined once it is listed as started, even if it does not serve yet.
 func (s *Server) AwaitJoined() bool {
 	var poll, grace <-chan time.Time
-	arrived := time.Now()
-	if !s.listed() {
-		poll = time.Tick(listedPoll)
+	loadStart := time.Now()
+	if !s.isListedAsStarted() {
+		poll = time.Tick(listedPollInterval)
 	}
 	for {
 		select {
@@ -33,36 +31,36 @@ func (s *Server) AwaitJoined() bool {
 			return true
 		case <-s.Server.StopNotify():
 			return false
-		case <-s.Ended:
+		case <-s.Stopped:
 			return false
 		case <-grace:
 			return true
 		case <-poll:
 			if s.Server.CommittedIndex() == 0 {
-				arrived = time.Now() // nothing has come from the leader yet
+				loadStart = time.Now() // no data has arrived from the leader yet
 			}
-			if s.listed() {
-				s.loadTime, poll, grace = time.Since(arrived), nil, time.After(serveGrace)
+			if s.isListedAsStarted() {
+				s.loadTime, poll, grace = time.Since(loadStart), nil, time.After(serveGrace)
 			}
 		}
 	}
 }
 
-// listed reports whether this member's own list has it as started.
-func (s *Server) listed() bool {
+// isListedAsStarted reports whether the local member list shows this member as started.
+func (s *Server) isListedAsStarted() bool {
 	self := s.Self()
 	return self != nil && self.Started()
 }
 
-// StartsQuickly reports whether a member that has joined and does not serve
-// yet would do so sooner after another start. It follows AwaitJoined.
-func (s *Server) StartsQuickly() bool {
-	return !s.Joined() && (s.Server.Backend().SizeInUse() <= QuickRestart ||
-		startsBeforeRetry(s.loadTime, time.Since(s.started), s.Server.Cfg.ReqTimeout()))
+// IsRestartFaster reports whether a member that has joined but does not serve yet would serve sooner after a restart.
+// Call it after AwaitJoined.
+func (s *Server) IsRestartFaster() bool {
+	return !s.HasJoined() && (s.Server.Backend().SizeInUse() <= QuickRestartBytes ||
+		startsBeforeRetry(s.loadTime, time.Since(s.startTime), s.Server.Cfg.ReqTimeout()))
 }
 
-// startsBeforeRetry reports whether a start ends before etcd, which has run for so long, publishes again.
-// It counts the database twice: a start also closes it, and reads the log.
-func startsBeforeRetry(load, running, retry time.Duration) bool {
-	return 2*load < retry-running%retry
+// startsBeforeRetry reports whether a restart would complete before etcd publishes again. It counts the load time
+// twice, because a restart also closes the database and reads the WAL.
+func startsBeforeRetry(loadTime, uptime, retryInterval time.Duration) bool {
+	return 2*loadTime < retryInterval-uptime%retryInterval
 }

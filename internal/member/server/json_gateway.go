@@ -17,18 +17,18 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// overHTTP serves what etcd serves on its client URL beside gRPC: the API in JSON, /version,
-// /health, /metrics. It also takes gRPC from clients that offer HTTP/1.1 as well. Once the
-// streams end, each answer tells the client to connect anew.
-func (s *Server) overHTTP(streams context.Context, services *grpc.Server, gateway *grpc.ClientConn) (http.Handler, error) {
-	api, err := etcdline.Gateway(context.Background(), gateway)
+// newHTTPHandler serves the HTTP endpoints of etcd's client URL: the JSON API, /version, /health and /metrics. It also
+// serves gRPC for clients that offer HTTP/1.1 in addition to HTTP/2. Once streamCtx is done, every response asks the
+// client to reconnect.
+func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Server, gateway *grpc.ClientConn) (http.Handler, error) {
+	api, err := etcdline.NewGateway(context.Background(), gateway)
 	if err != nil {
 		return nil, fmt.Errorf("serve etcd's API in JSON: %w", err)
 	}
 	log, config := s.GetLogger(), s.Config()
 	api = wsproxy.WebsocketProxy(api, wsproxy.WithLogger(log.Sugar()), wsproxy.WithMaxRespBodyBufferSize(math.MaxInt32),
 		wsproxy.WithRequestMutator(func(_, inner *http.Request) *http.Request {
-			inner.Method = http.MethodPost // a WebSocket begins with GET, which the API does not know
+			inner.Method = http.MethodPost // a WebSocket starts with GET, which the API does not accept
 			return inner
 		}))
 	mux := http.NewServeMux()
@@ -45,22 +45,22 @@ func (s *Server) overHTTP(streams context.Context, services *grpc.Server, gatewa
 			mux.Handle(path, handler)
 		}
 	}
-	others := s.onlyListedHosts(embed.WrapCORS(config.CORS, mux))
+	httpHandler := s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if streams.Err() != nil {
+		if streamCtx.Err() != nil {
 			w.Header().Set("Connection", "close")
 		}
 		if r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc") {
-			services.ServeHTTP(w, r)
+			grpcServer.ServeHTTP(w, r)
 			return
 		}
-		others.ServeHTTP(w, r)
+		httpHandler.ServeHTTP(w, r)
 	}), nil
 }
 
-// onlyListedHosts heeds etcd's host-whitelist: in plain text a page in a browser could
-// otherwise reach etcd by a name of its own that it points here.
-func (s *Server) onlyListedHosts(next http.Handler) http.Handler {
+// enforceHostWhitelist applies etcd's host-whitelist. Without TLS, a web page could otherwise reach etcd through DNS
+// rebinding.
+func (s *Server) enforceHostWhitelist(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if host := httputil.GetHostname(r); r.TLS == nil && !s.Server.IsHostWhitelisted(host) {
 			http.Error(w, fmt.Sprintf("The host %q is not in etcd's setting host-whitelist. Add it there, or use TLS.", host), http.StatusMisdirectedRequest)

@@ -9,40 +9,41 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// errStopping sends a client to another member.
+// errStopping makes a client retry on another member.
 var errStopping = status.Error(codes.Unavailable, "etcdserver: member is stopping")
 
-// interceptRequest refuses a request that comes too late, and answers HashKV. One interceptor does both,
-// because a second one made each get a tenth slower: make bench BENCH_ONLY=gateway.
+// interceptRequest rejects requests to a removed or stopping member, and serves HashKV. One interceptor does both,
+// because a second one made each get 10% slower (make bench BENCH_ONLY=gateway).
 func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (_ any, err error) {
-	if s.removedOrStopping() {
+	if s.isRemovedOrStopping() {
 		return nil, errStopping
 	}
-	defer s.recoverIfLate(&err)
+	defer s.recoverIfStopping(&err)
 	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
-		return s.answerHash(ctx, r, next)
+		return s.serveHashKV(ctx, r, next)
 	}
 	return next(ctx, request)
 }
 
-func (s *Server) refuseLateStream(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
-	if s.removedOrStopping() {
+func (s *Server) interceptStream(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
+	if s.isRemovedOrStopping() {
 		return errStopping
 	}
-	defer s.recoverIfLate(&err)
+	defer s.recoverIfStopping(&err)
 	return next(srv, stream)
 }
 
-// recoverIfLate must be deferred. Any other panic still ends the process.
-func (s *Server) recoverIfLate(err *error) {
-	if s.removedOrStopping() && recover() != nil {
+// recoverIfStopping turns a panic of a removed or stopping member into errStopping. It must be deferred. Any other
+// panic still exits the process.
+func (s *Server) recoverIfStopping(err *error) {
+	if s.isRemovedOrStopping() && recover() != nil {
 		*err = errStopping
 	}
 }
 
-// removedOrStopping reports whether a request comes too late. etcd would panic: first because its member list
-// lacks it, then because its database is closed.
-func (s *Server) removedOrStopping() bool {
+// isRemovedOrStopping reports whether etcd would panic on a request: first because the member is missing from its own
+// member list, and later because the database is closed.
+func (s *Server) isRemovedOrStopping() bool {
 	select {
 	case <-s.Server.StoppingNotify():
 		return true

@@ -10,22 +10,21 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// handOverPatience bounds the attempt: a stop must not wait for a quorum.
-const handOverPatience = time.Second
+// leaderTransferTimeout limits the transfer, because a shutdown must not wait for a quorum.
+const leaderTransferTimeout = time.Second
 
-// HandOver moves leadership away from this member, if it leads, to the voter
-// that has most of the log. It returns the new leader, or zero if this member
-// did not lead or nobody else can.
-func (s *Server) HandOver(ctx context.Context) (etcd.MemberID, error) {
+// TransferLeadership moves the leadership from this member to the voter with the longest log. It returns the new
+// leader, or zero if this member is not the leader, no voter qualifies, or etcd chose the successor.
+func (s *Server) TransferLeadership(ctx context.Context) (etcd.MemberID, error) {
 	self := uint64(s.ID())
 	if s.Server.Lead() != self {
 		return 0, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, handOverPatience)
+	ctx, cancel := context.WithTimeout(ctx, leaderTransferTimeout)
 	defer cancel()
 	status, known := s.raftStatus()
 	if !known || len(status.Progress) == 0 {
-		return 0, s.handOverByConnection(ctx)
+		return 0, s.transferToLongestConnected(ctx)
 	}
 	successor := bestSuccessor(self, status.Progress)
 	if successor == 0 {
@@ -37,9 +36,8 @@ func (s *Server) HandOver(ctx context.Context) (etcd.MemberID, error) {
 	return etcd.MemberID(successor), nil
 }
 
-// handOverByConnection leaves the choice to etcd: the voter that has been
-// connected for longest.
-func (s *Server) handOverByConnection(ctx context.Context) error {
+// transferToLongestConnected lets etcd choose the successor, which is the voter that has been connected the longest.
+func (s *Server) transferToLongestConnected(ctx context.Context) error {
 	done := make(chan error, 1)
 	go func() { done <- etcdline.TransferLeadership(s.Server) }()
 	select {
@@ -50,8 +48,8 @@ func (s *Server) handOverByConnection(ctx context.Context) error {
 	}
 }
 
-// raftStatus is raft's own view. etcd shows it nowhere but in expvar, for the
-// last server that the process started; known is false when that is not this one.
+// raftStatus returns raft's status. etcd exposes it only through expvar, and only for the last server that the process
+// started. known is false if that is another server.
 func (s *Server) raftStatus() (status etcdline.RaftStatus, known bool) {
 	published, ok := expvar.Get("raft.status").(expvar.Func)
 	if !ok {
@@ -61,9 +59,8 @@ func (s *Server) raftStatus() (status etcdline.RaftStatus, known bool) {
 	return status, ok && status.ID == uint64(s.ID())
 }
 
-// bestSuccessor prefers a voter that answers and is being replicated to, then
-// the longest log, then the lowest ID so that the choice is stable. Zero means
-// that no other voter has been heard of lately.
+// bestSuccessor chooses among the active voters in replicating state. It prefers the longest log, then the lowest ID
+// so that the choice is stable. It returns zero if no voter qualifies.
 func bestSuccessor(self uint64, progress map[uint64]etcdline.RaftProgress) uint64 {
 	var best uint64
 	for id, p := range progress {

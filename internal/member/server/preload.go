@@ -11,48 +11,48 @@ import (
 )
 
 const (
-	// coldPages is how many pages a hash fetches one by one before it reads the whole file.
-	coldPages = 256
-	// sequentialGain is about how many times as fast a disk gives a file in order as page by page.
-	sequentialGain = 10
+	// maxColdPages is the number of pages that a hash fetches individually before it preloads the entire file.
+	maxColdPages = 256
+	// sequentialSpeedup estimates how many times faster a sequential read is than a read page by page.
+	sequentialSpeedup = 10
 )
 
-// touch brings a value of the database into memory.
-func touch(value []byte) {
+// touchPages loads the pages of a memory-mapped value into memory.
+func touchPages(value []byte) {
 	if len(value) == 0 {
 		return
 	}
-	read := value[len(value)-1]
-	for at := 0; at < len(value); at += os.Getpagesize() {
-		read ^= value[at]
+	sum := value[len(value)-1]
+	for offset := 0; offset < len(value); offset += os.Getpagesize() {
+		sum ^= value[offset]
 	}
-	touched.Store(uint32(read))
+	touchSink.Store(uint32(sum))
 }
 
-// touched keeps the compiler from leaving out what touch reads.
-var touched atomic.Uint32
+// touchSink keeps the compiler from optimizing away the reads in touchPages.
+var touchSink atomic.Uint32
 
-// diskWaits counts the pages that this process has had to fetch from a disk.
-func diskWaits() int64 {
+// majorFaults returns the number of pages that this process had to fetch from disk.
+func majorFaults() int64 {
 	var usage syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // fails only for wrong arguments
 	return usage.Majflt
 }
 
-// preloadIfCold preloads once for each hash: a file that is larger than the memory stays cold.
+// preloadIfCold preloads at most once per hash, because a file that is larger than the memory stays cold.
 func (s *Server) preloadIfCold(ctx context.Context) {
-	if s.hashing.coldAt != 0 && diskWaits() >= s.hashing.coldAt {
-		s.hashing.coldAt = 0
+	if s.hashing.preloadThreshold != 0 && majorFaults() >= s.hashing.preloadThreshold {
+		s.hashing.preloadThreshold = 0
 		s.preload(ctx)
 	}
 }
 
-// preload reads the database's file in order, so that a walk finds the records in memory. etcd turns the kernel's
-// read-ahead off: each page that has left the page cache would be a request of its own to the disk.
-// It only saves time, so a file that cannot be read is no error here.
+// preload reads the database file sequentially, so that walkRecords finds the records in the page cache. etcd disables
+// the kernel's read-ahead, so each uncached page would be a separate disk request. The preload is only an optimization
+// and ignores errors.
 func (s *Server) preload(ctx context.Context) {
 	var size, used int64
-	if err := s.reading(func(db etcdline.Backend) { size, used = db.Size(), db.SizeInUse() }); err != nil || used*sequentialGain < size {
+	if err := s.withBackend(func(db etcdline.Backend) { size, used = db.Size(), db.SizeInUse() }); err != nil || used*sequentialSpeedup < size {
 		return
 	}
 	file, err := os.Open(s.Server.Cfg.BackendPath())
@@ -60,11 +60,11 @@ func (s *Server) preload(ctx context.Context) {
 		return
 	}
 	defer func() { _ = file.Close() }() // only read from
-	var pace halfTime
-	piece := make([]byte, pieceSize)
-	for at := int64(0); at < size; at += pieceSize {
-		began := time.Now()
-		if _, err := file.Read(piece); err != nil || pace.rest(ctx, began) != nil {
+	var limiter throttle
+	chunk := make([]byte, chunkBytes)
+	for offset := int64(0); offset < size; offset += chunkBytes {
+		startTime := time.Now()
+		if _, err := file.Read(chunk); err != nil || limiter.sleepAfterWork(ctx, startTime) != nil {
 			return
 		}
 	}

@@ -11,10 +11,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// TestHashOfAColdDatabase: a database that has left the page cache is not fetched page by page.
+// TestHashOfAColdDatabase verifies that a database that is not in the page cache is not fetched page by page.
 func TestHashOfAColdDatabase(t *testing.T) {
 	t.Parallel()
-	s := alone(t)
+	s := startSingleMember(t)
 	const values, size = 32, 1 << 20
 	c := v3client.New(s.Server)
 	for i := range values {
@@ -22,7 +22,7 @@ func TestHashOfAColdDatabase(t *testing.T) {
 		must(t, err)
 	}
 	s.Server.Backend().ForceCommit()
-	evict(t, s.Server.Cfg.BackendPath())
+	evictFromPageCache(t, s.Server.Cfg.BackendPath())
 
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
@@ -31,13 +31,13 @@ func TestHashOfAColdDatabase(t *testing.T) {
 	_, err := s.HashKV(t.Context(), s.Server.KV().Rev())
 	must(t, err)
 	must(t, unix.Getrusage(unix.RUSAGE_THREAD, &after))
-	if waits, pages := int(after.Majflt-before.Majflt), values*size/os.Getpagesize(); waits > pages/2 {
-		t.Errorf("the hash waited %d times for the disk, for %d pages", waits, pages)
+	if faults, pages := int(after.Majflt-before.Majflt), values*size/os.Getpagesize(); faults > pages/2 {
+		t.Errorf("the hash waited %d times for the disk, for %d pages", faults, pages)
 	}
 }
 
-// evict takes a file out of the page cache. The kernel keeps pages that a mapping uses, so those are given up first.
-func evict(t *testing.T, path string) {
+// evictFromPageCache drops a file from the page cache. The kernel keeps mapped pages, so the function releases those first.
+func evictFromPageCache(t *testing.T, path string) {
 	t.Helper()
 	mappings, err := os.ReadFile("/proc/self/maps")
 	must(t, err)

@@ -11,14 +11,14 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// record is one of the records of a key, as etcd stores them: by revision.
+// record is one revision of a key, as etcd stores it. key is the encoded revision.
 type record struct{ key, value []byte }
 
-// deletes reports whether the key ends with it.
-func (r record) deletes() bool { return len(r.key) == 18 && r.key[17] == 't' }
+// isTombstone reports whether the record deletes its key.
+func (r record) isTombstone() bool { return len(r.key) == 18 && r.key[17] == 't' }
 
-// name is the key's own name, the first field of the value.
-func (r record) name() []byte {
+// userKey returns the key as clients see it, which is the first protobuf field of the value.
+func (r record) userKey() []byte {
 	_, _, tag := protowire.ConsumeTag(r.value)
 	if tag < 0 {
 		return nil
@@ -31,108 +31,108 @@ func (r record) name() []byte {
 }
 
 const (
-	// pieceSize is about how many bytes are read at once. Writes wait for as long.
-	pieceSize = 1 << 20
-	// lookAhead is how many records are looked at together to find where a piece ends.
-	lookAhead = 32
+	// chunkBytes is the approximate size of one read. Writes are blocked during each read.
+	chunkBytes = 1 << 20
+	// lookAheadRecords is the number of records fetched at a time to find the end of a chunk.
+	lookAheadRecords = 32
 )
 
-// walk reads the records of the revisions from first to last, in pieces.
-func (s *Server) walk(ctx context.Context, first, last int64, each func(record)) error {
-	var pace halfTime
+// walkRecords visits the records of the revisions from first to last, inclusive, in chunks.
+func (s *Server) walkRecords(ctx context.Context, first, last int64, visit func(record)) error {
+	var limiter throttle
 	end := revisionKey(last + 1)
 	for from := revisionKey(first); bytes.Compare(from, end) < 0; {
 		s.preloadIfCold(ctx)
-		began := time.Now()
-		next, err := s.cut(from, end)
+		startTime := time.Now()
+		next, err := s.prefetchChunk(from, end)
 		if err != nil {
 			return err
 		}
-		if err := s.piece(from, next, each); err != nil {
+		if err := s.readChunk(from, next, visit); err != nil {
 			return err
 		}
 		from = next
-		if err := pace.rest(ctx, began); err != nil {
+		if err := limiter.sleepAfterWork(ctx, startTime); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// cut finds where a piece ends, and brings its records into memory, by a view for which
-// nobody waits. The view may be of the past, so the records themselves are read by piece.
-func (s *Server) cut(from, end []byte) (next []byte, err error) {
-	err = s.reading(func(db etcdline.Backend) {
+// prefetchChunk finds the end of a chunk and loads its records into memory. It uses a concurrent transaction, which
+// blocks no writer but may be stale, so readChunk reads the records again.
+func (s *Server) prefetchChunk(from, end []byte) (next []byte, err error) {
+	err = s.withBackend(func(db etcdline.Backend) {
 		tx := db.ConcurrentReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
-		next = pieceEnd(tx, from, beforeLatest(tx, from, end))
+		next = findChunkEnd(tx, from, findBufferStart(tx, from, end))
 	})
 	return next, err
 }
 
-// pieceEnd is the key of the first record that a piece does not have, or end. It is always after from.
-func pieceEnd(tx etcdline.ReadTx, from, end []byte) []byte {
+// findChunkEnd returns the key of the first record after the chunk, or end. The result is always greater than from.
+func findChunkEnd(tx etcdline.ReadTx, from, end []byte) []byte {
 	size := 0
-	for at := from; ; {
-		keys, values := tx.UnsafeRange(etcdline.KeyRecords, at, end, lookAhead)
+	for cursor := from; ; {
+		keys, values := tx.UnsafeRange(etcdline.KeyBucket, cursor, end, lookAheadRecords)
 		for i, key := range keys {
 			size += len(key) + len(values[i])
-			if size > pieceSize && bytes.Compare(key, from) > 0 {
-				return bytes.Clone(key) // etcd's own memory, which it takes back
+			if size > chunkBytes && bytes.Compare(key, from) > 0 {
+				return bytes.Clone(key) // key is valid only during the transaction
 			}
-			touch(values[i])
+			touchPages(values[i])
 		}
-		if len(keys) < lookAhead {
+		if len(keys) < lookAheadRecords {
 			return bytes.Clone(end)
 		}
-		at = append(bytes.Clone(keys[len(keys)-1]), 0)
+		cursor = append(bytes.Clone(keys[len(keys)-1]), 0)
 	}
 }
 
-// beforeLatest is where the latest records begin that etcd keeps in memory, if there are others before them.
-// Of both together etcd gives the latest first where the number is limited, and leaves out those between.
-func beforeLatest(tx etcdline.ReadTx, from, end []byte) []byte {
-	latest, _ := tx.UnsafeRange(etcdline.KeyRecords, from, end, 1)
+// findBufferStart returns the key of the first record in etcd's in-memory buffer if older records precede it, and end
+// otherwise. A limited range over both kinds returns the buffered records first and skips records in between.
+func findBufferStart(tx etcdline.ReadTx, from, end []byte) []byte {
+	latest, _ := tx.UnsafeRange(etcdline.KeyBucket, from, end, 1)
 	if len(latest) == 0 {
 		return end
 	}
-	if older, _ := tx.UnsafeRange(etcdline.KeyRecords, from, latest[0], 1); len(older) == 0 {
+	if older, _ := tx.UnsafeRange(etcdline.KeyBucket, from, latest[0], 1); len(older) == 0 {
 		return end
 	}
 	return latest[0]
 }
 
-// piece reads the records from one key up to another one. Writes wait while it holds the database.
-func (s *Server) piece(from, end []byte, each func(record)) error {
-	return s.reading(func(db etcdline.Backend) {
+// readChunk visits the records in [from, end). It blocks writes while it runs.
+func (s *Server) readChunk(from, end []byte, visit func(record)) error {
+	return s.withBackend(func(db etcdline.Backend) {
 		tx := db.ReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
-		keys, values := tx.UnsafeRange(etcdline.KeyRecords, from, end, 0)
+		keys, values := tx.UnsafeRange(etcdline.KeyBucket, from, end, 0)
 		for i := range keys {
-			each(record{keys[i], values[i]})
+			visit(record{keys[i], values[i]})
 		}
 	})
 }
 
-// hasCompacted reports whether a compaction has come to its end.
+// hasCompacted reports whether the compaction at revision is complete.
 func (s *Server) hasCompacted(revision int64) (done bool) {
-	err := s.reading(func(db etcdline.Backend) {
-		db.ForceCommit() // its end is told a moment before its last records are gone
+	err := s.withBackend(func(db etcdline.Backend) {
+		db.ForceCommit() // etcd marks a compaction as finished shortly before its last deletions are committed
 		tx := db.ReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
-		_, values := tx.UnsafeRange(etcdline.MetaKeys, []byte("finishedCompactRev"), nil, 0)
+		_, values := tx.UnsafeRange(etcdline.MetaBucket, []byte("finishedCompactRev"), nil, 0)
 		done = len(values) == 1 && len(values[0]) >= 8 && binary.BigEndian.Uint64(values[0]) == uint64(revision)
 	})
 	return err == nil && done
 }
 
-// reading uses the database for a moment.
-func (s *Server) reading(read func(etcdline.Backend)) (err error) {
-	s.hashing.open.RLock()
-	defer s.hashing.open.RUnlock()
+// withBackend calls read while the database cannot be closed. It returns errClosing if etcd is stopping.
+func (s *Server) withBackend(read func(etcdline.Backend)) (err error) {
+	s.hashing.closeMu.RLock()
+	defer s.hashing.closeMu.RUnlock()
 	select {
 	case <-s.Server.StoppingNotify():
 		return errClosing
@@ -142,7 +142,7 @@ func (s *Server) reading(read func(etcdline.Backend)) (err error) {
 		return errClosing
 	}
 	defer func() {
-		if recover() != nil { // etcd has ended by itself, and follows a pointer that it has just taken away
+		if recover() != nil { // etcd has stopped by itself, and read dereferenced a nil pointer
 			err = errClosing
 		}
 	}()
@@ -150,7 +150,7 @@ func (s *Server) reading(read func(etcdline.Backend)) (err error) {
 	return nil
 }
 
-// revisionKey is where the records of a revision begin.
+// revisionKey returns the key of the first record of a revision.
 func revisionKey(revision int64) []byte {
 	key := make([]byte, 17)
 	binary.BigEndian.PutUint64(key, uint64(revision))

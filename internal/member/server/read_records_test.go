@@ -12,46 +12,46 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 )
 
-// TestWritesWaitForSmallPieces: while the records are read, a write never waits for more than a few large
-// values. The small ones at the end are those that etcd still keeps in memory.
-func TestWritesWaitForSmallPieces(t *testing.T) {
+// TestWritesWaitForSmallChunks verifies that reading the records never blocks a write for more than a few large
+// values. The small values at the end are still in etcd's in-memory buffer.
+func TestWritesWaitForSmallChunks(t *testing.T) {
 	t.Parallel()
-	s := alone(t)
+	s := startSingleMember(t)
 	c := v3client.New(s.Server)
 	value := strings.Repeat("v", 1<<20)
 	for i := range 40 {
 		_, err := c.Put(t.Context(), fmt.Sprint("large-", i), value)
 		must(t, err)
 	}
-	var small []clientv3.Op
-	for i := range 2 * lookAhead {
-		small = append(small, clientv3.OpPut(fmt.Sprint("small-", i), "v"))
+	var smallPuts []clientv3.Op
+	for i := range 2 * lookAheadRecords {
+		smallPuts = append(smallPuts, clientv3.OpPut(fmt.Sprint("small-", i), "v"))
 	}
-	_, err := c.Txn(t.Context()).Then(small...).Commit()
+	_, err := c.Txn(t.Context()).Then(smallPuts...).Commit()
 	must(t, err)
 	_, err = c.Get(t.Context(), "small-0")
 	must(t, err)
 
-	var turns atomic.Int64
-	stop := write(t, s, &turns)
+	var writes atomic.Int64
+	stop := simulateWrites(t, s, &writes)
 	defer stop()
-	records, size, most, turn := 0, 0, 0, int64(-1)
-	must(t, s.walk(t.Context(), 0, s.Server.KV().Rev(), func(r record) {
-		for s.hashing.open.TryRLock() { // until the writer waits: a busy machine may not have let it run
-			s.hashing.open.RUnlock()
+	records, size, maxSize, lastWrite := 0, 0, 0, int64(-1)
+	must(t, s.walkRecords(t.Context(), 0, s.Server.KV().Rev(), func(r record) {
+		for s.hashing.closeMu.TryRLock() { // spin until the writer is waiting; a busy machine may not have scheduled it yet
+			s.hashing.closeMu.RUnlock()
 			runtime.Gosched()
 		}
-		if now := turns.Load(); now != turn {
-			size, turn = 0, now
+		if now := writes.Load(); now != lastWrite {
+			size, lastWrite = 0, now
 		}
 		records, size = records+1, size+len(r.value)
-		most = max(most, size)
+		maxSize = max(maxSize, size)
 	}))
-	if want := 40 + len(small); records != want {
+	if want := 40 + len(smallPuts); records != want {
 		t.Errorf("%d records were read, want %d", records, want)
 	}
-	if most > 10<<20 {
-		t.Errorf("a write has waited for %d MiB", most>>20)
+	if maxSize > 10<<20 {
+		t.Errorf("a write has waited for %d MiB", maxSize>>20)
 	}
 	want, _, err := s.Server.KV().HashStorage().HashByRev(s.Server.KV().Rev())
 	must(t, err)
@@ -62,24 +62,24 @@ func TestWritesWaitForSmallPieces(t *testing.T) {
 	}
 }
 
-// write takes the lock that each write takes, again and again, and counts.
-func write(t *testing.T, s *Server, turns *atomic.Int64) (stop func()) {
+// simulateWrites repeatedly acquires the lock that every write needs, and counts the acquisitions.
+func simulateWrites(t *testing.T, s *Server, writes *atomic.Int64) (stop func()) {
 	t.Helper()
 	lock, ok := s.Server.Backend().ReadTx().(sync.Locker)
 	if !ok {
 		t.Fatal("etcd's lock for writes is somewhere else")
 	}
-	var ended atomic.Bool
+	var stopped atomic.Bool
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		for !ended.Load() {
-			s.hashing.open.Lock() // etcd's own lock does not show that somebody waits for it
+		for !stopped.Load() {
+			s.hashing.closeMu.Lock() // etcd's own lock does not reveal that a writer is waiting
 			lock.Lock()
-			turns.Add(1)
+			writes.Add(1)
 			lock.Unlock()
-			s.hashing.open.Unlock()
+			s.hashing.closeMu.Unlock()
 		}
 	}()
-	return func() { ended.Store(true); <-done }
+	return func() { stopped.Store(true); <-done }
 }

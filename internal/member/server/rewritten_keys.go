@@ -6,83 +6,86 @@ import (
 	"hash/maphash"
 )
 
-// maxKeys is how many keys are remembered at once, in some tens of megabytes. Where more were written since
-// the last compaction, the records are read once for each part of the keys.
-const maxKeys = 1 << 20
+// defaultMaxKeys is the number of keys held in memory at once, which takes tens of megabytes. If more keys were
+// written since the last compaction, they are partitioned and the records are read once per partition.
+const defaultMaxKeys = 1 << 20
 
-// writtenAgain tells of each record up to the last compaction, asked in their order, whether its key was written
-// after that; and whether any key that was is there still.
-func (s *Server) writtenAgain(ctx context.Context, compacted, revision int64) (func(record) bool, bool, error) {
+// findRewrittenKeys returns a predicate that reports whether a record's key was written after the last compaction. The
+// predicate must be called for every record up to the compaction, in order. The second result reports whether any key
+// written after the compaction still exists.
+func (s *Server) findRewrittenKeys(ctx context.Context, compacted, revision int64) (func(record) bool, bool, error) {
 	if compacted <= 0 {
 		return func(record) bool { return false }, false, nil
 	}
-	atOnce := cmp.Or(s.hashing.atOnce, maxKeys)
+	maxKeys := cmp.Or(s.hashing.maxKeys, defaultMaxKeys)
 	for parts := 1; ; {
-		again, left, records, err := s.writtenInParts(ctx, compacted, revision, parts, atOnce)
-		if err != nil || again != nil {
-			return again, left, err
+		isRewritten, anyLive, records, err := s.scanPartitions(ctx, compacted, revision, parts, maxKeys)
+		if err != nil || isRewritten != nil {
+			return isRewritten, anyLive, err
 		}
-		parts = max(2*parts, 2*records/atOnce)
+		parts = max(2*parts, 2*records/maxKeys)
 	}
 }
 
-// writtenInParts remembers the keys of one part at a time. Where these are too many, again is nil, and records
-// is how many records there are.
-func (s *Server) writtenInParts(ctx context.Context, compacted, revision int64, parts, atOnce int) (again func(record) bool, left bool, records int, _ error) {
-	var marked bits
+// scanPartitions holds the keys of one partition in memory at a time. If a partition has more than defaultMaxKeys keys,
+// isRewritten is nil and records is the total number of records.
+func (s *Server) scanPartitions(
+	ctx context.Context, compacted, revision int64, parts, maxKeys int,
+) (isRewritten func(record) bool, anyLive bool, records int, _ error) {
+	var marked bitSet
 	seed := maphash.MakeSeed()
 	for part := range parts {
-		w := written{seed, uint64(parts), uint64(part), map[uint64]bool{}}
+		partition := keyPartition{seed, uint64(parts), uint64(part), map[uint64]bool{}}
 		records = 0
-		err := s.walk(ctx, compacted+1, revision, func(r record) {
+		err := s.walkRecords(ctx, compacted+1, revision, func(r record) {
 			records++
-			if name, ours := w.name(r); ours && len(w.deleted) <= atOnce {
-				w.deleted[name] = r.deletes()
+			if hash, inPartition := partition.hashKey(r); inPartition && len(partition.deleted) <= maxKeys {
+				partition.deleted[hash] = r.isTombstone()
 			}
 		})
-		if err != nil || len(w.deleted) > atOnce {
+		if err != nil || len(partition.deleted) > maxKeys {
 			return nil, false, records, err
 		}
-		left = left || w.left()
+		anyLive = anyLive || partition.hasLiveKey()
 		if parts == 1 {
-			return w.has, left, records, nil
+			return partition.has, anyLive, records, nil
 		}
-		at := 0
-		err = s.walk(ctx, 0, min(compacted, revision), func(r record) {
-			if w.has(r) {
-				marked.set(at)
+		index := 0
+		err = s.walkRecords(ctx, 0, min(compacted, revision), func(r record) {
+			if partition.has(r) {
+				marked.set(index)
 			}
-			at++
+			index++
 		})
 		if err != nil {
 			return nil, false, records, err
 		}
 	}
-	at := -1
-	return func(record) bool { at++; return marked.has(at) }, left, records, nil
+	index := -1
+	return func(record) bool { index++; return marked.has(index) }, anyLive, records, nil
 }
 
-// written are the keys of one part, by a hash of their names, and whether each was deleted last.
-type written struct {
+// keyPartition holds the hashes of the keys in one partition, and whether the last write of each key was a deletion.
+type keyPartition struct {
 	seed        maphash.Seed
 	parts, part uint64
 	deleted     map[uint64]bool
 }
 
-func (w written) name(r record) (name uint64, ours bool) {
-	name = maphash.Bytes(w.seed, r.name())
-	return name, name%w.parts == w.part
+func (p keyPartition) hashKey(r record) (hash uint64, inPartition bool) {
+	hash = maphash.Bytes(p.seed, r.userKey())
+	return hash, hash%p.parts == p.part
 }
 
-func (w written) has(r record) bool {
-	name, _ := w.name(r)
-	_, ok := w.deleted[name]
+func (p keyPartition) has(r record) bool {
+	hash, _ := p.hashKey(r)
+	_, ok := p.deleted[hash]
 	return ok
 }
 
-// left reports whether any of them is there still.
-func (w written) left() bool {
-	for _, deleted := range w.deleted {
+// hasLiveKey reports whether any key in the partition still exists.
+func (p keyPartition) hasLiveKey() bool {
+	for _, deleted := range p.deleted {
 		if !deleted {
 			return true
 		}
@@ -90,14 +93,14 @@ func (w written) left() bool {
 	return false
 }
 
-// bits are numbers, each with one bit.
-type bits []uint64
+// bitSet is a set of non-negative integers.
+type bitSet []uint64
 
-func (b *bits) set(n int) {
+func (b *bitSet) set(n int) {
 	for len(*b) <= n/64 {
 		*b = append(*b, 0)
 	}
 	(*b)[n/64] |= 1 << (n % 64)
 }
 
-func (b bits) has(n int) bool { return n/64 < len(b) && b[n/64]&(1<<(n%64)) != 0 }
+func (b bitSet) has(n int) bool { return n/64 < len(b) && b[n/64]&(1<<(n%64)) != 0 }

@@ -8,11 +8,11 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 )
 
-// TestHashOfManyKeys: where more keys were written since the last compaction than are remembered at once, the hash
-// is the same. Otherwise such a cluster would never be compared.
+// TestHashOfManyKeys verifies that the hash is correct if more keys were written since the last compaction than fit in
+// memory at once. Otherwise such a cluster could never be compared.
 func TestHashOfManyKeys(t *testing.T) {
 	t.Parallel()
-	s := alone(t)
+	s := startSingleMember(t)
 	c := v3client.New(s.Server)
 	for round := range 3 {
 		for i := range 40 {
@@ -26,15 +26,15 @@ func TestHashOfManyKeys(t *testing.T) {
 			must(t, err)
 		}
 	}
-	at := s.Server.KV().Rev()
-	want, _, err := s.Server.KV().HashStorage().HashByRev(at)
+	revision := s.Server.KV().Rev()
+	want, _, err := s.Server.KV().HashStorage().HashByRev(revision)
 	must(t, err)
-	for _, atOnce := range []int{0, 30, 7, 1} {
-		s.hashing.atOnce = atOnce
-		got, err := s.HashKV(t.Context(), at)
+	for _, maxKeys := range []int{0, 30, 7, 1} {
+		s.hashing.maxKeys = maxKeys
+		got, err := s.HashKV(t.Context(), revision)
 		must(t, err)
 		if got.Hash != want.Hash || got.CompactRevision != want.CompactRevision {
-			t.Errorf("with %d keys at once the hash is %+v, and etcd's %+v", atOnce, got, want)
+			t.Errorf("with %d keys at once the hash is %+v, and etcd's %+v", maxKeys, got, want)
 		}
 	}
 }

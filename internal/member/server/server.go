@@ -17,22 +17,22 @@ import (
 // Server is a started etcd.
 type Server struct {
 	*embed.Etcd
-	config  Config
-	Ended   chan struct{} // closed once we end it
-	Clients *clientPort
-	atStart volume.Database // what was in the database before etcd started, where etcd itself does not know yet
+	config          Config
+	Stopped         chan struct{} // closed when Stop is called
+	Clients         *clientPort
+	databaseAtStart volume.Database // the database before etcd started; see membersAtStart
 
-	started  time.Time
-	loadTime time.Duration // of the data that came from the leader, in a member that joins
+	startTime time.Time
+	loadTime  time.Duration // how long a joining member took to load the leader's data
 
-	disk      diskWatch
-	database  inDatabase
-	hashing   hashing
-	comparing comparing
-	trusts    string // whom it trusts: what lay there just before it started
+	disk        stallDetector
+	database    factsCache
+	hashing     hashState
+	hashes      hashHistory
+	loadedTrust string // digest of the CA bundles just before etcd started
 }
 
-// Start starts etcd on the data that is there; it asks no peer.
+// Start starts etcd on the existing data, without querying any peer.
 func Start(config Config, log *zap.Logger) (*Server, error) {
 	c, err := EmbedConfig(config)
 	if err != nil {
@@ -43,25 +43,24 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	etcdFlags.RLock()
-	defer etcdFlags.RUnlock()
+	etcdFlagsMu.RLock()
+	defer etcdFlagsMu.RUnlock()
 	s := &Server{
-		config: config, Ended: make(chan struct{}), Clients: port, atStart: membersAtStart(volume.Layout(config.Dir)),
-		trusts: config.trustOnDisk(),
+		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
+		loadedTrust: config.trustOnDisk(),
 	}
 	if s.Etcd, err = embed.StartEtcd(c); err != nil {
-		port.end(0)
+		port.shutdown(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
-	s.started = time.Now()
-	s.comparing.recall(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
+	s.startTime = time.Now()
+	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
 	go port.serve(s)
 	return s, nil
 }
 
-// Joined reports whether the member has published itself through a quorum; only
-// from then on does etcd serve clients.
-func (s *Server) Joined() bool {
+// HasJoined reports whether the member has published its attributes through a quorum. etcd serves clients only after that.
+func (s *Server) HasJoined() bool {
 	select {
 	case <-s.Server.ReadyNotify():
 		return true
@@ -70,37 +69,37 @@ func (s *Server) Joined() bool {
 	}
 }
 
-// ID is the member's own.
+// ID returns the member's ID.
 func (s *Server) ID() etcd.MemberID { return etcd.MemberID(etcdline.MemberID(s.Server)) }
 
-// membersAtStart reads the database for a release line whose list of members is behind
-// until etcd has applied its log again. It is nothing where the database cannot be read, which
-// etcd will say better, or where a snapshot holds all that the database does.
+// membersAtStart reads the database if this release line has a stale member list until it has replayed its WAL. It
+// returns the zero value if the database is unreadable, which etcd will report with a better error, or if a raft
+// snapshot is as recent as the database.
 func membersAtStart(l volume.Layout) volume.Database {
 	if !etcdline.MembersAreReplayed {
 		return volume.Database{}
 	}
 	db := volume.ReadDatabase(l)
-	if db.Condition != volume.Readable || volume.LastSnapshot(l) >= db.Applied {
+	if db.Condition != volume.Readable || volume.LastSnapshotIndex(l) >= db.Applied {
 		return volume.Database{}
 	}
 	return db
 }
 
-// Members is the cluster as this member has applied it. It may be of the past: who
-// was added since is known by the others alone.
+// Members returns the member list as this member has applied it. The list may be stale and lack members that were
+// added later.
 func (s *Server) Members() etcd.Members {
-	if s.Server.AppliedIndex() < s.atStart.Applied {
-		return s.atStart.Members
+	if s.Server.AppliedIndex() < s.databaseAtStart.Applied {
+		return s.databaseAtStart.Members
 	}
 	var list etcd.Members
 	for _, m := range s.Server.Cluster().Members() {
-		list = append(list, volume.MemberOf(m))
+		list = append(list, volume.ConvertMember(m))
 	}
 	return list
 }
 
-// Self is this member in its own member list; nil until its log has got there.
+// Self returns this member's entry in its own member list, or nil until it has applied its own addition.
 func (s *Server) Self() *etcd.Member {
 	if m, listed := s.Members().ByID(s.ID()); listed {
 		return &m
@@ -108,10 +107,10 @@ func (s *Server) Self() *etcd.Member {
 	return nil
 }
 
-// Dead waits for etcd to end and returns why; nil if it was us who ended it.
-func (s *Server) Dead() error {
+// WaitForExit waits until etcd stops and returns the cause. It returns nil if Stop was called.
+func (s *Server) WaitForExit() error {
 	select {
-	case <-s.Ended:
+	case <-s.Stopped:
 		return nil
 	case <-s.Server.StopNotify():
 		return errors.New("etcd stopped")
@@ -125,30 +124,29 @@ func (s *Server) Dead() error {
 	}
 }
 
-// sleep waits so long. It returns false as soon as the context is done or we end etcd.
+// sleep waits for d. It returns false as soon as ctx is done or Stop is called.
 func (s *Server) sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
 		return true
 	case <-ctx.Done():
-	case <-s.Ended:
+	case <-s.Stopped:
 	}
 	return false
 }
 
-// closeGrace is how long a closing etcd waits for requests that are under way.
-// Without a quorum they would take seven seconds.
+// closeGrace is how long a closing etcd waits for requests in progress. Without a quorum they would take seven seconds.
 const closeGrace = 500 * time.Millisecond
 
-// End closes etcd, clients first.
-func (s *Server) End() {
-	close(s.Ended)
+// Stop closes the client port and then etcd. It must be called only once.
+func (s *Server) End /*=>Stop*/ () {
+	close(s.Stopped)
 	s.database.close()
-	s.comparing.close()
+	s.hashes.close()
 	s.hashing.close()
-	s.Clients.end(closeGrace)
-	if !s.Joined() {
-		s.Server.HardStop() // there is nobody to hand leadership over to
+	s.Clients.shutdown(closeGrace)
+	if !s.HasJoined() {
+		s.Server.HardStop() // there is no peer to transfer the leadership to
 	}
 	s.Close()
 }

@@ -13,20 +13,19 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// saveBeforeUpgrade writes a snapshot of the database beside the data, as `etcdctl
-// snapshot save` would: the database as it is at one moment, and the SHA-256 of that. One
-// that is there already stays.
-func (s *Server) saveBeforeUpgrade(ctx context.Context, l volume.Layout, to string) error {
-	path := l.KeptFile(to)
+// saveBeforeUpgrade writes a snapshot next to the data, in the format of `etcdctl snapshot save`: a consistent copy of
+// the database followed by its SHA-256. It keeps an existing snapshot for the same target.
+func (s *Server) saveBeforeUpgrade(ctx context.Context, l volume.Layout, target string) error {
+	path := l.UpgradeSnapshotFile(target)
 	if _, err := os.Stat(path); err == nil {
 		return nil
 	}
-	if err := l.RemoveKept(); err != nil {
+	if err := l.RemoveUpgradeSnapshots(); err != nil {
 		return err
 	}
 	snapshot := s.Server.Backend().Snapshot()
 	defer func() { _ = snapshot.Close() }()
-	if err := l.RoomFor(snapshot.Size()); err != nil {
+	if err := l.CheckSpace(snapshot.Size()); err != nil {
 		return err
 	}
 	temporary := path + ".tmp"
@@ -35,7 +34,7 @@ func (s *Server) saveBeforeUpgrade(ctx context.Context, l volume.Layout, to stri
 		return fmt.Errorf("create %s: %w", filepath.Base(temporary), err)
 	}
 	hash, out := sha256.New(), writeback.New(f)
-	_, err = snapshot.WriteTo(io.MultiWriter(stoppable{ctx, out}, hash))
+	_, err = snapshot.WriteTo(io.MultiWriter(contextWriter{ctx, out}, hash))
 	if err == nil {
 		_, err = out.Write(hash.Sum(nil))
 	}
@@ -45,13 +44,13 @@ func (s *Server) saveBeforeUpgrade(ctx context.Context, l volume.Layout, to stri
 	return volume.RenameDurable(temporary, path)
 }
 
-// stoppable ends a long copy with its context.
-type stoppable struct {
+// contextWriter fails once its context is done, which cancels a long copy.
+type contextWriter struct {
 	ctx context.Context
 	io.Writer
 }
 
-func (w stoppable) Write(p []byte) (int, error) {
+func (w contextWriter) Write(p []byte) (int, error) {
 	if err := w.ctx.Err(); err != nil {
 		return 0, err
 	}

@@ -8,36 +8,38 @@ import (
 	"google.golang.org/grpc"
 )
 
-// snapshotReads are the snapshots that are being read from this member, as a backup does.
+// snapshotReads tracks the snapshot downloads from this member, such as those of backups.
 type snapshotReads struct {
-	running atomic.Int32
-	moved   atomic.Int64 // when one of them last went on, in nanoseconds
+	running      atomic.Int32
+	lastProgress atomic.Int64 // Unix time in nanoseconds at which any download last made progress
 }
 
-// stalledRead is how long a reader may take nothing before nobody waits for it.
-const stalledRead = time.Minute
+// stalledReadTimeout is how long downloads may make no progress before waitUntilIdle gives up.
+const stalledReadTimeout = time.Minute
 
-// counts notes them. A stream without a request is none yet: only after it etcd asks whether the client may read.
-func (r *snapshotReads) counts() grpc.ServerOption {
+// interceptor returns an option that counts the downloads. A stream counts only once its request has arrived, because
+// etcd checks the client's permission only then.
+func (r *snapshotReads) interceptor() grpc.ServerOption {
 	return grpc.ChainStreamInterceptor(func(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) error {
 		if info.FullMethod != "/etcdserverpb.Maintenance/Snapshot" {
 			return next(srv, stream)
 		}
-		counted := &countedRead{ServerStream: stream, of: r}
-		defer counted.end()
-		return next(srv, inPieces(counted))
+		counted := &countedRead{ServerStream: stream, reads: r}
+		defer counted.finish()
+		return next(srv, batchIfRequested(counted))
 	})
 }
 
-// wait returns once no snapshot is read: a database is not exchanged before, and answers nobody while it waits for that.
-func (r *snapshotReads) wait(ended <-chan struct{}) error {
+// waitUntilIdle returns once no download is in progress. A defragmentation cannot replace the database before that,
+// and would block all clients while it waits.
+func (r *snapshotReads) waitUntilIdle(stopped <-chan struct{}) error {
 	for r.running.Load() > 0 {
-		if time.Since(time.Unix(0, r.moved.Load())) > stalledRead {
+		if time.Since(time.Unix(0, r.lastProgress.Load())) > stalledReadTimeout {
 			return errors.New("a client reads a snapshot from this member and has stalled. End that client first")
 		}
 		select {
 		case <-time.After(time.Second):
-		case <-ended:
+		case <-stopped:
 			return nil
 		}
 	}
@@ -46,28 +48,28 @@ func (r *snapshotReads) wait(ended <-chan struct{}) error {
 
 type countedRead struct {
 	grpc.ServerStream
-	of    *snapshotReads
-	began bool
+	reads   *snapshotReads
+	started bool
 }
 
 func (c *countedRead) RecvMsg(m any) error {
 	err := c.ServerStream.RecvMsg(m)
-	if err == nil && !c.began {
-		c.began = true
-		c.of.moved.Store(time.Now().UnixNano())
-		c.of.running.Add(1)
+	if err == nil && !c.started {
+		c.started = true
+		c.reads.lastProgress.Store(time.Now().UnixNano())
+		c.reads.running.Add(1)
 	}
 	return err
 }
 
 func (c *countedRead) SendMsg(m any) error {
 	err := c.ServerStream.SendMsg(m)
-	c.of.moved.Store(time.Now().UnixNano())
+	c.reads.lastProgress.Store(time.Now().UnixNano())
 	return err
 }
 
-func (c *countedRead) end() {
-	if c.began {
-		c.of.running.Add(-1)
+func (c *countedRead) finish() {
+	if c.started {
+		c.reads.running.Add(-1)
 	}
 }

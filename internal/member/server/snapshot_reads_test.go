@@ -5,23 +5,23 @@ import (
 	"time"
 )
 
-// TestStalledRead: a defragmentation waits for a snapshot that is read, but not for a reader that has stalled.
+// TestStalledRead verifies that a defragmentation waits for a snapshot download, unless the download has stalled.
 func TestStalledRead(t *testing.T) {
 	t.Parallel()
-	ended := make(chan struct{})
+	stopped := make(chan struct{})
 	r := &snapshotReads{}
-	if err := r.wait(ended); err != nil {
-		t.Errorf("nobody reads, and it says %v", err)
+	if err := r.waitUntilIdle(stopped); err != nil {
+		t.Errorf("without a download: got %v", err)
 	}
 	r.running.Store(1)
-	r.moved.Store(time.Now().Add(-2 * stalledRead).UnixNano())
-	if err := r.wait(ended); err == nil {
+	r.lastProgress.Store(time.Now().Add(-2 * stalledReadTimeout).UnixNano())
+	if err := r.waitUntilIdle(stopped); err == nil {
 		t.Error("a stalled reader is waited for")
 	}
-	r.moved.Store(time.Now().UnixNano())
+	r.lastProgress.Store(time.Now().UnixNano())
 	time.AfterFunc(time.Second/2, func() { r.running.Store(0) })
-	began := time.Now()
-	if err := r.wait(ended); err != nil || time.Since(began) < time.Second/2 {
-		t.Errorf("after %s it says %v", time.Since(began), err)
+	startTime := time.Now()
+	if err := r.waitUntilIdle(stopped); err != nil || time.Since(startTime) < time.Second/2 {
+		t.Errorf("after %s: got %v", time.Since(startTime), err)
 	}
 }

@@ -8,37 +8,38 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// diskWatch tells whether etcd goes on with what raft has decided. Where its disk hangs it does not, and still
-// names the leader of before: clients wait in vain, and others are taken away as if this member served.
-type diskWatch struct {
-	mu    sync.Mutex
-	at    uint64 // the last entry that etcd has taken over
-	since time.Time
+// stallDetector detects that etcd no longer processes raft's output. That happens when the disk hangs, and etcd then
+// still reports its last leader. Clients would wait in vain, and other members could be taken down as if this member
+// were serving.
+type stallDetector struct {
+	mu           sync.Mutex
+	lastIndex    uint64 // the last entry that etcd has received from raft
+	lastProgress time.Time
 }
 
-// stalledAfter is how long etcd may take.
-const stalledAfter = 3 * time.Second
+// stallTimeout is how long etcd may be behind raft without making progress.
+const stallTimeout = 3 * time.Second
 
-// stalls is told how far etcd and raft are, and whether both name the same leader.
-func (w *diskWatch) stalls(at, raft uint64, agree bool, now time.Time) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if at != w.at || raft <= at && agree || w.since.IsZero() {
-		w.at, w.since = at, now
+// observe records the progress of etcd and raft, and reports whether etcd is stalled.
+func (d *stallDetector) observe(etcdIndex, raftIndex uint64, sameLeader bool, now time.Time) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if etcdIndex != d.lastIndex || raftIndex <= etcdIndex && sameLeader || d.lastProgress.IsZero() {
+		d.lastIndex, d.lastProgress = etcdIndex, now
 	}
-	return now.Sub(w.since) > stalledAfter
+	return now.Sub(d.lastProgress) > stallTimeout
 }
 
-// stalled reports whether etcd does not go on.
-func (s *Server) stalled() bool {
+// isStalled reports whether etcd has stopped processing raft's output.
+func (s *Server) isStalled() bool {
 	status, known := s.raftStatus()
-	taken := max(s.Server.CommittedIndex(), status.Applied) // etcd does not count the snapshot that it started from
-	return known && s.disk.stalls(taken, etcdline.StateOf(status).Commit, status.Lead == uint64(s.Server.Leader()), time.Now())
+	etcdIndex := max(s.Server.CommittedIndex(), status.Applied) // etcd does not count the snapshot that it started from
+	return known && s.disk.observe(etcdIndex, etcdline.HardStateOf(status).Commit, status.Lead == uint64(s.Server.Leader()), time.Now())
 }
 
-// leader is whom etcd follows; zero while it does not go on.
+// leader returns the leader that etcd knows, or zero while etcd is stalled.
 func (s *Server) leader() etcd.MemberID {
-	if s.stalled() {
+	if s.isStalled() {
 		return 0
 	}
 	return etcd.MemberID(s.Server.Leader())

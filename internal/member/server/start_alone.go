@@ -10,13 +10,13 @@ import (
 	"go.uber.org/zap"
 )
 
-// StartAlone starts an etcd that serves nobody, and waits until it would.
-func StartAlone(ctx context.Context, config *embed.Config, patience time.Duration, log *zap.Logger) (*embed.Etcd, error) {
-	config.TickMs, config.ElectionMs = 10, 100 // there is nobody to be patient with
+// StartAlone starts a single-member etcd without a client port, and waits until it is ready.
+func StartAlone(ctx context.Context, config *embed.Config, timeout time.Duration, log *zap.Logger) (*embed.Etcd, error) {
+	config.TickMs, config.ElectionMs = 10, 100 // short timeouts are safe without peers
 	config.ListenClientUrls = nil
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(log)
-	etcdFlags.RLock()
-	defer etcdFlags.RUnlock()
+	etcdFlagsMu.RLock()
+	defer etcdFlagsMu.RUnlock()
 	e, err := embed.StartEtcd(config)
 	if err != nil {
 		return nil, fmt.Errorf("start etcd: %w", err)
@@ -27,8 +27,8 @@ func StartAlone(ctx context.Context, config *embed.Config, patience time.Duratio
 	case err = <-e.Err():
 	case <-e.Server.StopNotify():
 		err = errors.New("etcd stopped")
-	case <-time.After(patience):
-		err = fmt.Errorf("etcd did not serve within %s", patience)
+	case <-time.After(timeout):
+		err = fmt.Errorf("etcd did not serve within %s", timeout)
 	case <-ctx.Done():
 		err = ctx.Err()
 	}

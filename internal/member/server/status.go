@@ -11,21 +11,20 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Status is what etcd says of itself, without asking anybody. A learner that
-// is not in its own list yet may be putting a whole database in place: until
-// that is done etcd guards neither its alarms nor, for less than all that time,
-// its database.
+// Status returns etcd's local status without contacting any peer. It omits the alarms and the database size of a
+// learner that is not in its own member list yet. Such a learner may be installing a snapshot, during which etcd does
+// not lock its alarms, and locks its database only part of the time.
 func (s *Server) Status(ready bool) *memberapi.Etcd {
 	e := s.Server
 	self := s.Self()
-	drained := s.Clients.Drained()
-	facts := s.facts()
+	drainID := s.Clients.LastDrainID()
+	facts := s.readFacts()
 	status := &memberapi.Etcd{
 		ClusterID:    etcd.ClusterID(e.Cluster().ID()),
 		MemberID:     s.ID(),
 		Leader:       s.leader(),
-		Stalled:      s.stalled(),
-		IsLearner:    self == nil || self.IsLearner, // who is not listed yet does not vote
+		Stalled:      s.isStalled(),
+		IsLearner:    self == nil || self.IsLearner, // a member that is not listed yet does not vote
 		Term:         e.Term(),
 		Index:        e.CommittedIndex(),
 		AppliedIndex: e.AppliedIndex(),
@@ -34,15 +33,16 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		Quota:        cmp.Or(e.Cfg.QuotaBackendBytes, etcdline.DefaultQuota),
 		Ready:        ready,
 		Voters:       len(s.Members().Voters()),
-		Drained:      &drained,
+		Drained:      &drainID,
 	}
-	status.Hashes, status.Comparing = s.comparing.look(e.Backend(), facts.revision, facts.hashes)
+	status.Hashes, status.Comparing = s.hashes.report(e.Backend(), facts.revision, facts.hashes)
 	if self != nil {
-		status.Storage, status.Downgrade = facts.storage, s.downgrade()
+		status.Storage, status.Downgrade = facts.storage, s.downgradeTarget()
 		status.DBSize, status.DBSizeInUse = facts.size, facts.inUse
-		raised := e.Alarms()
-		status.Alarms = alarms(raised)
-		status.Corrupt, status.NoSpace = named(raised, etcdserverpb.AlarmType_CORRUPT), named(raised, etcdserverpb.AlarmType_NOSPACE)
+		activeAlarms := e.Alarms()
+		status.Alarms = alarmNames(activeAlarms)
+		status.Corrupt = membersWithAlarm(activeAlarms, etcdserverpb.AlarmType_CORRUPT)
+		status.NoSpace = membersWithAlarm(activeAlarms, etcdserverpb.AlarmType_NOSPACE)
 	}
 	if v := e.ClusterVersion(); v != nil {
 		status.Version = v.String()
@@ -50,9 +50,8 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 	return status
 }
 
-// downgrade is the release line that the cluster is being downgraded to; empty
-// when there is none.
-func (s *Server) downgrade() string {
+// downgradeTarget returns the release line to which the cluster is being downgraded, or "" if there is no downgrade.
+func (s *Server) downgradeTarget() string {
 	d := s.Server.DowngradeInfo()
 	if !d.Enabled {
 		return ""
@@ -64,10 +63,10 @@ func (s *Server) downgrade() string {
 	return v.Line()
 }
 
-// alarms names each kind of alarm that any member raised, once.
-func alarms(raised []*etcdserverpb.AlarmMember) []string {
+// alarmNames returns the distinct types of the alarms.
+func alarmNames(alarms []*etcdserverpb.AlarmMember) []string {
 	var names []string
-	for _, a := range raised {
+	for _, a := range alarms {
 		if name := a.GetAlarm().String(); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -75,10 +74,10 @@ func alarms(raised []*etcdserverpb.AlarmMember) []string {
 	return names
 }
 
-// named are the members that alarms of a kind name, once each.
-func named(raised []*etcdserverpb.AlarmMember, kind etcdserverpb.AlarmType) []etcd.MemberID {
+// membersWithAlarm returns the sorted, distinct IDs of the members that have an alarm of the given kind.
+func membersWithAlarm(alarms []*etcdserverpb.AlarmMember, kind etcdserverpb.AlarmType) []etcd.MemberID {
 	var ids []etcd.MemberID
-	for _, a := range raised {
+	for _, a := range alarms {
 		if id := etcd.MemberID(a.GetMemberID()); a.GetAlarm() == kind && !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}

@@ -5,26 +5,26 @@ import (
 	"time"
 )
 
-// timerStep is the shortest wait of an idle process. A piece of work often takes a tenth of it.
-const timerStep = time.Millisecond
+// timerResolution is the shortest sleep of an idle process. One chunk of work often takes a tenth of it.
+const timerResolution = time.Millisecond
 
-// halfTime lets work rest for as long as it has run: clients come first.
-type halfTime struct {
-	owed time.Duration // negative after a rest that was too long
+// throttle makes background work sleep for as long as it has run, so that clients have priority.
+type throttle struct {
+	sleepDebt time.Duration // negative after sleeping too long
 }
 
-// rest follows a piece of work that began at that time.
-func (h *halfTime) rest(ctx context.Context, began time.Time) error {
-	ended := time.Now()
-	if h.owed += ended.Sub(began); h.owed <= 0 {
+// sleepAfterWork sleeps after a chunk of work that ran from workStart until now.
+func (t *throttle) sleepAfterWork(ctx context.Context, workStart time.Time) error {
+	workEnd := time.Now()
+	if t.sleepDebt += workEnd.Sub(workStart); t.sleepDebt <= 0 {
 		return ctx.Err()
 	}
-	err := pause(ctx, h.owed)
-	h.owed = max(h.owed-time.Since(ended), -timerStep)
+	err := sleepContext(ctx, t.sleepDebt)
+	t.sleepDebt = max(t.sleepDebt-time.Since(workEnd), -timerResolution)
 	return err
 }
 
-func pause(ctx context.Context, d time.Duration) error {
+func sleepContext(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()

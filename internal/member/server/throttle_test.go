@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// TestHalfTime: work rests for as long as it has run, less what it has rested too long before.
-func TestHalfTime(t *testing.T) {
+// TestThrottle verifies that work sleeps for as long as it has run, minus any earlier excess sleep.
+func TestThrottle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const work = timerStep / 2
-		pace := halfTime{owed: -timerStep}
+		const work = timerResolution / 2
+		limiter := throttle{sleepDebt: -timerResolution}
 		for i, want := range []time.Duration{0, 0, work, work} {
-			ended := time.Now()
-			must(t, pace.rest(t.Context(), ended.Add(-work)))
-			if got := time.Since(ended); got != want {
-				t.Errorf("rest %d took %v, want %v", i, got, want)
+			workEnd := time.Now()
+			must(t, limiter.sleepAfterWork(t.Context(), workEnd.Add(-work)))
+			if got := time.Since(workEnd); got != want {
+				t.Errorf("sleep %d took %v, want %v", i, got, want)
 			}
 		}
 	})

@@ -13,42 +13,41 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// lookAgainAfter is how soon a member looks again for what is in the way of an
-// upgrade.
-const lookAgainAfter = 10 * time.Second
+// prepareRetryInterval is the delay before a blocked preparation is retried.
+const prepareRetryInterval = 10 * time.Second
 
-// Preparation is what is done before an upgrade to another release line. It runs beside
-// the tasks: a snapshot of the database may take minutes.
+// Preparation prepares a member for an upgrade to another release line. It runs in the background, because a snapshot
+// of the database may take minutes.
 type Preparation struct {
-	mu   sync.Mutex
-	step memberapi.Step // To is empty while there is none
-	kept string
-	stop context.CancelFunc
+	mu             sync.Mutex
+	status         memberapi.Step // To is empty if there is no preparation
+	snapshotTarget string
+	stop           context.CancelFunc
 }
 
-// Look returns how the preparation stands, nil when there is none, and the release line before
-// the upgrade to which a snapshot is kept.
-func (p *Preparation) Look() (*memberapi.Step, string) {
+// Status returns the state of the preparation, or nil if there is none, and the target release line of the pre-upgrade
+// snapshot.
+func (p *Preparation) Status() (*memberapi.Step, string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.step.To == "" {
-		return nil, p.kept
+	if p.status.To == "" {
+		return nil, p.snapshotTarget
 	}
-	return new(p.step), p.kept
+	return new(p.status), p.snapshotTarget
 }
 
-// Found remembers for which upgrade there is a kept snapshot.
-func (p *Preparation) Found(kept string) {
+// SetSnapshotTarget records the target release line of the pre-upgrade snapshot on the volume.
+func (p *Preparation) SetSnapshotTarget(target string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.kept = kept
+	p.snapshotTarget = target
 }
 
-// Start begins a preparation, unless this very one is under way or done.
-func (p *Preparation) Start(s *Server, to string, log *zap.Logger) {
+// Start starts a preparation, unless one for the same target is in progress or complete.
+func (p *Preparation) Start(s *Server, target string, log *zap.Logger) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.step.To == to {
+	if p.status.To == target {
 		return
 	}
 	if p.stop != nil {
@@ -56,55 +55,54 @@ func (p *Preparation) Start(s *Server, to string, log *zap.Logger) {
 	}
 	var ctx context.Context
 	ctx, p.stop = context.WithCancel(context.Background())
-	p.step = memberapi.Step{To: to, State: memberapi.StepWorking}
-	log.Info("preparing for another release line of etcd", zap.String("to", to))
-	go p.getReady(ctx, s, to, log)
+	p.status = memberapi.Step{To: target, State: memberapi.StepWorking}
+	log.Info("preparing for another release line of etcd", zap.String("to", target))
+	go p.runUntilReady(ctx, s, target, log)
 }
 
-// End stops what is under way.
-func (p *Preparation) End() {
+// Cancel stops the preparation and clears its state.
+func (p *Preparation) Cancel() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.stop != nil {
 		p.stop()
 	}
-	p.stop, p.step = nil, memberapi.Step{}
+	p.stop, p.status = nil, memberapi.Step{}
 }
 
-// settle records how a preparation stands, unless it was ended meanwhile.
-func (p *Preparation) settle(ctx context.Context, state memberapi.StepState, message, kept string) {
+// setStatus records the state of a preparation, unless it was canceled.
+func (p *Preparation) setStatus(ctx context.Context, state memberapi.PreparationState, message, snapshotTarget string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if ctx.Err() == nil {
-		p.step.State, p.step.Message, p.kept = state, message, kept
+		p.status.State, p.status.Message, p.snapshotTarget = state, message, snapshotTarget
 	}
 }
 
-// getReady does all that the upgrade needs, and looks again as long as something is
-// in the way.
-func (p *Preparation) getReady(ctx context.Context, s *Server, to string, log *zap.Logger) {
+// runUntilReady retries the preparation until it succeeds or is canceled.
+func (p *Preparation) runUntilReady(ctx context.Context, s *Server, target string, log *zap.Logger) {
 	l := volume.Layout(s.config.Dir)
 	for {
-		problem := s.obstacle(ctx, l, to)
+		problem := s.prepareOnce(ctx, l, target)
 		if problem == "" {
-			log.Info("prepared", zap.String("to", to))
-			p.settle(ctx, memberapi.StepReady, "", to)
+			log.Info("prepared", zap.String("to", target))
+			p.setStatus(ctx, memberapi.StepReady, "", target)
 			return
 		}
-		log.Info("an upgrade is in question", zap.String("to", to), zap.String("problem", problem))
-		p.settle(ctx, memberapi.StepBlocked, problem, l.Kept())
-		if !s.sleep(ctx, lookAgainAfter) {
+		log.Info("an upgrade is in question", zap.String("to", target), zap.String("problem", problem))
+		p.setStatus(ctx, memberapi.StepBlocked, problem, l.UpgradeSnapshotTarget())
+		if !s.sleep(ctx, prepareRetryInterval) {
 			return
 		}
 	}
 }
 
-// obstacle prepares once, and says what is in the way; empty when nothing is.
-func (s *Server) obstacle(ctx context.Context, l volume.Layout, to string) string {
-	if problem := etcdline.UpgradeObstacle(ctx, s.Server, l.V2Entries, to); problem != "" {
+// prepareOnce makes one attempt. It returns a message about the problem that blocks the upgrade, or "" on success.
+func (s *Server) prepareOnce(ctx context.Context, l volume.Layout, target string) string {
+	if problem := etcdline.PrepareUpgrade(ctx, s.Server, l.V2Entries, target); problem != "" {
 		return problem
 	}
-	if err := s.saveBeforeUpgrade(ctx, l, to); err != nil {
+	if err := s.saveBeforeUpgrade(ctx, l, target); err != nil {
 		return fmt.Sprintf("No snapshot of the database can be kept on the volume: %v.", err)
 	}
 	return ""

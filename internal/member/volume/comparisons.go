@@ -14,61 +14,61 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// MaxHashes is how many hashes of a kind are remembered: as many as etcd does of compactions.
+// MaxHashes is the number of hashes kept in each list. etcd keeps the same number of compaction hashes.
 const MaxHashes = 10
 
-// maxComparisons bounds what is read of the file: twice what the hashes take.
-const maxComparisons = 8 << 10
+// maxComparisonsBytes limits how much of the file is read. It is twice the size of full hash lists.
+const maxComparisonsBytes = 8 << 10
 
-// Comparisons is what a member has hashed of its keys, beyond a restart. Only who was the
-// same as the others before is replaced when its disk has changed a byte.
+// Comparisons stores a member's key hashes across restarts. The operator replaces a member with silent disk corruption
+// only if its earlier hashes matched those of the other members.
 type Comparisons struct {
-	// ClusterID and MemberID say whose keys these are. Data that was put in place of others
-	// has other ones.
+	// ClusterID and MemberID identify the member whose keys were hashed. An in-place restore changes both.
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
-	// Line is the release line that has computed the hashes.
-	Line string `json:"line"`
-	// Database is the file that they are of: see DatabaseID.
+	// ReleaseLine is the etcd release line that computed the hashes.
+	ReleaseLine string `json:"line"`
+	// Database identifies the database file that was hashed. See DatabaseID.
 	Database uint64 `json:"database,omitempty"`
-	// Since and Round are told as memberapi.Comparing.
+	// Since and Round are reported in memberapi.ComparisonStatus.
 	Since time.Time `json:"since"`
 	Round int64     `json:"round,omitempty"`
-	// Compactions are the hashes that compactions have brought, Asked those that the operator has
-	// asked for; the oldest first.
+	// Compactions holds the hashes that compactions produced, and Requested the hashes that the operator requested.
+	// Both are ordered oldest first.
 	Compactions []memberapi.KeysHash `json:"compactions,omitempty"`
-	Asked       []memberapi.KeysHash `json:"asked,omitempty"`
+	Requested   []memberapi.KeysHash `json:"asked,omitempty"`
 }
 
-// ReadComparisons is what is remembered of a member, as of now. What is damaged, or is of other data,
-// counts as nothing: found is false.
-func ReadComparisons(l Layout, cluster etcd.ClusterID, member etcd.MemberID, line string) (c Comparisons, found bool) {
+// ReadComparisons returns the stored hashes of a member. If the file is missing, is damaged or belongs to another
+// member, it returns an empty history that starts now, and found is false.
+func ReadComparisons(l Layout, cluster etcd.ClusterID, member etcd.MemberID, releaseLine string) (c Comparisons, found bool) {
 	now := time.Now()
-	none := Comparisons{ClusterID: cluster, MemberID: member, Line: line, Since: now}
+	empty := Comparisons{ClusterID: cluster, MemberID: member, ReleaseLine: releaseLine, Since: now}
 	f, err := os.Open(l.ComparisonsFile())
 	if err != nil {
-		return none, false
+		return empty, false
 	}
 	defer func() { _ = f.Close() }() // only read from
-	content, err := io.ReadAll(io.LimitReader(f, maxComparisons))
+	content, err := io.ReadAll(io.LimitReader(f, maxComparisonsBytes))
 	if err != nil {
-		return none, false
+		return empty, false
 	}
-	// The disk may be the one that changes bytes.
+	// The file has a checksum because it is stored on the disk whose corruption it helps to detect.
 	sum, encoded, _ := bytes.Cut(bytes.TrimSuffix(content, []byte("\n")), []byte(" "))
-	if string(sum) != sumOfComparisons(encoded) || json.Unmarshal(encoded, &c) != nil || c.ClusterID != cluster || c.MemberID != member {
-		return none, false
+	if string(sum) != comparisonsChecksum(encoded) || json.Unmarshal(encoded, &c) != nil || c.ClusterID != cluster || c.MemberID != member {
+		return empty, false
 	}
-	if c.Since.After(now) { // the clock was wrong, then or now
+	if c.Since.After(now) { // the clock was wrong at the time of writing, or is wrong now
 		c.Since = now
 	}
-	if c.Line != line || c.Database != 0 && c.Database != l.DatabaseID() {
-		c.Line, c.Compactions, c.Asked = line, nil, nil
+	if c.ReleaseLine != releaseLine || c.Database != 0 && c.Database != l.DatabaseID() {
+		c.ReleaseLine, c.Compactions, c.Requested = releaseLine, nil, nil
 	}
 	return c, true
 }
 
-// DatabaseID changes when another file takes the place of etcd's database; 0 where there is none.
+// DatabaseID returns the inode number of etcd's database, which changes when the file is replaced. It returns 0 if
+// there is no database.
 func (l Layout) DatabaseID() uint64 {
 	info, err := os.Stat(l.Database())
 	if err != nil {
@@ -77,15 +77,15 @@ func (l Layout) DatabaseID() uint64 {
 	return info.Sys().(*syscall.Stat_t).Ino
 }
 
-// Write replaces what is remembered.
+// Write atomically replaces the stored hashes.
 func (c Comparisons) Write(l Layout) error {
 	encoded, err := json.Marshal(c)
 	if err != nil {
 		return fmt.Errorf("encode comparisons: %w", err)
 	}
-	return writeDurable(l.ComparisonsFile(), fmt.Appendf(nil, "%s %s\n", sumOfComparisons(encoded), encoded))
+	return writeDurable(l.ComparisonsFile(), fmt.Appendf(nil, "%s %s\n", comparisonsChecksum(encoded), encoded))
 }
 
-func sumOfComparisons(encoded []byte) string {
+func comparisonsChecksum(encoded []byte) string {
 	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(encoded))
 }

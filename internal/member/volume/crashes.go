@@ -12,39 +12,38 @@ import (
 	"time"
 )
 
-// etcd ends the process when it cannot go on: zap's Fatal, a panic in a
-// goroutine of its own, a fault in mapped memory. What it said last is kept on
-// the volume, and starts that did not survive are counted there, so that the
-// next process can tell the operator instead of only dying again.
+// etcd exits the process when it cannot continue: through zap's Fatal, a panic in one of its goroutines, or a fault in
+// mapped memory. The agent stores the last error and the number of failed starts on the volume, so that the next
+// process can report them to the operator instead of crashing again.
 
-// MaxCrashes is how many starts in a row may end in etcd's death before the
-// member stays up to report it instead of dying once more.
+// MaxCrashes is the number of consecutive failed starts after which the agent reports the crashes instead of starting
+// etcd again.
 const MaxCrashes = 3
 
-// maxLastError bounds what is kept of a dying process.
-const maxLastError = 600
+// maxLastErrorBytes limits the length of the stored error.
+const maxLastErrorBytes = 600
 
 type crashRecord struct {
-	Unfinished int       `json:"unfinished"`
-	LastError  string    `json:"lastWords,omitempty"`
-	At         time.Time `json:"at"`
+	FailedStarts int       `json:"unfinished"`
+	LastError    string    `json:"lastWords,omitempty"`
+	At           time.Time `json:"at"`
 }
 
-// Crashes keeps the record of one volume.
-type Crashes struct {
+// CrashCounter records the failed starts of etcd on one volume.
+type CrashCounter struct {
 	Layout Layout
 	mu     sync.Mutex
 	record crashRecord
 }
 
-// readCrashes returns the failed starts in a row and what the last one said. A
-// record that cannot be read counts as none: it protects nothing but patience.
-func readCrashes(l Layout) (failures int, words string) {
+// readCrashes returns the number of consecutive failed starts and the last error. An unreadable record counts as no
+// crashes, which is safe because the count only delays retries.
+func readCrashes(l Layout) (failures int, lastError string) {
 	record := readCrashRecord(l)
-	if record.LastError == "" && record.Unfinished > 0 {
-		record.LastError = crashOutput(l)
+	if record.LastError == "" && record.FailedStarts > 0 {
+		record.LastError = readCrashOutput(l)
 	}
-	return record.Unfinished, record.LastError
+	return record.FailedStarts, record.LastError
 }
 
 func readCrashRecord(l Layout) crashRecord {
@@ -56,16 +55,15 @@ func readCrashRecord(l Layout) crashRecord {
 	return record
 }
 
-// Starting counts a start as failed until Forget says otherwise, and directs the
-// runtime's own dying words to the volume.
-func (s *Crashes) Starting() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.record = crashRecord{Unfinished: readCrashRecord(s.Layout).Unfinished + 1, At: time.Now().UTC()}
-	if err := s.write(); err != nil {
+// RecordStart counts a start as failed until Reset is called, and directs the Go runtime's crash output to the volume.
+func (c *CrashCounter) RecordStart() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.record = crashRecord{FailedStarts: readCrashRecord(c.Layout).FailedStarts + 1, At: time.Now().UTC()}
+	if err := c.write(); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.Layout.crashFile(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	f, err := os.OpenFile(c.Layout.crashOutputFile(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return fmt.Errorf("create crash file: %w", err)
 	}
@@ -76,43 +74,43 @@ func (s *Crashes) Starting() error {
 	return nil
 }
 
-// Crashed records what etcd said before it took the process down.
-func (s *Crashes) Crashed(words string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.record.Unfinished = max(s.record.Unfinished, 1)
-	s.record.LastError, s.record.At = Clip(words), time.Now().UTC()
-	_ = s.write() // the process is dying; there is nobody left to tell
+// RecordCrash stores the error with which etcd is about to exit the process.
+func (c *CrashCounter) RecordCrash(lastError string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.record.FailedStarts = max(c.record.FailedStarts, 1)
+	c.record.LastError, c.record.At = TruncateMessage(lastError), time.Now().UTC()
+	_ = c.write() // the process is exiting and cannot report the error
 }
 
-// Forget forgets earlier failures: this start is a good one.
-func (s *Crashes) Forget() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.record = crashRecord{}
-	return RemoveDurable(s.Layout.CrashesFile())
+// Reset clears the recorded failures after a successful start.
+func (c *CrashCounter) Reset() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.record = crashRecord{}
+	return RemoveDurable(c.Layout.CrashesFile())
 }
 
-// AllowOneMore leaves room for one more try after the member stayed up to report.
-func (s *Crashes) AllowOneMore() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.record = readCrashRecord(s.Layout)
-	s.record.Unfinished = min(s.record.Unfinished, MaxCrashes-1)
-	return s.write()
+// AllowRetry lowers the count below MaxCrashes, which permits one more start.
+func (c *CrashCounter) AllowRetry() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.record = readCrashRecord(c.Layout)
+	c.record.FailedStarts = min(c.record.FailedStarts, MaxCrashes-1)
+	return c.write()
 }
 
-func (s *Crashes) write() error {
-	content, err := json.Marshal(s.record)
+func (c *CrashCounter) write() error {
+	content, err := json.Marshal(c.record)
 	if err != nil {
 		return fmt.Errorf("encode starts: %w", err)
 	}
-	return writeDurable(s.Layout.CrashesFile(), append(content, '\n'))
+	return writeDurable(c.Layout.CrashesFile(), append(content, '\n'))
 }
 
-// crashOutput returns the runtime's first words about the last crash.
-func crashOutput(l Layout) string {
-	f, err := os.Open(l.crashFile())
+// readCrashOutput returns the first "panic:" or "fatal error:" line that the Go runtime wrote at the last crash.
+func readCrashOutput(l Layout) string {
+	f, err := os.Open(l.crashOutputFile())
 	if err != nil {
 		return ""
 	}
@@ -121,16 +119,16 @@ func crashOutput(l Layout) string {
 	for scanner.Scan() {
 		line := strings.TrimSpace(scanner.Text())
 		if strings.HasPrefix(line, "panic:") || strings.HasPrefix(line, "fatal error:") {
-			return Clip(line)
+			return TruncateMessage(line)
 		}
 	}
 	return ""
 }
 
-// Clip bounds what is kept of a message.
-func Clip(s string) string {
-	if len(s) <= maxLastError {
+// TruncateMessage cuts a message to maxLastErrorBytes and marks the cut with "...".
+func TruncateMessage(s string) string {
+	if len(s) <= maxLastErrorBytes {
 		return s
 	}
-	return s[:maxLastError] + "..."
+	return s[:maxLastErrorBytes] + "..."
 }

@@ -5,46 +5,47 @@ import (
 	"testing"
 )
 
-// A kill while etcd starts is counted, a good stop and a long life are not.
+// TestStartsAreCounted verifies that a kill during etcd's startup counts as a crash, and that a successful start
+// resets the count.
 func TestStartsAreCounted(t *testing.T) {
 	t.Parallel()
 	l := Layout(t.TempDir())
 	for i := 1; i <= 2; i++ {
-		s := Crashes{Layout: l} // as each process makes it anew
-		must(t, s.Starting())
-		if got, words := readCrashes(l); got != i || words != "" {
-			t.Fatalf("after %d starts: %d %q", i, got, words)
+		s := CrashCounter{Layout: l} // each process creates its own counter
+		must(t, s.RecordStart())
+		if got, lastError := readCrashes(l); got != i || lastError != "" {
+			t.Fatalf("after %d starts: %d %q", i, got, lastError)
 		}
 	}
-	s := Crashes{Layout: l}
-	must(t, s.Starting())
-	s.Crashed("disk on fire")
-	if got, words := readCrashes(l); got != 3 || words != "disk on fire" {
-		t.Errorf("got %d %q", got, words)
+	s := CrashCounter{Layout: l}
+	must(t, s.RecordStart())
+	s.RecordCrash("disk on fire")
+	if got, lastError := readCrashes(l); got != 3 || lastError != "disk on fire" {
+		t.Errorf("got %d %q", got, lastError)
 	}
-	must(t, s.AllowOneMore())
+	must(t, s.AllowRetry())
 	if got, _ := readCrashes(l); got != MaxCrashes-1 {
-		t.Errorf("after forgiving: %d", got)
+		t.Errorf("after allowing a retry: %d", got)
 	}
-	must(t, s.Forget())
-	must(t, s.Forget())
-	if got, words := readCrashes(l); got != 0 || words != "" {
-		t.Errorf("after a good start: %d %q", got, words)
+	must(t, s.Reset())
+	must(t, s.Reset())
+	if got, lastError := readCrashes(l); got != 0 || lastError != "" {
+		t.Errorf("after a good start: %d %q", got, lastError)
 	}
-	s.Crashed("later")
-	if got, words := readCrashes(l); got != 1 || words != "later" {
-		t.Errorf("a death after a good start: %d %q", got, words)
+	s.RecordCrash("later")
+	if got, lastError := readCrashes(l); got != 1 || lastError != "later" {
+		t.Errorf("a crash after a good start: %d %q", got, lastError)
 	}
 }
 
-// The runtime's own words are found where no log line was written.
+// TestCrashOutputIsRead verifies that the Go runtime's crash output is used if etcd logged no error.
 func TestCrashOutputIsRead(t *testing.T) {
 	t.Parallel()
 	l := Layout(t.TempDir())
-	s := Crashes{Layout: l}
-	must(t, s.Starting())
-	must(t, os.WriteFile(l.crashFile(), []byte("unexpected fault address 0x7f\nfatal error: fault\n[signal SIGBUS]\n"), 0o600))
-	if got, words := readCrashes(l); got != 1 || words != "fatal error: fault" {
-		t.Errorf("got %d %q", got, words)
+	s := CrashCounter{Layout: l}
+	must(t, s.RecordStart())
+	must(t, os.WriteFile(l.crashOutputFile(), []byte("unexpected fault address 0x7f\nfatal error: fault\n[signal SIGBUS]\n"), 0o600))
+	if got, lastError := readCrashes(l); got != 1 || lastError != "fatal error: fault" {
+		t.Errorf("got %d %q", got, lastError)
 	}
 }

@@ -2,13 +2,13 @@ package volume
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// TooNew reports whether a newer release line than this binary's wrote the database.
-// Within one, data moves freely.
-func (db Database) TooNew(binary etcd.Version) bool {
-	return newer(db.Storage, binary) || newer(db.Cluster, binary)
+// IsTooNew reports whether a newer release line than the binary's wrote the database. Patch releases of one line can
+// read each other's data.
+func (db Database) IsTooNew(binary etcd.Version) bool {
+	return isNewerReleaseLine(db.Storage, binary) || isNewerReleaseLine(db.Cluster, binary)
 }
 
-func newer(data *etcd.Version, binary etcd.Version) bool {
+func isNewerReleaseLine(data *etcd.Version, binary etcd.Version) bool {
 	if data == nil {
 		return false
 	}
@@ -16,16 +16,16 @@ func newer(data *etcd.Version, binary etcd.Version) bool {
 		Compare(etcd.Version{Major: binary.Major, Minor: binary.Minor}) > 0
 }
 
-// TooOld reports whether a release line lies between the database and this binary.
-func (db Database) TooOld(binary etcd.Version) bool {
-	return db.Cluster != nil && !db.versionUndecided() && db.Cluster.Major == binary.Major && db.Cluster.Minor+1 < binary.Minor
+// IsTooOld reports whether the database is more than one minor version behind the binary.
+func (db Database) IsTooOld(binary etcd.Version) bool {
+	return db.Cluster != nil && !db.isVersionUndecided() && db.Cluster.Major == binary.Major && db.Cluster.Minor+1 < binary.Minor
 }
 
-// versionUndecided: a new cluster records version 3.0 until its leader has reached all members.
-// etcd 3.0 itself records no term.
-func (db Database) versionUndecided() bool { return db.Cluster.Minor == 0 && db.AppliedTerm > 0 }
+// isVersionUndecided reports whether the cluster version is the placeholder 3.0, which a new cluster records until its
+// leader has reached all members. Real etcd 3.0 data differs in that it records no term.
+func (db Database) isVersionUndecided() bool { return db.Cluster.Minor == 0 && db.AppliedTerm > 0 }
 
-// WrittenBy is the newest release line that is recorded in the database; "0.0" where none is.
+// WrittenBy returns the newest release line that is recorded in the database, or "0.0" if none is.
 func (db Database) WrittenBy() string {
 	v := etcd.Version{}
 	for _, candidate := range []*etcd.Version{db.Storage, db.Cluster} {
@@ -36,7 +36,7 @@ func (db Database) WrittenBy() string {
 	return v.Line()
 }
 
-// LineBefore is the release line before that of a binary.
-func LineBefore(binary etcd.Version) string {
+// PreviousReleaseLine returns the release line before the binary's, such as "3.6" for 3.7.3.
+func PreviousReleaseLine(binary etcd.Version) string {
 	return etcd.Version{Major: binary.Major, Minor: binary.Minor - 1}.Line()
 }

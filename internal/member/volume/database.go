@@ -17,11 +17,11 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// LockPatience bounds the wait for the file lock: no second process should
-// ever hold it, and the pod that comes back must not hang when one does.
-const LockPatience = 5 * time.Second
+// LockTimeout limits the wait for the database's file lock. No other process should hold the lock, but a restarted pod
+// must not hang if one does.
+const LockTimeout = 5 * time.Second
 
-// The names under which every release line keeps what is read here.
+// Bucket and key names of etcd's database. They are the same in every release line.
 var (
 	MetaBucket        = []byte("meta")
 	AppliedKey        = []byte("consistent_index")
@@ -33,36 +33,34 @@ var (
 	clusterVersionKey = []byte("clusterVersion")
 )
 
-// ReadDatabase looks at both meta pages, the size, and the edges of every
-// bucket: cheap at any size, and enough to find a truncated or overwritten
-// file. Damage deeper down shows when etcd reads it, as a crash.
+// ReadDatabase checks both meta pages, the file size, and the first and last key of every bucket. This is cheap at any
+// size and detects a truncated or overwritten file. Other damage appears as a crash when etcd reads it.
 func ReadDatabase(l Layout) Database {
 	stat, err := os.Stat(l.Database())
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return Database{Condition: Absent}
 	case err != nil:
-		return Database{Condition: Unread, Problem: err.Error()}
+		return Database{Condition: ReadFailed, Problem: err.Error()}
 	case stat.Size() == 0:
 		return Database{Condition: Corrupt, Problem: "the file is empty"}
 	}
 	db := Database{Condition: Readable}
 	if db.Received, err = receivedDatabases(l); err != nil {
-		return Database{Condition: Unread, Problem: err.Error()}
+		return Database{Condition: ReadFailed, Problem: err.Error()}
 	}
-	if err := ViewBolt(l.Database(), stat.Size(), db.ReadMeta); err != nil {
+	if err := ViewChecked(l.Database(), stat.Size(), db.ReadMeta); err != nil {
 		db.Condition, db.Problem = Corrupt, err.Error()
-		if err := readThrough(l.Database()); err != nil {
-			db.Condition, db.Problem = Unread, err.Error()
+		if err := checkReadable(l.Database()); err != nil {
+			db.Condition, db.Problem = ReadFailed, err.Error()
 		}
 	}
 	return db
 }
 
-// readThrough fails where a file is locked, or not all of it can be read. bbolt maps
-// its file, and a fault in mapped memory does not say whether the disk or the
-// content is to blame.
-func readThrough(path string) error {
+// checkReadable returns an error if the file is locked or cannot be read completely. bbolt maps its file into memory,
+// and a memory fault does not distinguish an I/O error from corrupt content.
+func checkReadable(path string) error {
 	f, err := TryLock(path, 0)
 	if err == nil {
 		_, err = io.Copy(io.Discard, f)
@@ -74,8 +72,9 @@ func readThrough(path string) error {
 	return nil
 }
 
-// ViewBolt reads from a database whose buckets have their edges.
-func ViewBolt(path string, size int64, read func(*bbolt.Tx) error) error {
+// ViewChecked is like ViewFile, but first checks the file size and the first and last key of every bucket. It returns
+// panics as errors.
+func ViewChecked(path string, size int64, read func(*bbolt.Tx) error) error {
 	return WithoutPanic(func() error {
 		return ViewFile(path, func(tx *bbolt.Tx) error {
 			if tx.Size() > size {
@@ -89,13 +88,13 @@ func ViewBolt(path string, size int64, read func(*bbolt.Tx) error) error {
 	})
 }
 
-// ViewFile reads from a database that nobody writes to.
+// ViewFile calls read in a read-only transaction. No process may have the database open for writing.
 func ViewFile(path string, read func(*bbolt.Tx) error) (err error) {
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: LockPatience})
+	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: LockTimeout})
 	if err != nil {
 		return fmt.Errorf("open %s: %w", filepath.Base(path), err)
 	}
-	defer func() { err = errors.Join(err, db.Close()) }() // after a panic too, or nobody could open it again
+	defer func() { err = errors.Join(err, db.Close()) }() // also after a panic, or the file would stay locked
 	return db.View(read)
 }
 
@@ -120,7 +119,7 @@ func touchBuckets(tx *bbolt.Tx) error {
 	})
 }
 
-// ReadMeta reads what a database says of itself.
+// ReadMeta sets the applied index and term, the revision, the members and the versions from the database.
 func (db *Database) ReadMeta(tx *bbolt.Tx) error {
 	if meta := tx.Bucket(MetaBucket); meta != nil {
 		if raw := meta.Get(AppliedKey); len(raw) == 8 {
@@ -131,12 +130,12 @@ func (db *Database) ReadMeta(tx *bbolt.Tx) error {
 		}
 		db.Storage = recordedVersion(meta.Get(storageVersionKey))
 	}
-	if keys := tx.Bucket(KeyBucket); keys != nil { // each key of it begins with its revision
+	if keys := tx.Bucket(KeyBucket); keys != nil { // each key in this bucket starts with its revision
 		if last, _ := keys.Cursor().Last(); len(last) >= 8 {
 			db.Revision = int64(binary.BigEndian.Uint64(last)) //nolint:gosec // as etcd wrote it
 		}
 	}
-	db.Members = membersIn(tx)
+	db.Members = readMembers(tx)
 	if cluster := tx.Bucket(ClusterBucket); cluster != nil {
 		db.Cluster = recordedVersion(cluster.Get(clusterVersionKey))
 	}
@@ -151,7 +150,7 @@ func recordedVersion(raw []byte) *etcd.Version {
 	return &v
 }
 
-// receivedDatabases lists the indexes of databases that a leader has sent.
+// receivedDatabases lists the raft indexes of the database snapshots that a leader has sent.
 func receivedDatabases(l Layout) ([]uint64, error) {
 	entries, err := os.ReadDir(l.SnapDir())
 	if err != nil {

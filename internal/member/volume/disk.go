@@ -8,80 +8,81 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Disk is what Inspect found on a volume: facts, no judgement.
+// Disk holds the facts that Inspect found on a volume. Package boot evaluates them.
 type Disk struct {
-	// Unusable says why the volume could not be read or written; empty if it could.
-	Unusable string
-	// Damaged says why volume.json could not be understood; empty if it could.
-	Damaged string
-	// Record is what volume.json says; it has no ID where there is none, or none that can be read.
+	// AccessError is the error from reading or writing the volume, or empty.
+	AccessError string
+	// RecordError is the error from parsing volume.json, or empty.
+	RecordError string
+	// Record is the content of volume.json. Its ID is empty if the file is missing or unreadable.
 	Record
-	// Host is where peers find the pod that looks, and Start names this start of it.
-	Host, Start string
-	// Others is a folder with data of somebody else; empty where there is none, or where members have long used the volume.
-	Others string
+	// Host is the peer address of the inspecting pod, and StartID identifies the current start of that pod.
+	Host, StartID string
+	// ForeignDir is a directory with the data of another application. It is empty if there is none or if the volume is
+	// already authorized.
+	ForeignDir string
 
 	WAL      WAL
 	Database Database
 
-	// Crashes counts the starts of etcd in a row that ended in its death.
+	// Crashes is the number of consecutive etcd starts that crashed.
 	Crashes   int
-	LastError string // of the latest of them
+	LastError string // error of the latest crash
 
-	// Binary is the embedded release.
+	// Binary is the embedded etcd release.
 	Binary etcd.Version
 }
 
-// Condition says what became of a part of etcd's data.
+// Condition is the state of the WAL or the database.
 type Condition int
 
 const (
-	// Absent: there is no such file.
+	// Absent means that the file does not exist.
 	Absent Condition = iota
-	// Readable: what was read made sense.
+	// Readable means that the file passed all checks.
 	Readable
-	// Corrupt: it is there and etcd could not start on it.
+	// Corrupt means that the file exists and etcd could not start on it.
 	Corrupt
-	// Unread: reading failed, which says nothing of what is there.
-	Unread
+	// ReadFailed means that an I/O error occurred, so the content is unknown.
+	ReadFailed
 )
 
-// String names a condition in the log.
+// String returns the name of the condition for logs.
 func (c Condition) String() string {
 	return [...]string{"absent", "readable", "corrupt", "unread"}[c]
 }
 
-// MarshalText names a condition in structured logs.
+// MarshalText returns the name of the condition for structured logs.
 func (c Condition) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
 
-// WAL is what the write-ahead log says.
+// WAL summarizes the write-ahead log.
 type WAL struct {
 	Condition Condition
-	Problem   string // why it is Corrupt or Unread
+	Problem   string // the error if Condition is Corrupt or ReadFailed
 
-	// ClusterID and MemberID are of the log's metadata; zero if that was not read.
+	// ClusterID and MemberID come from the WAL's metadata. They are zero if it was not read.
 	ClusterID etcd.ClusterID
 	MemberID  etcd.MemberID
 
-	// HardState: a first save was completed. A member promises nothing to
-	// anybody before that, so a log without one has nothing to lose.
+	// HardState is true if the first save completed. A member neither votes nor acknowledges entries before that, so a
+	// WAL without a hard state can be discarded safely.
 	HardState bool
 	Commit    uint64 // the last index known as committed
 	Last      uint64 // the last index in the log
 	LastTerm  uint64 // the term of the last index
 	Snapshot  uint64 // the index from which etcd will replay
-	LastV2    uint64 // the last index with a request of etcd's v2 API; zero: none
+	LastV2    uint64 // the last index with a request of etcd's v2 API; zero if there is none
 }
 
-// End is how far the log goes; nil where that cannot be read.
-func (w WAL) End() *memberapi.LogPosition {
+// LastPosition returns the last entry of the WAL, or nil if the WAL is unreadable or has no hard state.
+func (w WAL) LastPosition() *memberapi.LogPosition {
 	if w.Condition != Readable || !w.HardState {
 		return nil
 	}
 	return &memberapi.LogPosition{Term: w.LastTerm, Index: w.Last}
 }
 
-// V2Entries is what is in the way of an upgrade to a release without the v2 API.
+// V2Entries scans the WAL for entries that block an upgrade to a release without the v2 API.
 func (l Layout) V2Entries() etcdline.V2Entries {
 	w := ScanWAL(l.WALDir())
 	entries := etcdline.V2Entries{Last: w.LastV2, Snapshot: w.Snapshot}
@@ -91,37 +92,36 @@ func (l Layout) V2Entries() etcdline.V2Entries {
 	return entries
 }
 
-// Database is what the bbolt file says.
+// Database summarizes etcd's bbolt file.
 type Database struct {
 	Condition Condition
-	Problem   string // why it is Corrupt or Unread
+	Problem   string // the error if Condition is Corrupt or ReadFailed
 
-	Applied     uint64       // the last index applied to it
-	AppliedTerm uint64       // and its term
-	Revision    int64        // of the last key that was written
-	Members     etcd.Members // the cluster as of that index
-	// Storage and Cluster are the versions recorded in it; nil before they are.
+	Applied     uint64       // the last applied raft index
+	AppliedTerm uint64       // the term of that index
+	Revision    int64        // revision of the last key that was written
+	Members     etcd.Members // the member list at the applied index
+	// Storage and Cluster are the storage version and the cluster version. Each is nil until etcd has recorded it.
 	Storage, Cluster *etcd.Version
-	// Received are the indexes of whole databases that a leader sent and that
-	// etcd has not put in place yet.
+	// Received lists the raft indexes of database snapshots that a leader sent and that etcd has not installed yet.
 	Received []uint64
 }
 
-// End is how far the database goes; zero where nothing of it can be read.
-func (db Database) End() memberapi.DatabasePosition {
+// LastPosition returns the last applied entry, or the zero value if the database is not readable.
+func (db Database) LastPosition() memberapi.DatabasePosition {
 	if db.Condition != Readable {
 		return memberapi.DatabasePosition{}
 	}
 	return memberapi.DatabasePosition{Term: db.AppliedTerm, Index: db.Applied, Revision: db.Revision}
 }
 
-// Contents says in the protocol's words what lies on the volume.
+// Contents classifies the etcd data on the volume for the report.
 func (d Disk) Contents() memberapi.Contents {
 	switch {
 	case d.WAL.Condition == Absent && d.Database.Condition == Absent:
 		return memberapi.ContentsEmpty
 	case d.WAL.Condition == Absent && d.Database.Applied == 0:
-		return memberapi.ContentsNotBootstrapped // etcd makes the database before the log
+		return memberapi.ContentsNotBootstrapped // etcd creates the database before the WAL
 	case d.WAL.Condition == Readable && !d.WAL.HardState && d.Database.Applied == 0:
 		return memberapi.ContentsNotBootstrapped
 	default:

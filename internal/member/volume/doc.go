@@ -1,4 +1,4 @@
-// Package volume is what lies on a member's disk, and whose it is. It reads etcd's
-// log and database as every release line writes them, keeps the record beside them
-// (volume.json), and writes so that a crash at any moment leaves the old or the new.
+// Package volume reads and writes a member's volume. It inspects the WAL and the database of every etcd release line,
+// and stores the volume's identity next to them in volume.json. Writes are atomic: a crash at any moment leaves either
+// the old or the new state.
 package volume

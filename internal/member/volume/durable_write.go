@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 )
 
-// writeDurable replaces path as a whole: after a crash there is the old
-// content or the new one, and once it returns there is the new one.
+// writeDurable replaces a file atomically. A crash leaves either the old or the new content, and the new content is
+// durable on return.
 func writeDurable(path string, content []byte) error {
 	temporary := path + ".tmp"
 	if err := writeSynced(temporary, content); err != nil {
@@ -18,8 +18,7 @@ func writeDurable(path string, content []byte) error {
 	return RenameDurable(temporary, path)
 }
 
-// RenameDurable puts a file that was synced in its place; once it returns a crash does
-// not undo that.
+// RenameDurable renames a file that is already synced. The rename is durable on return.
 func RenameDurable(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return fmt.Errorf("put %s in place: %w", filepath.Base(to), err)
@@ -42,7 +41,7 @@ func writeSynced(path string, content []byte) error {
 	return nil
 }
 
-// RemoveDurable deletes path; once it returns a crash does not bring it back.
+// RemoveDurable deletes path if it exists. The deletion is durable on return.
 func RemoveDurable(path string) error {
 	if err := os.Remove(path); err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -53,7 +52,7 @@ func RemoveDurable(path string) error {
 	return syncDir(filepath.Dir(path))
 }
 
-// removeMatching deletes the files that a pattern names.
+// removeMatching deletes the files that match a glob pattern.
 func removeMatching(pattern string) error {
 	files, err := filepath.Glob(pattern)
 	if err != nil {
@@ -78,8 +77,7 @@ func syncDir(path string) error {
 	return nil
 }
 
-// Wipe removes etcd's directory: first out of the way in one step, then file
-// by file.
+// Wipe deletes etcd's data directory. It first renames the directory, so that the data disappears atomically.
 func (l Layout) Wipe() error {
 	if err := os.RemoveAll(l.DiscardedDir()); err != nil {
 		return fmt.Errorf("remove earlier discarded data: %w", err)

@@ -13,73 +13,70 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// WriteFounder writes the data of a founding member: the log and the database that
-// etcd has once it was started `new` and has completed its first save.
+// WriteBootstrapData writes the data of an initial member: the WAL and the database that etcd has after a start with
+// cluster state `new` and its first save.
 //
-// etcd itself would first ask every peer, one after the other and for a second
-// each, whether this member was bootstrapped before; founding members that start
-// together cannot answer each other, and so wait for N-1 seconds. The volume's
-// authorization answers that question, at once and reliably.
-func (l Layout) WriteFounder(authorized memberapi.Authorization, log *zap.Logger) error {
-	cluster, err := FoundingCluster(authorized, log)
+// etcd itself would first ask each peer in turn, for one second each, whether this member was already bootstrapped.
+// Initial members that start together cannot answer each other, so they would wait for N-1 seconds. The volume's
+// authorization answers that question immediately and reliably.
+func (l Layout) WriteBootstrapData(authorization memberapi.Authorization, log *zap.Logger) error {
+	cluster, err := InitialCluster(authorization, log)
 	if err != nil {
 		return err
 	}
-	additions, err := FoundingAdditions(cluster)
+	confChanges, err := InitialConfChanges(cluster)
 	if err != nil {
 		return err
 	}
-	return l.WriteFirstData(authorized, cluster, additions, log)
+	return l.WriteInitialData(authorization, cluster, confChanges, log)
 }
 
-// WriteLearner writes the data of a member that was added and has never run: its
-// identity, a hard state, and nothing else. Its members and its keys come with
-// the leader's log or its snapshot, as for any follower that lags behind. The
-// members must not be in the database beforehand: the log adds them again, and
-// etcd would refuse those entries as adding what is there.
+// WriteLearnerData writes the data of a member that was added and has never run: only its identity and a hard state.
+// The member list and the keys arrive with the leader's log or snapshot, as for any lagging follower. The database
+// must not list the members yet, because the log adds them again and etcd would reject those entries as duplicates.
 //
-// etcd itself would first ask the peers for all this, one after the other.
-func (l Layout) WriteLearner(authorized memberapi.Authorization, log *zap.Logger) error {
-	return l.WriteFirstData(authorized, membership.NewCluster(log), nil, log)
+// etcd itself would first request this information from each peer in turn.
+func (l Layout) WriteLearnerData(authorization memberapi.Authorization, log *zap.Logger) error {
+	return l.WriteInitialData(authorization, membership.NewCluster(log), nil, log)
 }
 
-// WriteFirstData makes a member's data aside and puts it in place in one step, so
-// there is data with a hard state, or none.
-func (l Layout) WriteFirstData(authorized memberapi.Authorization, cluster *membership.RaftCluster, additions [][]byte, log *zap.Logger) error {
-	aside, err := l.NewDataAside()
+// WriteInitialData builds a member's data in a temporary directory and installs it atomically, so that the volume has
+// either data with a hard state or no data.
+func (l Layout) WriteInitialData(authorization memberapi.Authorization, cluster *membership.RaftCluster, confChanges [][]byte, log *zap.Logger) error {
+	temp, err := l.NewTempLayout()
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(aside.SnapDir(), 0o700); err != nil {
+	if err := os.MkdirAll(temp.SnapDir(), 0o700); err != nil {
 		return fmt.Errorf("create data directory: %w", err)
 	}
-	etcdline.WriteDatabase(aside.Database(), cluster, uint64(len(additions)), log)
-	if err := writeFirstWAL(aside.WALDir(), authorized, additions, log); err != nil {
+	etcdline.WriteDatabase(temp.Database(), cluster, uint64(len(confChanges)), log)
+	if err := writeInitialWAL(temp.WALDir(), authorization, confChanges, log); err != nil {
 		return err
 	}
-	return l.PutDataInPlace(aside)
+	return l.InstallData(temp)
 }
 
-// FoundingAdditions adds every member in the order of IDs, as raft's Bootstrap
-// does: all founding members must invent the same entries.
-func FoundingAdditions(cluster *membership.RaftCluster) ([][]byte, error) {
-	var additions [][]byte
+// InitialConfChanges returns one encoded ConfChange for each member, ordered by ID as in raft's Bootstrap. All initial
+// members must generate the same entries.
+func InitialConfChanges(cluster *membership.RaftCluster) ([][]byte, error) {
+	var confChanges [][]byte
 	for _, id := range cluster.MemberIDs() {
 		context, err := json.Marshal(cluster.Member(id))
 		if err != nil {
 			return nil, fmt.Errorf("encode member: %w", err)
 		}
-		addition, err := etcdline.EncodeAddition(uint64(id), context)
+		confChange, err := etcdline.EncodeAddMember(uint64(id), context)
 		if err != nil {
 			return nil, fmt.Errorf("encode membership change: %w", err)
 		}
-		additions = append(additions, addition)
+		confChanges = append(confChanges, confChange)
 	}
-	return additions, nil
+	return confChanges, nil
 }
 
-func writeFirstWAL(dir string, authorized memberapi.Authorization, additions [][]byte, log *zap.Logger) error {
-	metadata, err := etcdline.EncodeMetadata(uint64(authorized.ClusterID), uint64(authorized.MemberID))
+func writeInitialWAL(dir string, authorization memberapi.Authorization, confChanges [][]byte, log *zap.Logger) error {
+	metadata, err := etcdline.EncodeMetadata(uint64(authorization.ClusterID), uint64(authorization.MemberID))
 	if err != nil {
 		return fmt.Errorf("encode metadata: %w", err)
 	}
@@ -87,7 +84,7 @@ func writeFirstWAL(dir string, authorized memberapi.Authorization, additions [][
 	if err != nil {
 		return fmt.Errorf("create log: %w", err)
 	}
-	if err := etcdline.SaveFirst(w, additions); err != nil {
+	if err := etcdline.SaveInitialEntries(w, confChanges); err != nil {
 		_ = w.Close()
 		return fmt.Errorf("write log: %w", err)
 	}
@@ -97,30 +94,30 @@ func writeFirstWAL(dir string, authorized memberapi.Authorization, additions [][
 	return nil
 }
 
-// NewDataAside is an empty directory in which a member's data is made.
-func (l Layout) NewDataAside() (Layout, error) {
-	aside := Layout(l.AsideDir())
-	if err := os.RemoveAll(aside.Root()); err != nil {
+// NewTempLayout creates an empty directory in which to build a member's data.
+func (l Layout) NewTempLayout() (Layout, error) {
+	temp := Layout(l.TempDir())
+	if err := os.RemoveAll(temp.Root()); err != nil {
 		return "", fmt.Errorf("remove what an earlier attempt left: %w", err)
 	}
-	if err := os.Mkdir(aside.Root(), 0o700); err != nil {
+	if err := os.Mkdir(temp.Root(), 0o700); err != nil {
 		return "", fmt.Errorf("create directory: %w", err)
 	}
-	return aside, nil
+	return temp, nil
 }
 
-// PutDataInPlace syncs the directories from the leaves up and renames last.
-func (l Layout) PutDataInPlace(aside Layout) error {
-	member := filepath.Join(aside.EtcdDir(), "member")
-	for _, dir := range []string{aside.SnapDir(), aside.WALDir(), member, aside.EtcdDir()} {
+// InstallData moves the data from temp to its final path. It syncs the directories bottom-up before the rename.
+func (l Layout) InstallData(temp Layout) error {
+	member := filepath.Join(temp.EtcdDir(), "member")
+	for _, dir := range []string{temp.SnapDir(), temp.WALDir(), member, temp.EtcdDir()} {
 		if err := syncDir(dir); err != nil {
 			return err
 		}
 	}
-	if err := os.Rename(aside.EtcdDir(), l.EtcdDir()); err != nil {
+	if err := os.Rename(temp.EtcdDir(), l.EtcdDir()); err != nil {
 		return fmt.Errorf("put data in place: %w", err)
 	}
-	if err := os.Remove(aside.Root()); err != nil {
+	if err := os.Remove(temp.Root()); err != nil {
 		return fmt.Errorf("remove empty directory: %w", err)
 	}
 	return syncDir(l.Root())

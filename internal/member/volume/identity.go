@@ -12,11 +12,10 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Identity computes the identity that etcd will derive from the same token and
-// members, by etcd's own code.
-func Identity(name etcd.MemberName, token string, members []memberapi.Peer) (memberapi.Authorization, error) {
-	authorized := memberapi.Authorization{Token: token, Members: members}
-	cluster, err := FoundingCluster(authorized, zap.NewNop())
+// DeriveIdentity uses etcd's own code to compute the cluster ID and member ID for a token and a list of members.
+func DeriveIdentity(name etcd.MemberName, token string, members []memberapi.Peer) (memberapi.Authorization, error) {
+	authorization := memberapi.Authorization{Token: token, Members: members}
+	cluster, err := InitialCluster(authorization, zap.NewNop())
 	if err != nil {
 		return memberapi.Authorization{}, err
 	}
@@ -24,26 +23,26 @@ func Identity(name etcd.MemberName, token string, members []memberapi.Peer) (mem
 	if self == nil {
 		return memberapi.Authorization{}, fmt.Errorf("the members do not include %s", name)
 	}
-	authorized.ClusterID, authorized.MemberID = etcd.ClusterID(cluster.ID()), etcd.MemberID(self.ID)
-	return authorized, nil
+	authorization.ClusterID, authorization.MemberID = etcd.ClusterID(cluster.ID()), etcd.MemberID(self.ID)
+	return authorization, nil
 }
 
-// FoundingCluster is the members of a bootstrap, as etcd derives them.
-func FoundingCluster(authorized memberapi.Authorization, log *zap.Logger) (*membership.RaftCluster, error) {
-	urls, err := PeerURLs(authorized.Members)
+// InitialCluster returns the membership of a bootstrap, as etcd derives it.
+func InitialCluster(authorization memberapi.Authorization, log *zap.Logger) (*membership.RaftCluster, error) {
+	urls, err := PeerURLs(authorization.Members)
 	if err != nil {
 		return nil, err
 	}
-	cluster, err := membership.NewClusterFromURLsMap(log, authorized.Token, urls)
+	cluster, err := membership.NewClusterFromURLsMap(log, authorization.Token, urls)
 	if err != nil {
 		return nil, fmt.Errorf("derive the members: %w", err)
 	}
 	return cluster, nil
 }
 
-// FoundingIDs are those members, as the database names them.
-func FoundingIDs(authorized memberapi.Authorization) (map[string]bool, error) {
-	cluster, err := FoundingCluster(authorized, zap.NewNop())
+// InitialMemberIDs returns the member IDs of a bootstrap, formatted as keys of the database's members bucket.
+func InitialMemberIDs(authorization memberapi.Authorization) (map[string]bool, error) {
+	cluster, err := InitialCluster(authorization, zap.NewNop())
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +53,8 @@ func FoundingIDs(authorized memberapi.Authorization) (map[string]bool, error) {
 	return ids, nil
 }
 
-// PeerURLs is the members as etcd's initial-cluster: names and URLs are unique.
+// PeerURLs converts members to etcd's initial-cluster map. It returns an error if a name or URL is invalid or appears
+// twice.
 func PeerURLs(members []memberapi.Peer) (types.URLsMap, error) {
 	byName := make(types.URLsMap, len(members))
 	seen := make(map[string]etcd.MemberName, len(members))

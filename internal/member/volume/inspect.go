@@ -11,40 +11,38 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// Inspect reads the volume. It leaves everything as it is and cannot fail:
-// what goes wrong is a fact like any other.
+// Inspect reads the volume without changing its contents. It returns errors as fields of the Disk.
 func Inspect(dir string) Disk {
 	l := Layout(dir)
 	d := Disk{Binary: etcdline.BinaryVersion()}
 	record, err := ReadRecord(l)
 	switch {
-	case errors.Is(err, errRecord):
-		d.Damaged = err.Error()
+	case errors.Is(err, errDamagedRecord):
+		d.RecordError = err.Error()
 		return d
 	case err != nil:
-		d.Unusable = err.Error()
+		d.AccessError = err.Error()
 		return d
 	case record != nil:
 		d.Record = *record
 	}
 	if err := probeWritable(l); err != nil {
-		d.Unusable = err.Error()
+		d.AccessError = err.Error()
 		return d
 	}
-	if d.Authorized == nil {
-		d.Others = l.unknownFolder()
+	if d.Authorization == nil {
+		d.ForeignDir = l.findForeignDir()
 	}
 	d.WAL = ScanWAL(l.WALDir())
 	d.Database = ReadDatabase(l)
-	if d.WAL.Condition == Unread || d.Database.Condition == Unread {
-		d.Unusable = cmp.Or(d.Database.Problem, d.WAL.Problem)
+	if d.WAL.Condition == ReadFailed || d.Database.Condition == ReadFailed {
+		d.AccessError = cmp.Or(d.Database.Problem, d.WAL.Problem)
 	}
 	d.Crashes, d.LastError = readCrashes(l)
 	return d
 }
 
-// probeWritable finds a read-only or full volume before etcd does: etcd's
-// answer to both is to die.
+// probeWritable detects a read-only or full volume before etcd starts, because etcd would crash on either.
 func probeWritable(l Layout) error {
 	probe := filepath.Join(l.Root(), ".writable")
 	if err := writeSynced(probe, []byte("ok\n")); err != nil {
@@ -56,7 +54,7 @@ func probeWritable(l Layout) error {
 	return nil
 }
 
-// isFailure reports whether the system failed to read, which says nothing of what is there.
-func isFailure(err error) bool {
+// isIOError reports whether a system call failed. Such an error is no evidence that the content is corrupt.
+func isIOError(err error) bool {
 	return errors.As(err, new(syscall.Errno))
 }

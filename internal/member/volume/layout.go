@@ -2,42 +2,42 @@ package volume
 
 import "path/filepath"
 
-// Layout names what lies on a volume. Nothing is written outside of it.
+// Layout is the mount point of a volume. Its methods return the paths on the volume; the member writes nowhere else.
 type Layout string
 
-// Root is where the volume is mounted.
+// Root returns the mount point.
 func (l Layout) Root() string { return string(l) }
 
-// RecordFile says whose volume this is.
+// RecordFile returns the path of the Record, which identifies the volume and its member.
 func (l Layout) RecordFile() string { return filepath.Join(string(l), "volume.json") }
 
-// CrashesFile counts the starts of etcd that ended in its death.
+// CrashesFile returns the path of the count of failed etcd starts.
 func (l Layout) CrashesFile() string { return filepath.Join(string(l), "starts.json") }
 
-// ComparisonsFile has the hashes of the member's keys, to be compared with those of others.
+// ComparisonsFile returns the path of the member's key hashes. See Comparisons.
 func (l Layout) ComparisonsFile() string { return filepath.Join(string(l), "comparisons.json") }
 
-// LockFile is held by the process that uses the volume.
+// LockFile returns the path of the file that an agent locks while it uses the volume.
 func (l Layout) LockFile() string { return filepath.Join(string(l), "agent.lock") }
 
-// crashFile is where Go's runtime writes why it ends.
-func (l Layout) crashFile() string { return filepath.Join(string(l), "crash.log") }
+// crashOutputFile returns the path of the Go runtime's crash output.
+func (l Layout) crashOutputFile() string { return filepath.Join(string(l), "crash.log") }
 
-// EtcdDir is etcd's data-dir.
+// EtcdDir returns etcd's data-dir.
 func (l Layout) EtcdDir() string { return filepath.Join(string(l), "data") }
 
-// DiscardedDir is where EtcdDir goes before it is deleted, so that a deletion
-// cut short is never mistaken for data.
+// DiscardedDir returns the path to which EtcdDir is renamed before it is deleted, so that partly deleted files are
+// never mistaken for data.
 func (l Layout) DiscardedDir() string { return filepath.Join(string(l), "data.discarded") }
 
-// AsideDir is where a member's first data is made before it is put in place.
-func (l Layout) AsideDir() string { return filepath.Join(string(l), "birth") }
+// TempDir returns the directory in which a member's initial data is built.
+func (l Layout) TempDir() string { return filepath.Join(string(l), "birth") }
 
-// WALDir has the segments of the write-ahead log.
+// WALDir returns the directory of the WAL segments.
 func (l Layout) WALDir() string { return filepath.Join(l.EtcdDir(), "member", "wal") }
 
-// SnapDir has the database, and etcd's own snapshots.
+// SnapDir returns the directory of the database and of etcd's raft snapshots.
 func (l Layout) SnapDir() string { return filepath.Join(l.EtcdDir(), "member", "snap") }
 
-// Database is the bbolt file.
+// Database returns the path of the bbolt file.
 func (l Layout) Database() string { return filepath.Join(l.SnapDir(), "db") }

@@ -9,30 +9,29 @@ import (
 	"syscall"
 )
 
-// A pod that is deleted by force is replaced while its process may still run, and
-// write. Whoever reads the volume then sees a log that ends before its database. So
-// a member holds a lock of its own on the volume for as long as it lives, and reads
-// nothing before it has that. The database's lock would not do: etcd, in the same
-// process, needs it.
+// A force-deleted pod is replaced while its process may still be writing. The new pod could then see a WAL that ends
+// before the database, and report corruption. Therefore an agent holds its own lock on the volume for its entire
+// lifetime, and does not read etcd's data before it has the lock. It cannot use the database's lock, because etcd
+// needs that lock in the same process.
 
-// ErrInUse says that another process holds a lock.
+// ErrInUse means that another process holds a lock.
 var ErrInUse = errors.New("is locked")
 
-// Lock takes the member's own lock, and finds out whether those of etcd are free: a
-// member of an older release has no other.
+// Lock acquires the agent's lock. It also checks that etcd's locks are free, because an etcd that runs without the
+// agent holds only those. The error wraps ErrInUse if any lock is held.
 func (l Layout) Lock() (*os.File, error) {
-	own, err := TryLock(l.LockFile(), os.O_CREATE)
+	lock, err := TryLock(l.LockFile(), os.O_CREATE)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.unused(); err != nil {
-		return nil, errors.Join(err, own.Close())
+	if err := l.checkEtcdLocks(); err != nil {
+		return nil, errors.Join(err, lock.Close())
 	}
-	return own, nil
+	return lock, nil
 }
 
-// unused fails when a process has etcd's database or log open to write.
-func (l Layout) unused() error {
+// checkEtcdLocks returns an error if a process has etcd's database or WAL open for writing.
+func (l Layout) checkEtcdLocks() error {
 	db, err := TryLock(l.Database(), 0)
 	if err == nil {
 		err = db.Close()
@@ -45,33 +44,32 @@ func (l Layout) unused() error {
 		return fmt.Errorf("list log: %w", err)
 	}
 	for _, path := range segments {
-		if err := unlocked(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := checkWALLock(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
 	return nil
 }
 
-// getLock is the kernel's F_OFD_GETLK, which package syscall does not have.
-const getLock = 36
+// fcntlOFDGetLock is the kernel's F_OFD_GETLK, which package syscall does not define.
+const fcntlOFDGetLock = 36
 
-// unlocked fails where another process holds the lock that etcd takes on its log,
-// which is of another kind than the database's. It only asks: etcd does not wait for
-// that lock, and one that was just given back may still be held by a child of this
-// process that has not begun its own program yet.
-func unlocked(path string) error {
+// checkWALLock returns an error if another process holds etcd's lock on a WAL segment, which is an OFD lock and not a
+// flock as on the database. It queries the lock without acquiring it: etcd does not wait for this lock, and a forked
+// child that has not called exec yet could keep holding it after the release.
+func checkWALLock(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("open %s: %w", filepath.Base(path), err)
 	}
-	held := syscall.Flock_t{Type: syscall.F_WRLCK}
-	if unknown := syscall.FcntlFlock(f.Fd(), getLock, &held); unknown == nil && held.Type != syscall.F_UNLCK {
+	lock := syscall.Flock_t{Type: syscall.F_WRLCK}
+	if queryErr := syscall.FcntlFlock(f.Fd(), fcntlOFDGetLock, &lock); queryErr == nil && lock.Type != syscall.F_UNLCK {
 		err = fmt.Errorf("%s %w", filepath.Base(path), ErrInUse)
-	} // a kernel that does not know the question gives no such lock
+	} // a kernel without this query has no OFD locks
 	return errors.Join(err, f.Close())
 }
 
-// TryLock takes the lock on a file, or fails with ErrInUse.
+// TryLock opens a file with the additional open flag and locks it. The error wraps ErrInUse if the file is already locked.
 func TryLock(path string, flag int) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDWR|flag, 0o600)
 	if err != nil {

@@ -11,10 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// membersIn reads whom a database lists, as every release line keeps it. It may be of the
-// past: who was added since is known by the others alone.
-// It ends at a member that cannot be read: who is missing from it counts for nothing.
-func membersIn(tx *bbolt.Tx) (list etcd.Members) {
+// readMembers returns the member list in a database of any release line. The list may be stale and lack members that
+// were added later. Reading stops at an entry that cannot be decoded, so the absence of a member proves nothing.
+func readMembers(tx *bbolt.Tx) (list etcd.Members) {
 	members := tx.Bucket(MembersBucket)
 	if members == nil {
 		return nil
@@ -24,21 +23,21 @@ func membersIn(tx *bbolt.Tx) (list etcd.Members) {
 		if err := json.Unmarshal(raw, &m); err != nil {
 			return err
 		}
-		list = append(list, MemberOf(&m))
+		list = append(list, ConvertMember(&m))
 		return nil
 	})
 	return list
 }
 
-// MemberOf is a member as etcd knows it.
-func MemberOf(m *membership.Member) etcd.Member {
+// ConvertMember converts the etcd server's member type to etcd.Member.
+func ConvertMember(m *membership.Member) etcd.Member {
 	return etcd.Member{
 		ID: etcd.MemberID(m.ID), Name: etcd.MemberName(m.Name), PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, IsLearner: m.IsLearner,
 	}
 }
 
-// LastSnapshot is the index of the newest snapshot beside the database.
-func LastSnapshot(l Layout) uint64 {
+// LastSnapshotIndex returns the index of the newest raft snapshot file, or 0 if there is none.
+func LastSnapshotIndex(l Layout) uint64 {
 	entries, err := os.ReadDir(l.SnapDir())
 	if err != nil {
 		return 0

@@ -2,15 +2,15 @@ package volume
 
 import "google.golang.org/protobuf/encoding/protowire"
 
-// fields are the first fields of one of the messages in the log, by their numbers. Those messages
-// are the same on every disk, but every release line has other Go types for them.
-type fields [5]struct {
+// protoFields holds the first fields of a protobuf message in the WAL, indexed by field number. The encoding is the
+// same in all release lines, but their Go types differ.
+type protoFields [5]struct {
 	number uint64
-	bytes  []byte // not copied; nil when they are not there
+	bytes  []byte // refers to the input; nil if the field is absent
 }
 
-// fieldsOf reads a message. With an error it returns the fields before the damage.
-func fieldsOf(message []byte) (f fields, _ error) {
+// parseFields decodes a message. On error it returns the fields that precede the damage.
+func parseFields(message []byte) (f protoFields, _ error) {
 	for len(message) > 0 {
 		field, kind, tag := protowire.ConsumeTag(message)
 		if tag < 0 {

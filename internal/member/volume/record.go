@@ -12,50 +12,47 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Record is the content of volume.json: who this volume is and under
-// which identity it may start. It lies beside the data, never in it, and is
-// synced before the first start.
+// Record is the content of volume.json: the ID of the volume and the identity under which etcd may start on it. The
+// file is stored outside etcd's data directory and is synced before the first start.
 type Record struct {
 	ID string `json:"id"`
-	// Owner is where peers find the member that the volume belongs to. A copy of the
-	// volume, in another pod, never starts.
+	// Owner is the peer address (host:port) of the member that owns the volume. A copy of the volume in another pod
+	// never starts.
 	Owner string `json:"host,omitempty"`
-	// Starts counts the starts of the pod that found it empty and never authorized, Empty is when
-	// the first did.
-	Starts     int                      `json:"starts,omitempty"`
-	Empty      Uptime                   `json:"empty,omitzero"`
-	Authorized *memberapi.Authorization `json:"admission,omitempty"`
-	// HadData says that data with a hard state was put in place under this
-	// identity. From then on the member may have voted: without its data it
-	// must never begin anew, formed or not.
+	// EmptyStarts counts the pod starts that found the volume empty and never authorized. FirstSeenEmpty is the time
+	// of the first such start.
+	EmptyStarts    int                      `json:"starts,omitempty"`
+	FirstSeenEmpty Uptime                   `json:"empty,omitzero"`
+	Authorization  *memberapi.Authorization `json:"admission,omitempty"`
+	// HadData is true once data with a hard state was installed under this identity. From then on the member may have
+	// voted, so it must never start again without its data, even if the cluster is not formed.
 	HadData bool `json:"born,omitempty"`
-	// Found is what a start of the pod has found of the data where that seems lost.
-	Found *SuspectedLoss `json:"found,omitempty"`
-	// Removed says that the cluster removed this member. A removed ID never
-	// comes back, so this outlives every restart.
+	// SuspectedLoss is set while the data appears to be lost.
+	SuspectedLoss *SuspectedLoss `json:"found,omitempty"`
+	// Removed is true if the cluster removed this member. It is persisted because a removed ID can never rejoin.
 	Removed bool `json:"removed,omitempty"`
-	// Halted is the grant under which etcd must not start; empty when it may.
+	// Halted is the HaltRequest.Grant that keeps etcd from starting. It is empty if etcd may start.
 	Halted string `json:"halted,omitempty"`
-	// Survivor is under way: the member becomes a cluster of its own before etcd starts.
+	// Survivor is set while the member must become a single-member cluster before etcd starts.
 	Survivor *SurvivorGrant `json:"survival,omitempty"`
-	// Survived is the last grant of that kind that is done, and must not be again.
+	// Survived is the last completed SurvivorGrant.Grant, which must not run again.
 	Survived string `json:"survived,omitempty"`
 }
 
-// SuspectedLoss is a loss, and the first start of the pod in a row that has found one.
+// SuspectedLoss records a data loss and the first of the consecutive pod starts that found one.
 type SuspectedLoss struct {
-	Reason memberapi.Reason `json:"reason"`
-	Start  string           `json:"start"`
+	Reason  memberapi.Reason `json:"reason"`
+	StartID string           `json:"start"`
 }
 
-// SurvivorGrant is a memberapi.SurviveRequest that was granted and is not done.
+// SurvivorGrant is a memberapi.ForceNewClusterRequest that is accepted but not yet complete.
 type SurvivorGrant struct {
 	Grant string                `json:"grant"`
 	Log   memberapi.LogPosition `json:"log"`
 }
 
-// errRecord marks a volume.json that is there and cannot be understood.
-var errRecord = errors.New("volume.json is damaged")
+// errDamagedRecord means that volume.json exists but is invalid.
+var errDamagedRecord = errors.New("volume.json is damaged")
 
 // ReadRecord returns nil and no error when there is no volume.json.
 func ReadRecord(l Layout) (*Record, error) {
@@ -68,32 +65,32 @@ func ReadRecord(l Layout) (*Record, error) {
 	}
 	var r Record
 	if err := json.Unmarshal(content, &r); err != nil {
-		return nil, fmt.Errorf("%w: %w", errRecord, err)
+		return nil, fmt.Errorf("%w: %w", errDamagedRecord, err)
 	}
-	if err := r.check(); err != nil {
-		return nil, fmt.Errorf("%w: %w", errRecord, err)
+	if err := r.validate(); err != nil {
+		return nil, fmt.Errorf("%w: %w", errDamagedRecord, err)
 	}
 	return &r, nil
 }
 
-func (r Record) check() error {
+func (r Record) validate() error {
 	if _, err := uuid.Parse(r.ID); err != nil {
 		return fmt.Errorf("id %q: %w", r.ID, err)
 	}
-	a := r.Authorized
+	a := r.Authorization
 	switch {
 	case a == nil:
 		return nil
 	case a.ClusterID == 0 || a.MemberID == 0:
 		return errors.New("the authorization lacks its IDs")
-	case a.Token == "" && !a.Formed: // a formed cluster's learner has none
+	case a.Token == "" && !a.Formed: // a learner of a formed cluster has no token
 		return errors.New("the authorization to bootstrap lacks its token")
 	default:
 		return nil
 	}
 }
 
-// Blank is the record of the same volume without a member.
+// Blank returns a record for the same volume without a member.
 func (r Record) Blank() Record { return Record{ID: r.ID, Owner: r.Owner} }
 
 // Write replaces volume.json.
@@ -105,29 +102,29 @@ func (r Record) Write(l Layout) error {
 	return writeDurable(l.RecordFile(), append(content, '\n'))
 }
 
-// UpdateRecord brings the record up to what this start has found, and makes that last. A volume
-// that was never seen gets its identity, and so does the copy of one that holds nothing.
+// UpdateRecord persists the findings of this pod start and returns the new record. A new volume gets an ID, and so
+// does the copy of a blank volume.
 func (l Layout) UpdateRecord(d Disk, loss memberapi.Reason) (Record, error) {
-	if d.Unusable != "" || d.Damaged != "" {
+	if d.AccessError != "" || d.RecordError != "" {
 		return d.Record, nil
 	}
-	ours, next := d.Owner() == d.Host, Record{ID: uuid.NewString()}
-	if d.Record.ID != "" && (ours || !d.isBlank()) {
+	isOwner, next := d.Owner() == d.Host, Record{ID: uuid.NewString()}
+	if d.Record.ID != "" && (isOwner || !d.isBlank()) {
 		next = d.Record
 	}
-	if ours || d.isBlank() {
+	if isOwner || d.isBlank() {
 		next.Owner = d.Host
 	}
 	if d.isBlank() {
-		next.seenEmpty(SinceBoot())
+		next.countEmptyStart(CurrentUptime())
 	}
-	switch was := next.Found; {
+	switch previous := next.SuspectedLoss; {
 	case loss == "":
-		next.Found = nil
-	case was == nil:
-		next.Found = &SuspectedLoss{loss, d.Start}
-	case was.Reason != loss:
-		next.Found = &SuspectedLoss{loss, was.Start}
+		next.SuspectedLoss = nil
+	case previous == nil:
+		next.SuspectedLoss = &SuspectedLoss{loss, d.StartID}
+	case previous.Reason != loss:
+		next.SuspectedLoss = &SuspectedLoss{loss, previous.StartID}
 	}
 	if next == d.Record {
 		return next, nil
@@ -135,6 +132,5 @@ func (l Layout) UpdateRecord(d Disk, loss memberapi.Reason) (Record, error) {
 	return next, next.Write(l)
 }
 
-// Joins tells the authorization of a learner from that to bootstrap: only the latter
-// has a token.
-func Joins(a memberapi.Authorization) bool { return a.Formed && a.Token == "" }
+// IsJoin reports whether an authorization is for a learner and not for a bootstrap. Only a bootstrap has a token.
+func IsJoin(a memberapi.Authorization) bool { return a.Formed && a.Token == "" }

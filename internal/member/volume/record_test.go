@@ -8,35 +8,35 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// A volume's record is believed only where it can be one: with both IDs, and
-// without a token only for a learner of a formed cluster.
+// TestVolumeRecordIsChecked verifies that an authorization needs both IDs, and needs a token unless it is for a
+// learner of a formed cluster.
 func TestVolumeRecordIsChecked(t *testing.T) {
 	t.Parallel()
 	const id = "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11"
 	for name, c := range map[string]struct {
 		record Record
-		good   bool
+		valid  bool
 	}{
 		"new":                           {Record{ID: id}, true},
 		"no ID":                         {Record{}, false},
-		"bootstrap":                     {Record{ID: id, Authorized: founder(false)}, true},
-		"formed":                        {Record{ID: id, Authorized: founder(true), HadData: true}, true},
-		"bootstrap without a token":     {Record{ID: id, Authorized: &memberapi.Authorization{ClusterID: 1, MemberID: 2}}, false},
-		"learner":                       {Record{ID: id, Authorized: &memberapi.Authorization{ClusterID: 1, MemberID: 2, Formed: true}}, true},
-		"learner of no cluster":         {Record{ID: id, Authorized: &memberapi.Authorization{MemberID: 2, Formed: true}}, false},
-		"learner without an ID":         {Record{ID: id, Authorized: &memberapi.Authorization{ClusterID: 1, Formed: true}}, false},
-		"bootstrap without a member ID": {Record{ID: id, Authorized: &memberapi.Authorization{Token: "t", ClusterID: 1}}, false},
+		"bootstrap":                     {Record{ID: id, Authorization: bootstrapAuthorization(false)}, true},
+		"formed":                        {Record{ID: id, Authorization: bootstrapAuthorization(true), HadData: true}, true},
+		"bootstrap without a token":     {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, MemberID: 2}}, false},
+		"learner":                       {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, MemberID: 2, Formed: true}}, true},
+		"learner of no cluster":         {Record{ID: id, Authorization: &memberapi.Authorization{MemberID: 2, Formed: true}}, false},
+		"learner without an ID":         {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, Formed: true}}, false},
+		"bootstrap without a member ID": {Record{ID: id, Authorization: &memberapi.Authorization{Token: "t", ClusterID: 1}}, false},
 	} {
 		l := Layout(t.TempDir())
 		must(t, c.record.Write(l))
 		_, err := ReadRecord(l)
-		if (err == nil) != c.good || (err != nil && !errors.Is(err, errRecord)) {
+		if (err == nil) != c.valid || (err != nil && !errors.Is(err, errDamagedRecord)) {
 			t.Errorf("%s: got %v", name, err)
 		}
 	}
 }
 
-// Volumes outlive releases: what an older one has written is read, and written back as it was.
+// TestFilesKeepTheirFormat pins the format of the agent's files, because volumes outlive the release that wrote them.
 func TestFilesKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	const written = `{
@@ -82,16 +82,16 @@ func TestFilesKeepTheirFormat(t *testing.T) {
 	record, err := ReadRecord(l)
 	must(t, err)
 	must(t, record.Write(l))
-	if again, err := os.ReadFile(l.RecordFile()); err != nil || string(again) != written {
-		t.Errorf("%v: %s", err, again)
+	if rewritten, err := os.ReadFile(l.RecordFile()); err != nil || string(rewritten) != written {
+		t.Errorf("%v: %s", err, rewritten)
 	}
 	must(t, os.WriteFile(l.CrashesFile(), []byte(`{"unfinished":2,"lastWords":"no space","at":"2026-12-22T00:00:00Z"}`), 0o600))
-	if crashes, why := readCrashes(l); crashes != 2 || why != "no space" {
-		t.Errorf("%d crashes, the last for %q", crashes, why)
+	if crashes, lastError := readCrashes(l); crashes != 2 || lastError != "no space" {
+		t.Errorf("%d crashes, the last for %q", crashes, lastError)
 	}
 }
 
-func founder(formed bool) *memberapi.Authorization {
+func bootstrapAuthorization(formed bool) *memberapi.Authorization {
 	return &memberapi.Authorization{Token: "t", ClusterID: 1, MemberID: 2, Formed: formed}
 }
 

@@ -7,28 +7,26 @@ import (
 )
 
 const (
-	keptPrefix = "before-"
-	keptSuffix = ".db"
+	upgradeSnapshotPrefix = "before-"
+	upgradeSnapshotSuffix = ".db"
 )
 
-// KeptFile is the snapshot of the database that was taken before the upgrade to a
-// release line.
-func (l Layout) KeptFile(to string) string {
-	return filepath.Join(string(l), keptPrefix+to+keptSuffix)
+// UpgradeSnapshotFile returns the path of the database snapshot that is taken before an upgrade to the target release line.
+func (l Layout) UpgradeSnapshotFile(target string) string {
+	return filepath.Join(string(l), upgradeSnapshotPrefix+target+upgradeSnapshotSuffix)
 }
 
-// Kept is the release line before the upgrade to which a snapshot was kept; empty
-// when none lies there.
-func (l Layout) Kept() string {
-	files, err := filepath.Glob(l.KeptFile("*"))
+// UpgradeSnapshotTarget returns the target release line of the pre-upgrade snapshot, or "" if there is no such snapshot.
+func (l Layout) UpgradeSnapshotTarget() string {
+	files, err := filepath.Glob(l.UpgradeSnapshotFile("*"))
 	if err != nil || len(files) == 0 {
 		return ""
 	}
 	name := filepath.Base(files[len(files)-1])
-	return strings.TrimSuffix(strings.TrimPrefix(name, keptPrefix), keptSuffix)
+	return strings.TrimSuffix(strings.TrimPrefix(name, upgradeSnapshotPrefix), upgradeSnapshotSuffix)
 }
 
-// RemoveKept deletes whatever was kept, or begun.
-func (l Layout) RemoveKept() error {
-	return errors.Join(removeMatching(l.KeptFile("*")), removeMatching(l.KeptFile("*")+".tmp"))
+// RemoveUpgradeSnapshots deletes all complete and partial pre-upgrade snapshots.
+func (l Layout) RemoveUpgradeSnapshots() error {
+	return errors.Join(removeMatching(l.UpgradeSnapshotFile("*")), removeMatching(l.UpgradeSnapshotFile("*")+".tmp"))
 }

@@ -11,81 +11,79 @@ import (
 	"strings"
 )
 
-// What lies on a volume of a snapshot has one of three names: it arrives, it waits
-// whole, or it was taken and becomes a database. The last two tell its SHA-256.
+// The file name of a snapshot encodes its state: partial, staged or restoring. The last two names include the SHA-256.
 const (
-	snapshotPrefix = "snapshot-"
-	takenPrefix    = "restoring-"
-	snapshotSuffix = ".db"
+	snapshotPrefix  = "snapshot-"
+	restoringPrefix = "restoring-"
+	snapshotSuffix  = ".db"
 )
 
-// ErrChanged says that a staged file is not what has arrived.
-var ErrChanged = errors.New("it was changed on the volume")
+// ErrSnapshotChanged means that a staged snapshot no longer has the checksum with which it was received.
+var ErrSnapshotChanged = errors.New("it was changed on the volume")
 
-// ArrivingSnapshot is what has not arrived whole.
-func (l Layout) ArrivingSnapshot() string { return filepath.Join(string(l), "snapshot.tmp") }
+// PartialSnapshotFile returns the path of a snapshot that is still being received.
+func (l Layout) PartialSnapshotFile() string { return filepath.Join(string(l), "snapshot.tmp") }
 
-// SnapshotFile is a staged snapshot: who has this name is whole, and as it arrived.
+// SnapshotFile returns the path of a staged snapshot. A file with this name is complete and unmodified.
 func (l Layout) SnapshotFile(sha256 string) string {
 	return filepath.Join(string(l), snapshotPrefix+sha256+snapshotSuffix)
 }
 
-// TakenFile is a staged snapshot that is becoming a member's database. It was whole
-// once; its entries are those of the backup, or those that the member begins with.
-func (l Layout) TakenFile(sha256 string) string {
-	return filepath.Join(string(l), takenPrefix+sha256+snapshotSuffix)
+// RestoringFile returns the path of a snapshot that is being converted into the member's database. The file was
+// complete when it got this name. It holds either the entries of the backup or the member's initial entries.
+func (l Layout) RestoringFile(sha256 string) string {
+	return filepath.Join(string(l), restoringPrefix+sha256+snapshotSuffix)
 }
 
-// StagedFile is where a staged snapshot lies, under one name or the other.
+// StagedFile returns RestoringFile if that file exists, and SnapshotFile otherwise.
 func (l Layout) StagedFile(sha256 string) string {
-	if _, err := os.Stat(l.TakenFile(sha256)); err == nil {
-		return l.TakenFile(sha256)
+	if _, err := os.Stat(l.RestoringFile(sha256)); err == nil {
+		return l.RestoringFile(sha256)
 	}
 	return l.SnapshotFile(sha256)
 }
 
-// StagedSnapshot is the SHA-256 of the staged snapshot; empty when there is none.
+// StagedSnapshot returns the SHA-256 of the staged snapshot, or "" if there is none.
 func (l Layout) StagedSnapshot() string {
-	for _, named := range []func(string) string{l.TakenFile, l.SnapshotFile} {
-		files, err := filepath.Glob(named("*"))
+	for _, pathFor := range []func(string) string{l.RestoringFile, l.SnapshotFile} {
+		files, err := filepath.Glob(pathFor("*"))
 		if err != nil || len(files) == 0 {
 			continue
 		}
-		before, after, _ := strings.Cut(named("*"), "*")
+		before, after, _ := strings.Cut(pathFor("*"), "*")
 		return strings.TrimSuffix(strings.TrimPrefix(files[0], before), after)
 	}
 	return ""
 }
 
-// PutSnapshotInPlace stages a snapshot that has arrived whole.
-func (l Layout) PutSnapshotInPlace(sha256 string) error {
-	return RenameDurable(l.ArrivingSnapshot(), l.SnapshotFile(sha256))
+// CommitSnapshot renames a completely received snapshot to its SnapshotFile.
+func (l Layout) CommitSnapshot(sha256 string) error {
+	return RenameDurable(l.PartialSnapshotFile(), l.SnapshotFile(sha256))
 }
 
-// TakeSnapshot renames a staged snapshot, so that it may be changed. One that was taken
-// before stays taken.
-func (l Layout) TakeSnapshot(sha256 string) (taken string, err error) {
-	taken = l.TakenFile(sha256)
-	if l.StagedFile(sha256) == taken {
-		return taken, nil
+// MarkRestoring renames a staged snapshot to its RestoringFile, after which it may be modified. It is idempotent.
+func (l Layout) MarkRestoring(sha256 string) (path string, err error) {
+	path = l.RestoringFile(sha256)
+	if l.StagedFile(sha256) == path {
+		return path, nil
 	}
-	return taken, RenameDurable(l.SnapshotFile(sha256), taken)
+	return path, RenameDurable(l.SnapshotFile(sha256), path)
 }
 
-// CheckStaged reads a snapshot that waits, and compares its sum.
+// CheckStaged verifies the checksum of a staged snapshot. The error wraps ErrSnapshotChanged on a mismatch.
 func (l Layout) CheckStaged(sha256 string) error {
-	if l.StagedFile(sha256) == l.TakenFile(sha256) {
-		return nil // it was compared before it was taken
+	if l.StagedFile(sha256) == l.RestoringFile(sha256) {
+		return nil // the checksum was verified before the restore started
 	}
-	sum, _, err := SumOf(l.SnapshotFile(sha256))
+	sum, _, err := HashFile(l.SnapshotFile(sha256))
 	if err == nil && sum != sha256 {
-		err = fmt.Errorf("%w: expected sha256 %s, got %s", ErrChanged, sha256, sum)
+		err = fmt.Errorf("%w: expected sha256 %s, got %s", ErrSnapshotChanged, sha256, sum)
 	}
 	return err
 }
 
-// SumOf is the SHA-256 of a file, in lower-case hexadecimal digits, and its size.
-func SumOf(path string) (sum string, size int64, err error) {
+// HashFile returns the SHA-256 of a file in lowercase hex, and its size in bytes.
+func HashFile(path string) (sum string, size int64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return "", 0, fmt.Errorf("open snapshot: %w", err)
@@ -98,11 +96,10 @@ func SumOf(path string) (sum string, size int64, err error) {
 	return hex.EncodeToString(hash.Sum(nil)), size, nil
 }
 
-// RemoveSnapshots deletes whatever was staged or taken, or has begun to arrive.
+// RemoveSnapshots deletes all partial, staged and restoring snapshots.
 func (l Layout) RemoveSnapshots() error {
-	return errors.Join(l.RemoveTaken(), removeMatching(l.SnapshotFile("*")), RemoveDurable(l.ArrivingSnapshot()))
+	return errors.Join(l.RemoveRestoring(), removeMatching(l.SnapshotFile("*")), RemoveDurable(l.PartialSnapshotFile()))
 }
 
-// RemoveTaken deletes a snapshot that has begun to become the database of a bootstrap,
-// and is of no use to another.
-func (l Layout) RemoveTaken() error { return removeMatching(l.TakenFile("*")) }
+// RemoveRestoring deletes a snapshot that one bootstrap has started to modify, because no other bootstrap can use it.
+func (l Layout) RemoveRestoring() error { return removeMatching(l.RestoringFile("*")) }

@@ -13,16 +13,16 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// ScanWAL reads every record once and keeps none, so it costs time in
-// proportion to the log (at most a few segments of 64 MB) and no memory.
+// ScanWAL reads every record once and retains none. It needs constant memory, and time proportional to the WAL (at
+// most a few segments of 64 MB).
 func ScanWAL(dir string) WAL {
 	segments, err := openSegments(dir)
 	defer closeSegments(segments)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) || (err == nil && len(segments) == 0):
 		return WAL{Condition: Absent}
-	case isFailure(err):
-		return WAL{Condition: Unread, Problem: err.Error()}
+	case isIOError(err):
+		return WAL{Condition: ReadFailed, Problem: err.Error()}
 	case err != nil:
 		return WAL{Condition: Corrupt, Problem: err.Error()}
 	}
@@ -30,9 +30,9 @@ func ScanWAL(dir string) WAL {
 	err = scan.run()
 	torn := errors.Is(err, io.ErrUnexpectedEOF) && scan.segments == len(segments)
 	switch {
-	case isFailure(err):
-		scan.wal.Condition, scan.wal.Problem = Unread, err.Error()
-	// A torn tail of the last segment is what a crash leaves; etcd cuts it off.
+	case isIOError(err):
+		scan.wal.Condition, scan.wal.Problem = ReadFailed, err.Error()
+	// A crash can leave a torn write at the end of the last segment. etcd truncates it, so it is not corruption.
 	case err != nil && !torn:
 		scan.wal.Condition, scan.wal.Problem = Corrupt, err.Error()
 	case scan.wal.ClusterID == 0 || scan.wal.MemberID == 0:
@@ -80,8 +80,8 @@ func closeSegments(files []*os.File) {
 type walScan struct {
 	decoder   etcdline.WALDecoder
 	wal       WAL
-	segments  int // begun so far: each starts with one checksum record
-	began     bool
+	segments  int // segments seen so far; each starts with one checksum record
+	sawEntry  bool
 	snapshots []uint64
 }
 
@@ -95,34 +95,34 @@ func (s *walScan) run() error {
 		if err != nil {
 			return fmt.Errorf("read record: %w", err)
 		}
-		if err := s.record(r); err != nil {
+		if err := s.scanRecord(r); err != nil {
 			return err
 		}
 	}
 }
 
-func (s *walScan) record(r etcdline.WALRecord) error {
+func (s *walScan) scanRecord(r etcdline.WALRecord) error {
 	switch r.Kind {
 	case etcdline.MetadataRecord:
-		return s.metadata(r.Data)
+		return s.scanMetadata(r.Data)
 	case etcdline.EntryRecord:
-		return s.entry(r.Data)
+		return s.scanEntry(r.Data)
 	case etcdline.StateRecord:
 		const commitField = 3
-		state, err := fieldsOf(r.Data)
+		state, err := parseFields(r.Data)
 		if err != nil {
 			return fmt.Errorf("read hard state: %w", err)
 		}
 		s.wal.HardState, s.wal.Commit = true, state[commitField].number
 	case etcdline.SnapshotRecord:
 		const indexField, termField = 1, 2
-		mark, err := fieldsOf(r.Data)
+		mark, err := parseFields(r.Data)
 		if err != nil {
 			return fmt.Errorf("read snapshot mark: %w", err)
 		}
 		index := mark[indexField].number
 		s.snapshots = append(s.snapshots, index)
-		if index > s.wal.Last { // after a snapshot from the leader the log goes on beyond a gap
+		if index > s.wal.Last { // after a snapshot from the leader, the log continues after a gap
 			s.wal.Last, s.wal.LastTerm = index, mark[termField].number
 		}
 	case etcdline.CRCRecord:
@@ -137,9 +137,9 @@ func (s *walScan) record(r etcdline.WALRecord) error {
 	return nil
 }
 
-func (s *walScan) metadata(raw []byte) error {
+func (s *walScan) scanMetadata(raw []byte) error {
 	const memberField, clusterField = 1, 2
-	metadata, err := fieldsOf(raw)
+	metadata, err := parseFields(raw)
 	if err != nil {
 		return fmt.Errorf("read metadata: %w", err)
 	}
@@ -151,39 +151,37 @@ func (s *walScan) metadata(raw []byte) error {
 	return nil
 }
 
-// entry follows the index: a newer entry replaces all from its index on, and
-// none may be left out. The first one may have any index, for etcd deletes old
-// segments.
-func (s *walScan) entry(raw []byte) error {
+// scanEntry tracks the last index. An entry replaces all entries from its index onward, and a gap is an error. The
+// first entry may have any index, because etcd deletes old segments.
+func (s *walScan) scanEntry(raw []byte) error {
 	const termField, indexField = 2, 3
-	entry, err := fieldsOf(raw)
+	entry, err := parseFields(raw)
 	if err != nil {
 		return fmt.Errorf("read entry: %w", err)
 	}
 	index := entry[indexField].number
-	if s.began && index > s.wal.Last+1 {
+	if s.sawEntry && index > s.wal.Last+1 {
 		return fmt.Errorf("entries %d to %d are missing", s.wal.Last+1, index-1)
 	}
-	s.began, s.wal.Last, s.wal.LastTerm = true, index, entry[termField].number
-	if ofV2API(entry) {
+	s.sawEntry, s.wal.Last, s.wal.LastTerm = true, index, entry[termField].number
+	if isV2Request(entry) {
 		s.wal.LastV2 = index
 	}
 	return nil
 }
 
-// ofV2API reports whether an entry is a request of etcd's v2 API: as it
-// stands, or wrapped into one of the v3 API. Both have a field, the method and the
-// request, where no request of the v3 API has any since.
-func ofV2API(entry fields) bool {
+// isV2Request reports whether an entry is a request of etcd's v2 API, either bare or wrapped in a v3 request. Both
+// forms use field 2 (for the method and the wrapped request), which v3 requests do not use.
+func isV2Request(entry protoFields) bool {
 	const kindField, dataField, requestField = 1, 4, 2
 	if entry[kindField].number != 0 {
-		return false // a change of the members
+		return false // a membership change
 	}
-	request, _ := fieldsOf(entry[dataField].bytes) // what nobody can read is for etcd to judge
+	request, _ := parseFields(entry[dataField].bytes) // etcd decides how to handle a malformed request
 	return request[requestField].bytes != nil
 }
 
-// finish picks the snapshot mark that etcd will: the last that is committed.
+// finish selects the last committed snapshot record, as etcd will.
 func (s *walScan) finish() WAL {
 	for _, index := range s.snapshots {
 		if index <= s.wal.Commit {

@@ -19,8 +19,8 @@ import (
 	"github.com/quorate/quorate/internal/member/restore"
 )
 
-// snapshotFile writes what etcd's own server makes of its empty database.
-func snapshotFile(t *testing.T) (path, sum string) {
+// writeEmptySnapshot writes a snapshot of a real etcd server that has no keys.
+func writeEmptySnapshot(t *testing.T) (path, sum string) {
 	t.Helper()
 	c := embed.NewConfig()
 	loopback, err := url.Parse("http://127.0.0.1:0")
@@ -37,12 +37,12 @@ func snapshotFile(t *testing.T) (path, sum string) {
 	must(t, err)
 	must(t, snapshot.Close())
 	e.Close()
-	own := sha256.Sum256(content.Bytes())
-	content.Write(own[:])
-	whole := sha256.Sum256(content.Bytes())
+	contentSum := sha256.Sum256(content.Bytes())
+	content.Write(contentSum[:])
+	fileSum := sha256.Sum256(content.Bytes())
 	path = filepath.Join(t.TempDir(), "snapshot.db")
 	must(t, os.WriteFile(path, content.Bytes(), 0o600))
-	return path, hex.EncodeToString(whole[:])
+	return path, hex.EncodeToString(fileSum[:])
 }
 
 func must(t *testing.T, err error) {
@@ -52,19 +52,20 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func TestProve(t *testing.T) {
+func TestVerifySnapshot(t *testing.T) {
 	t.Parallel()
-	file, sum := snapshotFile(t)
+	file, sum := writeEmptySnapshot(t)
 	dir := t.TempDir()
 	for name, c := range map[string]struct {
-		args []string
-		code int
-		says string // in the result, or on the error output
+		args        []string
+		code        int
+		wantMessage string // substring of the result or of stderr
 	}{
-		"good":         {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir}, exitProven, `"proven":true,"compared":"Revision"`},
-		"another file": {[]string{"--snapshot=" + file, "--sha256=" + strings.Repeat("0", 64), "--dir=" + dir}, exitUnproven, `"reason":"CorruptSnapshot"`},
-		"another hash": {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir, "--hash-revision=1", "--hash=7"}, exitUnproven, `"reason":"Different"`},
-		"no file":      {[]string{"--snapshot=" + file + "x", "--sha256=" + sum, "--dir=" + dir}, exitNotTried, "cannot run the snapshot verification"},
+		"good":         {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir}, exitVerified, `"proven":true,"compared":"Revision"`},
+		"another file": {[]string{"--snapshot=" + file, "--sha256=" + strings.Repeat("0", 64), "--dir=" + dir}, exitVerifyFailed, `"reason":"CorruptSnapshot"`},
+		"another hash": {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir, "--hash-revision=1", "--hash=7"},
+			exitVerifyFailed, `"reason":"Different"`},
+		"no file":      {[]string{"--snapshot=" + file + "x", "--sha256=" + sum, "--dir=" + dir}, exitCannotRun, "cannot run the snapshot verification"},
 		"no directory": {[]string{"--snapshot=" + file, "--sha256=" + sum}, exitUsage, "must be set"},
 		"a large hash": {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir, "--hash=4294967296"}, exitUsage, "32 bits"},
 		"an argument":  {[]string{"--snapshot=" + file, "--sha256=" + sum, "--dir=" + dir, "more"}, exitUsage, "unexpected"},
@@ -72,24 +73,24 @@ func TestProve(t *testing.T) {
 	} {
 		var out, errOut bytes.Buffer
 		result := filepath.Join(t.TempDir(), "result")
-		code := prove(append([]string{"--result=" + result}, c.args...), &out, &errOut)
+		code := verifySnapshot(append([]string{"--result=" + result}, c.args...), &out, &errOut)
 		written, err := os.ReadFile(result)
 		if code != c.code {
 			t.Errorf("%s: exit %d\n%s", name, code, errOut.String())
 		}
-		if code > exitUnproven {
-			if out.Len() > 0 || err == nil || !strings.Contains(errOut.String(), c.says) {
+		if code > exitVerifyFailed {
+			if out.Len() > 0 || err == nil || !strings.Contains(errOut.String(), c.wantMessage) {
 				t.Errorf("%s: result %q, says %s", name, out.String(), errOut.String())
 			}
 			continue
 		}
-		var proof restore.Proof
-		must(t, json.Unmarshal(out.Bytes(), &proof))
-		if !bytes.Equal(written, out.Bytes()) || strings.Count(out.String(), "\n") != 1 || len(written) > 4096 || !strings.Contains(out.String(), c.says) {
+		var decoded restore.VerifyResult
+		must(t, json.Unmarshal(out.Bytes(), &decoded))
+		if !bytes.Equal(written, out.Bytes()) || strings.Count(out.String(), "\n") != 1 || len(written) > 4096 || !strings.Contains(out.String(), c.wantMessage) {
 			t.Errorf("%s: result %q, file %q", name, out.String(), written)
 		}
 	}
-	if _, _, err := parseProve([]string{fmt.Sprintf("--hash=%d", uint32(1<<32-1)), "--snapshot=a", "--sha256=b", "--dir=c"}, io.Discard); err != nil {
+	if _, _, err := parseVerifyFlags([]string{fmt.Sprintf("--hash=%d", uint32(1<<32-1)), "--snapshot=a", "--sha256=b", "--dir=c"}, io.Discard); err != nil {
 		t.Error(err)
 	}
 }

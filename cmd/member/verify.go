@@ -18,47 +18,47 @@ import (
 	"github.com/quorate/quorate/internal/member/restore"
 )
 
-// What prove ends with. What it dies of otherwise proves nothing either.
+// Exit codes of "member prove". Any other exit is no evidence about the snapshot.
 const (
-	exitProven   = 0 // all that could be compared is the same: the result says what
-	exitUsage    = 2 // a flag is missing or wrong
-	exitNotTried = 3 // the file or the directory is to blame: nothing was found out
-	exitUnproven = 1 // the snapshot is damaged, is another, or etcd does not start on it
+	exitVerified     = 0 // all possible comparisons passed; the result names the last one
+	exitUsage        = 2 // a flag is missing or wrong
+	exitCannotRun    = 3 // the file or the directory is not accessible, so there is no result
+	exitVerifyFailed = 1 // the snapshot is damaged or has different data, or etcd does not start on it
 )
 
-// prove writes one line of JSON, restore.Proof, to out and, where that is asked for,
-// to a file.
-func prove(args []string, out, errOut io.Writer) int {
-	config, result, err := parseProve(args, errOut)
+// verifySnapshot implements "member prove". It writes a restore.VerifyResult as one line of JSON to out, and to the
+// --result file if that is set.
+func verifySnapshot(args []string, out, errOut io.Writer) int {
+	config, resultFile, err := parseVerifyFlags(args, errOut)
 	if err != nil {
 		_, _ = fmt.Fprintln(errOut, "member:", err)
 		return exitUsage
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	proof, err := config.Run(ctx, member.NewLogger(errOut, zap.NewAtomicLevel()))
+	result, err := config.Run(ctx, member.NewLogger(errOut, zap.NewAtomicLevel()))
 	if err != nil {
 		_, _ = fmt.Fprintln(errOut, "member: cannot run the snapshot verification:", err)
-		return exitNotTried
+		return exitCannotRun
 	}
-	line, err := json.Marshal(proof)
-	if err == nil && result != "" {
-		err = os.WriteFile(result, append(line, '\n'), 0o644) //nolint:gosec // the kubelet reads a termination message
+	line, err := json.Marshal(result)
+	if err == nil && resultFile != "" {
+		err = os.WriteFile(resultFile, append(line, '\n'), 0o644) //nolint:gosec // the kubelet reads a termination message
 	}
 	if err != nil {
 		_, _ = fmt.Fprintln(errOut, "member: write the result:", err)
-		return exitNotTried
+		return exitCannotRun
 	}
 	_, _ = fmt.Fprintln(out, string(line))
-	// A backup is verified by its hash or not at all: one that could not be compared is
-	// made once more.
-	if !proof.Proven || config.Expected.Revision > 0 && proof.Reason == restore.ReasonNotComparable {
-		return exitUnproven
+	// If a hash is expected, only a matching hash verifies the backup. A backup whose hash could not be compared is
+	// taken again.
+	if !result.Verified || config.Expected.Revision > 0 && result.Reason == restore.ReasonNotComparable {
+		return exitVerifyFailed
 	}
-	return exitProven
+	return exitVerified
 }
 
-func parseProve(args []string, usage io.Writer) (config restore.Prove, result string, err error) {
+func parseVerifyFlags(args []string, usage io.Writer) (config restore.Verifier, resultFile string, err error) {
 	flags := flag.NewFlagSet("member prove", flag.ContinueOnError)
 	flags.SetOutput(usage)
 	flags.StringVar(&config.Snapshot, "snapshot", "", "plain file as etcdctl snapshot save writes it")
@@ -68,14 +68,14 @@ func parseProve(args []string, usage io.Writer) (config restore.Prove, result st
 	flags.Int64Var(&config.Expected.CompactRevision, "compact-revision", 0, "compact revision that HashKV returned")
 	hash := flags.Uint64("hash", 0, "hash that HashKV returned")
 	flags.StringVar(&config.Dir, "dir", "", "directory with space for the database; files created in it are deleted afterwards")
-	flags.DurationVar(&config.Patience, "patience", 0, "how long etcd may take to start; 0 means two minutes")
-	flags.StringVar(&result, "result", "", "file to also write the result to, such as a termination message")
+	flags.DurationVar(&config.StartTimeout, "patience", 0, "how long etcd may take to start; 0 means two minutes")
+	flags.StringVar(&resultFile, "result", "", "file to also write the result to, such as a termination message")
 	if err := flags.Parse(args); err != nil {
 		return config, "", err
 	}
 	config.Expected.Hash = uint32(*hash)
 	if *manifest != "" {
-		if err := expect(&config, *manifest); err != nil {
+		if err := loadManifest(&config, *manifest); err != nil {
 			return config, "", err
 		}
 		*hash = uint64(config.Expected.Hash)
@@ -88,11 +88,11 @@ func parseProve(args []string, usage io.Writer) (config restore.Prove, result st
 	case uint64(config.Expected.Hash) != *hash || config.Expected.Revision < 0:
 		return config, "", fmt.Errorf("--hash must fit in 32 bits, and --hash-revision must not be negative")
 	}
-	return config, result, nil
+	return config, resultFile, nil
 }
 
-// expect takes what the restored data must be from a backup's manifest.
-func expect(config *restore.Prove, path string) error {
+// loadManifest sets the expected checksum and hash from a backup's manifest.
+func loadManifest(config *restore.Verifier, path string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("read the manifest: %w", err)

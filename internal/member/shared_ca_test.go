@@ -8,23 +8,22 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// TestSharedAuthority: under an authority that signs for others too, a
-// certificate of it is not enough for a peer: it must be valid for the members.
-// Under our own, which signs nothing else, any is a peer's.
-func TestSharedAuthority(t *testing.T) {
-	as := newAuthorities(t)
+// TestSharedCA verifies that under a shared CA, a peer's certificate must be valid for the members' host name. Under
+// Quorate's own CA, which signs only peers, any certificate is accepted.
+func TestSharedCA(t *testing.T) {
+	cas := newClusterCAs(t)
 	for _, tc := range []struct {
 		name          string
 		shared, peer  bool
 		wantHandshake bool
 	}{
-		{"a peer under a shared authority", true, true, true},
-		{"another's certificate under a shared authority", true, false, false},
-		{"any certificate under our own", false, false, true},
+		{"a peer under a shared CA", true, true, true},
+		{"an unrelated certificate under a shared CA", true, false, false},
+		{"any certificate under Quorate's CA", false, false, true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			p := newPod(t, as, "demo-0")
-			p.config.SharedAuthority = tc.shared
+			p := newPod(t, cas, "demo-0")
+			p.config.SharedCA = tc.shared
 			e, err := server.EmbedConfig(p.config)
 			must(t, err)
 			config, err := e.PeerTLSInfo.ServerConfig()
@@ -45,7 +44,7 @@ func TestSharedAuthority(t *testing.T) {
 			if tc.peer {
 				ips = append(ips, net.ParseIP(p.host))
 			}
-			conn, err := tls.Dial("tcp", listener.Addr().String(), as.peer.client("somebody", ips...))
+			conn, err := tls.Dial("tcp", listener.Addr().String(), cas.peer.clientTLS("somebody", ips...))
 			if err == nil {
 				_ = conn.Close()
 			}

@@ -1,0 +1,52 @@
+package memberapi
+
+import "github.com/quorate/quorate/internal/lib/etcd"
+
+// Paths for recovering a cluster from one surviving member.
+const (
+	PathHalt    = "/v1/halt"                              // POST HaltRequest: Report. Idempotent.
+	PathSurvive = /*=>PathForceNewCluster*/ "/v1/survive" // POST ForceNewClusterRequest: Report. Idempotent.
+)
+
+// StateHalted means that the operator has stopped etcd, and that it stays stopped across pod restarts. Report.Log
+// gives the last WAL entry.
+const StateHalted State = "Halted"
+
+// HaltRequest stops etcd on a member whose cluster has no quorum, and keeps it stopped. The agent rejects the request
+// if the IDs name another member, if the cluster was never formed, or if the member is a voter that knows a leader.
+type HaltRequest struct {
+	VolumeID  string         `json:"volumeID"`
+	ClusterID etcd.ClusterID `json:"clusterID"`
+	MemberID  etcd.MemberID  `json:"memberID"`
+	// Grant identifies the recovery attempt and is reported as Volume.Halted. An empty value ends the halt and starts
+	// etcd again.
+	Grant string `json:"grant"`
+}
+
+// LogPosition is the last entry of a member's raft log. Logs of one cluster are ordered by term, then by index. The
+// later log contains every entry that the earlier one could have acknowledged.
+type LogPosition struct {
+	Term  uint64 `json:"term"`
+	Index uint64 `json:"index"`
+}
+
+// DatabasePosition is the last entry that a database has applied. The entry was committed, so it may have been
+// acknowledged to a client. All fields are zero if the database is missing or unreadable.
+type DatabasePosition struct {
+	Term     uint64 `json:"term"`
+	Index    uint64 `json:"index"`
+	Revision int64  `json:"revision"` // revision of the last key that was written
+}
+
+// ForceNewClusterRequest turns a halted voter into a single-member cluster with the same IDs. All entries in its log
+// become committed, and the other members are removed. Those members must never start again, because they have the
+// same cluster ID. The agent rejects the request if the member is not halted with this grant, if its log does not end
+// at Log, or if it is a learner.
+type SurviveRequest /*=>ForceNewClusterRequest*/ struct {
+	VolumeID  string         `json:"volumeID"`
+	ClusterID etcd.ClusterID `json:"clusterID"`
+	MemberID  etcd.MemberID  `json:"memberID"`
+	// Grant identifies the recovery attempt. The agent runs each attempt once and then reports it as Volume.Survived.
+	Grant string      `json:"grant"`
+	Log   LogPosition `json:"log"` // the value of Report.Log that the operator saw
+}
