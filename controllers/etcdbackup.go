@@ -54,7 +54,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 		decision = sight.Observation.EraseRefused(quote(failure))
 	case failure != nil:
 		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, failure)
-	case decision.Action == backupplan.Unhold, decision.Action == backupplan.Remove:
+	case decision.Action == backupplan.Remove:
 		return ctrl.Result{}, nil // the object tells of itself, if it is still there
 	}
 	if err := r.publish(ctx, b, sight, decision); err != nil {

@@ -36,28 +36,6 @@ func (s *backups) wantNoErasing() {
 	wantGone[batchv1.Job](s.t, keyIn(s.c, builders.EraseJobName(s.b.Name)))
 }
 
-// A former release has set a finalizer, by which the data went with the object. It is
-// taken off, whether its CRD is being deleted or not, and the data stays.
-func TestBackupOfFormerRelease(t *testing.T) {
-	t.Parallel()
-	for name, deleted := range map[string]bool{"there": false, "being deleted": true} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			s := newBackups(t, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
-			b := s.completes()
-			b.Finalizers = []string{v1alpha1.FinalizerBackupData}
-			update(t, b)
-			if deleted {
-				remove(t, b)
-			}
-			if b := s.look(); (b == nil) != deleted || b != nil && len(b.Finalizers) > 0 {
-				t.Errorf("it became %+v", b)
-			}
-			s.wantNoErasing()
-		})
-	}
-}
-
 // Who asks for it by the annotation has the data deleted by a Job, and then the object.
 func TestBackupDataDeleted(t *testing.T) {
 	t.Parallel()

@@ -42,21 +42,14 @@ func TestUninstallWithBackups(t *testing.T) {
 	}
 	program := backupProgram(t)
 	for _, c := range []struct {
-		name           string
-		operator, held bool
-	}{{"with the operator", true, false}, {"without it", false, false}, {"made by a former release", false, true}} {
+		name     string
+		operator bool
+	}{{"with the operator", true}, {"without it", false}} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newShelf(t, program, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
 			b := s.made()
-			if c.held {
-				b.Finalizers = []string{v1alpha1.FinalizerBackupData}
-				update(t, b)
-			}
 			if err := envtest.UninstallCRDs(server.Config, kinds()); err != nil {
 				t.Fatal(err)
-			}
-			if c.held {
-				s.look() // the operator comes back, and takes the finalizer off
 			}
 			s.kindsGone(c.operator)
 			if _, err := envtest.InstallCRDs(server.Config, kinds()); err != nil {

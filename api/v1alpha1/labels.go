@@ -16,13 +16,6 @@ const (
 	LabelDrill = GroupName + "/drill"
 )
 
-// Finalizers.
-const (
-	// FinalizerBackupData, on an EtcdBackup of a former release, which deleted the data
-	// with the object. It is taken off, and never set.
-	FinalizerBackupData = GroupName + "/backup-data"
-)
-
 // Annotations.
 const (
 	// AnnotationReplace, set by a person on an EtcdCluster: the ID of a member

@@ -7,7 +7,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
@@ -28,10 +27,6 @@ type BackupSituation struct {
 func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backupplan.Action) error {
 	b := s.Backup
 	switch action {
-	case backupplan.Unhold:
-		was := b.DeepCopy()
-		controllerutil.RemoveFinalizer(b, v1alpha1.FinalizerBackupData)
-		return client.IgnoreNotFound(a.patch(ctx, was, b))
 	case backupplan.Start:
 		// A backup of a cluster that was made anew under the same name meanwhile would be
 		// one of somebody else.

@@ -17,8 +17,6 @@ const (
 	Erase Action = "Erase"
 	// Remove deletes the object, once its data is deleted.
 	Remove Action = "Remove"
-	// Unhold takes off the finalizer that a former release has set.
-	Unhold Action = "Unhold"
 )
 
 // Reason says in one word how far a backup is, or why it does not get there. A
@@ -71,9 +69,6 @@ const (
 	// ReasonPartlyDeleted: the deletion of the data was cancelled halfway. This is no longer a backup.
 	// Next: Set the annotation etcd.quorate.dev/delete-data again, or delete the EtcdBackup.
 	ReasonPartlyDeleted Reason = "DataPartlyDeleted"
-	// ReasonDataRetained: (Event only) The finalizer of an earlier release is removed: deleting the EtcdBackup no longer
-	// deletes its data.
-	ReasonDataRetained Reason = "DataRetained"
 	// ReasonBadAnnotation: the annotation etcd.quorate.dev/delete-data has an unknown value. Nothing is deleted.
 	// Next: Set it to true, or remove it.
 	ReasonBadAnnotation Reason = "BadAnnotation"

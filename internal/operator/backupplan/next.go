@@ -12,8 +12,6 @@ const Asked = "true"
 // Next decides. It is pure: equal arguments, equal decision.
 func Next(o Observation) Decision {
 	switch {
-	case o.Held:
-		return Decision{Action: Unhold, Reason: ReasonDataRetained, Message: "Removing the finalizer of an earlier release: deleting this object no longer deletes its data."}
 	case o.Deleting:
 		return Decision{}
 	case o.DeleteData == Asked || o.Erasing.State != JobAbsent: // what has begun may have deleted a part

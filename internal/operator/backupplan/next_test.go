@@ -51,8 +51,6 @@ func (o *Observation) tell(key, value string) (err error) {
 		o.DeleteData = value
 	case "touched":
 		o.Touched = true
-	case "held":
-		o.Held = true
 	case "begun":
 		o.Begun = true
 	case "outcome":

@@ -18,8 +18,6 @@ type Observation struct {
 	NeededBy string
 	// WithoutQuorum: a person takes what a member has where there is no quorum.
 	WithoutQuorum bool
-	// Held: the object bears the finalizer of a former release.
-	Held bool
 	// Begun: a Job was started at some time, so that there may be data.
 	Begun bool
 	// Outcome is what was recorded for good; empty while there is none.

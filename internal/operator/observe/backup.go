@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -63,8 +62,8 @@ func (o *Observer) Backup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupS
 	}
 	s.Observation = backupplan.Observation{
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: asked,
-		Held: controllerutil.ContainsFinalizer(b, v1alpha1.FinalizerBackupData), Begun: b.Status.StartedAt != nil || saving != nil,
-		Touched: touched(b), Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, made), Cluster: backupCluster(b.Spec.ClusterName, s.Cluster),
+		Begun: b.Status.StartedAt != nil || saving != nil, Touched: touched(b),
+		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, made), Cluster: backupCluster(b.Spec.ClusterName, s.Cluster),
 		Replaced: replacedSince(b, cluster), Missing: missing, Within: within, Writing: writing, Erasing: erasing,
 	}
 	if asked == backupplan.Asked && erasing.State == backupplan.JobAbsent {
