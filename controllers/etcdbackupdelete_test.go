@@ -62,6 +62,22 @@ func TestBackupDataDeleted(t *testing.T) {
 	}
 }
 
+// TestUnknownFormatBackupStaysComplete verifies that a backup is still complete after the deletion Job has rejected its
+// format and the user has removed the annotation.
+func TestUnknownFormatBackupStaysComplete(t *testing.T) {
+	t.Parallel()
+	s := newBackups(t, nil)
+	s.completes()
+	s.asks("true")
+	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
+	jobName := builders.EraseJobName("nightly")
+	s.ends(jobName, false, backupformat.Result{Reason: backupformat.UnknownFormat, Message: "format version 9 is unknown"})
+	s.says(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "format version 9 is unknown")
+	s.asks("")
+	removeJob(t, getAs[batchv1.Job](t, keyIn(s.c, jobName)))
+	s.says(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
+}
+
 // asks sets the annotation, or takes it off.
 func (s *backups) asks(value string) {
 	s.t.Helper()

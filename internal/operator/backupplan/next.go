@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // Asked is the only value of the annotation that has the data deleted.
@@ -135,7 +137,13 @@ func (o Observation) erase() Decision {
 		if r := o.Erasing.Result; r != nil && r.Message != "" {
 			why = strings.TrimSuffix(r.Message, ".")
 		}
-		return waiting(ReasonErasing, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why, o.Erasing.Name)
+		reason := ReasonErasing
+		if r := o.Erasing.Result; r != nil && r.Reason == backupformat.UnknownFormat {
+			// The manifest still exists, and every deletion removes it first, so the backup is intact. ReasonErasing would
+			// record that part of the data may be deleted.
+			reason = ReasonDeletingData
+		}
+		return waiting(reason, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why, o.Erasing.Name)
 	}
 	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.Touched {
 		return waiting(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)

@@ -96,6 +96,8 @@ func (o *Observation) tell(key, value string) (err error) {
 		o.Erasing.Name, o.Erasing.State = "nightly-delete", JobState(value)
 	case "erasing-told":
 		told(&o.Erasing).Message = value
+	case "erasing-reason":
+		told(&o.Erasing).Reason = backupformat.Reason(value)
 	case "erasing-trouble":
 		o.Erasing.Trouble = value
 	default:
