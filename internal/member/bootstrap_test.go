@@ -140,7 +140,7 @@ func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
 	authorization, err := volume.DeriveIdentity("demo-0", "token", []memberapi.Peer{p.peer()})
 	must(t, err)
-	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorization: &authorization}.Write(p.layout()))
+	must(t, volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL), Authorization: &authorization}.Write(p.layout()))
 	writeMetadataOnlyWAL(t, p.layout(), authorization)
 	p.start()
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Contents != memberapi.ContentsNotBootstrapped || r.Volume.Authorization == nil {

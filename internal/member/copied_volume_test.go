@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/member/volume"
 )
 
 // clonePod returns a pod with the same name and CAs as p, at another address and with a copy of p's volume.
@@ -28,13 +27,7 @@ func TestCopyOfAVolumeNeverStarts(t *testing.T) {
 	joinAsVoter(t, original, joined)
 	must(t, stopPods(append(original, joined)...))
 
-	older := clonePod(t, original[1]) // a member that recorded no owner
-	record, err := volume.ReadRecord(older.layout())
-	must(t, err)
-	record.Owner = ""
-	must(t, record.Write(older.layout()))
-
-	for name, c := range map[string]*pod{"copy": clonePod(t, original[0]), "copy of an older member's": older, "copy of a later member's": clonePod(t, joined)} {
+	for name, c := range map[string]*pod{"copy": clonePod(t, original[0]), "copy of a later member's": clonePod(t, joined)} {
 		for range 2 { // mounting the copy must not change its owner
 			c.start()
 			r := c.report()

@@ -22,6 +22,9 @@ import (
 // write a thousandth of etcd's default of 64 MB.
 const segmentSize = 4 << 20
 
+// testVolumeID is the ID in the records that tests write themselves.
+const testVolumeID = "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11"
+
 // withoutTLS disables TLS on a member's etcd ports.
 func withoutTLS(c *server.Config) {
 	c.PeerTLS, c.ClientTLS = false, false

@@ -20,7 +20,7 @@ import (
 func (p *pod) writeJoinRecord(req memberapi.JoinRequest, hadData bool) memberapi.Authorization {
 	p.t.Helper()
 	authorization := memberapi.Authorization{ClusterID: req.ClusterID, MemberID: req.MemberID, Members: req.Members, Formed: true}
-	must(p.t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Authorization: &authorization, HadData: hadData}.Write(p.layout()))
+	must(p.t, volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL), Authorization: &authorization, HadData: hadData}.Write(p.layout()))
 	return authorization
 }
 

@@ -62,7 +62,7 @@ func TestJoinLeavesForeignDataAlone(t *testing.T) {
 	_, p, req := newClusterWithLearner(t, withoutTLS)
 	p.writeJoinRecord(req, true)
 	must(t, p.layout().WriteLearnerData(memberapi.Authorization{ClusterID: 1, MemberID: 2}, p.log))
-	must(t, volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11"}.Write(p.layout()))
+	must(t, volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL)}.Write(p.layout()))
 	p.start()
 	requireRefusal(t, p.join(req), "never authorized")
 	if disk := p.inspect(); disk.WAL.MemberID != 2 {

@@ -25,9 +25,12 @@ const volumeRetryInterval = 30 * time.Second
 
 // Boot inspects the volume and applies the resulting decision.
 func (m *Member) Boot() error {
-	if err := m.waitForLock(); errors.Is(err, errStopped) {
+	switch err := m.waitForLock(); {
+	case errors.Is(err, errStopped):
 		return err
-	} else if err != nil {
+	case errors.Is(err, volume.ErrUnknownFormat):
+		return m.ApplyDecision(boot.RefuseUnknownFormat(err.Error()))
+	case err != nil:
 		return m.ApplyDecision(boot.RefuseUnusable(err.Error()))
 	}
 	startTime := time.Now()
@@ -37,7 +40,7 @@ func (m *Member) Boot() error {
 		zap.Any("database", disk.Database), zap.Int("crashes", disk.Crashes), zap.Duration("took", time.Since(startTime)))
 	decision := boot.Decide(disk)
 	m.Upgrade.SetSnapshotTarget(m.Layout.UpgradeSnapshotTarget())
-	if disk.AccessError == "" {
+	if !disk.HasError() {
 		m.Snapshot.Load(disk.Contents(), m.Log)
 	}
 	record, err := m.Layout.UpdateRecord(disk, decision.Loss)

@@ -247,7 +247,7 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	t.Helper()
 	p := newPod(t, c.cas, string(c.config.Name), withoutTLS, withSettings(c.config.Options...))
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))
-	record := volume.Record{ID: "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11", Owner: volume.HostOf(p.config.PeerURL),
+	record := volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL),
 		Authorization: &c.authorization, HadData: true, Halted: "lost",
 		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: memberapi.LogPosition{Term: c.log.LastTerm, Index: c.log.Last}}}
 	must(t, record.Write(p.layout()))

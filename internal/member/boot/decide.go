@@ -74,6 +74,8 @@ func Decide(d volume.Disk) Decision {
 func evaluateDisk(d volume.Disk) Decision {
 	authorization := d.Authorization
 	switch {
+	case d.FormatError != "":
+		return RefuseUnknownFormat(d.FormatError)
 	case d.AccessError != "":
 		return RefuseUnusable(d.AccessError)
 	case d.RecordError != "":
@@ -82,7 +84,7 @@ func evaluateDisk(d volume.Disk) Decision {
 	case d.IsCopy():
 		return Refusal(memberapi.ReasonCopiedVolume,
 			"This volume is a copy of the volume of another pod, %s. etcd would join the cluster of that pod, so it does not start. "+
-				"To use the data, make a new cluster of it (docs/restore.md, \"From a copied volume\").", d.Owner())
+				"To use the data, make a new cluster of it (docs/restore.md, \"From a copied volume\").", d.Owner)
 	case d.Removed:
 		return Removed
 	}
@@ -202,6 +204,13 @@ func checkDataVersion(d volume.Disk) *Decision {
 
 // firstReleaseWithoutV2 is the first etcd release that cannot read entries of the v2 API.
 var firstReleaseWithoutV2 = etcd.Version{Major: 3, Minor: 7}
+
+// RefuseUnknownFormat returns the refusal for a volume in a format that this build does not know.
+func RefuseUnknownFormat(cause string) Decision {
+	return Refusal(memberapi.ReasonUnknownVolumeFormat,
+		"Another version of Quorate wrote this volume: %s. The volume is left unchanged. "+
+			"Install the version of Quorate that wrote it, or restore a backup into a new EtcdCluster.", cause)
+}
 
 // RefuseUnusable returns the refusal for a volume that cannot be read or written, with advice that fits the cause.
 func RefuseUnusable(cause string) Decision {

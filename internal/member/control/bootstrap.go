@@ -163,6 +163,8 @@ func checkDiscard(v View, req memberapi.DiscardRequest) *memberapi.Refusal {
 	switch {
 	case req.VolumeID != v.Record.ID:
 		return wrongVolumeRefusal(v)
+	case v.Record.ID == "": // without its record, the volume may belong to a formed cluster
+		return memberapi.Refuse(v.Reason, "%s", v.Message)
 	case v.Stopping:
 		return memberapi.Refuse("", "The pod is stopping. Ask again when it is back.")
 	case authorization != nil && authorization.Formed:

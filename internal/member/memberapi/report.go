@@ -39,6 +39,10 @@ const (
 	// ReasonNewerData: a newer release of etcd has written the data.
 	// Next: Set spec.version to that release line or a newer one.
 	ReasonNewerData Reason = "NewerData"
+	// ReasonUnknownVolumeFormat: another version of Quorate wrote the volume, in a format that this version does not
+	// know. The volume is left unchanged.
+	// Next: Install the version of Quorate that wrote it, or restore a backup into a new EtcdCluster.
+	ReasonUnknownVolumeFormat Reason = "UnknownVolumeFormat"
 	// ReasonCorruptWAL: the write-ahead log is corrupt, as confirmed by two starts of the pod. The database may be intact.
 	// Next: None if the other members have a quorum: the member is replaced.
 	// Without a quorum: docs/lost-quorum.md#a-log-is-corrupt-and-its-database-is-whole.
@@ -68,6 +72,8 @@ const (
 type Contents string
 
 const (
+	// ContentsUnknown means that the agent has not read etcd's files. The volume may hold data.
+	ContentsUnknown Contents = ""
 	// ContentsEmpty means that the volume has no data directory.
 	ContentsEmpty Contents = "Empty"
 	// ContentsNotBootstrapped means that the WAL holds only metadata, because the member was killed during its
@@ -80,6 +86,7 @@ const (
 // Volume describes the agent's volume.
 type Volume struct {
 	// ID is a UUID that the agent generated when it first saw this volume. An emptied or replaced volume gets a new ID.
+	// It is empty if the agent has not read volume.json or cannot interpret it.
 	ID       string   `json:"id"`
 	Contents Contents `json:"contents"`
 	// EmptyStarts counts the pod starts, at least a minute apart, that found the volume empty and never authorized. It

@@ -61,7 +61,7 @@ func ReadComparisons(l Layout, cluster etcd.ClusterID, member etcd.MemberID, rel
 	if c.Since.After(now) { // the clock was wrong at the time of writing, or is wrong now
 		c.Since = now
 	}
-	if c.ReleaseLine != releaseLine || c.Database != 0 && c.Database != l.DatabaseID() {
+	if c.ReleaseLine != releaseLine || c.Database != l.DatabaseID() {
 		c.ReleaseLine, c.Compactions, c.Requested = releaseLine, nil, nil
 	}
 	return c, true

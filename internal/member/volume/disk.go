@@ -14,6 +14,8 @@ type Disk struct {
 	AccessError string
 	// RecordError is the error from parsing volume.json, or empty.
 	RecordError string
+	// FormatError describes a format that this build does not know, or is empty. If it is set, no other file was read.
+	FormatError string
 	// Record is the content of volume.json. Its ID is empty if the file is missing or unreadable.
 	Record
 	// Host is the peer address of the inspecting pod, and StartID identifies the current start of that pod.
@@ -115,9 +117,16 @@ func (db Database) LastPosition() memberapi.DatabasePosition {
 	return memberapi.DatabasePosition{Term: db.AppliedTerm, Index: db.Applied, Revision: db.Revision}
 }
 
+// HasError reports whether the inspection is incomplete. The agent must not change such a volume on its own.
+func (d Disk) HasError() bool {
+	return d.AccessError != "" || d.RecordError != "" || d.FormatError != ""
+}
+
 // Contents classifies the etcd data on the volume for the report.
 func (d Disk) Contents() memberapi.Contents {
 	switch {
+	case d.WAL.Condition == Absent && d.Database.Condition == Absent && d.HasError():
+		return memberapi.ContentsUnknown // the inspection stopped before it reached etcd's files
 	case d.WAL.Condition == Absent && d.Database.Condition == Absent:
 		return memberapi.ContentsEmpty
 	case d.WAL.Condition == Absent && d.Database.Applied == 0:

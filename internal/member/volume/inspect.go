@@ -17,6 +17,9 @@ func Inspect(dir string) Disk {
 	d := Disk{Binary: etcdline.BinaryVersion()}
 	record, err := ReadRecord(l)
 	switch {
+	case errors.Is(err, ErrUnknownFormat):
+		d.FormatError = err.Error()
+		return d
 	case errors.Is(err, errDamagedRecord):
 		d.RecordError = err.Error()
 		return d

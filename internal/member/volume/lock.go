@@ -19,7 +19,12 @@ var ErrInUse = errors.New("is locked")
 
 // Lock acquires the agent's lock. It also checks that etcd's locks are free, because an etcd that runs without the
 // agent holds only those. The error wraps ErrInUse if any lock is held.
+// It wraps ErrUnknownFormat for a volume in another format, on which Lock does not even create the lock file.
 func (l Layout) Lock() (*os.File, error) {
+	// volume.json is replaced atomically, so it can be read without the lock. Inspect reports the other errors.
+	if _, err := ReadRecord(l); errors.Is(err, ErrUnknownFormat) {
+		return nil, err
+	}
 	lock, err := TryLock(l.LockFile(), os.O_CREATE)
 	if err != nil {
 		return nil, err

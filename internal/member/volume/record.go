@@ -54,7 +54,8 @@ type SurvivorGrant struct {
 // errDamagedRecord means that volume.json exists but is invalid.
 var errDamagedRecord = errors.New("volume.json is damaged")
 
-// ReadRecord returns nil and no error when there is no volume.json.
+// ReadRecord returns nil and no error when there is no volume.json. The error wraps ErrUnknownFormat if the volume
+// has another format.
 func ReadRecord(l Layout) (*Record, error) {
 	content, err := os.ReadFile(l.RecordFile())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -62,6 +63,9 @@ func ReadRecord(l Layout) (*Record, error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read volume.json: %w", err)
+	}
+	if err := checkFormat(content); err != nil {
+		return nil, err
 	}
 	var r Record
 	if err := json.Unmarshal(content, &r); err != nil {
@@ -93,9 +97,13 @@ func (r Record) validate() error {
 // Blank returns a record for the same volume without a member.
 func (r Record) Blank() Record { return Record{ID: r.ID, Owner: r.Owner} }
 
-// Write replaces volume.json.
+// Write replaces volume.json and marks the volume with the current Format.
 func (r Record) Write(l Layout) error {
-	content, err := json.MarshalIndent(r, "", "  ")
+	versioned := struct {
+		Format int `json:"format"`
+		Record
+	}{Format, r}
+	content, err := json.MarshalIndent(versioned, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode volume.json: %w", err)
 	}
@@ -105,15 +113,12 @@ func (r Record) Write(l Layout) error {
 // UpdateRecord persists the findings of this pod start and returns the new record. A new volume gets an ID, and so
 // does the copy of a blank volume.
 func (l Layout) UpdateRecord(d Disk, loss memberapi.Reason) (Record, error) {
-	if d.AccessError != "" || d.RecordError != "" {
+	if d.HasError() {
 		return d.Record, nil
 	}
-	isOwner, next := d.Owner() == d.Host, Record{ID: uuid.NewString()}
-	if d.Record.ID != "" && (isOwner || !d.isBlank()) {
-		next = d.Record
-	}
-	if isOwner || d.isBlank() {
-		next.Owner = d.Host
+	next := d.Record
+	if d.ID == "" || d.isBlank() && d.Owner != d.Host {
+		next = Record{ID: uuid.NewString(), Owner: d.Host}
 	}
 	if d.isBlank() {
 		next.countEmptyStart(CurrentUptime())

@@ -37,9 +37,11 @@ func TestVolumeRecordIsChecked(t *testing.T) {
 }
 
 // TestFilesKeepTheirFormat pins the format of the agent's files, because volumes outlive the release that wrote them.
+// If it fails because a field has changed, increase Format.
 func TestFilesKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	const written = `{
+  "format": 1,
   "id": "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11",
   "host": "demo-0.demo-peers.ns.svc:2380",
   "starts": 2,

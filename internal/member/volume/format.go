@@ -1,0 +1,38 @@
+package volume
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+)
+
+// Format is the version of all of Quorate's files on a volume: their names, their fields and their meaning. That
+// includes the types of package memberapi that the files contain. etcd versions its own files.
+//
+// Increase Format with every change that an existing build would misread, because JSON decoding silently ignores
+// unknown fields. In every format, volume.json must remain a JSON object with the field "format", so that any build
+// can distinguish an unknown format from damage.
+const Format = 1
+
+// ErrUnknownFormat means that volume.json has no format version, or one other than Format.
+var ErrUnknownFormat = errors.New("its format is unknown")
+
+// checkFormat decodes only the format version of volume.json, because the other fields may have different types in
+// another format.
+func checkFormat(content []byte) error {
+	var header struct {
+		Format json.RawMessage `json:"format"`
+	}
+	if err := json.Unmarshal(content, &header); err != nil {
+		return fmt.Errorf("%w: %w", errDamagedRecord, err)
+	}
+	switch found := string(header.Format); found {
+	case strconv.Itoa(Format):
+		return nil
+	case "":
+		return fmt.Errorf("%w (volume.json has no format version, and this version reads format %d)", ErrUnknownFormat, Format)
+	default:
+		return fmt.Errorf("%w (volume.json has format %.20s, and this version reads format %d)", ErrUnknownFormat, found, Format)
+	}
+}
