@@ -118,6 +118,10 @@ type Value struct {
 	// ReadOnlyReason explains why the value cannot be edited, and names the alternative. It is empty if the value is
 	// editable.
 	Refusal/*=>ReadOnlyReason*/ string `json:"refusal,omitempty"`
+	// EditCommand is the kubectl command that edits a key which Kubernetes manages. It is empty if none is known.
+	EditCommand string `json:"editCommand,omitempty"`
+	// RevealToEdit is true if the value is read-only because it is masked.
+	RevealToEdit bool `json:"revealToEdit,omitempty"`
 }
 
 // History lists the values of a key, newest first.

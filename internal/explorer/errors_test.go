@@ -74,7 +74,7 @@ func TestMessagesAreBounded(t *testing.T) {
 			t.Errorf("%s: %d bytes allocated for a message of %d", name, n, len(message))
 		}
 	}
-	reason := registryReadOnlyReason(Value{Kind: "Pod", Text: "metadata:\n  name: " + strings.Repeat("a", maxDisplayBytes)})
+	reason := kubectlEditCommand(Value{Kind: "Pod", Text: "metadata:\n  name: " + strings.Repeat("a", maxDisplayBytes)})
 	if len(reason) > bounds.MaxText {
 		t.Errorf("the read-only reason has %d bytes", len(reason))
 	}

@@ -18,14 +18,7 @@ func isRegistryKey(key string) bool {
 // isProtected reports whether key is read-only because Kubernetes manages it.
 func (s *Server) isProtected(key string) bool { return isRegistryKey(key) && !s.AllowRegistryWrites }
 
-// registryReadOnlyReason returns a message that recommends kubectl, which goes through admission and validation.
-func registryReadOnlyReason(v Value) string {
-	const reason = "Kubernetes manages this key. A change here would bypass its admission and validation."
-	if command := kubectlEditCommand(v); command != "" {
-		return reason + " Use: " + command
-	}
-	return reason + " Use kubectl."
-}
+const managedKeyReason = "Kubernetes manages this key. A change here would bypass its admission and validation. Use kubectl."
 
 // shellSafeName matches names that need no shell quoting and fit the length limit of Kubernetes names.
 var shellSafeName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$`)

@@ -67,7 +67,7 @@ func TestSecretsAreMasked(t *testing.T) {
 				t.Errorf("%s: %s %s leaks the secret, as %s:\n%.600s", name, request.method, request.path, encoding, text)
 			}
 		}
-		if v := getJSON[Value](b, "value", "key", key); !v.Masked || v.Revealed || v.Refusal == "" {
+		if v := getJSON[Value](b, "value", "key", key); !v.Masked || v.Revealed || v.Refusal == "" || v.RevealToEdit == (v.EditCommand != "") {
 			t.Errorf("%s: the value is not reported as masked: %.600v", name, v)
 		}
 	}

@@ -133,7 +133,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	}
 	index, err := fs.ReadFile(page.Files, "index.html")
 	if err != nil {
-		sendPlainPage(w, http.StatusInternalServerError, "The explorer was built without its page", "Build it again with `make generate`.")
+		sendPlainPage(w, http.StatusInternalServerError, "The explorer was built without its page", "Build it again with `make page`.")
 		return
 	}
 	nonce := rand.Text() // The nonce allows the styles that the editor generates.

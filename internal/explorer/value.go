@@ -154,9 +154,9 @@ func (c *call) describeValue(kv keyspace.KeyValue, visibility kubevalue.SecretVi
 	case c.resolved.ReadOnly != "":
 		v.Refusal = c.resolved.ReadOnly
 	case c.isProtected(kv.Key):
-		v.Refusal = registryReadOnlyReason(v)
+		v.Refusal, v.EditCommand = managedKeyReason, kubectlEditCommand(v)
 	case v.Masked:
-		v.Refusal = "Secret data in this value is masked. Reveal it to edit the value."
+		v.Refusal, v.RevealToEdit = "Secret data in this value is masked. Reveal it to edit the value.", true
 	}
 	return v
 }

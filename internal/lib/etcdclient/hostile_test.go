@@ -104,7 +104,7 @@ func TestHostileEtcd(t *testing.T) {
 	keyPair := certServer.TLS.Certificates[0]
 	redirectTarget, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	defer func() { _ = redirectTarget.Close() }()
+	t.Cleanup(func() { _ = redirectTarget.Close() })
 	var redirected atomic.Bool
 	go func() {
 		if c, err := redirectTarget.Accept(); err == nil {

@@ -43,6 +43,8 @@ export type Value = {
   revealed?: boolean;
   note?: string;
   refusal?: string;
+  editCommand?: string;
+  revealToEdit?: boolean;
   // lastRevision is the last revision at which a deleted key existed. fetchLatestValue sets it, not the server.
   lastRevision?: number;
 };

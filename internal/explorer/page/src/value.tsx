@@ -177,7 +177,6 @@ function Actions({ target, route, keyName, value, reveal }: KeyProps) {
 }
 
 function Notes({ target, route, keyName, value, onReveal: reveal }: KeyProps & { onReveal: () => void }) {
-  const command = value.refusal?.match(/^(.*) Use: (kubectl .+)$/s);
   const isEditing = route.tab === 'edit' && (!value.lastRevision || !!getDraft(route.target, keyName));
   const oldRevision = route.tab === 'history' || isEditing ? undefined : (route.revision ?? value.lastRevision);
   return (
@@ -212,14 +211,13 @@ function Notes({ target, route, keyName, value, onReveal: reveal }: KeyProps & {
         </p>
       )}
       {value.note && <p class="note">{value.note}</p>}
-      {value.refusal && !/masked/.test(value.refusal) && value.refusal !== value.note && route.tab !== 'history' && (
+      {value.refusal && !value.revealToEdit && value.refusal !== value.note && route.tab !== 'history' && (
         <p class="note quiet">
-          {command ? (
+          {value.refusal}{' '}
+          {value.editCommand && (
             <>
-              {command[1]} Use: <code>{command[2]}</code> <CopyButton text={command[2]} label="Copy" />
+              <code>{value.editCommand}</code> <CopyButton text={value.editCommand} label="Copy" />
             </>
-          ) : (
-            value.refusal
           )}
         </p>
       )}
