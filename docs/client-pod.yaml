@@ -1,4 +1,4 @@
-# An application in miniature: it puts one key over mutual TLS and ends.
+# A minimal client that writes one key over mutual TLS and exits.
 # Its namespace may enforce the restricted Pod Security level.
 apiVersion: v1
 kind: Pod
@@ -16,7 +16,7 @@ spec:
   - name: client
     image: ghcr.io/quorate/load:v0.1.0 # test/load of this repository
     imagePullPolicy: IfNotPresent
-    # A pod in the cluster's namespace needs no more than the Service's name.
+    # A pod in the cluster's namespace needs only the Service's name.
     args: ["--endpoints=https://demo-client:2379", "--tls=/tls", "put", "greeting", "hello"]
     securityContext:
       allowPrivilegeEscalation: false

@@ -8,7 +8,7 @@ lint_modules := . api hack/cluster hack/tools test/linearizability
 built_modules := $(filter-out hack/etcd/% hack/krew/%,$(shell git ls-files '*/go.mod'))
 
 .PHONY: lint
-lint: lint-format lint-go lint-lines lint-modules lint-versions lint-config lint-workflows page-check ## Check formatting, code, modules, generated files and manifests
+lint: lint-format lint-go lint-lines lint-modules lint-versions lint-config lint-workflows page-check docs ## Check formatting, code, modules, generated files, manifests and docs
 
 .PHONY: lint-format
 lint-format:

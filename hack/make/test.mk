@@ -107,7 +107,7 @@ test-page: $(gotestsum) $(page_modules) page-units chromium ## Test the explorer
 	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags page -count=1 -timeout 15m ./test/page
 
 .PHONY: test-docs
-test-docs: $(gotestsum) local-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
+test-docs: $(gotestsum) bin/kubectl-quorate local-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
 	@$(QUORATE_CLUSTER) tune throughput
 	@CLUSTER_STATE="$(call absolute,$(CLUSTER_STATE))" $(GOTEST) -tags e2e -count=1 -timeout 20m ./test/docs/run
 

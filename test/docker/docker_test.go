@@ -69,9 +69,9 @@ func (c cluster) followREADME(t *testing.T) {
 
 // backUpAndRestore follows the backup and restore guides. It relies on the key that followREADME wrote.
 func (c cluster) backUpAndRestore(t *testing.T) {
-	c.Run(t, c.readDocCommands(t, "docs/backup.md", "## Into a volume")[0])
+	c.Run(t, c.readDocCommands(t, "docs/backup.md", "## Back up to a volume")[0])
 	c.Run(t, "bin/kubectl-quorate etcdctl demo -- put greeting changed")
-	c.Run(t, c.readDocCommands(t, "docs/restore.md", "## By the name of an EtcdBackup")[0])
+	c.Run(t, c.readDocCommands(t, "docs/restore.md", "### With an EtcdCluster manifest")[0])
 	c.expectLine(t, "bin/kubectl-quorate etcdctl demo-restored -- get greeting", "hello")
 	c.Run(t, "kubectl delete etcd demo-restored")
 }

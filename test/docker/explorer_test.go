@@ -15,7 +15,7 @@ import (
 
 // exploreControlPlane follows docs/explorer-pod.md, and reads the operator's Deployment from the etcd of Kubernetes.
 func (c cluster) exploreControlPlane(t *testing.T) {
-	commands := c.readDocCommands(t, "docs/explorer-pod.md", "## Beside the etcd of Kubernetes")[0]
+	commands := c.readDocCommands(t, "docs/explorer-pod.md", "## Control-plane etcd")[0]
 	commands = strings.TrimSpace(strings.ReplaceAll(commands, "config/explorer/kind", "config/explorer/"+c.name))
 	lastLine := strings.LastIndex(commands, "\n") + 1
 

@@ -1,4 +1,3 @@
-// Package docs reads the documentation as its readers do: what it names must
-// exist, every reason and metric must be explained, and the commands in blocks
-// marked "sh run" are run on the local Kubernetes by the package run.
+// Package docs parses the documentation for tests. Its own tests verify that the paths, make targets, tests, metrics
+// and alerts mentioned there exist. Package run executes the code blocks marked "sh run".
 package docs

@@ -8,25 +8,25 @@ import (
 	"testing"
 )
 
-// TestMetricsExist: alerts and the dashboard ask for metrics that there are.
+// TestMetricsExist verifies that the alerts and the dashboard query only documented metrics.
 func TestMetricsExist(t *testing.T) {
-	known := read(t, "docs/metrics.md")
+	metricsPage := readRepoFile(t, "docs/metrics.md")
 	for _, file := range []string{"config/monitoring/rules.yaml", "config/monitoring/dashboard/quorate.json"} {
-		found := regexp.MustCompile(`\b(?:quorate|etcd)_(?:cluster|schedule|disk|network|server|mvcc)_\w+`).FindAllString(read(t, file), -1)
-		if len(found) < 10 {
-			t.Fatalf("only %d metrics were found in %s", len(found), file)
+		metrics := regexp.MustCompile(`\b(?:quorate|etcd)_(?:cluster|schedule|disk|network|server|mvcc)_\w+`).FindAllString(readRepoFile(t, file), -1)
+		if len(metrics) < 10 {
+			t.Fatalf("only %d metrics were found in %s", len(metrics), file)
 		}
-		for _, name := range found {
-			if !strings.Contains(known, "| `"+strings.TrimSuffix(name, "_bucket")+"` |") {
-				t.Errorf("%s asks for %s, which docs/metrics.md does not have", file, name)
+		for _, name := range metrics {
+			if !strings.Contains(metricsPage, "| `"+strings.TrimSuffix(name, "_bucket")+"` |") {
+				t.Errorf("%s queries %s, which is not in docs/metrics.md", file, name)
 			}
 		}
 	}
 }
 
-// TestAlertsAreDocumented: each alert leads to what to do about it.
+// TestAlertsAreDocumented verifies that each alert links to its own runbook section.
 func TestAlertsAreDocumented(t *testing.T) {
-	page, rules := read(t, "docs/troubleshooting.md"), read(t, "config/monitoring/rules.yaml")
+	page, rules := readRepoFile(t, "docs/troubleshooting.md"), readRepoFile(t, "config/monitoring/rules.yaml")
 	alerts := regexp.MustCompile(`(?m)^ +- alert: (\w+)$`).FindAllStringSubmatch(rules, -1)
 	if len(alerts) < 10 {
 		t.Fatalf("only %d alerts were found", len(alerts))
@@ -34,14 +34,14 @@ func TestAlertsAreDocumented(t *testing.T) {
 	for _, alert := range alerts {
 		link := "runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#" + strings.ToLower(alert[1]) + "\n"
 		if !strings.Contains(rules, link) || !strings.Contains(page, "\n### "+alert[1]+"\n") {
-			t.Errorf("%s does not lead to a heading of its own in docs/troubleshooting.md", alert[1])
+			t.Errorf("%s does not link to its own heading in docs/troubleshooting.md", alert[1])
 		}
 	}
 }
 
-func read(t *testing.T, file string) string {
+func readRepoFile(t *testing.T, file string) string {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join(root, file))
+	content, err := os.ReadFile(filepath.Join(repoRoot, file))
 	if err != nil {
 		t.Fatal(err)
 	}

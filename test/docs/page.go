@@ -15,30 +15,30 @@ type Page struct {
 	Blocks     []Block
 }
 
-// Block is one fenced block.
+// Block is a fenced code block.
 type Block struct {
-	// Info is what follows the fence, such as "sh run".
+	// Info is the info string after the opening fence, such as "sh run".
 	Info string
-	// Line is that of the block's first line in its file.
+	// Line is the 1-based line number of the block's first line of content.
 	Line int
 	Text string
 }
 
-// Shell reports whether the block holds commands.
-func (b Block) Shell() bool { return b.Info == "sh" || b.Run() }
+// IsShell reports whether the block contains shell commands.
+func (b Block) IsShell() bool { return b.Info == "sh" || b.Run() }
 
-// Run reports whether the block's commands are run by a test.
-func (b Block) Run() bool { return b.Info == "sh run" }
+// IsRunnable reports whether the block is marked "sh run", which means that a test must execute it.
+func (b Block) Run /*=>IsRunnable*/ () bool { return b.Info == "sh run" }
 
-// Pages reads README.md, CONTRIBUTING.md and everything below docs.
-func Pages(root string) ([]Page, error) {
+// LoadPages reads README.md, CONTRIBUTING.md and all pages in docs. root is the path of the repository.
+func Pages /*=>LoadPages*/ (root string) ([]Page, error) {
 	paths := []string{"README.md", "CONTRIBUTING.md"}
 	for _, pattern := range []string{"docs/*.md", "docs/moving/*.md", "docs/decisions/*.md"} {
-		found, err := filepath.Glob(filepath.Join(root, pattern))
+		matches, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil {
-			return nil, fmt.Errorf("look for %s: %w", pattern, err)
+			return nil, fmt.Errorf("glob %s: %w", pattern, err)
 		}
-		for _, f := range found {
+		for _, f := range matches {
 			paths = append(paths, strings.TrimPrefix(f, root+string(filepath.Separator)))
 		}
 	}
@@ -48,36 +48,37 @@ func Pages(root string) ([]Page, error) {
 		if err != nil {
 			return nil, err
 		}
-		pages = append(pages, Page{Path: path, Text: string(text), Blocks: blocks(string(text))})
+		pages = append(pages, Page{Path: path, Text: string(text), Blocks: parseBlocks(string(text))})
 	}
 	return pages, nil
 }
 
-func blocks(text string) []Block {
+func parseBlocks(text string) []Block {
 	var all []Block
-	var open *Block
+	var current *Block
 	lines := bufio.NewScanner(strings.NewReader(text))
 	for n := 1; lines.Scan(); n++ {
-		info, fence := strings.CutPrefix(strings.TrimLeft(lines.Text(), " "), "```") // a list may have it
+		info, isFence := strings.CutPrefix(strings.TrimLeft(lines.Text(), " "), "```") // Fences inside lists are indented.
 		switch {
-		case fence && open == nil:
-			open = &Block{Info: info, Line: n + 1}
-		case fence:
-			all = append(all, *open)
-			open = nil
-		case open != nil:
-			open.Text += lines.Text() + "\n"
+		case isFence && current == nil:
+			current = &Block{Info: info, Line: n + 1}
+		case isFence:
+			all = append(all, *current)
+			current = nil
+		case current != nil:
+			current.Text += lines.Text() + "\n"
 		}
 	}
 	return all
 }
 
-// Commands returns the shell blocks from a heading, such as "## Install", to the end of the page.
+// Commands returns the shell blocks from a heading, such as "## Install", to the end of the page. It returns nil if
+// the heading does not exist.
 func (p Page) Commands(heading string) []string {
 	_, rest, _ := strings.Cut(p.Text, "\n"+heading+"\n")
 	var commands []string
-	for _, block := range blocks(rest) {
-		if block.Shell() {
+	for _, block := range parseBlocks(rest) {
+		if block.IsShell() {
 			commands = append(commands, block.Text)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// diagnostics prints the state of Kubernetes after a failure, before the test deletes anything.
-const diagnostics = `set +e
+// diagnosticsScript prints the state of Kubernetes after a failure, before the test deletes anything.
+const diagnosticsScript = `set +e
 kubectl get pods --all-namespaces -o wide
 kubectl get pvc,jobs,quorate -o wide
 kubectl describe quorate
@@ -29,24 +29,24 @@ type Shell struct {
 func (s Shell) Command(ctx context.Context, commands string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "bash", "-euxo", "pipefail", "-c", commands)
 	cmd.Dir, cmd.Env = s.Dir, s.Env
-	cmd.WaitDelay = 5 * time.Second // a port-forward left in the background holds the output
+	cmd.WaitDelay = 5 * time.Second // A background port-forward would keep the output pipe open.
 	return cmd
 }
 
-// Run returns the output and the trace of the commands. If one fails, Run logs the state of Kubernetes and ends the test.
+// Run returns the output and the trace of the commands. If one fails, Run logs the state of Kubernetes and fails the test.
 func (s Shell) Run(t *testing.T, commands string) string {
 	t.Helper()
-	output, err := s.output(commands, s.Timeout)
+	output, err := s.runWithTimeout(commands, s.Timeout)
 	if err != nil {
-		state, _ := s.output(diagnostics, 2*time.Minute) // its errors are part of the output
+		state, _ := s.runWithTimeout(diagnosticsScript, 2*time.Minute) // The script's errors are part of its output.
 		t.Log(state)
 		t.Fatalf("%v\n%s", err, output)
 	}
 	return output
 }
 
-// output does not use the test's context, which has ended when cleanup functions run.
-func (s Shell) output(commands string, timeout time.Duration) (string, error) {
+// runWithTimeout does not use the test's context, which is already canceled when cleanup functions run.
+func (s Shell) runWithTimeout(commands string, timeout time.Duration) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	output, err := s.Command(ctx, commands).CombinedOutput()

@@ -1,3 +1,2 @@
-// Package run runs the commands of the documentation on the local Kubernetes:
-// each block marked "sh run", page by page, as one reader would type them.
+// Package run executes the documentation's "sh run" blocks, page by page, on the local Kubernetes cluster.
 package run

@@ -5,6 +5,7 @@ package run
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -12,16 +13,20 @@ import (
 	"github.com/quorate/quorate/test/docs"
 )
 
-// order is the one in which a reader goes through the pages. docs/first-cluster.md
-// makes and deletes a cluster; what follows finds one.
-var order = []string{
+// pageOrder lists the pages in execution order. docs/first-cluster.md deletes its cluster, so the test recreates it
+// for the later pages.
+var pageOrder = []string{
 	"README.md", "docs/install.md", "docs/first-cluster.md", "docs/observe.md", "docs/troubleshooting.md", "docs/certificates.md",
-	"docs/scale.md", "docs/rollout.md", "docs/maintenance.md", "docs/replace-member.md", "docs/hibernate.md", "docs/volumes.md", "docs/backup.md", "docs/restore.md", "docs/uninstall.md",
+	"docs/scale.md", "docs/rollout.md", "docs/maintenance.md", "docs/replace-member.md", "docs/hibernate.md", "docs/volumes.md",
+	"docs/backup.md", "docs/restore.md", "docs/uninstall.md",
 }
 
 const namespace = "quorate-docs"
 
-// TestCommands runs them all in a namespace of their own.
+// promptingCommand matches the plugin commands that ask for confirmation, which fails without a terminal.
+var promptingCommand = regexp.MustCompile(`kubectl quorate (hibernate|replace|restore)\b`)
+
+// TestCommands verifies that every runnable block succeeds. The blocks run in a dedicated namespace.
 func TestCommands(t *testing.T) {
 	shell := newShell(t)
 	pages, err := docs.Pages(shell.root)
@@ -32,7 +37,7 @@ func TestCommands(t *testing.T) {
 	for _, page := range pages {
 		byPath[page.Path] = page
 	}
-	for _, path := range order {
+	for _, path := range pageOrder {
 		t.Run(path, func(t *testing.T) {
 			if path == "docs/certificates.md" || path == "docs/observe.md" {
 				shell.run(t, "kubectl apply -f config/samples/etcdcluster.yaml\nkubectl wait etcd/demo --for=condition=Ready --timeout=3m")
@@ -49,12 +54,12 @@ func TestCommands(t *testing.T) {
 		delete(byPath, path)
 	}
 	for path, page := range byPath {
-		if strings.HasPrefix(path, "docs/moving/") { // test/e2e runs them, against the etcd that is left
+		if strings.HasPrefix(path, "docs/moving/") { // test/e2e runs these pages, because they need an etcd to migrate from.
 			continue
 		}
 		for _, block := range page.Blocks {
 			if block.Run() {
-				t.Errorf("%s:%d is marked to be run, and no test does", path, block.Line)
+				t.Errorf("%s:%d is marked as runnable, but its page is not in pageOrder", path, block.Line)
 			}
 		}
 	}
@@ -62,8 +67,8 @@ func TestCommands(t *testing.T) {
 
 // shell runs commands from the repository's root against the local cluster.
 type shell struct {
-	root, folder string
-	env          []string
+	root, tempDir string
+	env           []string
 }
 
 func newShell(t *testing.T) *shell {
@@ -78,30 +83,31 @@ func newShell(t *testing.T) *shell {
 	}
 	config, err := os.ReadFile(filepath.Join(state, "kubeconfig"))
 	if err != nil {
-		t.Fatalf("there is no local Kubernetes: %v. Type: make test-docs", err)
+		t.Fatalf("there is no local Kubernetes: %v. Run: make test-docs", err)
 	}
-	s := &shell{root: root, folder: t.TempDir()}
-	// A copy: kubectl config writes into it, and the reader's own is never touched.
-	own := filepath.Join(s.folder, "kubeconfig")
-	if err := os.WriteFile(own, config, 0o600); err != nil {
+	s := &shell{root: root, tempDir: t.TempDir()}
+	// The test uses a copy of the kubeconfig, because `kubectl config` modifies it.
+	kubeconfigCopy := filepath.Join(s.tempDir, "kubeconfig")
+	if err := os.WriteFile(kubeconfigCopy, config, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.env = append(os.Environ(), "KUBECONFIG="+own, "PATH="+filepath.Join(state, "bin")+":"+os.Getenv("PATH"))
-	remove := "kubectl delete namespace " + namespace + " --ignore-not-found --timeout=2m"
-	s.run(t, remove)
+	s.env = append(os.Environ(), "KUBECONFIG="+kubeconfigCopy, "PATH="+filepath.Join(root, "bin")+":"+filepath.Join(state, "bin")+":"+os.Getenv("PATH"))
+	deleteNamespace := "kubectl delete namespace " + namespace + " --ignore-not-found --timeout=2m"
+	s.run(t, deleteNamespace)
 	s.run(t, "kubectl create namespace "+namespace+"\n"+
 		"kubectl label namespace "+namespace+" pod-security.kubernetes.io/enforce=restricted\n"+
 		"kubectl config set-context --current --namespace="+namespace)
-	t.Cleanup(func() { s.run(t, remove) })
+	t.Cleanup(func() { s.run(t, deleteNamespace) })
 	return s
 }
 
 func (s *shell) run(t *testing.T, commands string) {
 	t.Helper()
-	docs.Shell{Dir: s.root, Env: s.env, Timeout: 6 * time.Minute}.Run(t, s.local(commands))
+	docs.Shell{Dir: s.root, Env: s.env, Timeout: 6 * time.Minute}.Run(t, s.adaptCommands(commands))
 }
 
-// local keeps files that a command writes out of the repository.
-func (s *shell) local(commands string) string {
-	return strings.ReplaceAll(commands, "> authorities.yaml", "> "+filepath.Join(s.folder, "authorities.yaml"))
+// adaptCommands skips confirmation prompts, and redirects output files out of the repository.
+func (s *shell) adaptCommands(commands string) string {
+	commands = promptingCommand.ReplaceAllString(commands, "$0 --yes")
+	return strings.ReplaceAll(commands, "> authorities.yaml", "> "+filepath.Join(s.tempDir, "authorities.yaml"))
 }

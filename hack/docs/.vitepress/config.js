@@ -1,0 +1,54 @@
+import path from "node:path";
+import { slug } from "github-slugger";
+import { defineConfig } from "vitepress";
+import { checkLinks, rewriteLinks } from "../links.js";
+import { buildSidebar, findFirstLink } from "../navigation.js";
+import { docsDir, repoRoot, repoURL, toSitePath } from "../pages.js";
+
+const sidebar = buildSidebar();
+
+// renderDiagrams passes Mermaid blocks, which GitHub renders natively, to the theme's component.
+function renderDiagrams(md) {
+  const renderFence = md.renderer.rules.fence;
+  md.renderer.rules.fence = (tokens, i, ...rest) =>
+    tokens[i].info.trim() === "mermaid" ? `<MermaidDiagram source="${md.utils.escapeHtml(tokens[i].content)}" />` : renderFence(tokens, i, ...rest);
+}
+
+export default defineConfig({
+  title: "Quorate",
+  description: "A Kubernetes operator for etcd",
+  base: process.env.DOCS_BASE,
+  srcDir: docsDir,
+  outDir: path.join(repoRoot, "dist/docs"),
+  rewrites: toSitePath,
+  metaChunk: true,
+  // checkLinks replaces the built-in check, which ignores anchors.
+  ignoreDeadLinks: true,
+  buildEnd: checkLinks,
+  markdown: {
+    // Pages use GitHub's Markdown dialect: the same anchors, and no special meaning for braces.
+    anchor: { slugify: slug },
+    attrs: { disable: true },
+    config: (md) => md.use(rewriteLinks).use(renderDiagrams),
+  },
+  vite: {
+    // The pages compile to modules that import Vue, but docs/ has no node_modules directory.
+    resolve: { alias: { "vue/server-renderer": path.join(repoRoot, "hack/docs/node_modules/vue/server-renderer/index.mjs") } },
+    // The search index is one large chunk, which is loaded on demand.
+    build: { chunkSizeWarningLimit: 2000 },
+  },
+  themeConfig: {
+    sidebar,
+    nav: [...sidebar.map((section) => ({ text: section.text, link: findFirstLink(section) })), { text: "GitHub", link: repoURL }],
+    outline: [2, 3],
+    editLink: { pattern: `${repoURL}/blob/main/docs/:path`, text: "View this page on GitHub" },
+    search: {
+      provider: "local",
+      options: {
+        detailedView: true,
+        // Guides rank above design decisions on the same topic.
+        miniSearch: { searchOptions: { combineWith: "AND", boostDocument: (id) => (id.includes("/decisions/") ? 0.3 : 1) } },
+      },
+    },
+  },
+});

@@ -1,0 +1,21 @@
+# The documentation site. VitePress builds it from docs/, with the configuration in hack/docs. It requires Node.js 20 or later.
+
+# The URL path under which the site is served, such as /quorate/.
+DOCS_BASE ?= /
+DOCS_PORT ?= 4173
+
+docs_modules := hack/docs/node_modules/.package-lock.json
+vitepress = cd hack/docs && DOCS_BASE="$(DOCS_BASE)" node_modules/.bin/vitepress
+
+.PHONY: docs
+docs: $(docs_modules) ## Build the documentation site into dist/docs, and check its links and anchors
+	@$(vitepress) build
+
+.PHONY: docs-serve
+docs-serve: docs ## Build the documentation site and preview it; DOCS_PORT=4173
+	@$(vitepress) preview --port $(DOCS_PORT)
+
+$(docs_modules): hack/docs/package.json hack/docs/package-lock.json
+	@command -v npm >/dev/null || { echo "the documentation site requires Node.js 20 or later, with npm" >&2; exit 1; }
+	@cd hack/docs && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
+	@touch $@
