@@ -33,7 +33,7 @@ export default defineConfig({
   },
   vite: {
     // The pages compile to modules that import Vue, but docs/ has no node_modules directory.
-    resolve: { alias: { "vue/server-renderer": path.join(repoRoot, "hack/docs/node_modules/vue/server-renderer/index.mjs") } },
+    resolve: { alias: { vue: path.join(repoRoot, "hack/docs/node_modules/vue") } },
     // The search index is one large chunk, which is loaded on demand.
     build: { chunkSizeWarningLimit: 2000 },
   },
@@ -46,8 +46,15 @@ export default defineConfig({
       provider: "local",
       options: {
         detailedView: true,
-        // Guides rank above design decisions on the same topic.
-        miniSearch: { searchOptions: { combineWith: "AND", boostDocument: (id) => (id.includes("/decisions/") ? 0.3 : 1) } },
+        miniSearch: {
+          // Minimal stemming, so that "restore" finds "Restoring".
+          options: { processTerm: (term) => term.toLowerCase().replace(/(.{4})(ing|es|e|s)$/, "$1") },
+          searchOptions: {
+            combineWith: "AND",
+            // Guides rank above background pages on the same topic.
+            boostDocument: (id) => (/\/(decisions|architecture|benchmarks|promises|reference|limits)\b/.test(id) ? 0.4 : 1),
+          },
+        },
       },
     },
   },
