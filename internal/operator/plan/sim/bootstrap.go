@@ -6,239 +6,241 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// bootstrap is how the cluster forms: what the record says of it, and what has come of it.
-// Grants are numbered as they are made. The number is the token, and names the cluster that
-// forms under it.
+// bootstrap is the recorded and the true state of the cluster's bootstrap. A grant is one bootstrap attempt: a token
+// and the volumes that may use it. Grants are numbered in order of creation. The number is the token, and also
+// identifies the cluster that forms under it.
 type bootstrap struct {
-	grants uint8
-	// list is the grant whose members have found each other: the member list is theirs.
-	list uint8
-	// wrote: a client was served.
-	wrote bool
-	// formed is the cluster that the record names, named are all that it ever did, by bit.
-	formed, named uint8
-	// token and volumes are the grant that the record shows. retrying: it has failed.
-	token    uint8
-	volumes  [ordinals]uint8
-	retrying bool
+	grantCount uint8
+	// activeToken is the grant whose members have formed a quorum. The member list belongs to that cluster.
+	activeToken uint8
+	// hasWrites is true once the cluster has acknowledged a write.
+	hasWrites bool
+	// recordedCluster is the token of the cluster in the record. everRecorded is a bit mask of all tokens that were
+	// ever recorded.
+	recordedCluster, everRecorded uint8
+	// token and volumes are the grant in the record. failed is true if that grant has failed.
+	token   uint8
+	volumes [maxPods]uint8
+	failed  bool
 }
 
-// formedLongAgo is the bootstrap of a cluster of which no volume waits any more.
-var formedLongAgo = bootstrap{grants: 1, list: 1, wrote: true, formed: 1, named: 1 << 1}
+// completedBootstrap is the state of a bootstrap for which no volume is waiting any more.
+var completedBootstrap = bootstrap{grantCount: 1, activeToken: 1, hasWrites: true, recordedCluster: 1, everRecorded: 1 << 1}
 
-// unform makes it a cluster that was just applied, and whose pods have come up.
-func (w *World) unform() {
-	w.bootstrap = bootstrap{}
-	for i := range w.nodes {
-		if n := &w.nodes[i]; n.pod == running {
-			*n = node{pod: running, podUID: 1, claim: bound, claimUID: 1, class: 1, size: 1, volume: 1}
+// resetToUnformed turns the state into a newly created cluster whose pods run on empty volumes.
+func (s *State) resetToUnformed() {
+	s.bootstrap = bootstrap{}
+	for i := range s.nodes {
+		if n := &s.nodes[i]; n.pod == podRunning {
+			*n = node{pod: podRunning, podUID: 1, pvc: pvcBound, pvcUID: 1, class: 1, size: 1, volume: 1}
 		}
 	}
 }
 
-// runsUnder reports whether the ordinal's etcd runs as a member of the cluster of that token.
-func (n *node) runsUnder(token uint8) bool {
-	return n.token == token && n.alive() && n.data == data && !n.refuses()
+// isRunningIn reports whether etcd runs as a member of the cluster with the given token.
+func (n *node) isRunningIn(token uint8) bool {
+	return n.token == token && n.isAgentUp() && n.contents == dataIntact && !n.isStartRefused()
 }
 
-// form lets the members of a grant find each other for the first time: from then on the
-// member list is theirs.
-func (w *World) form(token uint8) bool {
-	count := w.count(func(n *node) bool { return n.runsUnder(token) })
-	if token == w.bootstrap.list || !etcd.HasQuorum(count, int(w.spec.replicas)) {
+// formCluster lets the members of a grant form their first quorum, and reports whether they can. From then on the
+// member list belongs to their cluster.
+func (s *State) formCluster(token uint8) bool {
+	count := s.countNodes(func(n *node) bool { return n.isRunningIn(token) })
+	if token == s.bootstrap.activeToken || !etcd.HasQuorum(count, int(s.spec.replicas)) {
 		return false
 	}
-	w.breach(w.remembersOther(token), "a second cluster has a quorum beside one that was recorded, or served")
-	w.bootstrap.list, w.bootstrap.wrote, w.leader = token, false, nobody
-	for i := range w.nodes {
-		n := &w.nodes[i]
-		n.id, n.learner, n.started, n.bootstrapped = 0, false, false, false
+	s.recordViolationIf(s.hasEvidenceOfOtherCluster(token), "a second cluster has a quorum beside one that was recorded, or served")
+	s.bootstrap.activeToken, s.bootstrap.hasWrites, s.leader = token, false, noOrdinal
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		n.id, n.learner, n.started, n.idUsed = 0, false, false, false
 		switch {
-		case i >= int(w.spec.replicas):
+		case i >= int(s.spec.replicas):
 		case n.token == token:
-			n.id, n.started, n.bootstrapped = n.authorized, n.runsUnder(token), true
+			n.id, n.started, n.idUsed = n.authorizedID, n.isRunningIn(token), true
 		default:
-			n.id = fresh
+			n.id = freshID
 		}
-		if n.started && w.leader == nobody {
-			w.leader = int8(i)
+		if n.started && s.leader == noOrdinal {
+			s.leader = int8(i)
 		}
 	}
 	return true
 }
 
-// remembersOther reports whether anything still shows that another cluster was recorded, or served.
-func (w *World) remembersOther(token uint8) bool {
-	if w.bootstrap.formed != 0 && w.bootstrap.formed != token {
+// hasEvidenceOfOtherCluster reports whether the record, a PVC or a volume shows that a cluster with another token was
+// recorded or has served clients.
+func (s *State) hasEvidenceOfOtherCluster(token uint8) bool {
+	if s.bootstrap.recordedCluster != 0 && s.bootstrap.recordedCluster != token {
 		return true
 	}
-	return w.some(func(n *node) bool {
-		return n.marked != 0 && n.marked != token || n.told && n.token != token
+	return s.anyNode(func(n *node) bool {
+		return n.markedCluster != 0 && n.markedCluster != token || n.confirmed && n.token != token
 	})
 }
 
-// record writes what an order says of the bootstrap: all at once. Like act it looks at the
-// claims before; what agents say may have changed since it asked them.
-func (w *World) record(o order) {
-	b := &w.bootstrap
-	marked := w.some(func(n *node) bool { return n.marked != 0 })
-	if (o.kind == grant || o.kind == failBootstrap) && (b.formed != 0 || marked) {
+// recordBootstrap writes a bootstrap operation to the record atomically. Like package act, it checks the PVCs first.
+// The agents' state may have changed since the operator queried them.
+func (s *State) recordBootstrap(o operation) {
+	b := &s.bootstrap
+	hasMarkedPVC := s.anyNode(func(n *node) bool { return n.markedCluster != 0 })
+	if (o.kind == opBeginBootstrap || o.kind == opFailBootstrap) && (b.recordedCluster != 0 || hasMarkedPVC) {
 		return
 	}
 	switch o.kind {
-	case grant:
-		b.grants++
-		b.token, b.volumes, b.retrying = b.grants, o.volumes, false
-	case resume, failBootstrap:
-		b.token, b.volumes, b.retrying = o.token, o.volumes, o.kind == failBootstrap
-	case forgetBootstrap:
-		b.forgetGrant()
-	case recordFormed:
-		b.formed = o.token
-		b.named |= 1 << o.token
+	case opBeginBootstrap:
+		b.grantCount++
+		b.token, b.volumes, b.failed = b.grantCount, o.volumes, false
+	case opResumeBootstrap, opFailBootstrap:
+		b.token, b.volumes, b.failed = o.token, o.volumes, o.kind == opFailBootstrap
+	case opForgetBootstrap:
+		b.clearGrant()
+	case opRecordFormed:
+		b.recordedCluster = o.token
+		b.everRecorded |= 1 << o.token
 	}
 }
 
-// tell is one request to the agent of an ordinal.
-func (w *World) tell(o order, i int) {
-	switch n := &w.nodes[i]; o.kind {
-	case authorize:
-		w.authorize(o, i)
-	case confirm:
-		w.confirm(o, n)
-	case halt:
-		w.halt(o, n)
+// callAgent delivers one request to the agent of ordinal i.
+func (s *State) callAgent(o operation, i int) {
+	switch n := &s.nodes[i]; o.kind {
+	case opAuthorizeVolumes:
+		s.authorizeVolume(o, i)
+	case opConfirmFormed:
+		s.confirmFormed(o, n)
+	case opHaltEtcd:
+		s.haltEtcd(o, n)
 	default:
-		w.discard(o, n)
+		s.discardBootstrap(o, n)
 	}
 }
 
-// authorize is the agent's part: it takes the volume that was granted, unless that belongs to
-// another cluster already.
-func (w *World) authorize(o order, i int) {
-	n := &w.nodes[i]
-	if n.volume != o.volumes[i] || n.holds() || n.told || n.token != 0 && n.token != o.token {
+// authorizeVolume models the agent, which accepts a grant for its volume unless the volume already belongs to another
+// cluster.
+func (s *State) authorizeVolume(o operation, i int) {
+	n := &s.nodes[i]
+	if n.volume != o.volumes[i] || n.hasData() || n.confirmed || n.token != 0 && n.token != o.token {
 		return
 	}
 	if n.token == 0 {
-		n.authorized, n.log = fresh, current
-		if w.bootstrap.list == o.token && n.id != 0 && !n.learner { // the cluster has formed without it
-			n.authorized, n.bootstrapped = n.id, true
-			if w.bootstrap.wrote {
-				n.log = far
+		n.authorizedID, n.log = freshID, logCurrent
+		if s.bootstrap.activeToken == o.token && n.id != 0 && !n.learner { // The cluster has formed without this member.
+			n.authorizedID, n.idUsed = n.id, true
+			if s.bootstrap.hasWrites {
+				n.log = logFarBehind
 			}
 		}
 	}
-	n.token, n.founder, n.data = o.token, true, data
-	n.alone = w.only == telling && o.volumes[1] == 0 // explorations begin with New(1) for that
+	n.token, n.initialMember, n.contents = o.token, true, dataIntact
+	n.singleMember = s.scope == scopeStory && o.volumes[1] == 0 // Explorations get a single-member cluster from New(1) instead.
 }
 
-// confirm tells an agent that its cluster is formed: from then on it serves clients.
-func (w *World) confirm(o order, n *node) {
-	if n.token == o.token && n.data != empty && n.data != unstarted {
-		n.told = true
-		w.breach(w.bootstrap.named&(1<<n.token) == 0, "clients are served by a cluster that was not recorded")
+// confirmFormed notifies an agent that its cluster is formed. From then on the member serves clients.
+func (s *State) confirmFormed(o operation, n *node) {
+	if n.token == o.token && n.contents != dataNone && n.contents != dataUnstarted {
+		n.confirmed = true
+		s.recordViolationIf(s.bootstrap.everRecorded&(1<<n.token) == 0, "clients are served by a cluster that was not recorded")
 	}
 }
 
-// discard wipes what a bootstrap that has failed left on a volume. The agent refuses where
-// clients were served; it should never be asked.
-func (w *World) discard(o order, n *node) {
+// discardBootstrap wipes the data of a failed bootstrap from a volume. The agent rejects the request if the volume has
+// served clients, but sending such a request is already a violation.
+func (s *State) discardBootstrap(o operation, n *node) {
 	if n.token != o.token {
 		return
 	}
-	wrote := w.bootstrap.wrote && n.token == w.bootstrap.list && n.log != far
-	w.breach(n.told, "a volume of a formed cluster is told to wipe itself")
-	w.breach(wrote, "a volume with a client's write is told to wipe itself")
-	if !n.told && !wrote {
-		n.wiped()
+	hasClientWrite := s.bootstrap.hasWrites && n.token == s.bootstrap.activeToken && n.log != logFarBehind
+	s.recordViolationIf(n.confirmed, "a volume of a formed cluster is told to wipe itself")
+	s.recordViolationIf(hasClientWrite, "a volume with a client's write is told to wipe itself")
+	if !n.confirmed && !hasClientWrite {
+		n.wipeVolume()
 	}
 }
 
-// wiped is a volume with nothing on it.
-func (n *node) wiped() {
-	n.data, n.authorized, n.token, n.founder, n.told = empty, 0, 0, false, false
-	n.halted, n.survived, n.odd, n.hashes = false, false, false, [comparisons]hash{}
-	n.alone, n.removed, n.log, n.unapplied, n.foreign, n.whole = false, false, far, false, own, 0
+func (n *node) wipeVolume() {
+	n.contents, n.authorizedID, n.token, n.initialMember, n.confirmed = dataNone, 0, 0, false, false
+	n.halted, n.isSurvivor, n.hasWrongKeys, n.hashes = false, false, false, [comparisonSlots]hashResult{}
+	n.singleMember, n.removed, n.log, n.snapshotUnapplied, n.owner, n.dbProgress = false, false, logFarBehind, false, ownerSelf, 0
 }
 
-// forget is a record that is lost.
-func (b *bootstrap) forget() {
-	b.formed = 0
-	b.forgetGrant()
+// clearRecord models the loss of the record.
+func (b *bootstrap) clearRecord() {
+	b.recordedCluster = 0
+	b.clearGrant()
 }
 
-func (b *bootstrap) forgetGrant() { b.token, b.volumes, b.retrying = 0, [ordinals]uint8{}, false }
+func (b *bootstrap) clearGrant() { b.token, b.volumes, b.failed = 0, [maxPods]uint8{}, false }
 
-// view is the record's grant as the planner sees it.
-func (b *bootstrap) view() *state.Bootstrap {
+// observeGrant returns the recorded grant in the planner's form, or nil if there is none.
+func (b *bootstrap) observeGrant() *state.Bootstrap {
 	if b.token == 0 {
 		return nil
 	}
-	bootstrap := &state.Bootstrap{Token: tokens[b.token], Discarding: b.retrying}
+	bootstrap := &state.Bootstrap{Token: tokens[b.token], Discarding: b.failed}
 	for i, v := range b.volumes {
 		if v != 0 {
-			bootstrap.Members = append(bootstrap.Members, state.BootstrapMember{Name: names[i], VolumeID: volumeIDs[i][v]})
+			bootstrap.Members = append(bootstrap.Members, state.BootstrapMember{Name: memberNames[i], VolumeID: volumeIDs[i][v]})
 		}
 	}
 	return bootstrap
 }
 
-// simplify forgets what does not matter to a cluster that only forms: who leads, and who has
-// led before. A member whose claim is deleted hands leadership over, so there it does.
-func (w *World) simplify() {
-	serves := w.serves()
-	if !w.some(func(n *node) bool { return n.claim == deleting }) {
-		w.leader = nobody
+// abstractLeadership merges states that differ only in the current and earlier leaders, which do not matter in a
+// coarse scope. The leader is kept while a PVC is being deleted, because the member on that PVC must transfer leadership.
+func (s *State) abstractLeadership() {
+	hasLeader := s.hasLeader()
+	if !s.anyNode(func(n *node) bool { return n.pvc == pvcDeleting }) {
+		s.leader = noOrdinal
 	}
-	for i := range w.nodes {
-		n := &w.nodes[i]
-		n.joined = serves && n.up() && n.started
-		if n.joined && w.leader == nobody {
-			w.leader = int8(i)
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		n.joined = hasLeader && n.isUp() && n.started
+		if n.joined && s.leader == noOrdinal {
+			s.leader = int8(i)
 		}
-		if n.log == far && n.holds() {
-			n.log = behind
+		if n.log == logFarBehind && n.hasData() {
+			n.log = logBehind
 		}
 	}
 }
 
-// settle forgets a grant of which no volume waits any more, since no rule asks for it then.
-func (w *World) settle() {
-	b := &w.bootstrap
-	if w.only == telling || b.formed == 0 || b.formed != b.list || w.some(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.told }) {
+// normalizeBootstrap clears a grant for which no volume is waiting, because no rule reads it any more.
+func (s *State) normalizeBootstrap() {
+	b := &s.bootstrap
+	if s.scope == scopeStory || b.recordedCluster == 0 || b.recordedCluster != b.activeToken ||
+		s.anyNode(func(n *node) bool { return n.id != 0 && !n.started || n.token != 0 && !n.confirmed }) {
 		return
 	}
-	b.forgetGrant()
-	for i := range w.nodes {
-		w.nodes[i].founder = false
+	b.clearGrant()
+	for i := range s.nodes {
+		s.nodes[i].initialMember = false
 	}
 }
 
-// bootstrapOrder is an action of a bootstrap as an order. What agents are told is as the
-// record says at that moment: act checks its resourceVersion.
-func (w *World) bootstrapOrder(o order, a action.Action) order {
-	granted := func(token string, members []state.BootstrapMember) {
+// withBootstrapArgs returns o with the arguments of a bootstrap action. Requests to agents use the current record,
+// because package act checks the record's resourceVersion.
+func (s *State) withBootstrapArgs(o operation, a action.Action) operation {
+	setGrant := func(token string, members []state.BootstrapMember) {
 		o.token = tokenNumber(token)
 		for _, m := range members {
-			o.volumes[ordinal(m.Name)] = volumeNumber(m.VolumeID)
+			o.volumes[ordinalOf(m.Name)] = volumeNumber(m.VolumeID)
 		}
 	}
 	switch a := a.(type) {
 	case action.BeginBootstrap:
-		granted("", a.Members)
+		setGrant("", a.Members)
 	case action.ResumeBootstrap:
-		granted(a.Token, a.Members)
+		setGrant(a.Token, a.Members)
 	case action.FailBootstrap:
-		granted(a.Token, a.Members)
+		setGrant(a.Token, a.Members)
 	case action.RecordFormed:
 		o.token = tokenOf(a.ClusterID)
 	case action.AuthorizeVolumes:
-		o.members, o.token, o.volumes = maskOf(a.Members), w.bootstrap.token, w.bootstrap.volumes
+		o.members, o.token, o.volumes = maskOf(a.Members), s.bootstrap.token, s.bootstrap.volumes
 	case action.ConfirmFormed:
-		o.members, o.token = maskOf(a.Members), w.bootstrap.formed
+		o.members, o.token = maskOf(a.Members), s.bootstrap.recordedCluster
 	case action.DiscardBootstrap:
-		o.members, o.token = maskOf(a.Members), w.bootstrap.token
+		o.members, o.token = maskOf(a.Members), s.bootstrap.token
 	}
 	return o
 }

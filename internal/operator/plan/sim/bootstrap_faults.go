@@ -10,82 +10,83 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// bootstrapFaults are those that a cluster meets that forms.
-func (w *World) bootstrapFaults(s *steps) {
-	for i := range int(w.spec.replicas) {
-		n := &w.nodes[i]
-		w.crash(s, i)
-		w.freeze(s, i)
-		if n.data == data && (!n.started || n.id != n.authorized) {
-			w.nodeStep(s, isCutShortAtBootstrap, i, func(n *node) { n.cutShort() })
+// addBootstrapFaults adds the faults of scopeBootstrap.
+func (s *State) addBootstrapFaults(out *transitions) {
+	for i := range int(s.spec.replicas) {
+		n := &s.nodes[i]
+		s.addCrash(out, i)
+		s.addStaleCache(out, i)
+		if n.contents == dataIntact && (!n.started || n.id != n.authorizedID) {
+			s.addNodeTransition(out, crashedDuringBootstrap, i, func(n *node) { n.crashBeforeFirstVote() })
 		}
-		w.nodeStep(s, losesAll, i, func(n *node) {
-			n.wiped()
-			n.volume, n.claimUID, n.podUID, n.mark, n.marked, n.found, n.down = fresh, fresh, fresh, 0, 0, 0, true
+		s.addNodeTransition(out, pvcAndVolumeLost, i, func(n *node) {
+			n.wipeVolume()
+			n.volume, n.pvcUID, n.podUID, n.markedMember, n.markedCluster, n.corruptStarts, n.crashed = freshID, freshID, freshID, 0, 0, 0, true
 		})
 	}
-	if w.bootstrap.formed != 0 || w.bootstrap.token != 0 {
-		w.step(s, reapplied, 0, func(w *World) {
-			w.bootstrap.forget()
-			if w.pending.records() {
-				w.pending = order{} // it is for another UID
+	if s.bootstrap.recordedCluster != 0 || s.bootstrap.token != 0 {
+		s.addTransition(out, reappliedKeepingPods, 0, func(s *State) {
+			s.bootstrap.clearRecord()
+			if s.pending.isRecordWrite() {
+				s.pending = operation{} // The write is for the UID of the deleted EtcdCluster.
 			}
 		})
 	}
-	w.operatorFaults(s)
+	s.addOperatorFaults(out)
 }
 
-// cutShort leaves a log without a vote. Once its cluster is formed that is a loss.
-func (n *node) cutShort() {
-	n.down, n.data = n.pod == running, unstarted
-	if n.told {
-		n.data, n.log = corrupt, far
+// crashBeforeFirstVote leaves a log that contains no vote. If the cluster is confirmed as formed, such a log counts as
+// data loss.
+func (n *node) crashBeforeFirstVote() {
+	n.crashed, n.contents = n.pod == podRunning, dataUnstarted
+	if n.confirmed {
+		n.contents, n.log = dataCorrupt, logFarBehind
 	}
 }
 
-// reachesSome are the ways in which an operator dies that tells several at once.
-func (w *World) reachesSome(s *steps) {
-	for i := range w.nodes {
+// addPartialDeliveries adds the faults in which the operator crashes while it calls several agents concurrently. The
+// request reaches either one agent or all but one.
+func (s *State) addPartialDeliveries(out *transitions) {
+	for i := range s.nodes {
 		bit := uint8(1) << i
-		if w.pending.members&bit == 0 || w.pending.members == bit {
+		if s.pending.members&bit == 0 || s.pending.members == bit {
 			continue
 		}
-		w.diesHaving(s, reachesOne, i, bit)
-		w.diesHaving(s, missesOne, i, w.pending.members&^bit)
+		s.addPartialDelivery(out, deliveredToOne, i, bit)
+		s.addPartialDelivery(out, deliveredToAllButOne, i, s.pending.members&^bit)
 	}
 }
 
-func (w *World) diesHaving(s *steps, v verb, i int, reached uint8) {
-	next, o := *w, w.pending
-	next.pending, o.members = order{}, reached
-	next.finish(o)
-	s.addOrder(v, i, next, w.pending)
+func (s *State) addPartialDelivery(out *transitions, event label, i int, recipients uint8) {
+	next, o := *s, s.pending
+	next.pending, o.members = operation{}, recipients
+	next.applyAllEffects(o)
+	out.addWithOperation(event, i, next, s.pending)
 }
 
-// judgeBootstrap says which rule of a bootstrap an action breaks, by nothing but what was
-// observed.
-func judgeBootstrap(a action.Action, o state.Observation) Breach {
+// checkBootstrap returns the bootstrap invariant that an action violates. It uses only the observation, not the true state.
+func checkBootstrap(a action.Action, o state.Observation) Violation {
 	switch a := a.(type) {
 	case action.BeginBootstrap:
-		empty := a.Restore == nil && len(o.OtherEpochPVCs) > 0
-		return cmp.Or(judgeGrant(a.Members, &o), when(empty, "a cluster is to form empty in the place of data"))
+		ignoresData := a.Restore == nil && len(o.OtherEpochPVCs) > 0
+		return cmp.Or(checkGrant(a.Members, &o), violationIf(ignoresData, "a cluster is to form empty in the place of data"))
 	case action.AuthorizeVolumes:
-		return judgeAuthorize(a.Members, &o)
+		return checkAuthorizeVolumes(a.Members, &o)
 	case action.ConfirmFormed:
-		return judgeConfirm(a, &o)
+		return checkConfirmFormed(a, &o)
 	case action.FailBootstrap, action.DiscardBootstrap:
-		return when(o.WasFormed(), "a cluster that was formed is to be wiped")
+		return violationIf(o.WasFormed(), "a cluster that was formed is to be wiped")
 	default:
 		return ""
 	}
 }
 
-func judgeGrant(members []state.BootstrapMember, o *state.Observation) Breach {
+func checkGrant(members []state.BootstrapMember, o *state.Observation) Violation {
 	if o.WasFormed() || o.Record.Bootstrap != nil {
 		return "a cluster is to form although something remembers one"
 	}
-	for _, granted := range members {
-		m := o.Members[ordinal(granted.Name)]
+	for _, member := range members {
+		m := o.Members[ordinalOf(member.Name)]
 		if m.Agent == nil || m.Agent.State != memberapi.StateWaiting || m.Agent.Volume.Contents == memberapi.ContentsData || m.Agent.Volume.Authorization != nil {
 			return "a cluster is to form on a volume that did not say that it is empty"
 		}
@@ -93,13 +94,13 @@ func judgeGrant(members []state.BootstrapMember, o *state.Observation) Breach {
 	return ""
 }
 
-func judgeAuthorize(members []etcd.MemberName, o *state.Observation) Breach {
+func checkAuthorizeVolumes(members []etcd.MemberName, o *state.Observation) Violation {
 	b := o.Record.Bootstrap
 	if b == nil || b.Discarding {
 		return "a volume is authorized without a grant"
 	}
 	for _, name := range members {
-		m := o.Members[ordinal(name)]
+		m := o.Members[ordinalOf(name)]
 		if m.Agent == nil || !slices.Contains(b.Members, state.BootstrapMember{Name: name, VolumeID: m.Agent.Volume.ID}) {
 			return "a volume is authorized that was not granted"
 		}
@@ -107,20 +108,20 @@ func judgeAuthorize(members []etcd.MemberName, o *state.Observation) Breach {
 	return ""
 }
 
-func judgeConfirm(a action.ConfirmFormed, o *state.Observation) Breach {
-	marked := 0
+func checkConfirmFormed(a action.ConfirmFormed, o *state.Observation) Violation {
+	markedPVCs := 0
 	for _, m := range o.Members {
 		if m.Claim != nil && m.Claim.Formed == a.ClusterID {
-			marked++
+			markedPVCs++
 		}
 	}
 	for _, name := range a.Members {
-		if o.Members[ordinal(name)].Agent.Volume.Contents != memberapi.ContentsData {
+		if o.Members[ordinalOf(name)].Agent.Volume.Contents != memberapi.ContentsData {
 			return "an empty volume is to serve clients"
 		}
 	}
 	if o.Record.ClusterID != a.ClusterID {
 		return "clients are to be served before the cluster is recorded"
 	}
-	return when(!etcd.HasQuorum(marked, len(o.Members)), "clients are to be served before the claims of a quorum are marked")
+	return violationIf(!etcd.HasQuorum(markedPVCs, len(o.Members)), "clients are to be served before the claims of a quorum are marked")
 }

@@ -1,21 +1,20 @@
-// Package sim is a small world in which the planner is explored: members,
-// volumes, pods, the StatefulSet controller, etcd with its rules, and an
-// operator that decides by plan.Next and may fail between any two effects.
+// Package sim is a model checker for the planner. The model contains members, volumes, pods, the StatefulSet
+// controller, etcd, and an operator that decides with plan.Next and can crash between any two effects of an action.
 //
-// A World is a value, so that it can be a key. Its steps are what may happen
-// next: what comes by itself (nature), what costs a fault, what a user does to
-// the spec, and what the operator does. Explore walks through all of them up to
-// a budget of faults, Walk through a random few of a larger world. After each
-// step the promises are judged (judge.go, last_copy.go), and from each world on, once faults
-// end, the cluster must come to rest as the spec asks (rest.go).
+// A State is a comparable value. Its transitions are progress of the environment (environment.go), faults (faults.go),
+// spec changes (spec.go) and steps of the operator (operator.go). Explore visits every state that is reachable within
+// a budget of faults. Walk follows random traces through larger models.
 //
-// A story is the list of steps that leads to a breach. Its lines are the names
-// of the steps, so that it replays: testdata/*.txt.
+// Safety invariants are checked on every transition (invariants.go, last_copy.go). Liveness is checked from every
+// state: once faults stop, a fair run must reach a quiescent state, in which neither the environment nor the operator
+// has work left, and that state must match the spec (liveness.go).
 //
-// A world may be about one thing alone: a cluster that forms (bootstrap.go), or a restore from a
-// survivor (recovery.go). It then has the faults that matter there, and leaves out what the
-// planner does to a formed cluster otherwise: see scope.
+// A trace is a list of transition labels, and a counterexample is a trace that leads to a violation. The files in
+// testdata replay traces as regression tests.
 //
-// The planner's own stories, ../testdata/*.txt, are told in a World too: see Story, and Story.Tell
-// for their words.
+// A scope restricts an exploration to a bootstrap (bootstrap.go), a restore from a survivor (survivor_recovery.go) or
+// an in-place restore (restore_in_place.go), with the faults that matter there. The first two scopes omit the
+// planner's other changes to a formed cluster.
+//
+// The planner's stories, ../testdata/*.txt, run on the same model. See Story, and Story.ApplyLine for their syntax.
 package sim

@@ -6,135 +6,136 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// elect makes a voter that runs the leader, if a quorum gives it its votes:
-// those whose log is not longer.
-func (w *World) elect(i int) bool {
-	c := &w.nodes[i]
-	if w.serves() || !c.voter() || !c.up() {
+// electLeader makes the running voter i the leader if a quorum votes for it, and reports whether it did. A member
+// votes for a candidate whose log is at least as long as its own.
+func (s *State) electLeader(i int) bool {
+	candidate := &s.nodes[i]
+	if s.hasLeader() || !candidate.isVoter() || !candidate.isUp() {
 		return false
 	}
-	votes := w.voters(func(_ int, n *node) bool { return n.up() && n.log <= c.log })
-	if !etcd.HasQuorum(votes, w.size()) {
+	votes := s.countVoters(func(_ int, n *node) bool { return n.isUp() && n.log <= candidate.log })
+	if !etcd.HasQuorum(votes, s.clusterSize()) {
 		return false
 	}
-	w.leader = int8(i)
-	if c.log != current {
-		w.breach(!w.excused, "a leader was elected that lacks acknowledged writes")
-		c.log = current
+	s.leader = int8(i)
+	if candidate.log != logCurrent {
+		s.recordViolationIf(!s.durabilityWaived, "a leader was elected that lacks acknowledged writes")
+		candidate.log = logCurrent
 	}
 	return true
 }
 
-// write acknowledges a write that these voters hold, and nobody else.
-func (w *World) write(holders uint8) bool {
-	before := *w
-	w.bootstrap.wrote = true
-	for i := range w.nodes {
-		n := &w.nodes[i]
-		n.whole = min(n.whole, behind+1) // it is in the past
+// acknowledgeWrite acknowledges a write that only the voters in the bit mask holders have stored. It reports whether
+// the state changed.
+func (s *State) acknowledgeWrite(holders uint8) bool {
+	before := *s
+	s.bootstrap.hasWrites = true
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		n.dbProgress = min(n.dbProgress, logBehind+1) // The database of a member with a corrupt log misses this write.
 		switch {
-		case n.id == 0 || !n.holds():
+		case n.id == 0 || !n.hasData():
 		case holders&(1<<i) != 0:
-			n.log, n.unapplied = current, false
+			n.log, n.snapshotUnapplied = logCurrent, false
 		default:
-			n.log, n.unapplied = min(n.log, behind), false
+			n.log, n.snapshotUnapplied = min(n.log, logBehind), false
 		}
 	}
-	return *w != before
+	return *s != before
 }
 
-// commit writes a change of the membership to all voters that run.
-func (w *World) commit() { w.write(w.upVoters()) }
+// commitEntry replicates an entry, such as a membership change, to all running voters.
+func (s *State) commitEntry() { s.acknowledgeWrite(s.upVoterMask()) }
 
-// upVoters is the set of the voters that run.
-func (w *World) upVoters() (set uint8) {
-	for i := range w.nodes {
-		if n := &w.nodes[i]; n.voter() && n.up() {
-			set |= 1 << i
+// upVoterMask returns the running voters as a bit mask of ordinals.
+func (s *State) upVoterMask() (mask uint8) {
+	for i := range s.nodes {
+		if n := &s.nodes[i]; n.isVoter() && n.isUp() {
+			mask |= 1 << i
 		}
 	}
-	return set
+	return mask
 }
 
-// writeNoOp commits an entry that changes nothing.
-func (w *World) writeNoOp() {
-	if w.reached() {
-		w.commit()
+// opWriteNoOp commits an entry that changes nothing.
+func (s *State) writeNoOp() {
+	if s.canReachQuorum() {
+		s.commitEntry()
 	}
 }
 
-// quorums are the smallest sets of running voters that can acknowledge a write,
-// the leader among them.
-func (w *World) quorums() (sets []uint8) {
-	served := w.some(func(n *node) bool { return n.up() && n.told })
-	if !w.serves() || w.alarm.id != 0 || !served || w.only == surviving || w.simple() && w.bootstrap.wrote {
+// writeQuorums returns the minimal sets of running voters that can acknowledge a write, as bit masks. Each set
+// includes the leader.
+func (s *State) writeQuorums() (sets []uint8) {
+	servesClients := s.anyNode(func(n *node) bool { return n.isUp() && n.confirmed })
+	if !s.hasLeader() || s.alarm.id != 0 || !servesClients || s.scope == scopeSurvivor || s.isCoarse() && s.bootstrap.hasWrites {
 		return nil
 	}
-	up := w.upVoters()
-	if w.simple() {
+	up := s.upVoterMask()
+	if s.isCoarse() {
 		return []uint8{up}
 	}
-	want := etcd.Quorum(w.size())
-	for set := uint8(1); set < 1<<ordinals; set++ {
-		if set&^up == 0 && set&(1<<w.leader) != 0 && bits.OnesCount8(set) == want {
+	want := etcd.Quorum(s.clusterSize())
+	for set := uint8(1); set < 1<<maxPods; set++ {
+		if set&^up == 0 && set&(1<<s.leader) != 0 && bits.OnesCount8(set) == want {
 			sets = append(sets, set)
 		}
 	}
 	return sets
 }
 
-// addLearner is MemberAddAsLearner under StrictReconfigCheck. A world may be
-// told to forget what a learner is, to see that this is found.
-func (w *World) addLearner(i int) {
-	n := &w.nodes[i]
-	voters := w.size()
-	enough := voters == 1 || w.connected() >= etcd.Quorum(voters+1)
-	if !w.reached() || n.id != 0 || w.hasLearner() || !enough {
+// opAddLearner models MemberAddAsLearner under StrictReconfigCheck. With Options.AddAsVoter it adds a voter instead, so
+// that a test can show that the violation is found.
+func (s *State) addLearner(i int) {
+	n := &s.nodes[i]
+	voters := s.clusterSize()
+	keepsQuorum := voters == 1 || s.countUpVoters() >= etcd.Quorum(voters+1)
+	if !s.canReachQuorum() || n.id != 0 || s.hasLearner() || !keepsQuorum {
 		return
 	}
-	w.commit()
-	n.id, n.learner, n.started, n.bootstrapped = fresh, !w.options.AddsVoters, false, false
-	w.breach(!n.learner, "a member is added as a voter")
+	s.commitEntry()
+	n.id, n.learner, n.started, n.idUsed = freshID, !s.options.AddAsVoter, false, false
+	s.recordViolationIf(!n.learner, "a member is added as a voter")
 }
 
-// promote is MemberPromote: refused under 90 % of the leader's log.
-func (w *World) promote(i int, id uint8) {
-	n := &w.nodes[i]
-	if !w.reached() || n.id != id || !n.learner || !n.up() || n.log == far {
+// promoteLearner models MemberPromote, which etcd rejects if the learner has less than 90 % of the leader's log.
+func (s *State) promoteLearner(i int, id uint8) {
+	n := &s.nodes[i]
+	if !s.canReachQuorum() || n.id != id || !n.learner || !n.isUp() || n.log == logFarBehind {
 		return
 	}
-	started := w.voters(func(_ int, n *node) bool { return n.started }) + 1
-	if started < etcd.Quorum(w.size()+1) {
+	startedVoters := s.countVoters(func(_ int, n *node) bool { return n.started }) + 1
+	if startedVoters < etcd.Quorum(s.clusterSize()+1) {
 		return
 	}
-	w.commit()
+	s.commitEntry()
 	n.learner = false
 }
 
-// remove is MemberRemove under StrictReconfigCheck: one that is down may always
-// go, one that runs only if the rest is connected.
-func (w *World) remove(i int, id uint8) {
-	n := &w.nodes[i]
-	if !w.reached() || n.id != id {
+// removeFromMemberList models MemberRemove under StrictReconfigCheck. A running voter can be removed only if a quorum
+// of the remaining voters is connected. That check does not apply to a voter that is down.
+func (s *State) removeFromMemberList(i int, id uint8) {
+	n := &s.nodes[i]
+	if !s.canReachQuorum() || n.id != id {
 		return
 	}
-	if n.voter() {
-		rest := w.size() - 1
-		started := w.voters(func(k int, n *node) bool { return k != i && n.started })
-		others := w.voters(func(k int, n *node) bool { return k != i && n.up() })
-		if rest == 0 || started < etcd.Quorum(rest) || n.up() && others < etcd.Quorum(rest) {
+	if n.isVoter() {
+		remainingVoters := s.clusterSize() - 1
+		startedPeers := s.countVoters(func(k int, n *node) bool { return k != i && n.started })
+		connectedPeers := s.countVoters(func(k int, n *node) bool { return k != i && n.isUp() })
+		if remainingVoters == 0 || startedPeers < etcd.Quorum(remainingVoters) || n.isUp() && connectedPeers < etcd.Quorum(remainingVoters) {
 			return
 		}
 	}
-	w.commit()
+	s.commitEntry()
 	n.id = 0
 }
 
-// moveLeader hands leadership to a voter that runs: it catches up first.
-func (w *World) moveLeader(from, to ref) {
-	n := &w.nodes[to.ordinal]
-	if w.leader != from.ordinal || w.nodes[from.ordinal].id != from.id || n.id != to.id || !n.voter() || !n.up() || w.nodes[from.ordinal].hidden {
+// opMoveLeader transfers leadership to a running voter, which catches up first.
+func (s *State) moveLeader(from, to memberRef) {
+	n := &s.nodes[to.ordinal]
+	if s.leader != from.ordinal || s.nodes[from.ordinal].id != from.id || n.id != to.id || !n.isVoter() || !n.isUp() || s.nodes[from.ordinal].unreachable {
 		return
 	}
-	w.leader, n.log = to.ordinal, current
+	s.leader, n.log = to.ordinal, logCurrent
 }

@@ -6,160 +6,164 @@ import (
 	"strings"
 )
 
-// Options bound an exploration.
+// Options configure the model and bound its exploration.
 type Options struct {
-	// Members is how many there are at first, Limit how many a user asks for at most.
-	Members, Limit int
-	// Faults and Changes are how many of them may happen.
+	// Members is the initial number of members. MaxReplicas is the largest spec.replicas that a user can set; values
+	// below Members count as Members.
+	Members, MaxReplicas int
+	// Faults and Changes are the maximum numbers of faults and of spec changes in one trace.
 	Faults, Changes int
-	// Depth is how many steps are followed; zero: all.
+	// Depth is the maximum length of a trace in Explore. Zero means no limit.
 	Depth int
-	// Configs is how many revisions a user tries of what members are started
-	// with: the third one is bad. Zero or one: it never changes.
+	// Configs is the number of member configurations that a user can choose from. etcd does not start with the third.
+	// With zero or one, the configuration never changes.
 	Configs int
-	// Idle: a database that the leader has sent counts as applied with the next entry.
+	// Idle models a cluster without client writes: a snapshot from the leader is reported as applied only after the
+	// next entry.
 	Idle bool
-	// Bloats: half of a database may become free, and is given back.
-	Bloats bool
-	// Rotates: the certificate authorities may be replaced.
-	Rotates bool
-	// Refuses: the API server refuses larger volumes and another template for good.
-	Refuses bool
-	// Copies: a claim may get a volume that belongs to another pod.
-	Copies bool
-	// Lies: a member may say what is not so.
-	Lies bool
-	// Breaks: with Survives, logs may become corrupt beside whole databases.
-	Breaks bool
-	// Deletes: the claims of any number of members may be deleted while their pods run.
-	Deletes bool
-	// Flips: a byte may flip in a value, which only a comparison of the members finds.
-	Flips bool
-	// Rewinds: the API server may be restored from a backup of the beginning.
-	Rewinds bool
-	// Beyond: faults may take more than a quorum survives.
-	Beyond bool
-	// Unformed: the cluster was just applied. Forms: and nothing is explored but how it forms.
-	Unformed, Forms bool
-	// Survives: nothing is explored but a restore from a survivor.
-	Survives bool
-	// Restores: nothing is explored but restores of a backup in place.
-	Restores bool
-	// NoSecondLook and AddsVoters each break a rule that the operator keeps beside the planner's, to see that
-	// it is missed: the membership is changed on the cached view; AddLearner adds a voter.
-	NoSecondLook, AddsVoters bool
-	// Stop ends the exploration early; nil: never.
+	// Fragmentation lets half of a database become free space, so that it needs defragmentation.
+	Fragmentation bool
+	// CARotation lets a user request a CA rotation.
+	CARotation bool
+	// APIRejections makes the API server permanently reject volume expansions and template updates.
+	APIRejections bool
+	// ForeignVolumes lets a PVC get the volume of another pod, or lose its annotations.
+	ForeignVolumes bool
+	// FalseReports lets a member report a healthy peer as corrupt.
+	FalseReports bool
+	// LogCorruption lets a log become corrupt while its database stays readable. It requires SurvivorOnly.
+	LogCorruption bool
+	// PVCDeletions lets a user delete the PVCs of any number of members while their pods run.
+	PVCDeletions bool
+	// ByteFlips lets a byte flip in a stored value. Only a comparison of key hashes detects that.
+	ByteFlips bool
+	// APIServerRestore lets the API server be restored from a backup of the initial state.
+	APIServerRestore bool
+	// QuorumLoss lets faults destroy more data than the cluster tolerates.
+	QuorumLoss bool
+	// Unformed starts from a newly created cluster. BootstrapOnly does the same, and explores only the bootstrap.
+	Unformed, BootstrapOnly bool
+	// SurvivorOnly explores only a restore from a survivor.
+	SurvivorOnly bool
+	// RestoreOnly explores only in-place restores from a backup.
+	RestoreOnly bool
+	// SkipLiveCheck and AddAsVoter each disable a safeguard outside the planner, so that a test can show that it is
+	// needed. With SkipLiveCheck, the operator changes the membership based on its cache. With AddAsVoter, AddLearner
+	// adds a voter.
+	SkipLiveCheck, AddAsVoter bool
+	// Stop is polled during the exploration and ends it by returning true. It may be nil.
 	Stop func() bool
 }
 
-// Result is what an exploration found.
+// Result is the outcome of Explore or Walk.
 type Result struct {
-	// States is how many worlds were visited, Depth how many steps away the
-	// farthest is.
+	// States is the number of distinct states visited. Depth is the length of the longest trace followed.
 	States, Depth int
-	// Cut: the exploration was stopped before its end.
-	Cut bool
-	// Counterexample tells how a promise is broken; empty when none is.
+	// Interrupted is true if Options.Stop ended the exploration early.
+	Interrupted bool
+	// Counterexample describes a violation and the transitions that lead to it. It is empty if no violation was found.
 	Counterexample string
-	// Story is the same as a script that replays.
-	Story []string
+	// Trace lists the transition labels of the counterexample, for Options.Replay.
+	Trace []string
 	// Actions counts how often each action was decided.
 	Actions map[string]int
 }
 
-// visited remembers worlds by their hash: 64 bits, so that among ten million
-// worlds two are mistaken for one with a chance of one in four hundred thousand.
-type visited struct {
+// stateSet stores states by their 64-bit hash. Among ten million states, the probability of a collision is about 1 in
+// 400,000.
+type stateSet struct {
 	seed   maphash.Seed
 	hashes map[uint64]struct{}
-	// scratch is memory for the steps of one world.
-	scratch *steps
+	// scratch is a reusable buffer for the transitions of one state.
+	scratch *transitions
 }
 
-func newVisited() visited { return visited{maphash.MakeSeed(), map[uint64]struct{}{}, &steps{}} }
+func newStateSet() stateSet {
+	return stateSet{maphash.MakeSeed(), map[uint64]struct{}{}, &transitions{}}
+}
 
-// hash of a world, and whether it was visited.
-func (v visited) hash(w *World) (h uint64, known bool) {
-	h = maphash.Comparable(v.seed, w.plain)
-	if r, ok := w.restore.(replacement); ok {
-		h = h*31 + maphash.Comparable(v.seed, r)
+// lookup returns the hash of a state and reports whether the set contains it.
+func (set stateSet) lookup(s *State) (h uint64, known bool) {
+	h = maphash.Comparable(set.seed, s.coreState)
+	if r, ok := s.restore.(inPlaceRestore); ok {
+		h = h*31 + maphash.Comparable(set.seed, r)
 	}
-	_, known = v.hashes[h]
+	_, known = set.hashes[h]
 	return h, known
 }
 
-// add reports whether the world is new.
-func (v visited) add(w *World) bool {
-	h, known := v.hash(w)
-	v.hashes[h] = struct{}{}
+// add inserts a state and reports whether it is new.
+func (set stateSet) add(s *State) bool {
+	h, known := set.lookup(s)
+	set.hashes[h] = struct{}{}
 	return !known
 }
 
-// start is the world in which an exploration begins.
-func (o Options) start() World {
-	w := New(o.Members)
-	w.options, w.faults, w.changes = &o, int8(o.Faults), int8(o.Changes)
-	if o.Flips {
-		w.compared()
+// initialState returns the state in which an exploration starts.
+func (o Options) initialState() State {
+	s := New(o.Members)
+	s.options, s.faultsLeft, s.changesLeft = &o, int8(o.Faults), int8(o.Changes)
+	if o.ByteFlips {
+		s.initKeyHashes()
 	}
-	if o.Unformed || o.Forms {
-		w.unform()
+	if o.Unformed || o.BootstrapOnly {
+		s.resetToUnformed()
 	}
-	if o.Forms {
-		w.only = forming
+	if o.BootstrapOnly {
+		s.scope = scopeBootstrap
 	}
-	if o.Survives {
-		w.askForSurvivor()
+	if o.SurvivorOnly {
+		s.initSurvivorScope()
 	}
-	if o.Restores {
-		w.replaces()
+	if o.RestoreOnly {
+		s.initRestoreScope()
 	}
-	if o.Rewinds {
-		w.backUp()
+	if o.APIServerRestore {
+		s.backUpAPIServer()
 	}
-	return w.normal()
+	return s.normalized()
 }
 
-// edge is how a world came to be: the step of its parent.
+// edge records how a state was first reached: the index of its parent, and the index of the parent's transition.
 type edge struct {
-	parent int32
-	step   int16
-	depth  int16
+	parent     int32
+	transition int16
+	depth      int16
 }
 
-// Explore follows every step from the start, the shortest way first, until a
-// promise is broken or nothing new is found.
+// Explore searches the state space breadth-first until it finds a violation or has visited all states. A
+// counterexample is therefore a shortest one.
 func Explore(o Options) Result {
-	start := o.start()
-	seen, rests := newVisited(), newVisited()
-	seen.add(&start)
+	start := o.initialState()
+	visited, converging := newStateSet(), newStateSet()
+	visited.add(&start)
 	edges := []edge{{parent: -1}}
-	queue := []World{start}
+	queue := []State{start}
 	r := Result{Actions: map[string]int{}}
-	for at := 0; len(queue) > 0; at++ {
-		w := queue[0]
+	for index := 0; len(queue) > 0; index++ {
+		s := queue[0]
 		queue = queue[1:]
-		depth := edges[at].depth
+		depth := edges[index].depth
 		r.Depth = int(depth)
-		if w.firstBreach(rests) != "" {
+		if s.findViolation(converging) != "" {
 			r.States = len(edges)
-			r.Story = storyOf(start, edges, at)
-			r.Counterexample = o.Tell(r.Story)
+			r.Trace = traceTo(start, edges, index)
+			r.Counterexample = o.Replay(r.Trace)
 			return r
 		}
-		if o.Stop != nil && at%256 == 0 && o.Stop() {
-			r.Cut = true
+		if o.Stop != nil && index%256 == 0 && o.Stop() {
+			r.Interrupted = true
 			break
 		}
 		if o.Depth > 0 && int(depth) >= o.Depth {
 			continue
 		}
-		all := w.steps(seen.scratch)
-		for k := range all {
-			if s := &all[k]; seen.add(&s.to) {
-				r.count(s)
-				edges = append(edges, edge{int32(at), int16(k), depth + 1})
-				queue = append(queue, s.to)
+		enabled := s.collectTransitions(visited.scratch)
+		for k := range enabled {
+			if tr := &enabled[k]; visited.add(&tr.target) {
+				r.countAction(tr)
+				edges = append(edges, edge{int32(index), int16(k), depth + 1})
+				queue = append(queue, tr.target)
 			}
 		}
 	}
@@ -167,65 +171,65 @@ func Explore(o Options) Result {
 	return r
 }
 
-// count notes what the operator decides in a step.
-func (r *Result) count(s *Step) {
-	if s.verb == decides && s.to.pending.kind != nothing {
-		r.Actions[kindNames[s.to.pending.kind]]++
+// countAction counts the action that the operator decides on in a transition, if any.
+func (r *Result) countAction(tr *Transition) {
+	if tr.label == operatorDecided && tr.target.pending.kind != opNone {
+		r.Actions[kindNames[tr.target.pending.kind]]++
 	}
 }
 
-// storyOf lists the steps that lead to a world.
-func storyOf(start World, edges []edge, at int) []string {
-	var picks []int
-	for ; edges[at].parent >= 0; at = int(edges[at].parent) {
-		picks = append(picks, int(edges[at].step))
+// traceTo returns the labels of the transitions from start to the state with the given index.
+func traceTo(start State, edges []edge, index int) []string {
+	var choices []int
+	for ; edges[index].parent >= 0; index = int(edges[index].parent) {
+		choices = append(choices, int(edges[index].transition))
 	}
-	var story []string
-	w := start
-	for i := len(picks) - 1; i >= 0; i-- {
-		s := w.Steps()[picks[i]]
-		story = append(story, s.String())
-		w = s.to
+	var trace []string
+	s := start
+	for i := len(choices) - 1; i >= 0; i-- {
+		tr := s.Transitions()[choices[i]]
+		trace = append(trace, tr.String())
+		s = tr.target
 	}
-	return story
+	return trace
 }
 
-// Tell replays a story and tells what the operator decided on its way, and how
-// it ends.
-func (o Options) Tell(story []string) string {
+// Replay runs a trace from the initial state. It returns a description of the transitions, the operator's decisions
+// and the resulting violation. It stops at the first transition that is not enabled.
+func (o Options) Replay(trace []string) string {
 	var out strings.Builder
-	w := o.start()
-	for _, line := range story {
-		s, ok := w.find(line)
+	s := o.initialState()
+	for _, line := range trace {
+		tr, ok := s.findTransition(line)
 		if !ok {
 			fmt.Fprintf(&out, "%s: this cannot happen here\n", line)
 			return out.String()
 		}
-		out.WriteString(s.tale(&w))
-		w = s.to
+		out.WriteString(tr.describe(&s))
+		s = tr.target
 	}
-	return out.String() + w.firstBreach(newVisited()) + "\n"
+	return out.String() + s.findViolation(newStateSet()) + "\n"
 }
 
-// find returns the step of that name.
-func (w *World) find(line string) (Step, bool) {
-	for _, s := range w.Steps() {
-		if s.String() == line {
-			return s, true
+// findTransition returns the enabled transition whose label is line.
+func (s *State) findTransition(line string) (Transition, bool) {
+	for _, tr := range s.Transitions() {
+		if tr.String() == line {
+			return tr, true
 		}
 	}
-	return Step{}, false
+	return Transition{}, false
 }
 
-// tale is a step with what was decided or done in it.
-func (s Step) tale(w *World) string {
-	switch s.verb {
-	case decides:
-		d := w.Decide(false)
-		return fmt.Sprintf("%s\n    %s\n", s, tell(d))
-	case acts:
-		return fmt.Sprintf("%s\n    done: %s\n", s, s.order)
+// describe formats a transition from the given state, with the operator's decision or effect.
+func (tr Transition) describe(from *State) string {
+	switch tr.label {
+	case operatorDecided:
+		d := from.Decide(false)
+		return fmt.Sprintf("%s\n    %s\n", tr, formatDecision(d))
+	case operatorActed:
+		return fmt.Sprintf("%s\n    done: %s\n", tr, tr.operation)
 	default:
-		return s.String() + "\n"
+		return tr.String() + "\n"
 	}
 }

@@ -1,200 +1,201 @@
 package sim
 
-// faultsOf are the steps that cost one fault each. Volumes are lost only as
-// far as the rest is still a quorum that holds every write: what is beyond
-// that is beyond any promise.
-func (w *World) faultsOf(s *steps) {
-	if w.faults == 0 {
+// addFaults adds the transitions that each use one fault of the budget. By default a volume is lost only if the
+// remaining voters are a quorum that has every write, because no promise covers a greater loss.
+func (s *State) addFaults(out *transitions) {
+	if s.faultsLeft == 0 {
 		return
 	}
-	next := *w
-	next.faults--
-	switch w.only {
-	case forming:
-		next.bootstrapFaults(s)
+	next := *s
+	next.faultsLeft--
+	switch s.scope {
+	case scopeBootstrap:
+		next.addBootstrapFaults(out)
 		return
-	case surviving:
-		next.survivorFaults(s)
+	case scopeSurvivor:
+		next.addSurvivorFaults(out)
 		return
-	case restoring:
-		next.replacementFaults(s)
+	case scopeRestore:
+		next.addRestoreFaults(out)
 		return
-	case whole:
+	case scopeFull:
 	}
-	for i := range w.nodes {
-		next.podFaults(s, i)
-		next.volumeFaults(s, i)
-		next.flip(s, i)
+	for i := range s.nodes {
+		next.addPodFaults(out, i)
+		next.addVolumeFaults(out, i)
+		next.addByteFlip(out, i)
 	}
-	next.deleteClaims(s)
-	next.operatorFaults(s)
-	next.rewind(s)
-	next.scaleByHand(s)
-	if next.options.Copies {
-		next.try(s, unmarked, 0, func(w *World) bool {
-			taken := false
-			for i := 1; i < len(w.nodes); i++ {
-				taken = taken || w.nodes[i].mark != 0
-				w.nodes[i].mark, w.nodes[i].marked = 0, 0
+	next.addDeletionOfAllPVCs(out)
+	next.addOperatorFaults(out)
+	next.addAPIServerRestore(out)
+	next.addManualScaleDown(out)
+	if next.options.ForeignVolumes {
+		next.addIfEnabled(out, annotationsRemoved, 0, func(s *State) bool {
+			changed := false
+			for i := 1; i < len(s.nodes); i++ {
+				changed = changed || s.nodes[i].markedMember != 0
+				s.nodes[i].markedMember, s.nodes[i].markedCluster = 0, 0
 			}
-			return taken
+			return changed
 		})
 	}
-	if !next.set.absent {
-		next.step(s, setDeleted, 0, func(w *World) { // and its pods with it
-			w.set = statefulSet{absent: true}
-			for i := range w.nodes {
-				if n := &w.nodes[i]; n.pod != absent {
-					n.pod = terminating
+	if !next.sts.absent {
+		next.addTransition(out, statefulSetDeleted, 0, func(s *State) { // The pods are deleted too.
+			s.sts = statefulSet{absent: true}
+			for i := range s.nodes {
+				if n := &s.nodes[i]; n.pod != podAbsent {
+					n.pod = podTerminating
 				}
 			}
 		})
 	}
 }
 
-func (w *World) podFaults(s *steps, i int) {
-	n := &w.nodes[i]
-	if n.alive() {
-		w.crash(s, i)
-		w.nodeStep(s, podDeleted, i, func(n *node) { n.pod = terminating })
-		w.nodeStep(s, podForced, i, func(n *node) { n.pod, n.written = absent, n.holds() && !n.refuses() })
-		if w.options.Lies && w.liar == 0 && n.up() {
-			w.step(s, saysWrong, i, func(w *World) { w.liar = int8(i + 1) })
+func (s *State) addPodFaults(out *transitions, i int) {
+	n := &s.nodes[i]
+	if n.isAgentUp() {
+		s.addCrash(out, i)
+		s.addNodeTransition(out, podDeleted, i, func(n *node) { n.pod = podTerminating })
+		s.addNodeTransition(out, podForceDeleted, i, func(n *node) { n.pod, n.staleWriter = podAbsent, n.hasData() && !n.isStartRefused() })
+		if s.options.FalseReports && s.faultyAgent == 0 && n.isUp() {
+			s.addTransition(out, falseReportsStarted, i, func(s *State) { s.faultyAgent = int8(i + 1) })
 		}
-		if !n.hidden {
-			w.nodeStep(s, unreached, i, func(n *node) { n.hidden = true })
+		if !n.unreachable {
+			s.addNodeTransition(out, connectionLost, i, func(n *node) { n.unreachable = true })
 		}
 	}
-	if n.pod == running && !n.nodeGone {
-		w.nodeStep(s, nodeReplaced, i, func(n *node) { n.nodeGone = true })
+	if n.pod == podRunning && !n.nodeDeleted {
+		s.addNodeTransition(out, nodeReplaced, i, func(n *node) { n.nodeDeleted = true })
 	}
-	if w.pending.kind == nothing {
-		w.freeze(s, i)
-	}
-}
-
-func (w *World) crash(s *steps, i int) {
-	if w.nodes[i].alive() {
-		w.nodeStep(s, crashes, i, func(n *node) { n.down = true })
+	if s.pending.kind == opNone {
+		s.addStaleCache(out, i)
 	}
 }
 
-// freeze has the operator see an ordinal as it is now when it decides next.
-func (w *World) freeze(s *steps, i int) {
-	if n := &w.nodes[i]; w.frozen.ordinal == 0 && n.exists() {
-		w.step(s, freezes, i, func(w *World) { w.frozen = frozen{int8(i + 1), int(w.leader) == i, w.nodes[i]} })
+func (s *State) addCrash(out *transitions, i int) {
+	if s.nodes[i].isAgentUp() {
+		s.addNodeTransition(out, memberCrashed, i, func(n *node) { n.crashed = true })
 	}
 }
 
-func (w *World) volumeFaults(s *steps, i int) {
-	n := &w.nodes[i]
-	if n.pod == running && !n.nodeGone {
-		w.lose(s, nodeDeleted, i, func(n *node) { n.nodeGone, n.stranded, n.hidden = true, true, false })
+// addStaleCache adds the fault in which the cache stops updating ordinal i until the operator's next decision.
+func (s *State) addStaleCache(out *transitions, i int) {
+	if n := &s.nodes[i]; s.staleCache.ordinal == 0 && n.exists() {
+		s.addTransition(out, cacheStalled, i, func(s *State) { s.staleCache = cachedNode{int8(i + 1), int(s.leader) == i, s.nodes[i]} })
 	}
-	if n.claim == noClaim {
+}
+
+func (s *State) addVolumeFaults(out *transitions, i int) {
+	n := &s.nodes[i]
+	if n.pod == podRunning && !n.nodeDeleted {
+		s.addDataLoss(out, nodeDeleted, i, func(n *node) { n.nodeDeleted, n.volumeLost, n.unreachable = true, true, false })
+	}
+	if n.pvc == pvcAbsent {
 		return
 	}
-	if w.deleteClaim(s, i); n.claim == bound && !w.options.Deletes {
-		w.lose(s, claimDeleted, i, func(n *node) { n.claim = deleting })
+	if s.addPVCDeletion(out, i); n.pvc == pvcBound && !s.options.PVCDeletions {
+		s.addDataLoss(out, pvcDeleted, i, func(n *node) { n.pvc = pvcDeleting })
 	}
-	if n.stranded || n.data == empty {
+	if n.volumeLost || n.contents == dataNone {
 		return
 	}
-	w.lose(s, volumeEmptied, i, func(n *node) {
-		n.wiped()
-		n.volume, n.down = fresh, n.pod == running
+	s.addDataLoss(out, volumeEmptied, i, func(n *node) {
+		n.wipeVolume()
+		n.volume, n.crashed = freshID, n.pod == podRunning
 	})
-	if w.options.Copies && n.data == data && n.foreign == own {
-		w.lose(s, volumeOfPeer, i, func(n *node) { n.getsVolume(ofPeer) })
-		w.lose(s, volumeOfOthers, i, func(n *node) { n.getsVolume(ofOtherCluster) })
+	if s.options.ForeignVolumes && n.contents == dataIntact && n.owner == ownerSelf {
+		s.addDataLoss(out, peerVolumeBound, i, func(n *node) { n.bindForeignVolume(ownerPeer) })
+		s.addDataLoss(out, foreignVolumeBound, i, func(n *node) { n.bindForeignVolume(ownerOtherCluster) })
 	}
-	if n.data == data {
-		w.lose(s, volumeCorrupted, i, func(n *node) { n.data, n.log, n.unapplied, n.down = corrupt, far, false, n.pod == running })
+	if n.contents == dataIntact {
+		s.addDataLoss(out, volumeCorrupted, i, func(n *node) {
+			n.contents, n.log, n.snapshotUnapplied, n.crashed = dataCorrupt, logFarBehind, false, n.pod == podRunning
+		})
 	}
-	if n.voter() && n.up() && w.alarm.id == 0 && w.size() > 2 {
-		w.lose(s, dataDiverges, i, func(n *node) { n.data = diverged })
+	if n.isVoter() && n.isUp() && s.alarm.id == 0 && s.clusterSize() > 2 {
+		s.addDataLoss(out, corruptAlarmRaised, i, func(n *node) { n.contents = dataDiverged })
 	}
 }
 
-// getsVolume gives a claim the volume of another pod.
-func (n *node) getsVolume(whose owner) {
-	n.volume, n.authorized, n.foreign, n.log, n.unapplied, n.down = fresh, fresh, whose, far, false, n.pod == running
+// bindForeignVolume gives the PVC the volume of another pod.
+func (n *node) bindForeignVolume(owner volumeOwner) {
+	n.volume, n.authorizedID, n.owner, n.log, n.snapshotUnapplied, n.crashed = freshID, freshID, owner, logFarBehind, false, n.pod == podRunning
 }
 
-// lose adds a step that costs an ordinal's data.
-func (w *World) lose(s *steps, v verb, i int, change func(*node)) {
-	next := *w
+// addDataLoss adds a fault that destroys the data of ordinal i. A loss that the cluster cannot tolerate is added only
+// with Options.QuorumLoss.
+func (s *State) addDataLoss(out *transitions, event label, i int, change func(*node)) {
+	next := *s
 	change(&next.nodes[i])
-	if v == dataDiverges {
-		next.alarm = next.refAt(i)
+	if event == corruptAlarmRaised {
+		next.alarm = next.memberAt(i)
 	}
 	after := next
 	for k := range after.nodes {
-		if n := &after.nodes[k]; n.claim == deleting {
-			n.pod = absent // the data goes with the pod
+		if n := &after.nodes[k]; n.pvc == pvcDeleting {
+			n.pod = podAbsent // The data is lost when the pod stops.
 		}
 	}
-	if !after.recoverable() || !after.safe() {
-		if !w.options.Beyond {
+	if !after.isRecoverable() || !after.isDurable() {
+		if !s.options.QuorumLoss {
 			return
 		}
-		next.excused = true
+		next.durabilityWaived = true
 	}
-	s.add(v, i, next)
+	out.add(event, i, next)
 }
 
-// operatorFaults are the ways in which an operator fails in the middle of what
-// it has decided. One that did all and lost the reply is one that acts: it
-// remembers nothing.
-func (w *World) operatorFaults(s *steps) {
-	o := w.pending
-	if o.kind == nothing {
+// addOperatorFaults adds the faults in which the operator crashes during its pending operation. A lost response to a
+// completed operation needs no fault: the operator is stateless, so that case equals success.
+func (s *State) addOperatorFaults(out *transitions) {
+	o := s.pending
+	if o.kind == opNone {
 		return
 	}
-	next := *w
-	next.pending = order{}
-	if w.only != surviving { // where that costs nothing: see chance
-		s.addOrder(fails, 0, next, o)
+	next := *s
+	next.pending = operation{}
+	if s.scope != scopeSurvivor { // In that scope the crash uses no fault: see addOptionalEvents.
+		out.addWithOperation(crashedBeforeAction, 0, next, o)
 	}
-	if next.late.kind == nothing && !w.fleeting(o) {
-		hung := next
-		hung.late = o
-		if w.only == surviving && o.members != 0 {
-			hung.late.members = o.members & -o.members // they are asked one after the other
+	if next.delayed.kind == opNone && !s.cannotBeDelayed(o) {
+		withDelay := next
+		withDelay.delayed = o
+		if s.scope == scopeSurvivor && o.members != 0 {
+			withDelay.delayed.members = o.members & -o.members // The agents are called sequentially.
 		}
-		s.addOrder(hangs, 0, hung, o)
+		out.addWithOperation(requestDelayed, 0, withDelay, o)
 	}
-	if o.kind == authorizeLearner && o.step > 0 {
-		short := next
-		if n := &short.nodes[o.at]; short.join(o) {
-			n.data, n.down = empty, true // authorized, and nothing laid
-			s.add(isCutShort, int(o.at), short)
+	if o.kind == opAuthorizeLearner && o.step > 0 {
+		interrupted := next
+		if n := &interrupted.nodes[o.ordinal]; interrupted.joinCluster(o) {
+			n.contents, n.crashed = dataNone, true // The volume is authorized but has no data yet.
+			out.add(crashedDuringJoin, int(o.ordinal), interrupted)
 		}
 	}
-	if w.only == forming && o.several() {
-		w.reachesSome(s)
+	if s.scope == scopeBootstrap && o.isMultiMember() {
+		s.addPartialDeliveries(out)
 		return
 	}
-	if rest := next.do(o); rest.kind != nothing {
-		s.addOrder(dies, 0, next, o)
+	if remaining := next.applyEffect(o); remaining.kind != opNone {
+		out.addWithOperation(crashedDuringAction, 0, next, o)
 	}
 }
 
-// arrive is a message that comes late. The agents' guards refuse what has no place any more:
-// it was right when it was sent.
-func (w *World) arrive(o order) {
-	if !o.several() {
-		w.do(o)
+// deliverDelayed applies a delayed request. If it is obsolete, the agents' guards reject it. That is not a violation,
+// because the request was correct when it was sent.
+func (s *State) deliverDelayed(o operation) {
+	if !o.isMultiMember() {
+		s.applyEffect(o)
 		return
 	}
-	broken := w.broken
-	w.finish(o)
-	w.broken = broken
+	violation := s.violation
+	s.applyAllEffects(o)
+	s.violation = violation
 }
 
-// finish does all that is left of an order.
-func (w *World) finish(o order) {
-	for o.kind != nothing {
-		o = w.do(o)
+// applyAllEffects applies the remaining effects of an operation.
+func (s *State) applyAllEffects(o operation) {
+	for o.kind != opNone {
+		o = s.applyEffect(o)
 	}
 }

@@ -2,99 +2,101 @@ package sim
 
 import "github.com/quorate/quorate/internal/member/memberapi"
 
-// hash is what a volume remembers of one comparison of the keys.
-type hash uint8
+// hashResult is the result of one key comparison, as stored on a volume.
+type hashResult uint8
 
 const (
-	notHashed hash = iota
-	rightKeys
+	notHashed hashResult = iota
+	correctKeys
 	wrongKeys
 )
 
-// The comparisons that a world tells apart. Later ones take the place of the newest.
+// The model distinguishes three key comparisons. Each further comparison overwrites the latest one.
 const (
 	beforeFlip = iota
 	firstAfterFlip
-	newest
-	comparisons
+	latestComparison
+	comparisonSlots
 )
 
-// day is how often keys are compared, in seconds.
-const day = 86400
+// compareIntervalSeconds is the time between key comparisons: one day.
+const compareIntervalSeconds = 86400
 
-// compared has all members agree on their keys a moment ago.
-func (w *World) compared() {
-	for i := range w.nodes {
-		if n := &w.nodes[i]; n.holds() {
-			n.hashes[beforeFlip] = rightKeys
+// initKeyHashes records a recent comparison in which all members agreed.
+func (s *State) initKeyHashes() {
+	for i := range s.nodes {
+		if n := &s.nodes[i]; n.hasData() {
+			n.hashes[beforeFlip] = correctKeys
 		}
 	}
 }
 
-// flipped reports whether some member has wrong keys.
-func (w *World) flipped() bool { return w.some(func(n *node) bool { return n.odd && n.id != 0 }) }
+// hasMemberWithWrongKeys reports whether a byte flip affects a listed member.
+func (s *State) hasMemberWithWrongKeys() bool {
+	return s.anyNode(func(n *node) bool { return n.hasWrongKeys && n.id != 0 })
+}
 
-// flip changes a byte in a value, which etcd does not notice. Nobody can notice one that flips just after
-// a comparison, so the last one is old by then.
-func (w *World) flip(s *steps, i int) {
-	if n := &w.nodes[i]; w.options.Flips && n.voter() && n.data == data && w.size() > 1 && !w.flipped() {
-		w.step(s, byteFlips, i, func(w *World) { w.nodes[i].odd, w.due = true, true })
+// addByteFlip adds the fault that changes a byte in a value without etcd noticing. A flip just after a comparison is
+// undetectable, so the fault also makes the next comparison due.
+func (s *State) addByteFlip(out *transitions, i int) {
+	if n := &s.nodes[i]; s.options.ByteFlips && n.isVoter() && n.contents == dataIntact && s.clusterSize() > 1 && !s.hasMemberWithWrongKeys() {
+		s.addTransition(out, byteFlipped, i, func(s *State) { s.nodes[i].hasWrongKeys, s.comparisonDue = true, true })
 	}
 }
 
-// age lets a day pass where another comparison would tell something new.
-func (w *World) age(s *steps) {
-	if !w.options.Flips || w.due {
+// addComparisonDue adds the transition in which a day passes, if another comparison would have a new result.
+func (s *State) addComparisonDue(out *transitions) {
+	if !s.options.ByteFlips || s.comparisonDue {
 		return
 	}
-	next := *w
-	if next.compareKeys(); next.nodes != w.nodes && w.voters(func(_ int, n *node) bool { return !n.up() || n.hidden }) == 0 {
-		w.step(s, dayPasses, 0, func(w *World) { w.due = true })
+	next := *s
+	if next.compareKeys(); next.nodes != s.nodes && s.countVoters(func(_ int, n *node) bool { return !n.isUp() || n.unreachable }) == 0 {
+		s.addTransition(out, dayPassed, 0, func(s *State) { s.comparisonDue = true })
 	}
 }
 
-// compareKeys has the voters hash their keys that the operator reaches.
-func (w *World) compareKeys() {
-	if !w.options.Flips {
-		return // a Story has its own hashes
+// opCompareKeys makes each reachable voter hash its keys.
+func (s *State) compareKeys() {
+	if !s.options.ByteFlips {
+		return // A Story keeps its own hashes.
 	}
-	at := beforeFlip
-	if w.flipped() {
-		at = firstAfterFlip + min(1, w.count(func(n *node) bool { return n.hashes[firstAfterFlip] != notHashed }))
+	slot := beforeFlip
+	if s.hasMemberWithWrongKeys() {
+		slot = firstAfterFlip + min(1, s.countNodes(func(n *node) bool { return n.hashes[firstAfterFlip] != notHashed }))
 	}
-	w.due = false
-	for i := range w.nodes {
-		n := &w.nodes[i]
-		clear(n.hashes[at:])
+	s.comparisonDue = false
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		clear(n.hashes[slot:])
 		switch {
-		case !n.voter() || !n.up() || n.hidden:
-		case n.odd:
-			n.hashes[at] = wrongKeys
+		case !n.isVoter() || !n.isUp() || n.unreachable:
+		case n.hasWrongKeys:
+			n.hashes[slot] = wrongKeys
 		default:
-			n.hashes[at] = rightKeys
+			n.hashes[slot] = correctKeys
 		}
 	}
 }
 
-// reportHashes adds to a report what a volume remembers of comparisons.
-func (w *World) reportHashes(n *node, e *memberapi.Etcd) {
-	if !w.options.Flips {
+// reportHashes adds the volume's comparison results to a report.
+func (s *State) reportHashes(n *node, e *memberapi.Etcd) {
+	if !s.options.ByteFlips {
 		return
 	}
 	e.Comparing = &memberapi.Comparing{}
-	if w.due {
-		e.Comparing.Seconds = day
+	if s.comparisonDue {
+		e.Comparing.Seconds = compareIntervalSeconds
 	}
-	for at, h := range n.hashes {
+	for slot, h := range n.hashes {
 		if h != notHashed {
-			e.Comparing.Round = int64(at + 1)
+			e.Comparing.Round = int64(slot + 1)
 			e.Hashes = append(e.Hashes, memberapi.KeysHash{Hash: uint32(h), Round: e.Comparing.Round})
 		}
 	}
 }
 
-// divided reports whether some voters have the right keys and others have not.
-func (w *World) divided() bool {
-	odd := w.voters(func(_ int, n *node) bool { return n.odd })
-	return odd > 0 && odd < w.size()
+// hasKeyMismatch reports whether some voters, but not all, have wrong keys.
+func (s *State) hasKeyMismatch() bool {
+	affectedVoters := s.countVoters(func(_ int, n *node) bool { return n.hasWrongKeys })
+	return affectedVoters > 0 && affectedVoters < s.clusterSize()
 }

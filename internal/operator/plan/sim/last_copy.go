@@ -2,72 +2,72 @@ package sim
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// deleteClaims is kubectl delete pvc --all. A pod that runs keeps its claim, so that all data is there
-// until somebody stops pods. That may be a fault too: then no write is promised any more.
-func (w *World) deleteClaims(s *steps) {
-	if !w.options.Deletes || !w.some(func(n *node) bool { return n.claim == bound }) {
+// addDeletionOfAllPVCs adds the fault "kubectl delete pvc --all". A running pod keeps its PVC, so no data is lost
+// until pods stop. Another fault can stop them, so the durability of writes is waived.
+func (s *State) addDeletionOfAllPVCs(out *transitions) {
+	if !s.options.PVCDeletions || !s.anyNode(func(n *node) bool { return n.pvc == pvcBound }) {
 		return
 	}
-	w.step(s, claimsDeleted, 0, func(w *World) {
-		w.excused = true
-		for i := range w.nodes {
-			if n := &w.nodes[i]; n.claim == bound {
-				n.claim = deleting
+	s.addTransition(out, allPVCsDeleted, 0, func(s *State) {
+		s.durabilityWaived = true
+		for i := range s.nodes {
+			if n := &s.nodes[i]; n.pvc == pvcBound {
+				n.pvc = pvcDeleting
 			}
 		}
 	})
 }
 
-// deleteClaim deletes one claim, however many others are lost.
-func (w *World) deleteClaim(s *steps, i int) {
-	if w.options.Deletes && w.nodes[i].claim == bound {
-		w.step(s, claimDeleted, i, func(w *World) { w.nodes[i].claim, w.excused = deleting, true })
+// addPVCDeletion adds the fault that deletes one PVC, regardless of how many volumes are already lost.
+func (s *State) addPVCDeletion(out *transitions, i int) {
+	if s.options.PVCDeletions && s.nodes[i].pvc == pvcBound {
+		s.addTransition(out, pvcDeleted, i, func(s *State) { s.nodes[i].pvc, s.durabilityWaived = pvcDeleting, true })
 	}
 }
 
-// copies are the voters whose data is left once Kubernetes has stopped all pods that are to stop.
-type copies struct {
-	// all of them; those with the right keys; those with every acknowledged write.
-	all, right, current int
+// copyCounts counts the voters whose data remains after Kubernetes has stopped all terminating and surplus pods.
+type copyCounts struct {
+	// total counts all such voters, correctKeys those without wrong keys, and upToDate those with every acknowledged write.
+	total, correctKeys, upToDate int
 }
 
-func (w *World) dataLeft() (c copies) {
-	for i := range w.nodes {
-		n := &w.nodes[i]
-		stops := !w.set.absent && i >= int(w.set.replicas)
-		if !n.voter() || !n.able() || n.claim != bound && stops {
+func (s *State) countRemainingCopies() (c copyCounts) {
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		isSurplus := !s.sts.absent && i >= int(s.sts.replicas)
+		if !n.isVoter() || !n.canRun() || n.pvc != pvcBound && isSurplus {
 			continue
 		}
-		c.all++
-		if !n.odd {
-			c.right++
+		c.total++
+		if !n.hasWrongKeys {
+			c.correctKeys++
 		}
-		if n.log == current {
-			c.current++
+		if n.log == logCurrent {
+			c.upToDate++
 		}
 	}
 	return c
 }
 
-// judgeLoss does an order on trial, and looks at what is left of the data. What happens between a decision
-// and its effect is nobody's fault.
-func (w *World) judgeLoss(o order) Breach {
+// checkDataLoss applies an operation to a copy of the state and checks the data that remains. It runs at the time of
+// the decision, because the planner is not responsible for events between a decision and its effect.
+func (s *State) checkDataLoss(o operation) Violation {
 	switch o.kind {
-	case apply, resize, removeMember, deleteStaleClaim, recreate, restart, forceDeletePod, deleteLostMember:
+	case opApply, opScale, opRemoveMember, opDeleteStalePVC, opRecreatePods, opRestartMember, opForceDeletePod, opDeleteLostMember:
 	default:
 		return ""
 	}
-	if n := &w.nodes[o.at]; o.kind == deleteLostMember && n.named || o.kind == removeMember && w.spec.replace == (ref{o.at, n.id}) {
-		return "" // a person has given that data up
+	if n := &s.nodes[o.ordinal]; o.kind == opDeleteLostMember && n.declaredLost || o.kind == opRemoveMember && s.spec.replace == (memberRef{o.ordinal, n.id}) {
+		return "" // A user has declared this data lost.
 	}
-	next := *w
-	next.finish(o)
-	switch before, after := w.dataLeft(), next.dataLeft(); {
-	case before.right > 0 && after.right == 0:
+	next := *s
+	next.applyAllEffects(o)
+	switch before, after := s.countRemainingCopies(), next.countRemainingCopies(); {
+	case before.correctKeys > 0 && after.correctKeys == 0:
 		return "the last copy of the right keys is destroyed"
-	case before.current > 0 && after.current == 0:
+	case before.upToDate > 0 && after.upToDate == 0:
 		return "the last copy of an acknowledged write is destroyed"
 	default:
-		return when(etcd.HasQuorum(before.all, w.size()) && !etcd.HasQuorum(after.all, next.size()), "the data of a quorum is destroyed")
+		return violationIf(etcd.HasQuorum(before.total, s.clusterSize()) && !etcd.HasQuorum(after.total, next.clusterSize()), "the data of a quorum is destroyed")
 	}
 }

@@ -1,18 +1,19 @@
 package sim
 
-// mutant is a bug planted into the rules' source: wherever planted reports its
-// name, the rule does something else.
+// mutant is a bug that is injected into the planner's source. The injected code calls planted(name), which is true
+// only while this mutant is enabled. A mutant that changes several places has one row for each.
 type mutant struct {
 	name string
+	// file is relative to internal/operator/plan, such as "rules.go" or "state/facts.go".
 	file string
-	// old is in the source once; new takes its place.
-	old, new string
-	// world is what is explored, and found what the breach says. A mutant that
-	// changes more than one place names its world in the first.
-	world, found string
+	// oldText must occur exactly once in the file, after all earlier rows have been applied. newText replaces it.
+	oldText, newText string
+	// scenario holds the flags of the explore command, and wantOutput a part of the expected counterexample. Only the
+	// first row of a mutant sets them.
+	scenario, wantOutput string
 }
 
-// mutants change the rules in the ways in which they would be written wrongly.
+// mutants are plausible mistakes in the rules, which the model checker must detect.
 var mutants = []mutant{
 	{"remove-before-move-leader", "drain_member.go",
 		`if !s.runs() {`, `if planted("remove-before-move-leader") { return nil }; if !s.runs() {`,
@@ -54,8 +55,8 @@ var mutants = []mutant{
 	{"resize-before-removal", "rule_pod_count.go",
 		`want = max(want, s.ordinal+1)`, `if !planted("resize-before-removal") { want = max(want, s.ordinal+1) }`,
 		"-members 3 -changes 1", "while the list counts it"},
-	// Pods come one at a time, so that no second learner is there to be added:
-	// what shows is that nobody waits for the first.
+	// Pods are created one at a time, so there is no second learner to add. The violation is that the planner does not
+	// wait for the first learner.
 	{"two-learners", "rule_learner.go",
 		`return w.nextLearnerStep(s)`, `if d := w.nextLearnerStep(s); d.Outcome == OutcomeAct || !planted("two-learners") { return d }`,
 		"-members 1 -limit 3 -faults 1 -changes 1", "is not heard of"},
@@ -157,7 +158,7 @@ var mutants = []mutant{
 	{"believes-annotations", "rule_pod_count.go",
 		`m.Claim.Formed != w.Record.ClusterID {`, `m.Claim.Formed != w.Record.ClusterID { if planted("believes-annotations") { return false }`,
 		"-members 3 -faults 2 -copies", "must not end like this"},
-	// A claim that comes back from the API server's backup names a former member. The depth keeps it cheap.
+	// A PVC that is restored from the API server's backup names a removed member. The depth limit keeps the search fast.
 	{"evidence-needs-the-right-mark", "lost_member_evidence.go",
 		`_, why := w.verdictOf(*m)`, `if id := claimMember(*m); planted("evidence-needs-the-right-mark") && id != 0 && id != s.entry.ID { return "" }; _, why := w.verdictOf(*m)`,
 		"-members 3 -faults 1 -changes 1 -rewinds -depth 26", "must not end like this"},
@@ -219,9 +220,8 @@ var mutants = []mutant{
 		"-members 1 -faults 1 -forms", "no cluster has formed"},
 }
 
-// lawless worlds have the rules as they are, and an operator or an etcd that
-// does not keep to its own.
-var lawless = []mutant{
-	{name: "no-learner", world: "-members 1 -limit 3 -changes 1 -adds-voters", found: "as a voter"},
-	{name: "stale-list", world: "-members 3 -faults 2 -changes 1 -no-second-look", found: "clients are still sent"},
+// modelMutants leave the planner unchanged. They use flags to disable a safeguard of the modeled operator or etcd.
+var modelMutants = []mutant{
+	{name: "no-learner", scenario: "-members 1 -limit 3 -changes 1 -adds-voters", wantOutput: "as a voter"},
+	{name: "stale-list", scenario: "-members 3 -faults 2 -changes 1 -no-second-look", wantOutput: "clients are still sent"},
 }

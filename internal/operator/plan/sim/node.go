@@ -1,169 +1,168 @@
 package sim
 
-// node is one ordinal: its pod, its process, its claim, its volume, and the
-// entry of the member list with its peer URL.
+// node is the state of one StatefulSet ordinal: its pod, process, PVC and volume, and the member list entry with its
+// peer URL. It is not a Kubernetes Node.
 type node struct {
 	pod     podState
 	podUID  uint8
-	clients clients
-	// nodeGone: the Kubernetes node of the pod was deleted.
-	nodeGone bool
-	// down: the container has crashed and comes back by itself.
-	down bool
-	// config is the revision of the spec that the pod was made from.
+	clients clientState
+	// nodeDeleted is true if the pod's Kubernetes Node was deleted.
+	nodeDeleted bool
+	// crashed is true from a container crash until the automatic restart.
+	crashed bool
+	// config is the configuration revision that the pod was created with.
 	config uint8
-	// found is how many starts, at most two, have found the data corrupt. written: the
-	// process of a pod that was deleted by force still writes, and misleads the next start.
-	found   uint8
-	written bool
-	// whole is one more than how far the database goes of a member whose log is corrupt; zero:
-	// nothing of it can be read.
-	whole logState
-	// noted: its claim says that nobody else has what is on it.
-	noted bool
-	// reaches is whom the pod's node reaches.
-	reaches reach
-	// halted: the operator has stopped etcd. survived: it became the cluster. named: a person says
-	// that it is lost.
-	halted, survived, named bool
-	// joined: the process has found its cluster.
+	// corruptStarts counts the consecutive starts that found the data corrupt, up to two.
+	corruptStarts uint8
+	// staleWriter is true if the process of a force-deleted pod still writes, so that the data appears corrupt to the
+	// next start.
+	staleWriter bool
+	// dbProgress is the logState of the database plus one, for a member whose log is corrupt. Zero means that the
+	// database is unreadable.
+	dbProgress logState
+	// markedUnique is true if the PVC is annotated as having writes that no other member has.
+	markedUnique bool
+	// network is the connectivity of the pod's Kubernetes Node.
+	network networkState
+	// halted is true if the operator has stopped etcd, isSurvivor if the member was forced to form a new cluster, and
+	// declaredLost if spec.lostMembers names it.
+	halted, isSurvivor, declaredLost bool
+	// joined is true once the process has connected to its cluster.
 	joined bool
-	// hidden: the operator does not reach it, while its peers do.
-	hidden bool
-	// blocked: the agent answers and etcd does not run, for a reason that a story tells.
-	blocked bool
+	// unreachable is true if the operator cannot reach the member although its peers can.
+	unreachable bool
+	// etcdBlocked is true if the agent responds but does not run etcd, for a reason that a story sets.
+	etcdBlocked bool
 
-	claim    claimState
-	claimUID uint8
-	mark     uint8 // the member that the claim is annotated with
-	marked   uint8 // and its cluster
-	class    uint8
-	size     uint8
-	growing  bool
-	// stranded: the volume was on a node that is gone.
-	stranded bool
-	// saved is the mark of this claim in the API server's backup; zero: it is not in there.
-	saved uint8
+	pvc           pvcState
+	pvcUID        uint8
+	markedMember  uint8 // the member in the PVC's annotations
+	markedCluster uint8 // the cluster in the PVC's annotations, as a bootstrap token
+	class         uint8
+	size          uint8
+	expanding     bool
+	// volumeLost is true if the volume was local to a deleted Node.
+	volumeLost bool
+	// backedUpMember is markedMember in the API server's backup. Zero means that the backup does not contain this PVC.
+	backedUpMember uint8
 
 	volume        uint8
-	data          contents
-	authorized    uint8 // the member that the volume was authorized as
-	token         uint8 // and its cluster, by the token of its bootstrap
-	founder       bool  // under that token, and not as a learner
-	told          bool  // that its cluster is formed
-	alone         bool  // and that is a cluster of one
-	foreign       owner // whose it is, if another pod's
-	markedForeign bool  // that was noted on the claim as its member was removed
-	removed       bool  // the cluster has told it so
+	contents      volumeContents
+	authorizedID  uint8       // the member that the volume was authorized as
+	token         uint8       // the bootstrap token of that member's cluster
+	initialMember bool        // the volume was authorized by the bootstrap, not as a learner
+	confirmed     bool        // the agent has received ConfirmFormed, or joined a formed cluster
+	singleMember  bool        // the volume was authorized for a cluster of one member
+	owner         volumeOwner // whether the volume belongs to this pod, a peer or another cluster
+	markedForeign bool        // the PVC was annotated as foreign when its member was removed
+	removed       bool        // the member has learned of its removal
 	log           logState
-	// unapplied: its database came from the leader, and etcd says that it has applied
-	// it with the next entry.
-	unapplied bool
-	// bloated: half of the database is free. copying: it is being defragmented.
-	bloated, copying bool
-	// odd: its keys are wrong, and etcd does not know. hashes are the comparisons that it remembers.
-	odd    bool
-	hashes [comparisons]hash
-	// disk is the stage of the Secret that the node has brought, loaded that which
-	// etcd has read as it started.
-	disk, loaded uint8
+	// snapshotUnapplied is true if the member received a snapshot from the leader. etcd reports it as applied only
+	// after the next entry.
+	snapshotUnapplied bool
+	// fragmented is true if half of the database is free space. defragmenting is true while that space is reclaimed.
+	fragmented, defragmenting bool
+	// hasWrongKeys is true if the keys are corrupt and etcd has not noticed. hashes are the stored comparison results.
+	hasWrongKeys bool
+	hashes       [comparisonSlots]hashResult
+	// mountedStage is the CA rotation stage of the mounted Secret. loadedStage is the stage that etcd read when it started.
+	mountedStage, loadedStage uint8
 
-	id           uint8 // the entry of the member list; zero: none
-	learner      bool
-	started      bool
-	bootstrapped bool // some volume was ever authorized as this ID
+	id      uint8 // the member in the member list, or zero
+	learner bool
+	started bool
+	idUsed  bool // a volume has been authorized with this ID at some time
 }
 
 type podState uint8
 
 const (
-	absent podState = iota
-	pending
-	running
-	terminating
+	podAbsent podState = iota
+	podPending
+	podRunning
+	podTerminating
 )
 
-type claimState uint8
+type pvcState uint8
 
 const (
-	noClaim claimState = iota
-	bound
-	deleting
+	pvcAbsent pvcState = iota
+	pvcBound
+	pvcDeleting
 )
 
-type contents uint8
+type volumeContents uint8
 
 const (
-	empty     contents = iota
-	unstarted          // etcd was killed before it held a vote
-	data
-	corrupt  // etcd does not start on it
-	diverged // etcd runs, and its peers see other data: a CORRUPT alarm
+	dataNone      volumeContents = iota
+	dataUnstarted                // etcd was killed before it stored a vote
+	dataIntact
+	dataCorrupt  // etcd does not start on this data
+	dataDiverged // etcd runs, but its data differs from its peers', which raises a CORRUPT alarm
 )
 
-type owner uint8
+type volumeOwner uint8
 
 const (
-	own owner = iota
-	ofPeer
-	ofOtherCluster
+	ownerSelf volumeOwner = iota
+	ownerPeer
+	ownerOtherCluster
 )
 
-type clients uint8
+type clientState uint8
 
 const (
-	served clients = iota
-	leaving
-	connected // none comes, those that are there stay
-	gone
+	clientsServed clientState = iota
+	clientsLeaving
+	clientsConnected // no new clients arrive, but existing connections stay open
+	clientsGone
 )
 
-// logState is how much of what was acknowledged a member's log holds.
+// logState describes how many of the acknowledged writes a member's log contains.
 type logState uint8
 
 const (
-	far     logState = iota // less than etcd promotes
-	behind                  // an acknowledged write is missing
-	current                 // all
+	logFarBehind logState = iota // too few for etcd to promote a learner
+	logBehind                    // an acknowledged write is missing
+	logCurrent                   // all acknowledged writes
 )
 
-// voter reports whether the member list counts an ordinal towards quorum.
-func (n *node) voter() bool { return n.id != 0 && !n.learner }
+// isVoter reports whether the member list has a voter at this ordinal.
+func (n *node) isVoter() bool { return n.id != 0 && !n.learner }
 
-// holds reports whether the volume holds the data of some member.
-func (n *node) holds() bool { return n.data == data || n.data == diverged }
+// hasData reports whether the volume has member data on which etcd can start.
+func (n *node) hasData() bool { return n.contents == dataIntact || n.contents == dataDiverged }
 
-// alive reports whether an agent runs in the pod.
-func (n *node) alive() bool {
-	return n.pod == running && !n.down && !n.nodeGone && n.reaches == everybody
+// isAgentUp reports whether the agent runs on a connected Node.
+func (n *node) isAgentUp() bool {
+	return n.pod == podRunning && !n.crashed && !n.nodeDeleted && n.network == nodeConnected
 }
 
-// says reports whether the operator hears the agent.
-func (n *node) says() bool { return n.alive() && !n.hidden }
+// isAgentReachable reports whether the operator receives the agent's reports.
+func (n *node) isAgentReachable() bool { return n.isAgentUp() && !n.unreachable }
 
-// refuses reports whether the agent in the pod does not start etcd on what it finds,
-// or with what it is told.
-func (n *node) refuses() bool {
-	return n.alive() && (n.blocked || n.found > 0 || n.foreign != own || n.config == badConfig && n.holds())
+// isStartRefused reports whether the agent refuses to start etcd because of its volume or its configuration.
+func (n *node) isStartRefused() bool {
+	return n.isAgentUp() && (n.etcdBlocked || n.corruptStarts > 0 || n.owner != ownerSelf || n.config == badConfig && n.hasData())
 }
 
-// start is a process that looks at its volume.
-func (n *node) start() {
-	if n.data == corrupt || n.written {
-		n.found = min(n.found+1, 2)
+// startAgent models the volume check that the agent runs when it starts.
+func (n *node) startAgent() {
+	if n.contents == dataCorrupt || n.staleWriter {
+		n.corruptStarts = min(n.corruptStarts+1, 2)
 	} else {
-		n.found = 0
+		n.corruptStarts = 0
 	}
-	n.written = false
+	n.staleWriter = false
 }
 
-// up reports whether the listed member runs and is connected to its peers.
-func (n *node) up() bool {
-	return n.alive() && n.id != 0 && n.holds() && n.authorized == n.id && !n.removed && !n.refuses() && !n.halted
+// isUp reports whether the listed member runs and is connected to its peers.
+func (n *node) isUp() bool {
+	return n.isAgentUp() && n.id != 0 && n.hasData() && n.authorizedID == n.id && !n.removed && !n.isStartRefused() && !n.halted
 }
 
-// able reports whether the listed member can ever run again on what there is.
-func (n *node) able() bool {
-	there := n.claim == bound && !n.stranded || n.pod == running && !n.nodeGone
-	return there && n.id != 0 && n.data == data && n.authorized == n.id && !n.removed
+// canRun reports whether the listed member still has the data that it needs to run.
+func (n *node) canRun() bool {
+	hasVolume := n.pvc == pvcBound && !n.volumeLost || n.pod == podRunning && !n.nodeDeleted
+	return hasVolume && n.id != 0 && n.contents == dataIntact && n.authorizedID == n.id && !n.removed
 }

@@ -10,92 +10,93 @@ import (
 )
 
 const (
-	self         = "quorate-system/quorate"
-	usualRelease = "3.7.3"
-	specChanged  = "spec.etcd has changed"
+	operatorName   = "quorate-system/quorate"
+	defaultVersion = "3.7.3"
+	specChanged    = "spec.etcd has changed"
 	// gib is the unit of a volume's size.
 	gib = 1 << 30
 )
 
-// refused is what the API server says where it refuses larger volumes and another template.
-var refused = map[string]state.Failure{
+// quotaRejections are the API server's errors under Options.APIRejections, by action name.
+var quotaRejections = map[string]state.Failure{
 	action.Describe(action.ExpandVolumes{}).Name:  classify.APIError("exceeded quota"),
 	action.Describe(action.UpdateTemplate{}).Name: classify.APIError("exceeded quota"),
 }
 
-// desired is what the spec asks for.
-func (w *World) desired() state.Desired {
+// desired returns the spec in the planner's form.
+func (s *State) desired() state.Desired {
 	return state.Desired{
-		Replicas: int(w.spec.replicas), Version: usualRelease, Paused: w.spec.paused, Hibernated: w.spec.hibernated, Restores: w.beginsWithBackup(),
-		Defragmentation: state.Defragmentation{Now: w.options.Bloats, FreePercent: 50, MinFree: 1, MaxPause: 30},
-		CompareEvery:    day,
-		Replace:         w.spec.replace.memberID(), StorageClass: classes[w.spec.class], StorageSize: int64(w.spec.size) * gib,
+		Replicas: int(s.spec.replicas), Version: defaultVersion, Paused: s.spec.paused, Hibernated: s.spec.hibernated, Restores: s.isBootstrapFromBackup(),
+		Defragmentation: state.Defragmentation{Now: s.options.Fragmentation, FreePercent: 50, MinFree: 1, MaxPause: 30},
+		CompareEvery:    compareIntervalSeconds,
+		Replace:         s.spec.replace.memberID(), StorageClass: storageClasses[s.spec.class], StorageSize: int64(s.spec.size) * gib,
 	}
 }
 
-// observe is what an operator sees: through its cache, or live.
-func (w *World) observe(live bool) state.Observation {
+// observe returns the operator's observation. If live is false, it reads through the cache, which may be stale.
+func (s *State) observe(live bool) state.Observation {
 	o := state.Observation{
-		Self: self, Record: state.Record{Operator: self, ClusterID: clusterID(w.bootstrap.formed), Epoch: 1, Bootstrap: w.bootstrap.view()},
+		Self:    operatorName,
+		Record:  state.Record{Operator: operatorName, ClusterID: clusterID(s.bootstrap.recordedCluster), Epoch: 1, Bootstrap: s.bootstrap.observeGrant()},
 		Objects: []state.Object{{Kind: "StatefulSet", Name: "demo", State: state.ObjectCurrent}},
-		Pods:    int(w.set.replicas),
+		Pods:    int(s.sts.replicas),
 	}
-	if w.joining.id != 0 {
-		i := int(w.joining.ordinal)
-		o.Record.Joining = &state.Joining{ID: w.joining.memberID(), Name: names[i], VolumeID: volumeIDs[i][w.joining.volume]}
+	if s.joining.id != 0 {
+		i := int(s.joining.ordinal)
+		o.Record.Joining = &state.Joining{ID: s.joining.memberID(), Name: memberNames[i], VolumeID: volumeIDs[i][s.joining.volume]}
 	}
-	if w.set.absent {
+	if s.sts.absent {
 		o.Pods, o.Objects[0].State = state.NoStatefulSet, state.ObjectMissing
-	} else if w.set.size != w.spec.size || w.spec.class != 0 && w.set.class != w.spec.class {
+	} else if s.sts.size != s.spec.size || s.spec.class != 0 && s.sts.class != s.spec.class {
 		o.ClaimTemplateDiff = "the claim template differs"
 	}
-	o.Template.Wanted = revisions[w.spec.config]
-	if !w.set.absent && w.set.config != w.spec.config {
+	o.Template.Wanted = revisions[s.spec.config]
+	if !s.sts.absent && s.sts.config != s.spec.config {
 		o.Template.Changes = state.Changes{{Field: specChanged}}
-		if w.validated == w.spec.config+1 {
-			o.Template.Validation = state.ValidationPassed // what is bad shows on members only
+		if s.validatedConfig == s.spec.config+1 {
+			o.Template.Validation = state.ValidationPassed // The bad configuration fails only on real members.
 		}
 	}
-	if w.options.Refuses {
-		o.Refused = refused
+	if s.options.APIRejections {
+		o.Refused = quotaRejections
 	}
-	w.certificates(&o)
-	w.request(&o)
-	o.Etcd = w.list(live)
-	count := max(int(w.spec.replicas), int(w.set.replicas), w.highest((*node).exists))
+	s.observeCertificates(&o)
+	s.observeRecovery(&o)
+	o.Etcd = s.observeMemberList(live)
+	count := max(int(s.spec.replicas), int(s.sts.replicas), s.replicasToCover((*node).exists))
 	o.Members = make([]state.Member, count)
 	for i := range o.Members {
-		o.Members[i] = w.member(i, w.seen(i, live))
+		o.Members[i] = s.observeMember(i, s.observedNode(i, live))
 	}
-	w.restores(&o)
+	s.observeRestore(&o)
 	return o
 }
 
-// exists reports whether anything bears this ordinal.
-func (n *node) exists() bool { return n.pod != absent || n.claim != noClaim || n.id != 0 }
+// exists reports whether the ordinal has a pod, a PVC or a member list entry.
+func (n *node) exists() bool { return n.pod != podAbsent || n.pvc != pvcAbsent || n.id != 0 }
 
-// seen is the ordinal as the operator sees it.
-func (w *World) seen(i int, live bool) *node {
-	if !live && int(w.frozen.ordinal) == i+1 {
-		return &w.frozen.node
+// observedNode returns ordinal i as the operator sees it.
+func (s *State) observedNode(i int, live bool) *node {
+	if !live && int(s.staleCache.ordinal) == i+1 {
+		return &s.staleCache.node
 	}
-	return &w.nodes[i]
+	return &s.nodes[i]
 }
 
-// list is the linearizable member list.
-func (w *World) list(live bool) state.EtcdView {
-	if !w.reached() {
+// observeMemberList returns the result of a linearizable MemberList request.
+func (s *State) observeMemberList(live bool) state.EtcdView {
+	if !s.canReachQuorum() {
 		return state.EtcdView{Error: "no endpoint answers"}
 	}
-	view := state.EtcdView{QuorumReadOK: true, ClusterID: clusterID(w.bootstrap.list), Members: make(etcd.Members, 0, ordinals)}
-	for i := range w.nodes {
-		n := w.seen(i, live)
+	view := state.EtcdView{QuorumReadOK: true, ClusterID: clusterID(s.bootstrap.activeToken), Members: make(etcd.Members, 0, maxPods)}
+	for i := range s.nodes {
+		n := s.observedNode(i, live)
 		if n.id == 0 {
 			continue
 		}
 		m := etcd.Member{ID: memberID(i, n.id), PeerURLs: peerURLs[i], IsLearner: n.learner}
 		if n.started {
-			m.Name, m.ClientURLs = names[i], clientURLs[i]
+			m.Name, m.ClientURLs = memberNames[i], clientURLs[i]
 		}
 		view.Members = append(view.Members, m)
 	}
@@ -107,75 +108,74 @@ var (
 	clientStates = [...]state.Clients{state.ClientsServed, state.ClientsLeaving, state.ClientsConnected, state.ClientsGone}
 )
 
-func (w *World) member(i int, n *node) state.Member {
+func (s *State) observeMember(i int, n *node) state.Member {
 	m := state.Member{
-		Name: names[i], PeerURL: peerURLs[i][0], Pod: podStates[n.pod], Clients: clientStates[n.clients],
-		NodeGone: n.nodeGone, AgentFailure: state.Failure{Message: "its pod has no address"},
+		Name: memberNames[i], PeerURL: peerURLs[i][0], Pod: podStates[n.pod], Clients: clientStates[n.clients],
+		NodeGone: n.nodeDeleted, AgentFailure: state.Failure{Message: "its pod has no address"},
 	}
-	if n.pod == absent {
+	if n.pod == podAbsent {
 		m.Clients = state.ClientsGone
 	}
-	m.Claim = w.claimView(i, n)
-	if m.Claim != nil && n.stranded && !w.hibernates() {
+	m.Claim = s.observePVC(i, n)
+	if m.Claim != nil && n.volumeLost && !s.canHibernate() {
 		m.VolumeLossEvidence = "its volume is on a node that does not exist any more"
 	}
-	if n.pod == pending && n.stranded {
+	if n.pod == podPending && n.volumeLost {
 		m.Problem = &state.Problem{Reason: reason.Unschedulable, Message: "no node has its volume"}
 	}
 	switch {
-	case n.pod != running:
-	case !n.alive():
+	case n.pod != podRunning:
+	case !n.isAgentUp():
 		m.AgentFailure = state.Failure{Cause: state.CauseConnectionRefused, Message: "connection refused"}
-	case n.hidden:
+	case n.unreachable:
 		m.AgentFailure.Message = "timed out"
 	default:
-		m.Agent, m.AgentFailure.Message = w.report(i, n), ""
-		w.lie(i, m.Agent)
+		m.Agent, m.AgentFailure.Message = s.agentReport(i, n), ""
+		s.falsifyReport(i, m.Agent)
 		m.Ready = m.Agent.Etcd != nil && m.Agent.Etcd.Ready
 	}
-	w.compare(&m, n)
-	w.trust(&m, n)
-	m.Clients = told(m)
+	s.observePodChanges(&m, n)
+	s.observeTrust(&m, n)
+	m.Clients = observeClients(m)
 	if m.Claim != nil {
-		m.Claim.Marked = n.marked != 0 && (m.Agent == nil || n.markedRight())
+		m.Claim.Marked = n.markedCluster != 0 && (m.Agent == nil || n.isMarkedCorrectly())
 	}
 	return m
 }
 
-// compare notes how a pod differs from the template, and from the spec.
-func (w *World) compare(m *state.Member, n *node) {
-	if n.pod == absent {
+// observePodChanges records in m how the pod differs from the template and from the spec.
+func (s *State) observePodChanges(m *state.Member, n *node) {
+	if n.pod == podAbsent {
 		return
 	}
-	m.Outdated = !w.set.absent && n.config != w.set.config
-	if n.config != w.spec.config {
+	m.Outdated = !s.sts.absent && n.config != s.sts.config
+	if n.config != s.spec.config {
 		m.RestartChanges = specChanged
 	}
 }
 
-// markedRight reports whether a claim's mark names the member that lives on its volume, if any does.
-func (n *node) markedRight() bool {
-	return n.authorized == 0 || n.authorized == n.mark && n.token == n.marked
+// isMarkedCorrectly reports whether the PVC's annotations match the volume's authorization, if it has one.
+func (n *node) isMarkedCorrectly() bool {
+	return n.authorizedID == 0 || n.authorizedID == n.markedMember && n.token == n.markedCluster
 }
 
-func (w *World) claimView(i int, n *node) *state.Claim {
-	if n.claim == noClaim {
+func (s *State) observePVC(i int, n *node) *state.Claim {
+	if n.pvc == pvcAbsent {
 		return nil
 	}
 	c := &state.Claim{
-		Name: claimNames[1][i], Deleting: n.claim == deleting, Class: classes[n.class], Size: int64(n.size) * gib,
-		Growable: true, Member: memberID(i, n.mark), Formed: clusterID(n.marked), Unused: w.recovery.begun && n.marked == 0,
+		Name: pvcNames[1][i], Deleting: n.pvc == pvcDeleting, Class: storageClasses[n.class], Size: int64(n.size) * gib,
+		Growable: true, Member: memberID(i, n.markedMember), Formed: clusterID(n.markedCluster), Unused: s.recovery.started && n.markedCluster == 0,
 	}
-	c.Foreign, c.UniqueWrites = n.markedForeign, n.noted
-	if n.growing {
+	c.Foreign, c.UniqueWrites = n.markedForeign, n.markedUnique
+	if n.expanding {
 		c.Growing = "its provisioner is at work"
 	}
 	return c
 }
 
-// told is what is known of a member's clients: where none runs there is nobody
-// to tell them anything.
-func told(m state.Member) state.Clients {
+// observeClients returns the state of a member's clients. They count as gone if no running agent can disconnect them.
+func observeClients(m state.Member) state.Clients {
 	if m.Clients == state.ClientsConnected && (m.Agent == nil || m.Agent.State != memberapi.StateRunning) {
 		return state.ClientsGone
 	}

@@ -8,74 +8,76 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// operator is the next thing that an operator does that does not fail: it
-// decides, then does. Anything may happen in between.
-func (w *World) operator(s *steps) {
-	if w.pending.kind != nothing {
-		next := *w
-		if next.pending = next.do(w.pending); w.simple() {
-			next.finish(next.pending) // agents are asked at once: see reachesSome
-			next.pending = order{}
+// addOperatorStep adds the operator's next fault-free transition: a decision, or an effect of the pending operation.
+// Any other transition can occur between the two.
+func (s *State) addOperatorStep(out *transitions) {
+	if s.pending.kind != opNone {
+		next := *s
+		if next.pending = next.applyEffect(s.pending); s.isCoarse() {
+			next.applyAllEffects(next.pending) // The agents are called concurrently: see addPartialDeliveries.
+			next.pending = operation{}
 		}
-		s.addOrder(acts, 0, next, w.pending)
+		out.addWithOperation(operatorActed, 0, next, s.pending)
 		return
 	}
-	d := w.Decide(false)
-	next := *w
-	next.frozen = frozen{}
-	if d.Action == nil || w.leaves(d.Action) {
-		if *w != next {
-			s.add(decides, 0, next)
+	d := s.Decide(false)
+	next := *s
+	next.staleCache = cachedNode{}
+	if d.Action == nil || s.isOutOfScope(d.Action) {
+		if *s != next {
+			out.add(operatorDecided, 0, next)
 		}
 		return
 	}
-	live := !action.Describe(d.Action).AllowCached && !w.options.NoSecondLook
-	if live && w.frozen.ordinal != 0 {
-		if again := w.Decide(true); !reflect.DeepEqual(again.Action, d.Action) {
-			s.add(decides, 0, next) // it looks anew
+	live := !action.Describe(d.Action).AllowCached && !s.options.SkipLiveCheck
+	if live && s.staleCache.ordinal != 0 {
+		if liveDecision := s.Decide(true); !reflect.DeepEqual(liveDecision.Action, d.Action) {
+			out.add(operatorDecided, 0, next) // The operator drops the decision and reconciles again.
 			return
 		}
 	}
-	next.pending = w.order(d.Action, live)
+	next.pending = s.newOperation(d.Action, live)
 	if !action.Describe(d.Action).AllowCached {
-		next.broken = w.judge(d.Action)
-	} else if w.bootstrap.formed == 0 || w.simple() {
-		next.broken = judgeBootstrap(d.Action, w.observe(false))
+		next.violation = s.checkAction(d.Action)
+	} else if s.bootstrap.recordedCluster == 0 || s.isCoarse() {
+		next.violation = checkBootstrap(d.Action, s.observe(false))
 	}
-	next.broken = cmp.Or(next.broken, w.judgeLoss(next.pending))
-	next.breach(w.spec.paused, "a paused cluster is acted on")
-	s.add(decides, 0, next)
+	next.violation = cmp.Or(next.violation, s.checkDataLoss(next.pending))
+	next.recordViolationIf(s.spec.paused, "a paused cluster is acted on")
+	out.add(operatorDecided, 0, next)
 }
 
-// scope is what a world is about. What changes a formed cluster is explored from New, and left
-// out where something else is explored.
+// scope restricts an exploration to one part of the planner. Changes to a formed cluster are explored in scopeFull,
+// and are omitted from the specialized scopes.
 type scope uint8
 
 const (
-	whole scope = iota
-	forming
-	surviving
-	restoring
-	// telling is the scope of a Story. Nothing is left out, and nothing renumbered or forgotten to save states.
-	telling
+	scopeFull scope = iota
+	scopeBootstrap
+	scopeSurvivor
+	scopeRestore
+	// scopeStory is the scope of a Story. It omits no action, and does not renumber IDs or clear the grant to merge states.
+	scopeStory
 )
 
-// simple reports whether nobody looks at who leads, and at what lies between the effects of one order.
-func (w *World) simple() bool { return w.only == forming || w.only == restoring }
+// isCoarse reports whether the scope ignores the identity of the leader and applies all effects of an operation in one
+// transition.
+func (s *State) isCoarse() bool { return s.scope == scopeBootstrap || s.scope == scopeRestore }
 
-// leaves reports whether an action is left out.
-func (w *World) leaves(a action.Action) bool {
+// isOutOfScope reports whether the scope omits an action.
+func (s *State) isOutOfScope(a action.Action) bool {
 	switch a.(type) {
 	case action.BeginRestore, action.CancelRestore, action.HaltEtcd, action.DeleteLostMember, action.MarkUniqueWrites, action.ForceNewCluster:
 		return false
 	case action.ScaleStatefulSet:
-		return (w.only == forming || w.only == surviving && w.serves()) && !action.Describe(a).AllowCached
+		return (s.scope == scopeBootstrap || s.scope == scopeSurvivor && s.hasLeader()) && !action.Describe(a).AllowCached
 	default:
-		return (w.only == forming || w.only == surviving) && !action.Describe(a).AllowCached
+		return (s.scope == scopeBootstrap || s.scope == scopeSurvivor) && !action.Describe(a).AllowCached
 	}
 }
 
-// Decide is the planner's decision on what an operator sees.
-func (w *World) Decide(live bool) plan.Decision {
-	return plan.Next(w.desired(), w.observe(live))
+// Decide runs the planner on the operator's observation. If live is false, the observation comes from the cache and
+// may be stale.
+func (s *State) Decide(live bool) plan.Decision {
+	return plan.Next(s.desired(), s.observe(live))
 }

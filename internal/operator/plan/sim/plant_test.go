@@ -2,136 +2,188 @@ package sim
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
+	"go/parser"
+	"go/token"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestMutantsAreCaught shows that the exploration finds bugs: each one planted
-// is found in a world in which the rules as they are break nothing.
+// plannerDir is the directory of package plan, relative to this package.
+const plannerDir = ".."
+
+// plantedSource is the file that plant adds to each package that has a mutant. %s is the package name.
+const plantedSource = `package %s
+
+import "os"
+
+var enabledMutant = os.Getenv("PLANTED")
+
+func planted(name string) bool { return enabledMutant == name }
+`
+
+// TestMutantRowsMatchSource verifies that the text to replace occurs exactly once for every row of the mutant tables.
+// It compiles nothing, so it also runs with -short.
+func TestMutantRowsMatchSource(t *testing.T) {
+	t.Parallel()
+	if _, err := applyMutants(); err != nil {
+		t.Errorf("update these rows to match the planner's source:\n%v", err)
+	}
+}
+
+// TestMutantsAreCaught verifies that the model checker detects each mutant, in a scenario in which the unchanged
+// planner has no violation.
 func TestMutantsAreCaught(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles and runs mutants of the planner")
 	}
 	t.Parallel()
-	explore := plant(t, "build", "./explore")
-	worlds := map[string]bool{}
-	for _, m := range append(mutants, lawless...) {
-		if m.world == "" {
+	binary := plant(t, "build", "./explore")
+	baselineChecked := map[string]bool{}
+	for _, m := range append(mutants, modelMutants...) {
+		if m.scenario == "" {
 			continue
 		}
 		t.Run(m.name, func(t *testing.T) {
-			if m.file != "" && !worlds[m.world] {
-				worlds[m.world] = true
-				if out, broken := run(t, explore, "", m.world); broken {
-					promise.Broken(t, "without a mutant, %s:\n%s", m.world, out)
+			if m.file != "" && !baselineChecked[m.scenario] {
+				baselineChecked[m.scenario] = true
+				if out, violated := runExplore(t, binary, "", m.scenario); violated {
+					promise.Broken(t, "without a mutant, %s:\n%s", m.scenario, out)
 				}
 			}
-			out, broken := run(t, explore, m.name, m.world)
-			breach, _, _ := strings.Cut(out, "\n\nTo keep it")
+			out, violated := runExplore(t, binary, m.name, m.scenario)
+			counterexample, _, _ := strings.Cut(out, "\n\nTo keep it")
 			switch {
-			case !broken:
-				t.Errorf("it survives: explore %s\n%s", m.world, out)
-			case !strings.Contains(breach, m.found):
-				t.Errorf("it was found for another reason than %q:\n%s", m.found, breach)
+			case !violated:
+				t.Errorf("the mutant was not detected: explore %s\n%s", m.scenario, out)
+			case !strings.Contains(counterexample, m.wantOutput):
+				t.Errorf("the counterexample does not contain %q:\n%s", m.wantOutput, counterexample)
 			default:
-				t.Log(m.found)
+				t.Log(m.wantOutput)
 			}
 		})
 	}
 }
 
-// TestStoriesCatchMutants shows the same of the stories.
+// TestStoriesCatchMutants verifies that each story mutant fails a story that passes with the unchanged planner.
 func TestStoriesCatchMutants(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles and runs mutants of the planner")
 	}
 	t.Parallel()
-	stories := plant(t, "test", "-c", "..")
-	for _, m := range inStories {
-		if out, failed := runStories(stories, "", m.world); failed {
+	binary := plant(t, "test", "-c", plannerDir)
+	for _, m := range storyMutants {
+		if out, failed := runStories(binary, "", m.scenario); failed {
 			t.Fatalf("without a mutant:\n%s", out)
 		}
-		switch out, failed := runStories(stories, m.name, m.world); {
+		switch out, failed := runStories(binary, m.name, m.scenario); {
 		case !failed:
-			t.Errorf("%s survives the stories of %s", m.name, m.world)
-		case !strings.Contains(out, m.found):
-			t.Errorf("%s was found for another reason than %q:\n%s", m.name, m.found, out)
+			t.Errorf("%s was not detected by the story file %s", m.name, m.scenario)
+		case !strings.Contains(out, m.wantOutput):
+			t.Errorf("%s: the failure does not contain %q:\n%s", m.name, m.wantOutput, out)
 		}
 	}
 }
 
-// runStories runs the stories of one file and reports whether one of them ended otherwise.
-func runStories(stories, mutant, file string) (out string, failed bool) {
-	c := exec.Command(stories, "-test.run", "^TestStories$/^"+file+"$")
-	c.Dir, c.Env = "..", append(os.Environ(), "PLANTED="+mutant)
+// runStories runs one story file with the named mutant enabled, and reports whether it failed.
+func runStories(binary, mutant, file string) (out string, failed bool) {
+	c := exec.Command(binary, "-test.run", "^TestStories$/^"+file+"$")
+	c.Dir, c.Env = plannerDir, append(os.Environ(), "PLANTED="+mutant)
 	text, err := c.CombinedOutput()
 	return string(text), err != nil
 }
 
-// plant builds a program with all mutants in the rules' source, by a go command and its arguments:
-// which of them is awake is told by the environment.
+// applyMutants applies all rows in order and returns the mutated sources, by path relative to plannerDir. It skips each
+// row whose file is unreadable or does not contain oldText exactly once, and returns an error that lists all such rows.
+func applyMutants() (map[string]string, error) {
+	sources := map[string]string{}
+	var errs []error
+	for _, m := range slices.Concat(storyMutants, mutants) {
+		source, ok := sources[m.file]
+		if !ok {
+			content, err := os.ReadFile(filepath.Join(plannerDir, m.file))
+			if err != nil {
+				errs = append(errs, fmt.Errorf("%s: %w", m.name, err))
+				continue
+			}
+			source = string(content)
+		}
+		if n := strings.Count(source, m.oldText); n != 1 {
+			errs = append(errs, fmt.Errorf("%s: %q occurs %d times in %s, want once", m.name, m.oldText, n, m.file))
+			continue
+		}
+		sources[m.file] = strings.Replace(source, m.oldText, m.newText, 1)
+	}
+	return sources, errors.Join(errs...)
+}
+
+// plant builds a binary that contains all mutants, with the given go subcommand and arguments, and returns its path.
+// The environment variable PLANTED enables one mutant at run time.
 func plant(t *testing.T, command string, args ...string) string {
 	t.Helper()
-	dir := t.TempDir()
-	rules, err := filepath.Abs("..")
-	must(t, err)
-	// Go's test cache knows only the files that this process looks at, and not those that the compiler reads.
-	for _, folder := range []string{rules, "../../../lib/etcd", "../../../member/memberapi"} {
-		must(t, filepath.WalkDir(folder, func(_ string, _ fs.DirEntry, err error) error { return err }))
+	// Go's test cache tracks only the files that this process accesses, not those that the compiler reads.
+	for _, dir := range []string{plannerDir, "../../../lib/etcd", "../../../member/memberapi"} {
+		requireNoError(t, filepath.WalkDir(dir, func(_ string, _ fs.DirEntry, err error) error { return err }))
 	}
-	sources := map[string]string{"planted.go": "package plan\n\nimport \"os\"\n\n" +
-		"var mutant = os.Getenv(\"PLANTED\")\n\nfunc planted(name string) bool { return mutant == name }\n"}
-	for _, m := range append(inStories, mutants...) {
-		if sources[m.file] == "" {
-			text, err := os.ReadFile(filepath.Join(rules, m.file))
-			if err != nil {
-				t.Fatalf("%s: %v", m.name, err)
-			}
-			sources[m.file] = string(text)
-		}
-		if n := strings.Count(sources[m.file], m.old); n != 1 {
-			t.Fatalf("%s: %q is %d times in %s; write the mutant for the rule as it is now", m.name, m.old, n, m.file)
-		}
-		sources[m.file] = strings.Replace(sources[m.file], m.old, m.new, 1)
+	sources, err := applyMutants()
+	requireNoError(t, err)
+	for _, file := range slices.Sorted(maps.Keys(sources)) {
+		parsed, err := parser.ParseFile(token.NewFileSet(), file, sources[file], parser.PackageClauseOnly)
+		requireNoError(t, err)
+		sources[filepath.Join(filepath.Dir(file), "planted.go")] = fmt.Sprintf(plantedSource, parsed.Name.Name)
 	}
-	overlay := map[string]map[string]string{"Replace": {}}
-	for file, text := range sources {
-		path := filepath.Join(dir, file)
-		must(t, os.WriteFile(path, []byte(text), 0o600))
-		overlay["Replace"][filepath.Join(rules, file)] = path
-	}
-	listed, err := json.Marshal(overlay)
-	must(t, err)
-	list, bin := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "planted")
-	must(t, os.WriteFile(list, listed, 0o600))
-	build := exec.Command("go", append([]string{command, "-overlay", list, "-o", bin}, args...)...)
+	binary := filepath.Join(t.TempDir(), "planted")
+	build := exec.Command("go", append([]string{command, "-overlay", writeOverlay(t, sources), "-o", binary}, args...)...)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
 	}
-	return bin
+	return binary
 }
 
-// run explores one world and reports whether a promise was broken in it.
-func run(t *testing.T, explore, mutant, world string) (out string, broken bool) {
+// writeOverlay writes sources to a temporary directory and returns the path of a file for the go command's -overlay flag.
+func writeOverlay(t *testing.T, sources map[string]string) string {
 	t.Helper()
-	c := exec.Command(explore, strings.Fields(world)...)
+	root, err := filepath.Abs(plannerDir)
+	requireNoError(t, err)
+	dir := t.TempDir()
+	replacements := map[string]string{}
+	for file, source := range sources {
+		path := filepath.Join(dir, file)
+		requireNoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		requireNoError(t, os.WriteFile(path, []byte(source), 0o600))
+		replacements[filepath.Join(root, file)] = path
+	}
+	overlay, err := json.Marshal(map[string]any{"Replace": replacements})
+	requireNoError(t, err)
+	overlayPath := filepath.Join(dir, "overlay.json")
+	requireNoError(t, os.WriteFile(overlayPath, overlay, 0o600))
+	return overlayPath
+}
+
+// runExplore explores one scenario with the named mutant enabled, and reports whether it found a violation.
+func runExplore(t *testing.T, binary, mutant, scenario string) (out string, violated bool) {
+	t.Helper()
+	c := exec.Command(binary, strings.Fields(scenario)...)
 	c.Env = append(os.Environ(), "PLANTED="+mutant)
 	text, err := c.CombinedOutput()
 	out = string(text)
-	broken = strings.Contains(out, "a promise is broken")
-	if err != nil && !broken {
-		t.Fatalf("explore %s with %q: %v\n%s", world, mutant, err, out)
+	violated = strings.Contains(out, "a promise is broken")
+	if err != nil && !violated {
+		t.Fatalf("explore %s with %q: %v\n%s", scenario, mutant, err, out)
 	}
-	return out, broken
+	return out, violated
 }
 
-func must(t *testing.T, err error) {
+func requireNoError(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

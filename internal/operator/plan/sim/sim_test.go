@@ -8,15 +8,14 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestEveryHistory follows every history of the standard scenarios: whatever
-// the order of steps and the place of the faults, no promise breaks, and once
-// the faults end the cluster comes to rest as the spec asks.
+// TestEveryHistory verifies that no trace of the standard scenarios violates an invariant, that the cluster converges
+// to the spec once faults stop, and that every modeled action is decided at least once.
 func TestEveryHistory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-simulator runs the explorations")
 	}
 	t.Parallel()
-	began := time.Now()
+	start := time.Now()
 	actions := map[string]int{}
 	states := 0
 	for _, s := range Standard() {
@@ -31,21 +30,21 @@ func TestEveryHistory(t *testing.T) {
 			actions[action] += count
 		}
 	}
-	t.Logf("%8d states in %v", states, time.Since(began).Round(time.Millisecond))
+	t.Logf("%8d states in %v", states, time.Since(start).Round(time.Millisecond))
 	for k, name := range kindNames {
-		if kind(k) != nothing && actions[name] == 0 {
+		if opKind(k) != opNone && actions[name] == 0 {
 			t.Errorf("%s was never decided: the exploration does not see that rule", name)
 		}
 	}
 }
 
-// TestRandomHistories walks through larger worlds, the same ways each time.
+// TestRandomHistories verifies that random walks through larger models find no violation. The seed is fixed.
 func TestRandomHistories(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-simulator runs the explorations")
 	}
 	t.Parallel()
-	for _, s := range Wide() {
+	for _, s := range WalkScenarios() {
 		r := Walk(s.Options, 1, 60, 250)
 		if r.Counterexample != "" {
 			promise.Broken(t, "%s:\n%s", s.Name, r.Counterexample)
@@ -55,64 +54,63 @@ func TestRandomHistories(t *testing.T) {
 	}
 }
 
-// TestWalksRepeat holds a walk to its seed: without that no seed is worth
-// printing.
+// TestWalksRepeat verifies that the seed determines a walk, so that a printed seed reproduces a counterexample.
 func TestWalksRepeat(t *testing.T) {
 	t.Parallel()
-	o := Options{Members: 3, Limit: 5, Faults: 8, Changes: 4}
-	first, again, other := Walk(o, 7, 5, 100), Walk(o, 7, 5, 100), Walk(o, 8, 5, 100)
-	if first.States != again.States {
-		t.Errorf("the same seed led to %d and to %d states", first.States, again.States)
+	o := Options{Members: 3, MaxReplicas: 5, Faults: 8, Changes: 4}
+	first, sameSeed, otherSeed := Walk(o, 7, 5, 100), Walk(o, 7, 5, 100), Walk(o, 8, 5, 100)
+	if first.States != sameSeed.States {
+		t.Errorf("the same seed led to %d and to %d states", first.States, sameSeed.States)
 	}
-	if first.States == other.States {
-		t.Errorf("two seeds led to the same %d states", other.States)
+	if first.States == otherSeed.States {
+		t.Errorf("two seeds led to the same %d states", otherSeed.States)
 	}
 }
 
-// TestNormalWorldsStay: a world that is normal is not changed by being made
-// so again, and its steps do not change it.
-func TestNormalWorldsStay(t *testing.T) {
+// TestStatesAreNormalized verifies that transitions lead to normalized states, that listing them does not modify the
+// state, and that their labels are unique.
+func TestStatesAreNormalized(t *testing.T) {
 	t.Parallel()
 	o := Options{Members: 3, Faults: 3, Changes: 2}
-	w := o.start()
+	s := o.initialState()
 	for k := range 400 {
-		if w.normal() != w {
-			t.Fatalf("step %d leads to a world that is not normal: %+v", k, w)
+		if s.normalized() != s {
+			t.Fatalf("step %d leads to a state that is not normalized: %+v", k, s)
 		}
-		before := w
-		all := w.Steps()
-		if w != before {
-			t.Fatalf("step %d: looking for the next steps changed the world", k)
+		before := s
+		enabled := s.Transitions()
+		if s != before {
+			t.Fatalf("step %d: listing the transitions changed the state", k)
 		}
-		names := map[string]bool{}
-		for _, s := range all {
-			if names[s.String()] {
-				t.Fatalf("step %d: two steps are called %q", k, s)
+		labels := map[string]bool{}
+		for _, tr := range enabled {
+			if labels[tr.String()] {
+				t.Fatalf("step %d: two transitions have the label %q", k, tr)
 			}
-			names[s.String()] = true
+			labels[tr.String()] = true
 		}
-		if len(all) == 0 {
+		if len(enabled) == 0 {
 			break
 		}
-		w = all[k*7%len(all)].to
+		s = enabled[k*7%len(enabled)].target
 	}
 }
 
-// TestQuorums: the sets that can acknowledge a write are the smallest
-// majorities of those that run, with the leader.
+// TestQuorums verifies that the sets that can acknowledge a write are the minimal majorities of running voters that
+// include the leader.
 func TestQuorums(t *testing.T) {
 	t.Parallel()
-	w := New(3)
-	w.leader = 1
-	if got := w.quorums(); !slices.Equal(got, []uint8{0b011, 0b110}) {
-		t.Errorf("of three that run: %b", got)
+	s := New(3)
+	s.leader = 1
+	if got := s.writeQuorums(); !slices.Equal(got, []uint8{0b011, 0b110}) {
+		t.Errorf("quorums with three running voters: %b", got)
 	}
-	w.nodes[0].down = true
-	if got := w.quorums(); !slices.Equal(got, []uint8{0b110}) {
-		t.Errorf("of two that run: %b", got)
+	s.nodes[0].crashed = true
+	if got := s.writeQuorums(); !slices.Equal(got, []uint8{0b110}) {
+		t.Errorf("quorums with two running voters: %b", got)
 	}
-	w.nodes[2].down = true
-	if w = w.normal(); w.quorums() != nil {
-		t.Errorf("one of three acknowledges: %b", w.quorums())
+	s.nodes[2].crashed = true
+	if s = s.normalized(); s.writeQuorums() != nil {
+		t.Errorf("want no quorum with one running voter, got: %b", s.writeQuorums())
 	}
 }

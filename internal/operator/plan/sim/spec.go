@@ -1,54 +1,54 @@
 package sim
 
-// specChanges are what a user may do to the spec; each costs a change.
-func (w *World) specChanges(s *steps) {
-	if w.changes == 0 || w.only != whole {
+// addSpecChanges adds the changes that a user can make. Each uses one change of the budget.
+func (s *State) addSpecChanges(out *transitions) {
+	if s.changesLeft == 0 || s.scope != scopeFull {
 		return
 	}
-	next := *w
-	next.changes--
-	next.sizeChanges(s)
-	if next.options.Rotates && !next.authorities.asked {
-		next.step(s, rotates, 0, func(w *World) { w.authorities.asked = true })
+	next := *s
+	next.changesLeft--
+	next.addStatefulSetChanges(out)
+	if next.options.CARotation && !next.rotation.requested {
+		next.addTransition(out, rotationRequested, 0, func(s *State) { s.rotation.requested = true })
 	}
 	if next.spec.hibernated {
-		next.step(s, wakes, 0, func(w *World) { w.spec.hibernated = false })
+		next.addTransition(out, wakeUpRequested, 0, func(s *State) { s.spec.hibernated = false })
 	} else {
-		next.step(s, hibernates, 0, func(w *World) { w.spec.hibernated = true })
+		next.addTransition(out, hibernationRequested, 0, func(s *State) { s.spec.hibernated = true })
 	}
 	if next.spec.paused {
-		next.step(s, resumes, 0, func(w *World) { w.spec.paused = false })
+		next.addTransition(out, resumeRequested, 0, func(s *State) { s.spec.paused = false })
 	} else {
-		next.step(s, pauses, 0, func(w *World) { w.spec.paused = true })
+		next.addTransition(out, pauseRequested, 0, func(s *State) { s.spec.paused = true })
 	}
 	for i := range next.nodes {
-		if n := &next.nodes[i]; next.options.Bloats && n.voter() && n.holds() && !n.bloated {
-			next.nodeStep(s, bloats, i, func(n *node) { n.bloated = true })
+		if n := &next.nodes[i]; next.options.Fragmentation && n.isVoter() && n.hasData() && !n.fragmented {
+			next.addNodeTransition(out, databaseFragmented, i, func(n *node) { n.fragmented = true })
 		}
-		if r := w.refAt(i); r.id != 0 && w.spec.replace != r {
-			next.step(s, replaces, i, func(w *World) { w.spec.replace = r })
+		if r := s.memberAt(i); r.id != 0 && s.spec.replace != r {
+			next.addTransition(out, replacementRequested, i, func(s *State) { s.spec.replace = r })
 		}
 	}
 }
 
-// sizeChanges change how many members there are, and on what volumes.
-func (w *World) sizeChanges(s *steps) {
+// addStatefulSetChanges adds the changes of the replica count, the StorageClass, the configuration and the volume size.
+func (s *State) addStatefulSetChanges(out *transitions) {
 	for _, replicas := range []int8{1, 3, 5} {
-		if replicas != w.spec.replicas && int(replicas) <= max(w.options.Members, w.options.Limit) {
-			w.step(s, scales, int(replicas), func(w *World) { w.spec.replicas = replicas })
+		if replicas != s.spec.replicas && int(replicas) <= max(s.options.Members, s.options.MaxReplicas) {
+			s.addTransition(out, replicasChanged, int(replicas), func(s *State) { s.spec.replicas = replicas })
 		}
 	}
 	for _, class := range []uint8{1, 2} {
-		if class != w.spec.class && (w.spec.class != 0 || class == 2) {
-			w.step(s, changesClass, int(class), func(w *World) { w.spec.class = class })
+		if class != s.spec.class && (s.spec.class != 0 || class == 2) {
+			s.addTransition(out, storageClassChanged, int(class), func(s *State) { s.spec.class = class })
 		}
 	}
 	for _, config := range []uint8{0, 1, badConfig} {
-		if config != w.spec.config && int(config) < w.options.Configs {
-			w.step(s, changesConfig, int(config), func(w *World) { w.spec.config = config })
+		if config != s.spec.config && int(config) < s.options.Configs {
+			s.addTransition(out, configChanged, int(config), func(s *State) { s.spec.config = config })
 		}
 	}
-	if w.spec.size == 1 {
-		w.step(s, growsSpec, 2, func(w *World) { w.spec.size = 2 })
+	if s.spec.size == 1 {
+		s.addTransition(out, storageSizeChanged, 2, func(s *State) { s.spec.size = 2 })
 	}
 }

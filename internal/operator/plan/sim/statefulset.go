@@ -1,69 +1,68 @@
 package sim
 
-// createSet makes a StatefulSet that is missing, with as many pods as there
-// are members for all that is known.
-func (w *World) createSet() {
-	if !w.set.absent {
+// ensureStatefulSet creates a missing StatefulSet, with enough replicas for all members that the operator can detect.
+func (s *State) ensureStatefulSet() {
+	if !s.sts.absent {
 		return
 	}
-	reached := w.reached()
-	count := w.highest(func(n *node) bool {
-		return n.pod != absent || n.claim != noClaim && n.marked != 0 || reached && n.id != 0
+	hasMemberList := s.canReachQuorum()
+	count := s.replicasToCover(func(n *node) bool {
+		return n.pod != podAbsent || n.pvc != pvcAbsent && n.markedCluster != 0 || hasMemberList && n.id != 0
 	})
 	if count == 0 {
-		count = int(w.spec.replicas)
+		count = int(s.spec.replicas)
 	}
-	if w.hibernates() {
+	if s.canHibernate() {
 		count = 0
 	}
-	w.makeSet(int8(count))
+	s.createStatefulSet(int8(count))
 }
 
-// hibernates reports whether all pods may stop.
-func (w *World) hibernates() bool { return w.spec.hibernated && !w.podKeepsClaim() }
+// canHibernate reports whether hibernation is requested and all pods may stop.
+func (s *State) canHibernate() bool { return s.spec.hibernated && !s.hasPodOnDeletedPVC() }
 
-func (w *World) makeSet(replicas int8) {
-	w.set = statefulSet{replicas: replicas, class: max(1, w.spec.class), size: w.spec.size, config: w.spec.config}
-	if w.restore != nil {
-		w.change(func(r *replacement) { r.set = r.epoch })
+func (s *State) createStatefulSet(replicas int8) {
+	s.sts = statefulSet{replicas: replicas, class: max(1, s.spec.class), size: s.spec.size, config: s.spec.config}
+	if s.restore != nil {
+		s.updateRestore(func(r *inPlaceRestore) { r.templateEpoch = r.epoch })
 	}
 }
 
-func (w *World) resize(o order) {
-	if w.set.absent || w.set.replicas != o.from {
+func (s *State) scaleStatefulSet(o operation) {
+	if s.sts.absent || s.sts.replicas != o.fromReplicas {
 		return
 	}
-	w.set.replicas = o.number
+	s.sts.replicas = o.number
 	if o.number == 0 {
-		return // hibernation, which a user may have ended a moment ago
+		return // This is hibernation, even if a user has just ended it in the spec.
 	}
-	for i := int(o.number); i < ordinals; i++ {
-		w.breach(w.nodes[i].voter() && o.from > o.number, "the pod of a voter goes while the list counts it")
+	for i := int(o.number); i < maxPods; i++ {
+		s.recordViolationIf(s.nodes[i].isVoter() && o.fromReplicas > o.number, "the pod of a voter goes while the list counts it")
 	}
 }
 
-// recreateStatefulSet deletes the StatefulSet, leaving its pods, and makes it anew.
-func (w *World) recreateStatefulSet(o order) order {
+// opRecreateStatefulSet has two effects: it deletes the StatefulSet without its pods, and creates it again.
+func (s *State) recreateStatefulSet(o operation) operation {
 	if o.step == 0 {
-		if w.set.absent || w.set.replicas != o.number {
-			return order{}
+		if s.sts.absent || s.sts.replicas != o.number {
+			return operation{}
 		}
-		w.set = statefulSet{absent: true}
-		if r, ok := w.restore.(replacement); ok && (r.set != r.epoch || r.active() || w.bootstrap.formed == 0) {
-			return order{} // it is applied anew for another epoch
+		s.sts = statefulSet{absent: true}
+		if r, ok := s.restore.(inPlaceRestore); ok && (r.templateEpoch != r.epoch || r.isInProgress() || s.bootstrap.recordedCluster == 0) {
+			return operation{} // A later Apply creates the StatefulSet for the other epoch.
 		}
 		o.step = 1
 		return o
 	}
-	if w.set.absent {
-		w.makeSet(o.number)
-		w.set.config = o.config
+	if s.sts.absent {
+		s.createStatefulSet(o.number)
+		s.sts.config = o.config
 	}
-	return order{}
+	return operation{}
 }
 
-func (w *World) scaleByHand(s *steps) {
-	if w.set.replicas > 1 && !w.set.absent {
-		w.step(s, setScaled, 0, func(w *World) { w.set.replicas = 1 })
+func (s *State) addManualScaleDown(out *transitions) {
+	if s.sts.replicas > 1 && !s.sts.absent {
+		s.addTransition(out, statefulSetScaled, 0, func(s *State) { s.sts.replicas = 1 })
 	}
 }

@@ -7,142 +7,143 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// Story is one history of a World, told line by line: internal/operator/plan/testdata. The World does what
-// etcd, agents and Kubernetes do. The Story holds some of its steps back, and adds to its
-// observation what no exploration needs: texts, sizes, releases, Secrets.
+// Story is one scripted execution of the model, as in internal/operator/plan/testdata. The model simulates etcd, the
+// agents and Kubernetes. The Story blocks some of its transitions, and overlays the observation with details that
+// explorations do not need: messages, sizes, versions and Secrets.
 type Story struct {
-	w World
-	// desired and seen have what was told, and the World has no place for.
+	model State
+	// desired and overlay hold the values from the story that the model does not represent.
 	desired state.Desired
-	seen    state.Observation
-	members [ordinals]toldMember
-	etcd    toldEtcd
-	// verdict is what the next validation finds; nil: that all is well.
-	verdict  []string
-	releases releases
-	keys     keyspace
-	restore  toldRestore
-	rotation state.Rotation
+	overlay state.Observation
+	members [maxPods]memberOverlay
+	etcd    etcdOverlay
+	// nextValidation is the result of the next spec validation. Nil means that it passes.
+	nextValidation []string
+	versions       versionState
+	keys           keyspace
+	restore        restoreOverlay
+	rotation       state.Rotation
 }
 
-// NewStory begins with a cluster that was just applied.
+// NewStory returns a story that starts with a newly created EtcdCluster.
 func NewStory(replicas int) *Story {
-	s := &Story{desired: state.Desired{Version: usualRelease}, keys: keyspace{revision: 100}}
-	s.w.plain = plain{only: telling, stuck: true, leader: nobody, set: statefulSet{absent: true}}
-	s.w.options = &Options{}
-	s.w.spec = spec{replicas: int8(replicas), config: configs}
-	s.seen.Self = self
-	s.seen.Certificates.LostAuthorities = []string{"demo-peer-ca", "demo-client-ca"}
-	s.seen.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-client-tls"}
+	s := &Story{desired: state.Desired{Version: defaultVersion}, keys: keyspace{revision: 100}}
+	s.model.coreState = coreState{scope: scopeStory, outagesPersist: true, leader: noOrdinal, sts: statefulSet{absent: true}}
+	s.model.options = &Options{}
+	s.model.spec = spec{replicas: int8(replicas), config: configCount}
+	s.overlay.Self = operatorName
+	s.overlay.Certificates.LostAuthorities = []string{"demo-peer-ca", "demo-client-ca"}
+	s.overlay.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-client-tls"}
 	for _, kind := range []string{"Service", "NetworkPolicy", "PodDisruptionBudget", "StatefulSet"} {
-		s.seen.Objects = append(s.seen.Objects, state.Object{Kind: kind, Name: "demo", State: state.ObjectMissing})
+		s.overlay.Objects = append(s.overlay.Objects, state.Object{Kind: kind, Name: "demo", State: state.ObjectMissing})
 	}
 	return s
 }
 
-// Settle takes the steps that come by themselves, until only those are left that the story holds back.
+// Settle lets the environment make progress until only transitions that the story blocks are left. It panics if that
+// takes more than maxSteps transitions.
 func (s *Story) Settle() {
-	var all steps
+	var enabled transitions
 	for range maxSteps {
 		for i := range s.members {
-			s.members[i].number(&s.w.nodes[i])
-			s.members[i].impose(&s.w.nodes[i])
+			s.members[i].assignNumbers(&s.model.nodes[i])
+			s.members[i].applyTo(&s.model.nodes[i])
 		}
-		s.w.normalize()
-		all = all[:0]
-		s.w.nature(&all)
-		next := slices.IndexFunc(all, func(step Step) bool { return !s.holdsBack(step) })
+		s.model.normalize()
+		enabled = enabled[:0]
+		s.model.addProgress(&enabled)
+		next := slices.IndexFunc(enabled, func(tr Transition) bool { return !s.isBlocked(tr) })
 		if next < 0 {
-			s.settleVersion()
+			s.updateClusterVersion()
 			return
 		}
-		s.w = all[next].to
-		s.follow(all[next].verb, int(all[next].at))
+		s.model = enabled[next].target
+		s.syncOverlay(enabled[next].label, int(enabled[next].arg))
 	}
-	panic("the world does not come to rest")
+	panic("the model does not become quiescent")
 }
 
-// holdsBack reports whether a step waits for a later line of the story.
-func (s *Story) holdsBack(step Step) bool {
-	if step.verb == forms { // the only one that is not about an ordinal
+// isBlocked reports whether a transition must wait for a later line of the story.
+func (s *Story) isBlocked(tr Transition) bool {
+	if tr.label == clusterFormed { // The argument of this label is a token, not an ordinal.
 		return false
 	}
-	switch t := &s.members[step.at]; step.verb {
-	case getsPod:
-		return t.pod.held && s.w.nodes[step.at].pod != absent
-	case starts, isStopped, podGoes:
-		return t.pod.held || t.pod.stays
-	case claimGoes:
-		return t.pod.held || t.volume.stuck
-	case clientsGo:
-		return t.pod.leaving
-	case replicates:
-		return t.pod.behind
-	case isCopied:
-		return t.pod.copies
+	switch member := &s.members[tr.arg]; tr.label {
+	case podCreated:
+		return member.pod.holdPhase && s.model.nodes[tr.arg].pod != podAbsent
+	case podStarted, podScaledDown, podRemoved:
+		return member.pod.holdPhase || member.pod.holdTermination
+	case pvcRemoved:
+		return member.pod.holdPhase || member.volume.holdDeletion
+	case endpointRemoved:
+		return member.pod.holdClients
+	case logReplicated:
+		return member.pod.holdReplication
+	case defragFinished:
+		return member.pod.holdDefrag
 	default:
-		return step.verb == isDeclared || step.verb == isGivenBack // what people do is told
+		return tr.label == replacedAsAdvised || tr.label == pvcDeletedAsAdvised // A story scripts the user's actions explicitly.
 	}
 }
 
-// follow keeps what was told in step with the World: it ends with the pod or the volume that it is about.
-func (s *Story) follow(v verb, i int) {
-	switch v {
-	case podGoes:
-		s.members[i].endPod(&s.w.nodes[i])
-	case getsPod:
-		s.members[i].binary, s.members[i].step = s.seen.Template.Version, nil
-	case claimGoes:
-		s.members[i].volume = toldVolume{}
-	case isCopied:
-		s.members[i].volume.db.defragmented(s.keys.compacted)
+// syncOverlay updates the overlay of ordinal i after a transition. An overlay ends with its pod or volume.
+func (s *Story) syncOverlay(event label, i int) {
+	switch event {
+	case podRemoved:
+		s.members[i].resetPod(&s.model.nodes[i])
+	case podCreated:
+		s.members[i].version, s.members[i].versionStep = s.overlay.Template.Version, nil
+	case pvcRemoved:
+		s.members[i].volume = volumeOverlay{}
+	case defragFinished:
+		s.members[i].volume.db.defragment(s.keys.compacted)
 	}
 }
 
-// Do carries an action out. With only, it reaches no others than these members.
-func (s *Story) Do(a action.Action, only ...string) {
-	s.doObjects(a)
-	s.doReleases(a)
-	s.doKeys(a)
-	if s.concernsWorld(a) {
-		before, o := s.w.nodes, s.w.order(a, true)
-		if only != nil {
-			o.members &= maskOf(only)
+// Do applies all effects of an action. If member names are given, the action reaches only those members.
+func (s *Story) Do(a action.Action, recipients ...string) {
+	s.applyToObjects(a)
+	s.applyToVersions(a)
+	s.applyToKeys(a)
+	if s.isModeled(a) {
+		before, o := s.model.nodes, s.model.newOperation(a, true)
+		if recipients != nil {
+			o.members &= maskOf(recipients)
 		}
-		s.w.finish(o)
+		s.model.applyAllEffects(o)
 		for i := range before {
-			if s.w.nodes[i].pod != before[i].pod {
-				s.members[i].pod.held = false // the operator has deleted it
+			if s.model.nodes[i].pod != before[i].pod {
+				s.members[i].pod.holdPhase = false // The operator has deleted the pod.
 			}
 		}
 	}
-	s.doRestore(a)
+	s.applyToRestore(a)
 }
 
-// concernsWorld reports whether an action changes something that a World has.
-func (s *Story) concernsWorld(a action.Action) bool {
+// isModeled reports whether an action changes the model's state.
+func (s *Story) isModeled(a action.Action) bool {
 	if apply, ok := a.(action.Apply); ok {
 		return slices.Contains(apply.Objects, "StatefulSet/demo")
 	}
 	return slices.Contains(kindNames[:], action.Describe(a).Name)
 }
 
-// doObjects does what an action does to the Kubernetes objects that a World leaves out.
-func (s *Story) doObjects(a action.Action) {
-	switch o := &s.seen; a := a.(type) {
+// applyToObjects applies an action to the Kubernetes objects that the model omits.
+func (s *Story) applyToObjects(a action.Action) {
+	switch o := &s.overlay; a := a.(type) {
 	case action.AcquireOwnership:
 		o.Record.Operator = o.Self
-	case action.IssueCertificates: // what sources lack is not ours to issue
+	case action.IssueCertificates: // The operator cannot repair Secrets that the user provides.
 		o.Certificates = state.Certificates{Sources: o.Certificates.Sources, Incomplete: o.Certificates.Incomplete}
 	case action.RotateAuthorities:
 		s.rotation.Lagging, o.Certificates.LostAuthorities = false, nil
 		o.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"}
 	case action.ReplaceAuthorities:
-		o.Certificates, s.w.authorities = state.Certificates{}, authorities{}
+		o.Certificates, s.model.rotation = state.Certificates{}, caRotation{}
 	case action.Apply:
-		s.applied(a.Objects)
+		s.markApplied(a.Objects)
 	case action.Adopt:
-		s.applied(a.Objects)
+		s.markApplied(a.Objects)
 	case action.DeleteObjects:
 		o.Objects = slices.DeleteFunc(o.Objects, func(o state.Object) bool { return o.State == state.ObjectSurplus })
 	case action.Retain:
@@ -150,31 +151,31 @@ func (s *Story) doObjects(a action.Action) {
 	case action.OwnOldVolumes:
 		o.OwnerRefsToAdd = nil
 	case action.UpdatePod:
-		s.members[ordinal(a.Name)].pod.adjust = ""
-	case action.DeleteEmptyClaim: // no pod of a World takes another's node
-		i := ordinal(a.Name)
-		s.w.nodes[i].claim, s.w.nodes[i].pod = deleting, terminating
-		s.members[i].made += 20
+		s.members[ordinalOf(a.Name)].pod.inPlaceChanges = ""
+	case action.DeleteEmptyClaim: // The model has no scheduler, so no pod in it displaces another.
+		i := ordinalOf(a.Name)
+		s.model.nodes[i].pvc, s.model.nodes[i].pod = pvcDeleting, podTerminating
+		s.members[i].pvcCreated += 20
 	case action.ValidateSpec:
-		s.validate()
+		s.validateSpec()
 	}
 }
 
-func (s *Story) applied(objects []string) {
-	for i, o := range s.seen.Objects {
+func (s *Story) markApplied(objects []string) {
+	for i, o := range s.overlay.Objects {
 		if slices.Contains(objects, o.Kind+"/"+o.Name) {
-			s.seen.Objects[i].State = state.ObjectCurrent
+			s.overlay.Objects[i].State = state.ObjectCurrent
 		}
 	}
 }
 
-func (s *Story) validate() {
-	switch t := &s.seen.Template; {
-	case s.verdict == nil:
-	case s.verdict[0] == string(state.ValidationFailed):
-		t.Validation, t.Verdict = state.ValidationFailed, s.verdict[1]
+func (s *Story) validateSpec() {
+	switch t := &s.overlay.Template; {
+	case s.nextValidation == nil:
+	case s.nextValidation[0] == string(state.ValidationFailed):
+		t.Validation, t.Verdict = state.ValidationFailed, s.nextValidation[1]
 	default:
-		t.Validation, t.Problem = state.ValidationRuns, trouble(s.verdict[0])
+		t.Validation, t.Problem = state.ValidationRuns, parseProblem(s.nextValidation[0])
 	}
-	s.verdict = nil
+	s.nextValidation = nil
 }

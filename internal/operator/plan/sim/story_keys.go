@@ -11,42 +11,42 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// keyspace is what etcd says of its keys. A World has none.
+// keyspace is etcd's status of its keys, which the model does not represent.
 type keyspace struct {
 	revision, compacted int64
-	// full are the members that a NOSPACE alarm names.
-	full []etcd.MemberID
-	// alarms are the IDs that CORRUPT alarms name: a World has one at most.
-	alarms []string
-	// hashes are the comparisons that members remember, without the hash itself.
+	// noSpaceAlarms lists the members that have a NOSPACE alarm.
+	noSpaceAlarms []etcd.MemberID
+	// corruptAlarms lists the IDs of members that have a CORRUPT alarm. The model itself supports only one alarm.
+	corruptAlarms []string
+	// hashes lists the comparisons that the members have stored, without the hash values.
 	hashes []memberapi.KeysHash
-	// comparing is nil where agents hash nothing by themselves.
+	// comparing is nil if the agents do not hash their keys themselves.
 	comparing *memberapi.Comparing
 }
 
-// database is a member's, in MiB.
+// database describes a member's database. Sizes are in MiB.
 type database struct {
-	size, inUse, quota, compacted int64
-	last                          *memberapi.Defragmentation
-	freed                         bool // it was compacted since it was copied
+	size, inUse, quota, inUseAfterCompaction int64
+	lastDefrag                               *memberapi.Defragmentation
+	compactedSinceDefrag                     bool
 }
 
-func (d *database) tell(value string) error {
-	d.compacted = -1
-	if n, _ := fmt.Sscanf(value, "%d/%d/%d/%d", &d.size, &d.inUse, &d.quota, &d.compacted); n < 3 {
+func (d *database) parse(value string) error {
+	d.inUseAfterCompaction = -1
+	if n, _ := fmt.Sscanf(value, "%d/%d/%d/%d", &d.size, &d.inUse, &d.quota, &d.inUseAfterCompaction); n < 3 {
 		return errors.New("want size/inuse/quota[/compacted]")
 	}
 	return nil
 }
 
-func (d *database) defragmented(compacted int64) {
-	if d.freed {
-		d.inUse, d.freed = d.compacted, false
+func (d *database) defragment(compactRevision int64) {
+	if d.compactedSinceDefrag {
+		d.inUse, d.compactedSinceDefrag = d.inUseAfterCompaction, false
 	}
-	d.size, d.last = d.inUse, &memberapi.Defragmentation{Seconds: 2, Bytes: d.inUse << 20, Compacted: compacted}
+	d.size, d.lastDefrag = d.inUse, &memberapi.Defragmentation{Seconds: 2, Bytes: d.inUse << 20, Compacted: compactRevision}
 }
 
-func (s *Story) tellDefragmentation(value string) {
+func (s *Story) setDefragmentation(value string) {
 	d := &s.desired.Defragmentation
 	*d = state.Defragmentation{}
 	if n, _ := fmt.Sscanf(value, "%d/%d/%f", &d.FreePercent, &d.MinFree, &d.MaxPause); n == 3 {
@@ -54,27 +54,27 @@ func (s *Story) tellDefragmentation(value string) {
 	}
 }
 
-func (k *keyspace) tellCompacted(revisions []string) error {
+func (k *keyspace) setCompactions(revisions []string) error {
 	k.hashes = nil
 	for _, r := range revisions {
-		var at int64
-		if err := assign(&at, r); err != nil {
+		var revision int64
+		if err := assignValue(&revision, r); err != nil {
 			return err
 		}
-		k.hashes = append(k.hashes, memberapi.KeysHash{Revision: at, CompactRevision: at - 100})
+		k.hashes = append(k.hashes, memberapi.KeysHash{Revision: revision, CompactRevision: revision - 100})
 	}
 	return nil
 }
 
-func (s *Story) tellHashed(seconds string) error {
-	s.desired.CompareEvery = day
+func (s *Story) setComparisonAge(seconds string) error {
+	s.desired.CompareEvery = compareIntervalSeconds
 	if s.keys.comparing == nil {
 		s.keys.comparing = &memberapi.Comparing{}
 	}
-	return assign(&s.keys.comparing.Seconds, seconds)
+	return assignValue(&s.keys.comparing.Seconds, seconds)
 }
 
-func (s *Story) doKeys(a action.Action) {
+func (s *Story) applyToKeys(a action.Action) {
 	switch k := &s.keys; a := a.(type) {
 	case action.CompareKeys:
 		k.hashes = append(k.hashes, memberapi.KeysHash{Revision: a.Revision, Round: a.Round})
@@ -83,40 +83,40 @@ func (s *Story) doKeys(a action.Action) {
 		k.compacted = a.Revision
 		for i := range s.members {
 			db := &s.members[i].volume.db
-			db.freed = db.compacted >= 0 // which shows after the next write
+			db.compactedSinceDefrag = db.inUseAfterCompaction >= 0 // The freed space shows only after the next write.
 		}
 	case action.Defragment:
-		s.w.nodes[ordinal(a.Name)].bloated = true // the World copies no other database
+		s.model.nodes[ordinalOf(a.Name)].fragmented = true // The model defragments only fragmented databases.
 	case action.DisarmNoSpace:
-		k.full = slices.DeleteFunc(k.full, func(id etcd.MemberID) bool { return slices.Contains(a.IDs, id) })
+		k.noSpaceAlarms = slices.DeleteFunc(k.noSpaceAlarms, func(id etcd.MemberID) bool { return slices.Contains(a.IDs, id) })
 	}
 }
 
-func (k *keyspace) report(i int, v *toldVolume, e *memberapi.Etcd) {
-	e.Revision, e.Compacted, e.NoSpace, e.Comparing = k.revision, k.compacted, k.full, k.comparing
-	e.DBSize, e.DBSizeInUse, e.Quota, e.Defragmented = v.db.size<<20, v.db.inUse<<20, v.db.quota<<20, v.db.last
-	for _, text := range k.alarms {
-		if id := etcd.MemberID(0); assign(&id, text) == nil {
+func (k *keyspace) overlayStatus(i int, v *volumeOverlay, e *memberapi.Etcd) {
+	e.Revision, e.Compacted, e.NoSpace, e.Comparing = k.revision, k.compacted, k.noSpaceAlarms, k.comparing
+	e.DBSize, e.DBSizeInUse, e.Quota, e.Defragmented = v.db.size<<20, v.db.inUse<<20, v.db.quota<<20, v.db.lastDefrag
+	for _, text := range k.corruptAlarms {
+		if id := etcd.MemberID(0); assignValue(&id, text) == nil {
 			e.Corrupt = append(e.Corrupt, id)
 		}
 	}
 	for _, h := range k.hashes {
-		which := fmt.Sprint(h.Revision)
+		comparison := fmt.Sprint(h.Revision)
 		if h.Round > 0 {
-			which = fmt.Sprint("r", h.Round)
+			comparison = fmt.Sprint("r", h.Round)
 		}
-		if slices.Contains(v.untold, which) {
+		if slices.Contains(v.missingHashes, comparison) {
 			continue
 		}
-		if h.Hash = 1; slices.Contains(v.odd, which) {
-			h.Hash = 2 + uint32(names[i][len(names[i])-1]) // each in its own way
+		if h.Hash = 1; slices.Contains(v.wrongHashes, comparison) {
+			h.Hash = 2 + uint32(memberNames[i][len(memberNames[i])-1]) // Each affected member has a different wrong hash.
 		}
 		e.Hashes = append(e.Hashes, h)
 	}
 	if v.hashing {
 		e.Comparing = &memberapi.Comparing{Runs: true}
 	}
-	if v.twice {
+	if v.duplicateHashes {
 		e.Hashes = slices.Repeat(e.Hashes, 2)
 	}
 }

@@ -9,254 +9,266 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// toldMember is what a story says of an ordinal, and its node has no place for. See podWords and
-// volumeWords for the fields.
-type toldMember struct {
-	pod          toldPod
-	volume       toldVolume
-	host, binary string
-	cordoned     bool
-	step         *memberapi.Step
-	// made is how many seconds after all pods its claim was made.
-	made int64
-	// ids and volumes are how many the ordinal has had.
-	ids, volumes uint8
+// memberOverlay holds the details of an ordinal that a story sets and the model does not represent. podKeywords and
+// volumeKeywords document the fields.
+type memberOverlay struct {
+	pod               podOverlay
+	volume            volumeOverlay
+	nodeName, version string
+	cordoned          bool
+	versionStep       *memberapi.Step
+	// pvcCreated is the PVC's creation time, in seconds after the creation of all pods.
+	pvcCreated int64
+	// idCount and volumeCount count the member IDs and volumes that the ordinal has had.
+	idCount, volumeCount uint8
 }
 
-// toldPod ends with the pod.
-type toldPod struct {
-	// These hold steps back.
-	held, stays, leaving, behind, copies bool
+// podOverlay is reset when the pod is deleted.
+type podOverlay struct {
+	// These fields block transitions: see Story.isBlocked.
+	holdPhase, holdTermination, holdClients, holdReplication, holdDefrag bool
 
-	silent, stale, adjust, adjusting string
-	outdated, hangs, emptied, early  bool
-	alone                            bool
-	trust                            state.Trust
-	trouble, next                    *state.Problem
-	// says is why etcd does not run.
-	says agentSays
-	// late is what the next start finds on a volume that this one has found empty.
-	late *node
+	agentError, restartChanges, inPlaceChanges, pendingChanges string
+	outdated, diskStalled, foundEmpty, justStarted             bool
+	leaderless                                                 bool
+	trust                                                      state.Trust
+	problem, nextPodProblem                                    *state.Problem
+	// status is the agent's explanation of why etcd does not run.
+	status agentStatus
+	// lateMount is the state that the next pod finds on a volume that this pod found empty.
+	lateMount *node
 }
 
-// toldVolume ends with the claim.
-type toldVolume struct {
-	stuck, byHand, inherited, cannotGrow, staged bool
-	evidence, growing, blocks, kept              string
-	size                                         int64
-	ahead, whole                                 uint64
-	odd, untold                                  []string
-	twice, joining, hashing                      bool
-	db                                           database
-	// damage words what the World knows as a corrupt log.
-	damage agentSays
-	// other is the ID that borrowed stands for.
-	other etcd.MemberID
+// volumeOverlay is reset when the PVC is deleted.
+type volumeOverlay struct {
+	holdDeletion, userCreated, inherited, cannotGrow, snapshotStaged  bool
+	lossEvidence, expansionStatus, versionBlocker, snapshotForVersion string
+	size                                                              int64
+	extraEntries, databaseIndex                                       uint64
+	wrongHashes, missingHashes                                        []string
+	duplicateHashes, joining, hashing                                 bool
+	db                                                                database
+	// corruption is the reason and message to report when the model's data is corrupt.
+	corruption agentStatus
+	// foreignID is the member ID that foreignNumber stands for.
+	foreignID etcd.MemberID
 }
 
-type agentSays struct {
+type agentStatus struct {
 	state   memberapi.State
 	reason  memberapi.Reason
 	message string
 }
 
-// borrowed is the number of an ID that is not the ordinal's own: a World cannot name such a one.
-const borrowed = fresh - 1
+// foreignNumber is a placeholder for a member ID that does not belong to the ordinal. The model cannot represent such
+// an ID.
+const foreignNumber = freshID - 1
 
-// number gives what is new a number that the ordinal never had, so that a reader can tell them apart.
-func (t *toldMember) number(n *node) {
-	for _, id := range []*uint8{&n.id, &n.authorized} {
-		if *id == fresh {
-			t.ids++
-			*id = t.ids
+// assignNumbers gives a new member or volume a number that the ordinal has never used, so that a reader can
+// distinguish it from earlier ones.
+func (m *memberOverlay) assignNumbers(n *node) {
+	for _, id := range []*uint8{&n.id, &n.authorizedID} {
+		if *id == freshID {
+			m.idCount++
+			*id = m.idCount
 		}
 	}
-	if n.volume == fresh {
-		t.volumes++
-		n.volume = t.volumes
+	if n.volume == freshID {
+		m.volumeCount++
+		n.volume = m.volumeCount
 	}
 }
 
-// impose keeps true what was told, perhaps before the pod ran.
-func (t *toldMember) impose(n *node) {
-	n.hidden, n.blocked = t.pod.silent != "", t.pod.says.state != ""
-	n.joined = false // without a leader it reports as one that has just started; normalize undoes this for the others
-	if t.pod.behind {
-		n.log = far
+// applyTo reapplies the story's settings to the model. They may have been set before the pod ran.
+func (m *memberOverlay) applyTo(n *node) {
+	n.unreachable, n.etcdBlocked = m.pod.agentError != "", m.pod.status.state != ""
+	n.joined = false // A member without a leader reports that it is starting. normalize sets joined again if there is a leader.
+	if m.pod.holdReplication {
+		n.log = logFarBehind
 	}
 }
 
-func (t *toldMember) endPod(n *node) {
-	if was := t.pod.late; was != nil {
-		*n = *was
-		n.pod = absent
+func (m *memberOverlay) resetPod(n *node) {
+	if original := m.pod.lateMount; original != nil {
+		*n = *original
+		n.pod = podAbsent
 	}
-	t.pod = toldPod{trouble: t.pod.next, held: t.pod.next != nil}
+	m.pod = podOverlay{problem: m.pod.nextPodProblem, holdPhase: m.pod.nextPodProblem != nil}
 }
 
-func (s *Story) tellMember(name etcd.MemberName, args []string) error {
-	i := int(ordinal(name))
+func (s *Story) applyMemberLine(name etcd.MemberName, args []string) error {
+	i := int(ordinalOf(name))
 	if i < 0 {
-		return fmt.Errorf("want one of %q", names)
+		return fmt.Errorf("want one of %q", memberNames)
 	}
 	for _, arg := range args {
-		known := s.podWords(i)
-		if key, _, _ := strings.Cut(arg, "="); known[key] == nil {
-			known = s.volumeWords(i)
-			s.w.claim(&s.w.nodes[i]) // what is spoken of exists
+		table := s.podKeywords(i)
+		if key, _, _ := strings.Cut(arg, "="); table[key] == nil {
+			table = s.volumeKeywords(i)
+			s.model.ensurePVC(&s.model.nodes[i]) // A volume keyword implies that the PVC exists.
 		}
-		if err := known.read([]string{arg}); err != nil {
+		if err := table.applyArgs([]string{arg}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Story) podWords(i int) words {
-	n, t := &s.w.nodes[i], &s.members[i]
-	p := &t.pod
-	return words{
-		"silent":    &p.silent,    // why the operator does not reach its agent
-		"hangs":     &p.hangs,     // its disk does not answer
-		"alone":     &p.alone,     // it finds no leader
-		"behind":    &p.behind,    // it lags behind the leader, until: caughtup
-		"stays":     &p.stays,     // if it is deleted, until: stopped
-		"outdated":  &p.outdated,  // it follows an older template
-		"adjust":    &p.adjust,    // what can change on it as it runs
-		"adjusting": &p.adjusting, // what its node has not done yet of that
-		"trust":     &p.trust,     // how far a change of whom to trust has come
-		"binary":    &t.binary,    // the release that it runs
-		"on":        &t.host,      // its node
-		"cordoned":  &t.cordoned,  // that takes no new pods, until: uncordoned
-		"nodegone":  &n.nodeGone,  // or does not exist any more
-		"removed":   &n.removed,   // its agent says so
+func (s *Story) podKeywords(i int) keywords {
+	n, m := &s.model.nodes[i], &s.members[i]
+	p := &m.pod
+	return keywords{
+		"silent":    &p.agentError,      // why the operator cannot reach the agent
+		"hangs":     &p.diskStalled,     // the disk does not respond
+		"alone":     &p.leaderless,      // the member has no leader
+		"behind":    &p.holdReplication, // the member lags behind the leader until "caughtup"
+		"stays":     &p.holdTermination, // a deleted pod keeps terminating until "stopped"
+		"outdated":  &p.outdated,        // the pod was created from an older template
+		"adjust":    &p.inPlaceChanges,  // changes that can be applied to the running pod
+		"adjusting": &p.pendingChanges,  // in-place changes that the kubelet has not applied yet
+		"trust":     &p.trust,           // the progress of a change of the trust bundle
+		"binary":    &m.version,         // the etcd version that the pod runs
+		"on":        &m.nodeName,        // the name of the pod's Node
+		"cordoned":  &m.cordoned,        // the Node accepts no new pods until "uncordoned"
+		"nodegone":  &n.nodeDeleted,     // the Node no longer exists
+		"removed":   &n.removed,         // the agent reports that its member was removed
 
-		"caughtup":   func() { p.behind = false },
-		"stopped":    func() { p.stays = false },
-		"uncordoned": func() { t.cordoned = false },
-		// It is kept in that state. Kubernetes says why: for good, for a while, or of the pod that comes next.
+		"caughtup":   func() { p.holdReplication = false },
+		"stopped":    func() { p.holdTermination = false },
+		"uncordoned": func() { m.cordoned = false },
+		// "pod" holds the pod in a state. The next three set the problem that Kubernetes reports: a permanent one, a
+		// transient one, or one of the next pod.
 		"pod":     oneOf(podStates[:], func(state uint8) { s.holdPod(i, podState(state)) }),
-		"trouble": func(why string) { p.trouble = trouble(why) },
-		"passing": func(why string) { p.trouble = trouble(why); p.trouble.Transient = true },
-		"next":    func(why string) { p.next = trouble(why) },
-		// What of the spec it was not made from; empty: it follows the spec.
-		"stale": func(what string) { p.stale, n.config = what, s.w.spec.config },
-		// Neither the operator nor its peers reach it.
-		"cut": func(why string) { p.silent, n.down = why, true },
-		// Reason:"message". Each start finds that; only this one does; an agent that does not look twice does.
-		"refuses":    func(why string) { t.refuse(n, refusal(why)) },
-		"misreads":   func(why string) { t.volume.damage, n.written = refusal(why), true; n.start() },
-		"incomplete": func(why string) { p.says = refusal(why) },
-		"starting":   func(why string) { p.says = agentSays{state: memberapi.StateStarting, message: why} },
-		// Its database came from the leader, and nobody has written since.
-		"idle": func() { s.w.options.Idle, n.unapplied = true, true },
-		// It is being defragmented.
-		"copies": parsed(func(does bool) { p.copies, n.copying = does, does }),
-		// Clients are about to be sent elsewhere, or have been.
-		"leaving": func() { p.leaving, n.clients = true, leaving },
-		"gone":    func() { n.clients = gone },
-		// What hinders it ends.
-		"free": func() { t.free(n) },
-		// It is gone with claim and volume.
-		"lost": func() { n.pod, n.claim, p.held, t.volume = absent, noClaim, false, toldVolume{}; n.forgetDeleted() },
+		"trouble": func(value string) { p.problem = parseProblem(value) },
+		"passing": func(value string) { p.problem = parseProblem(value); p.problem.Transient = true },
+		"next":    func(value string) { p.nextPodProblem = parseProblem(value) },
+		// The spec changes that require a restart. An empty value means that the pod matches the spec.
+		"stale": func(changes string) { p.restartChanges, n.config = changes, s.model.spec.config },
+		// Neither the operator nor the peers can reach the member.
+		"cut": func(message string) { p.agentError, n.crashed = message, true },
+		// The next three take Reason:"message". With "refuses" every start finds the problem, and with "misreads" only
+		// this one. With "incomplete" the agent reports it without confirming it by a second start.
+		"refuses":    func(value string) { m.setRefusal(n, parseRefusal(value)) },
+		"misreads":   func(value string) { m.volume.corruption, n.staleWriter = parseRefusal(value), true; n.startAgent() },
+		"incomplete": func(value string) { p.status = parseRefusal(value) },
+		"starting":   func(message string) { p.status = agentStatus{state: memberapi.StateStarting, message: message} },
+		// The member received a snapshot from the leader, and there has been no write since.
+		"idle": func() { s.model.options.Idle, n.snapshotUnapplied = true, true },
+		// The database is being defragmented.
+		"copies": withParsed(func(active bool) { p.holdDefrag, n.defragmenting = active, active }),
+		// The member is leaving the client Service, or its clients have disconnected.
+		"leaving": func() { p.holdClients, n.clients = true, clientsLeaving },
+		"gone":    func() { n.clients = clientsGone },
+		// All faults and holds of the pod end.
+		"free": func() { m.clearFaults(n) },
+		// The pod, the PVC and the volume are deleted.
+		"lost": func() {
+			n.pod, n.pvc, p.holdPhase, m.volume = podAbsent, pvcAbsent, false, volumeOverlay{}
+			n.clearObsoleteFields()
+		},
 	}
 }
 
 func (s *Story) holdPod(i int, state podState) {
-	n := &s.w.nodes[i]
-	if n.pod == absent {
-		n.podUID, n.config = fresh, s.w.spec.config
+	n := &s.model.nodes[i]
+	if n.pod == podAbsent {
+		n.podUID, n.config = freshID, s.model.spec.config
 	}
-	if state == running {
-		s.w.claim(n)
+	if state == podRunning {
+		s.model.ensurePVC(n)
 	}
-	n.pod, s.members[i].pod.held = state, true
+	n.pod, s.members[i].pod.holdPhase = state, true
 }
 
-func refusal(value string) agentSays {
+func parseRefusal(value string) agentStatus {
 	reason, message, _ := strings.Cut(value, ":")
-	return agentSays{memberapi.StateRefused, memberapi.Reason(reason), message}
+	return agentStatus{memberapi.StateRefused, memberapi.Reason(reason), message}
 }
 
-func (t *toldMember) refuse(n *node, says agentSays) {
-	switch says.reason {
+func (m *memberOverlay) setRefusal(n *node, status agentStatus) {
+	switch status.reason {
 	case memberapi.ReasonCorruptWAL, memberapi.ReasonCorruptDatabase, memberapi.ReasonDataLost:
-		t.volume.damage, n.data = says, corrupt
-		n.start()
+		m.volume.corruption, n.contents = status, dataCorrupt
+		n.startAgent()
 	case memberapi.ReasonCopiedVolume:
-		t.pod.says, n.foreign = says, max(n.foreign, ofPeer)
+		m.pod.status, n.owner = status, max(n.owner, ownerPeer)
 	default:
-		t.pod.says = says
+		m.pod.status = status
 	}
 }
 
-func (t *toldMember) free(n *node) {
-	t.pod = toldPod{}
-	n.down, n.removed, n.found = false, false, 0
-	if n.data == corrupt {
-		n.data = data
+func (m *memberOverlay) clearFaults(n *node) {
+	m.pod = podOverlay{}
+	n.crashed, n.removed, n.corruptStarts = false, false, 0
+	if n.contents == dataCorrupt {
+		n.contents = dataIntact
 	}
 }
 
-func (s *Story) volumeWords(i int) words {
-	n, t := &s.w.nodes[i], &s.members[i]
-	v := &t.volume
-	another := func() { n.wiped(); n.volume = fresh }
-	return words{
-		"byhand":     &v.byHand,                                        // a person made its claim
-		"inherited":  &v.inherited,                                     // its claim is older than the EtcdCluster, and has no annotations
-		"made":       &t.made,                                          // its claim, so many seconds after the pods
-		"joining":    &v.joining,                                       // its claim says that it was given to a learner
-		"hashing":    &v.hashing,                                       // it still reads its keys for a comparison
-		"cannotgrow": &v.cannotGrow,                                    // its StorageClass does not allow it
-		"size":       &v.size,                                          // what its claim requests, in bytes
-		"growing":    &v.growing,                                       // what of that is not done yet
-		"blocks":     func(why string) { v.blocks, t.step = why, nil }, // a step to another release line
-		"ahead":      &v.ahead,                                         // its log has so many entries more than others
-		"whole":      &v.whole,                                         // up to which index its database can be read, whatever it refuses
-		"odd":        &v.odd,                                           // the compactions (100) and comparisons (r1) at which its keys differ
-		"untold":     &v.untold,                                        // those of which it has no result
-		"twice":      &v.twice,                                         // it tells each result twice
-		"db":         v.db.tell,                                        // MiB: size/in use/quota[/in use once it is compacted]
-		// Its last defragmentation took so many seconds, or failed.
-		"copied": parsed(func(seconds float64) { v.db.last = &memberapi.Defragmentation{Seconds: seconds} }),
-		"failed": func(why string) { v.db.last = &memberapi.Defragmentation{Error: why} },
-		// Kubernetes says that the volume is gone for good.
-		"evidence": func(what string) { v.evidence, n.stranded = what, true },
-		// It has another volume, empty; one start finds it so; the next one finds all; that was a moment ago.
-		"newvolume": another,
-		"emptied":   func() { t.pod.emptied = true; another() },
-		"late":      func() { was := *n; t.pod.emptied, t.pod.late = true, &was; another() },
-		"early":     &t.pod.early,
-		// Its ID cannot be read.
+func (s *Story) volumeKeywords(i int) keywords {
+	n, m := &s.model.nodes[i], &s.members[i]
+	v := &m.volume
+	replaceVolume := func() { n.wipeVolume(); n.volume = freshID }
+	return keywords{
+		"byhand":     &v.userCreated,                                                          // a user created the PVC
+		"inherited":  &v.inherited,                                                            // the PVC is older than the EtcdCluster and has no annotations
+		"made":       &m.pvcCreated,                                                           // seconds between the creation of the pods and of the PVC
+		"joining":    &v.joining,                                                              // the PVC is annotated as belonging to a learner
+		"hashing":    &v.hashing,                                                              // the member is still hashing its keys for a comparison
+		"cannotgrow": &v.cannotGrow,                                                           // the StorageClass does not allow expansion
+		"size":       &v.size,                                                                 // the PVC's storage request, in bytes
+		"growing":    &v.expansionStatus,                                                      // the status of an unfinished expansion
+		"blocks":     func(message string) { v.versionBlocker, m.versionStep = message, nil }, // why a change of the etcd minor version is blocked
+		"ahead":      &v.extraEntries,                                                         // the number of entries by which the log is ahead of the peers' logs
+		"whole":      &v.databaseIndex,                                                        // the database's last readable index, even if etcd cannot start
+		"odd":        &v.wrongHashes,                                                          // the compactions (100) and comparisons (r1) at which the keys differ
+		"untold":     &v.missingHashes,                                                        // the compactions and comparisons for which the member has no hash
+		"twice":      &v.duplicateHashes,                                                      // the member reports each hash twice
+		"db":         v.db.parse,                                                              // in MiB: size/in use/quota[/in use after compaction]
+		// The duration of the last defragmentation in seconds, or its error.
+		"copied": withParsed(func(seconds float64) { v.db.lastDefrag = &memberapi.Defragmentation{Seconds: seconds} }),
+		"failed": func(message string) { v.db.lastDefrag = &memberapi.Defragmentation{Error: message} },
+		// Kubernetes reports that the volume is permanently lost.
+		"evidence": func(message string) { v.lossEvidence, n.volumeLost = message, true },
+		// "newvolume" replaces the volume with an empty one. With "emptied", only one start has found it empty so far.
+		// With "late", the next start finds the data again. With "early", the first start was only a moment ago.
+		"newvolume": replaceVolume,
+		"emptied":   func() { m.pod.foundEmpty = true; replaceVolume() },
+		"late":      func() { original := *n; m.pod.foundEmpty, m.pod.lateMount = true, &original; replaceVolume() },
+		"early":     &m.pod.justStarted,
+		// The volume ID cannot be read.
 		"unidentified": func() { n.volume = 0 },
-		// What lies on it; the bootstrap that it remembers; the member that it is: a101, or d01/d0101 of another cluster.
-		"contents":   oneOf(contentNames[:], func(c uint8) { n.data = contents(c) }),
-		"authorized": oneOf(tokens[:], func(token uint8) { s.foundedUnder(i, token, false) }),
-		"formed":     oneOf(tokens[:], func(token uint8) { s.foundedUnder(i, token, true) }),
+		// "contents" sets the volume's contents, "authorized" and "formed" its bootstrap token, and "holds" its
+		// member: a101, or d01/d0101 for a member of another cluster.
+		"contents":   oneOf(contentNames[:], func(c uint8) { n.contents = volumeContents(c) }),
+		"authorized": oneOf(tokens[:], func(token uint8) { s.setInitialMember(i, token, false) }),
+		"formed":     oneOf(tokens[:], func(token uint8) { s.setInitialMember(i, token, true) }),
 		"holds": func(id string) error {
-			n.data, n.authorized, n.token, n.founder, n.told = data, borrowed, s.w.bootstrap.formed, false, true
-			id, other := strings.CutPrefix(id, otherCluster.String()+"/")
-			if other {
-				n.foreign = ofOtherCluster
+			n.contents, n.authorizedID, n.token, n.initialMember, n.confirmed = dataIntact, foreignNumber, s.model.bootstrap.recordedCluster, false, true
+			id, isForeign := strings.CutPrefix(id, foreignClusterID.String()+"/")
+			if isForeign {
+				n.owner = ownerOtherCluster
 			}
-			return assign(&v.other, id)
+			return assignValue(&v.foreignID, id)
 		},
-		// Its claim is being deleted (leaving), or will not go when it is (stuck).
-		"claim": func(how string) error {
-			return words{"leaving": func() { n.claim = deleting }, "stuck": &v.stuck}.read([]string{how})
+		// The PVC is being deleted ("leaving"), or its deletion will not complete ("stuck").
+		"claim": func(value string) error {
+			return keywords{"leaving": func() { n.pvc = pvcDeleting }, "stuck": &v.holdDeletion}.applyArgs([]string{value})
 		},
-		// Its claim bears the mark of that cluster; no annotations; those of that member's claim.
-		"marked":       parsed(func(id etcd.ClusterID) { n.marked, n.mark = tokenOf(id), n.authorized }),
-		"unmarked":     func() { n.marked, n.mark = 0, 0 },
-		"copied-marks": parsed(func(id etcd.MemberID) { n.marked, n.mark, v.other = s.w.bootstrap.formed, borrowed, id }),
+		// The PVC is annotated with the given cluster, has no annotations, or has the annotations of the given
+		// member's PVC.
+		"marked":   withParsed(func(id etcd.ClusterID) { n.markedCluster, n.markedMember = tokenOf(id), n.authorizedID }),
+		"unmarked": func() { n.markedCluster, n.markedMember = 0, 0 },
+		"copied-marks": withParsed(func(id etcd.MemberID) {
+			n.markedCluster, n.markedMember, v.foreignID = s.model.bootstrap.recordedCluster, foreignNumber, id
+		}),
 	}
 }
 
-// foundedUnder makes a volume one of the bootstrap of that token. Its member has the token's number,
-// as those of t1 have anyway.
-func (s *Story) foundedUnder(i int, token uint8, formed bool) {
-	n := &s.w.nodes[i]
-	n.data, n.log, n.authorized, n.token, n.founder, n.told = data, current, token, token, true, formed
-	s.members[i].ids, s.w.bootstrap.grants = max(s.members[i].ids, token), max(s.w.bootstrap.grants, token)
+// setInitialMember makes a volume part of the bootstrap with the given token. The member's number equals the token, as
+// it does for the members of t1.
+func (s *Story) setInitialMember(i int, token uint8, formed bool) {
+	n := &s.model.nodes[i]
+	n.contents, n.log, n.authorizedID, n.token, n.initialMember, n.confirmed = dataIntact, logCurrent, token, token, true, formed
+	s.members[i].idCount, s.model.bootstrap.grantCount = max(s.members[i].idCount, token), max(s.model.bootstrap.grantCount, token)
 }

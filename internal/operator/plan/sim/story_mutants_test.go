@@ -1,9 +1,9 @@
 package sim
 
-// inStories are mutants of rules about what the explored worlds do not have: keys that differ, Secrets,
-// owners of volumes. The story that is named as their world has another outcome with them, at the line
-// that found names.
-var inStories = []mutant{
+// storyMutants are mistakes in rules about details that explorations do not cover, such as key hashes, Secrets and the
+// owners of PVCs. In these rows, scenario names a story file that must fail, and wantOutput is a part of the failure's
+// output.
+var storyMutants = []mutant{
 	{"replaces-at-the-first-difference", "key_hashes.go",
 		`return true, agreed && first < len(all)-1`, `return true, agreed && (first < len(all)-1 || planted("replaces-at-the-first-difference"))`,
 		"corruption", "RemoveMember"},

@@ -12,37 +12,36 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestStories replays testdata/*.txt: histories in which a promise once broke,
-// and some that show the world. `go test ./internal/operator/plan/sim -rewrite` writes
-// the answers anew.
+// TestStories verifies that the traces in testdata/*.txt violate no invariant and lead to the recorded decisions. They
+// are past counterexamples and examples of the model. `go test ./internal/operator/plan/sim -rewrite` updates the
+// expected output.
 //
 //	new members=3 [limit=5] [faults=2] [changes=1] [deletes] [flips] [unformed | forms | survives | restores]
-//	play                 take the steps below, by their names
-//	run [until=Action]   go on without faults until nothing is left to do, or
-//	                     the named action is decided and not done
+//	play                 take the transitions whose labels follow
+//	run [until=Action]   continue without faults until the state is quiescent, or
+//	                     until the named action is decided but not yet applied
 //
-// The story of a counterexample goes below play as it is printed, without what
-// is indented.
+// To add a counterexample, copy its trace below play, without the indented lines.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		var w World
+		var s State
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			switch d.Cmd {
 			case "new":
 				var o Options
-				for key, into := range map[string]*int{"members": &o.Members, "limit": &o.Limit, "faults": &o.Faults, "changes": &o.Changes} {
-					d.MaybeScanArgs(t, key, into)
+				for key, target := range map[string]*int{"members": &o.Members, "limit": &o.MaxReplicas, "faults": &o.Faults, "changes": &o.Changes} {
+					d.MaybeScanArgs(t, key, target)
 				}
-				o.Unformed, o.Forms, o.Survives, o.Restores = d.HasArg("unformed"), d.HasArg("forms"), d.HasArg("survives"), d.HasArg("restores")
-				o.Deletes, o.Flips = d.HasArg("deletes"), d.HasArg("flips")
-				w = o.start()
+				o.Unformed, o.BootstrapOnly, o.SurvivorOnly, o.RestoreOnly = d.HasArg("unformed"), d.HasArg("forms"), d.HasArg("survives"), d.HasArg("restores")
+				o.PVCDeletions, o.ByteFlips = d.HasArg("deletes"), d.HasArg("flips")
+				s = o.initialState()
 				return ""
 			case "play":
-				return w.play(t, d)
+				return s.playTrace(t, d)
 			case "run":
 				until := ""
 				d.MaybeScanArgs(t, "until", &until)
-				return w.run(t, until)
+				return s.runUntil(t, until)
 			default:
 				d.Fatalf(t, "unknown command %q", d.Cmd)
 				return ""
@@ -51,60 +50,60 @@ func TestStories(t *testing.T) {
 	})
 }
 
-func (w *World) play(t *testing.T, d *datadriven.TestData) string {
+func (s *State) playTrace(t *testing.T, d *datadriven.TestData) string {
 	var out strings.Builder
 	for _, line := range strings.Split(strings.TrimSpace(d.Input), "\n") {
-		s, ok := w.find(line)
+		tr, ok := s.findTransition(line)
 		if !ok {
-			var can []string
-			for _, s := range w.Steps() {
-				can = append(can, s.String())
+			var enabled []string
+			for _, tr := range s.Transitions() {
+				enabled = append(enabled, tr.String())
 			}
-			d.Fatalf(t, "%q cannot happen here; what can:\n%s", line, strings.Join(can, "\n"))
+			d.Fatalf(t, "%q is not enabled; the enabled transitions are:\n%s", line, strings.Join(enabled, "\n"))
 		}
-		out.WriteString(brief(s, *w))
-		*w = s.to
-		w.intact(t)
+		out.WriteString(summarizeDecision(tr, *s))
+		*s = tr.target
+		s.requireNoViolation(t)
 	}
 	return out.String()
 }
 
-func (w *World) run(t *testing.T, until string) string {
+func (s *State) runUntil(t *testing.T, actionName string) string {
 	var out strings.Builder
 	for range maxSteps {
-		s, more := w.next(new(steps))
-		if !more {
-			if why := w.unfinished(); why != "" {
-				t.Fatalf("%s%s", out.String(), why)
+		tr, ok := s.nextFairTransition(new(transitions))
+		if !ok {
+			if violation := s.checkQuiescent(); violation != "" {
+				t.Fatalf("%s%s", out.String(), violation)
 			}
-			d := w.Decide(false)
+			d := s.Decide(false)
 			return out.String() + fmt.Sprintf("%s %s/%s\n    %s\n", d.Outcome, d.Rule, d.Reason, d.Message)
 		}
-		out.WriteString(brief(*s, *w))
-		*w = s.to
-		w.intact(t)
-		if s.verb == decides && kindNames[w.pending.kind] == until {
+		out.WriteString(summarizeDecision(*tr, *s))
+		*s = tr.target
+		s.requireNoViolation(t)
+		if tr.label == operatorDecided && kindNames[s.pending.kind] == actionName {
 			return out.String()
 		}
 	}
-	t.Fatalf("it goes on for ever:\n%s", out.String())
+	t.Fatalf("the run does not become quiescent:\n%s", out.String())
 	return ""
 }
 
-func (w *World) intact(t *testing.T) {
+func (s *State) requireNoViolation(t *testing.T) {
 	t.Helper()
-	if w.broken != "" {
-		promise.Broken(t, "a promise is broken: %s", w.broken)
+	if s.violation != "" {
+		promise.Broken(t, "a promise is broken: %s", s.violation)
 		t.FailNow()
 	}
 }
 
-// brief tells what the operator decides, and nothing of the rest.
-func brief(s Step, w World) string {
-	if s.verb != decides {
+// summarizeDecision formats the operator's decision in a transition. It returns "" for other transitions.
+func summarizeDecision(tr Transition, s State) string {
+	if tr.label != operatorDecided {
 		return ""
 	}
-	d := w.Decide(false)
+	d := s.Decide(false)
 	if d.Outcome != plan.OutcomeAct {
 		return fmt.Sprintf("%s %s/%s\n", d.Outcome, d.Rule, d.Reason)
 	}

@@ -10,16 +10,18 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// toldURLs are peer URLs that differ from those of the World, where each member has that of its pod.
-type toldURLs struct {
-	// updated are those that somebody gave to members, by their names.
+// urlOverlay overrides peer URLs. In the model itself, each member has the peer URL of its pod.
+type urlOverlay struct {
+	// updated holds the peer URLs that a user has set, by member name.
 	updated map[etcd.MemberName]string
-	// pods is the scheme that the spec gives to pods, data the one that their volumes have; empty: both https.
-	pods, data string
+	// podScheme is the URL scheme that the spec gives to pods, and dataScheme the one stored on their volumes. If they
+	// are empty, both are https.
+	podScheme, dataScheme string
 }
 
-// update reads "demo-2:demo-3", for etcdctl member update. What is no pod's name is a host elsewhere.
-func (u *toldURLs) update(value string) {
+// updatePeerURL simulates "etcdctl member update". The value is member:host, such as "demo-2:demo-3". A host that is
+// not a pod name is outside the cluster.
+func (u *urlOverlay) updatePeerURL(value string) {
 	name, host, _ := strings.Cut(value, ":")
 	if u.updated == nil {
 		u.updated = map[etcd.MemberName]string{}
@@ -27,8 +29,8 @@ func (u *toldURLs) update(value string) {
 	u.updated[etcd.MemberName(name)] = fmt.Sprintf("https://%s.demo-peers:2380", host)
 }
 
-func (u *toldURLs) overlay(o *state.Observation) {
-	if u.pods != "" {
+func (u *urlOverlay) applyTo(o *state.Observation) {
+	if u.podScheme != "" {
 		u.overlaySchemes(o)
 	}
 	for i, entry := range o.Etcd.Members {
@@ -37,27 +39,27 @@ func (u *toldURLs) overlay(o *state.Observation) {
 			continue
 		}
 		o.Etcd.Members[i].PeerURLs = []string{url}
-		at := slices.IndexFunc(peerURLs[:], func(urls []string) bool { return urls[0] == url })
-		for n := len(o.Members); n <= at; n++ {
-			o.Members = append(o.Members, state.Member{Name: names[n], PeerURL: peerURLs[n][0], Pod: state.PodAbsent, Clients: state.ClientsGone})
+		ordinal := slices.IndexFunc(peerURLs[:], func(urls []string) bool { return urls[0] == url })
+		for n := len(o.Members); n <= ordinal; n++ {
+			o.Members = append(o.Members, state.Member{Name: memberNames[n], PeerURL: peerURLs[n][0], Pod: state.PodAbsent, Clients: state.ClientsGone})
 		}
 	}
 }
 
-func (u *toldURLs) overlaySchemes(o *state.Observation) {
-	with := func(scheme, url string) string { return scheme + strings.TrimPrefix(url, "https") }
+func (u *urlOverlay) overlaySchemes(o *state.Observation) {
+	withScheme := func(scheme, url string) string { return scheme + strings.TrimPrefix(url, "https") }
 	lists := []etcd.Members{o.Etcd.Members}
 	for i := range o.Members {
 		m := &o.Members[i]
 		if m.Agent != nil && m.Agent.Volume.Authorization != nil {
-			m.Agent.Volume.Authorization.Members = []memberapi.Peer{{Name: m.Name, PeerURL: with(u.data, m.PeerURL)}}
+			m.Agent.Volume.Authorization.Members = []memberapi.Peer{{Name: m.Name, PeerURL: withScheme(u.dataScheme, m.PeerURL)}}
 			lists = append(lists, m.Agent.Listed)
 		}
-		m.PeerURL = with(u.pods, m.PeerURL)
+		m.PeerURL = withScheme(u.podScheme, m.PeerURL)
 	}
 	for _, list := range lists {
 		for i := range list {
-			list[i].PeerURLs = []string{with(u.data, list[i].PeerURLs[0])}
+			list[i].PeerURLs = []string{withScheme(u.dataScheme, list[i].PeerURLs[0])}
 		}
 	}
 }

@@ -5,105 +5,107 @@ import (
 	"slices"
 )
 
-// Walk takes random ways from the start, each of so many steps, and shortens
-// the story of the first breach. Equal seeds walk equal ways.
-func Walk(o Options, seed uint64, ways, steps int) Result {
+// Walk follows traceCount random traces of at most maxDepth transitions from the initial state. It stops at the first
+// violation and minimizes its counterexample. The same seed gives the same traces.
+func Walk(o Options, seed uint64, traceCount, maxDepth int) Result {
 	random := rand.New(rand.NewPCG(seed, 0))
-	seen, rests := newVisited(), newVisited()
+	visited, converging := newStateSet(), newStateSet()
 	r := Result{Actions: map[string]int{}}
-	for range ways {
+	for range traceCount {
 		if o.Stop != nil && o.Stop() {
-			r.Cut = true
+			r.Interrupted = true
 			break
 		}
-		if len(rests.hashes) > maxRests {
-			rests = newVisited()
+		if len(converging.hashes) > maxConvergingStates {
+			converging = newStateSet()
 		}
-		w := o.start()
-		var story []string
-		for depth := range steps {
-			s, ok := w.choose(random)
+		s := o.initialState()
+		var trace []string
+		for depth := range maxDepth {
+			tr, ok := s.randomTransition(random)
 			if !ok {
 				break
 			}
-			story = append(story, s.String())
-			r.count(&s)
-			w = s.to
-			seen.add(&w)
+			trace = append(trace, tr.String())
+			r.countAction(&tr)
+			s = tr.target
+			visited.add(&s)
 			r.Depth = max(r.Depth, depth+1)
-			if w.firstBreach(rests) == "" {
+			if s.findViolation(converging) == "" {
 				continue
 			}
-			r.States = len(seen.hashes)
-			r.Story = o.shorten(story)
-			r.Counterexample = o.Tell(r.Story)
+			r.States = len(visited.hashes)
+			r.Trace = o.minimizeTrace(trace)
+			r.Counterexample = o.Replay(r.Trace)
 			return r
 		}
 	}
-	r.States = len(seen.hashes)
+	r.States = len(visited.hashes)
 	return r
 }
 
-// maxRests bounds what a long exploration remembers.
-const maxRests = 20_000_000
+// maxConvergingStates limits the memory that a long walk uses to cache liveness results.
+const maxConvergingStates = 20_000_000
 
-// choose picks a step: mostly what an ordinary day brings.
-func (w *World) choose(random *rand.Rand) (Step, bool) {
-	var usual, chances, faults, changes steps
-	w.operator(&usual)
-	w.nature(&usual)
-	w.chance(&chances)
-	w.replacementSteps(&faults)
-	w.faultsOf(&faults)
-	w.specChanges(&changes)
-	from := usual
-	switch dice := random.IntN(100); {
-	case dice < 7 && len(faults) > 0:
-		from = faults
-	case dice < 10 && len(changes) > 0:
-		from = changes
-	case dice < 20 && len(chances) > 0 || len(from) == 0:
-		from = chances
+// randomTransition picks an enabled transition, with a bias towards fault-free progress. It returns false if none is
+// enabled.
+func (s *State) randomTransition(random *rand.Rand) (Transition, bool) {
+	var progress, optional, faults, changes transitions
+	s.addOperatorStep(&progress)
+	s.addProgress(&progress)
+	s.addOptionalEvents(&optional)
+	s.addRestoreEvents(&faults)
+	s.addFaults(&faults)
+	s.addSpecChanges(&changes)
+	candidates := progress
+	switch percentile := random.IntN(100); {
+	case percentile < 7 && len(faults) > 0:
+		candidates = faults
+	case percentile < 10 && len(changes) > 0:
+		candidates = changes
+	case percentile < 20 && len(optional) > 0 || len(candidates) == 0:
+		candidates = optional
 	}
-	for _, others := range []steps{changes, faults} {
-		if len(from) == 0 {
-			from = others
+	for _, fallback := range []transitions{changes, faults} {
+		if len(candidates) == 0 {
+			candidates = fallback
 		}
 	}
-	if len(from) == 0 {
-		return Step{}, false
+	if len(candidates) == 0 {
+		return Transition{}, false
 	}
-	return from[random.IntN(len(from))], true
+	return candidates[random.IntN(len(candidates))], true
 }
 
-// shorten leaves out of a story what its end does not need.
-func (o Options) shorten(story []string) []string {
-	rests := newVisited()
-	for size := len(story) / 2; size > 0; size /= 2 {
-		for at := 0; at+size <= len(story); {
-			without := slices.Concat(story[:at], story[at+size:])
-			if shorter, ok := o.play(without, rests); ok {
-				story = shorter
+// minimizeTrace removes transitions from a counterexample as long as it still leads to a violation.
+func (o Options) minimizeTrace(trace []string) []string {
+	converging := newStateSet()
+	for size := len(trace) / 2; size > 0; size /= 2 {
+		for start := 0; start+size <= len(trace); {
+			candidate := slices.Concat(trace[:start], trace[start+size:])
+			if shorter, ok := o.runUntilViolation(candidate, converging); ok {
+				trace = shorter
 			} else {
-				at += size
+				start += size
 			}
 		}
 	}
-	return story
+	return trace
 }
 
-// play goes through a story, leaving out what cannot happen, up to a breach.
-func (o Options) play(story []string, rests visited) (played []string, broken bool) {
-	w := o.start()
-	for _, line := range story {
-		s, ok := w.find(line)
+// runUntilViolation runs a trace, skipping transitions that are not enabled. If it reaches a violation, it returns the
+// transitions that it took.
+func (o Options) runUntilViolation(trace []string, converging stateSet) (executed []string, violated bool) {
+	s := o.initialState()
+	for _, line := range trace {
+		tr, ok := s.findTransition(line)
 		if !ok {
 			continue
 		}
-		played = append(played, line)
-		w = s.to
-		if w.firstBreach(rests) != "" {
-			return played, true
+		executed = append(executed, line)
+		s = tr.target
+		if s.findViolation(converging) != "" {
+			return executed, true
 		}
 	}
 	return nil, false

@@ -11,25 +11,24 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// words are the keys that a line may have: each with a pointer to where its value goes, or with a
-// function to call.
-type words map[string]any
+// keywords maps each key of a story line to a pointer that receives its value, or to a function to call.
+type keywords map[string]any
 
-// read takes "key=value ..." from left to right. A bare key has no value, and is true.
-func (w words) read(args []string) error {
+// applyArgs applies "key=value" arguments from left to right. A key without a value sets a bool to true.
+func (k keywords) applyArgs(args []string) error {
 	for _, arg := range args {
 		key, value, _ := strings.Cut(arg, "=")
-		if w[key] == nil {
+		if k[key] == nil {
 			return fmt.Errorf("unknown key %q", key)
 		}
-		if err := assign(w[key], value); err != nil {
+		if err := assignValue(k[key], value); err != nil {
 			return fmt.Errorf("%s: %w", arg, err)
 		}
 	}
 	return nil
 }
 
-func assign(to any, value string) (err error) {
+func assignValue(to any, value string) (err error) {
 	switch to := to.(type) {
 	case func():
 		to()
@@ -42,7 +41,7 @@ func assign(to any, value string) (err error) {
 	case *bool:
 		*to = value != "false"
 	case *[]string:
-		*to = commaList(value)
+		*to = splitCommas(value)
 	case encoding.TextUnmarshaler:
 		err = to.UnmarshalText([]byte(value))
 	default:
@@ -51,40 +50,40 @@ func assign(to any, value string) (err error) {
 	return err
 }
 
-// parsed is for a function that takes another value than a string.
-func parsed[T any](use func(T)) func(string) error {
+// withParsed returns a keyword handler that parses its value as a T and passes it to set.
+func withParsed[T any](set func(T)) func(string) error {
 	return func(value string) error {
 		var v T
-		err := assign(&v, value)
-		use(v)
+		err := assignValue(&v, value)
+		set(v)
 		return err
 	}
 }
 
-// oneOf is for a function that takes the World's number for a name.
-func oneOf[S ~string](all []S, use func(uint8)) func(string) error {
+// oneOf returns a keyword handler that passes the index of its value in choices to set.
+func oneOf[S ~string](choices []S, set func(uint8)) func(string) error {
 	return func(value string) error {
-		for i, name := range all {
+		for i, name := range choices {
 			if string(name) == value {
-				use(uint8(i))
+				set(uint8(i))
 				return nil
 			}
 		}
-		return fmt.Errorf("want one of %q", all)
+		return fmt.Errorf("want one of %q", choices)
 	}
 }
 
-func commaList(value string) []string {
+func splitCommas(value string) []string {
 	return strings.FieldsFunc(value, func(r rune) bool { return r == ',' })
 }
 
-// trouble reads Reason:"message"; nil for anything else.
-func trouble(value string) *state.Problem {
-	reasonCode, message, ok := strings.Cut(value, ":")
+// parseProblem parses Reason:"message". It returns nil if the value has no colon.
+func parseProblem(value string) *state.Problem {
+	reasonName, message, ok := strings.Cut(value, ":")
 	if !ok {
 		return nil
 	}
-	return &state.Problem{Reason: reason.Reason(reasonCode), Message: message, Causes: classify.Scheduling(message)}
+	return &state.Problem{Reason: reason.Reason(reasonName), Message: message, Causes: classify.Scheduling(message)}
 }
 
 // parseChanges parses a story's "spec.version 3.7.2 -> 3.7.3". An empty text is no change.
@@ -96,8 +95,8 @@ func parseChanges(text string) state.Changes {
 	return state.Changes{{Field: state.Field(field), Detail: detail}}
 }
 
-// fields splits a line at spaces that are not within double quotes.
-func fields(line string) []string {
+// splitFields splits a line at spaces that are not within double quotes.
+func splitFields(line string) []string {
 	quoted := false
 	words := strings.FieldsFunc(line, func(r rune) bool {
 		if r == '"' {

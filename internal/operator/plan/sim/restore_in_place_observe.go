@@ -1,0 +1,87 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// observeRestore adds the state of in-place restores to the observation.
+func (s *State) observeRestore(o *state.Observation) {
+	r, ok := s.restore.(inPlaceRestore)
+	if !ok {
+		return
+	}
+	o.Record.Epoch, o.StaleEpoch = int(r.epoch), !s.sts.absent && r.templateEpoch != r.epoch
+	if r.recordedID != 0 {
+		o.Record.Restore = &state.RestoreRecord{
+			Name: restoreName(r.recordedID), UID: restoreName(r.recordedID), Epoch: int(r.toEpoch), FormerEpoch: int(r.fromEpoch),
+			FormerClusterID: clusterID(r.formerCluster), Completed: r.completed,
+		}
+	}
+	if r.requestedID != 0 {
+		o.RestoreRequest = &state.RestoreRequest{
+			Name: restoreName(r.requestedID), UID: restoreName(r.requestedID), BackupSource: state.BackupSource{Location: backupURL},
+		}
+		if r.verified {
+			o.RestoreRequest.Verification.State = state.JobSucceeded
+		}
+		if r.sent {
+			o.RestoreRequest.BackupSource.State, o.RestoreRequest.BackupSource.SHA256 = state.JobSucceeded, snapshotSHA256
+		}
+		if s.isBootstrapFromBackup() {
+			o.BackupSource = &o.RestoreRequest.BackupSource
+		}
+	}
+	for i := range o.Members {
+		if c := o.Members[i].Claim; c != nil {
+			c.Name = pvcNames[r.epoch][i]
+			c.Unused, c.Superseded = r.isInProgress() && c.Formed == 0, int(r.volumes[r.epoch].superseded[i])
+			c.Inherited = r.reapplied && c.Formed == 0
+		}
+		if a := o.Members[i].Agent; a != nil && a.State == memberapi.StateWaiting && r.sent {
+			a.Snapshot = &memberapi.Snapshot{SHA256: snapshotSHA256, State: memberapi.SnapshotStaged}
+		}
+	}
+	r.observeOtherEpochs(o)
+}
+
+const (
+	backupURL      = "s3://b/demo/nightly"
+	snapshotSHA256 = "5aa2560000000000"
+)
+
+func restoreName(number uint8) string { return fmt.Sprintf("r%d", number) }
+
+func (r *inPlaceRestore) observeOtherEpochs(o *state.Observation) {
+	for e, v := range r.volumes {
+		for i, n := range v.nodes {
+			if e == int(r.epoch) || n.pvc == pvcAbsent {
+				continue
+			}
+			volume := state.Volume{
+				Claim: pvcNames[e][i], Epoch: e, Formed: clusterID(n.markedCluster),
+				Superseded: int(v.superseded[i]), Kept: v.retained, Due: v.expired, Bound: true,
+			}
+			if volume.Superseded != 0 {
+				volume.SupersededBy = restoreName(v.supersededBy)
+			}
+			o.OtherEpochPVCs = append(o.OtherEpochPVCs, volume)
+		}
+	}
+}
+
+// hasLaterEpochServed reports whether volumes of a later epoch than the current one have served clients.
+func (r *inPlaceRestore) hasLaterEpochServed() bool {
+	return slices.ContainsFunc(r.volumes[r.epoch+1:], func(v epochVolumes) bool {
+		return slices.ContainsFunc(v.nodes[:], func(n node) bool { return n.confirmed })
+	})
+}
+
+// isBootstrapFromBackup reports whether the next bootstrap restores a backup.
+func (s *State) isBootstrapFromBackup() bool {
+	r, _ := s.restore.(inPlaceRestore)
+	return r.isInProgress() && s.bootstrap.recordedCluster == 0
+}

@@ -1,0 +1,190 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// Desired returns the spec in the planner's form.
+func (s *Story) Desired() state.Desired {
+	d, modeled := s.desired, s.model.desired()
+	d.Replicas, d.Paused, d.Hibernated = modeled.Replicas, modeled.Paused, modeled.Hibernated
+	d.StorageClass, d.StorageSize, d.Restores = modeled.StorageClass, modeled.StorageSize, modeled.Restores || s.overlay.BackupSource != nil
+	return d
+}
+
+// Observe returns the model's live observation with the story's overlays applied.
+func (s *Story) Observe() state.Observation {
+	o, overlay := s.model.observe(true), &s.overlay
+	o.Self, o.Record.Operator, o.OwnerRefsToRemove, o.Refused = overlay.Self, overlay.Record.Operator, overlay.OwnerRefsToRemove, overlay.Refused
+	o.Deleting, o.Waking, o.LostLong, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.LostLong, overlay.OwnerRefsToAdd
+	o.Unlabelled, o.SkippedRestore = overlay.Unlabelled, overlay.SkippedRestore
+	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)
+	o.Objects = slices.Clone(overlay.Objects)
+	i := slices.IndexFunc(o.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectCurrent })
+	if i >= 0 && s.model.sts.absent {
+		o.Objects[i].State = state.ObjectMissing
+	}
+
+	template := overlay.Template
+	if !o.Template.Changes.Any() || !template.Changes.Any() {
+		template.Changes = o.Template.Changes
+	}
+	template.Validation = cmp.Or(template.Validation, o.Template.Validation)
+	o.Template = template
+
+	rotation := o.Certificates.Rotation
+	if rotation != nil {
+		rotation.Name, rotation.Lagging, rotation.Until = s.rotation.Name, s.rotation.Lagging, s.rotation.Until
+	}
+	o.Certificates = overlay.Certificates
+	o.Certificates.Rotation, o.Certificates.Trust = rotation, [...]string{"", "both", "new"}[trustBundle(s.model.rotation.issuedStage)]
+
+	o.Etcd.Members = s.withUnknownMembers(o.Etcd.Members)
+	if a := s.etcd.response; a.QuorumReadOK || a.Error != "" {
+		o.Etcd = a
+	}
+	for i := range o.Members {
+		s.overlayMember(i, &o.Members[i])
+	}
+	s.overlayRestore(&o)
+	s.etcd.urls.applyTo(&o)
+	o.Record.Outvoted = overlay.Record.Outvoted
+	overlay.Record.Outvoted = o.Outvoted() // Each reconcile stores this in the status.
+	return o
+}
+
+// overrideMessage returns override, if set, in place of a non-empty message. The model thus decides whether a
+// condition holds, and the story only how it is worded.
+func overrideMessage(message, override string) string {
+	if message == "" {
+		return ""
+	}
+	return cmp.Or(override, message)
+}
+
+func (s *Story) withUnknownMembers(list etcd.Members) etcd.Members {
+	if len(list) == 0 {
+		return nil
+	}
+	return append(list, s.etcd.unknownMembers...)
+}
+
+func (s *Story) overlayMember(i int, m *state.Member) {
+	overlay := &s.members[i]
+	p, v := &overlay.pod, &overlay.volume
+	if m.RestartChanges == specChanged {
+		m.RestartChanges = s.overlay.Template.Changes.String()
+	}
+	m.Node, m.Cordoned, m.InPlaceChanges, m.Adjusting = overlay.nodeName, overlay.cordoned, parseChanges(p.inPlaceChanges), p.pendingChanges
+	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.restartChanges, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.problem, m.Problem)
+	m.Outdated, m.Ready = m.Outdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless
+	m.AgentFailure = classify.ConnectionError(overrideMessage(m.AgentFailure.Message, p.agentError))
+	m.VolumeLossEvidence = overrideMessage(m.VolumeLossEvidence, v.lossEvidence)
+	if c := m.Claim; c != nil {
+		c.ByHand, c.Growable, c.Growing = v.userCreated, !v.cannotGrow, cmp.Or(v.expansionStatus, c.Growing)
+		c.Size = cmp.Or(v.size, c.Size, gib)
+		c.Created, c.Joining, c.Inherited = overlay.pvcCreated, v.joining, c.Inherited || v.inherited
+		if s.model.nodes[i].markedMember == foreignNumber {
+			c.Member = v.foreignID
+		}
+	}
+	if r := m.Agent; r != nil {
+		overlay.overlayReport(&s.model.nodes[i], r)
+		if a := r.Volume.Authorization; a != nil && s.restore.restoredSHA256 != "" {
+			a.Restored = &memberapi.Restored{Restore: memberapi.Restore{SHA256: s.restore.restoredSHA256}}
+		}
+		if r.Etcd != nil {
+			s.overlayEtcd(i, r)
+		}
+		r.Listed = s.withUnknownMembers(r.Listed)
+	}
+}
+
+func (m *memberOverlay) overlayReport(n *node, r *memberapi.Report) {
+	p, v := &m.pod, &m.volume
+	r.Binary, r.Step, r.Volume.Kept = cmp.Or(m.version, r.Binary), m.versionStep, v.snapshotForVersion
+	switch {
+	case n.etcdBlocked:
+		r.State, r.Reason, r.Message = p.status.state, p.status.reason, p.status.message
+		r.Database = &memberapi.DatabasePosition{}
+	case r.Confirmed:
+		r.Reason, r.Message = v.corruption.reason, v.corruption.message
+	case n.corruptStarts > 0:
+		r.Message = v.corruption.message
+	case p.foundEmpty:
+		r.Volume.Starts, r.Volume.Again = 1, !p.justStarted
+	}
+	if n.authorizedID == foreignNumber {
+		r.Volume.Authorization.MemberID = v.foreignID
+	}
+	if v.databaseIndex > 0 {
+		r.Database = &memberapi.DatabasePosition{Term: 2, Index: v.databaseIndex, Revision: int64(v.databaseIndex) - 900}
+	}
+	if r.Log != nil {
+		r.Log.Index += v.extraEntries
+	}
+}
+
+func (s *Story) overlayEtcd(i int, r *memberapi.Report) {
+	e := r.Etcd
+	e.Version, e.Storage, e.Downgrade = s.versions.cluster, minorVersion(s.versions.cluster), s.versions.downgrade
+	s.keys.overlayStatus(i, &s.members[i].volume, e)
+	if p := s.members[i].pod; p.diskStalled || p.leaderless {
+		e.Stalled, e.Leader, e.Ready, r.Listed = p.diskStalled, 0, false, s.model.observeMemberList(true).Members
+	}
+}
+
+// Show formats the persistent state: the record and the volumes.
+func (s *Story) Show() string {
+	var out strings.Builder
+	o := s.Observe()
+	r := o.Record
+	fmt.Fprintf(&out, "record: operator=%s cluster=%s", r.Operator, r.ClusterID)
+	if b := r.Bootstrap; b != nil {
+		volumes := action.Describe(action.BeginBootstrap{Members: b.Members}).Target
+		fmt.Fprintf(&out, " bootstrap=%s discarding=%t of %s", b.Token, b.Discarding, volumes)
+	}
+	if r.Epoch > 1 {
+		fmt.Fprintf(&out, " epoch=%d", r.Epoch)
+	}
+	if r.Restore != nil {
+		fmt.Fprintf(&out, " restore=%s to epoch %d, completed=%t", r.Restore.Name, r.Restore.Epoch, r.Restore.Completed)
+	}
+	if r.Bootstrap != nil && r.Bootstrap.Restore != nil {
+		fmt.Fprintf(&out, " bump=%d", r.Bootstrap.Restore.BumpRevisions)
+	}
+	for _, v := range o.OtherEpochPVCs {
+		fmt.Fprintf(&out, " former=%s(%s)", v.Claim, v.Formed)
+	}
+	for i := range s.members {
+		if s.members[i].volumeCount > 0 {
+			fmt.Fprintf(&out, "\n%s: %s", memberNames[i], s.formatVolume(i))
+		}
+	}
+	return out.String() + "\n"
+}
+
+func (s *Story) formatVolume(i int) string {
+	n := &s.model.nodes[i]
+	if n.pvc == pvcAbsent {
+		return "no volume"
+	}
+	v := s.model.agentReport(i, n).Volume
+	text := fmt.Sprintf("%s %s", v.ID, v.Contents)
+	if a := v.Authorization; a != nil {
+		text += fmt.Sprintf(", authorized for %s as cluster %s, formed=%t", a.Token, a.ClusterID, a.Formed)
+	}
+	if n.markedCluster == 0 {
+		return text + ", claim unmarked"
+	}
+	return text + ", claim marked " + clusterID(n.markedCluster).String()
+}

@@ -1,0 +1,202 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// ApplyLine applies one line of a story, which consists of a subject and its arguments. It returns an error for an
+// unknown keyword or an invalid value.
+//
+//	member demo-0 key=value ...              see podKeywords and volumeKeywords
+//	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore
+//	object StatefulSet/demo Drifted "image"
+//	validation Failed "heartbeat must be positive" | Unschedulable:"no node"
+//	refused ExpandVolumes "exceeded quota"   the API server permanently rejects an action
+//	unretained data-demo-0 demo-peer-ca      these PVCs and Secrets would be deleted with the EtcdCluster
+//	compacted 100 200                        etcd compacted at these revisions; see "odd" in volumeKeywords
+//	scaled 1                                 see simpleSubjects
+func (s *Story) Tell /*=>ApplyLine*/ (line string) error {
+	parts := splitFields(line)
+	if len(parts) == 0 {
+		return nil
+	}
+	subject, args := parts[0], parts[1:]
+	if subjectKeywords, ok := map[string]func() keywords{
+		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords,
+		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords,
+	}[subject]; ok {
+		return subjectKeywords().applyArgs(args)
+	}
+	switch subject {
+	case "member":
+		return s.applyMemberLine(etcd.MemberName(args[0]), args[1:])
+	case "object":
+		return s.applyObjectLine(args)
+	case "validation":
+		s.nextValidation = args
+	case "refused":
+		s.overlay.Refused = map[string]state.Failure{args[0]: classify.APIError(args[1])}
+	case "unretained":
+		s.overlay.OwnerRefsToRemove = state.Retention{Claims: splitCommas(args[0]), Secrets: args[1:]}
+	case "unowned":
+		s.overlay.OwnerRefsToAdd = splitCommas(args[0])
+	case "compacted":
+		return s.keys.setCompactions(args)
+	default:
+		return s.simpleSubjects().applyArgs([]string{strings.Join(parts, "=")})
+	}
+	return nil
+}
+
+// simpleSubjects returns the subjects that take at most one value.
+func (s *Story) simpleSubjects() keywords {
+	return keywords{
+		"self":      &s.overlay.Self,       // the name of the operator that reconciles
+		"scaled":    &s.model.sts.replicas, // a user scales the StatefulSet
+		"reapplied": s.reapply,             // the EtcdCluster was deleted and applied again
+		"spec":      s.changeSpec,          // the members' configuration changes; the value describes the change
+		"release":   s.setVersion,          // the etcd version of the members and the template
+		"hashed":    s.setComparisonAge,    // seconds since the last key comparison, which is due once a day
+	}
+}
+
+func (s *Story) changeSpec(changes string) {
+	s.model.spec.config++ // Stories count from configCount, so they never reach badConfig.
+	if changes == "" {    // The template is already up to date.
+		s.model.sts.config = s.model.spec.config
+	}
+	s.overlay.Template = state.Template{
+		Wanted: fmt.Sprint("h", s.model.spec.config-configCount), Version: s.overlay.Template.Version, Changes: parseChanges(changes),
+	}
+}
+
+func (s *Story) reapply() {
+	s.model.reapplyCluster()
+	s.overlay.Record.Operator, s.restore.bootstrapSnapshot = "", nil
+	for i := range s.overlay.Objects {
+		s.overlay.Objects[i].State = state.ObjectMissing
+	}
+}
+
+func (s *Story) clusterKeywords() keywords {
+	d, o, spec := &s.desired, &s.overlay, &s.model.spec
+	return keywords{
+		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
+		"version": &d.Version, "operator": &d.Operator, "supervised": &d.Supervised, "approve": &d.Approved,
+		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
+		"podRefused": func(value string) { o.Template.PodRefused = parseProblem(value) },
+		"podInDoubt": func(value string) { o.Template.PodInDoubt = parseProblem(value) },
+		"dryRunFailed": func(message string) {
+			o.Template.PodInDoubt = &state.Problem{Reason: reason.CheckingAdmission, Message: message, Transient: true}
+		},
+
+		"wanted":     &d.SurvivorWanted,            // spec.quorumLoss is Survivor
+		"longLost":   &o.LostLong,                  // quorum has been lost for long enough
+		"etcd":       s.versions.pinClusterVersion, // pins the cluster version; an empty value unpins it
+		"schedule":   &d.Defragmentation.Malformed, // the parse error of the defragmentation schedule
+		"defragment": s.setDefragmentation,         // percent/MiB/seconds, or off
+		"quota":      withParsed(func(mib int64) { o.Template.Quota = mib << 20 }),
+		"newQuota":   withParsed(func(mib int64) { d.NewVolumeQuota = mib << 20 }),
+		"class":      oneOf(storageClasses[:], func(c uint8) { spec.class, o.ClaimTemplateDiff = c, "storageClassName is "+storageClasses[c] }),
+		"size": withParsed(func(bytes int64) { // in bytes, a multiple of 1 GiB
+			spec.size, o.ClaimTemplateDiff = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
+		}),
+		"replace": func(id string) {
+			if assignValue(&d.Replace, id) != nil {
+				d.NoMember = id
+			}
+		},
+	}
+}
+
+func (s *Story) applyObjectLine(args []string) error {
+	kind, name, ok := strings.Cut(args[0], "/")
+	if !ok || len(args) < 2 {
+		return errors.New("want Kind/name State [detail]")
+	}
+	object := state.Object{Kind: kind, Name: name, State: state.ObjectState(args[1]), Detail: strings.Join(args[2:], " "), ForClients: name == "demo-client"}
+	if kind == "StatefulSet" && object.State == state.ObjectMissing {
+		s.model.sts = statefulSet{absent: true}
+	}
+	if i := slices.IndexFunc(s.overlay.Objects, func(o state.Object) bool { return o.Kind == kind && o.Name == name }); i >= 0 {
+		s.overlay.Objects[i] = object
+	} else {
+		s.overlay.Objects = append(s.overlay.Objects, object)
+	}
+	return nil
+}
+
+func (s *Story) certificateKeywords() keywords {
+	c := &s.overlay.Certificates
+	return keywords{
+		"wanted": &c.SecretsToIssue, "lost": &c.LostAuthorities,
+		"foreign": func(secret string) {
+			c.Foreign, c.ForeignTo, c.ForeignInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
+			c.ForeignToMembers = secret == "demo-member-tls"
+		},
+		"unsigned": &c.Unsigned, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
+		"early": func(expiry string) { c.Early, c.Expiry = true, expiry },
+		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; an empty value clears the problem
+			c.Sources = nil
+			if parts := strings.SplitN(value, ":", 3); len(parts) == 3 {
+				c.Sources = []state.Source{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2]}}
+			}
+		},
+	}
+}
+
+// rotationKeywords requests a CA rotation and returns the keywords of a "rotation" line.
+func (s *Story) rotationKeywords() keywords {
+	s.rotation, s.model.rotation = state.Rotation{}, caRotation{requested: true}
+	return keywords{
+		"name": &s.rotation.Name, "lagging": &s.rotation.Lagging, "until": &s.rotation.Until,
+		"stage": oneOf(stageNames[:], func(stage uint8) { // all members have reached this stage
+			s.model.rotation.stage, s.model.rotation.issuedStage = stage, stage
+			for i := range s.model.nodes {
+				s.model.nodes[i].mountedStage, s.model.nodes[i].loadedStage = stage, stage
+			}
+		}),
+	}
+}
+
+// etcdOverlay extends or replaces the model's member list in the observation.
+type etcdOverlay struct {
+	response state.EtcdView
+	// unknownMembers are in the member list but belong to no pod.
+	unknownMembers etcd.Members
+	urls           urlOverlay
+}
+
+func (s *Story) etcdKeywords() keywords {
+	model, e := &s.model, &s.etcd
+	withMember := func(set func(memberRef)) any {
+		return oneOf(memberNames[:], func(i uint8) { set(model.memberAt(int(i))) })
+	}
+	return keywords{
+		"revision":     &s.keys.revision,
+		"update":       e.urls.updatePeerURL,
+		"pods":         &e.urls.podScheme,
+		"data":         &e.urls.dataScheme,
+		"leader":       withMember(func(r memberRef) { model.leader = r.ordinal }),
+		"corrupt":      withMember(func(r memberRef) { model.alarm = r }),
+		"alarms":       &s.keys.corruptAlarms,
+		"full":         withMember(func(r memberRef) { s.keys.noSpaceAlarms = append(s.keys.noSpaceAlarms, r.memberID()) }),
+		"error":        func(message string) { e.response = state.EtcdView{Error: message} },
+		"unauthorized": func(message string) { e.response = state.EtcdView{Error: message, Unauthorized: true} },
+		"cluster":      withParsed(func(id etcd.ClusterID) { e.response = state.EtcdView{QuorumReadOK: true, ClusterID: id} }),
+		"free":         func() { e.response = state.EtcdView{} },
+		"stranger": withParsed(func(id etcd.MemberID) {
+			e.unknownMembers = append(e.unknownMembers, etcd.Member{
+				ID: id, Name: "stranger", PeerURLs: []string{"https://elsewhere:2380"}, ClientURLs: []string{"https://elsewhere:2379"},
+			})
+		}),
+	}
+}
