@@ -22,47 +22,47 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// FieldManager owns every field that Quorate applies.
+// FieldManager is the field manager of all writes in this package.
 const FieldManager = resource.FieldManager
 
 // Actor performs actions.
 type Actor struct {
-	// Client writes; Live reads from the API server itself.
+	// Client is used for writes. APIReader reads directly from the API server, bypassing the cache.
 	Client client.Client
-	Live   client.Reader
+	Live/*=>APIReader*/ client.Reader
 	Agents *memberclient.Pool
-	// Forget makes the next observation read a Secret again.
-	Forget func(types.NamespacedName)
-	// BackupImage is the image of the Jobs that reach stores.
+	// InvalidateSecret drops a Secret from the observer's cache, so that the next observation reads it again.
+	Forget/*=>InvalidateSecret*/ func(types.NamespacedName)
+	// BackupImage is the image of the Jobs that access backup stores.
 	BackupImage string
-	// Self is this operator, "namespace/name".
+	// Self identifies this operator as "namespace/name". It is compared with status.operator.
 	Self string
 	Now  func() time.Time
 }
 
-// Scope is what was observed of the cluster that is acted on.
+// Scope holds the observed objects and the connections of the cluster that an action applies to.
 type Scope struct {
-	// Cluster is updated in place by what is recorded on it.
+	// Cluster is updated in place by each status write.
 	Cluster *v1alpha1.EtcdCluster
 	Agents  map[etcd.MemberName]memberclient.Agent
 	Pods    map[etcd.MemberName]*corev1.Pod
-	Claims  map[etcd.MemberName]*corev1.PersistentVolumeClaim
-	Wanted  []client.Object
-	// From is where the data to begin with comes from; nil when it is not known.
-	From *resource.RestoreFrom
-	// Restore is the EtcdRestore that the observation's Request is of; nil for none.
+	Claims/*=>PVCs*/ map[etcd.MemberName]*corev1.PersistentVolumeClaim
+	// DesiredObjects are the rendered objects that the cluster should have, except for its Secrets.
+	Wanted/*=>DesiredObjects*/ []client.Object
+	// RestoreFrom locates the backup to restore. It is nil if the location is unknown.
+	From/*=>RestoreFrom*/ *resource.RestoreFrom
+	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
 	Restore *v1alpha1.EtcdRestore
-	// Restored are the keys of the EtcdRestores that were carried out.
-	Restored []string
-	// Next is the StatefulSet that follows the spec; nil when the live one does.
-	Next *appsv1.StatefulSet
-	PKI  pki.Plan
-	// Etcd asks the cluster again; nil when no member was there to answer.
+	// RestoredKeys holds the resource.RestoreKey of each EtcdRestore that was already performed.
+	Restored/*=>RestoredKeys*/ []string
+	// NextStatefulSet is the StatefulSet with the pending spec changes. It is nil if the live one matches the spec.
+	Next/*=>NextStatefulSet*/ *appsv1.StatefulSet
+	PKI pki.Plan
+	// Etcd is a client for the cluster. It is nil if no member was available during the observation.
 	Etcd etcdclient.Changer
 }
 
-// ErrNotYet is wrapped by refusals that pass by themselves: the action is under
-// way and wants to be tried again soon.
+// ErrNotYet is wrapped by transient errors. The action has not failed, and the caller should retry it soon.
 var ErrNotYet = errors.New("not yet")
 
 // notYetError matches ErrNotYet, and has only the cause as its text, so that a condition can quote it.
@@ -72,26 +72,27 @@ func (e notYetError) Unwrap() []error { return []error{ErrNotYet, e.error} }
 
 func notYetf(format string, args ...any) error { return notYetError{fmt.Errorf(format, args...)} }
 
-// Do performs one action. A conflict means that the world has moved since it
-// was observed: observe again.
+// Do performs one action. A conflict error means that an object has changed since the observation, so the caller must
+// observe again. Transient errors wrap ErrNotYet.
 func (a *Actor) Do(ctx context.Context, s *Scope, step action.Action) error {
 	name := action.Describe(step).Name
-	fault("before", name)
-	err := a.do(ctx, s, step)
+	injectFault("before", name)
+	err := a.dispatch(ctx, s, step)
 	if last := s.Cluster.Status.Intent; last != nil && last.Action == name {
-		fault("after", name) // it was begun; also when it failed, which may be halfway
+		injectFault("after", name) // The action has started. A failed action counts too, because it may be half done.
 	}
 	return err
 }
 
-// do fences all that is not itself a record: of two operators with the same view only one goes on.
-func (a *Actor) do(ctx context.Context, s *Scope, step action.Action) error {
-	i := slices.IndexFunc(handlers, func(p actionHandler) bool { return p.actionType == reflect.TypeOf(step) })
+// dispatch records the intent, unless the handler does that itself, and calls the handler. The intent is a fence: of
+// two operators with the same observation, only one proceeds.
+func (a *Actor) dispatch(ctx context.Context, s *Scope, step action.Action) error {
+	i := slices.IndexFunc(handlers, func(h actionHandler) bool { return h.actionType == reflect.TypeOf(step) })
 	if i < 0 {
 		return fmt.Errorf("unknown action %T", step)
 	}
 	if !handlers[i].recordsIntent {
-		if err := a.record(ctx, s, step, func(*v1alpha1.EtcdClusterStatus) {}); err != nil {
+		if err := a.recordIntent(ctx, s, step, func(*v1alpha1.EtcdClusterStatus) {}); err != nil {
 			return err
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberclient"
 )
 
-// each calls the agents of members at once.
-func (a *Actor) each(s *Scope, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName) error) error {
+// forEachAgent calls the agents of the named members concurrently, and joins the errors.
+func (a *Actor) forEachAgent(s *Scope, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName) error) error {
 	errs := make([]error, len(names))
 	var wg sync.WaitGroup
 	for i, name := range names {
@@ -31,9 +31,11 @@ func (a *Actor) each(s *Scope, names []etcd.MemberName, call func(*memberclient.
 	return errors.Join(errs...)
 }
 
-// eachReport is each, with what the agent reports at this moment.
-func (a *Actor) eachReport(ctx context.Context, s *Scope, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName, memberapi.Report) error) error {
-	return a.each(s, names, func(c *memberclient.Client, name etcd.MemberName) error {
+// forEachAgentWithReport is like forEachAgent, but also passes a fresh report of each agent to call.
+func (a *Actor) forEachAgentWithReport(
+	ctx context.Context, s *Scope, names []etcd.MemberName, call func(*memberclient.Client, etcd.MemberName, memberapi.Report) error,
+) error {
+	return a.forEachAgent(s, names, func(c *memberclient.Client, name etcd.MemberName) error {
 		report, err := c.Report(ctx)
 		if err != nil {
 			return err
@@ -42,8 +44,8 @@ func (a *Actor) eachReport(ctx context.Context, s *Scope, names []etcd.MemberNam
 	})
 }
 
-// report asks one agent again. It fails for one that has no address.
-func (a *Actor) report(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
+// fetchReport requests a fresh report from an agent. It fails if the agent has no address.
+func (a *Actor) fetchReport(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
 	agent, ok := s.Agents[name]
 	if !ok {
 		return nil, fmt.Errorf("%s has no address", name)
@@ -55,26 +57,27 @@ func (a *Actor) report(ctx context.Context, s *Scope, name etcd.MemberName) (*me
 	return report, nil
 }
 
-// reportAgain is report of an agent that answered a moment ago: its silence is no failure yet.
-func (a *Actor) reportAgain(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
-	report, err := a.report(ctx, s, name)
+// refreshReport is like fetchReport for an agent that responded during the observation. Its errors are therefore
+// transient, and wrap ErrNotYet.
+func (a *Actor) refreshReport(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
+	report, err := a.fetchReport(ctx, s, name)
 	if err != nil {
 		return nil, notYetf("%w", err)
 	}
 	return report, nil
 }
 
-// retryUnanswered marks what an agent has not refused: it may have heard, and then goes on by
-// itself.
-func retryUnanswered(err error) error {
-	if answered(err) {
+// wrapAgentError wraps err in ErrNotYet unless it is nil or an explicit rejection. An agent that did not respond may
+// still have received the request, and then continues on its own.
+func wrapAgentError(err error) error {
+	if hasAgentResponded(err) {
 		return err
 	}
 	return notYetf("%w", err)
 }
 
-// answered reports whether an agent has done what it was told, or has refused it.
-func answered(err error) bool {
-	_, refused := errors.AsType[*memberapi.Refusal](err)
-	return err == nil || refused
+// hasAgentResponded reports whether err shows that the agent either performed or explicitly rejected the request.
+func hasAgentResponded(err error) bool {
+	_, rejected := errors.AsType[*memberapi.Refusal](err)
+	return err == nil || rejected
 }

@@ -23,8 +23,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// apply creates what is missing by POST and applies what drifted, each only
-// while its controller is this very EtcdCluster. One that is refused keeps no other from it.
+// apply creates missing objects with POST, and repairs drifted objects with server-side apply if this EtcdCluster
+// still controls them. An error for one object does not block the remaining objects.
 func (a *Actor) apply(ctx context.Context, s *Scope, step action.Apply) error {
 	var failures []error
 	for _, want := range s.Wanted {
@@ -32,14 +32,14 @@ func (a *Actor) apply(ctx context.Context, s *Scope, step action.Apply) error {
 		if !slices.Contains(step.Objects, name) {
 			continue
 		}
-		if err := a.applyOne(ctx, s.Cluster, want); err != nil {
+		if err := a.applyObject(ctx, s.Cluster, want); err != nil {
 			failures = append(failures, fmt.Errorf("apply %s: %w", name, err))
 		}
 	}
 	return errors.Join(failures...)
 }
 
-func (a *Actor) applyOne(ctx context.Context, owner, want client.Object) error {
+func (a *Actor) applyObject(ctx context.Context, owner, want client.Object) error {
 	live := resource.EmptyLike(want)
 	err := a.Live.Get(ctx, client.ObjectKeyFromObject(want), live)
 	if apierrors.IsNotFound(err) {
@@ -54,22 +54,22 @@ func (a *Actor) applyOne(ctx context.Context, owner, want client.Object) error {
 	if err := a.adoptFields(ctx, live); err != nil {
 		return err
 	}
-	patch, err := applyPatch(withSize(want, live), live.GetUID())
+	patch, err := newApplyPatch(withLiveReplicas(want, live), live.GetUID())
 	if err != nil {
 		return err
 	}
-	foreign := foreignParts(live, want)
+	foreign := findForeignFields(live, want)
 	if len(foreign) == 0 {
-		if err = a.ssa(ctx, patch); !apierrors.IsInvalid(err) {
+		if err = a.serverSideApply(ctx, patch); !apierrors.IsInvalid(err) {
 			return err
 		}
 	}
-	// Apply leaves alone what others have added. And where somebody changed the key of a list's entry (a
-	// port's number), it adds ours beside theirs, and both bear one name. A merge patch replaces lists, and
-	// takes away fields; apply then owns it again.
+	// Server-side apply keeps the fields of other managers. Also, if the key of a list entry was edited (a port
+	// number), apply adds a second entry with the same name, which is invalid. A merge patch replaces lists and
+	// removes fields. The apply that follows takes ownership again.
 	merge := patch.DeepCopy()
-	for _, part := range foreign {
-		if field := strings.TrimPrefix(part[0], "f:"); len(part) == 1 {
+	for _, path := range foreign {
+		if field := strings.TrimPrefix(path[0], "f:"); len(path) == 1 {
 			merge.Object["spec"].(map[string]any)["template"].(map[string]any)["spec"].(map[string]any)[field] = nil
 		}
 	}
@@ -80,54 +80,54 @@ func (a *Actor) applyOne(ctx context.Context, owner, want client.Object) error {
 	if err := a.Client.Patch(ctx, live, client.RawPatch(types.MergePatchType, encoded), client.FieldOwner(FieldManager)); err != nil {
 		return err
 	}
-	return a.ssa(ctx, patch)
+	return a.serverSideApply(ctx, patch)
 }
 
-// foreignParts are what others have put into a StatefulSet's pods: what only admission may do.
-func foreignParts(live, want client.Object) [][]string {
-	set, ok := live.(*appsv1.StatefulSet)
+// findForeignFields returns the pod spec fields that other field managers have added to a StatefulSet. Only admission
+// may add such fields. It returns nil for other kinds.
+func findForeignFields(live, want client.Object) [][]string {
+	sts, ok := live.(*appsv1.StatefulSet)
 	if !ok {
 		return nil
 	}
-	return resource.AddedByOthers(set, want.(*appsv1.StatefulSet))
+	return resource.AddedByOthers(sts, want.(*appsv1.StatefulSet))
 }
 
-// kindAndName names an object as actions do.
+// kindAndName returns "Kind/name", the form in which actions refer to objects.
 func kindAndName(o client.Object) string {
 	return o.GetObjectKind().GroupVersionKind().Kind + "/" + o.GetName()
 }
 
-// withSize leaves the number of pods as it is: what was rendered rests on a
-// cache, and only Resize changes it.
-func withSize(want, live client.Object) client.Object {
-	set, ok := want.(*appsv1.StatefulSet)
-	have, alike := live.(*appsv1.StatefulSet)
-	if !ok || !alike {
+// withLiveReplicas keeps the replica count of a live StatefulSet. The rendered count comes from the cache, and only
+// ScaleStatefulSet may change it.
+func withLiveReplicas(want, live client.Object) client.Object {
+	sts, ok := want.(*appsv1.StatefulSet)
+	have, liveOK := live.(*appsv1.StatefulSet)
+	if !ok || !liveOK {
 		return want
 	}
-	return resource.WithReplicas(set, ptr.Deref(have.Spec.Replicas, 1))
+	return resource.WithReplicas(sts, ptr.Deref(have.Spec.Replicas, 1))
 }
 
-func (a *Actor) ssa(ctx context.Context, patch *unstructured.Unstructured) error {
+func (a *Actor) serverSideApply(ctx context.Context, patch *unstructured.Unstructured) error {
 	return a.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(patch.DeepCopy()), client.FieldOwner(FieldManager), client.ForceOwnership)
 }
 
-// applyUpon applies to the very object that was read, and nothing that has
-// changed since.
-func (a *Actor) applyUpon(ctx context.Context, live, want client.Object) error {
+// applyIfUnchanged applies want with the UID and resourceVersion of live as preconditions.
+func (a *Actor) applyIfUnchanged(ctx context.Context, live, want client.Object) error {
 	if err := a.adoptFields(ctx, live); err != nil {
 		return err
 	}
-	patch, err := applyPatch(want, live.GetUID())
+	patch, err := newApplyPatch(want, live.GetUID())
 	if err != nil {
 		return err
 	}
 	patch.SetResourceVersion(live.GetResourceVersion())
-	return a.ssa(ctx, patch)
+	return a.serverSideApply(ctx, patch)
 }
 
-// adoptFields makes server-side apply the owner of what POST created: without
-// it a field that is no longer wanted would stay for ever.
+// adoptFields transfers the fields that were created with POST to the server-side apply manager. Otherwise apply would
+// never remove a field that is no longer rendered.
 func (a *Actor) adoptFields(ctx context.Context, live client.Object) error {
 	patch, err := csaupgrade.UpgradeManagedFieldsPatch(live, sets.New(FieldManager), FieldManager)
 	if err != nil || len(patch) == 0 {
@@ -136,9 +136,8 @@ func (a *Actor) adoptFields(ctx context.Context, live client.Object) error {
 	return a.Client.Patch(ctx, live, client.RawPatch(types.JSONPatchType, patch))
 }
 
-// applyPatch turns an object into an apply configuration for the object of
-// that UID and no other.
-func applyPatch(want client.Object, uid types.UID) (*unstructured.Unstructured, error) {
+// newApplyPatch converts an object to an apply configuration that matches only the object with the given UID.
+func newApplyPatch(want client.Object, uid types.UID) (*unstructured.Unstructured, error) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(want)
 	if err != nil {
 		return nil, fmt.Errorf("convert: %w", err)

@@ -18,27 +18,27 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// TestRefusedObjectKeepsNoOther: the Service may not be created; the NetworkPolicy after it is.
-func TestRefusedObjectKeepsNoOther(t *testing.T) {
+// TestApplyContinuesAfterRejection verifies that the NetworkPolicy is created although the Service before it is rejected.
+func TestApplyContinuesAfterRejection(t *testing.T) {
 	server := fake.NewClientBuilder().WithInterceptorFuncs(interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			if _, service := o.(*corev1.Service); service {
+			if _, isService := o.(*corev1.Service); isService {
 				return apierrors.NewForbidden(schema.GroupResource{Resource: "services"}, o.GetName(), nil)
 			}
 			return c.Create(ctx, o, opts...)
 		},
 	}).Build()
-	named := metav1.ObjectMeta{Namespace: "prod", Name: "demo"}
-	policy := &networkingv1.NetworkPolicy{TypeMeta: metav1.TypeMeta{Kind: "NetworkPolicy"}, ObjectMeta: named}
-	s := &Scope{Cluster: &v1alpha1.EtcdCluster{ObjectMeta: named}, Wanted: []client.Object{
-		&corev1.Service{TypeMeta: metav1.TypeMeta{Kind: "Service"}, ObjectMeta: named}, policy,
+	objectMeta := metav1.ObjectMeta{Namespace: "prod", Name: "demo"}
+	policy := &networkingv1.NetworkPolicy{TypeMeta: metav1.TypeMeta{Kind: "NetworkPolicy"}, ObjectMeta: objectMeta}
+	s := &Scope{Cluster: &v1alpha1.EtcdCluster{ObjectMeta: objectMeta}, Wanted: []client.Object{
+		&corev1.Service{TypeMeta: metav1.TypeMeta{Kind: "Service"}, ObjectMeta: objectMeta}, policy,
 	}}
 	a := &Actor{Client: server, Live: server}
 	err := a.apply(t.Context(), s, action.Apply{Objects: []string{"Service/demo", "NetworkPolicy/demo"}})
 	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), "apply Service/demo: ") {
-		t.Errorf("it says %v", err)
+		t.Errorf("apply returned %v, want Forbidden for the Service", err)
 	}
 	if err := server.Get(t.Context(), client.ObjectKeyFromObject(policy), &networkingv1.NetworkPolicy{}); err != nil {
-		t.Errorf("the NetworkPolicy: %v", err)
+		t.Errorf("get the NetworkPolicy: %v", err)
 	}
 }

@@ -13,23 +13,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// BackupSituation is what was observed of the backup that is acted on.
-type BackupSituation struct {
+// BackupScope holds the observed objects of the EtcdBackup that an action applies to.
+type BackupSituation /*=>BackupScope*/ struct {
 	Backup  *v1alpha1.EtcdBackup
 	Cluster *v1alpha1.EtcdCluster
-	Saving  *batchv1.Job
-	Images  resource.BackupImages
+	Saving/*=>SaveJob*/ *batchv1.Job
+	Images resource.BackupImages
 }
 
-// Backup performs one action on an EtcdBackup. Each does nothing
-// the second time: Jobs have fixed names, and the object is written only as it was
-// observed.
-func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backupplan.Action) error {
+// DoBackupAction performs one action on an EtcdBackup. All actions are idempotent: Jobs have fixed names, and the
+// EtcdBackup is written only if it is unchanged since the observation.
+func (a *Actor) Backup /*=>DoBackupAction*/ (ctx context.Context, s *BackupSituation, action backupplan.Action) error {
 	b := s.Backup
 	switch action {
 	case backupplan.Start:
-		// A backup of a cluster that was made anew under the same name meanwhile would be
-		// one of somebody else.
+		// If the EtcdCluster was recreated under the same name, the Job would back up the wrong cluster.
 		live := &v1alpha1.EtcdCluster{}
 		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(s.Cluster), live); err != nil {
 			return fmt.Errorf("read EtcdCluster %q: %w", s.Cluster.Name, err)
@@ -58,14 +56,14 @@ func (a *Actor) Backup(ctx context.Context, s *BackupSituation, action backuppla
 		}
 		return a.createJob(ctx, resource.EraseJob(live, s.Images))
 	case backupplan.Remove:
-		return client.IgnoreNotFound(a.Client.Delete(ctx, b, asRead(b)))
+		return client.IgnoreNotFound(a.Client.Delete(ctx, b, preconditionsFor(b)))
 	default:
 		return fmt.Errorf("unsupported action")
 	}
 }
 
-// startBackup records the start before the first Job exists: a Job may write data and be deleted before anybody sees it.
-// The dry run keeps a backup whose Job is refused from counting as started.
+// startBackup records the start before it creates the first Job, because a Job may write data and be deleted before
+// the operator observes it. The dry run prevents a backup from counting as started if its Job is rejected.
 func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, job *batchv1.Job) error {
 	if b.Status.StartedAt != nil {
 		metav1.SetMetaDataAnnotation(&job.ObjectMeta, resource.AnnotationRepeated, "true")

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan"
 )
 
-// spec.job can be changed. A ServiceAccount that was named after the observation was not checked, and
-// no Job runs under it.
+// TestEraseUsesOnlyTheCheckedAccount verifies that no Job runs under a ServiceAccount that was set after the
+// observation, and was therefore not checked. spec.job is mutable.
 func TestEraseUsesOnlyTheCheckedAccount(t *testing.T) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(batchv1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
@@ -27,8 +27,9 @@ func TestEraseUsesOnlyTheCheckedAccount(t *testing.T) {
 	live := observed.DeepCopy()
 	live.Spec.Job.ServiceAccountName = "admin"
 	server := fake.NewClientBuilder().WithScheme(scheme).WithObjects(live).Build()
-	if err := (&Actor{Client: server, Live: server}).Backup(t.Context(), &BackupSituation{Backup: observed}, backupplan.Erase); !errors.Is(err, ErrNotYet) {
-		t.Errorf("it returns %v, want %v", err, ErrNotYet)
+	actor := &Actor{Client: server, Live: server}
+	if err := actor.Backup(t.Context(), &BackupSituation{Backup: observed}, backupplan.Erase); !errors.Is(err, ErrNotYet) {
+		t.Errorf("got error %v, want %v", err, ErrNotYet)
 	}
 	jobs := &batchv1.JobList{}
 	if err := server.List(t.Context(), jobs); err != nil {

@@ -16,13 +16,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// beginBootstrap records a fresh token for volumes that, asked once more, are empty.
+// beginBootstrap confirms with the agents that their volumes are still empty, and records a new bootstrap token for them.
 func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, step action.BeginBootstrap) error {
-	if err := a.neverFormed(ctx, s.Cluster); err != nil {
+	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
 	for _, m := range step.Members {
-		report, err := a.report(ctx, s, m.Name)
+		report, err := a.fetchReport(ctx, s, m.Name)
 		if err != nil {
 			return err
 		}
@@ -33,14 +33,14 @@ func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, step action.BeginB
 			return fmt.Errorf("the snapshot is no longer on the volume of %s", m.Name)
 		}
 	}
-	return a.recordBootstrap(ctx, s, step, bootstrapOf(uuid.NewString(), step.Members, step.Restore))
+	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(uuid.NewString(), step.Members, step.Restore))
 }
 
-// resumeBootstrap records a bootstrap that all its volumes remember.
+// resumeBootstrap records an existing bootstrap again, if all of its volumes still store its token.
 func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, step action.ResumeBootstrap) error {
 	var restore *memberapi.Restore
 	for _, m := range step.Members {
-		report, err := a.report(ctx, s, m.Name)
+		report, err := a.fetchReport(ctx, s, m.Name)
 		if err != nil {
 			return err
 		}
@@ -52,15 +52,15 @@ func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, step action.Resum
 			restore = &v.Authorization.Restored.Restore
 		}
 	}
-	return a.recordBootstrap(ctx, s, step, bootstrapOf(step.Token, step.Members, restore))
+	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(step.Token, step.Members, restore))
 }
 
 // failBootstrap records that a bootstrap has failed.
 func (a *Actor) failBootstrap(ctx context.Context, s *Scope, step action.FailBootstrap) error {
-	if err := a.neverFormed(ctx, s.Cluster); err != nil {
+	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
-	bootstrap := bootstrapOf(step.Token, step.Members, nil)
+	bootstrap := newBootstrapRecord(step.Token, step.Members, nil)
 	bootstrap.Discarding = true
 	return a.recordBootstrap(ctx, s, step, bootstrap)
 }
@@ -69,10 +69,10 @@ func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Actio
 	if s.Cluster.Status.ClusterID != "" {
 		return errors.New("the cluster is formed")
 	}
-	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
 }
 
-func bootstrapOf(token string, members []state.BootstrapMember, restore *memberapi.Restore) *v1alpha1.BootstrapRecord {
+func newBootstrapRecord(token string, members []state.BootstrapMember, restore *memberapi.Restore) *v1alpha1.BootstrapRecord {
 	bootstrap := &v1alpha1.BootstrapRecord{Token: token}
 	for _, m := range members {
 		bootstrap.Members = append(bootstrap.Members, v1alpha1.BootstrapMember{Name: string(m.Name), VolumeID: m.VolumeID})
@@ -88,12 +88,11 @@ func (a *Actor) forgetBootstrap(ctx context.Context, s *Scope, step action.Forge
 	if b := s.Cluster.Status.Bootstrap; b == nil || !b.Discarding {
 		return errors.New("no failed bootstrap is recorded")
 	}
-	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = nil })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = nil })
 }
 
-// authorizeVolumes hands the recorded grant to agents. The intent's resourceVersion has
-// just verified that the record is the live one; the agent refuses any volume
-// but the granted one.
+// authorizeVolumes sends the recorded bootstrap to the agents. The record is current, because the intent was just
+// written with a resourceVersion precondition. Each agent rejects a request for a volume other than its own.
 func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, step action.AuthorizeVolumes) error {
 	bootstrap := s.Cluster.Status.Bootstrap
 	if bootstrap == nil || bootstrap.Discarding {
@@ -103,75 +102,75 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, step action.Auth
 	if r := bootstrap.Restore; r != nil {
 		request.Restore = &memberapi.Restore{SHA256: r.SHA256, BumpRevisions: r.BumpRevisions, MarkCompacted: r.BumpRevisions > 0}
 	}
-	volumes := map[etcd.MemberName]string{}
+	volumeIDs := map[etcd.MemberName]string{}
 	for _, m := range bootstrap.Members {
-		volumes[etcd.MemberName(m.Name)] = m.VolumeID
+		volumeIDs[etcd.MemberName(m.Name)] = m.VolumeID
 		request.Members = append(request.Members, memberapi.Peer{
 			Name: etcd.MemberName(m.Name), PeerURL: resource.PeerURL(s.Cluster, etcd.PodName(m.Name)),
 		})
 	}
-	return a.each(s, step.Members, func(c *memberclient.Client, name etcd.MemberName) error {
+	return a.forEachAgent(s, step.Members, func(c *memberclient.Client, name etcd.MemberName) error {
 		authorization := request
-		authorization.VolumeID = volumes[name]
+		authorization.VolumeID = volumeIDs[name]
 		_, err := c.Authorize(ctx, authorization)
 		return err
 	})
 }
 
-// confirmFormed tells agents that their cluster is formed.
+// confirmFormed notifies the agents that their cluster has formed.
 func (a *Actor) confirmFormed(ctx context.Context, s *Scope, step action.ConfirmFormed) error {
 	if s.Cluster.Status.ClusterID != step.ClusterID.String() {
 		return fmt.Errorf("the cluster is not recorded as %s", step.ClusterID)
 	}
-	return a.eachReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+	return a.forEachAgentWithReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
 		_, err := c.Formed(ctx, memberapi.FormedRequest{VolumeID: report.Volume.ID, ClusterID: step.ClusterID})
 		return err
 	})
 }
 
-// discardBootstrap wipes a failed bootstrap. The agent itself refuses once its volume was
-// formed or any key was written.
+// discardBootstrap wipes the data of a failed bootstrap. An agent rejects the request if its volume is marked as
+// formed or if any key was written.
 func (a *Actor) discardBootstrap(ctx context.Context, s *Scope, step action.DiscardBootstrap) error {
 	bootstrap := s.Cluster.Status.Bootstrap
 	if bootstrap == nil || !bootstrap.Discarding || bootstrap.Token != step.Token || s.Cluster.Status.ClusterID != "" {
 		return errors.New("no such failed bootstrap is recorded")
 	}
-	return a.eachReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+	return a.forEachAgentWithReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
 		_, err := c.Discard(ctx, memberapi.DiscardRequest{VolumeID: report.Volume.ID, Token: step.Token})
 		return err
 	})
 }
 
-// recordFormed records the cluster's ID, for ever, on fresh evidence.
+// recordFormed confirms the cluster ID against live state and records it permanently.
 func (a *Actor) recordFormed(ctx context.Context, s *Scope, step action.RecordFormed) error {
 	if id := s.Cluster.Status.ClusterID; id != "" && id != step.ClusterID.String() {
 		return fmt.Errorf("the cluster is recorded as %s", id)
 	}
-	if err := a.evidence(ctx, s, step.ClusterID); err != nil {
+	if err := a.verifyClusterID(ctx, s, step.ClusterID); err != nil {
 		return err
 	}
-	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.ClusterID = step.ClusterID.String() })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.ClusterID = step.ClusterID.String() })
 }
 
-// evidence asks again: a quorum, or a claim or volume that was marked when
-// there was one.
-func (a *Actor) evidence(ctx context.Context, s *Scope, id etcd.ClusterID) error {
+// verifyClusterID returns an error unless a live source confirms the ID: a quorum, or a PVC or volume that was marked
+// while there was a quorum.
+func (a *Actor) verifyClusterID(ctx context.Context, s *Scope, id etcd.ClusterID) error {
 	if s.Etcd != nil {
 		if list, err := s.Etcd.MemberList(ctx); err == nil && list.ClusterID == id {
 			return nil
 		}
 	}
-	claims, err := a.claims(ctx, s.Cluster)
+	pvcs, err := a.listPVCs(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}
-	for _, claim := range claims {
-		if claim.Annotations[v1alpha1.AnnotationFormed] == id.String() {
+	for _, pvc := range pvcs {
+		if pvc.Annotations[v1alpha1.AnnotationFormed] == id.String() {
 			return nil
 		}
 	}
 	for name := range s.Agents {
-		report, err := a.report(ctx, s, name)
+		report, err := a.fetchReport(ctx, s, name)
 		if err == nil && report.Volume.Authorization != nil && report.Volume.Authorization.Formed && report.Volume.Authorization.ClusterID == id {
 			return nil
 		}
@@ -179,22 +178,21 @@ func (a *Actor) evidence(ctx context.Context, s *Scope, id etcd.ClusterID) error
 	return fmt.Errorf("nothing confirms cluster %s any more", id)
 }
 
-// neverFormed fails when the record or any live claim says that the cluster
-// was formed.
-func (a *Actor) neverFormed(ctx context.Context, c *v1alpha1.EtcdCluster) error {
+// checkNeverFormed returns an error if the status or any live PVC shows that the cluster has formed.
+func (a *Actor) checkNeverFormed(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 	if c.Status.ClusterID != "" {
 		return fmt.Errorf("the cluster is formed")
 	}
-	claims, err := a.claims(ctx, c)
+	pvcs, err := a.listPVCs(ctx, c)
 	if err != nil {
 		return err
 	}
-	for _, claim := range claims {
-		if resource.EpochOf(c.Name, claim.Name) < resource.Epoch(c) && claim.Annotations[v1alpha1.AnnotationSuperseded] != "" {
-			continue // what a restore has superseded is another cluster
+	for _, pvc := range pvcs {
+		if resource.EpochOf(c.Name, pvc.Name) < resource.Epoch(c) && pvc.Annotations[v1alpha1.AnnotationSuperseded] != "" {
+			continue // A PVC that a restore has superseded belongs to a different etcd cluster.
 		}
-		if claim.Annotations[v1alpha1.AnnotationFormed] != "" {
-			return fmt.Errorf("claim %s remembers a formed cluster", claim.Name)
+		if pvc.Annotations[v1alpha1.AnnotationFormed] != "" {
+			return fmt.Errorf("claim %s remembers a formed cluster", pvc.Name)
 		}
 	}
 	return nil

@@ -13,38 +13,37 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// sendSnapshot starts the Job that brings the snapshot to volumes that are empty.
+// sendSnapshot creates the Job that sends the snapshot to the empty volumes.
 func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, step action.SendSnapshot) error {
 	if s.From == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
-	if err := a.neverFormed(ctx, s.Cluster); err != nil {
+	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
-	volumes := map[etcd.MemberName]string{}
+	volumeIDs := map[etcd.MemberName]string{}
 	for _, m := range step.Members {
-		volumes[m.Name] = m.VolumeID
+		volumeIDs[m.Name] = m.VolumeID
 	}
-	return a.createJob(ctx, resource.SendJob(s.Cluster, s.restorer(), *s.From, volumes, resource.BackupImages{Backup: a.BackupImage}))
+	return a.createJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.From, volumeIDs, resource.BackupImages{Backup: a.BackupImage}))
 }
 
-// deleteSendJob deletes that Job, so that another one can be made.
+// deleteSendJob deletes the send Job, so that a new one can be created.
 func (a *Actor) deleteSendJob(ctx context.Context, s *Scope, _ action.DeleteSendJob) error {
 	job := &batchv1.Job{}
-	job.Namespace, job.Name = s.Cluster.Namespace, resource.SendJobName(s.restorer())
+	job.Namespace, job.Name = s.Cluster.Namespace, resource.SendJobName(s.sendJobOwner())
 	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(job), job); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	if !metav1.IsControlledBy(job, s.restorer()) {
+	if !metav1.IsControlledBy(job, s.sendJobOwner()) {
 		return fmt.Errorf("job %s is not this cluster's", job.Name)
 	}
 	return a.deleteJob(ctx, job)
 }
 
-// restorer is who restores: the EtcdRestore that is carried out, or the cluster that begins
-// with a backup.
-func (s *Scope) restorer() client.Object {
-	if r := restoreUnderWay(s.Cluster); r != nil && s.Restore != nil && string(s.Restore.UID) == r.UID {
+// sendJobOwner returns the EtcdRestore that is in progress, or else the EtcdCluster, which then bootstraps from a backup.
+func (s *Scope) sendJobOwner() client.Object {
+	if r := activeRestore(s.Cluster); r != nil && s.Restore != nil && string(s.Restore.UID) == r.UID {
 		return s.Restore
 	}
 	return s.Cluster

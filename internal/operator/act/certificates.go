@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// issueCertificates creates or renews Secrets from what they hold at this moment.
+// issueCertificates creates the named Secrets, or renews them based on their live content.
 func (a *Actor) issueCertificates(ctx context.Context, s *Scope, step action.IssueCertificates) error {
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {
@@ -28,7 +28,7 @@ func (a *Actor) issueCertificates(ctx context.Context, s *Scope, step action.Iss
 		if !slices.Contains(step.Secrets, kind.SecretName(s.Cluster.Name)) {
 			continue
 		}
-		content, err := a.content(ctx, s, kind, contents)
+		content, err := a.generateSecretContent(ctx, s, kind, contents)
 		if err != nil {
 			return err
 		}
@@ -52,16 +52,16 @@ func (a *Actor) readSecrets(ctx context.Context, s *Scope) (map[pki.Kind]pki.Con
 			contents[kind], live[kind] = secret.Data, secret
 		}
 	}
-	if err := a.readSources(ctx, s, contents); err != nil {
+	if err := a.readSourceSecrets(ctx, s, contents); err != nil {
 		return nil, nil, err
 	}
 	return contents, live, nil
 }
 
-// readSecret reads one; nil when there is none.
+// readSecret reads a Secret from the API server. It returns nil if the Secret does not exist.
 func (a *Actor) readSecret(ctx context.Context, s *Scope, name string) (*corev1.Secret, error) {
 	key, secret := types.NamespacedName{Namespace: s.Cluster.Namespace, Name: name}, &corev1.Secret{}
-	a.Forget(key) // whatever becomes of this action, the next decision shall rest on what is there
+	a.Forget(key) // Even if this action fails, the next decision must use the live Secret.
 	switch err := a.Live.Get(ctx, key, secret); {
 	case apierrors.IsNotFound(err):
 		return nil, nil
@@ -71,9 +71,9 @@ func (a *Actor) readSecret(ctx context.Context, s *Scope, name string) (*corev1.
 	return secret, nil
 }
 
-// content makes one Secret's content. An authority is created only while
-// nothing, the claims included, remembers a formed cluster.
-func (a *Actor) content(ctx context.Context, s *Scope, kind pki.Kind, contents map[pki.Kind]pki.Content) (pki.Content, error) {
+// generateSecretContent returns the new content of one Secret. It creates a CA only if neither the status nor any PVC
+// shows that the cluster has formed.
+func (a *Actor) generateSecretContent(ctx context.Context, s *Scope, kind pki.Kind, contents map[pki.Kind]pki.Content) (pki.Content, error) {
 	if !kind.IsCA() {
 		content, err := pki.Issue(s.PKI, kind, contents, a.Now())
 		if err != nil {
@@ -82,9 +82,9 @@ func (a *Actor) content(ctx context.Context, s *Scope, kind pki.Kind, contents m
 		return content, nil
 	}
 	if pki.Assess(s.PKI, contents, a.Now()).Of(kind).Usable {
-		return contents[kind], nil // fixed meanwhile
+		return contents[kind], nil // The CA was repaired after the observation.
 	}
-	if err := a.neverFormed(ctx, s.Cluster); err != nil {
+	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
 		return nil, fmt.Errorf("create the authority %s: %w", kind.SecretName(s.Cluster.Name), err)
 	}
 	content, err := pki.NewCA(s.PKI, kind, a.Now())
@@ -94,8 +94,8 @@ func (a *Actor) content(ctx context.Context, s *Scope, kind pki.Kind, contents m
 	return content, nil
 }
 
-// writeSecret creates the Secret, or replaces the content of one that is ours
-// under the resourceVersion that was read.
+// writeSecret creates the Secret if live is nil. Otherwise it updates the Secret, provided that it belongs to this
+// cluster and is unchanged since it was read.
 func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content, live *corev1.Secret) error {
 	want := resource.Secret(c, kind, content)
 	defer a.Forget(client.ObjectKeyFromObject(want))
@@ -119,9 +119,9 @@ func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind p
 	return nil
 }
 
-// readSources reads the Secrets that certificates are copied from, and asks
-// once more whether anybody runs who has loaded the authorities in use.
-func (a *Actor) readSources(ctx context.Context, s *Scope, contents map[pki.Kind]pki.Content) error {
+// readSourceSecrets adds the Secrets that certificates are copied from to contents. It also checks again whether any
+// pod exists that may have loaded the current CAs, and updates s.PKI.CAsLoaded.
+func (a *Actor) readSourceSecrets(ctx context.Context, s *Scope, contents map[pki.Kind]pki.Content) error {
 	for _, kind := range s.PKI.Sources.Kinds() {
 		secret, err := a.readSecret(ctx, s, s.PKI.Sources[kind])
 		if err != nil {
@@ -131,10 +131,10 @@ func (a *Actor) readSources(ctx context.Context, s *Scope, contents map[pki.Kind
 			contents[kind] = secret.Data
 		}
 	}
-	if len(s.PKI.Sources) == 0 || s.PKI.Bound || a.neverFormed(ctx, s.Cluster) == nil {
+	if len(s.PKI.Sources) == 0 || s.PKI.Bound || a.checkNeverFormed(ctx, s.Cluster) == nil {
 		return nil
 	}
-	pods, err := a.pods(ctx, s.Cluster)
+	pods, err := a.listPods(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}

@@ -13,31 +13,30 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// deleteOldVolumes deletes claims of other epochs: each as it is read now, and only where
-// its time has passed.
+// deleteOldVolumes deletes PVCs of other epochs. It checks on each live PVC that its retention period has expired.
 func (a *Actor) deleteOldVolumes(ctx context.Context, s *Scope, step action.DeleteOldVolumes) error {
-	claims, err := a.epochClaims(ctx, s)
+	pvcs, err := a.listMemberPVCs(ctx, s)
 	if err != nil {
 		return err
 	}
-	for i := range claims {
-		claim := &claims[i]
-		if !slices.Contains(step.Claims, claim.Name) || claim.DeletionTimestamp != nil {
+	for i := range pvcs {
+		pvc := &pvcs[i]
+		if !slices.Contains(step.Claims, pvc.Name) || pvc.DeletionTimestamp != nil {
 			continue
 		}
-		if err := a.droppable(s.Cluster, claim); err != nil {
+		if err := a.checkPVCExpired(s.Cluster, pvc); err != nil {
 			return err
 		}
-		if err := a.deleteAsRead(ctx, claim); err != nil {
+		if err := a.deleteIfUnchanged(ctx, pvc); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// writtenAt is when the API server took the last intent, by its own clock. What is kept for a
-// time is never deleted on the word of one clock.
-func writtenAt(c *v1alpha1.EtcdCluster) time.Time {
+// lastStatusWriteTime returns when the API server accepted the last intent, by the API server's clock. A retained PVC
+// is deleted only if both this clock and the operator's clock show that it has expired.
+func lastStatusWriteTime(c *v1alpha1.EtcdCluster) time.Time {
 	var last time.Time
 	for _, f := range c.ManagedFields {
 		if f.Manager == FieldManager && f.Subresource == "status" && f.Time != nil && f.Time.After(last) {
@@ -47,13 +46,14 @@ func writtenAt(c *v1alpha1.EtcdCluster) time.Time {
 	return last
 }
 
-func (a *Actor) droppable(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) error {
-	if c.Status.ClusterID == "" || resource.EpochOf(c.Name, claim.Name) == resource.Epoch(c) || claim.Annotations[v1alpha1.AnnotationFormed] == c.Status.ClusterID {
-		return fmt.Errorf("claim %s is the cluster's own", claim.Name)
+func (a *Actor) checkPVCExpired(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) error {
+	if c.Status.ClusterID == "" || resource.EpochOf(c.Name, pvc.Name) == resource.Epoch(c) ||
+		pvc.Annotations[v1alpha1.AnnotationFormed] == c.Status.ClusterID {
+		return fmt.Errorf("claim %s is the cluster's own", pvc.Name)
 	}
-	until, err := time.Parse(time.RFC3339, claim.Annotations[v1alpha1.AnnotationKeptUntil])
-	if err != nil || a.Now().Before(until) || writtenAt(c).Before(until) {
-		return fmt.Errorf("claim %s is kept until %q", claim.Name, claim.Annotations[v1alpha1.AnnotationKeptUntil])
+	keptUntil, err := time.Parse(time.RFC3339, pvc.Annotations[v1alpha1.AnnotationKeptUntil])
+	if err != nil || a.Now().Before(keptUntil) || lastStatusWriteTime(c).Before(keptUntil) {
+		return fmt.Errorf("claim %s is kept until %q", pvc.Name, pvc.Annotations[v1alpha1.AnnotationKeptUntil])
 	}
 	return nil
 }

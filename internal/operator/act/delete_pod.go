@@ -13,57 +13,57 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// recreatePods deletes pods that hold no voter. Each is read again first: one that
-// has started meanwhile in a formed cluster stays.
+// recreatePods deletes pods that run no voter. It reads each pod again first, and skips a pod of a formed cluster that
+// has started since the observation.
 func (a *Actor) recreatePods(ctx context.Context, s *Scope, step action.RecreatePods) error {
 	for _, name := range step.Members {
-		seen := s.Pods[name]
-		if seen == nil {
+		observed := s.Pods[name]
+		if observed == nil {
 			continue
 		}
 		pod := &corev1.Pod{}
-		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(seen), pod); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("read pod %q: %w", seen.Name, err)
-		} else if err != nil || pod.UID != seen.UID {
+		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(observed), pod); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("read pod %q: %w", observed.Name, err)
+		} else if err != nil || pod.UID != observed.UID {
 			continue
 		}
-		if s.Cluster.Status.ClusterID != "" && running(pod) && !a.etcdNotStarted(ctx, s, name) {
+		if s.Cluster.Status.ClusterID != "" && hasRunningContainer(pod) && !a.isEtcdUnstarted(ctx, s, name) {
 			continue
 		}
-		if err := a.Client.Delete(ctx, pod, asRead(pod)); client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, pod, preconditionsFor(pod)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete pod %q: %w", pod.Name, err)
 		}
 	}
 	return nil
 }
 
-// etcdNotStarted reports whether the agent that runs in a pod has not started etcd, by its own
-// word: it refuses to, or its volume is empty.
-func (a *Actor) etcdNotStarted(ctx context.Context, s *Scope, name etcd.MemberName) bool {
-	report, err := a.report(ctx, s, name)
+// isEtcdUnstarted reports whether the agent confirms that it has not started etcd, either because it refuses to or
+// because its volume is empty.
+func (a *Actor) isEtcdUnstarted(ctx context.Context, s *Scope, name etcd.MemberName) bool {
+	report, err := a.fetchReport(ctx, s, name)
 	return err == nil && (report.State == memberapi.StateRefused || report.State == memberapi.StateWaiting)
 }
 
-func running(pod *corev1.Pod) bool {
+func hasRunningContainer(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Running != nil })
 }
 
-// forceDeletePod deletes a pod by force, once a live read says that its node does not
-// exist: nobody is left to stop it.
+// forceDeletePod force-deletes a pod after a live read has confirmed that its node no longer exists. No kubelet is
+// left to terminate such a pod.
 func (a *Actor) forceDeletePod(ctx context.Context, s *Scope, step action.ForceDeletePod) error {
-	pod, err := a.livePod(ctx, s, step.Name)
+	pod, err := a.getLivePod(ctx, s, step.Name)
 	if err != nil || pod == nil {
 		return err
 	}
 	if pod.Spec.NodeName == "" {
 		return fmt.Errorf("pod %q was never on a node", pod.Name)
 	}
-	exists, err := a.found(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &corev1.Node{})
+	exists, err := a.getLive(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &corev1.Node{})
 	if err != nil {
 		return err
 	}
 	if exists {
 		return fmt.Errorf("node %q exists", pod.Spec.NodeName)
 	}
-	return a.deleteAsRead(ctx, pod, client.GracePeriodSeconds(0))
+	return a.deleteIfUnchanged(ctx, pod, client.GracePeriodSeconds(0))
 }

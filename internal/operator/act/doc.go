@@ -1,7 +1,9 @@
-// Package act performs exactly one plan.Action. Before it changes anything it
-// writes its intent on the EtcdCluster under the resourceVersion that was
-// observed, and re-checks the action's precondition on live state: leader
-// election is not fencing. A file holds the actions of one concern.
+// Package act performs the actions that the planners decide on, one at a time. Leader election is not fencing. Before
+// it changes a cluster, act therefore writes its intent to the EtcdCluster status with the observed resourceVersion,
+// and checks the action's preconditions again on live state.
 //
-// It imports plan, resource, pki, etcdclient and the control protocol.
+// handlers.go lists the handler of each type of package action. The handlers are grouped into files by concern.
+// Backups, schedules and drills have their own entry points.
+//
+// The package imports plan/action and plan/state, but not the rules in package plan.
 package act

@@ -16,9 +16,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// leaveService takes pods out of the client Service, and notes since when.
+// leaveService removes pods from the client Service, and records the time in an annotation.
 func (a *Actor) leaveService(ctx context.Context, s *Scope, step action.LeaveService) error {
-	return a.serving(ctx, s, step.Members, func(pod *corev1.Pod) {
+	return a.patchPods(ctx, s, step.Members, func(pod *corev1.Pod) {
 		if pod.Labels[v1alpha1.LabelServing] == "false" && pod.Annotations[v1alpha1.AnnotationWithdrawn] != "" {
 			return
 		}
@@ -29,23 +29,24 @@ func (a *Actor) leaveService(ctx context.Context, s *Scope, step action.LeaveSer
 
 // joinService puts pods back into the client Service.
 func (a *Actor) joinService(ctx context.Context, s *Scope, step action.JoinService) error {
-	return a.serving(ctx, s, step.Members, func(pod *corev1.Pod) {
+	return a.patchPods(ctx, s, step.Members, func(pod *corev1.Pod) {
 		metav1.SetMetaDataLabel(&pod.ObjectMeta, v1alpha1.LabelServing, "true")
 		delete(pod.Annotations, v1alpha1.AnnotationWithdrawn)
 	})
 }
 
-// serving changes the very pods that were seen; one that is gone serves nobody.
-func (a *Actor) serving(ctx context.Context, s *Scope, names []etcd.MemberName, change func(*corev1.Pod)) error {
+// patchPods applies mutate to the observed pods of the named members. It skips pods that no longer exist, because they
+// serve no clients.
+func (a *Actor) patchPods(ctx context.Context, s *Scope, names []etcd.MemberName, mutate func(*corev1.Pod)) error {
 	var errs []error
 	for _, name := range names {
-		pod, err := a.livePod(ctx, s, name)
+		pod, err := a.getLivePod(ctx, s, name)
 		if err != nil || pod == nil {
 			errs = append(errs, err)
 			continue
 		}
 		base := pod.DeepCopy()
-		change(pod)
+		mutate(pod)
 		if err := a.patch(ctx, base, pod); client.IgnoreNotFound(err) != nil {
 			errs = append(errs, fmt.Errorf("label pod %q: %w", pod.Name, err))
 		}
@@ -53,10 +54,10 @@ func (a *Actor) serving(ctx context.Context, s *Scope, names []etcd.MemberName, 
 	return errors.Join(errs...)
 }
 
-// disconnectClients tells a member to send its clients elsewhere, for the withdrawal that
-// its pod bears: one that is back in the client Service keeps them.
+// disconnectClients asks an agent to send its clients to other members. The request refers to the withdrawal that is
+// annotated on the pod. A member that is back in the client Service keeps its clients.
 func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.DisconnectClients) error {
-	pod, err := a.livePod(ctx, s, step.Name)
+	pod, err := a.getLivePod(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
@@ -64,7 +65,7 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.Dis
 	if pod == nil || !reachable || pod.Labels[v1alpha1.LabelServing] != "false" {
 		return fmt.Errorf("%s is not withdrawn from the client Service", step.Name)
 	}
-	report, err := a.reportAgain(ctx, s, step.Name)
+	report, err := a.refreshReport(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
@@ -76,8 +77,8 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.Dis
 		Withdrawal: pod.Annotations[v1alpha1.AnnotationWithdrawn],
 	}
 	_, err = a.Agents.Client(agent).Drain(ctx, request)
-	if answered(err) {
+	if hasAgentResponded(err) {
 		return err
 	}
-	return notYetf("%s: %w", step.Name, err) // it may have heard
+	return notYetf("%s: %w", step.Name, err) // The agent may have received the request.
 }

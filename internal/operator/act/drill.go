@@ -12,31 +12,32 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// DrillSituation is what was observed live of the schedule whose drill is acted on.
-type DrillSituation struct {
+// DrillScope holds the objects of a schedule's drill, as read from the API server.
+type DrillSituation /*=>DrillScope*/ struct {
 	Schedule *v1alpha1.EtcdBackupSchedule
-	// Like is the cluster that is backed up, Drilled the throw-away cluster that is
-	// there; nil when none is, until one is made.
-	Like, Drilled *v1alpha1.EtcdCluster
+	// SourceCluster is the cluster that is backed up. DrillCluster is the temporary cluster of the drill; it is nil
+	// until one is created.
+	Like /*=>SourceCluster*/, Drilled/*=>DrillCluster*/ *v1alpha1.EtcdCluster
 }
 
-// Drill begins a drill or removes its cluster. Each does nothing the second time. A cluster is deleted only as it was observed, and only if a drill of
-// this very schedule has made it. What a drill showed the status records.
-func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) error {
+// DoDrillAction creates or deletes the temporary cluster of a drill. Both are idempotent. A cluster is deleted only if
+// it is unchanged since the observation, and only if a drill of this schedule created it. The caller records the
+// drill's result in the status.
+func (a *Actor) Drill /*=>DoDrillAction*/ (ctx context.Context, s *DrillSituation, d drill.Decision) error {
 	switch d.Action {
 	case drill.Begin:
 		if s.Like == nil {
 			return notYetf("EtcdCluster %q was not observed", s.Schedule.Spec.ClusterName)
 		}
-		made := resource.DrillCluster(s.Schedule, s.Like, d.Name, d.Backup, a.Self)
-		err := a.Client.Create(ctx, made, client.FieldOwner(FieldManager))
+		cluster := resource.DrillCluster(s.Schedule, s.Like, d.Name, d.Backup, a.Self)
+		err := a.Client.Create(ctx, cluster, client.FieldOwner(FieldManager))
 		if apierrors.IsAlreadyExists(err) {
-			return notYetf("there is an EtcdCluster %q already", d.Name) // whose it is the next look shows
+			return notYetf("there is an EtcdCluster %q already", d.Name) // The next observation shows its owner.
 		}
 		if err != nil {
 			return fmt.Errorf("create EtcdCluster %q: %w", d.Name, err)
 		}
-		s.Drilled = made
+		s.Drilled = cluster
 		return nil
 	case drill.Remove:
 		c := s.Drilled
@@ -46,10 +47,10 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 		case !resource.OwnDrill(s.Schedule, c):
 			return fmt.Errorf("EtcdCluster %q belongs to no drill of EtcdBackupSchedule %q", c.Name, s.Schedule.Name)
 		}
-		if err := a.ownDrillClaims(ctx, c); err != nil {
+		if err := a.setDrillPVCOwners(ctx, c); err != nil {
 			return err
 		}
-		if err := a.Client.Delete(ctx, c, asRead(c)); client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, c, preconditionsFor(c)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete EtcdCluster %q: %w", c.Name, err)
 		}
 		return nil
@@ -60,29 +61,28 @@ func (a *Actor) Drill(ctx context.Context, s *DrillSituation, d drill.Decision) 
 	}
 }
 
-// TieDrill makes the claims of a drill that is under way go with its cluster, and that with the schedule:
-// whoever deletes the schedule takes away who would see to it later.
-func (a *Actor) TieDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) error {
+// EnsureDrillPVCOwners sets the cluster of a running drill as the owner of its PVCs, so that they are
+// garbage-collected with the schedule. Once the schedule is deleted, no reconcile is left to clean them up. c may be nil.
+func (a *Actor) TieDrill /*=>EnsureDrillPVCOwners*/ (ctx context.Context, s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) error {
 	if c == nil || c.DeletionTimestamp != nil || !resource.OwnDrill(s, c) {
 		return nil
 	}
-	return a.ownDrillClaims(ctx, c)
+	return a.setDrillPVCOwners(ctx, c)
 }
 
-// ownDrillClaims makes the claims of a throw-away cluster go with it. Those of a cluster that was
-// never formed are not marked: they would stay. A claim that is older than the cluster
-// was not made for it.
-func (a *Actor) ownDrillClaims(ctx context.Context, c *v1alpha1.EtcdCluster) error {
-	claims, err := a.claims(ctx, c)
+// setDrillPVCOwners sets a drill's cluster as the owner of its PVCs. If the cluster never forms, markVolumes does not
+// run, and the PVCs would leak. A PVC that is older than the cluster was not created for it, and is skipped.
+func (a *Actor) setDrillPVCOwners(ctx context.Context, c *v1alpha1.EtcdCluster) error {
+	pvcs, err := a.listPVCs(ctx, c)
 	if err != nil {
 		return err
 	}
-	for i := range claims {
-		claim := &claims[i]
-		if len(claim.OwnerReferences) > 0 || claim.DeletionTimestamp != nil || claim.CreationTimestamp.Before(&c.CreationTimestamp) {
+	for i := range pvcs {
+		pvc := &pvcs[i]
+		if len(pvc.OwnerReferences) > 0 || pvc.DeletionTimestamp != nil || pvc.CreationTimestamp.Before(&c.CreationTimestamp) {
 			continue
 		}
-		if err := a.own(ctx, c, claim); client.IgnoreNotFound(err) != nil {
+		if err := a.setPVCOwner(ctx, c, pvc); client.IgnoreNotFound(err) != nil {
 			return err
 		}
 	}

@@ -2,5 +2,5 @@
 
 package act
 
-// fault does nothing in a release build. See fault_on.go.
-func fault(_, _ string) {}
+// injectFault does nothing in a release build. See fault_on.go.
+func injectFault(_, _ string) {}

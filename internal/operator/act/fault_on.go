@@ -9,11 +9,11 @@ import (
 	"sync/atomic"
 )
 
-var passed atomic.Int64
+var faultPointHits atomic.Int64
 
-// fault ends the operator at a chosen point, for tests: QUORATE_DIE is
-// "before:Action", "after:Action", or either with ":n" for the nth time.
-func fault(point, action string) {
+// injectFault exits the operator at a point that a test chooses. QUORATE_DIE is "before:Action" or "after:Action",
+// optionally followed by ":n" to exit the nth time.
+func injectFault(point, action string) {
 	parts := strings.SplitN(os.Getenv("QUORATE_DIE"), ":", 3)
 	if len(parts) < 2 || parts[0] != point || parts[1] != action {
 		return
@@ -24,7 +24,7 @@ func fault(point, action string) {
 			nth = n
 		}
 	}
-	if passed.Add(1) == nth {
+	if faultPointHits.Add(1) == nth {
 		os.Exit(137)
 	}
 }

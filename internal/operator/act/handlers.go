@@ -10,62 +10,59 @@ import (
 // actionHandler performs the actions of one type.
 type actionHandler struct {
 	actionType reflect.Type
-	// recordsIntent: what is done is a record on the EtcdCluster, written together with its intent.
+	// recordsIntent is true if the handler writes the intent itself, in one update with its own changes to the status.
 	recordsIntent bool
 	do            func(*Actor, context.Context, *Scope, action.Action) error
 }
 
-// handlers has one for each type of action that the planner decides.
+// handlers has one entry for each action type. The groups match the files of package action.
 var handlers = []actionHandler{
-	recordingHandler((*Actor).acquireOwnership),
-	handler((*Actor).issueCertificates),
-	handler((*Actor).apply),
-	handler((*Actor).adoptOrphans),
-	handler((*Actor).recreatePods),
+	// action/bootstrap.go
 	recordingHandler((*Actor).beginBootstrap),
 	recordingHandler((*Actor).resumeBootstrap),
 	handler((*Actor).authorizeVolumes),
 	recordingHandler((*Actor).recordFormed),
 	handler((*Actor).confirmFormed),
-	handler((*Actor).markVolumes),
 	recordingHandler((*Actor).failBootstrap),
 	handler((*Actor).discardBootstrap),
 	recordingHandler((*Actor).forgetBootstrap),
 	handler((*Actor).sendSnapshot),
 	handler((*Actor).deleteSendJob),
+
+	// action/certificates.go
+	handler((*Actor).issueCertificates),
+	handler((*Actor).rotateAuthorities),
+	handler((*Actor).replaceAuthorities),
+
+	// action/clients.go
+	handler((*Actor).leaveService),
+	handler((*Actor).disconnectClients),
+	handler((*Actor).joinService),
+
+	// action/maintenance.go
+	handler((*Actor).compact),
+	handler((*Actor).defragment),
+	handler((*Actor).disarmNoSpace),
+	handler((*Actor).compareKeys),
+
+	// action/membership.go
 	handler((*Actor).addLearner),
 	recordingHandler((*Actor).authorizeLearner),
 	handler((*Actor).promote),
 	handler((*Actor).moveLeader),
 	handler((*Actor).removeMember),
 	handler((*Actor).disarmCorrupt),
-	handler((*Actor).leaveService),
-	handler((*Actor).disconnectClients),
-	handler((*Actor).joinService),
-	handler((*Actor).deleteStaleClaim),
-	handler((*Actor).deleteEmptyClaim),
-	handler((*Actor).forceDeletePod),
+	handler((*Actor).writeNoOp),
+
+	// action/objects.go
+	recordingHandler((*Actor).acquireOwnership),
+	handler((*Actor).apply),
+	handler((*Actor).adoptOrphans),
+	handler((*Actor).deleteObjects),
 	handler((*Actor).scaleStatefulSet),
 	handler((*Actor).recreateStatefulSet),
-	handler((*Actor).expandVolumes),
-	handler((*Actor).deleteObjects),
-	handler((*Actor).validateSpec),
-	handler((*Actor).updateTemplate),
-	handler((*Actor).retain),
-	handler((*Actor).ownOldVolumes),
-	handler((*Actor).updatePod),
-	handler((*Actor).restartMember),
-	handler((*Actor).prepareMember),
-	handler((*Actor).endPreparation),
-	handler((*Actor).downgrade),
-	handler((*Actor).cancelDowngrade),
-	handler((*Actor).rotateAuthorities),
-	handler((*Actor).replaceAuthorities),
-	handler((*Actor).compact),
-	handler((*Actor).compareKeys),
-	handler((*Actor).defragment),
-	handler((*Actor).disarmNoSpace),
-	handler((*Actor).writeNoOp),
+
+	// action/restore_in_place.go
 	handler((*Actor).verifyBackup),
 	recordingHandler((*Actor).beginRestore),
 	handler((*Actor).supersedeVolumes),
@@ -74,22 +71,48 @@ var handlers = []actionHandler{
 	handler((*Actor).rollBackRestore),
 	handler((*Actor).completeRestore),
 	handler((*Actor).deleteOldVolumes),
+
+	// action/rollout.go
+	handler((*Actor).validateSpec),
+	handler((*Actor).updateTemplate),
+	handler((*Actor).updatePod),
+	handler((*Actor).restartMember),
+	handler((*Actor).recreatePods),
+	handler((*Actor).forceDeletePod),
+
+	// action/survivor.go
 	handler((*Actor).createRestore),
 	handler((*Actor).haltEtcd),
 	handler((*Actor).deleteLostMember),
 	handler((*Actor).markUniqueWrites),
 	recordingHandler((*Actor).forceNewCluster),
 	recordingHandler((*Actor).cancelRestore),
+
+	// action/upgrade.go
+	handler((*Actor).prepareMember),
+	handler((*Actor).endPreparation),
+	handler((*Actor).downgrade),
+	handler((*Actor).cancelDowngrade),
+
+	// action/volumes.go
+	handler((*Actor).markVolumes),
+	handler((*Actor).expandVolumes),
+	handler((*Actor).deleteStaleClaim),
+	handler((*Actor).deleteEmptyClaim),
+	handler((*Actor).retain),
+	handler((*Actor).ownOldVolumes),
 }
 
+// handler adapts a method that runs after dispatch has recorded the intent.
 func handler[T action.Action](do func(*Actor, context.Context, *Scope, T) error) actionHandler {
 	return actionHandler{actionType: reflect.TypeFor[T](), do: func(a *Actor, ctx context.Context, s *Scope, step action.Action) error {
 		return do(a, ctx, s, step.(T))
 	}}
 }
 
+// recordingHandler adapts a method that records the intent itself.
 func recordingHandler[T action.Action](do func(*Actor, context.Context, *Scope, T) error) actionHandler {
-	p := handler(do)
-	p.recordsIntent = true
-	return p
+	h := handler(do)
+	h.recordsIntent = true
+	return h
 }

@@ -13,30 +13,31 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// holdEvictions keeps a drain from taking the quorum that remains when a ready voter is removed. The budget counts
-// that voter's pod until it is not ready, so one more must stay. The observer asks for the same after the removal.
-func (a *Actor) holdEvictions(ctx context.Context, s *Scope, leaving etcd.MemberName, remaining int) error {
-	raised := resource.BudgetForRemoval(s.Wanted, remaining)
-	if raised == nil || !resource.Available(s.Pods[leaving]) {
+// holdEvictions prevents a node drain from breaking the quorum that remains after a ready voter is removed. The
+// PodDisruptionBudget counts that voter's pod until it becomes unready, so it must require one more pod. The observer
+// renders the same budget after the removal.
+func (a *Actor) holdEvictions(ctx context.Context, s *Scope, leaving etcd.MemberName, remainingVoters int) error {
+	raisedBudget := resource.BudgetForRemoval(s.Wanted, remainingVoters)
+	if raisedBudget == nil || !resource.Available(s.Pods[leaving]) {
 		return nil
 	}
-	switch err := a.applyOne(ctx, s.Cluster, raised); {
+	switch err := a.applyObject(ctx, s.Cluster, raisedBudget); {
 	case apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
-		// Policies often refuse a budget that allows no eviction. To wait would keep a corrupt member for ever.
+		// Admission policies often reject a budget that allows no eviction. Waiting would keep a corrupt member forever.
 		log.FromContext(ctx).Info("the PodDisruptionBudget may not be raised for a removal", "member", leaving, "cause", err.Error())
 	case err != nil:
 		return fmt.Errorf("raise the PodDisruptionBudget before %s is removed: %w", leaving, err)
 	}
 	budget := &policyv1.PodDisruptionBudget{}
-	if _, err := a.found(ctx, client.ObjectKeyFromObject(raised), budget); err != nil {
+	if _, err := a.getLive(ctx, client.ObjectKeyFromObject(raisedBudget), budget); err != nil {
 		return err
 	}
-	// An eviction that was allowed before shows in the budget first, and then in its pod.
-	for name, seen := range s.Pods {
-		if name == leaving || !resource.Available(seen) {
+	// An eviction that was already allowed appears first in the budget's status, and only later on the pod.
+	for name, observed := range s.Pods {
+		if name == leaving || !resource.Available(observed) {
 			continue
 		}
-		pod, err := a.livePod(ctx, s, name)
+		pod, err := a.getLivePod(ctx, s, name)
 		if err != nil {
 			return err
 		}

@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// found reads an object from the API server itself.
-func (a *Actor) found(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error) {
+// getLive reads an object from the API server, and reports whether it exists.
+func (a *Actor) getLive(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error) {
 	err := a.Live.Get(ctx, key, into)
 	if apierrors.IsNotFound(err) {
 		return false, nil
@@ -28,68 +28,69 @@ func (a *Actor) found(ctx context.Context, key client.ObjectKey, into client.Obj
 	return true, nil
 }
 
-// livePod returns the very pod that was seen of a member; nil when there is
-// none. Another one of its name may hold another member.
-func (a *Actor) livePod(ctx context.Context, s *Scope, name etcd.MemberName) (*corev1.Pod, error) {
+// getLivePod reads a member's pod from the API server. It returns nil if there is none, and an error if it is not the
+// observed pod, because a new pod with the same name may run a different member.
+func (a *Actor) getLivePod(ctx context.Context, s *Scope, name etcd.MemberName) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
-	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: string(name)}, pod)
+	found, err := a.getLive(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: string(name)}, pod)
 	if err != nil || !found {
 		return nil, err
 	}
-	if seen := s.Pods[name]; seen == nil || seen.UID != pod.UID {
+	if observed := s.Pods[name]; observed == nil || observed.UID != pod.UID {
 		return nil, fmt.Errorf("pod %q is not the one that was seen", name)
 	}
 	return pod, nil
 }
 
-// liveClaim returns the very claim that was seen of a member; nil when there
-// is none. Another one of its name has another volume below it.
-func (a *Actor) liveClaim(ctx context.Context, s *Scope, name etcd.MemberName) (*corev1.PersistentVolumeClaim, error) {
+// getLivePVC reads a member's PVC from the API server. It returns nil if there is none, and an error if it is not the
+// observed PVC, because a new PVC with the same name has a different volume.
+func (a *Actor) getLivePVC(ctx context.Context, s *Scope, name etcd.MemberName) (*corev1.PersistentVolumeClaim, error) {
 	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: resource.ClaimName(resource.Epoch(s.Cluster), etcd.PodName(name))}
-	claim := &corev1.PersistentVolumeClaim{}
-	found, err := a.found(ctx, key, claim)
+	pvc := &corev1.PersistentVolumeClaim{}
+	found, err := a.getLive(ctx, key, pvc)
 	if err != nil || !found {
 		return nil, err
 	}
-	if seen := s.Claims[name]; seen == nil || seen.UID != claim.UID {
+	if observed := s.Claims[name]; observed == nil || observed.UID != pvc.UID {
 		return nil, fmt.Errorf("claim %s is not the one that was seen", key.Name)
 	}
-	return claim, nil
+	return pvc, nil
 }
 
-// liveSet returns this cluster's StatefulSet.
-func (a *Actor) liveSet(ctx context.Context, s *Scope) (*appsv1.StatefulSet, error) {
-	set := &appsv1.StatefulSet{}
-	found, err := a.found(ctx, client.ObjectKeyFromObject(s.Cluster), set)
+// getLiveStatefulSet reads the cluster's StatefulSet from the API server. It fails if that is missing, terminating or
+// not controlled by the cluster.
+func (a *Actor) getLiveStatefulSet(ctx context.Context, s *Scope) (*appsv1.StatefulSet, error) {
+	sts := &appsv1.StatefulSet{}
+	found, err := a.getLive(ctx, client.ObjectKeyFromObject(s.Cluster), sts)
 	if err != nil {
 		return nil, err
 	}
-	if !found || !metav1.IsControlledBy(set, s.Cluster) || set.DeletionTimestamp != nil {
+	if !found || !metav1.IsControlledBy(sts, s.Cluster) || sts.DeletionTimestamp != nil {
 		return nil, fmt.Errorf("the cluster has no StatefulSet at the moment")
 	}
-	return set, nil
+	return sts, nil
 }
 
-// claims and pods are those with the cluster's labels.
-func (a *Actor) claims(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.PersistentVolumeClaim, error) {
+// listPVCs returns the live PVCs that have the cluster's selector labels.
+func (a *Actor) listPVCs(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.PersistentVolumeClaim, error) {
 	list := &corev1.PersistentVolumeClaimList{}
-	err := a.listOf(ctx, c, list)
+	err := a.listClusterObjects(ctx, c, list)
 	return list.Items, err
 }
 
-// epochClaims are the claims that a StatefulSet of the cluster has made, of all epochs.
-func (a *Actor) epochClaims(ctx context.Context, s *Scope) ([]corev1.PersistentVolumeClaim, error) {
-	claims, err := a.claims(ctx, s.Cluster)
-	return slices.DeleteFunc(claims, func(c corev1.PersistentVolumeClaim) bool { return resource.EpochOf(s.Cluster.Name, c.Name) == 0 }), err
+// listMemberPVCs returns the live PVCs that a StatefulSet of the cluster has created, in any epoch.
+func (a *Actor) listMemberPVCs(ctx context.Context, s *Scope) ([]corev1.PersistentVolumeClaim, error) {
+	pvcs, err := a.listPVCs(ctx, s.Cluster)
+	return slices.DeleteFunc(pvcs, func(c corev1.PersistentVolumeClaim) bool { return resource.EpochOf(s.Cluster.Name, c.Name) == 0 }), err
 }
 
-func (a *Actor) pods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.Pod, error) {
+func (a *Actor) listPods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.Pod, error) {
 	list := &corev1.PodList{}
-	err := a.listOf(ctx, c, list)
+	err := a.listClusterObjects(ctx, c, list)
 	return list.Items, err
 }
 
-func (a *Actor) listOf(ctx context.Context, c *v1alpha1.EtcdCluster, into client.ObjectList) error {
+func (a *Actor) listClusterObjects(ctx context.Context, c *v1alpha1.EtcdCluster, into client.ObjectList) error {
 	if err := a.Live.List(ctx, into, client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))); err != nil {
 		return fmt.Errorf("list what belongs to %s: %w", c.Name, err)
 	}

@@ -10,22 +10,22 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// compact drops history, of the cluster that is recorded.
+// compact compacts the key history, after checking that the recorded cluster is the one that responds.
 func (a *Actor) compact(ctx context.Context, s *Scope, step action.Compact) error {
-	if _, err := a.memberList(ctx, s); err != nil {
+	if _, err := a.fetchMemberList(ctx, s); err != nil {
 		return err
 	}
-	return retryable(s.Etcd.Compact(ctx, step.Revision))
+	return wrapEtcdError(s.Etcd.Compact(ctx, step.Revision))
 }
 
-// defragment has a member copy its database: the very one that was seen, as a
-// voter that does not lead any more, unless it is the only one.
+// defragment asks the observed member to defragment its database. The member must not be the leader, unless it is the
+// only voter.
 func (a *Actor) defragment(ctx context.Context, s *Scope, step action.Defragment) error {
-	_, members, err := a.listed(ctx, s, step.Name, step.ID)
+	_, members, err := a.fetchMember(ctx, s, step.Name, step.ID)
 	if err != nil {
 		return err
 	}
-	report, err := a.reportAgain(ctx, s, step.Name)
+	report, err := a.refreshReport(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
@@ -45,36 +45,35 @@ func (a *Actor) defragment(ctx context.Context, s *Scope, step action.Defragment
 	return nil
 }
 
-// disarmNoSpace ends NOSPACE alarms. Where a database is full after all, the next
-// write raises it again.
+// disarmNoSpace disarms NOSPACE alarms. If a database is still full, the next write raises the alarm again.
 func (a *Actor) disarmNoSpace(ctx context.Context, s *Scope, step action.DisarmNoSpace) error {
-	if _, err := a.memberList(ctx, s); err != nil {
+	if _, err := a.fetchMemberList(ctx, s); err != nil {
 		return err
 	}
 	for _, id := range step.IDs {
 		if err := s.Etcd.DisarmNoSpace(ctx, id); err != nil {
-			return retryable(err)
+			return wrapEtcdError(err)
 		}
 	}
 	return nil
 }
 
-// disarmCorrupt ends the CORRUPT alarm of a member that is not on the list any more.
+// disarmCorrupt disarms the CORRUPT alarm of a member that is no longer in the member list.
 func (a *Actor) disarmCorrupt(ctx context.Context, s *Scope, step action.DisarmCorrupt) error {
-	members, err := a.memberList(ctx, s)
+	members, err := a.fetchMemberList(ctx, s)
 	if err != nil {
 		return err
 	}
 	if _, ok := members.ByID(step.ID); ok {
 		return fmt.Errorf("the member list still shows %s", step.ID)
 	}
-	return retryable(s.Etcd.Disarm(ctx, step.ID))
+	return wrapEtcdError(s.Etcd.Disarm(ctx, step.ID))
 }
 
-// compareKeys has members begin to hash their keys, all at the same revision.
+// compareKeys asks members to start hashing their keys, all at the same revision.
 func (a *Actor) compareKeys(ctx context.Context, s *Scope, step action.CompareKeys) error {
-	return a.eachReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
-		if report.Etcd == nil || report.State == memberapi.StateStopping { // one that stops answers no request before it has ended
+	return a.forEachAgentWithReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
+		if report.Etcd == nil || report.State == memberapi.StateStopping { // A stopping agent answers no request until it has stopped.
 			return notYetf("etcd does not run")
 		}
 		_, err := c.Compare(ctx, memberapi.CompareRequest{
@@ -84,10 +83,10 @@ func (a *Actor) compareKeys(ctx context.Context, s *Scope, step action.CompareKe
 	})
 }
 
-// writeNoOp has the cluster that is recorded commit an entry that changes nothing.
+// writeNoOp commits a Raft entry that changes nothing, after checking that the recorded cluster is the one that responds.
 func (a *Actor) writeNoOp(ctx context.Context, s *Scope, _ action.WriteNoOp) error {
-	if _, err := a.memberList(ctx, s); err != nil {
+	if _, err := a.fetchMemberList(ctx, s); err != nil {
 		return err
 	}
-	return retryable(s.Etcd.WriteNoOp(ctx))
+	return wrapEtcdError(s.Etcd.WriteNoOp(ctx))
 }

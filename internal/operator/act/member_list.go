@@ -11,15 +11,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// memberList asks the recorded cluster for its members once more: what was observed
-// is older than the intent.
-func (a *Actor) memberList(ctx context.Context, s *Scope) (etcd.Members, error) {
+// fetchMemberList reads the member list again, because the observed list is older than the intent. It fails if the
+// response is not from the recorded cluster.
+func (a *Actor) fetchMemberList(ctx context.Context, s *Scope) (etcd.Members, error) {
 	if s.Etcd == nil {
 		return nil, errors.New("no member was there to answer")
 	}
 	list, err := s.Etcd.MemberList(ctx)
 	if err != nil {
-		return nil, retryable(err)
+		return nil, wrapEtcdError(err)
 	}
 	if recorded := s.Cluster.Status.ClusterID; list.ClusterID.String() != recorded {
 		return nil, fmt.Errorf("the members that answer are of cluster %s, and the recorded one is %q", list.ClusterID, recorded)
@@ -27,27 +27,27 @@ func (a *Actor) memberList(ctx context.Context, s *Scope) (etcd.Members, error) 
 	return list.Members, nil
 }
 
-// retryable marks what etcd refuses only for now.
-func retryable(err error) error {
+// wrapEtcdError wraps transient etcd errors in ErrNotYet, and returns all other errors unchanged.
+func wrapEtcdError(err error) error {
 	if etcdclient.NotYet(err) {
 		return notYetf("%w", err)
 	}
 	return err
 }
 
-// listed is memberList, with the entry that a member must have in it.
-func (a *Actor) listed(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.MemberID) (etcd.Member, etcd.Members, error) {
-	members, err := a.memberList(ctx, s)
+// fetchMember returns one member and the fresh member list. It fails if the member is not listed.
+func (a *Actor) fetchMember(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.MemberID) (etcd.Member, etcd.Members, error) {
+	members, err := a.fetchMemberList(ctx, s)
 	if err != nil {
 		return etcd.Member{}, nil, err
 	}
-	m, err := entryOf(s, members, name, id)
+	m, err := findMember(s, members, name, id)
 	return m, members, err
 }
 
-// entryOf returns the member of that ID, which must be that of the pod: by its
-// peer URL, or by its name where the list has one from elsewhere.
-func entryOf(s *Scope, members etcd.Members, name etcd.MemberName, id etcd.MemberID) (etcd.Member, error) {
+// findMember returns the member with the given ID. The member must match the pod by peer URL, or by name if it is
+// listed with a different peer URL.
+func findMember(s *Scope, members etcd.Members, name etcd.MemberName, id etcd.MemberID) (etcd.Member, error) {
 	m, ok := members.ByID(id)
 	if !ok {
 		return m, fmt.Errorf("the member list does not show %s", id)

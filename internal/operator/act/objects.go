@@ -17,23 +17,23 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// adoptOrphans makes objects of a former EtcdCluster of this name those of this one. Each is read
-// again first, and written only as it was read.
+// adoptOrphans sets this EtcdCluster as the owner of objects that a deleted EtcdCluster with the same name left
+// behind. Each object is read again and patched with optimistic locking.
 func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, step action.Adopt) error {
-	for _, o := range s.ownable() {
+	for _, o := range s.adoptableObjects() {
 		name := kindAndName(o)
 		if !slices.Contains(step.Objects, name) {
 			continue
 		}
 		live := resource.EmptyLike(o)
-		if found, err := a.found(ctx, client.ObjectKeyFromObject(o), live); err != nil || !found {
+		if found, err := a.getLive(ctx, client.ObjectKeyFromObject(o), live); err != nil || !found {
 			return err
 		}
 		if !resource.Orphan(live, s.Cluster) {
 			return fmt.Errorf("%s has an owner by now", name)
 		}
 		base := live.DeepCopyObject().(client.Object)
-		live.SetOwnerReferences(append(live.GetOwnerReferences(), resource.Owners(s.Cluster)...))
+		live.SetOwnerReferences(append(live.GetOwnerReferences(), resource.OwnerRefs(s.Cluster)...))
 		if err := a.patch(ctx, base, live); err != nil {
 			return fmt.Errorf("adopt %s: %w", name, err)
 		}
@@ -44,50 +44,51 @@ func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, step action.Adopt) e
 	return nil
 }
 
-// ownable are the objects of a cluster that have it as their owner.
-func (s *Scope) ownable() []client.Object {
-	all := slices.Clone(s.Wanted)
+// adoptableObjects returns the objects that the cluster may own: the desired objects and the PKI Secrets.
+func (s *Scope) adoptableObjects() []client.Object {
+	objects := slices.Clone(s.Wanted)
 	for _, kind := range s.PKI.Kinds() {
-		all = append(all, &corev1.Secret{
+		objects = append(objects, &corev1.Secret{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
 			ObjectMeta: metav1.ObjectMeta{Namespace: s.Cluster.Namespace, Name: kind.SecretName(s.Cluster.Name)},
 		})
 	}
-	return all
+	return objects
 }
 
-// deleteObjects deletes objects that are this cluster's and that it shall not have.
+// deleteObjects deletes objects that the cluster controls but no longer needs.
 func (a *Actor) deleteObjects(ctx context.Context, s *Scope, step action.DeleteObjects) error {
 	for _, object := range step.Objects {
 		if slices.ContainsFunc(s.Wanted, func(o client.Object) bool { return kindAndName(o) == object }) {
 			return fmt.Errorf("the cluster shall have %s", object)
 		}
-		if err := a.pruneOne(ctx, s, object); err != nil {
+		if err := a.pruneObject(ctx, s, object); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (a *Actor) pruneOne(ctx context.Context, s *Scope, object string) error {
+func (a *Actor) pruneObject(ctx context.Context, s *Scope, object string) error {
 	kind, name, _ := strings.Cut(object, "/")
-	live := prunable(kind)
+	live := newPrunableObject(kind)
 	if live == nil {
 		return fmt.Errorf("no %s is ever pruned", kind)
 	}
-	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}, live)
+	found, err := a.getLive(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}, live)
 	if err != nil || !found || live.GetDeletionTimestamp() != nil {
 		return err
 	}
-	// The controller of a member's pod is the StatefulSet.
+	// This check also protects member pods, whose controller is the StatefulSet.
 	if !metav1.IsControlledBy(live, s.Cluster) {
 		return fmt.Errorf("%s is not this cluster's any more", object)
 	}
-	return a.deleteAsRead(ctx, live)
+	return a.deleteIfUnchanged(ctx, live)
 }
 
-// prunable holds no kind that keeps data, and no pod of a member.
-func prunable(kind string) client.Object {
+// newPrunableObject returns an empty object of the given kind, or nil if that kind is never pruned. Kinds that store
+// data must not be added here.
+func newPrunableObject(kind string) client.Object {
 	switch kind {
 	case "Pod":
 		return &corev1.Pod{}

@@ -10,29 +10,30 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// maxTarget is what the API server accepts as an intent's target.
-const maxTarget = 317
+// maxTargetLength is the maximum length of status.intent.target that the API server accepts.
+const maxTargetLength = 317
 
-// errNotOwner: another operator recorded itself on the object meanwhile.
+// errNotOwner means that status.operator now names another operator.
 var errNotOwner = errors.New("another operator manages this cluster")
 
-// record writes an intent together with what it changes in the record itself. The write carries the
-// observed resourceVersion, so of two operators with the same view only one goes on.
-func (a *Actor) record(ctx context.Context, s *Scope, step action.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
+// recordIntent writes the intent and the changes of mutate to the status in one patch. The patch carries the observed
+// resourceVersion, so of two operators with the same observation only one proceeds.
+func (a *Actor) recordIntent(ctx context.Context, s *Scope, step action.Action, mutate func(*v1alpha1.EtcdClusterStatus)) error {
 	if s.Cluster.Status.Operator != a.Self {
 		return errNotOwner
 	}
-	return a.write(ctx, s, step, change)
+	return a.writeIntent(ctx, s, step, mutate)
 }
 
-func (a *Actor) write(ctx context.Context, s *Scope, step action.Action, change func(*v1alpha1.EtcdClusterStatus)) error {
+// writeIntent is recordIntent without the check that this operator manages the cluster.
+func (a *Actor) writeIntent(ctx context.Context, s *Scope, step action.Action, mutate func(*v1alpha1.EtcdClusterStatus)) error {
 	base := s.Cluster.DeepCopy()
 	next := s.Cluster.DeepCopy()
-	change(&next.Status)
+	mutate(&next.Status)
 	if len(resource.RetainedOwners(base)) > 0 {
-		next.Status.VolumesOwned = true // before any action can make it so; only retain takes it back
+		next.Status.VolumesOwned = true // Set before any action can add an owner reference. Only retain clears it.
 	}
-	next.Status.Intent = &v1alpha1.Intent{Number: 1, Action: action.Describe(step).Name, Target: target(step)}
+	next.Status.Intent = &v1alpha1.Intent{Number: 1, Action: action.Describe(step).Name, Target: intentTarget(step)}
 	if last := base.Status.Intent; last != nil {
 		next.Status.Intent.Number = last.Number + 1
 	}
@@ -43,12 +44,12 @@ func (a *Actor) write(ctx context.Context, s *Scope, step action.Action, change 
 	return nil
 }
 
-func target(step action.Action) string {
+func intentTarget(step action.Action) string {
 	text := action.Describe(step).Target
-	return text[:min(len(text), maxTarget)]
+	return text[:min(len(text), maxTargetLength)]
 }
 
-// acquireOwnership records this operator on the cluster.
+// acquireOwnership records this operator in status.operator.
 func (a *Actor) acquireOwnership(ctx context.Context, s *Scope, step action.AcquireOwnership) error {
-	return a.write(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Operator = a.Self })
+	return a.writeIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Operator = a.Self })
 }

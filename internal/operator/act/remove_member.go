@@ -13,11 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// removeMember takes a member off the list, for ever. Never the last voter, and
-// not the leader: an election costs clients more than a second, so leadership
-// moves first.
+// removeMember permanently removes a member from the cluster. It never removes the last voter or the leader. An
+// election stalls clients for more than a second, so leadership must move first.
 func (a *Actor) removeMember(ctx context.Context, s *Scope, step action.RemoveMember) error {
-	m, members, err := a.listed(ctx, s, step.Name, step.ID)
+	m, members, err := a.fetchMember(ctx, s, step.Name, step.ID)
 	if err != nil {
 		return err
 	}
@@ -25,39 +24,39 @@ func (a *Actor) removeMember(ctx context.Context, s *Scope, step action.RemoveMe
 		if len(members.Voters()) == 1 {
 			return fmt.Errorf("%s is the last voter", step.ID)
 		}
-		if a.leads(ctx, s, step.Name, step.ID) {
+		if a.isLeader(ctx, s, step.Name, step.ID) {
 			return notYetf("%s leads again, and leadership moves first", step.Name)
 		}
 		if err := a.holdEvictions(ctx, s, step.Name, len(members.Voters())-1); err != nil {
 			return err
 		}
 	}
-	if err := a.markForeign(ctx, s, step.Name); err != nil {
+	if err := a.markForeignVolume(ctx, s, step.Name); err != nil {
 		return err
 	}
 	if err := s.Etcd.Remove(ctx, step.ID); err != nil {
-		return retryable(err)
+		return wrapEtcdError(err)
 	}
-	a.dismiss(ctx, s, step)
+	a.notifyRemovedMember(ctx, s, step)
 	return nil
 }
 
-// markForeign notes on a claim that its volume is another pod's, while its agent says so: once the member is
-// removed nothing else would keep it.
-func (a *Actor) markForeign(ctx context.Context, s *Scope, name etcd.MemberName) error {
-	report, err := a.report(ctx, s, name)
+// markForeignVolume annotates a PVC if its agent reports that the volume belongs to another pod. After the member is
+// removed, only this annotation protects the PVC from deletion.
+func (a *Actor) markForeignVolume(ctx context.Context, s *Scope, name etcd.MemberName) error {
+	report, err := a.fetchReport(ctx, s, name)
 	if err != nil || report.State != memberapi.StateRefused || report.Reason != memberapi.ReasonCopiedVolume {
-		return nil //nolint:nilerr // who says nothing has not said that
+		return nil //nolint:nilerr // without a report there is no evidence of a foreign volume
 	}
-	return a.annotateClaimOf(ctx, s, name, v1alpha1.AnnotationForeign, "true")
+	return a.annotateMemberPVC(ctx, s, name, v1alpha1.AnnotationForeign, "true")
 }
 
-// dismissal bounds what a member that is gone may hold up.
-const dismissal = 500 * time.Millisecond
+// removalNoticeTimeout limits how long an unreachable removed member can delay the reconcile.
+const removalNoticeTimeout = 500 * time.Millisecond
 
-// dismiss tells a member that it was removed, so that its clients go elsewhere
-// at once. One that does not hear it finds out by itself.
-func (a *Actor) dismiss(ctx context.Context, s *Scope, step action.RemoveMember) {
+// notifyRemovedMember notifies an agent of its removal, so that its clients move to other members immediately. This is
+// best effort: the agent also detects the removal on its own.
+func (a *Actor) notifyRemovedMember(ctx context.Context, s *Scope, step action.RemoveMember) {
 	agent, reachable := s.Agents[step.Name]
 	if !reachable {
 		return
@@ -66,15 +65,15 @@ func (a *Actor) dismiss(ctx context.Context, s *Scope, step action.RemoveMember)
 	if err := request.ClusterID.UnmarshalText([]byte(s.Cluster.Status.ClusterID)); err != nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, dismissal)
+	ctx, cancel := context.WithTimeout(ctx, removalNoticeTimeout)
 	defer cancel()
 	if _, err := a.Agents.Client(agent).Leave(ctx, request); err != nil {
 		log.FromContext(ctx).V(1).Info("a removed member was not told", "member", step.Name, "cause", err.Error())
 	}
 }
 
-// leads asks a member whether it leads. One that does not answer does not tell.
-func (a *Actor) leads(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.MemberID) bool {
-	report, err := a.report(ctx, s, name)
+// isLeader asks a member's agent whether the member is the leader. It returns false if the agent does not respond.
+func (a *Actor) isLeader(ctx context.Context, s *Scope, name etcd.MemberName, id etcd.MemberID) bool {
+	report, err := a.fetchReport(ctx, s, name)
 	return err == nil && report.Etcd != nil && report.Etcd.MemberID == id && report.Etcd.Leader == id
 }

@@ -16,93 +16,94 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// beginRestore records the EtcdRestore, with the last revision that anybody has now.
+// beginRestore records the EtcdRestore in the cluster's status, with the highest revision that the cluster is known to
+// have reached.
 func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRestore) error {
-	asked := &v1alpha1.EtcdRestore{}
-	found, err := a.found(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: step.Name}, asked)
+	restore := &v1alpha1.EtcdRestore{}
+	found, err := a.getLive(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: step.Name}, restore)
 	if err != nil {
 		return err
 	}
-	if !found || string(asked.UID) != step.UID || asked.DeletionTimestamp != nil || asked.Spec.DryRun {
+	if !found || string(restore.UID) != step.UID || restore.DeletionTimestamp != nil || restore.Spec.DryRun {
 		return fmt.Errorf("EtcdRestore %q is not asked for any more", step.Name)
 	}
 	if step.Epoch > resource.MaxEpoch {
 		return fmt.Errorf("no number is left for new PVCs: delete those whose names begin with %s", resource.ClaimTemplate(resource.MaxEpoch))
 	}
-	if r := restoreUnderWay(s.Cluster); r != nil {
+	if r := activeRestore(s.Cluster); r != nil {
 		return fmt.Errorf("EtcdRestore %q is under way", r.Name)
 	}
-	was := s.Cluster.Status
+	current := s.Cluster.Status
 	record := &v1alpha1.RestoreRecord{
-		Name: step.Name, UID: step.UID, Source: asked.Spec.Source, Epoch: int32(step.Epoch), //nolint:gosec // at most MaxEpoch
-		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: was.ClusterID, //nolint:gosec // the same
-		LastRevision: max(a.lastRevision(ctx, s), recordedRevision(was)), StartedAt: a.statusTime(),
+		Name: step.Name, UID: step.UID, Source: restore.Spec.Source, Epoch: int32(step.Epoch), //nolint:gosec // at most MaxEpoch
+		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: current.ClusterID, //nolint:gosec // at most MaxEpoch
+		LastRevision: max(a.fetchHighestRevision(ctx, s), recordedRevision(current)), StartedAt: a.statusTime(),
 	}
-	if s.From != nil && s.Restore != nil && s.Restore.UID == asked.UID {
+	if s.From != nil && s.Restore != nil && s.Restore.UID == restore.UID {
 		record.Backup, record.SHA256 = s.From.Name, s.From.SHA256
 	}
-	if old, err := a.supersededClaim(ctx, s, step.Epoch); err != nil {
+	if superseded, err := a.findSupersededPVC(ctx, s, step.Epoch); err != nil {
 		return err
-	} else if old != nil { // it goes on, and its record was lost
-		record.FormerEpoch = int32(resource.EpochOf(s.Cluster.Name, old.Name)) //nolint:gosec // the same
-		record.FormerClusterID = old.Annotations[v1alpha1.AnnotationFormed]
+	} else if superseded != nil { // This restore resumes one whose record was lost.
+		record.FormerEpoch = int32(resource.EpochOf(s.Cluster.Name, superseded.Name)) //nolint:gosec // at most MaxEpoch
+		record.FormerClusterID = superseded.Annotations[v1alpha1.AnnotationFormed]
 	}
-	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
 }
 
-// supersededClaim is a claim that was superseded by an epoch, in a restore that was not completed; nil when none was.
-// A rollback returns to no data from before a complete restore.
-func (a *Actor) supersededClaim(ctx context.Context, s *Scope, by int) (*corev1.PersistentVolumeClaim, error) {
-	claims, err := a.epochClaims(ctx, s)
+// findSupersededPVC returns a PVC that an unfinished restore to newEpoch has superseded, or nil. It ignores completed
+// restores, because a rollback must not return to data from before them.
+func (a *Actor) findSupersededPVC(ctx context.Context, s *Scope, newEpoch int) (*corev1.PersistentVolumeClaim, error) {
+	pvcs, err := a.listMemberPVCs(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	for i := range claims {
-		said := claims[i].Annotations
-		if said[v1alpha1.AnnotationSuperseded] == strconv.Itoa(by) && said[v1alpha1.AnnotationFormed] != "" && said[v1alpha1.AnnotationKeptUntil] == "" {
-			return &claims[i], nil
+	for i := range pvcs {
+		annotations := pvcs[i].Annotations
+		if annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(newEpoch) && annotations[v1alpha1.AnnotationFormed] != "" &&
+			annotations[v1alpha1.AnnotationKeptUntil] == "" {
+			return &pvcs[i], nil
 		}
 	}
 	return nil, nil
 }
 
-// completeRestore records that the cluster serves, and until when its former volumes
-// are kept.
+// completeRestore records that the restored cluster is serving, and annotates the superseded PVCs with their expiry time.
 func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.CompleteRestore) error {
-	r := restoreUnderWay(s.Cluster)
+	r := activeRestore(s.Cluster)
 	if r == nil || r.Name != step.Name || s.Cluster.Status.ClusterID == "" {
 		return fmt.Errorf("EtcdRestore %q is not under way", step.Name)
 	}
-	keep := v1alpha1.DefaultKeepOldFor
+	retention := v1alpha1.DefaultKeepOldFor
 	if s.Restore != nil && string(s.Restore.UID) == r.UID && s.Restore.Spec.KeepOldFor != nil {
-		keep = s.Restore.Spec.KeepOldFor.Duration
+		retention = s.Restore.Spec.KeepOldFor.Duration
 	}
-	claims, err := a.epochClaims(ctx, s)
+	pvcs, err := a.listMemberPVCs(ctx, s)
 	if err != nil {
 		return err
 	}
-	restored := s.restored()
-	for i := range claims {
-		if resource.EpochOf(s.Cluster.Name, claims[i].Name) == resource.Epoch(s.Cluster) {
-			if err := a.annotate(ctx, &claims[i], func(annotations map[string]string) { resource.MarkRestored(annotations, restored) }); err != nil {
+	keys := s.restoreKeys()
+	for i := range pvcs {
+		if resource.EpochOf(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster) {
+			if err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) { resource.SetRestoreKeys(annotations, keys) }); err != nil {
 				return err
 			}
 			continue
 		}
-		if !leftBehind(r, &claims[i]) || claims[i].Annotations[v1alpha1.AnnotationKeptUntil] != "" {
+		if !isSupersededBy(r, &pvcs[i]) || pvcs[i].Annotations[v1alpha1.AnnotationKeptUntil] != "" {
 			continue
 		}
-		err := a.annotate(ctx, &claims[i], func(annotations map[string]string) {
-			annotations[v1alpha1.AnnotationKeptUntil] = a.Now().Add(keep).UTC().Format(time.RFC3339)
+		err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) {
+			annotations[v1alpha1.AnnotationKeptUntil] = a.Now().Add(retention).UTC().Format(time.RFC3339)
 		})
 		if err != nil {
 			return err
 		}
 	}
-	revision := a.lastRevision(ctx, s)
-	err = a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+	revision := a.fetchHighestRevision(ctx, s)
+	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		status.Restore.CompletedAt, status.Restore.Revision = a.statusTime(), revision
-		status.Restored = restored
+		status.Restored = keys
 	})
 	if err != nil {
 		return err
@@ -110,24 +111,23 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 	return a.deleteVerificationJobs(ctx, s.Restore)
 }
 
-// leftBehind reports whether a claim is one that this restore has superseded, be it under another EtcdRestore
-// whose record was lost.
-func leftBehind(r *v1alpha1.RestoreRecord, claim *corev1.PersistentVolumeClaim) bool {
-	return r.Source == v1alpha1.RestoreFromBackup && claim.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch))
+// isSupersededBy reports whether the restore has superseded the PVC. That includes PVCs marked by an earlier
+// EtcdRestore to the same epoch whose record was lost.
+func isSupersededBy(r *v1alpha1.RestoreRecord, pvc *corev1.PersistentVolumeClaim) bool {
+	return r.Source == v1alpha1.RestoreFromBackup && pvc.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch))
 }
 
-// restored are the keys of the EtcdRestores whose data the cluster's volumes have had, that of the one
-// that is carried out among them.
-func (s *Scope) restored() []string {
-	r := restoreUnderWay(s.Cluster)
+// restoreKeys returns the keys of the completed EtcdRestores, and of the active one once the cluster has switched to
+// its epoch.
+func (s *Scope) restoreKeys() []string {
+	r := activeRestore(s.Cluster)
 	if r != nil && r.Source == v1alpha1.RestoreFromBackup && int(r.Epoch) == resource.Epoch(s.Cluster) {
 		return resource.Remember(s.Restored, restoreKey(s, r))
 	}
 	return s.Restored
 }
 
-// restoreKey names what was carried out. Of an EtcdRestore that is gone by now only
-// the name is known.
+// restoreKey returns the key of a recorded restore. If the EtcdRestore was deleted, the key has only the name and no hash.
 func restoreKey(s *Scope, r *v1alpha1.RestoreRecord) string {
 	if s.Restore == nil || string(s.Restore.UID) != r.UID {
 		return r.Name + "/"
@@ -135,13 +135,13 @@ func restoreKey(s *Scope, r *v1alpha1.RestoreRecord) string {
 	return resource.RestoreKey(s.Restore)
 }
 
-// verifyBackup starts the Job that reads the backup through.
+// verifyBackup creates the Job that reads and verifies the complete backup.
 func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBackup) error {
 	if s.From == nil || s.Restore == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
 	job := resource.VerificationJob(s.Restore, *s.From, resource.BackupImages{Backup: a.BackupImage})
-	if found, err := a.found(ctx, client.ObjectKeyFromObject(job), &batchv1.Job{}); err != nil {
+	if found, err := a.getLive(ctx, client.ObjectKeyFromObject(job), &batchv1.Job{}); err != nil {
 		return err
 	} else if found {
 		job.Name = resource.SecondVerificationJobName(s.Restore.Name)
@@ -149,16 +149,17 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBacku
 	return a.createJob(ctx, job)
 }
 
-// deleteVerificationJobs deletes the Jobs that have verified the backup: their pods would keep a volume that they have read.
+// deleteVerificationJobs deletes the Jobs that verified the backup, because their pods would block the deletion of a
+// store's PVC.
 func (a *Actor) deleteVerificationJobs(ctx context.Context, r *v1alpha1.EtcdRestore) error {
 	if r == nil || r.Spec.Source != v1alpha1.RestoreFromBackup {
 		return nil
 	}
 	for _, name := range []string{resource.VerificationJobName(r.Name), resource.SecondVerificationJobName(r.Name)} {
 		job := &batchv1.Job{}
-		found, err := a.found(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, job)
+		found, err := a.getLive(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, job)
 		if found && metav1.IsControlledBy(job, r) {
-			err = a.deleteAsRead(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
+			err = a.deleteIfUnchanged(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
 		}
 		if err != nil {
 			return err
@@ -169,8 +170,8 @@ func (a *Actor) deleteVerificationJobs(ctx context.Context, r *v1alpha1.EtcdRest
 
 func (a *Actor) statusTime() *metav1.Time { return new(metav1.NewTime(a.Now().Truncate(time.Second))) }
 
-// restoreUnderWay is the record of the restore that has begun and is not complete; nil for none.
-func restoreUnderWay(c *v1alpha1.EtcdCluster) *v1alpha1.RestoreRecord {
+// activeRestore returns the record of the restore that is in progress, or nil.
+func activeRestore(c *v1alpha1.EtcdCluster) *v1alpha1.RestoreRecord {
 	if r := c.Status.Restore; r != nil && r.CompletedAt == nil {
 		return r
 	}

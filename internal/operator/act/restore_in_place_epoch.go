@@ -14,29 +14,29 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// givesUp reports whether the data of a cluster is being given up for other data.
-func givesUp(c *v1alpha1.EtcdCluster) bool {
-	r := restoreUnderWay(c)
+// isEpochSwitchPending reports whether a restore from a backup is in progress and the cluster is still on its old volumes.
+func isEpochSwitchPending(c *v1alpha1.EtcdCluster) bool {
+	r := activeRestore(c)
 	return r != nil && r.Source == v1alpha1.RestoreFromBackup && resource.Epoch(c) < int(r.Epoch)
 }
 
-// supersedeVolumes marks the claims that others come in the place of.
+// supersedeVolumes annotates the PVCs that the restore replaces with new ones.
 func (a *Actor) supersedeVolumes(ctx context.Context, s *Scope, step action.SupersedeVolumes) error {
-	if r := s.Cluster.Status.Restore; !givesUp(s.Cluster) || r.UID != step.By || int(r.Epoch) != step.Epoch {
+	if r := s.Cluster.Status.Restore; !isEpochSwitchPending(s.Cluster) || r.UID != step.By || int(r.Epoch) != step.Epoch {
 		return fmt.Errorf("no restore supersedes the volumes")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Claims)) {
-		claim, err := a.liveClaim(ctx, s, name)
+		pvc, err := a.getLivePVC(ctx, s, name)
 		if err != nil {
 			return err
 		}
-		if claim == nil || !slices.Contains(step.Claims, claim.Name) {
+		if pvc == nil || !slices.Contains(step.Claims, pvc.Name) {
 			continue
 		}
-		err = a.annotate(ctx, claim, func(annotations map[string]string) {
+		err = a.annotatePVC(ctx, pvc, func(annotations map[string]string) {
 			annotations[v1alpha1.AnnotationSuperseded] = strconv.Itoa(step.Epoch)
 			annotations[v1alpha1.AnnotationSupersededBy] = step.By
-			delete(annotations, v1alpha1.AnnotationKeptUntil) // what stood there was not said by this restore
+			delete(annotations, v1alpha1.AnnotationKeptUntil) // An existing expiry time was not set by this restore.
 		})
 		if err != nil {
 			return err
@@ -45,23 +45,24 @@ func (a *Actor) supersedeVolumes(ctx context.Context, s *Scope, step action.Supe
 	return nil
 }
 
-// switchEpoch gives the cluster up that lived on the old volumes. No pod of it runs.
+// switchEpoch moves the status to the new epoch, and clears the identity of the cluster on the old volumes. No member
+// pod may exist.
 func (a *Actor) switchEpoch(ctx context.Context, s *Scope, step action.SwitchEpoch) error {
-	if !givesUp(s.Cluster) || resource.Epoch(s.Cluster) != step.From || int(s.Cluster.Status.Restore.Epoch) != step.To {
+	if !isEpochSwitchPending(s.Cluster) || resource.Epoch(s.Cluster) != step.From || int(s.Cluster.Status.Restore.Epoch) != step.To {
 		return fmt.Errorf("no restore raises the epoch")
 	}
-	if err := a.noPods(ctx, s); err != nil {
+	if err := a.checkNoPods(ctx, s); err != nil {
 		return err
 	}
-	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		status.Epoch = int32(step.To)                //nolint:gosec // one more with each restore
-		status.ClusterID, status.Bootstrap = "", nil // Joining stays: taken back, its ID must not go to a second volume
+		status.ClusterID, status.Bootstrap = "", nil // Keep Joining: after a rollback, its ID must not be given to a second volume.
 	})
 }
 
-// noPods fails while a pod of the cluster is there.
-func (a *Actor) noPods(ctx context.Context, s *Scope) error {
-	pods, err := a.pods(ctx, s.Cluster)
+// checkNoPods returns ErrNotYet while any member pod exists.
+func (a *Actor) checkNoPods(ctx context.Context, s *Scope) error {
+	pods, err := a.listPods(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}
@@ -71,22 +72,22 @@ func (a *Actor) noPods(ctx context.Context, s *Scope) error {
 	return nil
 }
 
-// recordEpoch records what volumes remember.
+// recordEpoch recovers status.epoch from the names and annotations of the PVCs.
 func (a *Actor) recordEpoch(ctx context.Context, s *Scope, step action.RecordEpoch) error {
 	if s.Cluster.Status.ClusterID != "" || resource.Epoch(s.Cluster) >= step.Epoch {
 		return fmt.Errorf("cluster %q at epoch %d is recorded", s.Cluster.Status.ClusterID, resource.Epoch(s.Cluster))
 	}
-	claims, err := a.epochClaims(ctx, s)
+	pvcs, err := a.listMemberPVCs(ctx, s)
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool {
+	if !slices.ContainsFunc(pvcs, func(c corev1.PersistentVolumeClaim) bool {
 		used := c.Annotations[v1alpha1.AnnotationFormed] != "" || c.Spec.VolumeName != ""
 		return used && resource.EpochOf(s.Cluster.Name, c.Name) == step.Epoch || c.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(step.Epoch)
 	}) {
 		return fmt.Errorf("no volume remembers epoch %d any more", step.Epoch)
 	}
-	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		status.Epoch = int32(step.Epoch) //nolint:gosec // one more with each restore
 		status.Bootstrap, status.Joining = nil, nil
 	})

@@ -13,34 +13,33 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// rollBackRestore goes back to the volumes that were given up, while nothing was formed in
-// their place.
+// rollBackRestore returns the cluster to the superseded volumes. It fails if the restored cluster has already formed.
 func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollBackRestore) error {
-	r := restoreUnderWay(s.Cluster)
+	r := activeRestore(s.Cluster)
 	if r == nil || int(r.FormerEpoch) != step.To {
 		return fmt.Errorf("there is no restore to roll back")
 	}
-	claims, err := a.epochClaims(ctx, s)
+	pvcs, err := a.listMemberPVCs(ctx, s)
 	if err != nil {
 		return err
 	}
 	switched := resource.Epoch(s.Cluster) == int(r.Epoch)
 	if switched {
-		if err := a.neverServed(ctx, s, claims); err != nil {
+		if err := a.checkNeverServed(ctx, s, pvcs); err != nil {
 			return err
 		}
 		if r.FormerEpoch == r.Epoch {
-			claims = nil // there are no volumes to return to, and all stay as they are
+			pvcs = nil // There are no volumes to return to, so all PVCs stay unchanged.
 		}
-		if err := a.expire(ctx, s, claims); err != nil {
+		if err := a.expireCurrentPVCs(ctx, s, pvcs); err != nil {
 			return err
 		}
 	}
-	for i := range claims {
-		if claims[i].Annotations[v1alpha1.AnnotationSuperseded] != strconv.Itoa(int(r.Epoch)) {
-			continue // also by an earlier EtcdRestore whose record was lost, and that this one went on with
+	for i := range pvcs {
+		if pvcs[i].Annotations[v1alpha1.AnnotationSuperseded] != strconv.Itoa(int(r.Epoch)) {
+			continue // Match by epoch, not by UID: this restore may have resumed an EtcdRestore whose record was lost.
 		}
-		err := a.annotate(ctx, &claims[i], func(annotations map[string]string) {
+		err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) {
 			delete(annotations, v1alpha1.AnnotationSuperseded)
 			delete(annotations, v1alpha1.AnnotationSupersededBy)
 		})
@@ -48,23 +47,24 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollB
 			return err
 		}
 	}
-	return a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		if switched {
 			status.Bootstrap = nil
 		}
 		status.Epoch, status.ClusterID = r.FormerEpoch, r.FormerClusterID
-		forgetRestore(status)
+		clearRestoreRecord(status)
 	})
 }
 
-// expire lets the claims of the present epoch be deleted. The time of their creation has passed by the API server's clock too.
-func (a *Actor) expire(ctx context.Context, s *Scope, claims []corev1.PersistentVolumeClaim) error {
-	for i := range claims {
-		if resource.EpochOf(s.Cluster.Name, claims[i].Name) != resource.Epoch(s.Cluster) {
+// expireCurrentPVCs allows the PVCs of the current epoch to be deleted. It uses their creation time as the expiry
+// time, because that is in the past by the API server's clock too.
+func (a *Actor) expireCurrentPVCs(ctx context.Context, s *Scope, pvcs []corev1.PersistentVolumeClaim) error {
+	for i := range pvcs {
+		if resource.EpochOf(s.Cluster.Name, pvcs[i].Name) != resource.Epoch(s.Cluster) {
 			continue
 		}
-		err := a.annotate(ctx, &claims[i], func(annotations map[string]string) {
-			annotations[v1alpha1.AnnotationKeptUntil] = claims[i].CreationTimestamp.UTC().Format(time.RFC3339)
+		err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) {
+			annotations[v1alpha1.AnnotationKeptUntil] = pvcs[i].CreationTimestamp.UTC().Format(time.RFC3339)
 		})
 		if err != nil {
 			return err
@@ -73,23 +73,23 @@ func (a *Actor) expire(ctx context.Context, s *Scope, claims []corev1.Persistent
 	return nil
 }
 
-// forgetRestore drops the record of a restore that came to nothing. The revision that it began with stays:
-// the records that told it before have made way for this one.
-func forgetRestore(status *v1alpha1.EtcdClusterStatus) {
+// clearRestoreRecord removes the record of an abandoned restore. It keeps the restore's starting revision in
+// RevisionFloor, because the earlier records of that revision have been overwritten.
+func clearRestoreRecord(status *v1alpha1.EtcdClusterStatus) {
 	status.RevisionFloor = max(status.RevisionFloor, status.Restore.LastRevision)
 	status.Restore = nil
 }
 
-// neverServed fails unless the present epoch has neither a pod nor a cluster: agents
-// serve only once the claims of a quorum are marked.
-func (a *Actor) neverServed(ctx context.Context, s *Scope, claims []corev1.PersistentVolumeClaim) error {
+// checkNeverServed returns an error if the current epoch has a pod or a formed cluster. Agents serve clients only
+// after the PVCs of a quorum are marked as formed.
+func (a *Actor) checkNeverServed(ctx context.Context, s *Scope, pvcs []corev1.PersistentVolumeClaim) error {
 	if s.Cluster.Status.ClusterID != "" {
 		return fmt.Errorf("there is no restore to roll back: the restored cluster has already formed")
 	}
-	for i := range claims {
-		if resource.EpochOf(s.Cluster.Name, claims[i].Name) == resource.Epoch(s.Cluster) && claims[i].Annotations[v1alpha1.AnnotationFormed] != "" {
-			return fmt.Errorf("PVC %s shows that the restored cluster has already formed", claims[i].Name)
+	for i := range pvcs {
+		if resource.EpochOf(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster) && pvcs[i].Annotations[v1alpha1.AnnotationFormed] != "" {
+			return fmt.Errorf("PVC %s shows that the restored cluster has already formed", pvcs[i].Name)
 		}
 	}
-	return a.noPods(ctx, s)
+	return a.checkNoPods(ctx, s)
 }

@@ -6,26 +6,26 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// recordedRevision is a revision that the cluster has reached, by its status alone.
+// recordedRevision returns the highest revision that the cluster has reached according to its status alone.
 func recordedRevision(status v1alpha1.EtcdClusterStatus) int64 {
-	last := status.RevisionFloor
+	highest := status.RevisionFloor
 	if r := status.Restore; r != nil {
-		last = max(last, r.LastRevision, r.Revision)
+		highest = max(highest, r.LastRevision, r.Revision)
 	}
 	if b := status.Bootstrap; b != nil && b.Restore != nil {
-		last = max(last, b.Restore.BumpRevisions)
+		highest = max(highest, b.Restore.BumpRevisions)
 	}
-	return last
+	return highest
 }
 
-// lastRevision asks all agents. One that does not answer is asked in vain: the bump
-// of the restore is far larger than what one member has that others have not.
-func (a *Actor) lastRevision(ctx context.Context, s *Scope) int64 {
-	last := int64(0)
+// fetchHighestRevision returns the highest revision that any agent reports. Unreachable agents are ignored, because
+// the restore's revision bump is far larger than the difference between members.
+func (a *Actor) fetchHighestRevision(ctx context.Context, s *Scope) int64 {
+	highest := int64(0)
 	for name := range s.Agents {
-		if report, err := a.report(ctx, s, name); err == nil && report.Etcd != nil {
-			last = max(last, report.Etcd.Revision)
+		if report, err := a.fetchReport(ctx, s, name); err == nil && report.Etcd != nil {
+			highest = max(highest, report.Etcd.Revision)
 		}
 	}
-	return last
+	return highest
 }

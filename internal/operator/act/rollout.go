@@ -21,19 +21,20 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// validateSpec starts the pod that asks the image to come. Where it is refused, one that is more like a member may pass.
+// validateSpec creates the pod that validates the new settings with the new image. If admission rejects the pod,
+// validateSpec retries with the resources or the metadata of a member pod.
 func (a *Actor) validateSpec(ctx context.Context, s *Scope, step action.ValidateSpec) error {
 	if s.Next == nil {
 		return fmt.Errorf("nothing has changed")
 	}
 	pod := resource.Validator(s.Cluster, step.Wanted, s.Next)
-	err := a.create(ctx, pod)
+	err := a.createIfMissing(ctx, pod)
 	if admission.ByLimitRange(err) {
 		pod = resource.WithMemberResources(pod, s.Cluster)
-		err = a.create(ctx, pod)
+		err = a.createIfMissing(ctx, pod)
 	}
 	if admission.ByPolicy(err) {
-		err = a.create(ctx, resource.WithUserMetadata(pod, s.Cluster))
+		err = a.createIfMissing(ctx, resource.WithUserMetadata(pod, s.Cluster))
 	}
 	if err != nil {
 		return fmt.Errorf("start pod %q: %w", pod.Name, err)
@@ -41,27 +42,26 @@ func (a *Actor) validateSpec(ctx context.Context, s *Scope, step action.Validate
 	return nil
 }
 
-// updateTemplate makes the StatefulSet's template what the spec asks for, upon the
-// very one that was read, with as many pods as that runs.
+// updateTemplate updates the StatefulSet's pod template to match the spec. It uses optimistic locking and keeps the
+// live replica count.
 func (a *Actor) updateTemplate(ctx context.Context, s *Scope, _ action.UpdateTemplate) error {
 	if s.Next == nil {
 		return fmt.Errorf("nothing has changed")
 	}
-	live, err := a.liveSet(ctx, s)
+	live, err := a.getLiveStatefulSet(ctx, s)
 	if err != nil {
 		return err
 	}
-	return a.applyUpon(ctx, live, resource.WithReplicas(s.Next, ptr.Deref(live.Spec.Replicas, 1)))
+	return a.applyIfUnchanged(ctx, live, resource.WithReplicas(s.Next, ptr.Deref(live.Spec.Replicas, 1)))
 }
 
-// restartMember evicts the very pod that was seen, once the cluster itself has
-// answered that its member is still the one: the budget arbitrates between us
-// and whoever drains nodes.
+// restartMember evicts the observed pod, after a fresh member list has confirmed the member's identity. With an
+// eviction, the PodDisruptionBudget arbitrates between this restart and node drains.
 func (a *Actor) restartMember(ctx context.Context, s *Scope, step action.RestartMember) error {
-	if _, _, err := a.listed(ctx, s, step.Name, step.ID); err != nil {
+	if _, _, err := a.fetchMember(ctx, s, step.Name, step.ID); err != nil {
 		return err
 	}
-	pod, err := a.livePod(ctx, s, step.Name)
+	pod, err := a.getLivePod(ctx, s, step.Name)
 	if err != nil || pod == nil || pod.DeletionTimestamp != nil {
 		return err
 	}
@@ -80,33 +80,32 @@ func (a *Actor) restartMember(ctx context.Context, s *Scope, step action.Restart
 	}
 }
 
-// updatePod changes resources first, then labels and annotations, among them the
-// one that says what the pod has: cut short in between, it is done again. Where
-// the API server refuses the resources the pod is told so, and restarts for them.
+// updatePod updates a running pod: first its resources, then its labels and annotations. One annotation records the
+// applied values, so an interrupted update is repeated. If the API server rejects the resize, updatePod annotates the
+// pod with the error, which leads to a restart.
 func (a *Actor) updatePod(ctx context.Context, s *Scope, step action.UpdatePod) error {
-	pod, err := a.livePod(ctx, s, step.Name)
+	pod, err := a.getLivePod(ctx, s, step.Name)
 	if err != nil || pod == nil {
 		return err
 	}
-	next := resource.Adjusted
-	if err := a.resizePod(ctx, pod, resource.Resources(s.Cluster.Spec)); refusesResize(err) {
-		next = func(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) *corev1.Pod {
-			return resource.ResizeRefused(pod, spec, err.Error())
+	buildUpdatedPod := resource.WithUpdatedMetadata
+	if err := a.resizePod(ctx, pod, resource.MemberResources(s.Cluster.Spec)); requiresNewPod(err) {
+		buildUpdatedPod = func(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) *corev1.Pod {
+			return resource.WithResizeRejection(pod, spec, err.Error())
 		}
 	} else if err != nil {
 		return err
 	}
-	if err := a.patch(ctx, pod, next(pod, s.Cluster.Spec)); client.IgnoreNotFound(err) != nil {
+	if err := a.patch(ctx, pod, buildUpdatedPod(pod, s.Cluster.Spec)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("label pod %q: %w", pod.Name, err)
 	}
 	return nil
 }
 
-// resizePod changes the resources of the member's container, and notes the pod's
-// new version in it.
+// resizePod changes the resources of the member container in place, and updates pod with the API server's response.
 func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.ResourceRequirements) error {
 	for _, c := range pod.Spec.Containers {
-		if c.Name == resource.ContainerName && holds(c.Resources.Requests, want.Requests) && holds(c.Resources.Limits, want.Limits) {
+		if c.Name == resource.ContainerName && containsResources(c.Resources.Requests, want.Requests) && containsResources(c.Resources.Limits, want.Limits) {
 			return nil
 		}
 	}
@@ -122,14 +121,15 @@ func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.Reso
 	return nil
 }
 
-// refusesResize reports whether only a new pod can get what was asked for. That is no help against
-// a right that we lack, a ResourceQuota or a LimitRange: the new pod would be refused too.
-func refusesResize(err error) bool {
-	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) && !admission.ByQuota(err) && !admission.ByLimitRange(err) &&
+// requiresNewPod reports whether a resize error means that only a new pod can get the requested resources. A restart
+// does not help against a missing permission, a ResourceQuota or a LimitRange: the new pod would be rejected too.
+func requiresNewPod(err error) bool {
+	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) &&
+		!admission.ByQuota(err) && !admission.ByLimitRange(err) &&
 		!strings.Contains(err.Error(), "cannot patch resource")
 }
 
-func holds(have, want corev1.ResourceList) bool {
+func containsResources(have, want corev1.ResourceList) bool {
 	for name, amount := range want {
 		if !equality.Semantic.DeepEqual(have[name], amount) {
 			return false

@@ -14,23 +14,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// ScheduleSituation is what was observed live of the schedule that is acted on.
-type ScheduleSituation struct {
+// ScheduleScope holds the objects of an EtcdBackupSchedule, as read from the API server.
+type ScheduleSituation /*=>ScheduleScope*/ struct {
 	Schedule *v1alpha1.EtcdBackupSchedule
-	// Backups are its own, by name.
+	// Backups are the schedule's EtcdBackups by name.
 	Backups map[string]*v1alpha1.EtcdBackup
-	// StoreCheck is the Job that has looked through the store before; nil when there is
-	// none.
+	// StoreCheck is the Job of the previous store check, or nil.
 	StoreCheck *batchv1.Job
 }
 
-// Schedule makes a backup, deletes or marks one, or has the store looked through. Each is one write that does nothing the
-// second time: a backup is named after its slot, and one is deleted only as it was
-// observed.
-func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Decision) error {
+// DoScheduleAction creates, deletes or marks an EtcdBackup, or starts a store check. Each action is one idempotent
+// write: a backup is named after its time slot, and is deleted only if it is unchanged since the observation.
+func (a *Actor) Schedule /*=>DoScheduleAction*/ (ctx context.Context, s *ScheduleSituation, d series.Decision) error {
 	switch d.Action {
 	case series.Make:
-		if err := a.create(ctx, resource.ScheduledBackup(s.Schedule, d.Backup)); err != nil {
+		if err := a.createIfMissing(ctx, resource.ScheduledBackup(s.Schedule, d.Backup)); err != nil {
 			return fmt.Errorf("create EtcdBackup %q: %w", d.Backup, err)
 		}
 		return nil
@@ -39,14 +37,14 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 		if b == nil {
 			return notYetf("EtcdBackup %q was not observed", d.Backup)
 		}
-		if err := a.retire(ctx, b, d.Because); client.IgnoreNotFound(err) != nil {
+		if err := a.deleteBackup(ctx, b, d.Because); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete EtcdBackup %q: %w", d.Backup, err)
 		}
 		return nil
 	case series.CheckStore:
 		return a.checkStore(ctx, s)
 	case series.Mark:
-		return a.mark(ctx, s, d)
+		return a.setBackupAvailability(ctx, s, d)
 	case series.Record:
 		return nil
 	default:
@@ -54,13 +52,14 @@ func (a *Actor) Schedule(ctx context.Context, s *ScheduleSituation, d series.Dec
 	}
 }
 
-// retire has the data of a backup deleted, and then the object; where the data stays,
-// the object alone. An outdated one has no data, and a Job that deletes would not start either.
-func (a *Actor) retire(ctx context.Context, b *v1alpha1.EtcdBackup, because series.Reason) error {
-	if b.Spec.DeletionPolicy != v1alpha1.DeletionDelete || because == series.ReasonTemplateChanged {
-		return a.Client.Delete(ctx, b, asRead(b))
+// deleteBackup requests the deletion of a backup's data, after which the EtcdBackup is deleted too. It deletes only
+// the object if the data is retained or if the template is outdated. Such a backup has no data, and its delete Job
+// would not start either.
+func (a *Actor) deleteBackup(ctx context.Context, b *v1alpha1.EtcdBackup, reason series.Reason) error {
+	if b.Spec.DeletionPolicy != v1alpha1.DeletionDelete || reason == series.ReasonTemplateChanged {
+		return a.Client.Delete(ctx, b, preconditionsFor(b))
 	}
-	asked := b.DeepCopy()
-	metav1.SetMetaDataAnnotation(&asked.ObjectMeta, v1alpha1.AnnotationDeleteData, backupplan.Asked)
-	return a.patch(ctx, b, asked)
+	annotated := b.DeepCopy()
+	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationDeleteData, backupplan.Asked)
+	return a.patch(ctx, b, annotated)
 }

@@ -14,41 +14,40 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// scaleStatefulSet changes how many pods the StatefulSet runs, from the very number that
-// was seen.
+// scaleStatefulSet changes the StatefulSet's replica count, provided that it still has the observed count.
 func (a *Actor) scaleStatefulSet(ctx context.Context, s *Scope, step action.ScaleStatefulSet) error {
 	var want *appsv1.StatefulSet
 	for _, o := range s.Wanted {
-		if set, ok := o.(*appsv1.StatefulSet); ok {
-			want = resource.WithReplicas(set, int32(step.To)) //nolint:gosec // at most 32
+		if sts, ok := o.(*appsv1.StatefulSet); ok {
+			want = resource.WithReplicas(sts, int32(step.To)) //nolint:gosec // at most 32
 		}
 	}
 	if want == nil {
 		return errors.New("no StatefulSet is wanted")
 	}
-	if err := a.mayEnd(ctx, s, step); err != nil {
+	if err := a.checkScaleDown(ctx, s, step); err != nil {
 		return err
 	}
-	live, err := a.liveSet(ctx, s)
+	live, err := a.getLiveStatefulSet(ctx, s)
 	if err != nil {
 		return err
 	}
 	if have := ptr.Deref(live.Spec.Replicas, 1); int(have) != step.From {
 		return fmt.Errorf("StatefulSet %s runs %d pods, not %d", live.Name, have, step.From)
 	}
-	return a.applyUpon(ctx, live, want)
+	return a.applyIfUnchanged(ctx, live, want)
 }
 
-// mayEnd fails when a pod that would end is a member's, as the cluster itself
-// says. Only all of them end together, when the user asks for that.
-func (a *Actor) mayEnd(ctx context.Context, s *Scope, step action.ScaleStatefulSet) error {
+// checkScaleDown returns an error if scaling would delete the pod of a member that etcd still lists. The exception is
+// scaling to zero for hibernation or for a restore.
+func (a *Actor) checkScaleDown(ctx context.Context, s *Scope, step action.ScaleStatefulSet) error {
 	if step.To >= step.From || s.Cluster.Status.ClusterID == "" {
 		return nil
 	}
-	if step.To == 0 && (s.Cluster.Spec.Hibernated || givesUp(s.Cluster)) {
+	if step.To == 0 && (s.Cluster.Spec.Hibernated || isEpochSwitchPending(s.Cluster)) {
 		return nil
 	}
-	members, err := a.memberList(ctx, s)
+	members, err := a.fetchMemberList(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -60,12 +59,12 @@ func (a *Actor) mayEnd(ctx context.Context, s *Scope, step action.ScaleStatefulS
 	return nil
 }
 
-// recreateStatefulSet deletes the StatefulSet and leaves its pods running. The rule for
-// objects makes it anew, and it adopts them.
+// recreateStatefulSet deletes the StatefulSet and leaves its pods running. A later Apply action creates a new
+// StatefulSet, which adopts them.
 func (a *Actor) recreateStatefulSet(ctx context.Context, s *Scope, _ action.RecreateStatefulSet) error {
-	live, err := a.liveSet(ctx, s)
+	live, err := a.getLiveStatefulSet(ctx, s)
 	if err != nil {
 		return err
 	}
-	return a.deleteAsRead(ctx, live, client.PropagationPolicy(metav1.DeletePropagationOrphan))
+	return a.deleteIfUnchanged(ctx, live, client.PropagationPolicy(metav1.DeletePropagationOrphan))
 }

@@ -16,11 +16,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// maxExpected bounds how many backups a Job is asked for: their places fit into its
-// last word.
-const maxExpected = 200
+// maxExpectedBackups limits how many backups one Job checks, so that the indexes of the missing ones fit into its
+// termination message.
+const maxExpectedBackups = 200
 
-// checkStore makes the Job that looks through the store, once that of the last time is gone.
+// checkStore creates the store check Job. If the previous Job still exists, checkStore deletes it and returns ErrNotYet.
 func (a *Actor) checkStore(ctx context.Context, s *ScheduleSituation) error {
 	if old := s.StoreCheck; old != nil {
 		if err := a.deleteJob(ctx, old); err != nil {
@@ -28,31 +28,32 @@ func (a *Actor) checkStore(ctx context.Context, s *ScheduleSituation) error {
 		}
 		return notYetf("Job %q of the last time goes first", old.Name)
 	}
-	request := resource.StoreCheckRequest{Before: schedule.Before(s.Schedule.Name), Expect: expected(s)}
+	request := resource.StoreCheckRequest{NamePrefix: schedule.Before(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s)}
 	return a.createJob(ctx, resource.StoreCheckJob(s.Schedule, request, resource.BackupImages{Backup: a.BackupImage}))
 }
 
-// expected are the newest backups that shall be in the store, by their names there.
-func expected(s *ScheduleSituation) []string {
-	var those []*v1alpha1.EtcdBackup
+// expectedBackupNames returns the names, within the store, of the newest backups that should exist there.
+func expectedBackupNames(s *ScheduleSituation) []string {
+	var backups []*v1alpha1.EtcdBackup
 	for _, b := range s.Backups {
 		complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
-		if complete && b.DeletionTimestamp == nil && resource.SameStore(b.Spec.Store, s.Schedule.Spec.Template.Store) {
-			those = append(those, b)
+		if complete && b.DeletionTimestamp == nil && resource.IsSameStore(b.Spec.Store, s.Schedule.Spec.Template.Store) {
+			backups = append(backups, b)
 		}
 	}
-	slices.SortFunc(those, func(a, b *v1alpha1.EtcdBackup) int {
+	slices.SortFunc(backups, func(a, b *v1alpha1.EtcdBackup) int {
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
 	var names []string
-	for _, b := range those[:min(len(those), maxExpected)] {
+	for _, b := range backups[:min(len(backups), maxExpectedBackups)] {
 		names = append(names, resource.BackupName(b))
 	}
 	return names
 }
 
-// mark says on a backup, as it was observed, whether it is in the store.
-func (a *Actor) mark(ctx context.Context, s *ScheduleSituation, d series.Decision) error {
+// setBackupAvailability records in a backup's Available condition whether it exists in the store. It uses optimistic
+// locking.
+func (a *Actor) setBackupAvailability(ctx context.Context, s *ScheduleSituation, d series.Decision) error {
 	b := s.Backups[d.Backup]
 	if b == nil {
 		return notYetf("EtcdBackup %q was not observed", d.Backup)

@@ -15,31 +15,31 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// haltEtcd stops etcd on members of a cluster without a quorum, or lets it start again.
-// The agent refuses where it knows a leader itself.
+// haltEtcd stops etcd on the members of a cluster without quorum, or lets it start again if the grant is empty. An
+// agent that sees a leader rejects the request to stop.
 func (a *Actor) haltEtcd(ctx context.Context, s *Scope, step action.HaltEtcd) error {
 	if step.Grant != "" {
-		if err := a.recovering(ctx, s, step.Grant); err != nil {
+		if err := a.checkSurvivorRestore(ctx, s, step.Grant); err != nil {
 			return err
 		}
 	}
-	err := a.eachReport(ctx, s, step.Members, func(c *memberclient.Client, name etcd.MemberName, report memberapi.Report) error {
-		authorized := report.Volume.Authorization
-		if report.Member != name || authorized == nil || authorized.ClusterID.String() != s.Cluster.Status.ClusterID {
+	err := a.forEachAgentWithReport(ctx, s, step.Members, func(c *memberclient.Client, name etcd.MemberName, report memberapi.Report) error {
+		authorization := report.Volume.Authorization
+		if report.Member != name || authorization == nil || authorization.ClusterID.String() != s.Cluster.Status.ClusterID {
 			return fmt.Errorf("the volume holds no member of the cluster")
 		}
 		_, err := c.Halt(ctx, memberapi.HaltRequest{
-			VolumeID: report.Volume.ID, ClusterID: authorized.ClusterID, MemberID: authorized.MemberID, Grant: step.Grant,
+			VolumeID: report.Volume.ID, ClusterID: authorization.ClusterID, MemberID: authorization.MemberID, Grant: step.Grant,
 		})
 		return err
 	})
-	return retryUnanswered(err)
+	return wrapAgentError(err)
 }
 
-// recovering fails unless the restore from a survivor is recorded and not complete,
-// and no quorum answers at this moment.
-func (a *Actor) recovering(ctx context.Context, s *Scope, grant string) error {
-	r := restoreUnderWay(s.Cluster)
+// checkSurvivorRestore returns an error unless the survivor restore with the UID grant is in progress, and the cluster
+// still has no quorum.
+func (a *Actor) checkSurvivorRestore(ctx context.Context, s *Scope, grant string) error {
+	r := activeRestore(s.Cluster)
 	if r == nil || r.Source != v1alpha1.RestoreFromSurvivor || r.UID != grant {
 		return errors.New("no such restore from a survivor is recorded")
 	}
@@ -52,49 +52,49 @@ func (a *Actor) recovering(ctx context.Context, s *Scope, grant string) error {
 	return nil
 }
 
-// markUniqueWrites marks the claims of members that are lost and whose databases hold what nobody else has.
+// markUniqueWrites annotates the PVCs of lost members whose databases hold writes that no other member has.
 func (a *Actor) markUniqueWrites(ctx context.Context, s *Scope, step action.MarkUniqueWrites) error {
 	var errs []error
 	for _, name := range step.Members {
-		errs = append(errs, a.annotateClaimOf(ctx, s, name, v1alpha1.AnnotationUniqueWrites, "true"))
+		errs = append(errs, a.annotateMemberPVC(ctx, s, name, v1alpha1.AnnotationUniqueWrites, "true"))
 	}
 	return errors.Join(errs...)
 }
 
-// deleteLostMember deletes the claim and the pod of a member that counts as lost. There is no
-// member list to ask: a member that answers, and holds data, stays. The pod ends in
-// its own time: by force it would be gone from Kubernetes alone.
+// deleteLostMember deletes the PVC and the pod of a lost member. No member list is available without quorum, so it
+// asks the agent, and keeps a member that responds and has data. The pod is deleted gracefully, because a forced
+// deletion would remove only the API object.
 func (a *Actor) deleteLostMember(ctx context.Context, s *Scope, step action.DeleteLostMember) error {
 	if r := s.Cluster.Status.Restore; r == nil {
 		return errors.New("no restore from a survivor is recorded")
-	} else if err := a.recovering(ctx, s, r.UID); err != nil {
+	} else if err := a.checkSurvivorRestore(ctx, s, r.UID); err != nil {
 		return err
 	}
-	claim, err := a.liveClaim(ctx, s, step.Name)
+	pvc, err := a.getLivePVC(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	pod, err := a.livePod(ctx, s, step.Name)
+	pod, err := a.getLivePod(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
-	if err := a.holdsNothing(ctx, s, step.Name, claim); err != nil {
+	if err := a.checkMemberIsLost(ctx, s, step.Name, pvc); err != nil {
 		return err
 	}
-	return a.deleteClaimAndPod(ctx, claim, pod)
+	return a.deletePVCAndPod(ctx, pvc, pod)
 }
 
-// holdsNothing fails when a member answers and holds data, when the claim is of another cluster, or when
-// nobody answers for a claim that had writes which no other member has.
-func (a *Actor) holdsNothing(ctx context.Context, s *Scope, name etcd.MemberName, claim *corev1.PersistentVolumeClaim) error {
-	if claim != nil {
-		if formed := claim.Annotations[v1alpha1.AnnotationFormed]; formed != "" && formed != s.Cluster.Status.ClusterID {
-			return fmt.Errorf("claim %s belongs to cluster %s", claim.Name, formed)
+// checkMemberIsLost returns an error if the member responds and has data, if its PVC belongs to another cluster, or if
+// its agent is unreachable and the PVC is annotated as holding unique writes.
+func (a *Actor) checkMemberIsLost(ctx context.Context, s *Scope, name etcd.MemberName, pvc *corev1.PersistentVolumeClaim) error {
+	if pvc != nil {
+		if formed := pvc.Annotations[v1alpha1.AnnotationFormed]; formed != "" && formed != s.Cluster.Status.ClusterID {
+			return fmt.Errorf("claim %s belongs to cluster %s", pvc.Name, formed)
 		}
 	}
-	kept := claim != nil && claim.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
-	report, err := a.report(ctx, s, name)
-	if err != nil && kept {
+	hasUniqueWrites := pvc != nil && pvc.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
+	report, err := a.fetchReport(ctx, s, name)
+	if err != nil && hasUniqueWrites {
 		return fmt.Errorf("%s does not answer, and its database had acknowledged writes that no other member has: %w", name, err)
 	}
 	if err == nil && report.Member == name && report.Volume.Contents == memberapi.ContentsData && report.State != memberapi.StateRefused {
@@ -103,49 +103,50 @@ func (a *Actor) holdsNothing(ctx context.Context, s *Scope, name etcd.MemberName
 	return nil
 }
 
-// forceNewCluster tells one member to become a cluster of its own. Who it is is recorded
-// before it hears of it: from then on the restore is not taken back. The agent
-// refuses when it is not halted under this grant, or its log ends elsewhere.
+// forceNewCluster asks the survivor to become a single-member cluster. The survivor is recorded before the request is
+// sent, and from then on the restore cannot be canceled. The agent rejects the request if it is not halted under this
+// grant, or if its log ends at a different position.
 func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.ForceNewCluster) error {
-	if err := a.recovering(ctx, s, step.Grant); err != nil {
+	if err := a.checkSurvivorRestore(ctx, s, step.Grant); err != nil {
 		return err
 	}
-	report, err := a.reportAgain(ctx, s, step.Name)
+	report, err := a.refreshReport(ctx, s, step.Name)
 	if err != nil {
 		return err
 	}
 	v := report.Volume
 	switch {
-	case report.Member != step.Name || v.Authorization == nil || v.Authorization.MemberID != step.ID || v.Authorization.ClusterID.String() != s.Cluster.Status.ClusterID:
+	case report.Member != step.Name || v.Authorization == nil || v.Authorization.MemberID != step.ID ||
+		v.Authorization.ClusterID.String() != s.Cluster.Status.ClusterID:
 		return fmt.Errorf("%s is not member %s any more", step.Name, step.ID)
 	case report.State != memberapi.StateHalted || v.Halted != step.Grant || report.Log == nil || *report.Log != step.Log:
 		return fmt.Errorf("%s is not halted where it was seen", step.Name)
 	}
-	if err := a.record(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.Survivor = step.ID.String() }); err != nil {
+	if err := a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.Survivor = step.ID.String() }); err != nil {
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.SurviveRequest{
 		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.Grant, Log: step.Log,
 	})
-	return retryUnanswered(err)
+	return wrapAgentError(err)
 }
 
-// cancelRestore forgets a restore from a survivor.
+// cancelRestore clears the record of a survivor restore.
 func (a *Actor) cancelRestore(ctx context.Context, s *Scope, step action.CancelRestore) error {
-	r := restoreUnderWay(s.Cluster)
+	r := activeRestore(s.Cluster)
 	if r == nil || r.Name != step.Name || r.Source != v1alpha1.RestoreFromSurvivor {
 		return errors.New("there is no restore from a survivor to forget")
 	}
-	return a.record(ctx, s, step, forgetRestore)
+	return a.recordIntent(ctx, s, step, clearRestoreRecord)
 }
 
-// createRestore makes the EtcdRestore of spec.quorumLoss. Its name tells the one loss
-// of quorum from the next: made again it is the same.
+// createRestore creates the EtcdRestore that spec.quorumLoss requests. The name is unique to one loss of quorum, so
+// the action is idempotent.
 func (a *Actor) createRestore(ctx context.Context, s *Scope, _ action.CreateRestore) error {
 	if s.Cluster.Spec.QuorumLoss != v1alpha1.QuorumLossSurvivor {
 		return errors.New("spec.quorumLoss is not Survivor")
 	}
-	if err := a.create(ctx, resource.SurvivorRestore(s.Cluster)); err != nil {
+	if err := a.createIfMissing(ctx, resource.SurvivorRestore(s.Cluster)); err != nil {
 		return fmt.Errorf("create EtcdRestore: %w", err)
 	}
 	return nil

@@ -9,44 +9,43 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// prepareMember has a member prepare for another release line.
+// prepareMember asks an agent to prepare for another etcd minor version.
 func (a *Actor) prepareMember(ctx context.Context, s *Scope, step action.PrepareMember) error {
 	return a.sendPrepare(ctx, s, step.Name, step.To)
 }
 
-// endPreparation has a member end that.
+// endPreparation asks an agent to stop preparing for another etcd minor version.
 func (a *Actor) endPreparation(ctx context.Context, s *Scope, step action.EndPreparation) error {
 	return a.sendPrepare(ctx, s, step.Name, "")
 }
 
-func (a *Actor) sendPrepare(ctx context.Context, s *Scope, name etcd.MemberName, to string) error {
-	report, err := a.reportAgain(ctx, s, name)
+func (a *Actor) sendPrepare(ctx context.Context, s *Scope, name etcd.MemberName, targetVersion string) error {
+	report, err := a.refreshReport(ctx, s, name)
 	if err != nil {
 		return err
 	}
 	if report.Etcd == nil {
 		return notYetf("%s does not run etcd", name)
 	}
-	request := memberapi.PrepareRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, To: to}
+	request := memberapi.PrepareRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, To: targetVersion}
 	if _, err := a.Agents.Client(s.Agents[name]).Prepare(ctx, request); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	return nil
 }
 
-// downgrade tells etcd that the cluster goes back to a release line. etcd itself
-// looks whether it can.
+// downgrade starts etcd's downgrade to an earlier minor version. etcd validates the target version itself.
 func (a *Actor) downgrade(ctx context.Context, s *Scope, step action.Downgrade) error {
-	if _, err := a.memberList(ctx, s); err != nil {
+	if _, err := a.fetchMemberList(ctx, s); err != nil {
 		return err
 	}
-	return retryable(s.Etcd.Downgrade(ctx, step.To))
+	return wrapEtcdError(s.Etcd.Downgrade(ctx, step.To))
 }
 
-// cancelDowngrade tells etcd that it does not.
+// cancelDowngrade cancels the downgrade that is in progress in etcd.
 func (a *Actor) cancelDowngrade(ctx context.Context, s *Scope, _ action.CancelDowngrade) error {
-	if _, err := a.memberList(ctx, s); err != nil {
+	if _, err := a.fetchMemberList(ctx, s); err != nil {
 		return err
 	}
-	return retryable(s.Etcd.CancelDowngrade(ctx))
+	return wrapEtcdError(s.Etcd.CancelDowngrade(ctx))
 }

@@ -12,64 +12,64 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// create leaves an object alone that is there: the cache may be behind.
-func (a *Actor) create(ctx context.Context, o client.Object, options ...client.CreateOption) error {
+// createIfMissing creates an object and ignores AlreadyExists, because the cache may be stale.
+func (a *Actor) createIfMissing(ctx context.Context, o client.Object, options ...client.CreateOption) error {
 	return client.IgnoreAlreadyExists(a.Client.Create(ctx, o, append(options, client.FieldOwner(FieldManager))...))
 }
 
 func (a *Actor) createJob(ctx context.Context, job *batchv1.Job, options ...client.CreateOption) error {
-	if err := a.create(ctx, job, options...); err != nil {
+	if err := a.createIfMissing(ctx, job, options...); err != nil {
 		return fmt.Errorf("create Job %q: %w", job.Name, err)
 	}
 	return nil
 }
 
-// patch changes an object only as it was read.
-func (a *Actor) patch(ctx context.Context, was, is client.Object) error {
-	return a.Client.Patch(ctx, is, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
+// patch sends the difference between base and modified as a merge patch with optimistic locking.
+func (a *Actor) patch(ctx context.Context, base, modified client.Object) error {
+	return a.Client.Patch(ctx, modified, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
 }
 
-// patchStatus is patch for the status.
-func (a *Actor) patchStatus(ctx context.Context, was, is client.Object) error {
-	return a.Client.Status().Patch(ctx, is, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
+// patchStatus is like patch for the status subresource.
+func (a *Actor) patchStatus(ctx context.Context, base, modified client.Object) error {
+	return a.Client.Status().Patch(ctx, modified, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
 }
 
-func (a *Actor) annotate(ctx context.Context, claim *corev1.PersistentVolumeClaim, change func(map[string]string)) error {
-	base := claim.DeepCopy()
-	if claim.Annotations == nil {
-		claim.Annotations = map[string]string{}
+func (a *Actor) annotatePVC(ctx context.Context, pvc *corev1.PersistentVolumeClaim, mutate func(map[string]string)) error {
+	base := pvc.DeepCopy()
+	if pvc.Annotations == nil {
+		pvc.Annotations = map[string]string{}
 	}
-	change(claim.Annotations)
-	if err := a.patch(ctx, base, claim); err != nil {
-		return fmt.Errorf("annotate claim %s: %w", claim.Name, err)
+	mutate(pvc.Annotations)
+	if err := a.patch(ctx, base, pvc); err != nil {
+		return fmt.Errorf("annotate claim %s: %w", pvc.Name, err)
 	}
 	return nil
 }
 
-// annotateClaimOf sets one annotation on the very claim that was seen of a member, if there is one.
-func (a *Actor) annotateClaimOf(ctx context.Context, s *Scope, name etcd.MemberName, key, value string) error {
-	claim, err := a.liveClaim(ctx, s, name)
-	if err != nil || claim == nil {
+// annotateMemberPVC sets one annotation on a member's observed PVC. It does nothing if the PVC does not exist.
+func (a *Actor) annotateMemberPVC(ctx context.Context, s *Scope, name etcd.MemberName, key, value string) error {
+	pvc, err := a.getLivePVC(ctx, s, name)
+	if err != nil || pvc == nil {
 		return err
 	}
-	return a.annotate(ctx, claim, func(annotations map[string]string) { annotations[key] = value })
+	return a.annotatePVC(ctx, pvc, func(annotations map[string]string) { annotations[key] = value })
 }
 
-// asRead lets a deletion hit the object as it was read, and nothing that has changed or
-// come in its place since.
-func asRead(o client.Object) client.Preconditions {
+// preconditionsFor returns preconditions that make a delete request fail if the object was modified or recreated after
+// it was read.
+func preconditionsFor(o client.Object) client.Preconditions {
 	return client.Preconditions{UID: new(o.GetUID()), ResourceVersion: new(o.GetResourceVersion())}
 }
 
-// deleteAsRead deletes an object only as it was read. It may be gone already.
-func (a *Actor) deleteAsRead(ctx context.Context, o client.Object, options ...client.DeleteOption) error {
-	if err := a.Client.Delete(ctx, o, append(options, asRead(o))...); client.IgnoreNotFound(err) != nil {
+// deleteIfUnchanged deletes an object, and returns a conflict if it has changed since it was read. It ignores NotFound.
+func (a *Actor) deleteIfUnchanged(ctx context.Context, o client.Object, options ...client.DeleteOption) error {
+	if err := a.Client.Delete(ctx, o, append(options, preconditionsFor(o))...); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete %s: %w", o.GetName(), err)
 	}
 	return nil
 }
 
-// deleteJob deletes that very Job, however far it has come, and its pods after it.
+// deleteJob deletes the Job with this UID regardless of its progress. Its pods are deleted in the background.
 func (a *Actor) deleteJob(ctx context.Context, job *batchv1.Job) error {
 	err := a.Client.Delete(ctx, job, client.Preconditions{UID: &job.UID}, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	if client.IgnoreNotFound(err) != nil {

@@ -12,15 +12,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// stages are pki's, by the planner's names.
-var stages = map[state.RotationStage]pki.Stage{
+// pkiStages maps the planner's rotation stages to those of package pki.
+var pkiStages = map[state.RotationStage]pki.Stage{
 	state.RotationNotBegun: pki.NotBegun, state.RotationAnnounced: pki.Announced, state.RotationRetiring: pki.Retiring,
 }
 
-// rotateAuthorities takes each authority one stage further, from what its Secret holds at
-// this moment. One that has come further already stays.
+// rotateAuthorities advances each CA by one rotation stage, based on the live content of its Secret. A CA that has
+// already advanced is left unchanged.
 func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.RotateAuthorities) error {
-	from, ok := stages[step.From]
+	from, ok := pkiStages[step.From]
 	if !ok {
 		return fmt.Errorf("no CA rotation step follows %s", step.From)
 	}
@@ -28,28 +28,28 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.Rot
 	if err != nil {
 		return err
 	}
-	if now := s.PKI.Stage(contents, step.Name); now != from {
-		return notYetf("the rotation has come to %s", now)
+	if current := s.PKI.Stage(contents, step.Name); current != from {
+		return notYetf("the rotation has come to %s", current)
 	}
 	for _, kind := range s.PKI.CAs() {
-		turned, err := pki.Turn(s.PKI, kind, from, step.Name, contents, a.Now())
+		advanced, err := pki.Turn(s.PKI, kind, from, step.Name, contents, a.Now())
 		if err != nil {
 			return err
 		}
-		if maps.EqualFunc(turned, contents[kind], bytes.Equal) {
+		if maps.EqualFunc(advanced, contents[kind], bytes.Equal) {
 			continue
 		}
-		if err := a.writeSecret(ctx, s.Cluster, kind, turned, live[kind]); err != nil {
+		if err := a.writeSecret(ctx, s.Cluster, kind, advanced, live[kind]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// replaceAuthorities makes the whole PKI anew. The authorities that are lost are
-// written last: cut short before, the same is done again.
+// replaceAuthorities regenerates all CAs and certificates. The lost CAs are written last, so that the planner repeats
+// the action after an interruption.
 func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.ReplaceAuthorities) error {
-	pods, err := a.pods(ctx, s.Cluster)
+	pods, err := a.listPods(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.Re
 		contents[kind][pki.KeyRotation] = []byte(step.Name)
 	}
 	kinds := s.PKI.Kinds()
-	slices.SortStableFunc(kinds, func(x, y pki.Kind) int { return order(x, lost) - order(y, lost) })
+	slices.SortStableFunc(kinds, func(x, y pki.Kind) int { return writeOrder(x, lost) - writeOrder(y, lost) })
 	for _, kind := range kinds {
 		if !kind.IsCA() {
 			delete(contents, kind)
@@ -84,7 +84,8 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.Re
 	return nil
 }
 
-func order(kind pki.Kind, lost map[pki.Kind]bool) int {
+// writeOrder is the sort key of replaceAuthorities: certificates first, then usable CAs, then lost CAs.
+func writeOrder(kind pki.Kind, lost map[pki.Kind]bool) int {
 	switch {
 	case !kind.IsCA():
 		return 0
