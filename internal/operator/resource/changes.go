@@ -12,56 +12,56 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// changes says in one clause how two inputs differ, field by field. It quotes
-// values of etcd's own settings only: what is in env may be a secret.
-func changes(have, want restartInputs) state.Changes {
-	return differences("", fields(have), fields(want))
+// diffInputs returns the fields in which two inputs differ. It quotes values only for the version and for etcd
+// settings, because environment variables may hold secrets.
+func diffInputs(have, want restartInputs) state.Changes {
+	return diffMaps("", inputsToMap(have), inputsToMap(want))
 }
 
-func fields(in restartInputs) map[string]any {
+func inputsToMap(in restartInputs) map[string]any {
 	content := map[string]any{}
-	if err := json.Unmarshal(encode(in), &content); err != nil {
-		panic(err) // it was just encoded
+	if err := json.Unmarshal(mustMarshal(in), &content); err != nil {
+		panic(err) // Unreachable: the value was just encoded.
 	}
 	return content
 }
 
-// differences lists what differs below a path.
-func differences(path string, have, want map[string]any) state.Changes {
-	var found state.Changes
-	for _, key := range union(have, want) {
-		at := strings.TrimPrefix(path+"."+key, ".")
+// diffMaps recursively lists the differences between two JSON objects at path.
+func diffMaps(path string, have, want map[string]any) state.Changes {
+	var diff state.Changes
+	for _, key := range sortedKeyUnion(have, want) {
+		fieldPath := strings.TrimPrefix(path+"."+key, ".")
 		a, b := have[key], want[key]
 		if reflect.DeepEqual(a, b) {
 			continue
 		}
-		// Which part of a pod's affinity differs says nothing to anybody.
-		if inner := !strings.HasPrefix(at, "podTemplate."); inner && (asMap(a) != nil || asMap(b) != nil) {
-			found = append(found, differences(at, asMap(a), asMap(b))...)
+		// Report each buildPodTemplate field as one change. The exact path within an affinity, for example, does not help users.
+		if recurse := !strings.HasPrefix(fieldPath, "podTemplate."); recurse && (asMap(a) != nil || asMap(b) != nil) {
+			diff = append(diff, diffMaps(fieldPath, asMap(a), asMap(b))...)
 			continue
 		}
-		found = append(found, difference(at, a, b))
+		diff = append(diff, describeChange(fieldPath, a, b))
 	}
-	return found
+	return diff
 }
 
-func difference(at string, have, want any) state.Change {
+func describeChange(path string, have, want any) state.Change {
 	switch {
-	case at == "quotaBytes":
-		return state.Change{Field: "spec.etcd.quotaBackend", Detail: size(have) + " -> " + size(want)}
-	case at == "plaintext":
+	case path == "quotaBytes":
+		return state.Change{Field: "spec.etcd.quotaBackend", Detail: formatSize(have) + " -> " + formatSize(want)}
+	case path == "plaintext":
 		return state.Change{Field: "spec.tls.disabled"}
-	case at == "version" || strings.HasPrefix(at, "etcd."):
-		return state.Change{Field: state.Field("spec." + at), Detail: value(have) + " -> " + value(want)}
+	case path == "version" || strings.HasPrefix(path, "etcd."):
+		return state.Change{Field: state.Field("spec." + path), Detail: formatValue(have) + " -> " + formatValue(want)}
 	default:
-		return state.Change{Field: state.Field("spec." + at)}
+		return state.Change{Field: state.Field("spec." + path)}
 	}
 }
 
-// maxValue is how much of a value is quoted.
-const maxValue = 60
+// maxQuotedBytes is the length at which a quoted value is truncated.
+const maxQuotedBytes = 60
 
-func value(v any) string {
+func formatValue(v any) string {
 	if v == nil {
 		return "default"
 	}
@@ -69,13 +69,13 @@ func value(v any) string {
 	if number, ok := v.(float64); ok {
 		text = fmt.Sprintf("%.0f", number)
 	}
-	if len(text) > maxValue {
-		text = text[:maxValue] + "..."
+	if len(text) > maxQuotedBytes {
+		text = text[:maxQuotedBytes] + "..."
 	}
 	return text
 }
 
-func size(v any) string {
+func formatSize(v any) string {
 	bytes, _ := v.(float64)
 	return resource.NewQuantity(int64(bytes), resource.BinarySI).String()
 }
@@ -85,6 +85,6 @@ func asMap(v any) map[string]any {
 	return m
 }
 
-func union(a, b map[string]any) []string {
+func sortedKeyUnion(a, b map[string]any) []string {
 	return sets.List(sets.KeySet(a).Union(sets.KeySet(b)))
 }

@@ -9,35 +9,35 @@ import (
 	"strings"
 )
 
-// hugeExponent is a quantity that takes minutes and gigabytes to decode. None that Quorate writes has an
-// exponent.
-var hugeExponent = regexp.MustCompile(`^[+-]?[0-9.]+[eE][+-]?[0-9]{3,}$`)
+// hugeExponentPattern matches quantities that take minutes and gigabytes of memory to parse. Quorate never writes a
+// quantity with an exponent.
+var hugeExponentPattern = regexp.MustCompile(`^[+-]?[0-9.]+[eE][+-]?[0-9]{3,}$`)
 
-// decodeNote reads what Quorate has written into an annotation. Whoever may change the object may have put
-// anything there.
-func decodeNote(text string, into any) error {
-	var loose any
-	if err := json.Unmarshal([]byte(text), &loose); err != nil {
+// decodeAnnotation decodes a JSON annotation that Quorate wrote. The text is untrusted, because any user who can edit
+// the object can change it.
+func decodeAnnotation(text string, into any) error {
+	var untyped any
+	if err := json.Unmarshal([]byte(text), &untyped); err != nil {
 		return err
 	}
-	if isHuge(loose) {
+	if hasHugeQuantity(untyped) {
 		return errors.New("it has a quantity that nobody means")
 	}
-	once, err := json.Marshal(loose) // of keys that stand there twice one is left
+	normalized, err := json.Marshal(untyped) // Encoding again drops duplicate keys, which the check above has not seen.
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(once, into)
+	return json.Unmarshal(normalized, into)
 }
 
-func isHuge(value any) bool {
+func hasHugeQuantity(value any) bool {
 	switch value := value.(type) {
 	case string:
-		return hugeExponent.MatchString(strings.TrimSpace(value)) // as a quantity trims it
+		return hugeExponentPattern.MatchString(strings.TrimSpace(value)) // Quantity.UnmarshalJSON trims spaces too.
 	case []any:
-		return slices.ContainsFunc(value, isHuge)
+		return slices.ContainsFunc(value, hasHugeQuantity)
 	case map[string]any:
-		return slices.ContainsFunc(slices.Collect(maps.Values(value)), isHuge)
+		return slices.ContainsFunc(slices.Collect(maps.Values(value)), hasHugeQuantity)
 	}
 	return false
 }

@@ -8,29 +8,29 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A tenant changes the annotations of their own pod. To decode such a quantity takes minutes, and the memory
-// of the operator.
+// TestHugeQuantity verifies that a tenant cannot exhaust the operator's CPU and memory by writing a quantity with a
+// huge exponent into a pod annotation.
 func TestHugeQuantity(t *testing.T) {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{}}}
-	ended := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(ended)
-		for _, note := range []string{
+		defer close(done)
+		for _, annotation := range []string{
 			`{"resources":{"limits":{"cpu":"1e-999999999"}}}`,
 			`{"resources":{"limits":{"cpu":" 1e-999999999"}}}`,
 			`{"resources":{"limits":{"cpu":"1e-999999999\u00a0"}}}`,
 			`{"resources":{"limits":{"cpu":"1e-999999999","cpu":"1"}},"Resources":{"requests":{"cpu":"1E+999999999"}}}`,
 		} {
-			pod.Annotations[AnnotationInPlace], pod.Annotations[AnnotationInputs] = note, note
-			if _, ok := bears(pod); ok && note[len(note)-3] != '1' {
-				t.Errorf("%s is taken", note)
+			pod.Annotations[AnnotationInPlace], pod.Annotations[AnnotationInputs] = annotation, annotation
+			if _, ok := readInPlaceInputs(pod); ok && annotation[len(annotation)-3] != '1' {
+				t.Errorf("%s was accepted", annotation)
 			}
-			madeFrom(pod.Annotations)
+			readRestartInputs(pod.Annotations)
 		}
 	}()
 	select {
-	case <-ended:
+	case <-done:
 	case <-time.After(10 * time.Second):
-		t.Fatal("it is still decoding")
+		t.Fatal("decoding timed out")
 	}
 }

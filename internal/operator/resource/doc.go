@@ -1,12 +1,9 @@
-// Package resource builds the Kubernetes objects of a cluster from its
-// EtcdCluster: pure functions, no client, no clock. It also says whether a
-// live object still is what was built (Drift), and whether a pod must restart
-// (RestartHash).
+// Package resource builds the Kubernetes objects for clusters, backups and restores. Its functions are pure: they use
+// no client and no clock. It also reports whether a live object has drifted from the built one (FindDrift), and
+// whether a pod must restart (RestartHash).
 //
-// It imports the API types, internal/lib/etcd, internal/lib/pki for what the Secrets
-// are called and hold, and Kubernetes' own types. It never imports plan,
-// observe, act or a client.
+// It takes the names and contents of Secrets from internal/lib/pki, and describes changes with the types of
+// plan/state. It never imports plan, observe or act.
 //
-// Every builder sets kind and apiVersion, so that its object can be applied
-// as it is, and seals it with the hash of what was built.
+// The builders of applied objects set kind and apiVersion, and store a hash of the built content in an annotation.
 package resource

@@ -11,25 +11,23 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// Drift says where a live object lacks what was built, by path; empty when it
-// has it all. What the server or others added is no drift, so an untouched
-// object never drifts; a field that is no longer built shows in the annotation
-// with the applied hash.
+// FindDrift returns the path of the first field in which live does not match want, or "" if there is none. Fields that
+// the API server or other managers added are not drift, so an untouched object never drifts. A field that is no longer
+// built shows up as a difference in the applied-hash annotation.
 //
-// It finds exactly what an apply of want would fix, neither less nor more:
-// otherwise the operator would overlook, or write for ever. Hence the lists
-// and maps below are those of server-side apply.
+// FindDrift must find exactly the differences that applying want would fix. Otherwise the operator would miss drift or
+// write forever. It therefore compares lists and maps as server-side apply does.
 //
-// The reason never quotes text: it goes into Events, and env may hold secrets.
-func Drift(live, want Object) string {
+// The result never quotes string values, because it is used in Events and environment variables may hold secrets.
+func Drift /*=>FindDrift*/ (live, want Object) string {
 	if reflect.TypeOf(live) != reflect.TypeOf(want) {
 		return "kind"
 	}
-	return subset("", decided(live), decided(want))
+	return compareSubset("", builtFields(live), builtFields(want))
 }
 
-// mergeKeys are the lists, by path, that server-side apply merges by key:
-// entries of others stay. Every other list is one value.
+// mergeKeys holds, by path, the keys of the lists that server-side apply merges. Entries of other managers stay in
+// these lists. All other lists are atomic.
 var mergeKeys = map[string][]string{
 	"metadata.ownerReferences":                       {"uid"},
 	"spec.ports":                                     {"port", "protocol"},
@@ -43,16 +41,15 @@ var mergeKeys = map[string][]string{
 	"spec.template.spec.volumes":                     {"name"},
 }
 
-// defaultedLists are lists that are one value, whose entries the server
-// completes with defaults.
+// defaultedLists are atomic lists whose entries the API server fills with defaults.
 var defaultedLists = []string{"spec.volumeClaimTemplates"}
 
-// atomicMaps are the maps, by the last part of their path, that server-side
-// apply replaces whole: an entry more selects something else.
+// atomicMaps names the map fields that server-side apply replaces completely. In a selector, an additional entry
+// changes the meaning.
 var atomicMaps = []string{"selector", "labelSelector", "podSelector", "namespaceSelector", "nodeSelector"}
 
-// compare returns the path of the first difference.
-func compare(path string, live, want any) string {
+// compareValues returns the path of the first difference, or "".
+func compareValues(path string, live, want any) string {
 	switch want := want.(type) {
 	case nil:
 		return ""
@@ -62,9 +59,9 @@ func compare(path string, live, want any) string {
 		case !ok:
 			return path
 		case slices.Contains(atomicMaps, path[strings.LastIndex(path, ".")+1:]):
-			return exact(path, have, want)
+			return compareExact(path, have, want)
 		}
-		return subset(path, have, want)
+		return compareSubset(path, have, want)
 	case []any:
 		have, _ := live.([]any)
 		return compareLists(path, have, want)
@@ -73,52 +70,52 @@ func compare(path string, live, want any) string {
 	}
 }
 
-// subset looks at what want has; what only live has is not ours.
-func subset(path string, live, want map[string]any) string {
+// compareSubset compares only the fields that want has. Quorate does not own the other fields of live.
+func compareSubset(path string, live, want map[string]any) string {
 	for _, field := range sortedKeys(want) {
 		if want[field] == nil {
 			continue
 		}
-		at := join(path, field)
-		if !has(live, field) {
-			return at
+		fieldPath := joinPath(path, field)
+		if !hasField(live, field) {
+			return fieldPath
 		}
-		if found := compare(at, live[field], want[field]); found != "" {
-			return found
+		if drift := compareValues(fieldPath, live[field], want[field]); drift != "" {
+			return drift
 		}
 	}
 	return ""
 }
 
 func compareLists(path string, live, want []any) string {
-	if keys := mergeKeys[indexless(path)]; keys != nil {
-		return mergeList(path, keys, live, want)
+	if keys := mergeKeys[stripIndexes(path)]; keys != nil {
+		return compareKeyedLists(path, keys, live, want)
 	}
 	if !slices.Contains(defaultedLists, path) {
-		return exact(path, live, want)
+		return compareExact(path, live, want)
 	}
 	if len(live) != len(want) {
 		return path
 	}
 	for i := range want {
-		if found := compare(fmt.Sprintf("%s[%d]", path, i), live[i], want[i]); found != "" {
-			return found
+		if drift := compareValues(fmt.Sprintf("%s[%d]", path, i), live[i], want[i]); drift != "" {
+			return drift
 		}
 	}
 	return ""
 }
 
-// mergeList matches entries by key; their order means nothing.
-func mergeList(path string, keys []string, live, want []any) string {
+// compareKeyedLists matches entries by their merge keys, and ignores their order.
+func compareKeyedLists(path string, keys []string, live, want []any) string {
 	for _, w := range want {
 		key := entryKey(w, keys)
-		at := fmt.Sprintf("%s[%s]", path, key)
+		entryPath := fmt.Sprintf("%s[%s]", path, key)
 		i := slices.IndexFunc(live, func(l any) bool { return entryKey(l, keys) == key })
 		if i < 0 {
-			return at
+			return entryPath
 		}
-		if found := compare(at, live[i], w); found != "" {
-			return found
+		if drift := compareValues(entryPath, live[i], w); drift != "" {
+			return drift
 		}
 	}
 	return ""
@@ -133,16 +130,16 @@ func entryKey(entry any, keys []string) string {
 	return strings.Join(parts, ",")
 }
 
-func exact(path string, live, want any) string {
+func compareExact(path string, live, want any) string {
 	if reflect.DeepEqual(live, want) {
 		return ""
 	}
 	return path
 }
 
-// compareScalars compares amounts of resources by value, all else as it is.
+// compareScalars compares resource quantities numerically, and all other values literally.
 func compareScalars(path string, live, want any) string {
-	if live == want || isAmount(path) && sameAmount(live, want) {
+	if live == want || isQuantityPath(path) && isSameQuantity(live, want) {
 		return ""
 	}
 	switch want.(type) {
@@ -152,23 +149,23 @@ func compareScalars(path string, live, want any) string {
 	return path
 }
 
-var amounts = regexp.MustCompile(`\.(requests|limits)[.\[]|\.divisor$`)
+var quantityPathPattern = regexp.MustCompile(`\.(requests|limits)[.\[]|\.divisor$`)
 
-func isAmount(path string) bool { return amounts.MatchString(path) }
+func isQuantityPath(path string) bool { return quantityPathPattern.MatchString(path) }
 
-func sameAmount(live, want any) bool {
+func isSameQuantity(live, want any) bool {
 	a, errA := resource.ParseQuantity(fmt.Sprint(live))
 	b, errB := resource.ParseQuantity(fmt.Sprint(want))
 	return errA == nil && errB == nil && a.Cmp(b) == 0
 }
 
-var index = regexp.MustCompile(`\[[^\]]*\]`)
+var indexPattern = regexp.MustCompile(`\[[^\]]*\]`)
 
-// indexless returns a path without the entries of lists that it goes through.
-func indexless(path string) string { return index.ReplaceAllString(path, "") }
+// stripIndexes removes all "[...]" parts from a path.
+func stripIndexes(path string) string { return indexPattern.ReplaceAllString(path, "") }
 
-// join appends a field to a path. One with dots, as labels have, is an entry.
-func join(path, field string) string {
+// joinPath appends a field to a path. A field that contains a dot or a slash, such as a label key, is put in brackets.
+func joinPath(path, field string) string {
 	switch {
 	case path == "":
 		return field
@@ -178,6 +175,6 @@ func join(path, field string) string {
 	return path + "." + field
 }
 
-func has(m map[string]any, field string) bool { return m[field] != nil }
+func hasField(m map[string]any, field string) bool { return m[field] != nil }
 
 func sortedKeys(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) }

@@ -20,13 +20,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// live returns what a real API server (kube-apiserver 1.37.2) made of the
-// objects of a story, with all its defaults: see record_test.go.
-func live(t *testing.T, name string, objects []client.Object) []client.Object {
+// loadLiveObjects returns the objects of a golden case as a real API server (kube-apiserver 1.37.2) stored them, with
+// all defaults. See record_test.go.
+func loadLiveObjects(t *testing.T, name string, objects []client.Object) []client.Object {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", "live", name+".yaml"))
 	must(t, err)
-	var all []client.Object
+	var loaded []client.Object
 	recorded := bytes.Split(bytes.TrimPrefix(text, []byte("---\n")), []byte("\n---\n"))
 	if len(recorded) != len(objects) {
 		t.Fatalf("%s: %d objects recorded, %d built", name, len(recorded), len(objects))
@@ -34,16 +34,17 @@ func live(t *testing.T, name string, objects []client.Object) []client.Object {
 	for i, document := range recorded {
 		obj := resource.EmptyLike(objects[i])
 		must(t, yaml.UnmarshalStrict(document, obj))
-		all = append(all, obj)
+		loaded = append(loaded, obj)
 	}
-	return all
+	return loaded
 }
 
-// Steady means silent: what the server added is no drift.
+// TestUntouchedNeverDrifts verifies that the API server's defaults are not drift, so that the operator writes nothing
+// in steady state.
 func TestUntouchedNeverDrifts(t *testing.T) {
-	for name, in := range stories() {
-		objects := resource.Objects(in)
-		for i, got := range live(t, name, objects) {
+	for name, in := range goldenCases() {
+		objects := resource.BuildObjects(in)
+		for i, got := range loadLiveObjects(t, name, objects) {
 			if reason := resource.Drift(got, objects[i]); reason != "" {
 				t.Errorf("%s: %T: drift at %s", name, got, reason)
 			}
@@ -58,20 +59,20 @@ func TestDriftOfStatefulSet(t *testing.T) {
 	type set = *appsv1.StatefulSet
 	member := func(s set) *corev1.Container { return &s.Spec.Template.Spec.Containers[0] }
 	for _, tc := range []struct {
-		name  string
-		touch func(set)
-		want  string
+		name   string
+		mutate func(set)
+		want   string
 	}{
 		{"status", func(s set) { s.Status.Replicas = 3 }, ""},
-		{"a label of others", func(s set) { s.Labels["theirs"] = "1" }, ""},
-		{"an annotation of others", func(s set) { s.Annotations["theirs"] = "1" }, ""},
+		{"foreign label", func(s set) { s.Labels["theirs"] = "1" }, ""},
+		{"foreign annotation", func(s set) { s.Annotations["theirs"] = "1" }, ""},
 		{"kubectl rollout restart", func(s set) { s.Spec.Template.Annotations["kubectl.kubernetes.io/restartedAt"] = "now" }, ""},
-		{"a sidecar of others", func(s set) {
+		{"foreign sidecar", func(s set) {
 			s.Spec.Template.Spec.Containers = append([]corev1.Container{{Name: "proxy"}}, s.Spec.Template.Spec.Containers...)
 		}, ""},
-		{"an env of others", func(s set) { member(s).Env = append(member(s).Env, corev1.EnvVar{Name: "A"}) }, ""},
-		{"an owner of others", func(s set) { s.OwnerReferences = append(s.OwnerReferences, s.OwnerReferences[0]) }, ""},
-		{"an amount written otherwise", func(s set) {
+		{"foreign env variable", func(s set) { member(s).Env = append(member(s).Env, corev1.EnvVar{Name: "A"}) }, ""},
+		{"additional owner", func(s set) { s.OwnerReferences = append(s.OwnerReferences, s.OwnerReferences[0]) }, ""},
+		{"equal quantity in another format", func(s set) {
 			member(s).Resources.Requests[corev1.ResourceMemory] = kresource.MustParse("268435456")
 			s.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests[corev1.ResourceStorage] = kresource.MustParse("8192Mi")
 		}, ""},
@@ -83,10 +84,13 @@ func TestDriftOfStatefulSet(t *testing.T) {
 		{"container gone", func(s set) { member(s).Name = "other" }, "spec.template.spec.containers[member]"},
 		{"env gone", func(s set) { member(s).Env = member(s).Env[1:] }, "spec.template.spec.containers[member].env[POD_NAME]"},
 		{"probe", func(s set) { member(s).ReadinessProbe.PeriodSeconds = 60 }, "spec.template.spec.containers[member].readinessProbe.periodSeconds is 60, not 1"},
-		{"security", func(s set) { member(s).SecurityContext.ReadOnlyRootFilesystem = new(false) }, "spec.template.spec.containers[member].securityContext.readOnlyRootFilesystem is false, not true"},
-		{"amount", func(s set) { member(s).Resources.Requests[corev1.ResourceCPU] = kresource.MustParse("2") }, "spec.template.spec.containers[member].resources.requests.cpu"},
+		{"security", func(s set) { member(s).SecurityContext.ReadOnlyRootFilesystem = new(false) },
+			"spec.template.spec.containers[member].securityContext.readOnlyRootFilesystem is false, not true"},
+		{"amount", func(s set) { member(s).Resources.Requests[corev1.ResourceCPU] = kresource.MustParse("2") },
+			"spec.template.spec.containers[member].resources.requests.cpu"},
 		{"volume", func(s set) { s.Spec.Template.Spec.Volumes[0].Secret = nil }, "spec.template.spec.volumes[tls].secret"},
-		{"spread", func(s set) { s.Spec.Template.Spec.TopologySpreadConstraints[0].MaxSkew = 3 }, "spec.template.spec.topologySpreadConstraints[kubernetes.io/hostname,DoNotSchedule].maxSkew is 3, not 1"},
+		{"spread", func(s set) { s.Spec.Template.Spec.TopologySpreadConstraints[0].MaxSkew = 3 },
+			"spec.template.spec.topologySpreadConstraints[kubernetes.io/hostname,DoNotSchedule].maxSkew is 3, not 1"},
 		{"spread's selector", func(s set) {
 			s.Spec.Template.Spec.TopologySpreadConstraints[0].LabelSelector.MatchLabels["a"] = "b"
 		}, "spec.template.spec.topologySpreadConstraints[kubernetes.io/hostname,DoNotSchedule].labelSelector"},
@@ -97,13 +101,14 @@ func TestDriftOfStatefulSet(t *testing.T) {
 		{"label", func(s set) { delete(s.Labels, v1alpha1.LabelCluster) }, "metadata.labels[etcd.quorate.dev/cluster]"},
 		{"pod label", func(s set) { s.Spec.Template.Labels[v1alpha1.LabelServing] = "false" }, "spec.template.metadata.labels[etcd.quorate.dev/serving]"},
 		{"owner", func(s set) { s.OwnerReferences[0].UID = "other" }, "metadata.ownerReferences[0a1b2c3d-0000-4000-8000-000000000001]"},
-		{"a field that is no longer built", func(s set) { s.Annotations[v1alpha1.AnnotationAppliedHash] = "old" }, "metadata.annotations[etcd.quorate.dev/applied-hash]"},
+		{"a field that is no longer built", func(s set) { s.Annotations[v1alpha1.AnnotationAppliedHash] = "old" },
+			"metadata.annotations[etcd.quorate.dev/applied-hash]"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			want := resource.StatefulSet(inputs())
-			objects := resource.Objects(inputs())
-			got := live(t, "default", objects)[len(objects)-1].(set)
-			tc.touch(got)
+			want := resource.StatefulSet(defaultInputs())
+			objects := resource.BuildObjects(defaultInputs())
+			got := loadLiveObjects(t, "default", objects)[len(objects)-1].(set)
+			tc.mutate(got)
 			if reason := resource.Drift(got, want); reason != tc.want {
 				t.Errorf("drift %q, want %q", reason, tc.want)
 			}
@@ -111,22 +116,22 @@ func TestDriftOfStatefulSet(t *testing.T) {
 	}
 }
 
-func TestDriftOfTheOthers(t *testing.T) {
-	objects := resource.Objects(inputs())
-	const peers, clients, policy, budget = 0, 1, 2, 3 // their places in objects
+func TestDriftOfServicesAndPolicies(t *testing.T) {
+	objects := resource.BuildObjects(defaultInputs())
+	const peers, clients, policy, budget = 0, 1, 2, 3 // These are indexes into objects.
 	service := func(o client.Object) *corev1.ServiceSpec { return &o.(*corev1.Service).Spec }
 	rules := func(o client.Object) *networkingv1.NetworkPolicySpec { return &o.(*networkingv1.NetworkPolicy).Spec }
-	keeps := func(n intstr.IntOrString) func(client.Object) {
+	setMinAvailable := func(n intstr.IntOrString) func(client.Object) {
 		return func(o client.Object) { o.(*policyv1.PodDisruptionBudget).Spec.MinAvailable = &n }
 	}
 	for _, tc := range []struct {
-		name  string
-		of    int
-		touch func(client.Object)
-		want  string
+		name        string
+		objectIndex int
+		mutate      func(client.Object)
+		want        string
 	}{
-		{"an address of the server", clients, func(o client.Object) { service(o).ClusterIP = "10.96.0.7" }, ""},
-		{"a port of others", clients, func(o client.Object) {
+		{"allocated cluster IP", clients, func(o client.Object) { service(o).ClusterIP = "10.96.0.7" }, ""},
+		{"foreign port", clients, func(o client.Object) {
 			service(o).Ports = append([]corev1.ServicePort{{Name: "x", Port: 1, Protocol: "TCP"}}, service(o).Ports...)
 		}, ""},
 		{"a node port", clients, func(o client.Object) { service(o).Ports[0].NodePort = 30000 }, ""},
@@ -136,16 +141,16 @@ func TestDriftOfTheOthers(t *testing.T) {
 		{"port", peers, func(o client.Object) { service(o).Ports[0].TargetPort = intstr.FromInt32(1) }, "spec.ports[2380,TCP].targetPort is 1, not 2380"},
 		{"hidden peers", peers, func(o client.Object) { service(o).PublishNotReadyAddresses = false }, "spec.publishNotReadyAddresses"},
 		{"an opened control port", policy, func(o client.Object) { rules(o).Ingress[3].From = nil }, "spec.ingress"},
-		{"a rule more", policy, func(o client.Object) {
+		{"additional rule", policy, func(o client.Object) {
 			rules(o).Ingress = append(rules(o).Ingress, networkingv1.NetworkPolicyIngressRule{})
 		}, "spec.ingress"},
-		{"budget", budget, keeps(intstr.FromInt32(1)), "spec.minAvailable is 1, not 2"},
-		{"budget in percent", budget, keeps(intstr.FromString("50%")), "spec.minAvailable is 50%, not 2"},
+		{"budget", budget, setMinAvailable(intstr.FromInt32(1)), "spec.minAvailable is 1, not 2"},
+		{"budget in percent", budget, setMinAvailable(intstr.FromString("50%")), "spec.minAvailable is 50%, not 2"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			got := live(t, "default", objects)[tc.of]
-			tc.touch(got)
-			if reason := resource.Drift(got, objects[tc.of]); reason != tc.want {
+			got := loadLiveObjects(t, "default", objects)[tc.objectIndex]
+			tc.mutate(got)
+			if reason := resource.Drift(got, objects[tc.objectIndex]); reason != tc.want {
 				t.Errorf("drift %q, want %q", reason, tc.want)
 			}
 		})
@@ -155,9 +160,10 @@ func TestDriftOfTheOthers(t *testing.T) {
 	}
 }
 
-// A reason goes into Events, which more people may read than Secrets.
+// TestDriftOfSecretQuotesNothing verifies that a drift message has no Secret values. It appears in Events, which more
+// users can read than Secrets.
 func TestDriftOfSecretQuotesNothing(t *testing.T) {
-	cluster := inputs().Cluster
+	cluster := defaultInputs().Cluster
 	want := resource.Secret(cluster, pki.MemberTLS, pki.Content{"peer.key": []byte("new secret")})
 	got := resource.Secret(cluster, pki.MemberTLS, pki.Content{"peer.key": []byte("old secret"), "more": []byte("x")})
 	got.Annotations = want.Annotations
@@ -172,24 +178,26 @@ func TestDriftOfSecretQuotesNothing(t *testing.T) {
 
 func TestImmutableDrift(t *testing.T) {
 	for _, tc := range []struct {
-		name  string
-		touch func(*resource.Inputs)
-		want  string
+		name   string
+		mutate func(*resource.Inputs)
+		want   string
 	}{
 		{"replicas and image", func(in *resource.Inputs) { in.Replicas, in.MemberImage = 9, "other" }, ""},
-		{"the size grows", func(in *resource.Inputs) { in.Cluster.Spec.Storage.Size = amount("9Gi") }, "spec.volumeClaimTemplates[0].spec.resources.requests.storage"},
-		{"another class", func(in *resource.Inputs) { in.Cluster.Spec.Storage.StorageClassName = new("fast") }, "spec.volumeClaimTemplates[0].spec.storageClassName"},
+		{"the size grows", func(in *resource.Inputs) { in.Cluster.Spec.Storage.Size = quantity("9Gi") },
+			"spec.volumeClaimTemplates[0].spec.resources.requests.storage"},
+		{"another class", func(in *resource.Inputs) { in.Cluster.Spec.Storage.StorageClassName = new("fast") },
+			"spec.volumeClaimTemplates[0].spec.storageClassName"},
 		{"no volume", func(in *resource.Inputs) {
 			in.Cluster.Spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
 		}, "spec.volumeClaimTemplates"},
 	} {
-		in := inputs()
-		tc.touch(&in)
-		if got := resource.ImmutableDrift(resource.StatefulSet(inputs()), resource.StatefulSet(in)); got != tc.want {
+		in := defaultInputs()
+		tc.mutate(&in)
+		if got := resource.ImmutableDrift(resource.StatefulSet(defaultInputs()), resource.StatefulSet(in)); got != tc.want {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}
 	}
-	if got := resource.ImmutableDrift(resource.NetworkPolicy(inputs()), resource.NetworkPolicy(inputs())); got != "" {
+	if got := resource.ImmutableDrift(resource.NetworkPolicy(defaultInputs()), resource.NetworkPolicy(defaultInputs())); got != "" {
 		t.Errorf("of a NetworkPolicy: %q", got)
 	}
 }

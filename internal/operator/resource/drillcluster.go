@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// DrillOf is the name of the schedule whose drill has made a cluster; empty for all
-// others. The label alone, which anybody can set, makes none.
-func DrillOf(c *v1alpha1.EtcdCluster) string {
+// DrillScheduleName returns the name of the schedule whose drill created the cluster, or "" for any other cluster. Any
+// user can set the label, so the controller reference must match it.
+func DrillOf /*=>DrillScheduleName*/ (c *v1alpha1.EtcdCluster) string {
 	owner := metav1.GetControllerOf(c)
 	name := c.Labels[v1alpha1.LabelDrill]
 	if owner == nil || owner.APIVersion != v1alpha1.GroupVersion.String() || owner.Kind != v1alpha1.KindEtcdBackupSchedule || owner.Name != name {
@@ -21,61 +21,65 @@ func DrillOf(c *v1alpha1.EtcdCluster) string {
 	return name
 }
 
-// OwnDrill reports whether a cluster was made by a drill of this very schedule: then,
-// and only then, it may be deleted.
-func OwnDrill(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) bool {
+// IsDrillClusterOf reports whether a drill of this schedule, identified by UID, created the cluster. The operator may
+// delete only such clusters.
+func OwnDrill /*=>IsDrillClusterOf*/ (s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) bool {
 	return DrillOf(c) == s.Name && metav1.IsControlledBy(c, s)
 }
 
-// DrillCluster builds the throw-away cluster of a drill. It is like the one that is
-// backed up, as far as that can decide whether the data comes up: release, quota,
-// scheduling. It goes with its schedule, and its volumes with it.
-func DrillCluster(s *v1alpha1.EtcdBackupSchedule, like *v1alpha1.EtcdCluster, name, backup, operator string) *v1alpha1.EtcdCluster {
+// DrillCluster builds the temporary cluster of a drill. It copies the settings of the source cluster that affect
+// whether a restore succeeds: etcd version, quota and scheduling. The cluster and its volumes are garbage-collected
+// with the schedule.
+func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, name, backup, operator string) *v1alpha1.EtcdCluster {
 	c := &v1alpha1.EtcdCluster{}
 	c.Namespace, c.Name = s.Namespace, name
 	c.Labels = map[string]string{v1alpha1.LabelDrill: s.Name}
 	c.Annotations = map[string]string{v1alpha1.AnnotationOperator: operator}
-	// Nobody waits for the drill as the schedule is deleted.
+	// The drill must not delay the deletion of the schedule.
 	owner := metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdBackupSchedule))
 	owner.BlockOwnerDeletion = new(false)
 	c.OwnerReferences = []metav1.OwnerReference{*owner}
 
-	from := like.DeepCopy().Spec
+	sourceSpec := source.DeepCopy().Spec
 	c.Spec.Replicas = max(s.Spec.Drill.Replicas, 1)
-	c.Spec.Version = cmp.Or(like.Status.Version, from.Version)
-	c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = from.Etcd, from.PodTemplate, from.TLS.Disabled
-	c.Spec.NetworkPolicy = from.NetworkPolicy
-	c.Spec.Etcd.AutoCompaction = nil         // what is compacted cannot be compared
-	c.Spec.PodTemplate.Metadata.Labels = nil // a Service of the user's may select them
+	c.Spec.Version = cmp.Or(source.Status.Version, sourceSpec.Version)
+	c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = sourceSpec.Etcd, sourceSpec.PodTemplate, sourceSpec.TLS.Disabled
+	c.Spec.NetworkPolicy = sourceSpec.NetworkPolicy
+	c.Spec.Etcd.AutoCompaction = nil         // A compacted revision cannot be compared.
+	c.Spec.PodTemplate.Metadata.Labels = nil // A user's Service may select these labels.
 	if a := c.Spec.PodTemplate.Affinity; a != nil && a.PodAntiAffinity != nil {
-		allowBesideMembers(a.PodAntiAffinity, like)
+		relaxAntiAffinity(a.PodAntiAffinity, source)
 	}
-	c.Spec.Storage = v1alpha1.Storage{Size: from.Storage.Size, StorageClassName: from.Storage.StorageClassName, Ephemeral: from.Storage.Ephemeral, WhenDeleted: v1alpha1.RetentionDelete}
-	asked := s.Spec.Drill.Storage
-	if asked.Size != nil {
-		c.Spec.Storage.Size, c.Spec.Storage.Ephemeral = new(asked.Size.DeepCopy()), nil
-		if quota := c.Spec.Etcd.QuotaBackend; quota != nil && quota.Value()+quotaReserve > asked.Size.Value() {
-			c.Spec.Etcd.QuotaBackend = nil // the API server would refuse it
+	c.Spec.Storage = v1alpha1.Storage{
+		Size: sourceSpec.Storage.Size, StorageClassName: sourceSpec.Storage.StorageClassName, Ephemeral: sourceSpec.Storage.Ephemeral,
+		WhenDeleted: v1alpha1.RetentionDelete,
+	}
+	override := s.Spec.Drill.Storage
+	if override.Size != nil {
+		c.Spec.Storage.Size, c.Spec.Storage.Ephemeral = new(override.Size.DeepCopy()), nil
+		if quota := c.Spec.Etcd.QuotaBackend; quota != nil && quota.Value()+quotaReserveBytes > override.Size.Value() {
+			c.Spec.Etcd.QuotaBackend = nil // The API server would reject a quota that does not fit the volume.
 		}
 	}
-	if asked.StorageClassName != nil {
-		c.Spec.Storage.StorageClassName = new(*asked.StorageClassName)
+	if override.StorageClassName != nil {
+		c.Spec.Storage.StorageClassName = new(*override.StorageClassName)
 	}
 	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: backup}}
 	return c
 }
 
-// allowBesideMembers turns the rules that keep the members of a cluster apart into preferences. They would
-// keep a drill's pods away from those members too, and every node may have one.
-func allowBesideMembers(a *corev1.PodAntiAffinity, of *v1alpha1.EtcdCluster) {
-	member := labels.Set(with(of.Spec.PodTemplate.Metadata.Labels, Labels(of.Name)))
+// relaxAntiAffinity turns required anti-affinity terms that match the source cluster's members into preferred terms.
+// Otherwise the drill's pods could not be scheduled if every node runs a member.
+func relaxAntiAffinity(a *corev1.PodAntiAffinity, source *v1alpha1.EtcdCluster) {
+	memberLabels := labels.Set(mergeMaps(source.Spec.PodTemplate.Metadata.Labels, Labels(source.Name)))
 	var required []corev1.PodAffinityTerm
 	for _, term := range a.RequiredDuringSchedulingIgnoredDuringExecution {
-		if selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector); err != nil || !selector.Matches(member) {
+		if selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector); err != nil || !selector.Matches(memberLabels) {
 			required = append(required, term)
 			continue
 		}
-		a.PreferredDuringSchedulingIgnoredDuringExecution = append(a.PreferredDuringSchedulingIgnoredDuringExecution, corev1.WeightedPodAffinityTerm{Weight: 100, PodAffinityTerm: term})
+		a.PreferredDuringSchedulingIgnoredDuringExecution = append(a.PreferredDuringSchedulingIgnoredDuringExecution,
+			corev1.WeightedPodAffinityTerm{Weight: 100, PodAffinityTerm: term})
 	}
 	a.RequiredDuringSchedulingIgnoredDuringExecution = required
 }

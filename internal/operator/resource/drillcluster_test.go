@@ -11,32 +11,33 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// With as many members as nodes, a drill that must avoid the members has no node. What else it must avoid, it still avoids.
+// TestDrillMayRunBesideMembers verifies that only anti-affinity to the members becomes a preference. With a member on
+// every node, the drill could not be scheduled otherwise.
 func TestDrillMayRunBesideMembers(t *testing.T) {
-	like := inputs().Cluster
-	avoid := func(key, value string) corev1.PodAffinityTerm {
+	source := defaultInputs().Cluster
+	newTerm := func(key, value string) corev1.PodAffinityTerm {
 		return corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{key: value}}}
 	}
-	byUsersLabel, byOwnLabel, others := avoid("app", "db"), avoid(v1alpha1.LabelCluster, like.Name), avoid("app", "untrusted")
-	like.Spec.PodTemplate.Metadata.Labels = map[string]string{"app": "db"}
-	like.Spec.PodTemplate.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
-		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{byUsersLabel, others, byOwnLabel},
+	userLabelTerm, clusterLabelTerm, unrelatedTerm := newTerm("app", "db"), newTerm(v1alpha1.LabelCluster, source.Name), newTerm("app", "untrusted")
+	source.Spec.PodTemplate.Metadata.Labels = map[string]string{"app": "db"}
+	source.Spec.PodTemplate.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{userLabelTerm, unrelatedTerm, clusterLabelTerm},
 	}}
-	before := like.DeepCopy()
+	before := source.DeepCopy()
 	s := &v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{Drill: &v1alpha1.BackupDrill{}}}
 
-	got := resource.DrillCluster(s, like, "drill", "backup", "system/a").Spec.PodTemplate.Affinity.PodAntiAffinity
+	got := resource.DrillCluster(s, source, "drill", "backup", "system/a").Spec.PodTemplate.Affinity.PodAntiAffinity
 
 	want := &corev1.PodAntiAffinity{
-		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{others},
+		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{unrelatedTerm},
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{
-			{Weight: 100, PodAffinityTerm: byUsersLabel}, {Weight: 100, PodAffinityTerm: byOwnLabel},
+			{Weight: 100, PodAffinityTerm: userLabelTerm}, {Weight: 100, PodAffinityTerm: clusterLabelTerm},
 		},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("the drill avoids\n%v\nwant\n%v", got, want)
 	}
-	if !reflect.DeepEqual(like, before) {
+	if !reflect.DeepEqual(source, before) {
 		t.Error("the cluster that is backed up was changed")
 	}
 }

@@ -2,19 +2,18 @@ package resource
 
 import corev1 "k8s.io/api/core/v1"
 
-// ImmutableDrift is the part of Drift that the API server refuses to fix in a
-// live StatefulSet: it must be deleted, its pods orphaned, and created anew.
-// Empty for every other kind.
+// ImmutableDrift is like FindDrift for the immutable fields of a StatefulSet, which can be fixed only by recreating
+// it. It returns "" for other kinds.
 func ImmutableDrift(live, want Object) string {
 	if want.GetObjectKind().GroupVersionKind().Kind != "StatefulSet" {
 		return ""
 	}
-	have, should := child(decided(live), "spec"), child(decided(want), "spec")
+	liveSpec, wantSpec := nestedMap(builtFields(live), "spec"), nestedMap(builtFields(want), "spec")
 	for _, field := range []string{"serviceName", "selector", "podManagementPolicy", "volumeClaimTemplates"} {
-		if path := compare("spec."+field, have[field], should[field]); path != "" {
+		if path := compareValues("spec."+field, liveSpec[field], wantSpec[field]); path != "" {
 			return path
 		}
-		if has(have, field) && !has(should, field) {
+		if hasField(liveSpec, field) && !hasField(wantSpec, field) {
 			return "spec." + field
 		}
 	}
@@ -22,4 +21,4 @@ func ImmutableDrift(live, want Object) string {
 }
 
 // MemberImageOf returns the image of the member container.
-func MemberImageOf(spec corev1.PodSpec) string { return memberContainer(spec).Image }
+func MemberImageOf(spec corev1.PodSpec) string { return findMemberContainer(spec).Image }

@@ -11,55 +11,54 @@ import (
 // FieldManager owns every field that Quorate applies.
 const FieldManager = "quorate"
 
-// defaulted are the fields of a pod spec that the API server fills in where nobody does.
-var defaulted = []string{"dnsPolicy", "restartPolicy", "schedulerName", "serviceAccount"}
+// defaultedPodFields are the pod spec fields that the API server sets by default.
+var defaultedPodFields = []string{"dnsPolicy", "restartPolicy", "schedulerName", "serviceAccount"}
 
-// Foreign lists what the pod spec in a StatefulSet has and was not built: containers, volumes and whole
-// fields. Drift leaves these alone, as an apply does. Each is a path below the pod spec, as managed fields
-// have it.
-func Foreign(live, want *appsv1.StatefulSet) (found [][]string) {
-	have, built := podSpecIn(live), podSpecIn(want)
+// FindExtraPodFields returns the containers, volumes and top-level fields that the pod spec of live has and that of
+// want lacks. FindDrift ignores them, as server-side apply does. Each result is a path relative to the pod spec, in
+// managedFields notation.
+func Foreign /*=>FindExtraPodFields*/ (live, want *appsv1.StatefulSet) (paths [][]string) {
+	have, built := podSpecFields(live), podSpecFields(want)
 	for _, field := range sortedKeys(have) {
 		entries, _ := have[field].([]any)
 		switch {
-		case slices.Contains(defaulted, field):
-		case !has(built, field):
-			found = append(found, []string{"f:" + field})
+		case slices.Contains(defaultedPodFields, field):
+		case !hasField(built, field):
+			paths = append(paths, []string{"f:" + field})
 		case field == "containers" || field == "volumes":
-			ours, _ := built[field].([]any)
+			builtEntries, _ := built[field].([]any)
 			for _, entry := range entries {
 				key := entryKey(entry, []string{"name"})
-				if !slices.ContainsFunc(ours, func(o any) bool { return entryKey(o, []string{"name"}) == key }) {
-					found = append(found, []string{"f:" + field, `k:{"name":"` + key + `"}`})
+				if !slices.ContainsFunc(builtEntries, func(o any) bool { return entryKey(o, []string{"name"}) == key }) {
+					paths = append(paths, []string{"f:" + field, `k:{"name":"` + key + `"}`})
 				}
 			}
 		}
 	}
-	return found
+	return paths
 }
 
-// AddedByOthers are the parts that are Foreign and that somebody else than Quorate has put there, as the
-// managed fields of the live StatefulSet tell. What an admission webhook adds to a write of ours belongs to
-// nobody else, and stays: it would be added again.
-func AddedByOthers(live, want *appsv1.StatefulSet) [][]string {
-	return slices.DeleteFunc(Foreign(live, want), func(part []string) bool {
-		return !slices.ContainsFunc(live.ManagedFields, func(by metav1.ManagedFieldsEntry) bool {
-			return by.Manager != FieldManager && by.FieldsV1 != nil && owns(by.FieldsV1.GetRawBytes(), part)
+// FindForeignPodFields returns the results of FindExtraPodFields that another field manager owns. Fields that an
+// admission webhook adds to Quorate's writes have no other manager, and are kept, because the webhook would add them again.
+func AddedByOthers /*=>FindForeignPodFields*/ (live, want *appsv1.StatefulSet) [][]string {
+	return slices.DeleteFunc(Foreign(live, want), func(path []string) bool {
+		return !slices.ContainsFunc(live.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+			return entry.Manager != FieldManager && entry.FieldsV1 != nil && managesPodField(entry.FieldsV1.GetRawBytes(), path)
 		})
 	})
 }
 
-func owns(fields []byte, part []string) bool {
-	var at map[string]any
-	if err := json.Unmarshal(fields, &at); err != nil {
+func managesPodField(fields []byte, path []string) bool {
+	var node map[string]any
+	if err := json.Unmarshal(fields, &node); err != nil {
 		return false
 	}
-	for _, field := range append([]string{"f:spec", "f:template", "f:spec"}, part...) {
-		at = child(at, field)
+	for _, field := range append([]string{"f:spec", "f:template", "f:spec"}, path...) {
+		node = nestedMap(node, field)
 	}
-	return at != nil
+	return node != nil
 }
 
-func podSpecIn(set *appsv1.StatefulSet) map[string]any {
-	return child(child(child(decided(set), "spec"), "template"), "spec")
+func podSpecFields(sts *appsv1.StatefulSet) map[string]any {
+	return nestedMap(nestedMap(nestedMap(builtFields(sts), "spec"), "template"), "spec")
 }

@@ -20,54 +20,54 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-var update = flag.Bool("update", false, "write testdata/*.yaml anew")
+var update = flag.Bool("update", false, "rewrite testdata/*.yaml")
 
-// stories are the clusters whose objects lie in testdata.
-func stories() map[string]resource.Inputs {
-	single := inputs()
+// goldenCases returns the inputs of the golden files in testdata, by file name.
+func goldenCases() map[string]resource.Inputs {
+	single := defaultInputs()
 	single.Replicas, single.Voters, single.Cluster.Spec.Replicas = 1, 1, 1
 
-	ephemeral := inputs()
+	ephemeral := defaultInputs()
 	ephemeral.Cluster.Spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
 	ephemeral.Replicas, ephemeral.Voters, ephemeral.Cluster.Spec.Replicas = 1, 1, 1
 
-	hibernated := inputs()
+	hibernated := defaultInputs()
 	hibernated.Replicas, hibernated.Cluster.Spec.Hibernated = 0, true
 
 	return map[string]resource.Inputs{
-		"default": inputs(), "single": single, "ephemeral": ephemeral, "hibernated": hibernated, "everything": everything(),
+		"default": defaultInputs(), "single": single, "ephemeral": ephemeral, "hibernated": hibernated, "everything": fullInputs(),
 	}
 }
 
-func inputs() resource.Inputs {
+func defaultInputs() resource.Inputs {
 	return resource.Inputs{
 		Cluster: &v1alpha1.EtcdCluster{
 			ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "0a1b2c3d-0000-4000-8000-000000000001"},
 			Spec: v1alpha1.EtcdClusterSpec{
 				Replicas: 3, Version: "3.7.3",
-				Storage: v1alpha1.Storage{Size: amount("8Gi"), WhenDeleted: v1alpha1.RetentionRetain},
+				Storage: v1alpha1.Storage{Size: quantity("8Gi"), WhenDeleted: v1alpha1.RetentionRetain},
 			},
 		},
 		Replicas: 3, Voters: 3, MemberImage: "ghcr.io/quorate/member:v0.1.0-etcd3.7.3", OperatorNamespace: "quorate-system",
 	}
 }
 
-// everything sets whatever a user can set.
-func everything() resource.Inputs {
-	in := inputs()
-	in.Replicas, in.Voters = 4, 5 // on the way from 5 to 3
+// fullInputs returns inputs with all optional settings that affect the built objects.
+func fullInputs() resource.Inputs {
+	in := defaultInputs()
+	in.Replicas, in.Voters = 4, 5 // The cluster is scaling from 5 to 3 members.
 	spec := &in.Cluster.Spec
 	spec.TLS.Disabled = true
 	spec.NetworkPolicy = v1alpha1.NetworkPolicyRestricted
 	spec.Storage.StorageClassName = new("fast")
 	spec.Storage.WhenDeleted = v1alpha1.RetentionDelete
 	spec.Etcd = v1alpha1.EtcdConfiguration{
-		QuotaBackend:      amount("2Gi"),
+		QuotaBackend:      quantity("2Gi"),
 		AutoCompaction:    &v1alpha1.AutoCompaction{Mode: v1alpha1.CompactionRevision, Retention: "10000"},
 		SnapshotCount:     new(int64(50000)),
 		HeartbeatInterval: &metav1.Duration{Duration: 250 * time.Millisecond},
 		ElectionTimeout:   &metav1.Duration{Duration: 2500 * time.Millisecond},
-		MaxRequestBytes:   amount("3Mi"),
+		MaxRequestBytes:   quantity("3Mi"),
 		ExtraConfig:       map[string]string{"max-txn-ops": "256", "log-outputs": "$(POD_NAME)"},
 	}
 	spec.PodTemplate = v1alpha1.PodTemplate{
@@ -103,45 +103,45 @@ func everything() resource.Inputs {
 	return in
 }
 
-func amount(s string) *kresource.Quantity { return new(kresource.MustParse(s)) }
+func quantity(s string) *kresource.Quantity { return new(kresource.MustParse(s)) }
 
 func TestGolden(t *testing.T) {
-	for name, in := range stories() {
-		t.Run(name, func(t *testing.T) { golden(t, name, resource.Objects(in)) })
+	for name, in := range goldenCases() {
+		t.Run(name, func(t *testing.T) { checkGolden(t, name, resource.BuildObjects(in)) })
 	}
 }
 
 func TestGoldenSecrets(t *testing.T) {
-	secrets := func(in resource.Inputs) []client.Object {
-		var all []client.Object
+	buildSecrets := func(in resource.Inputs) []client.Object {
+		var objects []client.Object
 		for _, kind := range resource.PKIPlan(in.Cluster, nil).Kinds() {
-			all = append(all, resource.Secret(in.Cluster, kind, pki.Content{"key": []byte("value")}))
+			objects = append(objects, resource.Secret(in.Cluster, kind, pki.Content{"key": []byte("value")}))
 		}
-		return all
+		return objects
 	}
-	golden(t, "secrets-default", secrets(inputs()))
-	golden(t, "secrets-everything", secrets(everything()))
+	checkGolden(t, "secrets-default", buildSecrets(defaultInputs()))
+	checkGolden(t, "secrets-everything", buildSecrets(fullInputs()))
 }
 
-// documents are the objects as YAML.
-func documents(t *testing.T, objects []client.Object) []byte {
+// marshalYAML encodes the objects as a multi-document YAML stream.
+func marshalYAML(t *testing.T, objects []client.Object) []byte {
 	t.Helper()
-	var all []byte
+	var stream []byte
 	for _, obj := range objects {
 		text, err := yaml.Marshal(obj)
 		must(t, err)
-		all = slices.Concat(all, []byte("---\n"), text)
+		stream = slices.Concat(stream, []byte("---\n"), text)
 	}
-	return all
+	return stream
 }
 
-// golden compares the objects with testdata/<name>.yaml.
-func golden(t *testing.T, name string, objects []client.Object) {
+// checkGolden compares the objects with testdata/<name>.yaml.
+func checkGolden(t *testing.T, name string, objects []client.Object) {
 	t.Helper()
-	goldenText(t, name, documents(t, objects))
+	checkGoldenText(t, name, marshalYAML(t, objects))
 }
 
-func goldenText(t *testing.T, name string, got []byte) {
+func checkGoldenText(t *testing.T, name string, got []byte) {
 	t.Helper()
 	path := filepath.Join("testdata", name+".yaml")
 	if *update {
@@ -150,7 +150,7 @@ func goldenText(t *testing.T, name string, got []byte) {
 	want, err := os.ReadFile(path)
 	must(t, err)
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("%s differs (-golden +built); go test -update writes it anew:\n%s", path, diff)
+		t.Errorf("%s differs (-golden +built); go test -update rewrites it:\n%s", path, diff)
 	}
 }
 

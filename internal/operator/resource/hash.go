@@ -13,9 +13,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// restartInputs is what a running member was started with, as far as the user
-// decides it. A new field must be omitted while unset: otherwise an upgrade of
-// the operator restarts every member of every cluster.
+// restartInputs holds the user's settings that a member reads at startup. A new field must be omitted from the JSON
+// while it is unset. Otherwise an operator upgrade restarts every member of every cluster.
 type restartInputs struct {
 	Version     string                     `json:"version"`
 	Etcd        v1alpha1.EtcdConfiguration `json:"etcd,omitzero"`
@@ -24,13 +23,11 @@ type restartInputs struct {
 	PodTemplate v1alpha1.PodTemplate       `json:"podTemplate,omitzero"`
 }
 
-// RestartHash says whether a pod must restart: when the hash of the spec it
-// was made from differs. It covers the inputs of the user and nothing that a
-// version of the operator renders from them: neither the image's repository
-// nor labels, probes or arguments.
-func RestartHash(spec v1alpha1.EtcdClusterSpec) string { return digest(inputsOf(spec)) }
+// RestartHash returns a hash of the settings whose change requires a pod restart. It covers only the user's inputs.
+// Values that the operator renders from them are excluded: the image repository, labels, probes and arguments.
+func RestartHash(spec v1alpha1.EtcdClusterSpec) string { return hashJSON(newRestartInputs(spec)) }
 
-func inputsOf(spec v1alpha1.EtcdClusterSpec) restartInputs {
+func newRestartInputs(spec v1alpha1.EtcdClusterSpec) restartInputs {
 	in := restartInputs{
 		Version:     spec.Version,
 		Etcd:        *spec.Etcd.DeepCopy(),
@@ -38,55 +35,55 @@ func inputsOf(spec v1alpha1.EtcdClusterSpec) restartInputs {
 		Plaintext:   spec.TLS.Disabled,
 		PodTemplate: spec.PodTemplate,
 	}
-	// These change on pods as they run: see inPlace.
+	// These fields are updated on running pods. See inPlaceInputs.
 	in.PodTemplate.Metadata, in.PodTemplate.Resources = v1alpha1.PodMetadata{}, corev1.ResourceRequirements{}
-	in.Etcd.QuotaBackend = nil // QuotaBytes says it, however it is written
+	in.Etcd.QuotaBackend = nil // QuotaBytes holds the normalized value.
 	if c := in.Etcd.AutoCompaction; c != nil {
 		c.Mode = compactionMode(c.Mode)
 	}
 	return in
 }
 
-// ContentHash identifies what was built, so that a field that is no longer
-// built shows as a difference too. Of a Secret it covers the keys, not the
-// values: those are pki's to judge, and a hash of a private key belongs
-// nowhere else. Of a StatefulSet it leaves out the claim templates, which no
-// apply can change: a builder may take them over from the live object, with
-// the server's defaults.
+// ContentHash returns a hash of the built fields of an object, so that a field that is no longer built also shows up
+// as drift.
+//
+// For a Secret it covers the keys but not the values. Package pki checks the values, and a hash of a private key must
+// not be exposed. For a StatefulSet it omits the immutable volume claim templates, which a builder may copy from the
+// live object together with the API server's defaults.
 func ContentHash(obj Object) string {
-	content := decided(obj)
-	delete(child(content, "spec"), "volumeClaimTemplates")
-	annotations := child(child(content, "metadata"), "annotations")
+	content := builtFields(obj)
+	delete(nestedMap(content, "spec"), "volumeClaimTemplates")
+	annotations := nestedMap(nestedMap(content, "metadata"), "annotations")
 	delete(annotations, v1alpha1.AnnotationAppliedHash)
 	if len(annotations) == 0 {
-		delete(child(content, "metadata"), "annotations")
+		delete(nestedMap(content, "metadata"), "annotations")
 	}
-	for key := range child(content, secretValues) {
-		child(content, secretValues)[key] = ""
+	for key := range nestedMap(content, secretDataField) {
+		nestedMap(content, secretDataField)[key] = ""
 	}
-	return digest(content)
+	return hashJSON(content)
 }
 
-// secretValues is the field of a Secret that holds its content.
-const secretValues = "data"
+// secretDataField is the field of a Secret that holds its content.
+const secretDataField = "data"
 
-// setAppliedHash records on an object what was built.
+// setAppliedHash stores the ContentHash of an object in its annotations.
 func setAppliedHash[T Object](obj T) T {
-	obj.SetAnnotations(with(obj.GetAnnotations(), map[string]string{v1alpha1.AnnotationAppliedHash: ContentHash(obj)}))
+	obj.SetAnnotations(mergeMaps(obj.GetAnnotations(), map[string]string{v1alpha1.AnnotationAppliedHash: ContentHash(obj)}))
 	return obj
 }
 
-// decided returns the fields of an object that a builder decides: no
-// status, and of the metadata what is not the server's.
-func decided(obj Object) map[string]any {
-	if free, ok := obj.(*unstructured.Unstructured); ok {
-		obj = free.DeepCopy() // the converter would return its own content
+// builtFields returns the fields of an object that a builder sets. It drops the status, the type, and all metadata
+// except labels, annotations and owner references.
+func builtFields(obj Object) map[string]any {
+	if u, ok := obj.(*unstructured.Unstructured); ok {
+		obj = u.DeepCopy() // The converter does not copy the content of an Unstructured.
 	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 	if err != nil {
-		panic(err) // a type of Kubernetes that cannot be converted: impossible
+		panic(err) // Unreachable: every Kubernetes type can be converted.
 	}
-	meta := child(content, "metadata")
+	meta := nestedMap(content, "metadata")
 	maps.DeleteFunc(meta, func(field string, _ any) bool {
 		return field != "labels" && field != "annotations" && field != "ownerReferences"
 	})
@@ -96,22 +93,22 @@ func decided(obj Object) map[string]any {
 	return content
 }
 
-func child(m map[string]any, field string) map[string]any {
+func nestedMap(m map[string]any, field string) map[string]any {
 	sub, _ := m[field].(map[string]any)
 	return sub
 }
 
-// digest is SHA-256 over JSON, which sorts the keys of maps; half of it is
-// enough to tell versions of one object apart.
-func digest(v any) string {
-	sum := sha256.Sum256(encode(v))
+// hashJSON returns the first 128 bits of the SHA-256 of v's JSON, which is enough to distinguish versions of one
+// object. The result is deterministic, because encoding/json sorts map keys.
+func hashJSON(v any) string {
+	sum := sha256.Sum256(mustMarshal(v))
 	return hex.EncodeToString(sum[:16])
 }
 
-func encode(v any) []byte {
+func mustMarshal(v any) []byte {
 	encoded, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // plain values of Kubernetes types: impossible
+		panic(err) // Unreachable: callers pass only plain values of Kubernetes types.
 	}
 	return encoded
 }

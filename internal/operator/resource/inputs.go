@@ -4,31 +4,29 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Inputs is all that the objects of a cluster are built from.
+// Inputs holds all values that the objects of a cluster are built from.
 type Inputs struct {
 	Cluster *v1alpha1.EtcdCluster
-	// Replicas is how many pods there shall be now; while members come and go
-	// it is not what the spec says.
+	// Replicas is the number of pods to run now. It differs from spec.replicas while members are added or removed.
 	Replicas int32
-	// Voters is the larger of the present and the coming number of voters. The
-	// PodDisruptionBudget keeps a quorum of it.
+	// Voters is the larger of the current and the desired number of voters. The PodDisruptionBudget protects a quorum
+	// of this number.
 	Voters int
-	// Removed is how many pods are still ready although their members were removed.
-	Removed int
-	// Apart: the loss of one node shall never cost quorum.
-	Apart bool
-	// Few: there are not nodes enough for that.
-	Few bool
+	// RemovedReadyPods is the number of pods that are still ready although their members were removed.
+	RemovedReadyPods int
+	// StrictSpread requires members to be spread so that the loss of one node never breaks quorum.
+	StrictSpread bool
+	// TooFewNodes is true if there are known to be too few nodes for StrictSpread.
+	TooFewNodes bool
 	// MemberImage is the image of the version to run.
 	MemberImage string
-	// OperatorNamespace is where the operator's pods are, which alone may reach
-	// the control port.
+	// OperatorNamespace is the namespace of the operator's pods, which the NetworkPolicy allows to reach the control port.
 	OperatorNamespace string
 }
 
-// Objects builds everything but the Secrets, in the order in which to create
-// it: what guards the pods comes before the pods.
-func Objects(in Inputs) []Object {
+// BuildObjects builds all objects of a cluster except the Secrets, in creation order. The objects that protect the
+// pods come before the StatefulSet.
+func BuildObjects(in Inputs) []Object {
 	objects := []Object{PeersServiceObject(in), ClientServiceObject(in), NetworkPolicy(in)}
 	if pdb := PodDisruptionBudget(in); pdb != nil {
 		objects = append(objects, pdb)

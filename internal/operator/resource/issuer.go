@@ -11,13 +11,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// CertificateKind is cert-manager's Certificate. Its Go types would bring the
-// whole of cert-manager's module with them, for the dozen fields below.
+// CertificateKind identifies cert-manager's Certificate. The object is built unstructured, to avoid a dependency on
+// the cert-manager module for a dozen fields.
 var CertificateKind = schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"}
 
-// Sources returns the names of the Secrets that a cluster's certificates are
-// read from; nil when Quorate makes them itself.
-func Sources(cluster *v1alpha1.EtcdCluster) pki.Sources {
+// CertificateSources returns the names of the Secrets that a cluster's certificates are read from. It returns nil if
+// Quorate issues all certificates itself.
+func CertificateSources(cluster *v1alpha1.EtcdCluster) pki.Sources {
 	switch tls := cluster.Spec.TLS; {
 	case tls.Disabled:
 		return nil
@@ -30,38 +30,37 @@ func Sources(cluster *v1alpha1.EtcdCluster) pki.Sources {
 	}
 }
 
-// IssuedCertificate builds the Certificate that cert-manager is asked for, the one
-// that members show to clients. It bears the name of the Secret that it fills. Nil
-// without an issuer.
+// IssuedCertificate builds the cert-manager Certificate for the server certificate that members present to clients. It
+// has the same name as its Secret. The result is nil if spec.tls.issuerRef is unset.
 func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.Unstructured {
 	ref := cluster.Spec.TLS.IssuerRef
 	if ref == nil {
 		return nil
 	}
-	name, wants := p.Sources[pki.ServerSource], p.ServerWants()
+	name, serverSpec := p.Sources[pki.ServerSource], p.ServerWants()
 	spec := map[string]any{
 		"secretName": name,
-		"commonName": wants.CommonName,
-		"duration":   cmp.Or(duration(cluster.Spec.TLS.Validity), pki.DefaultValidity).String(),
+		"commonName": serverSpec.CommonName,
+		"duration":   cmp.Or(durationOrZero(cluster.Spec.TLS.Validity), pki.DefaultValidity).String(),
 		"privateKey": map[string]any{"algorithm": "ECDSA", "size": int64(256), "encoding": "PKCS8", "rotationPolicy": "Always"},
 		"issuerRef": map[string]any{
 			"name": ref.Name, "kind": cmp.Or(ref.Kind, "Issuer"), "group": cmp.Or(ref.Group, CertificateKind.Group),
 		},
 		"secretTemplate": map[string]any{"labels": map[string]any{v1alpha1.LabelCluster: cluster.Name}},
 	}
-	if before := duration(cluster.Spec.TLS.RenewBefore); before > 0 {
-		spec["renewBefore"] = before.Round(time.Second).String()
+	if renewBefore := durationOrZero(cluster.Spec.TLS.RenewBefore); renewBefore > 0 {
+		spec["renewBefore"] = renewBefore.Round(time.Second).String()
 	}
-	setList(spec, "usages", append([]string{"digital signature"}, wants.Usages...))
-	setList(spec, "dnsNames", wants.DNS)
-	setList(spec, "ipAddresses", wants.IPs)
+	setList(spec, "usages", append([]string{"digital signature"}, serverSpec.Usages...))
+	setList(spec, "dnsNames", serverSpec.DNS)
+	setList(spec, "ipAddresses", serverSpec.IPs)
 
 	certificate := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 	certificate.SetGroupVersionKind(CertificateKind)
 	certificate.SetName(name)
 	certificate.SetNamespace(cluster.Namespace)
 	certificate.SetLabels(Labels(cluster.Name))
-	certificate.SetOwnerReferences(Owners(cluster))
+	certificate.SetOwnerReferences(OwnerRefs(cluster))
 	return setAppliedHash(certificate)
 }
 

@@ -8,34 +8,34 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Recommended labels.
+// The recommended Kubernetes labels, and label values.
 const (
 	labelName      = "app.kubernetes.io/name"
 	labelInstance  = "app.kubernetes.io/instance"
 	labelComponent = "app.kubernetes.io/component"
 	labelPartOf    = "app.kubernetes.io/part-of"
 
-	valueName      = "etcd"
-	valueComponent = "member"
-	valueQuorate   = "quorate"
-	valueServing   = "true"
+	appNameEtcd       = "etcd"
+	componentMember   = "member"
+	appNameQuorate    = "quorate"
+	servingLabelValue = "true"
 )
 
-// ManagedByLabel and ManagedByValue are on every object that Quorate makes:
-// the operator's caches are restricted to them.
+// ManagedByLabel and ManagedByValue mark the objects that Quorate creates. The operator's caches are restricted to
+// this label.
 const (
 	ManagedByLabel = "app.kubernetes.io/managed-by"
-	ManagedByValue = valueQuorate
+	ManagedByValue = appNameQuorate
 )
 
 // Labels returns the labels of every object of a cluster.
 func Labels(cluster string) map[string]string {
 	return map[string]string{
-		labelName:             valueName,
+		labelName:             appNameEtcd,
 		labelInstance:         cluster,
-		labelComponent:        valueComponent,
+		labelComponent:        componentMember,
 		ManagedByLabel:        ManagedByValue,
-		labelPartOf:           valueQuorate,
+		labelPartOf:           appNameQuorate,
 		v1alpha1.LabelCluster: cluster,
 	}
 }
@@ -43,16 +43,15 @@ func Labels(cluster string) map[string]string {
 // Selector returns the labels that select a cluster's members and nothing
 // else. It can never change: a StatefulSet's selector is immutable.
 func Selector(cluster string) map[string]string {
-	return map[string]string{labelComponent: valueComponent, v1alpha1.LabelCluster: cluster}
+	return map[string]string{labelComponent: componentMember, v1alpha1.LabelCluster: cluster}
 }
 
-// CachedBy returns the labels without which the operator does not see a member's pod or claim: its cache
-// holds nothing else.
-func CachedBy(cluster string) map[string]string {
-	return with(Selector(cluster), map[string]string{ManagedByLabel: ManagedByValue})
+// CacheLabels returns the labels that a member's pod or PVC needs in order to be found in the operator's cache.
+func CachedBy /*=>CacheLabels*/ (cluster string) map[string]string {
+	return mergeMaps(Selector(cluster), map[string]string{ManagedByLabel: ManagedByValue})
 }
 
-// HasLabels reports whether an object bears all these labels.
+// HasLabels reports whether an object has all of the given labels.
 func HasLabels(o Object, labels map[string]string) bool {
 	for k, v := range labels {
 		if o.GetLabels()[k] != v {
@@ -62,44 +61,43 @@ func HasLabels(o Object, labels map[string]string) bool {
 	return true
 }
 
-// servingSelector selects the members that clients may be sent to. A member
-// leaves it before it is restarted.
+// servingSelector selects the members that may receive client traffic. A member stops matching it before it is restarted.
 func servingSelector(cluster string) map[string]string {
-	return with(Selector(cluster), map[string]string{v1alpha1.LabelServing: valueServing})
+	return mergeMaps(Selector(cluster), map[string]string{v1alpha1.LabelServing: servingLabelValue})
 }
 
-// Serving reports whether the client Service selects a member's pod.
-func Serving(pod Object) bool { return pod.GetLabels()[v1alpha1.LabelServing] == valueServing }
+// IsServing reports whether the client Service selects a member's pod.
+func Serving /*=>IsServing*/ (pod Object) bool {
+	return pod.GetLabels()[v1alpha1.LabelServing] == servingLabelValue
+}
 
 func labelSelector(cluster string) *metav1.LabelSelector {
 	return &metav1.LabelSelector{MatchLabels: Selector(cluster)}
 }
 
-// Owners returns the owner of what goes with the EtcdCluster when it is
-// deleted: the EtcdCluster, as controller.
-func Owners(cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
+// OwnerRefs returns the controller reference for objects that are garbage-collected with the EtcdCluster.
+func OwnerRefs(cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
 	return []metav1.OwnerReference{
 		*metav1.NewControllerRef(cluster, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdCluster)),
 	}
 }
 
-// RetainedOwners returns the owners of what follows the volumes: the claims
-// themselves and the authorities that the volumes' next life needs. They go
-// with the EtcdCluster only where the user asked for it.
-func RetainedOwners(cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
+// VolumeOwnerRefs returns the owner references for the PVCs, and for the CA Secrets that are needed to reuse them. It
+// returns nil unless spec.storage.whenDeleted is Delete.
+func RetainedOwners /*=>VolumeOwnerRefs*/ (cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
 	if cluster.Spec.Storage.WhenDeleted == v1alpha1.RetentionDelete {
-		return Owners(cluster)
+		return OwnerRefs(cluster)
 	}
 	return nil
 }
 
-// meta returns the metadata of an object that goes with the EtcdCluster.
-func meta(cluster *v1alpha1.EtcdCluster, name string) metav1.ObjectMeta {
+// ownedObjectMeta returns the metadata of an object that the EtcdCluster controls.
+func ownedObjectMeta(cluster *v1alpha1.EtcdCluster, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Name:            name,
 		Namespace:       cluster.Namespace,
 		Labels:          Labels(cluster.Name),
-		OwnerReferences: Owners(cluster),
+		OwnerReferences: OwnerRefs(cluster),
 	}
 }
 
@@ -107,17 +105,17 @@ func typeMeta(apiVersion, kind string) metav1.TypeMeta {
 	return metav1.TypeMeta{APIVersion: apiVersion, Kind: kind}
 }
 
-// with returns a copy of base with the entries of over, which win.
-func with(base, over map[string]string) map[string]string {
-	merged := make(map[string]string, len(base)+len(over))
+// mergeMaps returns a new map with the entries of both maps. overrides takes precedence.
+func mergeMaps(base, overrides map[string]string) map[string]string {
+	merged := make(map[string]string, len(base)+len(overrides))
 	maps.Copy(merged, base)
-	maps.Copy(merged, over)
+	maps.Copy(merged, overrides)
 	return merged
 }
 
-// Orphan reports whether Quorate made an object for a cluster of this name, and nobody owns it.
-// The labels alone would not do: a person may have copied them.
-func Orphan(o Object, cluster *v1alpha1.EtcdCluster) bool {
+// IsOrphan reports whether Quorate created an object for a cluster with this name, and the object has no controller.
+// It also requires the applied-hash annotation, because a user may have copied the labels.
+func Orphan /*=>IsOrphan*/ (o Object, cluster *v1alpha1.EtcdCluster) bool {
 	return metav1.GetControllerOf(o) == nil && o.GetDeletionTimestamp() == nil &&
 		HasLabels(o, Labels(cluster.Name)) && o.GetAnnotations()[v1alpha1.AnnotationAppliedHash] != ""
 }

@@ -10,9 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Names of the objects of a cluster. The StatefulSet, the PodDisruptionBudget
-// and the NetworkPolicy bear the cluster's own name; the Secrets are named by
-// pki.Kind.SecretName.
+// This file names the objects of a cluster. The StatefulSet, the PodDisruptionBudget and the NetworkPolicy have the
+// cluster's name. pki.Kind.SecretName names the Secrets.
 
 // PeersService returns the name of the headless Service that gives each member
 // its DNS name, ready or not.
@@ -21,45 +20,45 @@ func PeersService(cluster string) string { return cluster + "-peers" }
 // ClientService returns the name of the Service for clients.
 func ClientService(cluster string) string { return cluster + "-client" }
 
-// PodName returns the name of the pod of an ordinal.
+// PodName returns the name of the pod with the given ordinal.
 func PodName(cluster string, ordinal int) etcd.PodName {
 	return etcd.PodName(cluster + "-" + strconv.Itoa(ordinal))
 }
 
-// Epoch returns which of its sets of volumes a cluster lives on: 1, and one more
-// after each restore in place.
+// Epoch returns the number of the set of volumes that a cluster uses. It starts at 1 and increases with each in-place
+// restore.
 func Epoch(cluster *v1alpha1.EtcdCluster) int { return max(1, int(cluster.Status.Epoch)) }
 
-// MaxEpoch is the last one. A larger number in the name of a claim is somebody's date or time.
+// MaxEpoch is the highest epoch. A larger number in a PVC name is taken to be a date or time that a user chose.
 const MaxEpoch = 99_999
 
-// claimTemplate is the name of the volume claim template in the first epoch, and
-// what it begins with later.
-const claimTemplate = "data"
+// claimTemplatePrefix is the name of the volume claim template in epoch 1, and its prefix in later epochs.
+const claimTemplatePrefix = "data"
 
-// ClaimTemplate returns the name of the volume claim template, and of the volume.
-func ClaimTemplate(epoch int) string {
+// ClaimTemplateName returns the name of the volume claim template and of the pod's data volume in an epoch.
+func ClaimTemplate /*=>ClaimTemplateName*/ (epoch int) string {
 	if epoch <= 1 {
-		return claimTemplate
+		return claimTemplatePrefix
 	}
-	return claimTemplate + "-" + strconv.Itoa(epoch)
+	return claimTemplatePrefix + "-" + strconv.Itoa(epoch)
 }
 
-// ClaimName returns the name of the PersistentVolumeClaim of a pod in an epoch.
-func ClaimName(epoch int, pod etcd.PodName) string { return ClaimTemplate(epoch) + "-" + string(pod) }
+// PVCName returns the name of a pod's PVC in an epoch.
+func ClaimName /*=>PVCName*/ (epoch int, pod etcd.PodName) string {
+	return ClaimTemplate(epoch) + "-" + string(pod)
+}
 
-// EpochOf returns of which epoch a cluster's claim is, by its name; zero when it is
-// none of its members'.
-func EpochOf(cluster, claim string) int {
-	dash := strings.LastIndexByte(claim, '-')
-	if _, err := strconv.ParseUint(claim[dash+1:], 10, 8); dash < 0 || err != nil {
+// ParsePVCEpoch returns the epoch in a PVC name, or 0 if the name does not belong to a member of the cluster.
+func EpochOf /*=>ParsePVCEpoch*/ (cluster, pvcName string) int {
+	dash := strings.LastIndexByte(pvcName, '-')
+	if _, err := strconv.ParseUint(pvcName[dash+1:], 10, 8); dash < 0 || err != nil {
 		return 0
 	}
-	template, ok := strings.CutSuffix(claim[:dash], "-"+cluster)
-	if template == claimTemplate {
+	template, ok := strings.CutSuffix(pvcName[:dash], "-"+cluster)
+	if template == claimTemplatePrefix {
 		return 1
 	}
-	digits, found := strings.CutPrefix(template, claimTemplate+"-")
+	digits, found := strings.CutPrefix(template, claimTemplatePrefix+"-")
 	epoch, err := strconv.Atoi(digits)
 	if !ok || !found || err != nil || epoch < 2 || epoch > MaxEpoch || ClaimTemplate(epoch) != template {
 		return 0
@@ -67,24 +66,23 @@ func EpochOf(cluster, claim string) int {
 	return epoch
 }
 
-// PodHost returns the DNS name of a member, without the cluster domain: it
-// resolves under any, and every certificate bears it.
+// PodHost returns the DNS name of a member without the cluster domain. This name resolves under any cluster domain,
+// and every member certificate covers it.
 func PodHost(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
 	return fmt.Sprintf("%s.%s.%s.svc", pod, PeersService(cluster.Name), cluster.Namespace)
 }
 
-// ClientHost returns the DNS name of the Service for clients, which every
-// server certificate bears.
+// ClientHost returns the DNS name of the client Service. Every server certificate covers it.
 func ClientHost(c *v1alpha1.EtcdCluster) string {
 	return ClientService(c.Name) + "." + c.Namespace + ".svc"
 }
 
-// PeerURL returns where a member's peers find it.
+// PeerURL returns the URL of a member's peer port.
 func PeerURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
 	return memberURL(cluster, pod, PortPeer)
 }
 
-// ClientURL returns where the operator finds a member's client port.
+// ClientURL returns the URL of a member's client port.
 func ClientURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
 	return memberURL(cluster, pod, PortClient)
 }
@@ -101,7 +99,7 @@ func memberURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName, port int32) stri
 const (
 	PortClient  int32 = 2379
 	PortPeer    int32 = 2380
-	PortMetrics int32 = 2381 // and the probes
+	PortMetrics int32 = 2381 // This port also serves the probes.
 	PortControl int32 = memberapi.Port
 )
 
@@ -122,24 +120,23 @@ const (
 // ContainerName is the name of the one container of a member's pod.
 const ContainerName = "member"
 
-// AnnotationConfigHash is the annotation on member pods with the RestartHash of
-// the spec that the pod was made from.
+// AnnotationConfigHash holds the RestartHash of the spec that a member pod was created from.
 const AnnotationConfigHash = v1alpha1.GroupName + "/config-hash"
 
-// AnnotationImage is the annotation on member pods with the image that they were made with: an
-// admission webhook may have given them another one.
+// AnnotationImage holds the image that was rendered for a member pod. An admission webhook may have changed the
+// container's image.
 const AnnotationImage = v1alpha1.GroupName + "/image"
 
-// AnnotationInputs is the annotation on member pods with what RestartHash was
-// made of, as JSON: it tells what has changed since.
+// AnnotationInputs holds the inputs of a member pod's RestartHash as JSON, so that the operator can report which
+// fields have changed.
 const AnnotationInputs = v1alpha1.GroupName + "/inputs"
 
-// AnnotationInPlace is the annotation on member pods with what they have of the
-// labels, annotations and resources that the spec asks for, as JSON.
+// AnnotationInPlace holds, as JSON, the labels, annotations and resources from the spec that were last applied to a
+// member pod.
 const AnnotationInPlace = v1alpha1.GroupName + "/in-place"
 
-// AnnotationResizeRefused is the annotation on member pods whose resources the
-// API server did not change as they run: for which ones, and why.
+// AnnotationResizeRefused is set on a member pod when the API server rejects an in-place resize. Its value is a hash
+// of the requested resources, a space, and the error message.
 const AnnotationResizeRefused = v1alpha1.GroupName + "/resize-refused"
 
 // AnnotationRepeated marks the Job of a backup for which an earlier Job may have written data.

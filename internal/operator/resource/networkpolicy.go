@@ -9,16 +9,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// OperatorPodLabels are the labels of the operator's pods, which config/ sets: a test
-// there holds them to it, as a policy that is enforced would lock the operator
-// out.
+// OperatorPodLabels returns the labels that the manifests in config/ set on the operator's pods. A test checks that
+// they match, because otherwise the NetworkPolicy would lock the operator out.
 func OperatorPodLabels() map[string]string {
-	return map[string]string{labelName: valueQuorate, labelComponent: "operator"}
+	return map[string]string{labelName: appNameQuorate, labelComponent: "operator"}
 }
 
-// NetworkPolicy builds who may reach which port of the members: peers among
-// themselves, the control port from the operator and whoever brings a snapshot,
-// clients and metrics as the spec says. What members send is not restricted.
+// NetworkPolicy builds the ingress rules for the members. The peer port is open to members, and the control port to
+// the operator and the send Job. The client and metrics ports follow spec.networkPolicy. Egress is not restricted.
 func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 	members := networkingv1.NetworkPolicyPeer{PodSelector: labelSelector(in.Cluster.Name)}
 	operator := networkingv1.NetworkPolicyPeer{
@@ -27,36 +25,36 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 		}},
 		PodSelector: &metav1.LabelSelector{MatchLabels: OperatorPodLabels()},
 	}
-	controllers := []networkingv1.NetworkPolicyPeer{operator}
+	controlPeers := []networkingv1.NetworkPolicyPeer{operator}
 	if Restores(in.Cluster) {
-		controllers = append(controllers, networkingv1.NetworkPolicyPeer{
+		controlPeers = append(controlPeers, networkingv1.NetworkPolicyPeer{
 			PodSelector: &metav1.LabelSelector{MatchLabels: restoreSelector(in.Cluster.Name)},
 		})
 	}
 	var clients []networkingv1.NetworkPolicyPeer
 	if in.Cluster.Spec.NetworkPolicy == v1alpha1.NetworkPolicyRestricted {
-		// Members and Jobs of this namespace.
-		own := &metav1.LabelSelector{MatchLabels: map[string]string{ManagedByLabel: ManagedByValue}}
-		clients = []networkingv1.NetworkPolicyPeer{operator, {PodSelector: own}}
+		// This selects Quorate's members and Jobs in the same namespace.
+		managedPods := &metav1.LabelSelector{MatchLabels: map[string]string{ManagedByLabel: ManagedByValue}}
+		clients = []networkingv1.NetworkPolicyPeer{operator, {PodSelector: managedPods}}
 	}
 	return setAppliedHash(&networkingv1.NetworkPolicy{
 		TypeMeta:   typeMeta("networking.k8s.io/v1", "NetworkPolicy"),
-		ObjectMeta: meta(in.Cluster, in.Cluster.Name),
+		ObjectMeta: ownedObjectMeta(in.Cluster, in.Cluster.Name),
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *labelSelector(in.Cluster.Name),
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 			Ingress: []networkingv1.NetworkPolicyIngressRule{
-				allow(PortPeer, members),
-				allow(PortClient, clients...),
-				allow(PortMetrics, clients...),
-				allow(PortControl, controllers...),
+				newIngressRule(PortPeer, members),
+				newIngressRule(PortClient, clients...),
+				newIngressRule(PortMetrics, clients...),
+				newIngressRule(PortControl, controlPeers...),
 			},
 		},
 	})
 }
 
-// allow lets these peers in on a port; none means anyone.
-func allow(port int32, from ...networkingv1.NetworkPolicyPeer) networkingv1.NetworkPolicyIngressRule {
+// newIngressRule opens a port to the given peers, or to all sources if there are none.
+func newIngressRule(port int32, from ...networkingv1.NetworkPolicyPeer) networkingv1.NetworkPolicyIngressRule {
 	return networkingv1.NetworkPolicyIngressRule{
 		From:  from,
 		Ports: []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP), Port: new(intstr.FromInt32(port))}},

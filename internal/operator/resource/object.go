@@ -13,8 +13,8 @@ type Object = client.Object
 // EmptyLike returns an object of the same type to read into.
 func EmptyLike(o Object) Object {
 	empty := reflect.New(reflect.TypeOf(o).Elem()).Interface().(Object)
-	if free, ok := empty.(*unstructured.Unstructured); ok {
-		free.SetGroupVersionKind(o.GetObjectKind().GroupVersionKind())
+	if u, ok := empty.(*unstructured.Unstructured); ok {
+		u.SetGroupVersionKind(o.GetObjectKind().GroupVersionKind())
 	}
 	return empty
 }

@@ -20,12 +20,12 @@ func TestBudget(t *testing.T) {
 	for _, tc := range []struct {
 		voters    int
 		ephemeral bool
-		want      int // zero: no budget
+		want      int // want is minAvailable, or 0 for no budget.
 	}{
 		{1, false, 0}, {0, false, 0}, {2, false, 2}, {3, false, 2}, {4, false, 3}, {5, false, 3}, {9, false, 5},
 		{1, true, 1}, {3, true, 2},
 	} {
-		in := inputs()
+		in := defaultInputs()
 		in.Voters = tc.voters
 		if tc.ephemeral {
 			in.Cluster.Spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
@@ -40,12 +40,11 @@ func TestBudget(t *testing.T) {
 	}
 }
 
-// Every selector selects the pods of the template, and whatever the user puts
-// on them changes nothing.
+// TestSelectorsSelectThePods verifies that every selector matches the pod template, regardless of the user's labels.
 func TestSelectorsSelectThePods(t *testing.T) {
-	in := everything()
-	set := resource.StatefulSet(in)
-	pod := labels.Set(set.Spec.Template.Labels)
+	in := fullInputs()
+	sts := resource.StatefulSet(in)
+	pod := labels.Set(sts.Spec.Template.Labels)
 	if pod["team"] != "storage" || pod[v1alpha1.LabelCluster] != "demo" {
 		t.Errorf("pod labels %v", pod)
 	}
@@ -55,15 +54,15 @@ func TestSelectorsSelectThePods(t *testing.T) {
 		return parsed
 	}
 	for name, s := range map[string]labels.Selector{
-		"StatefulSet":         selector(set.Spec.Selector),
+		"StatefulSet":         selector(sts.Spec.Selector),
 		"PodDisruptionBudget": selector(resource.PodDisruptionBudget(in).Spec.Selector),
 		"NetworkPolicy":       selector(new(resource.NetworkPolicy(in).Spec.PodSelector)),
 		"peers Service":       labels.SelectorFromSet(resource.PeersServiceObject(in).Spec.Selector),
 		"client Service":      labels.SelectorFromSet(resource.ClientServiceObject(in).Spec.Selector),
-		"spread":              selector(set.Spec.Template.Spec.TopologySpreadConstraints[0].LabelSelector),
+		"spread":              selector(sts.Spec.Template.Spec.TopologySpreadConstraints[0].LabelSelector),
 	} {
 		if !s.Matches(pod) {
-			t.Errorf("%s selects %s, the pods bear %v", name, s, pod)
+			t.Errorf("%s selects %s, the pods have %v", name, s, pod)
 		}
 		if s.Empty() {
 			t.Errorf("%s selects everything", name)
@@ -73,39 +72,39 @@ func TestSelectorsSelectThePods(t *testing.T) {
 	if labels.SelectorFromSet(resource.ClientServiceObject(in).Spec.Selector).Matches(pod) {
 		t.Error("clients are sent to a member that left the Service")
 	}
-	if !selector(set.Spec.Selector).Matches(pod) {
+	if !selector(sts.Spec.Selector).Matches(pod) {
 		t.Error("the StatefulSet lost a member that left the Service")
 	}
 }
 
-// The volume claim template is immutable: a release that changes it could not
-// be applied to any cluster that exists.
+// TestClaimTemplateIsMinimal verifies that the volume claim template has only the required metadata. It is immutable,
+// so a change could not be applied to existing clusters.
 func TestClaimTemplateIsMinimal(t *testing.T) {
-	claim := resource.StatefulSet(inputs()).Spec.VolumeClaimTemplates[0]
-	if claim.Name != "data" || len(claim.Labels) != 3 || len(claim.Annotations) != 0 || len(claim.OwnerReferences) != 0 {
-		t.Errorf("claim template %+v", claim.ObjectMeta)
+	pvc := resource.StatefulSet(defaultInputs()).Spec.VolumeClaimTemplates[0]
+	if pvc.Name != "data" || len(pvc.Labels) != 3 || len(pvc.Annotations) != 0 || len(pvc.OwnerReferences) != 0 {
+		t.Errorf("claim template %+v", pvc.ObjectMeta)
 	}
-	if claim.Labels[resource.ManagedByLabel] != resource.ManagedByValue {
-		t.Error("the operator's caches would not show the claims")
+	if pvc.Labels[resource.ManagedByLabel] != resource.ManagedByValue {
+		t.Error("the operator's caches would not show the PVCs")
 	}
 }
 
 func TestOwners(t *testing.T) {
 	for _, retention := range []v1alpha1.RetentionPolicy{v1alpha1.RetentionRetain, v1alpha1.RetentionDelete, ""} {
-		cluster := inputs().Cluster
+		cluster := defaultInputs().Cluster
 		cluster.Spec.Storage.WhenDeleted = retention
-		follows := retention == v1alpha1.RetentionDelete
+		deletesVolumes := retention == v1alpha1.RetentionDelete
 		for _, kind := range resource.PKIPlan(cluster, nil).Kinds() {
-			want := !kind.IsCA() || follows
+			want := !kind.IsCA() || deletesVolumes
 			if got := metav1.IsControlledBy(resource.Secret(cluster, kind, nil), cluster); got != want {
 				t.Errorf("%q: %s is owned: %t, want %t", retention, kind, got, want)
 			}
 		}
-		if got := len(resource.RetainedOwners(cluster)) == 1; got != follows {
-			t.Errorf("%q: claims are owned: %t", retention, got)
+		if got := len(resource.RetainedOwners(cluster)) == 1; got != deletesVolumes {
+			t.Errorf("%q: PVCs are owned: %t", retention, got)
 		}
 	}
-	for _, obj := range resource.Objects(inputs()) {
+	for _, obj := range resource.BuildObjects(defaultInputs()) {
 		owner := metav1.GetControllerOf(obj)
 		if owner == nil || owner.Kind != "EtcdCluster" || owner.APIVersion != "etcd.quorate.dev/v1alpha1" || !*owner.BlockOwnerDeletion {
 			t.Errorf("%T: owner %+v", obj, owner)
@@ -114,40 +113,40 @@ func TestOwners(t *testing.T) {
 }
 
 func TestNames(t *testing.T) {
-	cluster := inputs().Cluster
+	cluster := defaultInputs().Cluster
 	pod := resource.PodName("demo", 2)
-	plain := everything().Cluster
+	plaintext := fullInputs().Cluster
 	for got, want := range map[string]string{
-		string(pod):                                                "demo-2",
-		resource.ClaimName(1, pod):                                 "data-demo-2",
-		resource.PodHost(cluster, pod):                             "demo-2.demo-peers.prod.svc",
-		resource.PeerURL(cluster, pod):                             "https://demo-2.demo-peers.prod.svc:2380",
-		resource.ClientURL(cluster, pod):                           "https://demo-2.demo-peers.prod.svc:2379",
-		resource.PeerURL(plain, pod):                               "http://demo-2.demo-peers.prod.svc:2380",
-		resource.PeersService("demo"):                              "demo-peers",
-		resource.ClientService("demo"):                             "demo-client",
-		pki.MemberTLS.SecretName("demo"):                           "demo-member-tls",
-		resource.PKIPlan(plain, nil).Kinds()[0].SecretName("demo"): "demo-control-ca",
+		string(pod):                                                    "demo-2",
+		resource.ClaimName(1, pod):                                     "data-demo-2",
+		resource.PodHost(cluster, pod):                                 "demo-2.demo-peers.prod.svc",
+		resource.PeerURL(cluster, pod):                                 "https://demo-2.demo-peers.prod.svc:2380",
+		resource.ClientURL(cluster, pod):                               "https://demo-2.demo-peers.prod.svc:2379",
+		resource.PeerURL(plaintext, pod):                               "http://demo-2.demo-peers.prod.svc:2380",
+		resource.PeersService("demo"):                                  "demo-peers",
+		resource.ClientService("demo"):                                 "demo-client",
+		pki.MemberTLS.SecretName("demo"):                               "demo-member-tls",
+		resource.PKIPlan(plaintext, nil).Kinds()[0].SecretName("demo"): "demo-control-ca",
 	} {
 		if got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
-	// A pod's name is a DNS label, and so is a StatefulSet's revision.
+	// Pod names and StatefulSet revision names must be valid DNS labels.
 	longest := strings.Repeat("a", 52)
 	if n := len(resource.PodName(longest, 8)); n > 63 {
 		t.Errorf("pod name of %d characters", n)
 	}
 	for _, kind := range resource.PKIPlan(cluster, nil).Kinds() {
 		if n := len(kind.SecretName(longest)); kind.IsCA() && n > 64 {
-			t.Errorf("%s: a common name of %d characters, which holds 64", kind, n)
+			t.Errorf("%s: a common name of %d characters, want at most 64", kind, n)
 		}
 	}
 }
 
-// The certificates bear the name under which the operator and peers dial.
+// TestCertificatesFitTheNames verifies that the certificates cover the host names that the operator and the peers dial.
 func TestCertificatesFitTheNames(t *testing.T) {
-	cluster := inputs().Cluster
+	cluster := defaultInputs().Cluster
 	cluster.Spec.TLS.Validity = &metav1.Duration{Duration: time.Hour}
 	cluster.Spec.TLS.RenewBefore = &metav1.Duration{Duration: time.Minute}
 	plan := resource.PKIPlan(cluster, []string{"cluster.local"})
@@ -182,7 +181,7 @@ func TestCertificatesFitTheNames(t *testing.T) {
 
 func TestEnvironment(t *testing.T) {
 	env := func(change func(*v1alpha1.PodTemplate)) []corev1.EnvVar {
-		in := everything()
+		in := fullInputs()
 		change(&in.Cluster.Spec.PodTemplate)
 		return resource.StatefulSet(in).Spec.Template.Spec.Containers[0].Env
 	}
@@ -195,8 +194,8 @@ func TestEnvironment(t *testing.T) {
 	if got := names(env(func(*v1alpha1.PodTemplate) {})); !slices.Equal(got, []string{"POD_NAME", "POD_NAMESPACE", "GODEBUG", "ZONE"}) {
 		t.Errorf("env %v", got)
 	}
-	own := env(func(p *v1alpha1.PodTemplate) { p.Env = []corev1.EnvVar{{Name: "GOMEMLIMIT", Value: "1GiB"}} })
-	if got := own[len(own)-1]; len(own) != 3 || got.Value != "1GiB" {
-		t.Errorf("the user's GOMEMLIMIT: %v", own)
+	withMemLimit := env(func(p *v1alpha1.PodTemplate) { p.Env = []corev1.EnvVar{{Name: "GOMEMLIMIT", Value: "1GiB"}} })
+	if got := withMemLimit[len(withMemLimit)-1]; len(withMemLimit) != 3 || got.Value != "1GiB" {
+		t.Errorf("the user's GOMEMLIMIT: %v", withMemLimit)
 	}
 }

@@ -15,75 +15,75 @@ import (
 )
 
 const (
-	volumeTLS    = "tls"
-	secretMode   = 0o440 // the group reads: fsGroup
-	defaultGrace = 30
+	volumeTLS                 = "tls"
+	secretMode                = 0o440 // The process reads the files through fsGroup.
+	defaultGracePeriodSeconds = 30
 )
 
-func podTemplate(in Inputs) corev1.PodTemplateSpec {
-	user := in.Cluster.Spec.PodTemplate
-	own := with(Labels(in.Cluster.Name), servingSelector(in.Cluster.Name))
+func buildPodTemplate(in Inputs) corev1.PodTemplateSpec {
+	userTemplate := in.Cluster.Spec.PodTemplate
+	requiredLabels := mergeMaps(Labels(in.Cluster.Name), servingSelector(in.Cluster.Name))
 	return corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{
-			Labels: with(user.Metadata.Labels, own),
-			Annotations: with(user.Metadata.Annotations, map[string]string{
+			Labels: mergeMaps(userTemplate.Metadata.Labels, requiredLabels),
+			Annotations: mergeMaps(userTemplate.Metadata.Annotations, map[string]string{
 				AnnotationConfigHash: RestartHash(in.Cluster.Spec),
 				AnnotationImage:      in.MemberImage,
-				AnnotationInputs:     string(encode(inputsOf(in.Cluster.Spec))),
-				AnnotationInPlace:    string(encode(inPlaceOf(in.Cluster.Spec))),
-				// kubectl logs and exec need no -c, whatever is injected.
+				AnnotationInputs:     string(mustMarshal(newRestartInputs(in.Cluster.Spec))),
+				AnnotationInPlace:    string(mustMarshal(newInPlaceInputs(in.Cluster.Spec))),
+				// kubectl logs and exec work without -c, even if sidecars are injected.
 				"kubectl.kubernetes.io/default-container": ContainerName,
 			}),
 		},
-		Spec: podSpec(in),
+		Spec: buildPodSpec(in),
 	}
 }
 
-func podSpec(in Inputs) corev1.PodSpec {
-	user := in.Cluster.Spec.PodTemplate
+func buildPodSpec(in Inputs) corev1.PodSpec {
+	userTemplate := in.Cluster.Spec.PodTemplate
 	return corev1.PodSpec{
-		Containers:                    []corev1.Container{container(in)},
-		Volumes:                       volumes(in),
-		SecurityContext:               podSecurity(user.SecurityContext),
+		Containers:                    []corev1.Container{buildMemberContainer(in)},
+		Volumes:                       buildVolumes(in),
+		SecurityContext:               podSecurityContext(userTemplate.SecurityContext),
 		AutomountServiceAccountToken:  new(false),
 		EnableServiceLinks:            new(false),
-		TerminationGracePeriodSeconds: new(ptr.Deref(user.TerminationGracePeriodSeconds, defaultGrace)),
-		TopologySpreadConstraints:     spread(in),
-		NodeSelector:                  user.NodeSelector,
-		Tolerations:                   user.Tolerations,
-		Affinity:                      user.Affinity,
-		PriorityClassName:             user.PriorityClassName,
-		SchedulerName:                 user.SchedulerName,
-		ServiceAccountName:            user.ServiceAccountName,
-		ImagePullSecrets:              user.ImagePullSecrets,
-		RuntimeClassName:              user.RuntimeClassName,
+		TerminationGracePeriodSeconds: new(ptr.Deref(userTemplate.TerminationGracePeriodSeconds, defaultGracePeriodSeconds)),
+		TopologySpreadConstraints:     buildSpreadConstraints(in),
+		NodeSelector:                  userTemplate.NodeSelector,
+		Tolerations:                   userTemplate.Tolerations,
+		Affinity:                      userTemplate.Affinity,
+		PriorityClassName:             userTemplate.PriorityClassName,
+		SchedulerName:                 userTemplate.SchedulerName,
+		ServiceAccountName:            userTemplate.ServiceAccountName,
+		ImagePullSecrets:              userTemplate.ImagePullSecrets,
+		RuntimeClassName:              userTemplate.RuntimeClassName,
 	}
 }
 
-func container(in Inputs) corev1.Container {
-	user := in.Cluster.Spec.PodTemplate
+func buildMemberContainer(in Inputs) corev1.Container {
+	userTemplate := in.Cluster.Spec.PodTemplate
 	return corev1.Container{
 		Name:            ContainerName,
 		Image:           in.MemberImage,
-		ImagePullPolicy: cmp.Or(user.ImagePullPolicy, corev1.PullIfNotPresent),
+		ImagePullPolicy: cmp.Or(userTemplate.ImagePullPolicy, corev1.PullIfNotPresent),
 		Args:            memberArgs(in.Cluster),
-		Env:             environment(user),
+		Env:             buildEnv(userTemplate),
 		Ports:           containerPorts(),
-		Resources:       Resources(in.Cluster.Spec),
+		Resources:       MemberResources(in.Cluster.Spec),
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: ClaimTemplate(Epoch(in.Cluster)), MountPath: mountData},
 			{Name: volumeTLS, MountPath: mountTLS, ReadOnly: true},
 		},
-		// Every second: a member that stops says so here first, and the sooner
-		// its endpoint is gone the fewer clients wait for it.
-		ReadinessProbe: probe("/readyz?wait", 1, 1, 3),
-		// Generous: it speaks for the agent only, never for the quorum.
-		LivenessProbe:   probe("/livez", 10, 5, 6),
-		SecurityContext: containerSecurity(),
+		// Probe every second. A stopping member fails this probe first, and the sooner its endpoint is removed, the
+		// fewer clients wait for it.
+		ReadinessProbe: newHTTPProbe("/readyz?wait", 1, 1, 3),
+		// The liveness probe is lenient. It checks only the agent, never the quorum.
+		LivenessProbe:   newHTTPProbe("/livez", 10, 5, 6),
+		SecurityContext: containerSecurityContext(),
 	}
 }
 
-func memberContainer(spec corev1.PodSpec) corev1.Container {
+func findMemberContainer(spec corev1.PodSpec) corev1.Container {
 	for _, c := range spec.Containers {
 		if c.Name == ContainerName {
 			return c
@@ -110,16 +110,16 @@ func memberArgs(cluster *v1alpha1.EtcdCluster) []string {
 		"--peer-tls=" + mode,
 	}
 	if cluster.Spec.TLS.SecretRefs != nil {
-		args = append(args, "--shared-authority") // somebody else's: it may sign for others
+		args = append(args, "--shared-authority") // A user-provided CA may also sign certificates for other workloads.
 	}
 	return append(args, etcdArgs(EtcdSettings(cluster.Spec))...)
 }
 
-// environment puts ours before the user's, who cannot say who the member is. A name must not occur
-// twice: it is the key of the list.
-func environment(user v1alpha1.PodTemplate) []corev1.EnvVar {
+// buildEnv returns the operator's variables followed by the user's. Duplicates are dropped: the user must not override
+// the member's identity, and the name is the list's merge key.
+func buildEnv(userTemplate v1alpha1.PodTemplate) []corev1.EnvVar {
 	env := []corev1.EnvVar{fieldEnv("POD_NAME", "metadata.name"), fieldEnv("POD_NAMESPACE", "metadata.namespace")}
-	for _, e := range user.Env {
+	for _, e := range userTemplate.Env {
 		if !hasEnv(env, e.Name) {
 			env = append(env, e)
 		}
@@ -145,11 +145,11 @@ func containerPorts() []corev1.ContainerPort {
 	}
 }
 
-// Resources returns what the member's container shall have. It requests a little where the user
-// says nothing at all: a pod without any request is the first that a full node kills.
-func Resources(spec v1alpha1.EtcdClusterSpec) corev1.ResourceRequirements {
-	if user := spec.PodTemplate.Resources; len(user.Requests)+len(user.Limits)+len(user.Claims) > 0 {
-		return user
+// MemberResources returns the resources of the member container. If the spec sets none, it returns small requests,
+// because a node under pressure evicts pods without requests first.
+func MemberResources(spec v1alpha1.EtcdClusterSpec) corev1.ResourceRequirements {
+	if configured := spec.PodTemplate.Resources; len(configured.Requests)+len(configured.Limits)+len(configured.Claims) > 0 {
+		return configured
 	}
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{
 		corev1.ResourceCPU:    resource.MustParse("100m"),
@@ -157,20 +157,22 @@ func Resources(spec v1alpha1.EtcdClusterSpec) corev1.ResourceRequirements {
 	}}
 }
 
-func probe(path string, period, timeout, failures int32) *corev1.Probe {
+func newHTTPProbe(path string, periodSeconds, timeoutSeconds, failureThreshold int32) *corev1.Probe {
 	return &corev1.Probe{
 		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
 			Path: path, Port: intstr.FromInt32(PortMetrics), Scheme: corev1.URISchemeHTTP,
 		}},
-		PeriodSeconds: period, TimeoutSeconds: timeout, FailureThreshold: failures,
+		PeriodSeconds: periodSeconds, TimeoutSeconds: timeoutSeconds, FailureThreshold: failureThreshold,
 	}
 }
 
-// volumes returns the pod's own volumes. The StatefulSet adds the claim's.
-func volumes(in Inputs) []corev1.Volume {
-	all := []corev1.Volume{secretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
+// buildVolumes returns the volumes of the pod template. The StatefulSet controller adds the PVC's volume.
+func buildVolumes(in Inputs) []corev1.Volume {
+	podVolumes := []corev1.Volume{secretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
 	if in.Cluster.Spec.Storage.Ephemeral != nil {
-		all = append(all, corev1.Volume{Name: ClaimTemplate(Epoch(in.Cluster)), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+		podVolumes = append(podVolumes, corev1.Volume{
+			Name: ClaimTemplate(Epoch(in.Cluster)), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
+		})
 	}
-	return all
+	return podVolumes
 }

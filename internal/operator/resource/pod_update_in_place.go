@@ -13,110 +13,110 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// inPlace is what of the spec can change on a pod that runs. Each pod bears
-// what it has of it: others may add labels and resources of their own.
-type inPlace struct {
+// inPlaceInputs holds the parts of the spec that can change on a running pod. Each pod records them in
+// AnnotationInPlace, to distinguish them from labels and resources that other controllers add.
+type inPlaceInputs struct {
 	Labels      map[string]string           `json:"labels,omitempty"`
 	Annotations map[string]string           `json:"annotations,omitempty"`
 	Resources   corev1.ResourceRequirements `json:"resources,omitzero"`
 }
 
-func inPlaceOf(spec v1alpha1.EtcdClusterSpec) inPlace {
-	user := spec.PodTemplate
-	return inPlace{user.Metadata.Labels, user.Metadata.Annotations, Resources(spec)}
+func newInPlaceInputs(spec v1alpha1.EtcdClusterSpec) inPlaceInputs {
+	userTemplate := spec.PodTemplate
+	return inPlaceInputs{userTemplate.Metadata.Labels, userTemplate.Metadata.Annotations, MemberResources(spec)}
 }
 
-// bears is what a pod has of it; false when it does not say.
-func bears(pod *corev1.Pod) (inPlace, bool) {
-	var have inPlace
-	err := decodeNote(pod.Annotations[AnnotationInPlace], &have)
+// readInPlaceInputs returns the inputs that were last applied to a pod, or false if the annotation is missing or invalid.
+func readInPlaceInputs(pod *corev1.Pod) (inPlaceInputs, bool) {
+	var have inPlaceInputs
+	err := decodeAnnotation(pod.Annotations[AnnotationInPlace], &have)
 	return have, err == nil
 }
 
-// PodDifference is how a pod differs from what the spec asks for, as clauses for
-// people; what is empty does not differ.
+// PodDifference describes how a pod differs from the spec. At most one field is set, and the zero value means that the
+// pod is up to date.
 type PodDifference struct {
-	// Stale is what it has to restart for.
-	Stale string
-	// Adjust is what can be changed on it as it runs.
-	Adjust state.Changes
-	// Adjusting is what its node has not done yet of that.
-	Adjusting string
+	// RestartChanges describes, for users, the changes that require a restart.
+	Stale/*=>RestartChanges*/ string
+	// InPlaceChanges lists the changes that can be applied to the running pod.
+	Adjust/*=>InPlaceChanges*/ state.Changes
+	// PendingResize describes, for users, an in-place change that the kubelet has not completed.
+	Adjusting/*=>PendingResize*/ string
 }
 
-// adjustable says what can change on a pod as it runs and, where that is not
-// possible, what it has to restart for.
-func (r Renderer) adjustable(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) (adjust state.Changes, restart string) {
-	have, ok := bears(pod)
-	want := inPlaceOf(spec)
-	var found state.Changes
+// diffInPlaceInputs returns the changes that can be applied to the running pod. If its resources cannot be changed in
+// place, it returns the reason for a restart instead.
+func (r Renderer) diffInPlaceInputs(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) (inPlaceChanges state.Changes, restartReason string) {
+	have, ok := readInPlaceInputs(pod)
+	want := newInPlaceInputs(spec)
+	var diff state.Changes
 	if !Labelled(pod) {
-		found = append(found, state.Change{Field: "metadata.labels"})
+		diff = append(diff, state.Change{Field: "metadata.labels"})
 	}
 	if !ok || equality.Semantic.DeepEqual(have, want) {
-		return found, ""
+		return diff, ""
 	}
 	if !maps.Equal(have.Labels, want.Labels) {
-		found = append(found, state.Change{Field: "spec.podTemplate.metadata.labels"})
+		diff = append(diff, state.Change{Field: "spec.podTemplate.metadata.labels"})
 	}
 	if !maps.Equal(have.Annotations, want.Annotations) {
-		found = append(found, state.Change{Field: "spec.podTemplate.metadata.annotations"})
+		diff = append(diff, state.Change{Field: "spec.podTemplate.metadata.annotations"})
 	}
 	if !equality.Semantic.DeepEqual(have.Resources, want.Resources) {
-		if why := r.unresizable(pod, have.Resources, want.Resources); why != "" {
-			return nil, fmt.Sprintf("spec.podTemplate.resources, which cannot change in place: %s", why)
+		if blocker := r.findResizeBlocker(pod, have.Resources, want.Resources); blocker != "" {
+			return nil, fmt.Sprintf("spec.podTemplate.resources, which cannot change in place: %s", blocker)
 		}
-		found = append(found, state.Change{Field: state.FieldResources})
+		diff = append(diff, state.Change{Field: state.FieldResources})
 	}
-	return found, ""
+	return diff, ""
 }
 
-// unresizable says why Kubernetes would not change resources in place.
-func (r Renderer) unresizable(pod *corev1.Pod, have, want corev1.ResourceRequirements) string {
+// findResizeBlocker returns the reason why Kubernetes cannot resize the pod in place, or "" if it can.
+func (r Renderer) findResizeBlocker(pod *corev1.Pod, have, want corev1.ResourceRequirements) string {
 	if !r.ResizesPods {
 		return "this Kubernetes does not do that"
 	}
-	if which, why, found := strings.Cut(pod.Annotations[AnnotationResizeRefused], " "); found && which == digest(want) {
-		return why
+	if rejectedHash, message, found := strings.Cut(pod.Annotations[AnnotationResizeRefused], " "); found && rejectedHash == hashJSON(want) {
+		return message
 	}
 	if !equality.Semantic.DeepEqual(have.Claims, want.Claims) {
 		return "a claim changes"
 	}
-	for _, amounts := range [2][2]corev1.ResourceList{{have.Requests, want.Requests}, {have.Limits, want.Limits}} {
-		for _, name := range slices.Concat(slices.Collect(maps.Keys(amounts[0])), slices.Collect(maps.Keys(amounts[1]))) {
-			was, before := amounts[0][name]
-			is, after := amounts[1][name]
+	for _, lists := range [2][2]corev1.ResourceList{{have.Requests, want.Requests}, {have.Limits, want.Limits}} {
+		for _, name := range slices.Concat(slices.Collect(maps.Keys(lists[0])), slices.Collect(maps.Keys(lists[1]))) {
+			oldQuantity, inOld := lists[0][name]
+			newQuantity, inNew := lists[1][name]
 			switch {
-			case before && !after:
+			case inOld && !inNew:
 				return fmt.Sprintf("%s is not asked for any more", name)
-			case name != corev1.ResourceCPU && name != corev1.ResourceMemory && was.Cmp(is) != 0:
+			case name != corev1.ResourceCPU && name != corev1.ResourceMemory && oldQuantity.Cmp(newQuantity) != 0:
 				return fmt.Sprintf("%s is neither processor nor memory", name)
 			}
 		}
 	}
-	now := memberContainer(pod.Spec).Resources
-	if before, after := quality(now), quality(overlaid(now, want)); before != after {
-		return fmt.Sprintf("the pod's quality of service would be %s, and it is %s", after, before)
+	current := findMemberContainer(pod.Spec).Resources
+	if oldClass, newClass := qosClass(current), qosClass(mergeResources(current, want)); oldClass != newClass {
+		return fmt.Sprintf("the pod's quality of service would be %s, and it is %s", newClass, oldClass)
 	}
 	return ""
 }
 
-func overlaid(now, want corev1.ResourceRequirements) corev1.ResourceRequirements {
-	next := corev1.ResourceRequirements{Requests: corev1.ResourceList{}, Limits: corev1.ResourceList{}}
-	for _, r := range [2]corev1.ResourceRequirements{now, want} {
-		maps.Copy(next.Requests, r.Requests)
-		maps.Copy(next.Limits, r.Limits)
+func mergeResources(current, want corev1.ResourceRequirements) corev1.ResourceRequirements {
+	merged := corev1.ResourceRequirements{Requests: corev1.ResourceList{}, Limits: corev1.ResourceList{}}
+	for _, r := range [2]corev1.ResourceRequirements{current, want} {
+		maps.Copy(merged.Requests, r.Requests)
+		maps.Copy(merged.Limits, r.Limits)
 	}
-	return next
+	return merged
 }
 
-// quality is the class of a pod with one container.
-func quality(r corev1.ResourceRequirements) corev1.PodQOSClass {
-	guaranteed, some := true, false
+// qosClass returns the QoS class of a pod whose only container has these resources.
+func qosClass(r corev1.ResourceRequirements) corev1.PodQOSClass {
+	guaranteed, anySet := true, false
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
 		request, limit := r.Requests[name], r.Limits[name]
-		some = some || !request.IsZero() || !limit.IsZero()
-		if _, asked := r.Requests[name]; !asked {
+		anySet = anySet || !request.IsZero() || !limit.IsZero()
+		if _, hasRequest := r.Requests[name]; !hasRequest {
 			request = limit
 		}
 		guaranteed = guaranteed && !limit.IsZero() && request.Cmp(limit) == 0
@@ -124,20 +124,20 @@ func quality(r corev1.ResourceRequirements) corev1.PodQOSClass {
 	switch {
 	case guaranteed:
 		return corev1.PodQOSGuaranteed
-	case some:
+	case anySet:
 		return corev1.PodQOSBurstable
 	default:
 		return corev1.PodQOSBestEffort
 	}
 }
 
-// resizing says what a node makes of resources that were changed in place, and
-// whether it never will.
-func resizing(pod *corev1.Pod) (message string, never bool) {
+// describePendingResize describes an in-place resize that the kubelet has not completed, or returns "". infeasible is
+// true if the node can never provide the resources.
+func describePendingResize(pod *corev1.Pod) (message string, infeasible bool) {
 	if pod.DeletionTimestamp != nil {
-		return "", false // it ends, and a dead node never says so
+		return "", false // The pod is terminating, and a dead node would never update its status.
 	}
-	if seen := pod.Status.ObservedGeneration; seen != 0 && seen < pod.Generation {
+	if observedGeneration := pod.Status.ObservedGeneration; observedGeneration != 0 && observedGeneration < pod.Generation {
 		return "its node has not taken up yet what has changed on it", false
 	}
 	for _, c := range pod.Status.Conditions {
@@ -157,43 +157,43 @@ func resizing(pod *corev1.Pod) (message string, never bool) {
 	return "", false
 }
 
-// Adjusted returns the pod with the labels and annotations that the spec asks
-// for, and without those that it asked for before.
-func Adjusted(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) *corev1.Pod {
-	have, _ := bears(pod)
-	want := inPlaceOf(spec)
-	next := pod.DeepCopy()
-	next.Labels = replaced(next.Labels, have.Labels, want.Labels)
-	next.Labels = with(next.Labels, selectorOf(pod))
-	next.Annotations = replaced(next.Annotations, have.Annotations, want.Annotations)
-	next.Annotations[AnnotationInPlace] = string(encode(want))
-	return next
+// WithUpdatedMetadata returns a copy of the pod with the labels and annotations of the spec, and without those that
+// were removed from the spec. It also restores the selector labels and updates AnnotationInPlace.
+func WithUpdatedMetadata(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) *corev1.Pod {
+	have, _ := readInPlaceInputs(pod)
+	want := newInPlaceInputs(spec)
+	updated := pod.DeepCopy()
+	updated.Labels = replaceEntries(updated.Labels, have.Labels, want.Labels)
+	updated.Labels = mergeMaps(updated.Labels, requiredPodLabels(pod))
+	updated.Annotations = replaceEntries(updated.Annotations, have.Annotations, want.Annotations)
+	updated.Annotations[AnnotationInPlace] = string(mustMarshal(want))
+	return updated
 }
 
-// Labelled reports whether a member's pod bears the labels by which its StatefulSet and the
-// Services find it: somebody may have taken them off.
-func Labelled(pod *corev1.Pod) bool {
-	return HasLabels(pod, selectorOf(pod))
+// HasSelectorLabels reports whether a member pod has the labels that its StatefulSet and Services select. A user may
+// have removed them.
+func Labelled /*=>HasSelectorLabels*/ (pod *corev1.Pod) bool {
+	return HasLabels(pod, requiredPodLabels(pod))
 }
 
-func selectorOf(pod *corev1.Pod) map[string]string {
+func requiredPodLabels(pod *corev1.Pod) map[string]string {
 	return CachedBy(pod.Name[:max(0, strings.LastIndexByte(pod.Name, '-'))])
 }
 
-func replaced(all, before, after map[string]string) map[string]string {
-	all = with(all, after)
-	for key := range before {
-		if _, stays := after[key]; !stays {
-			delete(all, key)
+func replaceEntries(entries, oldEntries, newEntries map[string]string) map[string]string {
+	entries = mergeMaps(entries, newEntries)
+	for key := range oldEntries {
+		if _, ok := newEntries[key]; !ok {
+			delete(entries, key)
 		}
 	}
-	return all
+	return entries
 }
 
-// ResizeRefused returns the pod with a note that the API server refused to give
-// it the resources that the spec asks for as it runs.
-func ResizeRefused(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, why string) *corev1.Pod {
-	next := pod.DeepCopy()
-	next.Annotations = with(next.Annotations, map[string]string{AnnotationResizeRefused: digest(Resources(spec)) + " " + why})
-	return next
+// WithResizeRejection returns a copy of the pod with an annotation that records that the API server rejected an
+// in-place resize to the spec's resources.
+func WithResizeRejection(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, message string) *corev1.Pod {
+	updated := pod.DeepCopy()
+	updated.Annotations = mergeMaps(updated.Annotations, map[string]string{AnnotationResizeRefused: hashJSON(MemberResources(spec)) + " " + message})
+	return updated
 }

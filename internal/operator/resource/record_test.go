@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestRecord writes testdata/live: what a real API server makes of our
-// objects. Run it with KUBEBUILDER_ASSETS set, when the builders change:
+// TestRecord writes the built objects to testdata/live as a real API server stores them.
+// Run it with KUBEBUILDER_ASSETS set whenever the builders change:
 //
 //	go test -tags record -run TestRecord ./internal/operator/resource
 func TestRecord(t *testing.T) {
@@ -26,15 +26,15 @@ func TestRecord(t *testing.T) {
 	defer func() { _ = env.Stop() }()
 	server, err := client.New(config, client.Options{})
 	must(t, err)
-	for name, in := range stories() {
+	for name, in := range goldenCases() {
 		in.Cluster.Namespace = "live-" + name
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: in.Cluster.Namespace}}
 		must(t, server.Create(t.Context(), namespace))
-		record(t, server, name, resource.Objects(in))
+		recordLiveObjects(t, server, name, resource.BuildObjects(in))
 	}
 }
 
-func record(t *testing.T, server client.Client, name string, objects []client.Object) {
+func recordLiveObjects(t *testing.T, server client.Client, name string, objects []client.Object) {
 	t.Helper()
 	var live []client.Object
 	for _, obj := range objects {
@@ -44,5 +44,5 @@ func record(t *testing.T, server client.Client, name string, objects []client.Ob
 		got.SetManagedFields(nil)
 		live = append(live, got)
 	}
-	must(t, os.WriteFile(filepath.Join("testdata", "live", name+".yaml"), documents(t, live), 0o644))
+	must(t, os.WriteFile(filepath.Join("testdata", "live", name+".yaml"), marshalYAML(t, live), 0o644))
 }

@@ -13,131 +13,128 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// Renderer renders the objects of any cluster; it is the operator's settings.
+// Renderer renders the objects of clusters. Its fields are operator-wide settings.
 type Renderer struct {
 	// MemberImage is the member's image, with "{version}" for the etcd version.
 	MemberImage string
-	// Digests of that image by etcd version take the place of its tag.
+	// Digests maps etcd versions to digests of MemberImage. A digest replaces the image's tag.
 	Digests map[string]string
-	// OperatorNamespace is where the operator's pods are.
+	// OperatorNamespace is the namespace of the operator's pods.
 	OperatorNamespace string
-	// ResizesPods: this Kubernetes changes the resources of pods that run.
-	ResizesPods bool
+	// CanResizePods is true if the Kubernetes cluster supports in-place pod resize.
+	ResizesPods/*=>CanResizePods*/ bool
 }
 
-// Present is what there is of a cluster already.
-type Present struct {
-	// StatefulSet is the cluster's own, or nil.
+// LiveState holds the observed objects and facts of a cluster that rendering depends on.
+type Present /*=>LiveState*/ struct {
+	// StatefulSet is the cluster's StatefulSet, or nil.
 	StatefulSet *appsv1.StatefulSet
-	// Pods are those of the members.
+	// Pods are the member pods.
 	Pods []*corev1.Pod
-	// FormerPods are those of an earlier StatefulSet that are yet to go.
+	// FormerPods names the pods of a previous StatefulSet that still exist.
 	FormerPods []string
-	// Formed: the cluster was ever formed.
+	// Formed is true if the cluster has ever formed.
 	Formed bool
-	// Replicas is how many pods a StatefulSet runs that is made anew. One that
-	// lives keeps its own number: only the planner changes it.
+	// Replicas is the replica count for a new StatefulSet. An existing StatefulSet keeps its count, which only the
+	// planner changes.
 	Replicas int
-	// Voters is how many voters the cluster has, for all that is known.
+	// Voters is the best known number of voters.
 	Voters int
-	// Removed is how many pods are still ready although their members were removed.
-	Removed int
-	// Nodes is how many nodes may have members; zero where that is not known.
+	// RemovedReadyPods is the number of pods that are still ready although their members were removed.
+	Removed/*=>RemovedReadyPods*/ int
+	// Nodes is the number of nodes that can run members, or 0 if it is unknown.
 	Nodes int
-	// Smallest is the size of the smallest volume of a member; nil when there
-	// is none. The default quota follows it: a volume that is to grow has not
-	// grown yet.
-	Smallest *resource.Quantity
+	// SmallestCapacity is the capacity of the smallest member volume, or nil if there is none. The default quota is
+	// based on it, because a requested expansion may not have finished.
+	Smallest/*=>SmallestCapacity*/ *resource.Quantity
 	// SmallestRequest is the smallest size that the PVC of a member requests; nil when there is none.
 	SmallestRequest *resource.Quantity
 }
 
-// Rendered is what a cluster shall have, and what its spec asks for beyond.
+// Rendered holds the objects that a cluster should have now, and the spec changes that are still pending.
 type Rendered struct {
 	Objects []Object
-	// Surplus are objects of the cluster, by name, that shall not be there.
+	// Surplus lists objects that the cluster should not have. Only their type and metadata are set.
 	Surplus []Object
-	// StaleClaims says how the StatefulSet's claim template differs from what
-	// the spec asks for; empty when it does not. No apply can change it.
-	StaleClaims string
+	// ClaimTemplateDiff describes how the StatefulSet's volume claim template differs from the spec, or is empty. The
+	// template is immutable, so an apply cannot fix it.
+	StaleClaims/*=>ClaimTemplateDiff*/ string
 	// VolumeSize is the size for a new member's volume: spec.storage.size, or more if all volumes are larger.
 	VolumeSize *resource.Quantity
-	// Wanted names what the spec asks members to be started with.
-	Wanted string
-	// Version is the etcd release in the template.
+	// DesiredHash is the first 8 characters of the RestartHash that members should have.
+	Wanted/*=>DesiredHash*/ string
+	// Version is the etcd version in the rendered pod template.
 	Version string
-	// Changes says what of it the StatefulSet's template does not follow, as a
-	// clause for people; empty when it follows.
+	// Changes lists the spec changes that require a restart and are not yet in the StatefulSet's pod template.
 	Changes state.Changes
-	// Quota is the largest size of etcd's database that the spec asks for.
+	// Quota is the desired size limit of etcd's database, in bytes.
 	Quota int64
-	// Next is the StatefulSet as the spec asks for it; nil when nothing changes.
-	Next *appsv1.StatefulSet
-	// Pods says of each pod of Present how it differs from the spec.
+	// NextStatefulSet is the StatefulSet with Changes applied, or nil if there are none.
+	Next/*=>NextStatefulSet*/ *appsv1.StatefulSet
+	// Pods describes how each pod differs from the spec, in the order of LiveState.Pods.
 	Pods []PodDifference
 }
 
-// Render returns what a cluster shall have, given what it has. Of a
-// StatefulSet that lives the number of pods and the claim template stay. Once
-// the cluster is formed, what members are started with stays too: it changes
-// when the planner says so, as a pod that happens to restart must not be the
-// first to try what nobody has approved.
+// Render returns the desired objects of a cluster, given its live state. An existing StatefulSet keeps its replica
+// count and its volume claim template. Once the cluster has formed, the pod template also keeps its restart inputs
+// until the planner updates them. Otherwise a pod that restarts by chance would be the first to run an unapproved change.
 func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 	c = p.keepVolumeSize(c)
 	in := Inputs{
 		Cluster:           c,
 		Replicas:          int32(p.Replicas), //nolint:gosec // at most 32
 		Voters:            max(int(c.Spec.Replicas), p.Voters),
-		Removed:           p.Removed,
-		Apart:             p.apart(c.Spec.Replicas),
-		Few:               p.Nodes > 0 && p.Nodes < nodesFor(c.Spec.Replicas),
+		RemovedReadyPods:  p.Removed,
+		StrictSpread:      p.shouldSpreadStrictly(c.Spec.Replicas),
+		TooFewNodes:       p.Nodes > 0 && p.Nodes < minNodeCount(c.Spec.Replicas),
 		MemberImage:       r.Image(c.Spec.Version),
 		OperatorNamespace: r.OperatorNamespace,
 	}
 	if p.StatefulSet != nil && p.StatefulSet.Spec.Replicas != nil {
 		in.Replicas = *p.StatefulSet.Spec.Replicas
 	}
-	out := Rendered{Objects: Objects(in), VolumeSize: c.Spec.Storage.Size}
+	out := Rendered{Objects: BuildObjects(in), VolumeSize: c.Spec.Storage.Size}
 	if PodDisruptionBudget(in) == nil {
 		out.Surplus = append(out.Surplus, &policyv1.PodDisruptionBudget{
-			TypeMeta: typeMeta("policy/v1", "PodDisruptionBudget"), ObjectMeta: meta(c, c.Name),
+			TypeMeta: typeMeta("policy/v1", "PodDisruptionBudget"), ObjectMeta: ownedObjectMeta(c, c.Name),
 		})
 	}
 	i := slices.IndexFunc(out.Objects, func(o Object) bool { _, ok := o.(*appsv1.StatefulSet); return ok })
 	want := out.Objects[i].(*appsv1.StatefulSet)
-	noteFormerPods(want, p.FormerPods)
-	fitting := in.fitting(p.Smallest, p.held(""))
-	want.Spec.Template = podTemplate(fitting)
+	annotateFormerPods(want, p.FormerPods)
+	fittedInputs := in.fitQuotaToVolumes(p.Smallest, p.currentRestartInputs(""))
+	want.Spec.Template = buildPodTemplate(fittedInputs)
 	if p.StatefulSet != nil {
-		out.StaleClaims = staleClaims(c, p.StatefulSet)
+		out.StaleClaims = diffClaimTemplate(c, p.StatefulSet)
 		want.Spec.VolumeClaimTemplates = p.StatefulSet.Spec.VolumeClaimTemplates
 	}
-	asked := inputsOf(fitting.Cluster.Spec)
-	out.Wanted, out.Version, out.Quota = digest(asked)[:8], asked.Version, asked.QuotaBytes
+	desired := newRestartInputs(fittedInputs.Cluster.Spec)
+	out.Wanted, out.Version, out.Quota = hashJSON(desired)[:8], desired.Version, desired.QuotaBytes
 	out.Pods = make([]PodDifference, len(p.Pods))
 	if p.Formed {
-		r.hold(want, in, asked, p, &out)
+		r.deferRestartChanges(want, in, desired, p, &out)
 	}
 	out.Objects[i] = setAppliedHash(want)
 	return out
 }
 
-// hold leaves in the template what members are started with by now.
-func (r Renderer) hold(want *appsv1.StatefulSet, in Inputs, asked restartInputs, p Present, out *Rendered) {
+// deferRestartChanges resets the pod template of want to the current restart inputs, and reports the pending changes
+// in out.
+func (r Renderer) deferRestartChanges(want *appsv1.StatefulSet, in Inputs, desired restartInputs, p Present, out *Rendered) {
 	spec := in.Cluster.Spec
 	for i, pod := range p.Pods {
-		out.Pods[i] = r.differs(pod, spec, asked)
+		out.Pods[i] = r.diffPod(pod, spec, desired)
 	}
-	held := p.held(digest(asked))
-	if held == nil || held.follows(asked, spec) {
+	current := p.currentRestartInputs(hashJSON(desired))
+	if current == nil || current.satisfies(desired, spec) {
 		return
 	}
-	out.Changes, out.Next, out.Version = changes(*held, asked), setAppliedHash(want.DeepCopy()), held.Version
-	in.Cluster, in.MemberImage = held.restore(in.Cluster), r.Image(held.Version)
-	want.Spec.Template = podTemplate(in)
+	out.Changes, out.Next, out.Version = diffInputs(*current, desired), setAppliedHash(want.DeepCopy()), current.Version
+	in.Cluster, in.MemberImage = current.applyTo(in.Cluster), r.Image(current.Version)
+	want.Spec.Template = buildPodTemplate(in)
 }
 
-// Image is the member's image of an etcd release.
+// Image returns the member image for an etcd version.
 func (r Renderer) Image(version string) string {
 	image := strings.ReplaceAll(r.MemberImage, "{version}", version)
 	digest := r.Digests[version]
@@ -150,22 +147,22 @@ func (r Renderer) Image(version string) string {
 	return image + "@" + digest
 }
 
-// fitting returns the inputs for volumes of which the smallest has that size. A quota that needs larger ones
-// comes with them: until then members keep theirs, and restart once.
-func (in Inputs) fitting(smallest *resource.Quantity, held *restartInputs) Inputs {
+// fitQuotaToVolumes returns the inputs with the quota limited to fit the smallest volume. If the desired quota needs
+// larger volumes, members keep their current quota until the expansion has finished, so that they restart only once.
+func (in Inputs) fitQuotaToVolumes(smallest *resource.Quantity, current *restartInputs) Inputs {
 	size := in.Cluster.Spec.Storage.Size
 	if smallest == nil || size == nil || smallest.Cmp(*size) >= 0 {
 		return in
 	}
-	small := in.Cluster.DeepCopy()
-	small.Spec.Storage.Size = smallest
-	if quota := small.Spec.Etcd.QuotaBackend; quota != nil {
-		fits := max(defaultQuota(*smallest), smallest.Value()-quotaReserve)
-		if quota.Value() > fits && held != nil && held.QuotaBytes < fits {
-			fits = held.QuotaBytes
+	cluster := in.Cluster.DeepCopy()
+	cluster.Spec.Storage.Size = smallest
+	if quota := cluster.Spec.Etcd.QuotaBackend; quota != nil {
+		maxQuota := max(defaultQuota(*smallest), smallest.Value()-quotaReserveBytes)
+		if quota.Value() > maxQuota && current != nil && current.QuotaBytes < maxQuota {
+			maxQuota = current.QuotaBytes
 		}
-		small.Spec.Etcd.QuotaBackend = resource.NewQuantity(min(quota.Value(), fits), resource.BinarySI)
+		cluster.Spec.Etcd.QuotaBackend = resource.NewQuantity(min(quota.Value(), maxQuota), resource.BinarySI)
 	}
-	in.Cluster = small
+	in.Cluster = cluster
 	return in
 }

@@ -20,63 +20,64 @@ import (
 
 var renderer = resource.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system", ResizesPods: true}
 
-func find[T resource.Object](objects []resource.Object) (found T, ok bool) {
+func findObject[T resource.Object](objects []resource.Object) (found T, ok bool) {
 	for _, o := range objects {
-		if t, is := o.(T); is {
+		if t, matches := o.(T); matches {
 			return t, true
 		}
 	}
 	return found, false
 }
 
-func set(t *testing.T, r resource.Rendered) *appsv1.StatefulSet {
+func requireStatefulSet(t *testing.T, r resource.Rendered) *appsv1.StatefulSet {
 	t.Helper()
-	s, ok := find[*appsv1.StatefulSet](r.Objects)
+	s, ok := findObject[*appsv1.StatefulSet](r.Objects)
 	if !ok {
 		t.Fatal("no StatefulSet")
 	}
 	if s.Annotations[v1alpha1.AnnotationAppliedHash] != resource.ContentHash(s) {
-		t.Error("the StatefulSet is not sealed as it is")
+		t.Error("the StatefulSet has an outdated applied hash")
 	}
 	return s
 }
 
-// formed is a cluster of three with its StatefulSet and pods, as rendered.
-func formed(t *testing.T) (*v1alpha1.EtcdCluster, resource.Present) {
+// newFormedCluster returns a formed three-member cluster with its rendered StatefulSet and pods.
+func newFormedCluster(t *testing.T) (*v1alpha1.EtcdCluster, resource.Present) {
 	t.Helper()
-	c := inputs().Cluster
-	live := set(t, renderer.Render(c, resource.Present{Replicas: 3}))
-	p := resource.Present{StatefulSet: live, Formed: true, Voters: 3, Smallest: amount("8Gi")}
+	c := defaultInputs().Cluster
+	live := requireStatefulSet(t, renderer.Render(c, resource.Present{Replicas: 3}))
+	p := resource.Present{StatefulSet: live, Formed: true, Voters: 3, Smallest: quantity("8Gi")}
 	for range 3 {
-		p.Pods = append(p.Pods, podOf(live))
+		p.Pods = append(p.Pods, podFromTemplate(live))
 	}
 	return c, p
 }
 
-func podOf(s *appsv1.StatefulSet) *corev1.Pod {
+func podFromTemplate(s *appsv1.StatefulSet) *corev1.Pod {
 	p := &corev1.Pod{ObjectMeta: *s.Spec.Template.ObjectMeta.DeepCopy(), Spec: *s.Spec.Template.Spec.DeepCopy()}
 	p.Name = s.Name + "-0"
 	return p
 }
 
-// How many pods run is the planner's, whatever the spec asks for.
+// TestRenderKeepsTheNumberOfPods verifies that Render keeps the live replica count regardless of the spec. Only the
+// planner changes it.
 func TestRenderKeepsTheNumberOfPods(t *testing.T) {
-	c, p := formed(t)
+	c, p := newFormedCluster(t)
 	for _, n := range []int32{0, 1, 4, 9} {
 		p.StatefulSet.Spec.Replicas = new(n)
 		c.Spec.Replicas, c.Spec.Hibernated, p.Replicas = 5, n == 0, 7
-		if got := *set(t, renderer.Render(c, p)).Spec.Replicas; got != n {
+		if got := *requireStatefulSet(t, renderer.Render(c, p)).Spec.Replicas; got != n {
 			t.Errorf("%d pods, want %d", got, n)
 		}
 	}
 	p.StatefulSet = nil
-	if got := *set(t, renderer.Render(c, p)).Spec.Replicas; got != 7 {
-		t.Errorf("made anew with %d pods, want 7", got)
+	if got := *requireStatefulSet(t, renderer.Render(c, p)).Spec.Replicas; got != 7 {
+		t.Errorf("recreated with %d pods, want 7", got)
 	}
 }
 
-// The budget guards the larger of the voters that are and shall be; the pods
-// mean nothing: a hibernated cluster keeps its budget.
+// TestRenderBudget verifies that the budget is based on the larger of the current and the desired number of voters,
+// not on the pods. A hibernated cluster keeps its budget.
 func TestRenderBudget(t *testing.T) {
 	for _, tc := range []struct {
 		name         string
@@ -85,69 +86,71 @@ func TestRenderBudget(t *testing.T) {
 		voters, want int
 		hibernated   bool
 	}{
-		{"at rest", 3, 3, 3, 2, false},
-		{"on the way out", 5, 4, 3, 3, false},
-		{"on the way in", 1, 3, 3, 2, false},
+		{"steady state", 3, 3, 3, 2, false},
+		{"scaling up", 5, 4, 3, 3, false},
+		{"scaling down", 1, 3, 3, 2, false},
 		{"hibernated", 3, 0, 3, 2, true},
 		{"one", 1, 1, 1, 0, false},
-		{"one, on its way to three", 3, 1, 1, 2, false},
+		{"one, scaling to three", 3, 1, 1, 2, false},
 		{"one, moving to another class", 1, 2, 2, 2, false},
 	} {
-		c, p := formed(t)
+		c, p := newFormedCluster(t)
 		c.Spec.Replicas, c.Spec.Hibernated, p.Voters = tc.replicas, tc.hibernated, tc.voters
 		p.StatefulSet.Spec.Replicas = new(tc.pods)
 		r := renderer.Render(c, p)
 		got := 0
-		if pdb, ok := find[*policyv1.PodDisruptionBudget](r.Objects); ok {
+		if pdb, ok := findObject[*policyv1.PodDisruptionBudget](r.Objects); ok {
 			got = pdb.Spec.MinAvailable.IntValue()
 		}
-		_, surplus := find[*policyv1.PodDisruptionBudget](r.Surplus)
+		_, surplus := findObject[*policyv1.PodDisruptionBudget](r.Surplus)
 		if got != tc.want || surplus != (tc.want == 0) {
-			t.Errorf("%s: %d must stay, surplus %t; want %d", tc.name, got, surplus, tc.want)
+			t.Errorf("%s: minAvailable %d, surplus %t; want %d", tc.name, got, surplus, tc.want)
 		}
 	}
 }
 
-func TestStaleClaims(t *testing.T) {
+func TestClaimTemplateDiff(t *testing.T) {
 	for _, tc := range []struct {
-		name   string
-		change func(*v1alpha1.Storage)
-		live   *string // class of the template
-		want   []string
+		name      string
+		change    func(*v1alpha1.Storage)
+		liveClass *string
+		want      []string
 	}{
 		{"nothing", func(*v1alpha1.Storage) {}, nil, nil},
-		{"the same, written otherwise", func(s *v1alpha1.Storage) { s.Size = amount("8192Mi") }, nil, nil},
-		{"size", func(s *v1alpha1.Storage) { s.Size = amount("9Gi") }, nil, []string{"storage.size is 9Gi, the template says 8Gi"}},
+		{"same size in another unit", func(s *v1alpha1.Storage) { s.Size = quantity("8192Mi") }, nil, nil},
+		{"size", func(s *v1alpha1.Storage) { s.Size = quantity("9Gi") }, nil, []string{"storage.size is 9Gi, the template says 8Gi"}},
 		{"no class is asked for", func(*v1alpha1.Storage) {}, new("fast"), nil},
 		{"class", func(s *v1alpha1.Storage) { s.StorageClassName = new("slow") }, new("fast"), []string{"storage.storageClassName is slow, the template says fast"}},
-		{"both", func(s *v1alpha1.Storage) { s.Size, s.StorageClassName = amount("9Gi"), new("slow") }, nil, []string{"size is 9Gi", "storageClassName is slow, the template says none"}},
-		{"what becomes of it", func(s *v1alpha1.Storage) { s.WhenDeleted = v1alpha1.RetentionDelete }, nil, nil},
+		{"both", func(s *v1alpha1.Storage) { s.Size, s.StorageClassName = quantity("9Gi"), new("slow") }, nil,
+			[]string{"size is 9Gi", "storageClassName is slow, the template says none"}},
+		{"volume retention", func(s *v1alpha1.Storage) { s.WhenDeleted = v1alpha1.RetentionDelete }, nil, nil},
 	} {
-		c, p := formed(t)
-		p.StatefulSet.Spec.VolumeClaimTemplates[0].Spec.StorageClassName = tc.live
+		c, p := newFormedCluster(t)
+		p.StatefulSet.Spec.VolumeClaimTemplates[0].Spec.StorageClassName = tc.liveClass
 		tc.change(&c.Spec.Storage)
 		r := renderer.Render(c, p)
 		if (r.StaleClaims == "") != (tc.want == nil) {
 			t.Errorf("%s: stale: %q", tc.name, r.StaleClaims)
 		}
-		for _, words := range tc.want {
-			if !strings.Contains(r.StaleClaims, words) {
-				t.Errorf("%s: %q does not say %q", tc.name, r.StaleClaims, words)
+		for _, substring := range tc.want {
+			if !strings.Contains(r.StaleClaims, substring) {
+				t.Errorf("%s: %q does not contain %q", tc.name, r.StaleClaims, substring)
 			}
 		}
-		if drift := resource.ImmutableDrift(p.StatefulSet, set(t, r)); drift != "" {
+		if drift := resource.ImmutableDrift(p.StatefulSet, requireStatefulSet(t, r)); drift != "" {
 			t.Errorf("%s: no apply could fix %s", tc.name, drift)
 		}
 		p.StatefulSet = nil
-		if anew := set(t, renderer.Render(c, p)).Spec.VolumeClaimTemplates[0].Spec; anew.Resources.Requests.Storage().Cmp(*c.Spec.Storage.Size) != 0 ||
-			ptr.Deref(anew.StorageClassName, "") != ptr.Deref(c.Spec.Storage.StorageClassName, "") {
-			t.Errorf("%s: made anew it asks for %+v", tc.name, anew)
+		pvcSpec := requireStatefulSet(t, renderer.Render(c, p)).Spec.VolumeClaimTemplates[0].Spec
+		if pvcSpec.Resources.Requests.Storage().Cmp(*c.Spec.Storage.Size) != 0 ||
+			ptr.Deref(pvcSpec.StorageClassName, "") != ptr.Deref(c.Spec.Storage.StorageClassName, "") {
+			t.Errorf("%s: the recreated template has %+v", tc.name, pvcSpec)
 		}
 	}
 }
 
-// What members are started with stays in the template until the planner says
-// otherwise, whatever the spec asks for by then; what has changed is told.
+// TestChanges verifies that Render reports the spec changes that require a restart, and keeps them out of the pod
+// template until the planner applies them.
 func TestChanges(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
@@ -156,13 +159,13 @@ func TestChanges(t *testing.T) {
 	}{
 		{"nothing", func(*v1alpha1.EtcdClusterSpec) {}, ""},
 		{"the size of the cluster", func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = 5 }, ""},
-		{"the size of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = amount("12Gi") }, ""},
+		{"the size of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = quantity("12Gi") }, ""},
 		{"the class of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new("slow") }, ""},
 		{"hibernation", func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = true }, ""},
 		{"the version", func(s *v1alpha1.EtcdClusterSpec) { s.Version = "3.7.2" }, "spec.version 3.7.3 -> 3.7.2"},
-		{"the version, and the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Version, s.Storage.Size = "3.7.2", amount("12Gi") }, "spec.version 3.7.3 -> 3.7.2"},
-		{"a quota of its own", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = amount("1Gi") }, "spec.etcd.quotaBackend 3840Mi -> 1Gi"},
-		{"a larger quota of its own", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = amount("5Gi") }, "spec.etcd.quotaBackend 3840Mi -> 5Gi"},
+		{"the version, and the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Version, s.Storage.Size = "3.7.2", quantity("12Gi") }, "spec.version 3.7.3 -> 3.7.2"},
+		{"explicit quota", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("1Gi") }, "spec.etcd.quotaBackend 3840Mi -> 1Gi"},
+		{"larger explicit quota", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("5Gi") }, "spec.etcd.quotaBackend 3840Mi -> 5Gi"},
 		{"a setting", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.SnapshotCount = new(int64(5000)) }, "spec.etcd.snapshotCount default -> 5000"},
 		{"other settings", func(s *v1alpha1.EtcdClusterSpec) {
 			s.Etcd.ExtraConfig = map[string]string{"max-snapshots": "3", "log-level": "debug"}
@@ -172,24 +175,24 @@ func TestChanges(t *testing.T) {
 			s.PodTemplate.Env = []corev1.EnvVar{{Name: "PASSWORD", Value: "secret"}}
 		}, "spec.podTemplate.env"},
 	} {
-		for _, made := range []string{"lives", "is made anew"} {
-			c, p := formed(t)
+		for _, scenario := range []string{"exists", "is recreated"} {
+			c, p := newFormedCluster(t)
 			running := p.StatefulSet.Spec.Template
 			tc.change(&c.Spec)
-			if made == "is made anew" {
+			if scenario == "is recreated" {
 				p.StatefulSet = nil
 			}
 			r := renderer.Render(c, p)
 			if r.Changes.String() != tc.want {
-				t.Errorf("%s, and the StatefulSet %s: changes %q, want %q", tc.name, made, r.Changes, tc.want)
+				t.Errorf("%s, and the StatefulSet %s: changes %q, want %q", tc.name, scenario, r.Changes, tc.want)
 			}
 			for _, pod := range r.Pods {
 				if (!reflect.DeepEqual(pod, resource.PodDifference{Stale: tc.want})) {
 					t.Errorf("%s: a pod differs by %+v, want %q", tc.name, pod, tc.want)
 				}
 			}
-			if got := set(t, r).Spec.Template; tc.want != "" && !equality.Semantic.DeepEqual(running, got) {
-				t.Errorf("%s, and the StatefulSet %s: the template of running members changed:\n%s", tc.name, made, cmp.Diff(running, got))
+			if got := requireStatefulSet(t, r).Spec.Template; tc.want != "" && !equality.Semantic.DeepEqual(running, got) {
+				t.Errorf("%s, and the StatefulSet %s: the template of running members changed:\n%s", tc.name, scenario, cmp.Diff(running, got))
 			}
 			p.Formed = false
 			if r := renderer.Render(c, p); r.Changes.String() != "" || r.Next != nil {
@@ -199,117 +202,119 @@ func TestChanges(t *testing.T) {
 	}
 }
 
-// The StatefulSet that comes next follows the spec, keeps its size and its
-// claims; then the pods are what is stale.
-func TestNext(t *testing.T) {
-	c, p := formed(t)
-	c.Spec.Version, c.Spec.Storage.Size = "3.7.2", amount("12Gi")
+// TestNextStatefulSet verifies that the next StatefulSet matches the spec but keeps its volume claim template. Once it
+// is applied, only the old pods differ from the spec.
+func TestNextStatefulSet(t *testing.T) {
+	c, p := newFormedCluster(t)
+	c.Spec.Version, c.Spec.Storage.Size = "3.7.2", quantity("12Gi")
 	r := renderer.Render(c, p)
 	if r.Next == nil || resource.MemberImageOf(r.Next.Spec.Template.Spec) != "member:3.7.2" {
 		t.Fatalf("next: %+v", r.Next)
 	}
 	if drift := resource.ImmutableDrift(p.StatefulSet, r.Next); drift != "" {
-		t.Errorf("no apply could make it so: %s", drift)
+		t.Errorf("an immutable field changed: %s", drift)
 	}
 	if r.Next.Annotations[v1alpha1.AnnotationAppliedHash] != resource.ContentHash(r.Next) {
-		t.Error("it is not sealed as it is")
+		t.Error("the next StatefulSet has an outdated applied hash")
 	}
-	asked := r.Wanted
-	p.StatefulSet, p.Pods[0] = r.Next, podOf(r.Next)
+	desiredHash := r.Wanted
+	p.StatefulSet, p.Pods[0] = r.Next, podFromTemplate(r.Next)
 	r = renderer.Render(c, p)
-	if r.Changes.String() != "" || r.Next != nil || r.Wanted != asked || !slices.Equal(stale(r), []string{"", "spec.version 3.7.3 -> 3.7.2", "spec.version 3.7.3 -> 3.7.2"}) {
-		t.Errorf("once it is there: %q has changed, and of pods %q", r.Changes, stale(r))
+	if r.Changes.String() != "" || r.Next != nil || r.Wanted != desiredHash ||
+		!slices.Equal(restartChanges(r), []string{"", "spec.version 3.7.3 -> 3.7.2", "spec.version 3.7.3 -> 3.7.2"}) {
+		t.Errorf("after the update: template changes %q, pod changes %q", r.Changes, restartChanges(r))
 	}
-	if drift := resource.Drift(p.StatefulSet, set(t, r)); drift != "" {
-		t.Errorf("it drifts: %s", drift)
+	if drift := resource.Drift(p.StatefulSet, requireStatefulSet(t, r)); drift != "" {
+		t.Errorf("unexpected drift: %s", drift)
 	}
 }
 
-func stale(r resource.Rendered) (all []string) {
+func restartChanges(r resource.Rendered) (changes []string) {
 	for _, p := range r.Pods {
-		all = append(all, p.Stale)
+		changes = append(changes, p.Stale)
 	}
-	return all
+	return changes
 }
 
-// What a new operator renders from the same inputs reaches the template also
-// while a change is held back.
+// TestHeldTemplateIsRendered verifies that new operator settings reach the pod template even while a spec change is
+// deferred.
 func TestHeldTemplateIsRendered(t *testing.T) {
-	c, p := formed(t)
+	c, p := newFormedCluster(t)
 	c.Spec.Version = "3.7.2"
 	mirrored := resource.Renderer{MemberImage: "mirror/member:{version}", OperatorNamespace: "quorate-system"}
-	if image := resource.MemberImageOf(set(t, mirrored.Render(c, p)).Spec.Template.Spec); image != "mirror/member:3.7.3" {
+	if image := resource.MemberImageOf(requireStatefulSet(t, mirrored.Render(c, p)).Spec.Template.Spec); image != "mirror/member:3.7.3" {
 		t.Errorf("the image is %s", image)
 	}
 }
 
-// The default quota follows the volumes that are, not those that shall be.
+// TestQuotaWaitsForTheVolumes verifies that the default quota is based on the actual capacity of the volumes, not on
+// the requested size.
 func TestQuotaWaitsForTheVolumes(t *testing.T) {
-	quota := func(r resource.Rendered) string {
-		args := set(t, r).Spec.Template.Spec.Containers[0].Args
+	quotaFlag := func(r resource.Rendered) string {
+		args := requireStatefulSet(t, r).Spec.Template.Spec.Containers[0].Args
 		i := slices.IndexFunc(args, func(a string) bool { return strings.HasPrefix(a, "--etcd=quota-backend-bytes=") })
 		return args[i]
 	}
-	c, p := formed(t)
-	before := quota(renderer.Render(c, p))
-	c.Spec.Storage.Size = amount("16Gi")
-	if got := quota(renderer.Render(c, p)); got != before {
+	c, p := newFormedCluster(t)
+	before := quotaFlag(renderer.Render(c, p))
+	c.Spec.Storage.Size = quantity("16Gi")
+	if got := quotaFlag(renderer.Render(c, p)); got != before {
 		t.Errorf("the volumes have not grown, and the quota became %s", got)
 	}
 	live := p.StatefulSet
 	p.StatefulSet = nil
-	if r := renderer.Render(c, p); quota(r) != before || r.Changes.String() != "" {
-		t.Errorf("made anew before the volumes grew: quota %s, changes %q", quota(r), r.Changes)
+	if r := renderer.Render(c, p); quotaFlag(r) != before || r.Changes.String() != "" {
+		t.Errorf("recreated before the volumes grew: quota %s, changes %q", quotaFlag(r), r.Changes)
 	}
-	for _, set := range []*appsv1.StatefulSet{live, nil} {
-		p.StatefulSet, p.Smallest = set, amount("16Gi")
-		if r := renderer.Render(c, p); quota(r) == before || r.Changes.String() != "" || strings.Join(stale(r), "") != "" {
-			t.Errorf("the volumes grew: quota %s, changes %q; nobody restarts for it, but %q", quota(r), r.Changes, stale(r))
+	for _, sts := range []*appsv1.StatefulSet{live, nil} {
+		p.StatefulSet, p.Smallest = sts, quantity("16Gi")
+		if r := renderer.Render(c, p); quotaFlag(r) == before || r.Changes.String() != "" || strings.Join(restartChanges(r), "") != "" {
+			t.Errorf("the volumes grew: quota %s, changes %q, restarts %q; want a new quota and no restart", quotaFlag(r), r.Changes, restartChanges(r))
 		}
 	}
-	c.Spec.Storage.Size, p.Smallest = amount("8Gi"), amount("16Gi") // a volume larger than asked for
-	if got := quota(renderer.Render(c, p)); got != before {
+	c.Spec.Storage.Size, p.Smallest = quantity("8Gi"), quantity("16Gi") // The volume is larger than requested.
+	if got := quotaFlag(renderer.Render(c, p)); got != before {
 		t.Errorf("a larger volume raises the quota to %s", got)
 	}
 }
 
-// A quota of its own that is taken back is a change like any other, as far as
-// it can be told from a default that was smaller once.
-func TestQuotaTakenBack(t *testing.T) {
-	c, p := formed(t)
-	own := c.DeepCopy()
-	own.Spec.Etcd.QuotaBackend = amount("5Gi")
-	p.StatefulSet = set(t, renderer.Render(own, resource.Present{Replicas: 3}))
-	p.Pods = []*corev1.Pod{podOf(p.StatefulSet)}
-	if r := renderer.Render(c, p); r.Changes.String() != "spec.etcd.quotaBackend 5Gi -> 3840Mi" || stale(r)[0] != r.Changes.String() {
-		t.Errorf("changes %q, of the pod %q", r.Changes, stale(r))
+// TestExplicitQuotaRemoved verifies that removing an explicit quota above the default is a normal change. A lower one
+// cannot be distinguished from the default of a smaller volume.
+func TestExplicitQuotaRemoved(t *testing.T) {
+	c, p := newFormedCluster(t)
+	withQuota := c.DeepCopy()
+	withQuota.Spec.Etcd.QuotaBackend = quantity("5Gi")
+	p.StatefulSet = requireStatefulSet(t, renderer.Render(withQuota, resource.Present{Replicas: 3}))
+	p.Pods = []*corev1.Pod{podFromTemplate(p.StatefulSet)}
+	if r := renderer.Render(c, p); r.Changes.String() != "spec.etcd.quotaBackend 5Gi -> 3840Mi" || restartChanges(r)[0] != r.Changes.String() {
+		t.Errorf("changes %q, of the pod %q", r.Changes, restartChanges(r))
 	}
 }
 
-// A wish that is taken back is a change like any other: the template follows,
-// and only pods that were made from it are stale.
-func TestWishTakenBack(t *testing.T) {
-	c, p := formed(t)
+// TestSpecChangeReverted verifies that a revert is a normal change of the template, and restarts only the pods that
+// already have the reverted setting.
+func TestSpecChangeReverted(t *testing.T) {
+	c, p := newFormedCluster(t)
 	c.Spec.Version = "3.7.2"
 	p.StatefulSet = renderer.Render(c, p).Next
-	p.Pods[2] = podOf(p.StatefulSet)
+	p.Pods[2] = podFromTemplate(p.StatefulSet)
 	c.Spec.Version = "3.7.3"
 	r := renderer.Render(c, p)
-	if back := "spec.version 3.7.2 -> 3.7.3"; r.Changes.String() != back || !slices.Equal(stale(r), []string{"", "", back}) {
-		t.Errorf("changes %q, of pods %q", r.Changes, stale(r))
+	if want := "spec.version 3.7.2 -> 3.7.3"; r.Changes.String() != want || !slices.Equal(restartChanges(r), []string{"", "", want}) {
+		t.Errorf("changes %q, of pods %q", r.Changes, restartChanges(r))
 	}
 }
 
-// What the operator changes on pods by itself is no drift of anything.
-func TestWithdrawnPodLagsNothing(t *testing.T) {
-	c, p := formed(t)
+// TestWithdrawnPodIsUpToDate verifies that removing a pod from the client Service causes neither drift nor a restart.
+func TestWithdrawnPodIsUpToDate(t *testing.T) {
+	c, p := newFormedCluster(t)
 	p.Pods[0].Labels[v1alpha1.LabelServing] = "false"
 	metav1.SetMetaDataAnnotation(&p.Pods[0].ObjectMeta, v1alpha1.AnnotationWithdrawn, "2026-01-01T00:00:00Z")
-	if r := renderer.Render(c, p); strings.Join(stale(r), "") != "" || resource.Drift(p.StatefulSet, set(t, r)) != "" {
-		t.Errorf("stale by %q", stale(r))
+	if r := renderer.Render(c, p); strings.Join(restartChanges(r), "") != "" || resource.Drift(p.StatefulSet, requireStatefulSet(t, r)) != "" {
+		t.Errorf("unexpected drift or restart changes %q", restartChanges(r))
 	}
 	if resource.Serving(p.Pods[0]) || !resource.Serving(p.Pods[1]) {
-		t.Error("who serves?")
+		t.Error("want pod 0 withdrawn and pod 1 serving")
 	}
 }
 

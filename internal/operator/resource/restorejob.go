@@ -18,73 +18,73 @@ import (
 )
 
 const (
-	valueRestore    = "restore"
-	restoreDeadline = 24 * time.Hour
+	componentRestore = "restore"
+	restoreDeadline  = 24 * time.Hour
 
 	volumeControl = "control-tls"
 	mountControl  = "/etc/quorate/control"
 )
 
-// Containers of the pods of a restore.
+// Names of the containers of restore pods.
 const (
 	ContainerSend = "send"
 	ContainerRead = "read"
 )
 
-// SendJobName is the name of the Job that brings a snapshot to the members, for the
-// EtcdCluster that begins with it or the EtcdRestore that replaces its data.
-func SendJobName(by Object) string {
-	if _, inPlace := by.(*v1alpha1.EtcdRestore); inPlace {
-		return by.GetName() + "-send"
+// SendJobName returns the name of the Job that sends a snapshot to the members. owner is an EtcdCluster that
+// bootstraps from a backup, or an EtcdRestore.
+func SendJobName(owner Object) string {
+	if _, inPlace := owner.(*v1alpha1.EtcdRestore); inPlace {
+		return owner.GetName() + "-send"
 	}
-	return by.GetName() + "-restore"
+	return owner.GetName() + "-restore"
 }
 
-// VerificationJobName is the name of the Job that reads a backup through before anything is
-// replaced by it.
+// VerificationJobName returns the name of the Job that verifies a backup before a restore replaces any data.
 func VerificationJobName(restore string) string { return restore + "-proof" }
 
-// SecondVerificationJobName is the name of the one that does so again, for a restore that had to wait after the first.
+// SecondVerificationJobName returns the name of the Job that verifies the backup again, if the restore had to wait
+// after the first verification.
 func SecondVerificationJobName(restore string) string { return restore + "-proof2" }
 
-// Restores reports whether a cluster begins, or began, with a backup, or goes over to
-// one by now.
-func Restores(c *v1alpha1.EtcdCluster) bool {
+// UsesSendJob reports whether a cluster's spec bootstraps it from a backup, or an in-place restore from a backup is in
+// progress.
+func Restores /*=>UsesSendJob*/ (c *v1alpha1.EtcdCluster) bool {
 	r := c.Status.Restore
 	inPlace := r != nil && r.Source == v1alpha1.RestoreFromBackup && r.CompletedAt == nil
 	return inPlace || c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil
 }
 
-// OriginUnchecked reports whether anybody who can write to the store may have made the backup: no
-// EtcdBackup knows it, and no signature is asked for.
-func OriginUnchecked(s *v1alpha1.RestoreSource) bool {
+// IsSourceUnauthenticated reports whether any writer of the store could have forged the backup: the source names no
+// EtcdBackup and requires no signature.
+func OriginUnchecked /*=>IsSourceUnauthenticated*/ (s *v1alpha1.RestoreSource) bool {
 	return s != nil && s.Store != nil && s.PublicKey == ""
 }
 
-// RestoreFrom is where the data comes from, resolved.
+// RestoreFrom is a resolved RestoreSource. It locates the backup and holds the values that it is verified against.
 type RestoreFrom struct {
 	Store      v1alpha1.BackupStore
 	Encryption *v1alpha1.BackupEncryption
 	Job        v1alpha1.JobTemplate
-	// Name is the backup's below the store's URL, as BackupName gives it; empty for
-	// the newest of a cluster, until At.
+	// Name is the path of the backup in the store, as returned by BackupName. If it is empty, the newest backup of
+	// Namespace and Cluster up to the time At is used.
 	Name               string
 	Namespace, Cluster string
-	// ClusterUID says which, where several clusters have had that name.
+	// ClusterUID selects one cluster if several have had the same name.
 	ClusterUID string
 	At         string
-	// File is one that etcdctl wrote, below the store's URL.
+	// File is the path of an etcdctl snapshot, relative to the store's URL.
 	File string
-	// SHA256 is that of the database, as the EtcdBackup has recorded it or the restore has verified it.
+	// SHA256 is the checksum of the database, as recorded by the EtcdBackup or verified by the restore.
 	SHA256 string
-	// Version and Revision are as the EtcdBackup has recorded them; empty without one.
+	// Version and Revision come from the EtcdBackup's status. They are zero without an EtcdBackup.
 	Version  string
 	Revision int64
-	// PublicKey is whose signature the backup must bear, in PEM; empty asks for none.
+	// PublicKey is the PEM key that must verify the backup's signature. If it is empty, no signature is required.
 	PublicKey string
 }
 
-// RestoreFromBackup is where an EtcdBackup lies that a RestoreSource names.
+// RestoreFromBackup resolves a RestoreSource that names the EtcdBackup b.
 func RestoreFromBackup(b *v1alpha1.EtcdBackup, s v1alpha1.RestoreSource) RestoreFrom {
 	return RestoreFrom{
 		Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: ptr.Deref(s.Job, b.Spec.Job),
@@ -92,7 +92,7 @@ func RestoreFromBackup(b *v1alpha1.EtcdBackup, s v1alpha1.RestoreSource) Restore
 	}
 }
 
-// RestoreFromStore is what a cluster's RestoreSource says of a store.
+// RestoreFromStore resolves a RestoreSource that names a store, with defaults from the cluster. s.Store must not be nil.
 func RestoreFromStore(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) RestoreFrom {
 	return RestoreFrom{
 		Store: *s.Store, Encryption: s.Encryption, At: s.At, File: s.File, ClusterUID: s.ClusterUID, PublicKey: s.PublicKey,
@@ -101,25 +101,25 @@ func RestoreFromStore(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) Restore
 	}
 }
 
-// which says which backup is meant.
-func (f RestoreFrom) which() []string {
-	var trust []string
+// selectorArgs returns the flags that select and authenticate the backup.
+func (f RestoreFrom) selectorArgs() []string {
+	var verifyArgs []string
 	if f.Encryption != nil && f.File == "" {
-		trust = append(trust, "--encrypted")
+		verifyArgs = append(verifyArgs, "--encrypted")
 	}
 	if f.SHA256 != "" {
-		trust = append(trust, "--sha256="+f.SHA256)
+		verifyArgs = append(verifyArgs, "--sha256="+f.SHA256)
 	}
 	if f.File != "" {
-		return append([]string{"--key=" + f.File}, trust...)
+		return append([]string{"--key=" + f.File}, verifyArgs...)
 	}
 	if f.PublicKey != "" {
-		trust = append(trust, "--signed-by="+f.PublicKey)
+		verifyArgs = append(verifyArgs, "--signed-by="+f.PublicKey)
 	}
 	if f.Name != "" {
-		return append([]string{"--name=" + f.Name}, trust...)
+		return append([]string{"--name=" + f.Name}, verifyArgs...)
 	}
-	args := append([]string{"--namespace=" + f.Namespace, "--cluster=" + f.Cluster}, trust...)
+	args := append([]string{"--namespace=" + f.Namespace, "--cluster=" + f.Cluster}, verifyArgs...)
 	if f.ClusterUID != "" {
 		args = append(args, "--cluster-uid="+f.ClusterUID)
 	}
@@ -129,54 +129,56 @@ func (f RestoreFrom) which() []string {
 	return args
 }
 
-// restoreSelector selects the pods that may bring snapshots to members.
+// restoreSelector selects the pods that may send snapshots to members.
 func restoreSelector(cluster string) map[string]string {
-	return map[string]string{labelComponent: valueRestore, v1alpha1.LabelCluster: cluster}
+	return map[string]string{labelComponent: componentRestore, v1alpha1.LabelCluster: cluster}
 }
 
-// VerificationJob builds the Job that reads through what an EtcdRestore is to restore. It does not expire:
-// another one would take its place unasked, and may find a newer backup.
+// VerificationJob builds the Job that reads and verifies the backup of an EtcdRestore. It has no TTL, because the
+// operator would recreate an expired Job, and the new Job might select a newer backup.
 func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, images BackupImages) *batchv1.Job {
-	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.which()...)
-	pod := storePod(from.Store, from.Job)
-	read := storeContainer(from.Store, from.Job, ContainerRead, images.Backup, append(args, whereArgs(from.Store)...)...)
-	pod.Volumes = append(pod.Volumes, ageKeys(from.Encryption, &read)...)
+	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.selectorArgs()...)
+	pod := newStorePodSpec(from.Store, from.Job)
+	read := newStoreContainer(from.Store, from.Job, ContainerRead, images.Backup, append(args, storeAccessArgs(from.Store)...)...)
+	pod.Volumes = append(pod.Volumes, mountAgeKeys(from.Encryption, &read)...)
 	pod.Containers = []corev1.Container{read}
-	job := restoreJob(r, VerificationJobName(r.Name), with(Labels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
+	job := newRestoreJob(r, VerificationJobName(r.Name), mergeMaps(Labels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
 	job.Spec.TTLSecondsAfterFinished = nil
 	return job
 }
 
-// restoreJob is a Job of an EtcdCluster or an EtcdRestore.
-func restoreJob(by Object, name string, labels map[string]string, pod corev1.PodSpec) *batchv1.Job {
+// newRestoreJob builds a Job whose owner is an EtcdCluster or an EtcdRestore. The Job is not retried if it rejects the
+// backup.
+func newRestoreJob(owner Object, name string, labels map[string]string, pod corev1.PodSpec) *batchv1.Job {
 	kind := v1alpha1.KindEtcdCluster
-	if _, inPlace := by.(*v1alpha1.EtcdRestore); inPlace {
+	if _, inPlace := owner.(*v1alpha1.EtcdRestore); inPlace {
 		kind = v1alpha1.KindEtcdRestore
 	}
-	job := storeJob(by, kind, name, labels, restoreDeadline, pod)
+	job := newStoreJob(owner, kind, name, labels, restoreDeadline, pod)
 	job.Spec.PodFailurePolicy = &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{{
-		Action:      batchv1.PodFailurePolicyActionFailJob,
-		OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{backupformat.ExitRefused}},
+		Action: batchv1.PodFailurePolicyActionFailJob,
+		OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{
+			Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{backupformat.ExitRefused},
+		},
 	}}}
 	return job
 }
 
-// SendJob builds the Job that brings a snapshot to the volumes of members, each
-// named by the identity that its agent reports. It reaches agents under a name
-// that is good for that alone.
-func SendJob(c *v1alpha1.EtcdCluster, by Object, from RestoreFrom, volumes map[etcd.MemberName]string, images BackupImages) *batchv1.Job {
-	args := append([]string{"send", "--timeout=" + restoreDeadline.String()}, from.which()...)
-	var to []string
-	for name, volume := range volumes {
-		to = append(to, fmt.Sprintf("%s:%d=%s", PodHost(c, etcd.PodName(name)), PortControl, volume))
+// SendJob builds the Job that sends a snapshot to the members' volumes. volumeIDs holds the volume ID that each agent
+// reports. The Job's client certificate authorizes it only to send snapshots.
+func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs map[etcd.MemberName]string, images BackupImages) *batchv1.Job {
+	args := append([]string{"send", "--timeout=" + restoreDeadline.String()}, from.selectorArgs()...)
+	var targets []string
+	for name, volume := range volumeIDs {
+		targets = append(targets, fmt.Sprintf("%s:%d=%s", PodHost(c, etcd.PodName(name)), PortControl, volume))
 	}
-	slices.Sort(to)
-	args = append(args, "--volumes="+strings.Join(to, ","), "--control-tls="+mountControl)
-	args = append(args, whereArgs(from.Store)...)
-	pod := storePod(from.Store, from.Job)
-	send := storeContainer(from.Store, from.Job, ContainerSend, images.Backup, args...)
-	control := secretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
-	pod.Volumes = slices.Concat(pod.Volumes, mount(&send, mountControl, control), ageKeys(from.Encryption, &send))
+	slices.Sort(targets)
+	args = append(args, "--volumes="+strings.Join(targets, ","), "--control-tls="+mountControl)
+	args = append(args, storeAccessArgs(from.Store)...)
+	pod := newStorePodSpec(from.Store, from.Job)
+	send := newStoreContainer(from.Store, from.Job, ContainerSend, images.Backup, args...)
+	controlTLS := secretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
+	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), mountAgeKeys(from.Encryption, &send))
 	pod.Containers = []corev1.Container{send}
-	return restoreJob(by, SendJobName(by), with(Labels(c.Name), restoreSelector(c.Name)), pod)
+	return newRestoreJob(owner, SendJobName(owner), mergeMaps(Labels(c.Name), restoreSelector(c.Name)), pod)
 }

@@ -10,20 +10,20 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestRestoreFromAPrivateRegistry: each way to name a backup has a way to pull the image that reads it.
+// TestRestoreFromAPrivateRegistry verifies that restore Jobs get image pull Secrets for each kind of restore source.
 func TestRestoreFromAPrivateRegistry(t *testing.T) {
 	secrets := func(name string) []corev1.LocalObjectReference { return []corev1.LocalObjectReference{{Name: name}} }
 	c, b, r := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdRestore{}
 	c.Spec.PodTemplate.ImagePullSecrets, b.Spec.Job.ImagePullSecrets = secrets("members"), secrets("backup")
-	store, own := &v1alpha1.BackupStore{URL: "s3://bucket"}, &v1alpha1.JobTemplate{ImagePullSecrets: secrets("own")}
+	store, jobOverride := &v1alpha1.BackupStore{URL: "s3://bucket"}, &v1alpha1.JobTemplate{ImagePullSecrets: secrets("own")}
 	for _, test := range []struct {
 		name, want string
 		from       RestoreFrom
 	}{
 		{"by name", "backup", RestoreFromBackup(b, v1alpha1.RestoreSource{})},
-		{"by name, with job", "own", RestoreFromBackup(b, v1alpha1.RestoreSource{Job: own})},
+		{"by name, with job", "own", RestoreFromBackup(b, v1alpha1.RestoreSource{Job: jobOverride})},
 		{"from a store", "members", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store})},
-		{"from a store, with job", "own", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store, Job: own})},
+		{"from a store, with job", "own", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store, Job: jobOverride})},
 	} {
 		for _, job := range []*batchv1.Job{VerificationJob(r, test.from, BackupImages{}), SendJob(c, r, test.from, nil, BackupImages{})} {
 			if got := job.Spec.Template.Spec.ImagePullSecrets; !slices.Equal(got, secrets(test.want)) {
@@ -33,7 +33,8 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 	}
 }
 
-// TestCorrectedJobIsTheSameRestore: applied again, it is known to be done.
+// TestCorrectedJobIsTheSameRestore verifies that the Job template does not affect the restore key, so that a reapplied
+// EtcdRestore is recognized as completed.
 func TestCorrectedJobIsTheSameRestore(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{Backup: &v1alpha1.RestoreSource{BackupName: "nightly"}}}
 	before := RestoreKey(r)
@@ -43,15 +44,16 @@ func TestCorrectedJobIsTheSameRestore(t *testing.T) {
 	}
 }
 
-// TestProofJobStays: a Job that Kubernetes deleted would be made again, and replace the cluster's data a day after
-// the EtcdRestore has said that it failed.
-func TestProofJobStays(t *testing.T) {
+// TestVerificationJobHasNoTTL verifies that the Job never expires. It would be recreated, and the restore could
+// replace the cluster's data a day after it reported failure.
+func TestVerificationJobHasNoTTL(t *testing.T) {
 	if ttl := VerificationJob(&v1alpha1.EtcdRestore{}, RestoreFrom{}, BackupImages{}).Spec.TTLSecondsAfterFinished; ttl != nil {
-		t.Errorf("it is deleted after %d seconds", *ttl)
+		t.Errorf("the Job is deleted after %d seconds", *ttl)
 	}
 }
 
-// TestJobArgumentsAreNotExpanded: the patterns of the CRDs are not all that keeps a $ from the kubelet.
+// TestJobArgumentsAreNotExpanded verifies that a $ in an argument is escaped for the kubelet, as a second defense
+// after the CRDs' validation patterns.
 func TestJobArgumentsAreNotExpanded(t *testing.T) {
 	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "s3://bucket"}, File: "$(X)"})
 	if args := VerificationJob(&v1alpha1.EtcdRestore{}, from, BackupImages{}).Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--key=$$(X)") {

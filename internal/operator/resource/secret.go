@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// authorityGrace is how long clients have to take up a new authority.
-const authorityGrace = 24 * time.Hour
+// defaultCAGracePeriod is how long clients have to start trusting a new CA, if spec.tls.defaultCAGracePeriod is unset.
+const defaultCAGracePeriod = 24 * time.Hour
 
 // PKIPlan returns the PKI that a cluster should have, valid under the given
 // cluster domains.
@@ -25,22 +25,21 @@ func PKIPlan(cluster *v1alpha1.EtcdCluster, domains []string) pki.Plan {
 		Domains:       domains,
 		ServerNames:   cluster.Spec.TLS.ServerNames,
 		Disabled:      cluster.Spec.TLS.Disabled,
-		Sources:       Sources(cluster),
+		Sources:       CertificateSources(cluster),
 		Members:       int(cluster.Spec.Replicas),
 		Restores:      Restores(cluster),
-		Validity:      duration(cluster.Spec.TLS.Validity),
-		RenewBefore:   duration(cluster.Spec.TLS.RenewBefore),
-		Grace:         cmp.Or(duration(cluster.Spec.TLS.AuthorityGrace), authorityGrace),
+		Validity:      durationOrZero(cluster.Spec.TLS.Validity),
+		RenewBefore:   durationOrZero(cluster.Spec.TLS.RenewBefore),
+		Grace:         cmp.Or(durationOrZero(cluster.Spec.TLS.AuthorityGrace), defaultCAGracePeriod),
 	}
 }
 
-// Secret builds one Secret of the cluster's PKI. The authorities follow the
-// volumes: where those are kept, the same manifest applied again must find the
-// authorities that its members and clients trust.
+// Secret builds one Secret of the cluster's PKI. CA Secrets are retained together with the volumes, so that a
+// recreated EtcdCluster finds the CAs that its members and clients trust.
 func Secret(cluster *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content) *corev1.Secret {
 	secret := &corev1.Secret{
 		TypeMeta:   typeMeta("v1", "Secret"),
-		ObjectMeta: meta(cluster, kind.SecretName(cluster.Name)),
+		ObjectMeta: ownedObjectMeta(cluster, kind.SecretName(cluster.Name)),
 		Type:       corev1.SecretTypeOpaque,
 		Data:       content,
 	}
@@ -53,7 +52,7 @@ func Secret(cluster *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content) *
 	return setAppliedHash(secret)
 }
 
-func duration(d *metav1.Duration) time.Duration {
+func durationOrZero(d *metav1.Duration) time.Duration {
 	if d == nil {
 		return 0
 	}

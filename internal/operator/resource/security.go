@@ -4,28 +4,28 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// nonRoot is the user and group of both images.
-const nonRoot int64 = 65532
+// nonRootID is the user and group ID of the member and backup images.
+const nonRootID int64 = 65532
 
-// podSecurity is what the restricted level of Pod Security asks for, with
-// whatever the user sets in its place, field by field.
-func podSecurity(user *corev1.PodSecurityContext) *corev1.PodSecurityContext {
+// podSecurityContext returns the user's security context, with defaults for unset fields that satisfy the restricted
+// Pod Security level.
+func podSecurityContext(configured *corev1.PodSecurityContext) *corev1.PodSecurityContext {
 	security := &corev1.PodSecurityContext{}
-	if user != nil {
-		security = user.DeepCopy()
+	if configured != nil {
+		security = configured.DeepCopy()
 	}
 	setDefault(&security.RunAsNonRoot, true)
-	setDefault(&security.RunAsUser, nonRoot)
-	setDefault(&security.RunAsGroup, nonRoot)
-	setDefault(&security.FSGroup, *security.RunAsUser) // changed with the user, the volume's files follow
-	// Always would walk the whole volume at each start.
+	setDefault(&security.RunAsUser, nonRootID)
+	setDefault(&security.RunAsGroup, nonRootID)
+	setDefault(&security.FSGroup, *security.RunAsUser) // If runAsUser changes, the kubelet then updates the group of the volume's files.
+	// The policy Always would walk the entire volume at each start.
 	setDefault(&security.FSGroupChangePolicy, corev1.FSGroupChangeOnRootMismatch)
 	setDefault(&security.SeccompProfile, corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault})
 	return security
 }
 
-// containerSecurity leaves users and groups to the pod.
-func containerSecurity() *corev1.SecurityContext {
+// containerSecurityContext sets no user or group, so that those of the pod apply.
+func containerSecurityContext() *corev1.SecurityContext {
 	return &corev1.SecurityContext{
 		AllowPrivilegeEscalation: new(false),
 		ReadOnlyRootFilesystem:   new(true),

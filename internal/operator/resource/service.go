@@ -5,13 +5,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// PeersServiceObject builds the headless Service of the peers. It publishes
-// members that are not ready: a cluster forms, and finds back together, among
-// members of which none is.
+// PeersServiceObject builds the headless Service for peer traffic. It publishes unready members, because no member is
+// ready while a cluster forms or regains quorum.
 func PeersServiceObject(in Inputs) *corev1.Service {
 	return setAppliedHash(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
-		ObjectMeta: meta(in.Cluster, PeersService(in.Cluster.Name)),
+		ObjectMeta: ownedObjectMeta(in.Cluster, PeersService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
 			Type:                     corev1.ServiceTypeClusterIP,
 			ClusterIP:                corev1.ClusterIPNone,
@@ -26,12 +25,12 @@ func PeersServiceObject(in Inputs) *corev1.Service {
 	})
 }
 
-// ClientServiceObject builds the Service for clients: members that are ready
-// and that nobody is about to restart.
+// ClientServiceObject builds the Service for clients. It routes to members that are ready and are not about to be
+// restarted.
 func ClientServiceObject(in Inputs) *corev1.Service {
 	return setAppliedHash(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
-		ObjectMeta: meta(in.Cluster, ClientService(in.Cluster.Name)),
+		ObjectMeta: ownedObjectMeta(in.Cluster, ClientService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
 			Type:           corev1.ServiceTypeClusterIP,
 			IPFamilyPolicy: new(corev1.IPFamilyPolicyPreferDualStack),

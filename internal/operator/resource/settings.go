@@ -17,16 +17,14 @@ const (
 	mebibyte = int64(1) << 20
 	gibibyte = int64(1) << 30
 
-	// quotaReserve is what the volume keeps for the write-ahead log, snapshots
-	// and the second copy of the database that a defragmentation writes; the
-	// rest is halved for the same reason.
-	quotaReserve = 512 * mebibyte
-	quotaMost    = 8 * gibibyte // etcd advises against more
-	quotaNoSize  = 2 * gibibyte // etcd's own default, for a member without a volume
+	// quotaReserveBytes is the volume space that is reserved for the write-ahead log and snapshots. The default quota
+	// is half of the rest, because a defragmentation writes a second copy of the database.
+	quotaReserveBytes    = 512 * mebibyte
+	maxDefaultQuotaBytes = 8 * gibibyte // etcd advises against larger databases.
+	ephemeralQuotaBytes  = 2 * gibibyte // This is etcd's own default.
 )
 
-// EtcdSettings returns the settings of the etcd server that the spec asks for,
-// under the names that etcd's command line gives them.
+// EtcdSettings returns the etcd server settings of the spec, keyed by the names of etcd's flags.
 func EtcdSettings(spec v1alpha1.EtcdClusterSpec) map[string]string {
 	settings := maps.Clone(spec.Etcd.ExtraConfig)
 	if settings == nil {
@@ -48,29 +46,29 @@ func EtcdSettings(spec v1alpha1.EtcdClusterSpec) map[string]string {
 	return settings
 }
 
-// QuotaBackendBytes returns the largest size of etcd's database.
+// QuotaBackendBytes returns the size limit of etcd's database: spec.etcd.quotaBackend, or a default based on the
+// volume size.
 func QuotaBackendBytes(spec v1alpha1.EtcdClusterSpec) int64 {
 	switch size := spec.Storage.Size; {
 	case spec.Etcd.QuotaBackend != nil:
 		return spec.Etcd.QuotaBackend.Value()
 	case size == nil || spec.Storage.Ephemeral != nil:
-		return quotaNoSize
+		return ephemeralQuotaBytes
 	default:
 		return defaultQuota(*size)
 	}
 }
 
-// defaultQuota is (size - 512Mi) / 2, at most 8Gi. Up to 1Gi it is a quarter
-// of the size: there both meet, and a volume that grows never lowers its quota.
+// defaultQuota returns (size - 512Mi) / 2, at most 8Gi. Up to 1Gi it returns a quarter of the size. Both formulas
+// agree at 1Gi, so a larger volume never gets a smaller quota.
 //
-// RestartHash covers the result: another formula restarts every member of
-// every cluster that relies on the default.
+// RestartHash covers the result. Changing the formula restarts every member of every cluster that uses the default.
 func defaultQuota(size resource.Quantity) int64 {
 	bytes := size.Value()
 	if bytes <= gibibyte {
 		return bytes / 4
 	}
-	return min((bytes-quotaReserve)/2, quotaMost)
+	return min((bytes-quotaReserveBytes)/2, maxDefaultQuotaBytes)
 }
 
 func compactionMode(mode v1alpha1.CompactionMode) v1alpha1.CompactionMode {
@@ -87,10 +85,10 @@ func setMilliseconds(settings map[string]string, key string, d *metav1.Duration)
 func etcdArgs(settings map[string]string) []string {
 	var args []string
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
-		args = append(args, "--etcd="+key+"="+literal(settings[key]))
+		args = append(args, "--etcd="+key+"="+escapeArg(settings[key]))
 	}
 	return args
 }
 
-// literal keeps an argument as it is: the kubelet expands $(NAME), and makes one $ of two.
-func literal(arg string) string { return strings.ReplaceAll(arg, "$", "$$") }
+// escapeArg doubles each $ in a container argument. The kubelet expands $(NAME), and turns $$ back into $.
+func escapeArg(arg string) string { return strings.ReplaceAll(arg, "$", "$$") }

@@ -29,17 +29,17 @@ func TestQuota(t *testing.T) {
 		{size: "16896Mi", want: 8192 * mi},
 		{size: "17Gi", want: 8192 * mi},
 		{size: "1Ti", want: 8192 * mi},
-		{size: "", want: 2048 * mi}, // ephemeral
+		{size: "", want: 2048 * mi}, // An empty size means ephemeral storage.
 		{size: "8Gi", quota: "1Gi", want: 1024 * mi},
 		{size: "", quota: "100M", want: 100_000_000},
 	} {
-		spec := inputs().Cluster.Spec
+		spec := defaultInputs().Cluster.Spec
 		spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
 		if tc.size != "" {
-			spec.Storage = v1alpha1.Storage{Size: amount(tc.size)}
+			spec.Storage = v1alpha1.Storage{Size: quantity(tc.size)}
 		}
 		if tc.quota != "" {
-			spec.Etcd.QuotaBackend = amount(tc.quota)
+			spec.Etcd.QuotaBackend = quantity(tc.quota)
 		}
 		if got := resource.QuotaBackendBytes(spec); got != tc.want {
 			t.Errorf("size %q, quota %q: %d, want %d", tc.size, tc.quota, got, tc.want)
@@ -47,9 +47,10 @@ func TestQuota(t *testing.T) {
 	}
 }
 
-// A volume that grows never lowers its quota, and never exceeds it.
+// TestQuotaGrowsWithTheVolume verifies that the default quota never decreases as the volume grows, and never exceeds
+// half of the volume.
 func TestQuotaGrowsWithTheVolume(t *testing.T) {
-	spec := inputs().Cluster.Spec
+	spec := defaultInputs().Cluster.Spec
 	last := int64(0)
 	for size := int64(64 << 20); size < 40<<30; size += 61 << 20 {
 		spec.Storage.Size = kresource.NewQuantity(size, kresource.BinarySI)
@@ -76,12 +77,12 @@ func TestEtcdSettings(t *testing.T) {
 			HeartbeatInterval: &metav1.Duration{Duration: 200 * time.Millisecond},
 			ElectionTimeout:   &metav1.Duration{Duration: 2 * time.Second},
 		}, "election-timeout=2000 heartbeat-interval=200"},
-		{"numbers", v1alpha1.EtcdConfiguration{SnapshotCount: new(int64(10)), MaxRequestBytes: amount("1536Ki")},
+		{"numbers", v1alpha1.EtcdConfiguration{SnapshotCount: new(int64(10)), MaxRequestBytes: quantity("1536Ki")},
 			"max-request-bytes=1572864 snapshot-count=10"},
 		{"extra, and nothing that the kubelet would expand", v1alpha1.EtcdConfiguration{ExtraConfig: map[string]string{
 			"max-txn-ops": "256", "cors": "$(POD_NAME) $$(POD_NAME) $5"}}, "cors=$$(POD_NAME) $$$$(POD_NAME) $$5 max-txn-ops=256"},
 	} {
-		in := inputs()
+		in := defaultInputs()
 		in.Cluster.Spec.Etcd = tc.etcd
 		var got []string
 		for _, arg := range resource.StatefulSet(in).Spec.Template.Spec.Containers[0].Args {
@@ -95,11 +96,12 @@ func TestEtcdSettings(t *testing.T) {
 	}
 }
 
-// The builders copy what they are given: the cache's objects are shared.
+// TestBuildersLeaveTheClusterAlone verifies that the builders do not modify the EtcdCluster, which is shared with the
+// cache.
 func TestBuildersLeaveTheClusterAlone(t *testing.T) {
-	in := everything()
+	in := fullInputs()
 	before := in.Cluster.DeepCopy()
-	for _, obj := range resource.Objects(in) {
+	for _, obj := range resource.BuildObjects(in) {
 		obj.GetLabels()["x"] = "y"
 	}
 	resource.EtcdSettings(in.Cluster.Spec)["x"] = "y"

@@ -11,56 +11,55 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// revisionHistory is short: a rollback is a change of the spec.
-const revisionHistory = 3
+// revisionHistoryLimit is low because users roll back by changing the EtcdCluster's spec.
+const revisionHistoryLimit = 3
 
-// StatefulSet builds the members' StatefulSet. It starts all pods at once and
-// never restarts one by itself: which pod restarts when is the planner's.
+// StatefulSet builds the members' StatefulSet. It starts all pods in parallel and never restarts one itself, because
+// the planner decides when each pod restarts.
 func StatefulSet(in Inputs) *appsv1.StatefulSet {
 	name := in.Cluster.Name
 	return setAppliedHash(&appsv1.StatefulSet{
 		TypeMeta:   typeMeta("apps/v1", "StatefulSet"),
-		ObjectMeta: meta(in.Cluster, name),
+		ObjectMeta: ownedObjectMeta(in.Cluster, name),
 		Spec: appsv1.StatefulSetSpec{
 			Replicas:             new(in.Replicas),
 			ServiceName:          PeersService(name),
 			Selector:             labelSelector(name),
 			PodManagementPolicy:  appsv1.ParallelPodManagement,
 			UpdateStrategy:       appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType},
-			RevisionHistoryLimit: new(int32(revisionHistory)),
-			// Said, so that another start is repaired: members are named after their ordinals.
+			RevisionHistoryLimit: new(int32(revisionHistoryLimit)),
+			// Set the default explicitly, so that an edit is repaired as drift. Members are named after their ordinals.
 			Ordinals: &appsv1.StatefulSetOrdinals{Start: 0},
-			// Kubernetes never deletes a volume of ours: see RetainedOwners.
+			// The StatefulSet controller must never delete a PVC. See VolumeOwnerRefs.
 			PersistentVolumeClaimRetentionPolicy: &appsv1.StatefulSetPersistentVolumeClaimRetentionPolicy{
 				WhenDeleted: appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
 				WhenScaled:  appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
 			},
-			VolumeClaimTemplates: claimTemplates(in),
-			Template:             podTemplate(in),
+			VolumeClaimTemplates: buildClaimTemplates(in),
+			Template:             buildPodTemplate(in),
 		},
 	})
 }
 
-// WithReplicas returns a StatefulSet that runs that many pods and is otherwise
-// as it was built.
-func WithReplicas(set *appsv1.StatefulSet, replicas int32) *appsv1.StatefulSet {
-	resized := set.DeepCopy()
+// WithReplicas returns a copy of a built StatefulSet with the given replica count and an updated applied hash.
+func WithReplicas(sts *appsv1.StatefulSet, replicas int32) *appsv1.StatefulSet {
+	resized := sts.DeepCopy()
 	resized.Spec.Replicas = &replicas
 	return setAppliedHash(resized)
 }
 
-// noteFormerPods makes a StatefulSet change when one of these pods has gone, which wakes its controller. That fails to
-// create a pod whose name is taken, and is not told when the name is free: it would try again after up to 16 minutes.
-func noteFormerPods(set *appsv1.StatefulSet, pods []string) {
+// annotateFormerPods lists the pods in an annotation, so that the deletion of one changes the StatefulSet and wakes
+// its controller. The controller cannot create a pod whose name is in use, gets no event when the name becomes free,
+// and would back off for up to 16 minutes.
+func annotateFormerPods(sts *appsv1.StatefulSet, pods []string) {
 	if len(pods) > 0 {
-		metav1.SetMetaDataAnnotation(&set.ObjectMeta, v1alpha1.AnnotationFormerPods, strings.Join(slices.Sorted(slices.Values(pods)), ","))
+		metav1.SetMetaDataAnnotation(&sts.ObjectMeta, v1alpha1.AnnotationFormerPods, strings.Join(slices.Sorted(slices.Values(pods)), ","))
 	}
 }
 
-// claimTemplates is immutable in a live StatefulSet. Nothing that a new
-// version of the operator could want to change belongs here: hence the
-// selector's labels and the one that the caches need, and no more.
-func claimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
+// buildClaimTemplates returns the volume claim templates. They are immutable in a live StatefulSet, so they must
+// contain nothing that an operator upgrade might change. They therefore have only the CacheLabels.
+func buildClaimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 	storage := in.Cluster.Spec.Storage
 	if storage.Ephemeral != nil || storage.Size == nil {
 		return nil

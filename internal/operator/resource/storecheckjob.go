@@ -14,46 +14,47 @@ import (
 const (
 	// ContainerStoreCheck is the name of the container of a Job that checks the store.
 	ContainerStoreCheck = "check"
-	// storeCheckDeadline is how long it may take to look through a store.
+	// storeCheckDeadline is the time limit for a store check.
 	storeCheckDeadline = time.Hour
-	// leftBehind is how old at least what lies without a manifest is that is removed: a day
-	// more than any backup may take, for the store has those of other Kubernetes clusters, too.
-	leftBehind = 11 * 24 * time.Hour
+	// orphanMinAge is the age at which data without a manifest is deleted. It is one day longer than any backup may
+	// take, because other Kubernetes clusters may be writing backups to the same store.
+	orphanMinAge = 11 * 24 * time.Hour
 
 	argExpect = "--expect="
 )
 
-// StoreCheckJobName is the name of the Job that looks through the store of a schedule: of at
-// most 57 characters, as a schedule's has 52.
+// StoreCheckJobName returns the name of the Job that checks a schedule's store. It has at most 58 characters, because
+// a schedule's name has at most 52.
 func StoreCheckJobName(schedule string) string { return schedule + "-check" }
 
-// StoreCheckRequest says what the Job of a schedule looks for.
+// StoreCheckRequest selects the backups that a store check covers.
 type StoreCheckRequest struct {
-	// Before is what the names of the schedule's backups begin with.
-	Before string
-	// Expect are those that shall be there, as BackupName gives them.
-	Expect []string
+	// NamePrefix is the common prefix of the names of the schedule's backups.
+	NamePrefix string
+	// ExpectedBackups lists the backups that should be in the store, as named by BackupName.
+	ExpectedBackups []string
 }
 
-// StoreCheckJob builds the Job that removes what attempts of a schedule have left behind in
-// its store, and misses backups that shall be there.
+// StoreCheckJob builds the Job that deletes the leftovers of a schedule's failed backups from its store, and reports
+// which expected backups are missing.
 func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, images BackupImages) *batchv1.Job {
 	t := s.Spec.Template
 	args := []string{
-		"list", "--series=" + s.Namespace + "/" + s.Spec.ClusterName + "/" + r.Before,
-		"--clean-older-than=" + leftBehind.String(), "--orphans-older-than=" + leftBehind.String(),
+		"list", "--series=" + s.Namespace + "/" + s.Spec.ClusterName + "/" + r.NamePrefix,
+		"--clean-older-than=" + orphanMinAge.String(), "--orphans-older-than=" + orphanMinAge.String(),
 		"--timeout=" + storeCheckDeadline.String(),
 	}
-	if len(r.Expect) > 0 {
-		args = append(args, argExpect+strings.Join(r.Expect, ","))
+	if len(r.ExpectedBackups) > 0 {
+		args = append(args, argExpect+strings.Join(r.ExpectedBackups, ","))
 	}
-	pod := storePod(t.Store, t.Job)
-	pod.Containers = []corev1.Container{storeContainer(t.Store, t.Job, ContainerStoreCheck, images.Backup, append(args, whereArgs(t.Store)...)...)}
-	return storeJob(s, v1alpha1.KindEtcdBackupSchedule, StoreCheckJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), storeCheckDeadline, pod)
+	pod := newStorePodSpec(t.Store, t.Job)
+	pod.Containers = []corev1.Container{newStoreContainer(t.Store, t.Job, ContainerStoreCheck, images.Backup, append(args, storeAccessArgs(t.Store)...)...)}
+	return newStoreJob(s, v1alpha1.KindEtcdBackupSchedule, StoreCheckJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), storeCheckDeadline, pod)
 }
 
-// StoreCheckExpected are the EtcdBackups that a Job was asked for, in their places.
-func StoreCheckExpected(job *batchv1.Job) []string {
+// ParseExpectedBackups returns the names of the EtcdBackups that a store check Job expects, in the order of its
+// --expect flag.
+func StoreCheckExpected /*=>ParseExpectedBackups*/ (job *batchv1.Job) []string {
 	for _, c := range job.Spec.Template.Spec.Containers {
 		for _, arg := range c.Args {
 			list, ok := strings.CutPrefix(arg, argExpect)
@@ -70,7 +71,7 @@ func StoreCheckExpected(job *batchv1.Job) []string {
 	return nil
 }
 
-// SameStore says whether what lies in one store is found in the other.
-func SameStore(a, b v1alpha1.BackupStore) bool {
+// IsSameStore reports whether two stores have the same URL, credentials and region, and therefore hold the same backups.
+func IsSameStore(a, b v1alpha1.BackupStore) bool {
 	return strings.TrimSuffix(a.URL, "/") == strings.TrimSuffix(b.URL, "/") && a.SecretName == b.SecretName && a.Region == b.Region
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// storeJob is a Job that reaches a store, and that goes with an owner of that kind.
-func storeJob(owner Object, kind, name string, labels map[string]string, deadline time.Duration, pod corev1.PodSpec) *batchv1.Job {
+// newStoreJob builds a Job that accesses a store. The Job is controlled by owner, whose kind is given.
+func newStoreJob(owner Object, kind, name string, labels map[string]string, deadline time.Duration, pod corev1.PodSpec) *batchv1.Job {
 	return &batchv1.Job{
 		TypeMeta: typeMeta("batch/v1", "Job"),
 		ObjectMeta: metav1.ObjectMeta{
@@ -22,34 +22,35 @@ func storeJob(owner Object, kind, name string, labels map[string]string, deadlin
 			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(owner, v1alpha1.GroupVersion.WithKind(kind))},
 		},
 		Spec: batchv1.JobSpec{
-			BackoffLimit:            new(int32(jobRetries)),
+			BackoffLimit:            new(int32(jobBackoffLimit)),
 			ActiveDeadlineSeconds:   new(int64(deadline.Seconds())),
-			TTLSecondsAfterFinished: new(int32(jobKept.Seconds())),
+			TTLSecondsAfterFinished: new(int32(finishedJobTTL.Seconds())),
 			Template:                corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod},
 		},
 	}
 }
 
-// mount gives a container a volume to read, and returns what its pod needs for that.
-func mount(into *corev1.Container, path string, volume corev1.Volume) []corev1.Volume {
-	into.VolumeMounts = append(into.VolumeMounts, corev1.VolumeMount{Name: volume.Name, MountPath: path, ReadOnly: true})
+// mountReadOnly mounts a volume in a container, and returns the volume for the caller to add to the pod.
+func mountReadOnly(c *corev1.Container, path string, volume corev1.Volume) []corev1.Volume {
+	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume.Name, MountPath: path, ReadOnly: true})
 	return []corev1.Volume{volume}
 }
 
-// ageKeys mounts what a backup is encrypted and decrypted with.
-func ageKeys(e *v1alpha1.BackupEncryption, into *corev1.Container) []corev1.Volume {
+// mountAgeKeys mounts the age keys that encrypt and decrypt a backup, and returns the volume for the pod. It does
+// nothing if e is nil.
+func mountAgeKeys(e *v1alpha1.BackupEncryption, c *corev1.Container) []corev1.Volume {
 	if e == nil {
 		return nil
 	}
-	into.Args = append(into.Args, "--age="+mountAge)
-	return mount(into, mountAge, secretVolume(volumeAge, e.SecretName))
+	c.Args = append(c.Args, "--age="+mountAge)
+	return mountReadOnly(c, mountAge, secretVolume(volumeAge, e.SecretName))
 }
 
-// storePod is a pod that reaches a store.
-func storePod(store v1alpha1.BackupStore, job v1alpha1.JobTemplate) corev1.PodSpec {
+// newStorePodSpec returns a pod spec, without containers, that has the volumes needed to access a store.
+func newStorePodSpec(store v1alpha1.BackupStore, job v1alpha1.JobTemplate) corev1.PodSpec {
 	pod := corev1.PodSpec{
 		RestartPolicy:                 corev1.RestartPolicyNever,
-		SecurityContext:               podSecurity(nil),
+		SecurityContext:               podSecurityContext(nil),
 		AutomountServiceAccountToken:  new(job.ServiceAccountName != "" && store.SecretName == ""),
 		EnableServiceLinks:            new(false),
 		TerminationGracePeriodSeconds: new(int64(10)),
@@ -58,9 +59,9 @@ func storePod(store v1alpha1.BackupStore, job v1alpha1.JobTemplate) corev1.PodSp
 		ServiceAccountName:            job.ServiceAccountName,
 		ImagePullSecrets:              job.ImagePullSecrets,
 	}
-	if claim, _, ok := volumeStoreOf(store); ok {
+	if pvc, _, ok := parseVolumeStore(store); ok {
 		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volumeStore, VolumeSource: corev1.VolumeSource{
-			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvc},
 		}})
 	}
 	if store.SecretName != "" {
@@ -77,15 +78,15 @@ func secretVolume(name, secret string, keys ...string) corev1.Volume {
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{Secret: source}}
 }
 
-func storeContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, image string, args ...string) corev1.Container {
+func newStoreContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, image string, args ...string) corev1.Container {
 	c := corev1.Container{
 		Name: name, Image: image, ImagePullPolicy: corev1.PullIfNotPresent,
-		Resources: backupResources(job.Resources), SecurityContext: containerSecurity(),
+		Resources: backupResources(job.Resources), SecurityContext: containerSecurityContext(),
 	}
 	for _, arg := range args {
-		c.Args = append(c.Args, literal(arg))
+		c.Args = append(c.Args, escapeArg(arg))
 	}
-	if _, _, ok := volumeStoreOf(store); ok {
+	if _, _, ok := parseVolumeStore(store); ok {
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeStore, MountPath: mountStore})
 	}
 	if store.SecretName != "" {
@@ -94,17 +95,17 @@ func storeContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, 
 	return c
 }
 
-func backupResources(user corev1.ResourceRequirements) corev1.ResourceRequirements {
-	if len(user.Requests) == 0 && len(user.Limits) == 0 {
-		user.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")}
+func backupResources(configured corev1.ResourceRequirements) corev1.ResourceRequirements {
+	if len(configured.Requests) == 0 && len(configured.Limits) == 0 {
+		configured.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")}
 	}
-	return user
+	return configured
 }
 
-// whereArgs say which store it is; credentials and keys are files.
-func whereArgs(store v1alpha1.BackupStore) []string {
+// storeAccessArgs returns the flags for accessing a store. Credentials are passed as mounted files, never as flag values.
+func storeAccessArgs(store v1alpha1.BackupStore) []string {
 	url := store.URL
-	if _, path, ok := volumeStoreOf(store); ok {
+	if _, path, ok := parseVolumeStore(store); ok {
 		url = "file://" + mountStore + path
 	}
 	args := []string{"--store=" + url, "--result=" + corev1.TerminationMessagePathDefault}
@@ -120,7 +121,8 @@ func whereArgs(store v1alpha1.BackupStore) []string {
 	return args
 }
 
-// WithStoreURL names a volume store in a Job's message as the user wrote it. The Job knows only where it is mounted.
+// WithStoreURL replaces the mount path of a volume store in a Job's message with the URL that the user wrote. The Job
+// knows only the mount path.
 func WithStoreURL(job *batchv1.Job, message string) string {
 	for _, v := range job.Spec.Template.Spec.Volumes {
 		if v.Name == volumeStore && v.PersistentVolumeClaim != nil {
@@ -130,21 +132,21 @@ func WithStoreURL(job *batchv1.Job, message string) string {
 	return message
 }
 
-// StoreClaim is the claim of a store that is a volume; empty for the others.
-func StoreClaim(store v1alpha1.BackupStore) string {
-	claim, _, _ := volumeStoreOf(store)
-	return claim
+// StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.
+func StoreClaim /*=>StorePVCName*/ (store v1alpha1.BackupStore) string {
+	pvc, _, _ := parseVolumeStore(store)
+	return pvc
 }
 
-// volumeStoreOf takes volume://CLAIM/PREFIX apart.
-func volumeStoreOf(store v1alpha1.BackupStore) (claim, path string, ok bool) {
+// parseVolumeStore parses a store URL of the form volume://PVC/PREFIX. path is empty or starts with a slash.
+func parseVolumeStore(store v1alpha1.BackupStore) (pvcName, path string, ok bool) {
 	rest, ok := strings.CutPrefix(store.URL, "volume://")
 	if !ok {
 		return "", "", false
 	}
-	claim, path, _ = strings.Cut(strings.TrimSuffix(rest, "/"), "/")
+	pvcName, path, _ = strings.Cut(strings.TrimSuffix(rest, "/"), "/")
 	if path != "" {
 		path = "/" + path
 	}
-	return claim, path, true
+	return pvcName, path, true
 }

@@ -8,18 +8,18 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// SurvivorRestore builds the EtcdRestore that spec.quorumLoss asks for. It is named
-// after the moment from which on quorum is lost.
+// SurvivorRestore builds the EtcdRestore that spec.quorumLoss requests. Its name is derived from the time at which
+// quorum was lost.
 func SurvivorRestore(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdRestore {
-	since := ""
-	if lost := apimeta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); lost != nil {
-		since = lost.LastTransitionTime.UTC().String()
+	lostAt := ""
+	if condition := apimeta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); condition != nil {
+		lostAt = condition.LastTransitionTime.UTC().String()
 	}
 	r := &v1alpha1.EtcdRestore{}
 	r.Namespace = c.Namespace
-	r.Name = fmt.Sprintf("%.34s-survivor-%.8s", c.Name, digest([]string{c.Name, string(c.UID), since}))
+	r.Name = fmt.Sprintf("%.34s-survivor-%.8s", c.Name, hashJSON([]string{c.Name, string(c.UID), lostAt}))
 	r.Labels = Selector(c.Name)
-	r.OwnerReferences = Owners(c)
+	r.OwnerReferences = OwnerRefs(c)
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreFromSurvivor}
 	return r
 }

@@ -7,58 +7,56 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// held is what the members of a formed cluster are started with by now, which a
-// change of the spec does not change by itself; nil when nothing says so. The
-// StatefulSet's template tells it or, while there is none, the pods do: unless
-// one of them was already made from what the spec asks for.
-func (p Present) held(asked string) *restartInputs {
+// currentRestartInputs returns the inputs that members are currently started with, or nil if they are unknown. It
+// reads them from the StatefulSet's template. Without a StatefulSet it reads them from the pods, but returns nil if
+// any pod already has desiredHash.
+func (p Present) currentRestartInputs(desiredHash string) *restartInputs {
 	if p.StatefulSet != nil {
-		return madeFrom(p.StatefulSet.Spec.Template.Annotations)
+		return readRestartInputs(p.StatefulSet.Spec.Template.Annotations)
 	}
 	var first *restartInputs
 	for _, pod := range p.Pods {
-		if pod.Annotations[AnnotationConfigHash] == asked {
+		if pod.Annotations[AnnotationConfigHash] == desiredHash {
 			return nil
 		}
 		if first == nil {
-			first = madeFrom(pod.Annotations)
+			first = readRestartInputs(pod.Annotations)
 		}
 	}
 	return first
 }
 
-// madeFrom reads what a pod or a template was made from; nil if it cannot be
-// read.
-func madeFrom(annotations map[string]string) *restartInputs {
+// readRestartInputs decodes AnnotationInputs of a pod or a pod template. It returns nil if the annotation is missing
+// or invalid.
+func readRestartInputs(annotations map[string]string) *restartInputs {
 	in := &restartInputs{}
-	if err := decodeNote(annotations[AnnotationInputs], in); err != nil {
+	if err := decodeAnnotation(annotations[AnnotationInputs], in); err != nil {
 		return nil
 	}
 	return in
 }
 
-// follows reports whether nobody has to restart for what is asked for. A
-// default quota that is smaller than today's is no difference: it follows the
-// size of the volumes, at the next restart, and is no wish of its own.
-func (in restartInputs) follows(asked restartInputs, spec v1alpha1.EtcdClusterSpec) bool {
-	if spec.Etcd.QuotaBackend == nil && in.QuotaBytes < asked.QuotaBytes {
-		in.QuotaBytes = asked.QuotaBytes
+// satisfies reports whether a member with these inputs needs no restart for the desired ones. A larger default quota
+// does not count as a change: the user did not request it, and it takes effect at the next restart.
+func (in restartInputs) satisfies(desired restartInputs, spec v1alpha1.EtcdClusterSpec) bool {
+	if spec.Etcd.QuotaBackend == nil && in.QuotaBytes < desired.QuotaBytes {
+		in.QuotaBytes = desired.QuotaBytes
 	}
-	return digest(in) == digest(asked)
+	return hashJSON(in) == hashJSON(desired)
 }
 
-// differs says how a pod differs from what is asked for.
-func (r Renderer) differs(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, asked restartInputs) PodDifference {
-	d := PodDifference{Stale: stale(pod, spec, asked)}
-	adjust, restart := r.adjustable(pod, spec)
-	pending, never := resizing(pod)
+// diffPod returns how a pod differs from the spec. Changes that require a restart take precedence.
+func (r Renderer) diffPod(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desired restartInputs) PodDifference {
+	d := PodDifference{Stale: describeRestartChanges(pod, spec, desired)}
+	inPlaceChanges, restartReason := r.diffInPlaceInputs(pod, spec)
+	pending, infeasible := describePendingResize(pod)
 	switch {
 	case d.Stale != "":
-	case restart != "":
-		d.Stale = restart
-	case adjust.Any():
-		d.Adjust = adjust
-	case never:
+	case restartReason != "":
+		d.Stale = restartReason
+	case inPlaceChanges.Any():
+		d.Adjust = inPlaceChanges
+	case infeasible:
 		d.Stale = pending
 	default:
 		d.Adjusting = pending
@@ -66,25 +64,24 @@ func (r Renderer) differs(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, asked 
 	return d
 }
 
-// stale says what a pod was not made from, of what is asked for; empty when it
-// need not restart.
-func stale(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, asked restartInputs) string {
+// describeRestartChanges describes the desired inputs that a pod lacks. It returns "" if the pod needs no restart.
+func describeRestartChanges(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desired restartInputs) string {
 	hash := pod.Annotations[AnnotationConfigHash]
-	if hash == "" || hash == digest(asked) {
+	if hash == "" || hash == hashJSON(desired) {
 		return ""
 	}
-	have := madeFrom(pod.Annotations)
+	have := readRestartInputs(pod.Annotations)
 	if have == nil {
 		return "what it was started with cannot be told any more"
 	}
-	if have.follows(asked, spec) {
+	if have.satisfies(desired, spec) {
 		return ""
 	}
-	return changes(*have, asked).String()
+	return diffInputs(*have, desired).String()
 }
 
-// restore puts into a spec what members are started with.
-func (in restartInputs) restore(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
+// applyTo returns a copy of the cluster whose spec has these inputs.
+func (in restartInputs) applyTo(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	c = c.DeepCopy()
 	in.PodTemplate.Metadata, in.PodTemplate.Resources = c.Spec.PodTemplate.Metadata, c.Spec.PodTemplate.Resources
 	c.Spec.Version, c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = in.Version, in.Etcd, in.PodTemplate, in.Plaintext

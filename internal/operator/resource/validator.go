@@ -11,33 +11,31 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// valueValidation is the component of pods that validate a change.
-const valueValidation = "validation"
+// componentValidation is the component label of the pods that validate a change.
+const componentValidation = "validation"
 
 // ValidatorSelector selects the pods that validate changes of a cluster.
 func ValidatorSelector(cluster string) map[string]string {
-	return map[string]string{labelComponent: valueValidation, v1alpha1.LabelCluster: cluster}
+	return map[string]string{labelComponent: componentValidation, v1alpha1.LabelCluster: cluster}
 }
 
-// ValidatorName is the name of the pod that validates what is wanted: the short
-// hash that Rendered.Wanted gives.
-func ValidatorName(cluster, wanted string) string { return cluster + "-validate-" + wanted }
+// ValidatorName returns the name of the pod that validates the settings with the given Rendered.DesiredHash.
+func ValidatorName(cluster, desiredHash string) string { return cluster + "-validate-" + desiredHash }
 
-// Validator builds the pod that asks the image of a StatefulSet to come whether
-// it accepts the settings that members would be started with. It runs where
-// they would, as far as that needs no volume, and ends by itself. It leaves a
-// node that is lost at once: whoever comes after asks elsewhere.
-func Validator(c *v1alpha1.EtcdCluster, wanted string, next *appsv1.StatefulSet) *corev1.Pod {
+// Validator builds a pod that checks whether the image of the next StatefulSet accepts its settings, and then exits.
+// The pod uses the members' node constraints but no volumes. It is evicted immediately from a lost node, so that a new
+// pod can run elsewhere.
+func Validator(c *v1alpha1.EtcdCluster, desiredHash string, next *appsv1.StatefulSet) *corev1.Pod {
 	spec := *next.Spec.Template.Spec.DeepCopy()
-	container := memberContainer(spec)
+	container := findMemberContainer(spec)
 	container.Args = append([]string{"validate"}, slices.DeleteFunc(container.Args, func(arg string) bool { return arg == "run" })...)
 	container.Ports, container.VolumeMounts, container.ReadinessProbe, container.LivenessProbe = nil, nil, nil, nil
-	container.Resources = little(container.Resources.Limits)
+	container.Resources = validatorResources(container.Resources.Limits)
 	container.TerminationMessagePolicy = corev1.TerminationMessageFallbackToLogsOnError
 	spec.Containers, spec.Volumes = []corev1.Container{container}, nil
 	spec.RestartPolicy, spec.TopologySpreadConstraints = corev1.RestartPolicyNever, nil
 	if spec.Affinity != nil {
-		spec.Affinity = &corev1.Affinity{NodeAffinity: spec.Affinity.NodeAffinity} // it runs beside the members
+		spec.Affinity = &corev1.Affinity{NodeAffinity: spec.Affinity.NodeAffinity} // The pod may share a node with a member.
 	}
 	spec.TerminationGracePeriodSeconds = new(int64(0))
 	for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
@@ -48,8 +46,8 @@ func Validator(c *v1alpha1.EtcdCluster, wanted string, next *appsv1.StatefulSet)
 	return &corev1.Pod{
 		TypeMeta: typeMeta("v1", "Pod"),
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: ValidatorName(c.Name, wanted), OwnerReferences: Owners(c),
-			Labels: with(Labels(c.Name), ValidatorSelector(c.Name)),
+			Namespace: c.Namespace, Name: ValidatorName(c.Name, desiredHash), OwnerReferences: OwnerRefs(c),
+			Labels: mergeMaps(Labels(c.Name), ValidatorSelector(c.Name)),
 		},
 		Spec: spec,
 	}
@@ -59,23 +57,24 @@ func Validator(c *v1alpha1.EtcdCluster, wanted string, next *appsv1.StatefulSet)
 // It loses the members' priority, with which it would preempt other pods.
 func WithMemberResources(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1.Pod {
 	pod := validator.DeepCopy()
-	pod.Spec.Containers[0].Resources, pod.Spec.PriorityClassName = Resources(*c.Spec.DeepCopy()), ""
+	pod.Spec.Containers[0].Resources, pod.Spec.PriorityClassName = MemberResources(*c.Spec.DeepCopy()), ""
 	return pod
 }
 
-// WithUserMetadata adds spec.podTemplate.metadata to a Validator, for a policy that requires it. That is the second
-// choice: the members' anti-affinity may select these labels. So may a Service, and therefore the pod never becomes ready.
+// WithUserMetadata adds spec.buildPodTemplate.metadata to a Validator, for an admission policy that requires it. This is
+// only a fallback, because the members' anti-affinity may select these labels. A Service may select them too, so a
+// readiness gate keeps the pod unready.
 func WithUserMetadata(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1.Pod {
-	pod, user := validator.DeepCopy(), c.Spec.PodTemplate.Metadata
-	pod.Labels, pod.Annotations = with(user.Labels, pod.Labels), with(user.Annotations, pod.Annotations)
+	pod, metadata := validator.DeepCopy(), c.Spec.PodTemplate.Metadata
+	pod.Labels, pod.Annotations = mergeMaps(metadata.Labels, pod.Labels), mergeMaps(metadata.Annotations, pod.Annotations)
 	pod.Spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: "etcd.quorate.dev/never-ready"}}
 	return pod
 }
 
-// little requests next to nothing, and keeps the members' limits: a ResourceQuota on limits
-// authorizes no pod without them. Only a LimitRange for pods asks for one of ephemeral storage.
-// That one is small, as a quota would count it: the pod writes no more than a few lines.
-func little(limits corev1.ResourceList) corev1.ResourceRequirements {
+// validatorResources returns minimal requests with the members' limits, because a ResourceQuota on limits rejects pods
+// that have none. An ephemeral storage limit is required only by a LimitRange for pods. It is kept small, because it
+// counts against quotas and the pod writes only a few lines.
+func validatorResources(limits corev1.ResourceList) corev1.ResourceRequirements {
 	out := corev1.ResourceRequirements{Limits: corev1.ResourceList{}, Requests: corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi"),
 	}}
@@ -90,8 +89,8 @@ func little(limits corev1.ResourceList) corev1.ResourceRequirements {
 		}
 	}
 	if limit, limited := limits[corev1.ResourceEphemeralStorage]; limited {
-		if most := resource.MustParse("32Mi"); limit.Cmp(most) > 0 {
-			limit = most
+		if maxLimit := resource.MustParse("32Mi"); limit.Cmp(maxLimit) > 0 {
+			limit = maxLimit
 		}
 		out.Requests[corev1.ResourceEphemeralStorage], out.Limits[corev1.ResourceEphemeralStorage] = limit, limit
 	}
