@@ -15,66 +15,70 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// BackupSight is what was seen of a backup.
-type BackupSight struct {
+// BackupResult is the observation of one EtcdBackup, with the objects needed to act on it.
+type BackupSight /*=>BackupResult*/ struct {
 	Observation backupplan.Observation
-	// Cluster is the one to back up; nil when there is none.
+	// Cluster is the cluster to back up. It is nil if the cluster does not exist.
 	Cluster *v1alpha1.EtcdCluster
-	// Saving is the Job that makes the backup; nil when there is none.
-	Saving *batchv1.Job
+	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
+	Saving/*=>SaveJob*/ *batchv1.Job
 }
 
-// Backup observes one EtcdBackup.
-func (o *Observer) Backup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupSight, error) {
-	s := &BackupSight{}
-	cluster, err := o.backedUp(ctx, b.Namespace, b.Spec.ClusterName)
+// ObserveBackup observes one EtcdBackup, its cluster, its Jobs and the Secrets that they need. An error means that
+// Kubernetes could not be read.
+func (o *Observer) Backup /*=>ObserveBackup*/ (ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupSight, error) {
+	res := &BackupSight{}
+	cluster, err := o.getCluster(ctx, b.Namespace, b.Spec.ClusterName)
 	if err != nil {
 		return nil, err
 	}
-	s.Cluster = cluster
-	saving, writing, err := o.job(ctx, b, resource.SaveJobName(b.Name))
+	res.Cluster = cluster
+	saveJob, saveStatus, err := o.observeJob(ctx, b, resource.SaveJobName(b.Name))
 	if err != nil {
 		return nil, err
 	}
-	own, erasing, err := o.job(ctx, b, resource.EraseJobName(b.Name))
+	eraseJob, eraseStatus, err := o.observeJob(ctx, b, resource.EraseJobName(b.Name))
 	if err != nil {
 		return nil, err
 	}
-	asked, keys := b.Annotations[v1alpha1.AnnotationDeleteData], []wantedKeys{signingKeys(b.Spec.Signing), ageKeys(b.Spec.Encryption, "recipients", "identities")}
+	deleteData := b.Annotations[v1alpha1.AnnotationDeleteData]
+	keys := []requiredKeys{signingKeys(b.Spec.Signing), encryptionKeys(b.Spec.Encryption, "recipients", "identities")}
 	switch {
-	case asked == backupplan.Asked:
-		keys = nil // who deletes needs none
-	case own == nil:
-		erasing = backupplan.Job{} // one of a former EtcdBackup of this name deletes nothing of this one
+	case deleteData == backupplan.Asked:
+		keys = nil // Deleting the data needs no signing or encryption keys.
+	case eraseJob == nil:
+		eraseStatus = backupplan.Job{} // The Job of an earlier EtcdBackup with this name does not delete this backup's data.
 	}
-	missing, err := o.needs(ctx, b.Namespace, b.Spec.Store, b.Spec.Job, keys...)
+	missing, err := o.checkJobPrerequisites(ctx, b.Namespace, b.Spec.Store, b.Spec.Job, keys...)
 	if err != nil {
 		return nil, err
 	}
-	within, err := o.membersVolume(ctx, b)
+	pvcCluster, err := o.findClusterOfStorePVC(ctx, b)
 	if err != nil {
 		return nil, err
 	}
-	s.Saving = saving
-	var made *backupformat.Manifest
-	if writing.Result != nil {
-		made = writing.Result.Manifest
+	res.Saving = saveJob
+	var manifest *backupformat.Manifest
+	if saveStatus.Result != nil {
+		manifest = saveStatus.Result.Manifest
 	}
-	s.Observation = backupplan.Observation{
-		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: asked,
-		Begun: b.Status.StartedAt != nil || saving != nil, Touched: touched(b),
-		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, made), Cluster: backupCluster(b.Spec.ClusterName, s.Cluster),
-		Replaced: replacedSince(b, cluster), Missing: missing, Within: within, Writing: writing, Erasing: erasing,
+	res.Observation = backupplan.Observation{
+		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
+		Begun: b.Status.StartedAt != nil || saveJob != nil, Touched: hasEraseStarted(b),
+		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, manifest),
+		Cluster:  summarizeCluster(b.Spec.ClusterName, res.Cluster),
+		Replaced: findReplacingRestore(b, cluster), Missing: missing, Within: pvcCluster, Writing: saveStatus, Erasing: eraseStatus,
 	}
-	if asked == backupplan.Asked && erasing.State == backupplan.JobAbsent {
-		s.Observation.NeededBy, err = o.neededBy(ctx, b)
+	if deleteData == backupplan.Asked && eraseStatus.State == backupplan.JobAbsent {
+		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)
 	}
-	return s, err
+	return res, err
 }
 
-// replacedSince names the restore that began after a backup was applied, once the cluster has formed on other data.
-// Times have whole seconds, so the same second counts too. A schedule's backup is for whatever data the cluster has.
-func replacedSince(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
+// findReplacingRestore returns the name of a restore that started after b was created and has replaced the cluster's
+// data, or "". Timestamps have a resolution of one second, so the same second counts as after. Scheduled backups are
+// exempt, because they back up any data that the cluster has.
+func findReplacingRestore(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
 	if c == nil || c.Status.Restore == nil || b.Labels[v1alpha1.LabelSchedule] != "" {
 		return ""
 	}
@@ -85,13 +89,13 @@ func replacedSince(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
 	return r.Name
 }
 
-// touched reports whether a Job was started that deletes the data.
-func touched(b *v1alpha1.EtcdBackup) bool {
+// hasEraseStarted reports whether a Job that deletes the backup's data was started.
+func hasEraseStarted(b *v1alpha1.EtcdBackup) bool {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
 	return c != nil && c.Reason == string(backupplan.ReasonErasing)
 }
 
-// recordedOutcome reads what the status says for good.
+// recordedOutcome returns the final outcome in the backup's status, or "" if the backup has not finished.
 func recordedOutcome(b *v1alpha1.EtcdBackup) backupplan.Outcome {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
 	switch {
@@ -105,8 +109,9 @@ func recordedOutcome(b *v1alpha1.EtcdBackup) backupplan.Outcome {
 	return ""
 }
 
-// backupCluster reads a cluster's own conditions: who watches it keeps them true.
-func backupCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
+// summarizeCluster returns the state of a cluster for backup planning. It relies on the conditions that the
+// EtcdCluster controller maintains. c may be nil.
+func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
 	out := backupplan.Cluster{Name: name}
 	if c == nil || c.DeletionTimestamp != nil {
 		return out
@@ -119,18 +124,18 @@ func backupCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
 	return out
 }
 
-// runningBackup names a backup that a restore would interrupt; empty for none. Later backups do not count:
-// those of a busy schedule would hold the restore up for ever.
-func (o *Observer) runningBackup(ctx context.Context, r *v1alpha1.EtcdRestore) (name string, _ error) {
+// findRunningBackup returns the name of a backup that the restore would interrupt, or "". Backups created after the
+// restore are ignored, because a frequent schedule would otherwise block the restore forever.
+func (o *Observer) findRunningBackup(ctx context.Context, r *v1alpha1.EtcdRestore) (name string, _ error) {
 	backups := &v1alpha1.EtcdBackupList{}
 	if err := o.Cached.List(ctx, backups, client.InNamespace(r.Namespace)); err != nil {
 		return "", fmt.Errorf("list EtcdBackups: %w", err)
 	}
 	for _, b := range backups.Items {
 		c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-		runs := c != nil && (c.Reason == string(backupplan.ReasonStarting) || c.Reason == string(backupplan.ReasonRunning))
-		if runs && b.Spec.ClusterName == r.Spec.ClusterName && !r.CreationTimestamp.Before(&b.CreationTimestamp) {
-			name = max(name, b.Name) // the same answer each time: it goes into a status
+		running := c != nil && (c.Reason == string(backupplan.ReasonStarting) || c.Reason == string(backupplan.ReasonRunning))
+		if running && b.Spec.ClusterName == r.Spec.ClusterName && !r.CreationTimestamp.Before(&b.CreationTimestamp) {
+			name = max(name, b.Name) // The name is written to a status, so the choice must be deterministic.
 		}
 	}
 	return name, nil

@@ -15,41 +15,42 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// backupHealth says how healthy the backups of a cluster are. Nothing is destroyed by
-// that word: it comes from the cache even where the rest is confirmed.
-func (o *Observer) backupHealth(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	all := &v1alpha1.EtcdBackupList{}
-	if err := o.comparing().List(ctx, all, client.InNamespace(c.Namespace)); err != nil {
+// observeBackupHealth stores the health of the cluster's backups in res.Backups. No destructive action depends on it,
+// so even a confirming observer lists backups and schedules from the cache.
+func (o *Observer) observeBackupHealth(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	backups := &v1alpha1.EtcdBackupList{}
+	if err := o.cacheReader().List(ctx, backups, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Errorf("list EtcdBackups: %w", err)
 	}
 	schedules := &v1alpha1.EtcdBackupScheduleList{}
-	if err := o.comparing().List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
+	if err := o.cacheReader().List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Errorf("list EtcdBackupSchedules: %w", err)
 	}
-	var own []series.Backup
-	for i := range all.Items {
-		if b := &all.Items[i]; b.Spec.ClusterName == c.Name && protects(b, c) {
-			own = append(own, oneOf(b, o.Now()))
+	var clusterBackups []series.Backup
+	for i := range backups.Items {
+		if b := &backups.Items[i]; b.Spec.ClusterName == c.Name && isBackupOfCluster(b, c) {
+			clusterBackups = append(clusterBackups, summarizeBackup(b, o.Now()))
 		}
 	}
 	var sources []series.Source
 	for i := range schedules.Items {
-		if one := &schedules.Items[i]; one.Spec.ClusterName == c.Name && one.DeletionTimestamp == nil {
-			sources = append(sources, source(one, c))
+		if schedule := &schedules.Items[i]; schedule.Spec.ClusterName == c.Name && schedule.DeletionTimestamp == nil {
+			sources = append(sources, summarizeSchedule(schedule, c))
 		}
 	}
 	slices.SortFunc(sources, func(a, b series.Source) int { return strings.Compare(a.Name, b.Name) })
-	of := series.Cluster{
+	cluster := series.Cluster{
 		Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
 		Restored: c.Status.Restore != nil,
 	}
-	s.Backups = o.withStoreClaim(ctx, series.HealthOf(own, sources, of, o.Now()), all.Items)
+	res.Backups = o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, cluster, o.Now()), backups.Items)
 	return nil
 }
 
-// withStoreClaim makes a recent backup a missing one if its PVC is deleted. Finished Jobs keep such a
-// PVC for up to a day, and its data can be saved only until then. What cannot be read changes nothing.
-func (o *Observer) withStoreClaim(ctx context.Context, h series.Health, backups []v1alpha1.EtcdBackup) series.Health {
+// checkStorePVC changes the health from recent to missing if the PVC with the last backup is deleted or terminating.
+// Finished Jobs keep a terminating PVC for up to a day, and its data can be rescued only until then. If the PVC cannot
+// be read, the health is returned unchanged.
+func (o *Observer) checkStorePVC(ctx context.Context, h series.Health, backups []v1alpha1.EtcdBackup) series.Health {
 	if h.State != series.HealthRecent {
 		return h
 	}
@@ -59,12 +60,14 @@ func (o *Observer) withStoreClaim(ctx context.Context, h series.Health, backups 
 		if b.Name != h.Last || name == "" {
 			continue
 		}
-		claim := &corev1.PersistentVolumeClaim{}
-		switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, claim); {
+		pvc := &corev1.PersistentVolumeClaim{}
+		switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, pvc); {
 		case apierrors.IsNotFound(err):
-			h.State, h.Message = series.HealthMissing, fmt.Sprintf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more. Create it again, and make another backup.", name, b.Name)
-		case err == nil && claim.DeletionTimestamp != nil:
-			h.State, h.Message = series.HealthMissing, fmt.Sprintf(`PVC %q with the last verified backup, EtcdBackup %q, is being deleted. To keep its data, run now: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`, name, b.Name, claim.Spec.VolumeName)
+			h.State, h.Message = series.HealthMissing, fmt.Sprintf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more. "+
+				"Create it again, and make another backup.", name, b.Name)
+		case err == nil && pvc.DeletionTimestamp != nil:
+			h.State, h.Message = series.HealthMissing, fmt.Sprintf(`PVC %q with the last verified backup, EtcdBackup %q, is being deleted. `+
+				`To keep its data, run now: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`, name, b.Name, pvc.Spec.VolumeName)
 		}
 	}
 	return h

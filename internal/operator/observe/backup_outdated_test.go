@@ -14,29 +14,30 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestOutdatedBackup: only a backup that has written nothing, and waits because of a template that was corrected, may go.
+// TestOutdatedBackup verifies that a backup is outdated only if it has written nothing and is blocked by a template
+// that was corrected since.
 func TestOutdatedBackup(t *testing.T) {
 	for _, c := range []struct {
-		name, secret string // that the schedule names by now
-		reason       backupplan.Reason
-		begun, want  bool
+		name, secret  string // secret is the Secret that the schedule names now.
+		reason        backupplan.Reason
+		started, want bool
 	}{
 		{name: "the name of the Secret was corrected", secret: "right", reason: backupplan.ReasonSecretInvalid, want: true},
-		{name: "the Secret is still to come", secret: "wrong", reason: backupplan.ReasonSecretInvalid},
+		{name: "the Secret does not exist yet", secret: "wrong", reason: backupplan.ReasonSecretInvalid},
 		{name: "it waits for a quorum", secret: "right", reason: backupplan.ReasonQuorumLost},
-		{name: "it has begun, and its Job is gone", secret: "right", reason: backupplan.ReasonPodTrouble, begun: true},
+		{name: "it has begun, and its Job is gone", secret: "right", reason: backupplan.ReasonPodTrouble, started: true},
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
 		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.SecretName = "demo", "0 3 * * *", "wrong"
 		b := resource.ScheduledBackup(s, "nightly-202601010300")
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(c.reason)}}
-		if c.begun {
+		if c.started {
 			b.Status.StartedAt = new(metav1.NewTime(now))
 		}
 		s.Spec.Template.Store.SecretName = c.secret
-		sight, err := observer(nil, b).Schedule(t.Context(), s)
+		res, err := newTestObserver(nil, b).Schedule(t.Context(), s)
 		must(t, err)
-		if got := sight.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
+		if got := res.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
 			t.Errorf("%s: the backups are %+v, want one with Outdated %t", c.name, got, c.want)
 		}
 	}
@@ -48,23 +49,23 @@ func TestWaitingBackup(t *testing.T) {
 	} {
 		b := &v1alpha1.EtcdBackup{}
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason)}}
-		if got := oneOf(b, now).Waiting; got != want {
+		if got := summarizeBackup(b, now).Waiting; got != want {
 			t.Errorf("%s: it waits for %q, want %q", reason, got, want)
 		}
 	}
 }
 
-// A backup whose Job is there may go only if no pod of it was ever on a node.
+// TestOutdatedBackupWithAJob verifies that a backup with a Job is outdated only if none of its pods was ever scheduled.
 func TestOutdatedBackupWithAJob(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*batchv1.Job, *corev1.Pod)
 		want   bool
 	}{
-		"it cannot be scheduleds pod": {func(*batchv1.Job, *corev1.Pod) {}, true},
-		"its pod is refused":          {func(_ *batchv1.Job, p *corev1.Pod) { p.Labels = nil }, true},
-		"its pod is on a node":        {change: func(_ *batchv1.Job, p *corev1.Pod) { p.Spec.NodeName = "node-1" }},
-		"an earlier pod failed":       {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Failed = 1 }},
-		"an earlier pod is done":      {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Succeeded = 1 }},
+		"its pod is unschedulable": {func(*batchv1.Job, *corev1.Pod) {}, true},
+		"its pod is rejected":      {func(_ *batchv1.Job, p *corev1.Pod) { p.Labels = nil }, true},
+		"its pod is on a node":     {change: func(_ *batchv1.Job, p *corev1.Pod) { p.Spec.NodeName = "node-1" }},
+		"an earlier pod failed":    {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Failed = 1 }},
+		"an earlier pod is done":   {change: func(j *batchv1.Job, _ *corev1.Pod) { j.Status.Succeeded = 1 }},
 		"one is not counted yet": {change: func(j *batchv1.Job, _ *corev1.Pod) {
 			j.Status.UncountedTerminatedPods = &batchv1.UncountedTerminatedPods{Failed: []types.UID{"pod"}}
 		}},
@@ -79,23 +80,23 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
 		c.change(job, pod)
 		s.Spec.Template.Store.URL = "volume://backups"
-		sight, err := observer(nil, b, job, pod).Schedule(t.Context(), s)
+		res, err := newTestObserver(nil, b, job, pod).Schedule(t.Context(), s)
 		must(t, err)
-		if got := sight.Observation.Backups[0].Outdated; got != c.want {
+		if got := res.Observation.Backups[0].Outdated; got != c.want {
 			t.Errorf("%s: Outdated is %t", name, got)
 		}
 	}
 }
 
-// A restore waits only for an earlier backup of its own cluster that makes progress.
+// TestRunningBackup verifies that a restore waits only for an earlier backup of its own cluster that is making progress.
 func TestRunningBackup(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", CreationTimestamp: metav1.NewTime(now)}}
 	r.Spec.ClusterName = "demo"
 	for _, tc := range []struct {
-		cluster string
-		reason  backupplan.Reason
-		later   time.Duration
-		want    string
+		cluster      string
+		reason       backupplan.Reason
+		createdAfter time.Duration
+		want         string
 	}{
 		{"demo", backupplan.ReasonRunning, 0, "safety"},
 		{"demo", backupplan.ReasonStarting, -time.Minute, "safety"},
@@ -104,10 +105,10 @@ func TestRunningBackup(t *testing.T) {
 		{"demo", backupplan.ReasonComplete, 0, ""},
 		{"other", backupplan.ReasonRunning, 0, ""},
 	} {
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "safety", CreationTimestamp: metav1.NewTime(now.Add(tc.later))}}
+		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "safety", CreationTimestamp: metav1.NewTime(now.Add(tc.createdAfter))}}
 		b.Spec.ClusterName = tc.cluster
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Reason: string(tc.reason)}}
-		if got, err := observer(nil, b).runningBackup(t.Context(), r); err != nil || got != tc.want {
+		if got, err := newTestObserver(nil, b).findRunningBackup(t.Context(), r); err != nil || got != tc.want {
 			t.Errorf("%+v: %q, %v", tc, got, err)
 		}
 	}

@@ -9,27 +9,28 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestReplacedSince: the restore "back" has begun now, and cluster a became cluster b.
-func TestReplacedSince(t *testing.T) {
+// TestFindReplacingRestore verifies which backups a restore invalidates. The restore "back" starts at now and replaces
+// cluster ID a with b.
+func TestFindReplacingRestore(t *testing.T) {
 	for _, tc := range []struct {
 		name, clusterID, schedule string
-		applied                   time.Duration
+		createdAfter              time.Duration
 		want                      string
 	}{
-		{name: "a backup from before", clusterID: "b", applied: -time.Minute, want: "back"},
+		{name: "a backup from before", clusterID: "b", createdAfter: -time.Minute, want: "back"},
 		{name: "a backup from the same second", clusterID: "b", want: "back"},
-		{name: "the restore can still be rolled back", applied: -time.Minute},
-		{name: "the members are only being stopped", clusterID: "a", applied: -time.Minute},
-		{name: "a backup from after", clusterID: "b", applied: time.Minute},
-		{name: "a schedule's backup", clusterID: "b", schedule: "nightly", applied: -time.Minute},
+		{name: "the restore can still be rolled back", createdAfter: -time.Minute},
+		{name: "the members are only being stopped", clusterID: "a", createdAfter: -time.Minute},
+		{name: "a backup from after", clusterID: "b", createdAfter: time.Minute},
+		{name: "a schedule's backup", clusterID: "b", schedule: "nightly", createdAfter: -time.Minute},
 	} {
-		c := cluster()
+		c := newCluster()
 		c.Status.ClusterID = tc.clusterID
 		c.Status.Restore = &v1alpha1.RestoreRecord{Name: "back", Source: v1alpha1.RestoreFromBackup, FormerClusterID: "a", StartedAt: new(metav1.NewTime(now))}
 		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
-			CreationTimestamp: metav1.NewTime(now.Add(tc.applied)), Labels: map[string]string{v1alpha1.LabelSchedule: tc.schedule},
+			CreationTimestamp: metav1.NewTime(now.Add(tc.createdAfter)), Labels: map[string]string{v1alpha1.LabelSchedule: tc.schedule},
 		}}
-		if got := replacedSince(b, c); got != tc.want {
+		if got := findReplacingRestore(b, c); got != tc.want {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}
 	}

@@ -16,71 +16,75 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/retention"
 )
 
-// pendingRestore is a restore that has not ended, in place or into a new cluster.
+// pendingRestore is an unfinished restore, either in place or into a new cluster.
 type pendingRestore struct {
-	by            client.Object
+	requester     client.Object
 	kind, cluster string
-	from          *v1alpha1.RestoreSource
+	source        *v1alpha1.RestoreSource
 	dryRun        bool
 }
 
-func (o *Observer) pendingRestores(ctx context.Context, namespace string) ([]pendingRestore, error) {
-	var all []pendingRestore
+func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([]pendingRestore, error) {
+	var pending []pendingRestore
 	restores, clusters := &v1alpha1.EtcdRestoreList{}, &v1alpha1.EtcdClusterList{}
 	if err := o.Cached.List(ctx, restores, client.InNamespace(namespace)); err != nil {
 		return nil, fmt.Errorf("list EtcdRestores: %w", err)
 	}
 	for i := range restores.Items {
-		if r := &restores.Items[i]; !ended(r) && r.Spec.Backup != nil {
-			all = append(all, pendingRestore{r, v1alpha1.KindEtcdRestore, r.Spec.ClusterName, r.Spec.Backup, r.Spec.DryRun})
+		if r := &restores.Items[i]; !isRestoreFinished(r) && r.Spec.Backup != nil {
+			pending = append(pending, pendingRestore{r, v1alpha1.KindEtcdRestore, r.Spec.ClusterName, r.Spec.Backup, r.Spec.DryRun})
 		}
 	}
 	if err := o.Cached.List(ctx, clusters, client.InNamespace(namespace)); err != nil {
 		return nil, fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	for i := range clusters.Items {
-		if c := &clusters.Items[i]; mayNeedItsBackup(c) {
-			all = append(all, pendingRestore{c, v1alpha1.KindEtcdCluster, c.Name, c.Spec.Bootstrap.Restore, false})
+		if c := &clusters.Items[i]; mayNeedBootstrapBackup(c) {
+			pending = append(pending, pendingRestore{c, v1alpha1.KindEtcdCluster, c.Name, c.Spec.Bootstrap.Restore, false})
 		}
 	}
-	return all, nil
+	return pending, nil
 }
 
-// mayNeedItsBackup reports whether the backup in spec.bootstrap.restore may still be restored. On old volumes only Ready
-// shows that it was not skipped: any other reason can hide RestoreSkipped, and members that do not run prove nothing.
-func mayNeedItsBackup(c *v1alpha1.EtcdCluster) bool {
-	return beginsWithBackup(c) && (c.Status.ClusterID == "" || madeNoData(c) && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady))
+// mayNeedBootstrapBackup reports whether the backup in spec.bootstrap.restore may still be restored. For a cluster on
+// existing volumes, only Ready=True shows that the restore was not skipped: any other reason can hide RestoreSkipped,
+// and stopped members give no evidence.
+func mayNeedBootstrapBackup(c *v1alpha1.EtcdCluster) bool {
+	return bootstrapsFromBackup(c) &&
+		(c.Status.ClusterID == "" || hasCreatedNoData(c) && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady))
 }
 
-// wanted names the EtcdBackups that somebody is about to restore. Retention keeps them.
-func (o *Observer) wanted(ctx context.Context, namespace string, backups map[string]*v1alpha1.EtcdBackup) (names []string, _ error) {
-	pending, err := o.pendingRestores(ctx, namespace)
+// listBackupsInUse returns the names of the EtcdBackups that pending restores are about to read. Retention keeps these
+// backups.
+func (o *Observer) listBackupsInUse(ctx context.Context, namespace string, backups map[string]*v1alpha1.EtcdBackup) (names []string, _ error) {
+	pending, err := o.listPendingRestores(ctx, namespace)
 	for _, r := range pending {
-		names = append(names, r.meant(backups)...)
+		names = append(names, r.likelyBackups(backups)...)
 	}
 	return names, err
 }
 
-// neededBy names a restore that the deletion of a backup's data waits for; empty for none.
-func (o *Observer) neededBy(ctx context.Context, b *v1alpha1.EtcdBackup) (by string, _ error) {
-	pending, err := o.pendingRestores(ctx, b.Namespace)
+// findDependentRestore returns the kind and name of a restore that must finish before the backup's data is deleted, or "".
+func (o *Observer) findDependentRestore(ctx context.Context, b *v1alpha1.EtcdBackup) (restore string, _ error) {
+	pending, err := o.listPendingRestores(ctx, b.Namespace)
 	for _, r := range pending {
 		if !r.dryRun && r.mayRead(b) {
-			by = max(by, fmt.Sprintf("%s %q", r.kind, r.by.GetName())) // the same answer each time: it goes into a status
+			restore = max(restore, fmt.Sprintf("%s %q", r.kind, r.requester.GetName())) // The name is written to a status, so the choice must be deterministic.
 		}
 	}
-	return by, err
+	return restore, err
 }
 
-// deletionWaits reports whether the data of a backup is kept for a restore, although it is to be deleted.
-func deletionWaits(b *v1alpha1.EtcdBackup) bool {
+// isDeletionDeferred reports whether the requested deletion of a backup's data waits for a restore.
+func isDeletionDeferred(b *v1alpha1.EtcdBackup) bool {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
 	return c != nil && c.Reason == string(backupplan.ReasonInUse)
 }
 
-// mayRead reports whether a restore can come to read a backup. In a store only its Job finds out which one it reads.
+// mayRead reports whether the restore might read the backup. If the restore names a store, the backup is not known
+// until the Job selects it.
 func (r pendingRestore) mayRead(b *v1alpha1.EtcdBackup) bool {
-	switch from := r.from; {
+	switch from := r.source; {
 	case from.Store == nil:
 		return from.BackupName == b.Name
 	case strings.TrimSuffix(b.Spec.Store.URL, "/") != strings.TrimSuffix(from.Store.URL, "/"):
@@ -92,35 +96,35 @@ func (r pendingRestore) mayRead(b *v1alpha1.EtcdBackup) bool {
 	}
 }
 
-// meant names the backups that a restore most likely reads. From a store that is the newest until its time, or
-// until it was applied. Only the manifest says when exactly a backup was read: so it is the last one that had begun by
-// then, or the last one that was complete.
-func (r pendingRestore) meant(backups map[string]*v1alpha1.EtcdBackup) []string {
-	if r.from.Store == nil {
-		return []string{r.from.BackupName}
+// likelyBackups returns the names of the backups that the restore most likely reads. From a store, it reads the newest
+// backup up to the requested time, or else up to its own creation. Only the manifest has the exact snapshot time, so
+// there are two candidates: the last backup that had started by then, and the last that had completed.
+func (r pendingRestore) likelyBackups(backups map[string]*v1alpha1.EtcdBackup) []string {
+	if r.source.Store == nil {
+		return []string{r.source.BackupName}
 	}
-	until, err := time.Parse(time.RFC3339, r.from.At)
+	cutoff, err := time.Parse(time.RFC3339, r.source.At)
 	if err != nil {
-		until = r.by.GetCreationTimestamp().Time
+		cutoff = r.requester.GetCreationTimestamp().Time
 	}
-	var begun, complete lastUntil
+	var lastStarted, lastCompleted latestBackup
 	for _, b := range backups {
-		if r.mayRead(b) && oneOf(b, until).State == retention.Complete {
-			begun.consider(b.Name, b.Status.StartedAt, until)
-			complete.consider(b.Name, b.Status.CompletedAt, until)
+		if r.mayRead(b) && summarizeBackup(b, cutoff).State == retention.Complete {
+			lastStarted.updateIfLater(b.Name, b.Status.StartedAt, cutoff)
+			lastCompleted.updateIfLater(b.Name, b.Status.CompletedAt, cutoff)
 		}
 	}
-	return []string{begun.name, complete.name}
+	return []string{lastStarted.name, lastCompleted.name}
 }
 
-// lastUntil is the last backup until a time; of one moment, the last by name.
-type lastUntil struct {
-	name string
-	at   time.Time
+// latestBackup tracks the latest backup up to a cutoff time. Of backups with the same timestamp, the greatest name wins.
+type latestBackup struct {
+	name      string
+	timestamp time.Time
 }
 
-func (l *lastUntil) consider(name string, at *metav1.Time, until time.Time) {
-	if at != nil && !at.After(until) && cmp.Or(at.Compare(l.at), cmp.Compare(name, l.name)) > 0 {
-		*l = lastUntil{name, at.Time}
+func (l *latestBackup) updateIfLater(name string, timestamp *metav1.Time, cutoff time.Time) {
+	if timestamp != nil && !timestamp.After(cutoff) && cmp.Or(timestamp.Compare(l.timestamp), cmp.Compare(name, l.name)) > 0 {
+		*l = latestBackup{name, timestamp.Time}
 	}
 }

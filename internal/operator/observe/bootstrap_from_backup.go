@@ -17,88 +17,92 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// origin finds the backup that a cluster begins with, and how far it has come to the
-// members. A cluster that was formed has begun.
-func (o *Observer) origin(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
+// observeBootstrapSource stores in res the backup that the cluster bootstraps from, and the state of the Job that
+// sends it to the members. It does nothing once the cluster has formed.
+func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	if !resource.Restores(c) || c.Status.ClusterID != "" {
 		return nil
 	}
-	if r := s.Observation.Record.Restore; r != nil && !r.Completed {
-		if s.Observation.RestoreRequest != nil {
-			s.Observation.BackupSource = &s.Observation.RestoreRequest.BackupSource
+	if r := res.Observation.Record.Restore; r != nil && !r.Completed {
+		if res.Observation.RestoreRequest != nil {
+			res.Observation.BackupSource = &res.Observation.RestoreRequest.BackupSource
 		}
 		return nil
 	}
-	src, from, err := o.originOf(ctx, c, asked{c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins", "Delete the EtcdCluster and apply it"})
-	s.Observation.BackupSource, s.From = src, from
+	src, from, err := o.observeBackupSource(ctx, c, backupRequest{
+		c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins", "Delete the EtcdCluster and apply it",
+	})
+	res.Observation.BackupSource, res.From = src, from
 	return err
 }
 
-// asked is a wish to restore a backup: whose, and how it is spoken of.
-type asked struct {
+// backupRequest is a request to restore a backup, with the phrases that messages about it use.
+type backupRequest struct {
 	cluster *v1alpha1.EtcdCluster
-	by      client.Object
-	source  v1alpha1.RestoreSource
-	field   string
-	begins  string
-	fix     string
+	// requester is the EtcdCluster or EtcdRestore whose spec contains source at fieldPath.
+	requester      client.Object
+	source         v1alpha1.RestoreSource
+	fieldPath      string
+	startPhrase    string
+	recreateAdvice string
 }
 
-// begun reports whether it is the restore in place for which the cluster is stopped.
-func (a asked) begun() bool {
-	r := a.cluster.Status.Restore
-	return r != nil && r.CompletedAt == nil && r.UID == string(a.by.GetUID())
+// isInProgress reports whether the request is the in-place restore for which the cluster is stopped.
+func (req backupRequest) isInProgress() bool {
+	r := req.cluster.Status.Restore
+	return r != nil && r.CompletedAt == nil && r.UID == string(req.requester.GetUID())
 }
 
-// beganWithOther reports whether the restore has verified another backup than this one of the same name.
-func (a asked) beganWithOther(b *v1alpha1.EtcdBackup) bool {
-	verified := a.cluster.Status.Restore.Backup
+// hasVerifiedOtherBackup reports whether the restore verified a different backup than b, under the same EtcdBackup name.
+func (req backupRequest) hasVerifiedOtherBackup(b *v1alpha1.EtcdBackup) bool {
+	verified := req.cluster.Status.Restore.Backup
 	return verified != "" && verified != resource.BackupName(b)
 }
 
-// originOf finds a backup, and how far it has come to the members.
-func (o *Observer) originOf(ctx context.Context, c *v1alpha1.EtcdCluster, a asked) (*state.BackupSource, *resource.RestoreFrom, error) {
-	src := &state.BackupSource{Unchecked: resource.OriginUnchecked(&a.source)}
-	from, err := o.from(ctx, a, src)
+// observeBackupSource returns the state of the requested backup and of the Job that sends it to the members. The
+// second result is the location of the backup, or nil if it cannot be resolved.
+func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdCluster, req backupRequest) (*state.BackupSource, *resource.RestoreFrom, error) {
+	src := &state.BackupSource{Unchecked: resource.OriginUnchecked(&req.source)}
+	from, err := o.resolveBackup(ctx, req, src)
 	if err != nil {
 		return nil, nil, err
 	}
 	if from != nil {
-		missing, err := o.needs(ctx, c.Namespace, from.Store, from.Job, ageKeys(from.Encryption, "identities"))
+		missing, err := o.checkJobPrerequisites(ctx, c.Namespace, from.Store, from.Job, encryptionKeys(from.Encryption, "identities"))
 		if err != nil {
 			return nil, nil, err
 		}
 		if missing != "" {
 			src.Missing = &state.Problem{Reason: reason.SecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
 		}
-		src.Location = where(*from)
+		src.Location = describeBackupLocation(*from)
 	}
-	src.Job = resource.SendJobName(a.by)
-	_, job, err := o.job(ctx, a.by, src.Job)
+	src.Job = resource.SendJobName(req.requester)
+	_, job, err := o.observeJob(ctx, req.requester, src.Job)
 	if err != nil {
 		return nil, nil, err
 	}
-	src.State, src.PodProblem = sending[job.State], job.Trouble
-	plain, manifest, failure := readThrough(job)
+	src.State, src.PodProblem = plannerJobStates[job.State], job.Trouble
+	plain, manifest, failure := unpackJobResult(job)
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
-		src.Version, src.Revision = versionAndRevision(from, manifest)
+		src.Version, src.Revision = backupVersionAndRevision(from, manifest)
 	}
 	return src, from, nil
 }
 
-// versionAndRevision are those of a backup that was read. Its EtcdBackup is believed before its
-// manifest, which whoever can write to the store may have changed.
-func versionAndRevision(from *resource.RestoreFrom, m *backupformat.Manifest) (string, int64) {
+// backupVersionAndRevision returns the etcd version and the revision of a backup. The EtcdBackup takes precedence over
+// the manifest, which can be changed with write access to the store.
+func backupVersionAndRevision(from *resource.RestoreFrom, m *backupformat.Manifest) (string, int64) {
 	if from != nil && from.Version != "" && from.SHA256 == m.Plain.SHA256 {
 		return from.Version, from.Revision
 	}
 	return m.EtcdVersion, m.Revision
 }
 
-// readThrough is what a Job has told that has read a backup: the plain snapshot, its
-// manifest where it has one, or why it failed.
-func readThrough(job backupplan.Job) (plain backupformat.Content, manifest *backupformat.Manifest, failure string) {
+// unpackJobResult returns the result of a Job that read a backup: the description of the plain snapshot and its
+// manifest, if any, or a failure message.
+func unpackJobResult(job backupplan.Job) (plain backupformat.Content, manifest *backupformat.Manifest, failure string) {
 	if job.State == backupplan.JobFailed {
 		failure = "its Job failed without a message; see the logs of its pods"
 	}
@@ -112,48 +116,54 @@ func readThrough(job backupplan.Job) (plain backupformat.Content, manifest *back
 	return plain, nil, failure
 }
 
-var sending = map[backupplan.JobState]state.JobState{
+var plannerJobStates = map[backupplan.JobState]state.JobState{
 	backupplan.JobRunning: state.JobRunning, backupplan.JobSucceeded: state.JobSucceeded, backupplan.JobFailed: state.JobFailed,
 }
 
-// from resolves where a backup is; nil where it names what is not there.
-func (o *Observer) from(ctx context.Context, a asked, src *state.BackupSource) (*resource.RestoreFrom, error) {
-	if a.source.Store != nil {
-		if _, err := time.Parse(time.RFC3339, a.source.At); a.source.At != "" && err != nil {
-			src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("%s.at is %s, which is no valid date. %s again with a valid one.", a.field, a.source.At, a.fix)}
+// resolveBackup returns the location of the requested backup, or nil if the request cannot be resolved. If the backup
+// cannot be restored now, it stores the problem in src.Missing.
+func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *state.BackupSource) (*resource.RestoreFrom, error) {
+	if req.source.Store != nil {
+		if _, err := time.Parse(time.RFC3339, req.source.At); req.source.At != "" && err != nil {
+			src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+				"%s.at is %s, which is no valid date. %s again with a valid one.", req.fieldPath, req.source.At, req.recreateAdvice)}
 			return nil, nil
 		}
-		from := resource.RestoreFromStore(a.cluster, a.source)
+		from := resource.RestoreFromStore(req.cluster, req.source)
 		return &from, nil
 	}
 	b := &v1alpha1.EtcdBackup{}
-	found, err := read(ctx, o.Cached, v1alpha1.KindEtcdBackup, a.cluster.Namespace, a.source.BackupName, b)
+	found, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, req.cluster.Namespace, req.source.BackupName, b)
 	complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 	switch {
 	case err != nil:
 		return nil, err
-	case a.begun() && (!complete || a.beganWithOther(b)): // it was complete when the restore began
-		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
-			"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
-			"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", a.source.BackupName)}
+	case req.isInProgress() && (!complete || req.hasVerifiedOtherBackup(b)): // The backup was complete when the restore started.
+		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+			"EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
+				"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
+				"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", req.source.BackupName)}
 		return nil, nil
 	case !found:
-		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.", a.source.BackupName, a.field, a.begins, a.fix)}
+		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+			"There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.",
+			req.source.BackupName, req.fieldPath, req.startPhrase, req.recreateAdvice)}
 		return nil, nil
-	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.Asked && !deletionWaits(b):
-		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf("EtcdBackup %q is being deleted. %s again with another one.", b.Name, a.fix)}
+	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.Asked && !isDeletionDeferred(b):
+		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+			"EtcdBackup %q is being deleted. %s again with another one.", b.Name, req.recreateAdvice)}
 	case !complete:
 		src.Missing = &state.Problem{
 			Reason: reason.BackupMissing, Transient: !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed),
-			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, a.begins),
+			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, req.startPhrase),
 		}
 	}
-	from := resource.RestoreFromBackup(b, a.source)
+	from := resource.RestoreFromBackup(b, req.source)
 	return &from, nil
 }
 
-// where is the backup for people.
-func where(from resource.RestoreFrom) string {
+// describeBackupLocation formats the location of a backup for messages.
+func describeBackupLocation(from resource.RestoreFrom) string {
 	url := strings.TrimSuffix(from.Store.URL, "/")
 	switch {
 	case from.Name != "":

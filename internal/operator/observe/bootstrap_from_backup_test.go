@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestOriginUnchecked: who restores what anybody may have put into the store is told so for good, be it
-// into a new cluster or in place.
+// TestOriginUnchecked verifies that the status keeps warning about a backup of unauthenticated origin, both for a new
+// cluster and for an in-place restore.
 func TestOriginUnchecked(t *testing.T) {
 	store := &v1alpha1.BackupStore{URL: "volume://backups"}
 	for _, c := range []struct {
@@ -32,61 +32,62 @@ func TestOriginUnchecked(t *testing.T) {
 		{"a file", v1alpha1.RestoreSource{Store: store, File: "db"}, true},
 		{"a signed one", v1alpha1.RestoreSource{Store: store, PublicKey: "key"}, false},
 	} {
-		began := cluster(recordFormed, func(cl *v1alpha1.EtcdCluster) {
+		restored := newCluster(setFormed, func(cl *v1alpha1.EtcdCluster) {
 			cl.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &c.from}
 		})
-		if got := desired(began, now).OriginUnchecked; got != c.unchecked {
+		if got := buildDesired(restored, now).OriginUnchecked; got != c.unchecked {
 			t.Errorf("a cluster that began with %s: unchecked is %t", c.name, got)
 		}
-		began.Status.Epoch = 2
-		if desired(began, now).OriginUnchecked {
-			t.Errorf("a cluster that began with %s says so of the data that came in its place", c.name)
+		restored.Status.Epoch = 2
+		if buildDesired(restored, now).OriginUnchecked {
+			t.Errorf("a cluster that began with %s still warns after its data was replaced", c.name)
 		}
 
-		request, _ := requested(t, cluster(recordFormed), restoreOf(c.from))
-		seen := state.Observation{RestoreRequest: request, Record: state.Record{Restore: &state.RestoreRecord{UID: "u1", Completed: true}}}
-		said := plan.RestoreStatusOf(state.Desired{}, seen, plan.Decision{})
-		if !said.Complete || strings.Contains(said.Message, "was not checked") != c.unchecked {
-			t.Errorf("restored from %s: %+v", c.name, said)
+		request, _ := mustObserveRestore(t, newCluster(setFormed), newTestRestore(c.from))
+		obs := state.Observation{RestoreRequest: request, Record: state.Record{Restore: &state.RestoreRecord{UID: "u1", Completed: true}}}
+		status := plan.RestoreStatusOf(state.Desired{}, obs, plan.Decision{})
+		if !status.Complete || strings.Contains(status.Message, "was not checked") != c.unchecked {
+			t.Errorf("restored from %s: %+v", c.name, status)
 		}
 	}
 }
 
-// TestBackupGoneDuringRestore: a stopped cluster makes no backup, so the restore that stopped it must not wait for one.
+// TestBackupGoneDuringRestore verifies that a started restore does not wait for a deleted or recreated EtcdBackup,
+// because a stopped cluster cannot be backed up.
 func TestBackupGoneDuringRestore(t *testing.T) {
-	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
-	again := &v1alpha1.EtcdBackup{}
-	again.Namespace, again.Name = "prod", "nightly"
+	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})
+	recreated := &v1alpha1.EtcdBackup{}
+	recreated.Namespace, recreated.Name = "prod", "nightly"
 	account := &corev1.ServiceAccount{}
 	account.Namespace, account.Name = "prod", "default"
 	account.Annotations = map[string]string{"etcd.quorate.dev/backups": "true"}
-	again.Spec.Store.URL = "s3://b"
-	stopped := cluster(func(c *v1alpha1.EtcdCluster) { c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1"} })
+	recreated.Spec.Store.URL = "s3://b"
+	stopped := newCluster(func(c *v1alpha1.EtcdCluster) { c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1"} })
 	for name, c := range map[string]struct {
-		objects []client.Object
-		cluster *v1alpha1.EtcdCluster
-		passing bool
-		says    string
+		objects       []client.Object
+		cluster       *v1alpha1.EtcdCluster
+		wantTransient bool
+		wantMessage   string
 	}{
-		"applied again before the restore begins": {[]client.Object{again, account}, cluster(recordFormed), true, "once it is"},
-		"applied again after it has begun":        {[]client.Object{again, account}, stopped, false, "was deleted after the restore had begun"},
+		"applied again before the restore begins": {[]client.Object{recreated, account}, newCluster(setFormed), true, "once it is"},
+		"applied again after it has begun":        {[]client.Object{recreated, account}, stopped, false, "was deleted after the restore had begun"},
 		"deleted after it has begun":              {nil, stopped, false, "was deleted after the restore had begun"},
 	} {
-		request, _ := requested(t, c.cluster, r, c.objects...)
-		if m := request.BackupSource.Missing; m == nil || m.Transient != c.passing || !strings.Contains(m.Message, c.says) {
+		request, _ := mustObserveRestore(t, c.cluster, r, c.objects...)
+		if m := request.BackupSource.Missing; m == nil || m.Transient != c.wantTransient || !strings.Contains(m.Message, c.wantMessage) {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}
 }
 
-func restoreOf(from v1alpha1.RestoreSource) *v1alpha1.EtcdRestore {
+func newTestRestore(from v1alpha1.RestoreSource) *v1alpha1.EtcdRestore {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "u1"}}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &from
 	return r
 }
 
-// nightly is a complete EtcdBackup, and its manifest.
-func nightly(uid types.UID, sha256 string) (*v1alpha1.EtcdBackup, backupformat.Manifest) {
+// newCompleteBackup returns a complete EtcdBackup named nightly, and its manifest.
+func newCompleteBackup(uid types.UID, sha256 string) (*v1alpha1.EtcdBackup, backupformat.Manifest) {
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: uid}}
 	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "volume://backups"
 	b.Status.SHA256, b.Status.EtcdVersion, b.Status.Revision = sha256, "3.7.3", 42
@@ -94,69 +95,76 @@ func nightly(uid types.UID, sha256 string) (*v1alpha1.EtcdBackup, backupformat.M
 	return b, backupformat.Manifest{Name: resource.BackupName(b), EtcdVersion: "3.7.3", Revision: 42, Plain: backupformat.Content{Size: 1, SHA256: sha256}}
 }
 
-// hasRead is a Job of a restore that has read a backup through, and its pod.
-func hasRead(r *v1alpha1.EtcdRestore, name string, m backupformat.Manifest) []client.Object {
-	job := &batchv1.Job{ObjectMeta: ofSave(name, r, "EtcdRestore")}
+// newCompletedJob returns a successful Job of the restore, and its pod, whose result contains the manifest.
+func newCompletedJob(r *v1alpha1.EtcdRestore, name string, m backupformat.Manifest) []client.Object {
+	job := &batchv1.Job{ObjectMeta: newJobMeta(name, r, "EtcdRestore")}
 	job.UID = types.UID(name)
 	job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
-	pod := &corev1.Pod{ObjectMeta: ofSave(name, job, "Job")}
+	pod := &corev1.Pod{ObjectMeta: newJobMeta(name, job, "Job")}
 	pod.Labels[batchv1.JobNameLabel] = name
-	told := backupformat.Result{Manifest: &m, Plain: &m.Plain}.Encode()
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(told)}}}}
+	result := backupformat.Result{Manifest: &m, Plain: &m.Plain}.Encode()
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(result)}}}}
 	return []client.Object{job, pod}
 }
 
-func requested(t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, objects ...client.Object) (*state.RestoreRequest, *resource.RestoreFrom) {
+func mustObserveRestore(
+	t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, objects ...client.Object,
+) (*state.RestoreRequest, *resource.RestoreFrom) {
 	t.Helper()
-	request, from, err := observer(nil, objects...).Request(t.Context(), c, r)
+	request, from, err := newTestObserver(nil, objects...).ObserveRestore(t.Context(), c, r)
 	must(t, err)
 	return request, from
 }
 
-// TestRestoreTakesOnlyWhatItVerified: the EtcdBackup is deleted after its proof, applied again, and complete again.
+// TestRestoreTakesOnlyWhatItVerified verifies that a restore rejects an EtcdBackup that was deleted and recreated
+// after its verification.
 func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
-	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
-	first, verified := nightly("b1", "aaa")
-	proof := hasRead(r, resource.VerificationJobName(r.Name), verified)
-	stopped := cluster(func(c *v1alpha1.EtcdCluster) {
+	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})
+	first, verified := newCompleteBackup("b1", "aaa")
+	jobObjects := newCompletedJob(r, resource.VerificationJobName(r.Name), verified)
+	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
 		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: verified.Name, SHA256: "aaa"}
 	})
-	for _, c := range []*v1alpha1.EtcdCluster{cluster(recordFormed), stopped} {
-		if got, from := requested(t, c, r, append(proof, first)...); got.Verification.State != state.JobSucceeded || got.BackupSource.Missing != nil || from.Name != verified.Name {
+	for _, c := range []*v1alpha1.EtcdCluster{newCluster(setFormed), stopped} {
+		got, from := mustObserveRestore(t, c, r, append(jobObjects, first)...)
+		if got.Verification.State != state.JobSucceeded || got.BackupSource.Missing != nil || from.Name != verified.Name {
 			t.Errorf("the same EtcdBackup: %+v from %+v", got, from)
 		}
 	}
-	for _, sha256 := range []string{"bbb", "aaa"} { // the same data in another place is not verified either
-		again, _ := nightly("b2", sha256)
-		if got, _ := requested(t, cluster(recordFormed), r, append(proof, again)...); got.Verification.State != state.JobFailed || !strings.Contains(got.Verification.Failure, "applied again") {
+	for _, sha256 := range []string{"bbb", "aaa"} { // The same data in another location also counts as unverified.
+		recreated, _ := newCompleteBackup("b2", sha256)
+		got, _ := mustObserveRestore(t, newCluster(setFormed), r, append(jobObjects, recreated)...)
+		if got.Verification.State != state.JobFailed || !strings.Contains(got.Verification.Failure, "applied again") {
 			t.Errorf("before the restore begins: %+v", got.Verification)
 		}
-		if got, from := requested(t, stopped, r, again); from != nil || got.BackupSource.Missing == nil || !strings.Contains(got.BackupSource.Missing.Message, "was deleted after the restore had begun") {
+		got, from := mustObserveRestore(t, stopped, r, recreated)
+		if from != nil || got.BackupSource.Missing == nil || !strings.Contains(got.BackupSource.Missing.Message, "was deleted after the restore had begun") {
 			t.Errorf("after it has begun: %+v from %+v", got.BackupSource, from)
 		}
 	}
 }
 
-// TestRestoreFromAStoreTakesNoOther: whatever becomes of the backup that was verified, the Job asks for that one.
+// TestRestoreFromAStoreTakesNoOther verifies that a started restore always requests the verified backup from the store.
 func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
-	r := restoreOf(v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://backups"}, ClusterNamespace: "other"})
-	stopped := cluster(func(c *v1alpha1.EtcdCluster) {
+	r := newTestRestore(v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://backups"}, ClusterNamespace: "other"})
+	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
 		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: "other/demo/nightly", SHA256: "aaa"}
 	})
-	if _, from := requested(t, stopped, r); from.Name != "other/demo/nightly" || from.SHA256 != "aaa" {
+	if _, from := mustObserveRestore(t, stopped, r); from.Name != "other/demo/nightly" || from.SHA256 != "aaa" {
 		t.Errorf("it restores %+v", from)
 	}
 }
 
-// TestRestoreByNameBelievesItsEtcdBackup: no signature is checked there, and whoever can write to the store can
-// change the manifest. Another version would pass the check before members stop; a higher revision would lower the bump.
+// TestRestoreByNameBelievesItsEtcdBackup verifies that the version and revision come from the EtcdBackup. A restore by
+// name checks no signature, so write access to the store is enough to forge the manifest. A forged version would pass
+// the check before members stop, and a higher revision would reduce the revision bump.
 func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
-	r := restoreOf(v1alpha1.RestoreSource{BackupName: "nightly"})
-	b, m := nightly("b1", "aaa")
+	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})
+	b, m := newCompleteBackup("b1", "aaa")
 	m.EtcdVersion, m.Revision = "3.5.1", 1<<40
-	objects := append(hasRead(r, resource.VerificationJobName(r.Name), m), hasRead(r, resource.SendJobName(r), m)...)
-	got, _ := requested(t, cluster(recordFormed), r, append(objects, b)...)
+	objects := append(newCompletedJob(r, resource.VerificationJobName(r.Name), m), newCompletedJob(r, resource.SendJobName(r), m)...)
+	got, _ := mustObserveRestore(t, newCluster(setFormed), r, append(objects, b)...)
 	if p, o := got.Verification, got.BackupSource; p.Version != "3.7.3" || p.Revision != 42 || o.Version != "3.7.3" || o.Revision != 42 {
-		t.Errorf("it believes %+v and %+v", p, o)
+		t.Errorf("got verification %+v and source %+v", p, o)
 	}
 }

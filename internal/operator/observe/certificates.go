@@ -17,56 +17,58 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// certificates reads the cluster's Secrets by name and assesses them.
-func (o *Observer) certificates(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	s.PKI = resource.PKIPlan(c, o.Domains)
-	s.Secrets = map[pki.Kind]pki.Content{}
-	foreign := false
-	var misowned []string
+// observeCertificates reads the cluster's Secrets by name into res.Secrets, and stores their assessment in
+// res.Observation.Certificates.
+func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	res.PKI = resource.PKIPlan(c, o.Domains)
+	res.Secrets = map[pki.Kind]pki.Content{}
+	hasForeignSecret := false
+	var secretsToOwn []string
 	var names []types.NamespacedName
-	for _, kind := range s.PKI.Kinds() {
+	for _, kind := range res.PKI.Kinds() {
 		names = append(names, secretName(c, kind))
 	}
-	if o.confirms() { // members are about to stop, or to start with them
+	if o.isConfirming() { // Members are about to stop, or to start with these certificates.
 		o.Secrets.Forget(secretName(c, pki.MemberTLS))
 	}
-	if err := o.Secrets.Glance(ctx, names); err != nil {
+	if err := o.Secrets.RevalidateOldest(ctx, names); err != nil {
 		return err
 	}
-	for _, kind := range s.PKI.Kinds() {
-		secret, err := o.secret(ctx, c, kind)
+	for _, kind := range res.PKI.Kinds() {
+		secret, err := o.getClusterSecret(ctx, c, kind)
 		if err != nil {
 			return err
 		}
 		if secret == nil {
 			continue
 		}
-		if stateName, detail := secretState(c, kind, secret); stateName != state.ObjectCurrent {
-			s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: "Secret", Name: secret.Name, State: stateName, Detail: detail})
-			foreign = true
+		if ownership, detail := checkSecretOwnership(c, kind, secret); ownership != state.ObjectCurrent {
+			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: "Secret", Name: secret.Name, State: ownership, Detail: detail})
+			hasForeignSecret = true
 			continue
 		}
-		s.Secrets[kind] = pki.Content(secret.Data)
-		if owned, retained := metav1.GetControllerOf(secret) != nil, len(resource.RetainedOwners(c)) == 0; kind.IsCA() && owned == retained { // spec.storage.whenDeleted was changed
+		res.Secrets[kind] = pki.Content(secret.Data)
+		// The owner reference of a CA Secret is wrong after a change of spec.storage.whenDeleted.
+		if owned, retained := metav1.GetControllerOf(secret) != nil, len(resource.RetainedOwners(c)) == 0; kind.IsCA() && owned == retained {
 			if retained {
-				s.Observation.OwnerRefsToRemove.Secrets = append(s.Observation.OwnerRefsToRemove.Secrets, secret.Name)
+				res.Observation.OwnerRefsToRemove.Secrets = append(res.Observation.OwnerRefsToRemove.Secrets, secret.Name)
 			} else {
-				misowned = append(misowned, secret.Name)
+				secretsToOwn = append(secretsToOwn, secret.Name)
 			}
 		}
 	}
-	if foreign {
-		return nil // somebody else's Secret says nothing about our certificates
+	if hasForeignSecret {
+		return nil // A Secret that the cluster does not own must not be assessed as its certificate.
 	}
-	if err := o.sources(ctx, c, s); err != nil {
+	if err := o.observeSourceSecrets(ctx, c, res); err != nil {
 		return err
 	}
-	assessment := pki.Assess(s.PKI, s.Secrets, o.Now())
-	s.NextCheck = assessment.NextCheck
-	s.Observation.Certificates = assess(assessment, s.PKI, o.Now())
-	o.sourceTroubles(c, s, assessment)
-	s.Observation.Certificates.Misowned = misowned
-	o.rotation(c, s, assessment)
+	assessment := pki.Assess(res.PKI, res.Secrets, o.Now())
+	res.NextCheck = assessment.NextCheck
+	res.Observation.Certificates = summarizeCertificates(assessment, res.PKI, o.Now())
+	o.observeSourceProblems(c, res, assessment)
+	res.Observation.Certificates.Misowned = secretsToOwn
+	o.observeCARotation(c, res, assessment)
 	return nil
 }
 
@@ -74,26 +76,27 @@ func secretName(c *v1alpha1.EtcdCluster, kind pki.Kind) types.NamespacedName {
 	return types.NamespacedName{Namespace: c.Namespace, Name: kind.SecretName(c.Name)}
 }
 
-// secret reads one Secret. What is kept of a Secret that is not this cluster's
-// may be out of date, and everything waits for that one to go: it is read anew.
-func (o *Observer) secret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind) (*corev1.Secret, error) {
+// getClusterSecret returns one of the cluster's Secrets, or nil if it does not exist. If the cached Secret does not
+// belong to the cluster, it is read again, because the copy may be stale and reconciliation is blocked until that
+// Secret is gone.
+func (o *Observer) getClusterSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind) (*corev1.Secret, error) {
 	name := secretName(c, kind)
 	secret, err := o.Secrets.Get(ctx, name)
 	if err != nil || secret == nil {
 		return nil, err
 	}
-	if stateName, _ := secretState(c, kind, secret); stateName == state.ObjectCurrent {
+	if ownership, _ := checkSecretOwnership(c, kind, secret); ownership == state.ObjectCurrent {
 		return secret, nil
 	}
 	o.Secrets.Forget(name)
 	return o.Secrets.Get(ctx, name)
 }
 
-// gone reports whether a Secret has nothing that could be used, and cannot be issued.
-func gone(r pki.Report) bool { return r.Finding <= pki.Malformed && !r.Usable }
+// isSecretLost reports whether a Secret has no usable content and cannot be reissued.
+func isSecretLost(r pki.Report) bool { return r.Finding <= pki.Malformed && !r.Usable }
 
-// assess sorts the findings into what is lost, wanted, and wrong.
-func assess(a pki.Assessment, p pki.Plan, now time.Time) state.Certificates {
+// summarizeCertificates sorts the findings of an assessment into lost CAs, Secrets to issue, and problems.
+func summarizeCertificates(a pki.Assessment, p pki.Plan, now time.Time) state.Certificates {
 	var out state.Certificates
 	if !a.EarliestExpiry.IsZero() {
 		out.Expiry = a.EarliestExpiry.UTC().Format(time.RFC3339)
@@ -102,20 +105,20 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) state.Certificates {
 		name := r.Kind.SecretName(p.Cluster)
 		switch {
 		case r.Finding == pki.Current || p.Sources[r.Kind] != "":
-			continue // what is wrong with sources is told apart
-		case r.Kind == pki.OperatorTLS && gone(r):
+			continue // observeSourceProblems reports the problems of source Secrets.
+		case r.Kind == pki.OperatorTLS && isSecretLost(r):
 			out.OperatorLockedOut = true
 		case len(p.Sources) > 0 && !r.Kind.IsCA() && !r.Usable:
 			out.Incomplete = true
 			continue
-		case r.Kind == pki.MemberTLS && gone(r):
+		case r.Kind == pki.MemberTLS && isSecretLost(r):
 			out.Unsigned = true
 		case r.Kind.IsCA() && !r.Usable:
 			out.LostAuthorities = append(out.LostAuthorities, name)
 		case r.Kind.IsCA():
-			continue // it still signs; its rotation is a bundle rotation
+			continue // The CA can still sign. It is renewed by a CA rotation.
 		case r.Finding == pki.ForeignIssuer:
-			addForeign(&out, r, p.Cluster)
+			addForeignSecret(&out, r, p.Cluster)
 		case r.Usable:
 			out.SecretsToIssue = append(out.SecretsToIssue, name)
 		}
@@ -123,26 +126,26 @@ func assess(a pki.Assessment, p pki.Plan, now time.Time) state.Certificates {
 			out.Problems = append(out.Problems, fmt.Sprintf("Secret %q: %s", name, r.Message))
 		}
 	}
-	out.Due, out.Early = due(a.Reports, p, out.SecretsToIssue), early(a.Reports, now)
+	out.Due, out.Early = isRenewalDue(a.Reports, p, out.SecretsToIssue), hasOnlyEarlyRenewals(a.Reports, now)
 	return out
 }
 
-func addForeign(to *state.Certificates, r pki.Report, cluster string) {
-	to.Foreign = append(to.Foreign, r.Kind.SecretName(cluster))
-	to.ForeignTo = cmp.Or(to.ForeignTo, r.Authority.SecretName(cluster))
-	to.ForeignInUse = to.ForeignInUse || r.Kind != pki.ClientTLS
-	to.ForeignToMembers = to.ForeignToMembers || r.Kind == pki.MemberTLS
+func addForeignSecret(certs *state.Certificates, r pki.Report, cluster string) {
+	certs.Foreign = append(certs.Foreign, r.Kind.SecretName(cluster))
+	certs.ForeignTo = cmp.Or(certs.ForeignTo, r.Authority.SecretName(cluster))
+	certs.ForeignInUse = certs.ForeignInUse || r.Kind != pki.ClientTLS
+	certs.ForeignToMembers = certs.ForeignToMembers || r.Kind == pki.MemberTLS
 }
 
-// due reports whether one of the wanted Secrets is wanted because of its age.
-func due(reports []pki.Report, p pki.Plan, wanted []string) bool {
+// isRenewalDue reports whether one of the Secrets in toIssue must be renewed because of its age.
+func isRenewalDue(reports []pki.Report, p pki.Plan, toIssue []string) bool {
 	return slices.ContainsFunc(reports, func(r pki.Report) bool {
-		return r.Finding == pki.RenewDue && slices.Contains(wanted, r.Kind.SecretName(p.Cluster))
+		return r.Finding == pki.RenewDue && slices.Contains(toIssue, r.Kind.SecretName(p.Cluster))
 	})
 }
 
-// early reports whether all that is to be issued renews what is valid still.
-func early(reports []pki.Report, now time.Time) bool {
+// hasOnlyEarlyRenewals reports whether every certificate to issue renews one that is still valid.
+func hasOnlyEarlyRenewals(reports []pki.Report, now time.Time) bool {
 	return !slices.ContainsFunc(reports, func(r pki.Report) bool {
 		return !r.Kind.IsCA() && r.Usable && r.Finding != pki.Current && (r.Finding != pki.RenewDue || r.Expired(now))
 	})

@@ -16,17 +16,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// leave is how long clients may take to hear that a member left the Service,
-// after its endpoint is gone: each node's proxy programs it by itself.
-const leave = 500 * time.Millisecond
+// endpointPropagationDelay is how long new clients may still reach a member that was withdrawn from the Service, even
+// if its endpoint is gone. The proxy on each node applies the change independently.
+const endpointPropagationDelay = 500 * time.Millisecond
 
-// clients finds out to which members clients are still sent. The endpoints
-// are read only where a member has left the Service.
-func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	var sent *discoveryv1.EndpointSliceList
-	for i := range s.Observation.Members {
-		m := &s.Observation.Members[i]
-		pod := s.Pods[m.Name]
+// observeClientRouting stores for each member in res whether clients are still routed or connected to it. It lists
+// EndpointSlices only if a member was withdrawn from the client Service.
+func (o *Observer) observeClientRouting(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	var endpointSlices *discoveryv1.EndpointSliceList
+	for i := range res.Observation.Members {
+		m := &res.Observation.Members[i]
+		pod := res.Pods[m.Name]
 		if pod == nil {
 			m.Clients = state.ClientsGone
 			continue
@@ -35,18 +35,18 @@ func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 			m.Clients = state.ClientsServed
 			continue
 		}
-		if sent == nil {
-			sent = &discoveryv1.EndpointSliceList{}
-			if err := o.Cached.List(ctx, sent, client.InNamespace(c.Namespace), client.MatchingLabels{
+		if endpointSlices == nil {
+			endpointSlices = &discoveryv1.EndpointSliceList{}
+			if err := o.Cached.List(ctx, endpointSlices, client.InNamespace(c.Namespace), client.MatchingLabels{
 				discoveryv1.LabelServiceName: resource.ClientService(c.Name), resource.ManagedByLabel: resource.ManagedByValue,
 			}); err != nil {
 				return fmt.Errorf("list the endpoints of %s: %w", c.Name, err)
 			}
 		}
 		switch {
-		case listedEndpoint(sent, pod) || o.withdrawnJustNow(pod):
+		case hasServingEndpoint(endpointSlices, pod) || o.wasRecentlyWithdrawn(pod):
 			m.Clients = state.ClientsLeaving
-		case connected(m, pod):
+		case mayHaveConnectedClients(m, pod):
 			m.Clients = state.ClientsConnected
 		default:
 			m.Clients = state.ClientsGone
@@ -55,12 +55,12 @@ func (o *Observer) clients(ctx context.Context, c *v1alpha1.EtcdCluster, s *Resu
 	return nil
 }
 
-// listedEndpoint reports whether clients are sent to a pod: its endpoint is
-// ready, or serves while it ends.
-func listedEndpoint(sent *discoveryv1.EndpointSliceList, pod *corev1.Pod) bool {
-	for _, slice := range sent.Items {
+// hasServingEndpoint reports whether the Service routes clients to a pod: its endpoint is ready, or is terminating but
+// still serving.
+func hasServingEndpoint(endpointSlices *discoveryv1.EndpointSliceList, pod *corev1.Pod) bool {
+	for _, slice := range endpointSlices.Items {
 		for _, e := range slice.Endpoints {
-			if ofPod(e, pod) && (ptr.Deref(e.Conditions.Ready, true) || ptr.Deref(e.Conditions.Serving, true)) {
+			if isEndpointOfPod(e, pod) && (ptr.Deref(e.Conditions.Ready, true) || ptr.Deref(e.Conditions.Serving, true)) {
 				return true
 			}
 		}
@@ -68,24 +68,23 @@ func listedEndpoint(sent *discoveryv1.EndpointSliceList, pod *corev1.Pod) bool {
 	return false
 }
 
-func ofPod(e discoveryv1.Endpoint, pod *corev1.Pod) bool {
+func isEndpointOfPod(e discoveryv1.Endpoint, pod *corev1.Pod) bool {
 	if e.TargetRef != nil && e.TargetRef.UID != "" {
 		return e.TargetRef.UID == pod.UID
 	}
 	return slices.Contains(e.Addresses, pod.Status.PodIP)
 }
 
-// connected reports whether clients may have stayed since the pod was withdrawn:
-// its member serves, and has not told them to go for this withdrawal. An agent of
-// an earlier release cannot tell them.
-func connected(m *state.Member, pod *corev1.Pod) bool {
+// mayHaveConnectedClients reports whether the member is serving and has not drained its connections for the pod's
+// current withdrawal. It returns false if the agent's report has no drain state.
+func mayHaveConnectedClients(m *state.Member, pod *corev1.Pod) bool {
 	if !m.Runs() || m.Agent.Etcd == nil || m.Agent.Etcd.Drained == nil {
 		return false
 	}
 	return *m.Agent.Etcd.Drained != pod.Annotations[v1alpha1.AnnotationWithdrawn]
 }
 
-func (o *Observer) withdrawnJustNow(pod *corev1.Pod) bool {
-	at, err := time.Parse(time.RFC3339Nano, pod.Annotations[v1alpha1.AnnotationWithdrawn])
-	return err == nil && o.Now().Sub(at) < leave
+func (o *Observer) wasRecentlyWithdrawn(pod *corev1.Pod) bool {
+	withdrawnAt, err := time.Parse(time.RFC3339Nano, pod.Annotations[v1alpha1.AnnotationWithdrawn])
+	return err == nil && o.Now().Sub(withdrawnAt) < endpointPropagationDelay
 }

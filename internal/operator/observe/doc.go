@@ -1,6 +1,6 @@
-// Package observe reads Kubernetes, the agents and etcd into one
-// plan.Observation. It cannot write: it holds readers only.
+// Package observe reads Kubernetes, the member agents and etcd, and builds the input of the planners: a
+// state.Observation for an EtcdCluster, and the corresponding observations for backups, schedules and drills.
 //
-// It imports plan, resource, pki, etcdclient, the control protocol and the
-// Kubernetes client's reading half.
+// The package changes nothing. Its only write requests are dry runs, which check admission. It imports plan/state, but
+// not the rules in plan.
 package observe

@@ -16,98 +16,97 @@ import (
 )
 
 const (
-	drillTimeout  = time.Hour
-	drillInterval = 7 * 24 * time.Hour
+	defaultDrillTimeout  = time.Hour
+	defaultDrillInterval = 7 * 24 * time.Hour
 )
 
-// DrillSight is what was seen of the drills of a schedule.
-type DrillSight struct {
+// DrillResult is the observation of a schedule's restore drills, with the objects needed to act on it.
+type DrillSight /*=>DrillResult*/ struct {
 	Observation drill.Observation
-	// Terms are those that hold for drills now; zero where none are asked for.
-	Terms schedule.Terms
-	// Cluster is the throw-away cluster that is there; nil when none is.
+	// ObservedSpec is the drill timing that is in effect. It is zero if spec.drill is not set.
+	Terms/*=>ObservedSpec*/ schedule.Terms
+	// Cluster is the temporary drill cluster. It is nil if none exists.
 	Cluster *v1alpha1.EtcdCluster
 }
 
-// Drill observes the drills of a schedule that was seen.
-func (o *Observer) Drill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, seen *ScheduleSight) (*DrillSight, error) {
-	sight := &DrillSight{Observation: drill.Observation{
-		Created: s.CreationTimestamp.Time, Cluster: drill.Cluster{Name: s.Spec.ClusterName, Found: seen.Observation.Cluster.Found},
+// ObserveDrill observes the drills of a schedule. scheduleResult must be the result of ObserveSchedule for s.
+func (o *Observer) Drill /*=>ObserveDrill*/ (ctx context.Context, s *v1alpha1.EtcdBackupSchedule, scheduleResult *ScheduleSight) (*DrillSight, error) {
+	res := &DrillSight{Observation: drill.Observation{
+		Created: s.CreationTimestamp.Time, Cluster: drill.Cluster{Name: s.Spec.ClusterName, Found: scheduleResult.Observation.Cluster.Found},
 	}}
-	at := &sight.Observation
-	if c := seen.Cluster; c != nil {
-		at.Cluster.Unwell = !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
+	obs := &res.Observation
+	if c := scheduleResult.Cluster; c != nil {
+		obs.Cluster.Unwell = !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
 	}
-	sight.Terms = askDrills(at, s, o.Now())
-	for _, b := range seen.protecting {
+	res.Terms = observeDrillSpec(obs, s, o.Now())
+	for _, b := range scheduleResult.clusterBackups {
 		if b.Leaving.IsZero() {
-			at.Backups = append(at.Backups, schedule.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
+			obs.Backups = append(obs.Backups, schedule.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
 		}
 	}
 	names := []string{}
-	if run := s.Status.Drill; run != nil {
-		at.Begun = &drill.Begun{Name: run.Name, Backup: run.Backup, Started: run.StartedAt.Time}
-		names = append(names, run.Name)
+	if running := s.Status.Drill; running != nil {
+		obs.Begun = &drill.Begun{Name: running.Name, Backup: running.Backup, Started: running.StartedAt.Time}
+		names = append(names, running.Name)
 	}
-	if end := s.Status.LastDrill; end != nil {
-		at.Ended = end.Name
-		names = append(names, end.Name)
+	if last := s.Status.LastDrill; last != nil {
+		obs.Ended = last.Name
+		names = append(names, last.Name)
 	}
-	own, others, err := o.drillClusters(ctx, s)
+	owned, otherNames, err := o.listDrillClusters(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range own {
+	for _, c := range owned {
 		names = append(names, c.Name)
 	}
 	for _, name := range names {
 		if slot, ok := schedule.DrillSlotOf(s.Name, name); ok {
-			at.Made = append(at.Made, slot)
+			obs.Made = append(obs.Made, slot)
 		}
 	}
-	at.Others = others
-	if sight.Cluster = current(own, at.Begun); sight.Cluster != nil {
-		at.Current, err = o.drillCluster(ctx, sight.Cluster, at.Ended)
+	obs.Others = otherNames
+	if res.Cluster = selectDrillCluster(owned, obs.Begun); res.Cluster != nil {
+		obs.Current, err = o.observeDrillCluster(ctx, res.Cluster, obs.Ended)
 	}
-	return sight, err
+	return res, err
 }
 
-// askDrills reads what is asked for, and the terms that hold now. Those that are new
-// hold from now on: an interval begins at once all the same.
-func askDrills(at *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.Time) schedule.Terms {
-	asked := s.Spec.Drill
-	if asked == nil {
+// observeDrillSpec reads spec.drill into obs and returns the timing that is in effect. Changed timing applies from now
+// on, but the first slot of an interval is still due immediately.
+func observeDrillSpec(obs *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.Time) schedule.Terms {
+	spec := s.Spec.Drill
+	if spec == nil {
 		return schedule.Terms{}
 	}
-	at.Asked, at.Timeout = true, duration(asked.Timeout, drillTimeout)
-	at.Drill = schedule.Spec{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: duration(s.Spec.Jitter, 0)}
-	slots, err := drillSlots(s)
+	obs.Asked, obs.Timeout = true, durationOrDefault(spec.Timeout, defaultDrillTimeout)
+	obs.Drill = schedule.Spec{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: durationOrDefault(s.Spec.Jitter, 0)}
+	slots, err := parseDrillSlots(s)
 	if err != nil {
-		at.Malformed = "drill." + err.Error()
-		return schedule.Terms{Slots: at.Malformed, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
+		obs.Malformed = "drill." + err.Error()
+		return schedule.Terms{Slots: obs.Malformed, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	}
-	at.Drill.Slots = slots
-	terms := schedule.Terms{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
-	if before := s.Status.DrillTerms; before != nil {
-		terms = readTermsOf(*before).Renew(slots, s.Spec.Suspend, terms.Since)
+	obs.Drill.Slots = slots
+	observedSpec := schedule.Terms{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
+	if recorded := s.Status.DrillTerms; recorded != nil {
+		observedSpec = observedSpecFromStatus(*recorded).Renew(slots, s.Spec.Suspend, observedSpec.Since)
 	}
-	at.Since = terms.Since
-	return terms
+	obs.Since = observedSpec.Since
+	return observedSpec
 }
 
-// drillSlots are of no use beside an error.
-func drillSlots(s *v1alpha1.EtcdBackupSchedule) (schedule.Slots, error) {
+// parseDrillSlots returns the times at which drills are due. The result must not be used if the error is not nil.
+func parseDrillSlots(s *v1alpha1.EtcdBackupSchedule) (schedule.Slots, error) {
 	if cron := s.Spec.Drill.Schedule; cron != "" {
 		return schedule.Parse(cron, s.Spec.TimeZone)
 	}
-	return schedule.NewInterval(duration(s.Spec.Drill.Interval, drillInterval), s.CreationTimestamp.Time)
+	return schedule.NewInterval(durationOrDefault(s.Spec.Drill.Interval, defaultDrillInterval), s.CreationTimestamp.Time)
 }
 
-// drillClusters are the throw-away clusters of a schedule, and the names of all other
-// clusters beside it.
-func (o *Observer) drillClusters(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (own []*v1alpha1.EtcdCluster, others []string, err error) {
+// listDrillClusters returns the schedule's drill clusters, and the names of all other clusters in the namespace.
+func (o *Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (owned []*v1alpha1.EtcdCluster, otherNames []string, err error) {
 	if s.Spec.Drill == nil && s.Status.DrillTerms == nil && s.Status.Drill == nil {
-		return nil, nil, nil // it never had any
+		return nil, nil, nil // The schedule has never run a drill.
 	}
 	list := &v1alpha1.EtcdClusterList{}
 	if err := o.Cached.List(ctx, list, client.InNamespace(s.Namespace)); err != nil {
@@ -115,24 +114,24 @@ func (o *Observer) drillClusters(ctx context.Context, s *v1alpha1.EtcdBackupSche
 	}
 	for i := range list.Items {
 		if c := &list.Items[i]; resource.OwnDrill(s, c) {
-			own = append(own, c)
+			owned = append(owned, c)
 		} else {
-			others = append(others, c.Name)
+			otherNames = append(otherNames, c.Name)
 		}
 	}
-	return own, others, nil
+	return owned, otherNames, nil
 }
 
-// current is the one of several that is attended to: there is more than one only where
-// somebody has changed labels. The recorded one comes first, then the oldest.
-func current(own []*v1alpha1.EtcdCluster, begun *drill.Begun) *v1alpha1.EtcdCluster {
-	if len(own) == 0 {
+// selectDrillCluster returns the drill cluster that the status records, or else the oldest, or nil. A schedule has
+// more than one only if labels were edited.
+func selectDrillCluster(owned []*v1alpha1.EtcdCluster, recorded *drill.Begun) *v1alpha1.EtcdCluster {
+	if len(owned) == 0 {
 		return nil
 	}
-	for _, c := range own {
-		if begun != nil && c.Name == begun.Name {
+	for _, c := range owned {
+		if recorded != nil && c.Name == recorded.Name {
 			return c
 		}
 	}
-	return slices.MinFunc(own, func(a, b *v1alpha1.EtcdCluster) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+	return slices.MinFunc(owned, func(a, b *v1alpha1.EtcdCluster) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 }

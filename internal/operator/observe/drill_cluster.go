@@ -25,37 +25,38 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// drillCluster says how far a throw-away cluster is. One whose drill has ended is not
-// asked any more.
-func (o *Observer) drillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, ended string) (*drill.Current, error) {
-	at := &drill.Current{
+// observeDrillCluster returns the progress of a drill cluster. The cluster named finishedName is not queried, because
+// its drill has finished.
+func (o *Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, finishedName string) (*drill.Current, error) {
+	progress := &drill.Current{
 		Begun:   drill.Begun{Name: c.Name, Started: c.CreationTimestamp.Time},
 		Leaving: c.DeletionTimestamp != nil,
 	}
 	if resource.Restores(c) {
-		at.Backup = c.Spec.Bootstrap.Restore.BackupName
+		progress.Backup = c.Spec.Bootstrap.Restore.BackupName
 	}
-	if at.Leaving || c.Name == ended {
-		return at, nil
+	if progress.Leaving || c.Name == finishedName {
+		return progress, nil
 	}
-	at.Waiting = waitsFor(c)
+	progress.Waiting = clusterWaitMessage(c)
 	if c.Status.ClusterID == "" {
-		failed, err := o.drillFailed(ctx, c)
-		at.Failed = failed
-		return at, err
+		failure, err := o.observeDrillFailure(ctx, c)
+		progress.Failed = failure
+		return progress, err
 	}
 	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	if ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != c.Generation {
-		return at, nil
+		return progress, nil
 	}
-	at.Serving = ready.LastTransitionTime.Time
-	shown, waiting, err := o.drillData(ctx, c, at.Backup)
-	at.Shown, at.Waiting = shown, cmp.Or(waiting, at.Waiting)
-	return at, err
+	progress.Serving = ready.LastTransitionTime.Time
+	restored, waitMessage, err := o.observeDrillData(ctx, c, progress.Backup)
+	progress.Shown, progress.Waiting = restored, cmp.Or(waitMessage, progress.Waiting)
+	return progress, err
 }
 
-// waitsFor is what a cluster says of itself.
-func waitsFor(c *v1alpha1.EtcdCluster) string {
+// clusterWaitMessage returns the message of the Stalled condition if that is true, and otherwise the message of the
+// Ready condition.
+func clusterWaitMessage(c *v1alpha1.EtcdCluster) string {
 	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
 	if stalled != nil && stalled.Status == metav1.ConditionTrue {
 		return stalled.Message
@@ -66,21 +67,20 @@ func waitsFor(c *v1alpha1.EtcdCluster) string {
 	return ""
 }
 
-// hopeless is what a Job says that no further attempt changes.
-var hopeless = []backupformat.Reason{
+// permanentFailureReasons are the Job failures that a retry cannot fix.
+var permanentFailureReasons = []backupformat.Reason{
 	backupformat.Damaged, backupformat.WrongKey, backupformat.BadKey, backupformat.NoBackup, backupformat.BrokenManifest, backupformat.NotFound,
 }
 
-// drillFailed is why nothing will come of a cluster, where that is sure: its Job has
-// failed for good, or what it asks for is not there or cannot be read. Whatever else
-// it waits for may still come.
-func (o *Observer) drillFailed(ctx context.Context, c *v1alpha1.EtcdCluster) (string, error) {
-	_, job, err := o.job(ctx, c, resource.SendJobName(c))
+// observeDrillFailure returns a message if the drill cluster can never form: its Job has failed permanently, or its
+// backup is missing or unreadable. It returns "" for all other problems, which may still resolve.
+func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdCluster) (string, error) {
+	_, job, err := o.observeJob(ctx, c, resource.SendJobName(c))
 	if err != nil {
 		return "", err
 	}
-	if job.State == backupplan.JobFailed || job.Result != nil && slices.Contains(hopeless, job.Result.Reason) {
-		_, _, failure := readThrough(job)
+	if job.State == backupplan.JobFailed || job.Result != nil && slices.Contains(permanentFailureReasons, job.Result.Reason) {
+		_, _, failure := unpackJobResult(job)
 		return strings.TrimSuffix(failure, ".") + ".", nil
 	}
 	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
@@ -94,60 +94,62 @@ func (o *Observer) drillFailed(ctx context.Context, c *v1alpha1.EtcdCluster) (st
 	return "", nil
 }
 
-// drillData asks the members of a throw-away cluster that serves. waiting says why
-// they could not be asked; they are then asked again.
-func (o *Observer) drillData(ctx context.Context, c *v1alpha1.EtcdCluster, name string) (shown *drill.Data, waiting string, err error) {
-	shown = &drill.Data{Members: map[string]drill.Hash{}}
+// observeDrillData returns the key hashes of a serving drill cluster, and the values that its backup expects. If the
+// members cannot be queried, waitMessage gives the reason, and a later reconcile retries.
+func (o *Observer) observeDrillData(ctx context.Context, c *v1alpha1.EtcdCluster, backupName string) (restored *drill.Data, waitMessage string, err error) {
+	restored = &drill.Data{Members: map[string]drill.Hash{}}
 	if bootstrap := c.Status.Bootstrap; bootstrap != nil && bootstrap.Restore != nil {
-		shown.Restored = bootstrap.Restore.SHA256
+		restored.Restored = bootstrap.Restore.SHA256
 	}
 	b := &v1alpha1.EtcdBackup{}
-	if _, err := read(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, name, b); err != nil {
+	if _, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, backupName, b); err != nil {
 		return nil, "", err
 	}
-	shown.BackedUp = b.Status.SHA256
-	promised := b.Status.HashKV
-	if promised == nil { // also where the EtcdBackup is gone
-		return shown, "", nil
+	restored.BackedUp = b.Status.SHA256
+	expectedHash := b.Status.HashKV
+	if expectedHash == nil { // This includes a deleted EtcdBackup.
+		return restored, "", nil
 	}
-	shown.Promised = &drill.Hash{Revision: promised.Revision, CompactRevision: promised.CompactRevision, Hash: uint32(promised.Hash)}
-	target, err := o.drillTarget(ctx, c)
+	restored.Promised = &drill.Hash{Revision: expectedHash.Revision, CompactRevision: expectedHash.CompactRevision, Hash: uint32(expectedHash.Hash)}
+	target, err := o.buildDrillTarget(ctx, c)
 	if err != nil {
 		return nil, "", err
 	}
-	hashes, err := o.hashes(ctx, c, target, promised.Revision)
+	hashes, err := o.fetchKeyHashes(ctx, c, target, expectedHash.Revision)
 	switch {
 	case errors.Is(err, etcdclient.ErrAhead):
-		shown.Behind = true
+		restored.Behind = true
 	case errors.Is(err, etcdclient.ErrCompacted):
-		shown.Compacted = true
+		restored.Compacted = true
 	case err != nil:
-		return nil, fmt.Sprintf("EtcdCluster %q serves, and its members cannot be asked for their hashes: %s.", c.Name, describe(err)), nil
+		return nil, fmt.Sprintf("EtcdCluster %q serves, and its members cannot be asked for their hashes: %s.", c.Name, describeError(err)), nil
 	case len(hashes) < int(c.Spec.Replicas):
 		return nil, fmt.Sprintf("EtcdCluster %q serves, and only %d of its %d members can be asked for their hashes.", c.Name, len(hashes), c.Spec.Replicas), nil
 	}
 	for endpoint, h := range hashes {
-		shown.Members[endpoint] = drill.Hash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash}
+		restored.Members[endpoint] = drill.Hash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash}
 	}
-	return shown, "", nil
+	return restored, "", nil
 }
 
-// hashes asks over connections of its own, which end: a throw-away cluster is asked
-// once, and who watches it has others.
-func (o *Observer) hashes(ctx context.Context, c *v1alpha1.EtcdCluster, target etcdclient.Target, revision int64) (map[string]etcdclient.HashKV, error) {
+// fetchKeyHashes returns each member's key hash at the revision. It opens and closes its own connections, because a
+// drill cluster is queried only once and the pooled connections belong to the EtcdCluster controller.
+func (o *Observer) fetchKeyHashes(
+	ctx context.Context, c *v1alpha1.EtcdCluster, target etcdclient.Target, revision int64,
+) (map[string]etcdclient.HashKV, error) {
 	ctx, cancel := context.WithTimeout(ctx, bounds.HashKeys)
 	defer cancel()
-	name := string(c.UID) + "/drill"
-	defer o.Etcd.Drop(name)
-	members, err := o.Etcd.Get(name, target, "")
+	poolKey := string(c.UID) + "/drill"
+	defer o.Etcd.Drop(poolKey)
+	etcdClient, err := o.Etcd.Get(poolKey, target, "")
 	if err != nil {
 		return nil, err
 	}
-	return members.HashKVs(ctx, revision)
+	return etcdClient.HashKVs(ctx, revision)
 }
 
-// drillTarget is every member of a throw-away cluster that has an address.
-func (o *Observer) drillTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (etcdclient.Target, error) {
+// buildDrillTarget returns the endpoints and TLS settings for all members of a drill cluster that have an IP address.
+func (o *Observer) buildDrillTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (etcdclient.Target, error) {
 	var target etcdclient.Target
 	scheme := "http"
 	if !c.Spec.TLS.Disabled {
@@ -165,7 +167,7 @@ func (o *Observer) drillTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (et
 		return target, fmt.Errorf("list the pods of %s: %w", c.Name, err)
 	}
 	for i := range pods.Items {
-		if pod := &pods.Items[i]; pod.Status.PodIP != "" && !finished(pod) {
+		if pod := &pods.Items[i]; pod.Status.PodIP != "" && !isPodFinished(pod) {
 			target.Endpoints = append(target.Endpoints, scheme+"://"+net.JoinHostPort(pod.Status.PodIP, "2379"))
 		}
 	}

@@ -13,38 +13,38 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// warning returns the newest matching Event's message on an object, live.
-func (o *Observer) warning(ctx context.Context, on client.Object, kind string, match func(corev1.Event) bool) (string, error) {
-	event, err := o.lastEvent(ctx, on, kind, match)
+// findLastEventMessage returns the sanitized message of the newest matching Event for an object, or "".
+func (o *Observer) findLastEventMessage(ctx context.Context, obj client.Object, kind string, match func(corev1.Event) bool) (string, error) {
+	event, err := o.findLastEvent(ctx, obj, kind, match)
 	if err != nil || event == nil {
 		return "", err
 	}
 	return bounds.Text(event.Message), nil
 }
 
-// lastEvent returns the newest matching Event on an object, live; nil where there is none.
-func (o *Observer) lastEvent(ctx context.Context, on client.Object, kind string, match func(corev1.Event) bool) (*corev1.Event, error) {
+// findLastEvent returns the newest matching Event for an object, or nil. It reads from the API server.
+func (o *Observer) findLastEvent(ctx context.Context, obj client.Object, kind string, match func(corev1.Event) bool) (*corev1.Event, error) {
 	events := &corev1.EventList{}
-	err := o.Live.List(ctx, events, client.InNamespace(on.GetNamespace()), client.Limit(200),
-		client.MatchingFields{"involvedObject.kind": kind, "involvedObject.name": on.GetName()})
+	err := o.Live.List(ctx, events, client.InNamespace(obj.GetNamespace()), client.Limit(200),
+		client.MatchingFields{"involvedObject.kind": kind, "involvedObject.name": obj.GetName()})
 	if bounds.TooLong(err) || apierrors.IsForbidden(err) {
-		return nil, nil // a cause that cannot be read is no reason to stop
+		return nil, nil // Events only explain a problem, so the reconcile continues without them.
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list events of %s %s: %w", kind, on.GetName(), err)
+		return nil, fmt.Errorf("list events of %s %s: %w", kind, obj.GetName(), err)
 	}
 	matching := slices.DeleteFunc(events.Items, func(e corev1.Event) bool {
-		return e.InvolvedObject.UID != on.GetUID() || !match(e)
+		return e.InvolvedObject.UID != obj.GetUID() || !match(e)
 	})
 	if len(matching) == 0 {
 		return nil, nil
 	}
-	newest := slices.MaxFunc(matching, func(a, b corev1.Event) int { return seen(a).Compare(seen(b)) })
+	newest := slices.MaxFunc(matching, func(a, b corev1.Event) int { return lastEventTime(a).Compare(lastEventTime(b)) })
 	return &newest, nil
 }
 
-// seen is when an Event was last seen; the newer API leaves the old field out.
-func seen(e corev1.Event) time.Time {
+// lastEventTime returns when an Event last occurred. Events from the events.k8s.io API have no LastTimestamp.
+func lastEventTime(e corev1.Event) time.Time {
 	switch {
 	case e.Series != nil:
 		return e.Series.LastObservedTime.Time

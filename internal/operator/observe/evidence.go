@@ -13,86 +13,88 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// evidence looks for proof that the data of members that do not answer is
-// gone: their volume was deleted, or is pinned to nodes of which none comes
-// back. All of it is read from the API server itself. A cluster at rest, and
-// one without a member to lose, cost no request; a node that is not ready, or
-// a time that passes, proves nothing.
-func (o *Observer) evidence(ctx context.Context, s *Result) error {
-	if !s.Observation.WasFormed() || s.hibernates() {
+// observeLossEvidence stores in res the evidence that unreachable members have lost their data: the volume was
+// deleted, or all nodes that it is pinned to are permanently gone. A NotReady node or elapsed time is not evidence.
+//
+// Nodes and volumes are read from the API server. No request is sent in steady state, or for a cluster that is
+// unformed or hibernated.
+func (o *Observer) observeLossEvidence(ctx context.Context, res *Result) error {
+	if !res.Observation.WasFormed() || res.shouldHibernate() {
 		return nil
 	}
-	for i := range s.Observation.Members {
-		m := &s.Observation.Members[i]
+	for i := range res.Observation.Members {
+		m := &res.Observation.Members[i]
 		if m.Agent != nil {
 			continue
 		}
-		if err := o.evidenceOn(ctx, s, m); err != nil {
+		if err := o.observeMemberLoss(ctx, res, m); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (o *Observer) evidenceOn(ctx context.Context, s *Result, m *state.Member) error {
-	pod, claim := s.Pods[m.Name], s.Claims[m.Name]
-	if pod != nil && pod.DeletionTimestamp == nil && o.Now().Sub(pod.CreationTimestamp.Time) < patience {
-		return nil // it is only just starting
+// observeMemberLoss sets m.NodeGone and m.VolumeLossEvidence for one unreachable member.
+func (o *Observer) observeMemberLoss(ctx context.Context, res *Result, m *state.Member) error {
+	pod, pvc := res.Pods[m.Name], res.Claims[m.Name]
+	if pod != nil && pod.DeletionTimestamp == nil && o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
+		return nil // The pod was only just created.
 	}
-	placed := false
+	runsOnLiveNode := false
 	if pod != nil && pod.Spec.NodeName != "" {
 		node := &corev1.Node{}
 		found, err := o.getLive(ctx, pod.Spec.NodeName, node)
 		if apierrors.IsForbidden(err) {
-			blind(m, "nodes")
+			noteMissingPermission(m, "nodes")
 			return nil
 		}
 		if err != nil {
 			return err
 		}
 		m.NodeGone = !found
-		placed = found && !outOfService(*node) && pod.Status.Phase == corev1.PodRunning
+		runsOnLiveNode = found && !isOutOfService(*node) && pod.Status.Phase == corev1.PodRunning
 	}
-	if claim == nil || placed && claim.Status.Phase == corev1.ClaimBound {
-		return nil // it runs where its volume is
+	if pvc == nil || runsOnLiveNode && pvc.Status.Phase == corev1.ClaimBound {
+		return nil // A running pod has its volume.
 	}
-	loss, err := o.volumeLoss(ctx, claim)
+	loss, err := o.observeVolumeLoss(ctx, pvc)
 	if apierrors.IsForbidden(err) {
-		blind(m, "PersistentVolumes and nodes")
+		noteMissingPermission(m, "PersistentVolumes and nodes")
 		return nil
 	}
 	m.VolumeLossEvidence = loss
 	return err
 }
 
-// blind says that evidence cannot be had, so that nobody waits for it.
-func blind(m *state.Member, of string) {
-	note := fmt.Sprintf(" (the operator may not read %s, so it cannot tell whether the member is lost)", of)
+// noteMissingPermission adds to the member's messages that a loss cannot be detected, so that the user does not wait
+// for a replacement.
+func noteMissingPermission(m *state.Member, resources string) {
+	note := fmt.Sprintf(" (the operator may not read %s, so it cannot tell whether the member is lost)", resources)
 	m.AgentFailure.Message += note
 	if m.Problem != nil {
 		m.Problem.Message += note
 	}
 }
 
-// volumeLoss says why the volume behind a claim is gone for good.
-func (o *Observer) volumeLoss(ctx context.Context, claim *corev1.PersistentVolumeClaim) (string, error) {
-	if claim.Spec.VolumeName == "" {
-		return "", nil // it never had one: there is nothing to lose
+// observeVolumeLoss returns the evidence that a PVC's volume is permanently gone, or "" if there is none.
+func (o *Observer) observeVolumeLoss(ctx context.Context, pvc *corev1.PersistentVolumeClaim) (string, error) {
+	if pvc.Spec.VolumeName == "" {
+		return "", nil // The PVC was never bound, so it had no data to lose.
 	}
 	volume := &corev1.PersistentVolume{}
-	found, err := o.getLive(ctx, claim.Spec.VolumeName, volume)
+	found, err := o.getLive(ctx, pvc.Spec.VolumeName, volume)
 	switch {
 	case err != nil:
 		return "", err
 	case !found:
-		return fmt.Sprintf("its volume %s was deleted", claim.Spec.VolumeName), nil
-	case claim.Status.Phase == corev1.ClaimLost:
-		return fmt.Sprintf("its PVC %q has lost its volume %s", claim.Name, claim.Spec.VolumeName), nil
+		return fmt.Sprintf("its volume %s was deleted", pvc.Spec.VolumeName), nil
+	case pvc.Status.Phase == corev1.ClaimLost:
+		return fmt.Sprintf("its PVC %q has lost its volume %s", pvc.Name, pvc.Spec.VolumeName), nil
 	}
-	nodes := pinnedTo(volume)
+	nodes := findPinnedNodes(volume)
 	var losses []string
 	for _, node := range nodes {
-		loss, err := o.nodeLoss(ctx, node)
+		loss, err := o.observeNodeLoss(ctx, node)
 		if err != nil || loss == "" {
 			return "", err
 		}
@@ -104,45 +106,45 @@ func (o *Observer) volumeLoss(ctx context.Context, claim *corev1.PersistentVolum
 	return fmt.Sprintf("its volume %s is pinned to %s", volume.Name, strings.Join(losses, " and to ")), nil
 }
 
-// pinned is one way in which a volume names a node.
-type pinned struct {
+// nodeRef identifies a node in the node affinity of a volume.
+type nodeRef struct {
 	value   string
-	byLabel bool // by its hostname label, otherwise by its name
+	byLabel bool // If true, value is the hostname label instead of the node name.
 }
 
-// pinnedTo lists the nodes that a volume can ever be used on; none when it is
-// not bound to nodes by name. A zone proves nothing: other nodes may come.
-func pinnedTo(volume *corev1.PersistentVolume) []pinned {
+// findPinnedNodes returns the only nodes that can ever use a volume, or nil if the volume is not restricted to named
+// nodes. A zone restriction does not count, because new nodes can join the zone.
+func findPinnedNodes(volume *corev1.PersistentVolume) []nodeRef {
 	if volume.Spec.NodeAffinity == nil || volume.Spec.NodeAffinity.Required == nil {
 		return nil
 	}
-	var all []pinned
+	var pinnedNodes []nodeRef
 	for _, term := range volume.Spec.NodeAffinity.Required.NodeSelectorTerms {
-		nodes := slices.Concat(named(term.MatchExpressions, corev1.LabelHostname), named(term.MatchFields, "metadata.name"))
+		nodes := slices.Concat(collectNodeRefs(term.MatchExpressions, corev1.LabelHostname), collectNodeRefs(term.MatchFields, "metadata.name"))
 		if len(nodes) == 0 {
-			return nil // this term alone lets it go elsewhere
+			return nil // Terms are ORed, so this term allows other nodes.
 		}
-		all = append(all, nodes...)
+		pinnedNodes = append(pinnedNodes, nodes...)
 	}
-	return all
+	return pinnedNodes
 }
 
-// named are the nodes that requirements list under a key.
-func named(requirements []corev1.NodeSelectorRequirement, key string) (nodes []pinned) {
+// collectNodeRefs returns the nodes that the In requirements list for a key.
+func collectNodeRefs(requirements []corev1.NodeSelectorRequirement, key string) (nodes []nodeRef) {
 	for _, r := range requirements {
 		if r.Key == key && r.Operator == corev1.NodeSelectorOpIn {
 			for _, value := range r.Values {
-				nodes = append(nodes, pinned{value, key == corev1.LabelHostname})
+				nodes = append(nodes, nodeRef{value, key == corev1.LabelHostname})
 			}
 		}
 	}
 	return nodes
 }
 
-// nodeLoss says why a node does not come back; empty when it may.
-func (o *Observer) nodeLoss(ctx context.Context, p pinned) (string, error) {
+// observeNodeLoss returns the evidence that a node is permanently gone, or "" if the node may return.
+func (o *Observer) observeNodeLoss(ctx context.Context, ref nodeRef) (string, error) {
 	node := &corev1.Node{}
-	found, err := o.getLive(ctx, p.value, node)
+	found, err := o.getLive(ctx, ref.value, node)
 	if err != nil {
 		return "", err
 	}
@@ -150,22 +152,22 @@ func (o *Observer) nodeLoss(ctx context.Context, p pinned) (string, error) {
 	if found {
 		nodes = append(nodes, *node)
 	}
-	if p.byLabel {
+	if ref.byLabel {
 		list := &corev1.NodeList{}
-		if err := o.Live.List(ctx, list, client.MatchingLabels{corev1.LabelHostname: p.value}); err != nil {
-			return "", fmt.Errorf("list the nodes of host %s: %w", p.value, err)
+		if err := o.Live.List(ctx, list, client.MatchingLabels{corev1.LabelHostname: ref.value}); err != nil {
+			return "", fmt.Errorf("list the nodes of host %s: %w", ref.value, err)
 		}
 		nodes = append(nodes, list.Items...)
 	}
-	if slices.ContainsFunc(nodes, func(n corev1.Node) bool { return !outOfService(n) }) {
+	if slices.ContainsFunc(nodes, func(n corev1.Node) bool { return !isOutOfService(n) }) {
 		return "", nil
 	}
 	if len(nodes) > 0 {
-		return fmt.Sprintf("node %q, which is tainted %s", p.value, corev1.TaintNodeOutOfService), nil
+		return fmt.Sprintf("node %q, which is tainted %s", ref.value, corev1.TaintNodeOutOfService), nil
 	}
-	return fmt.Sprintf("node %q, which was deleted", p.value), nil
+	return fmt.Sprintf("node %q, which was deleted", ref.value), nil
 }
 
-func outOfService(n corev1.Node) bool {
+func isOutOfService(n corev1.Node) bool {
 	return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService })
 }

@@ -13,64 +13,65 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// sources reads the Secrets that certificates come from, whoever owns them. One
-// that is not in order is read anew at each look, so that its fixing is seen
-// at once.
-func (o *Observer) sources(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	if len(s.PKI.Sources) == 0 {
+// observeSourceSecrets reads the Secrets with externally issued certificates into res.Secrets, regardless of their owner.
+func (o *Observer) observeSourceSecrets(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	if len(res.PKI.Sources) == 0 {
 		return nil
 	}
-	s.PKI.Members = max(int(c.Spec.Replicas), len(s.Observation.Members))
-	s.PKI.Bound = bound(s)
-	for _, kind := range s.PKI.Sources.Kinds() {
-		name := types.NamespacedName{Namespace: c.Namespace, Name: s.PKI.Sources[kind]}
-		if s.Observation.WasFormed() && len(s.Pods) == 0 {
-			o.Secrets.Forget(name) // the next pods load what is there now, and keep to its authority
+	res.PKI.Members = max(int(c.Spec.Replicas), len(res.Observation.Members))
+	res.PKI.Bound = mayHaveLoadedCAs(res)
+	for _, kind := range res.PKI.Sources.Kinds() {
+		name := types.NamespacedName{Namespace: c.Namespace, Name: res.PKI.Sources[kind]}
+		if res.Observation.WasFormed() && len(res.Pods) == 0 {
+			o.Secrets.Forget(name) // The next pods must get the current CA, because they keep trusting the one they start with.
 		}
 		secret, err := o.Secrets.Get(ctx, name)
 		if err != nil {
 			return err
 		}
 		if secret != nil {
-			s.Secrets[kind] = pki.Content(secret.Data)
+			res.Secrets[kind] = pki.Content(secret.Data)
 		}
 	}
 	return nil
 }
 
-// bound reports whether any process may have loaded the authorities in use. A
-// pod that has not started may at any moment.
-func bound(s *Result) bool { return s.Observation.WasFormed() && len(s.Pods) > 0 }
+// mayHaveLoadedCAs reports whether any member may have loaded the current CAs. A pending pod counts, because it can
+// start at any moment.
+func mayHaveLoadedCAs(res *Result) bool { return res.Observation.WasFormed() && len(res.Pods) > 0 }
 
-// sourceTroubles says what is wrong with the sources, and forgets these.
-func (o *Observer) sourceTroubles(c *v1alpha1.EtcdCluster, s *Result, a pki.Assessment) {
-	certs := &s.Observation.Certificates
+// observeSourceProblems stores the problems of source Secrets in res.Observation.Certificates. It evicts those Secrets
+// from the cache, so that the next reconcile sees a fix.
+func (o *Observer) observeSourceProblems(c *v1alpha1.EtcdCluster, res *Result, assessment pki.Assessment) {
+	certs := &res.Observation.Certificates
 	certs.Elsewhere = c.Spec.TLS.SecretRefs != nil
-	for _, kind := range s.PKI.Sources.Kinds() {
-		r := a.Of(kind)
-		if r.Finding == pki.AuthorityChanged && s.PKI.HasIssuer() {
-			certs.IssuerFrom = r.RenewAt.UTC().Format(time.RFC3339)
+	for _, kind := range res.PKI.Sources.Kinds() {
+		report := assessment.Of(kind)
+		if report.Finding == pki.AuthorityChanged && res.PKI.HasIssuer() {
+			certs.IssuerFrom = report.RenewAt.UTC().Format(time.RFC3339)
 			continue
 		}
-		if r.Finding == pki.Current {
+		if report.Finding == pki.Current {
 			continue
 		}
-		name := s.PKI.Sources[kind]
+		name := res.PKI.Sources[kind]
 		o.Secrets.Forget(types.NamespacedName{Namespace: c.Namespace, Name: name})
-		trouble := state.Source{Name: name, Reason: reason.SecretInvalid, Message: fmt.Sprintf(
-			"Secret %q (%s): %s. Correct that Secret. Until then, the members keep their present certificates", name, field(c, kind), r.Message)}
-		if r.Finding == pki.AuthorityChanged {
-			trouble.Reason = reason.AuthorityChanged
-			trouble.Message = fmt.Sprintf("Secret %q (%s): %s. The members keep their present certificates, because etcd loads its trusted authorities only when it starts. "+
-				"Put back a certificate of the old authority, with that authority in ca.crt. Or set spec.hibernated to true, wait until no pod is left, and set it back to false: all members start with the new one",
-				name, field(c, kind), r.Message)
+		problem := state.Source{Name: name, Reason: reason.SecretInvalid, Message: fmt.Sprintf(
+			"Secret %q (%s): %s. Correct that Secret. Until then, the members keep their present certificates", name, describeSourceField(c, kind), report.Message)}
+		if report.Finding == pki.AuthorityChanged {
+			problem.Reason = reason.AuthorityChanged
+			problem.Message = fmt.Sprintf("Secret %q (%s): %s. The members keep their present certificates, "+
+				"because etcd loads its trusted authorities only when it starts. "+
+				"Put back a certificate of the old authority, with that authority in ca.crt. "+
+				"Or set spec.hibernated to true, wait until no pod is left, and set it back to false: all members start with the new one",
+				name, describeSourceField(c, kind), report.Message)
 		}
-		certs.Sources = append(certs.Sources, trouble)
+		certs.Sources = append(certs.Sources, problem)
 	}
 }
 
-// field names where the spec says that a Secret is a source.
-func field(c *v1alpha1.EtcdCluster, kind pki.Kind) string {
+// describeSourceField names the spec field that configures a source Secret, for messages.
+func describeSourceField(c *v1alpha1.EtcdCluster, kind pki.Kind) string {
 	if c.Spec.TLS.IssuerRef != nil {
 		return "filled by the Certificate of that name, for spec.tls.issuerRef"
 	}

@@ -30,22 +30,21 @@ import (
 
 var now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 
-// observer observes these objects; it may not read what is forbidden, by the
-// plural names of resources.
-func observer(forbidden []string, objects ...client.Object) *Observer {
+// newTestObserver returns an Observer for a fake API server that has the objects and rejects reads of forbiddenKinds.
+func newTestObserver(forbiddenKinds []string, objects ...client.Object) *Observer {
 	scheme := runtime.NewScheme()
 	utilruntime.Must(clientgoscheme.AddToScheme(scheme))
 	utilruntime.Must(v1alpha1.AddToScheme(scheme))
-	refuse := func(o runtime.Object) error {
+	checkPermission := func(o runtime.Object) error {
 		kinds, _, _ := scheme.ObjectKinds(o)
-		for _, f := range forbidden {
+		for _, f := range forbiddenKinds {
 			if kinds[0].Kind == f || kinds[0].Kind == f+"List" {
 				return apierrors.NewForbidden(schema.GroupResource{Resource: f}, "", nil)
 			}
 		}
 		return nil
 	}
-	// Events are listed by fields, which the fake server must know.
+	// Events are listed with field selectors, for which the fake client needs indexes.
 	index := func(field func(*corev1.Event) string) client.IndexerFunc {
 		return func(o client.Object) []string { return []string{field(o.(*corev1.Event))} }
 	}
@@ -54,13 +53,13 @@ func observer(forbidden []string, objects ...client.Object) *Observer {
 		WithIndex(&corev1.Event{}, "involvedObject.name", index(func(e *corev1.Event) string { return e.InvolvedObject.Name })).
 		WithInterceptorFuncs(interceptor.Funcs{
 			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
-				if err := refuse(o); err != nil {
+				if err := checkPermission(o); err != nil {
 					return err
 				}
 				return c.Get(ctx, key, o, opts...)
 			},
 			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-				if err := refuse(list); err != nil {
+				if err := checkPermission(list); err != nil {
 					return err
 				}
 				return c.List(ctx, list, opts...)
@@ -80,15 +79,15 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// changed returns an object after these changes.
-func changed[T any](o T, change []func(T)) T {
-	for _, f := range change {
+// applyOptions modifies o with each option and returns it.
+func applyOptions[T any](o T, options []func(T)) T {
+	for _, f := range options {
 		f(o)
 	}
 	return o
 }
 
-func cluster(change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
+func newCluster(options ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"},
 		Spec: v1alpha1.EtcdClusterSpec{
@@ -96,13 +95,13 @@ func cluster(change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 			Storage: v1alpha1.Storage{Size: new(quantity.MustParse("2Gi"))},
 		},
 	}
-	return changed(c, change)
+	return applyOptions(c, options)
 }
 
-func recordFormed(c *v1alpha1.EtcdCluster) { c.Status.ClusterID = "abc" }
+func setFormed(c *v1alpha1.EtcdCluster) { c.Status.ClusterID = "abc" }
 
-// owned makes an object the live one of an owner, with our labels.
-func owned[T client.Object](o T, owner types.UID) T {
+// withOwner gives an object the test cluster's namespace and labels and, unless owner is empty, a controller reference.
+func withOwner[T client.Object](o T, owner types.UID) T {
 	o.SetNamespace("prod")
 	o.SetLabels(resource.Labels("demo"))
 	if owner != "" {
@@ -111,21 +110,23 @@ func owned[T client.Object](o T, owner types.UID) T {
 	return o
 }
 
-func statefulSet(replicas int32) *appsv1.StatefulSet {
-	return owned(&appsv1.StatefulSet{
+func newStatefulSet(replicas int32) *appsv1.StatefulSet {
+	return withOwner(&appsv1.StatefulSet{
 		ObjectMeta: metav1.ObjectMeta{Name: "demo", UID: "set", CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))},
 		Spec:       appsv1.StatefulSetSpec{Replicas: new(replicas)},
 	}, "cluster")
 }
 
-func pod(name string, owner types.UID, change ...func(*corev1.Pod)) *corev1.Pod {
-	p := owned(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("uid-" + name), CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))}}, owner)
+func newPod(name string, owner types.UID, options ...func(*corev1.Pod)) *corev1.Pod {
+	p := withOwner(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Name: name, UID: types.UID("uid-" + name), CreationTimestamp: metav1.NewTime(now.Add(-time.Hour)),
+	}}, owner)
 	p.Labels[v1alpha1.LabelServing] = "true"
-	return changed(p, change)
+	return applyOptions(p, options)
 }
 
-func claimOf(name string, change ...func(*corev1.PersistentVolumeClaim)) *corev1.PersistentVolumeClaim {
-	c := owned(&corev1.PersistentVolumeClaim{
+func newPVC(name string, options ...func(*corev1.PersistentVolumeClaim)) *corev1.PersistentVolumeClaim {
+	c := withOwner(&corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"}},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			VolumeName:       "pv",
@@ -136,11 +137,11 @@ func claimOf(name string, change ...func(*corev1.PersistentVolumeClaim)) *corev1
 			Phase: corev1.ClaimBound, Capacity: corev1.ResourceList{corev1.ResourceStorage: quantity.MustParse("2Gi")},
 		},
 	}, "")
-	return changed(c, change)
+	return applyOptions(c, options)
 }
 
-// secretWith is a Secret that has these keys.
-func secretWith(name string, keys ...string) *corev1.Secret {
+// newSecret returns a Secret with a placeholder value for each key.
+func newSecret(name string, keys ...string) *corev1.Secret {
 	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{}}
 	for _, key := range keys {
 		s.Data[key] = []byte("x")
@@ -148,29 +149,29 @@ func secretWith(name string, keys ...string) *corev1.Secret {
 	return s
 }
 
-// missed is a sight of one member that a formed cluster waits for.
-func missed(p *corev1.Pod, c *corev1.PersistentVolumeClaim) *Result {
-	s := &Result{
+// newUnreachableResult returns the Result for a formed cluster with one unreachable member. The pod and the PVC may be nil.
+func newUnreachableResult(p *corev1.Pod, c *corev1.PersistentVolumeClaim) *Result {
+	res := &Result{
 		Pods: map[etcd.MemberName]*corev1.Pod{}, Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{},
 		Observation: state.Observation{Record: state.Record{ClusterID: 0xabc}, Members: []state.Member{{Name: "demo-0", Pod: state.PodAbsent}}},
 	}
 	if p != nil {
-		s.Pods["demo-0"], s.Observation.Members[0].Pod = p, podState(p)
+		res.Pods["demo-0"], res.Observation.Members[0].Pod = p, podState(p)
 	}
 	if c != nil {
-		s.Claims["demo-0"] = c
+		res.Claims["demo-0"] = c
 	}
-	return s
+	return res
 }
 
-func authorized(id etcd.ClusterID, member etcd.MemberID) *memberapi.Report {
+func newAuthorizedReport(id etcd.ClusterID, member etcd.MemberID) *memberapi.Report {
 	return &memberapi.Report{Volume: memberapi.Volume{Authorization: &memberapi.Authorization{ClusterID: id, MemberID: member}}}
 }
 
-func observed(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Result {
+func mustObserve(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Result {
 	t.Helper()
 	c.Status.Operator = "system/a"
-	s, err := o.Observe(t.Context(), c)
+	res, err := o.Observe(t.Context(), c)
 	must(t, err)
-	return s
+	return res
 }

@@ -20,67 +20,69 @@ import (
 	"github.com/quorate/quorate/test/hostile"
 )
 
-// open counts the connections that a listener has taken and that are not closed yet.
-type open struct {
+// countingListener counts the accepted connections that are still open.
+type countingListener struct {
 	net.Listener
-	n atomic.Int32
+	openConns atomic.Int32
 }
 
-type counted struct {
+type countedConn struct {
 	net.Conn
-	closed func()
+	onClose func()
 }
 
-func (o *open) Accept() (net.Conn, error) {
-	c, err := o.Listener.Accept()
+func (l *countingListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
 	if err != nil {
 		return nil, err
 	}
-	o.n.Add(1)
-	return &counted{c, sync.OnceFunc(func() { o.n.Add(-1) })}, nil
+	l.openConns.Add(1)
+	return &countedConn{c, sync.OnceFunc(func() { l.openConns.Add(-1) })}, nil
 }
 
-func (c *counted) Close() error {
-	c.closed()
+func (c *countedConn) Close() error {
+	c.onClose()
 	return c.Conn.Close()
 }
 
-// Once a cluster is gone no connection to its members is held, whatever they do to
-// keep them.
+// TestForgetClosesConnections verifies that Forget closes all connections to a cluster, even if its members try to
+// keep them open.
 func TestForgetClosesConnections(t *testing.T) {
-	certificate := httptest.NewTLSServer(nil)
-	certificate.Close()
-	trusted := x509.NewCertPool()
-	trusted.AddCert(certificate.Certificate())
-	client := &tls.Config{RootCAs: trusted}
+	certServer := httptest.NewTLSServer(nil)
+	certServer.Close()
+	rootCAs := x509.NewCertPool()
+	rootCAs.AddCert(certServer.Certificate())
+	clientTLS := &tls.Config{RootCAs: rootCAs}
 	const address = "127.19.1.1"
-	serve := func(port int, with http.Handler) *open {
+	serve := func(port int, handler http.Handler) *countingListener {
 		l, err := net.Listen("tcp", net.JoinHostPort(address, strconv.Itoa(port)))
 		must(t, err)
 		t.Cleanup(func() { _ = l.Close() })
-		counting := &open{Listener: l}
-		go hostile.Serve(counting, &tls.Config{Certificates: certificate.TLS.Certificates}, with)
-		return counting
+		listener := &countingListener{Listener: l}
+		go hostile.Serve(listener, &tls.Config{Certificates: certServer.TLS.Certificates}, handler)
+		return listener
 	}
 	agent, member := serve(memberapi.Port, hostile.Agent{Member: "demo-0"}), serve(2379, hostile.Etcd{})
 
 	name := types.NamespacedName{Namespace: "tenant", Name: "demo"}
-	o := &Observer{Agents: memberclient.NewPool(), Etcd: etcdclient.NewPool(), Secrets: NewSecrets(filled{}, time.Hour)}
-	if _, err := o.Agents.Report(t.Context(), memberclient.Agent{Cluster: name.String(), Address: address, ServerName: "example.com", TLS: client}); err != nil {
+	o := &Observer{Agents: memberclient.NewPool(), Etcd: etcdclient.NewPool(), Secrets: NewSecrets(largeSecretReader{}, time.Hour)}
+	if _, err := o.Agents.Report(t.Context(), memberclient.Agent{
+		Cluster: name.String(), Address: address, ServerName: "example.com", TLS: clientTLS,
+	}); err != nil {
 		t.Fatal(err)
 	}
-	c, err := o.Etcd.Get(name.String(), etcdclient.Target{Endpoints: []string{"https://" + address + ":2379"}, TLS: client, ServerName: "example.com"}, "1")
+	c, err := o.Etcd.Get(name.String(), etcdclient.Target{Endpoints: []string{"https://" + address + ":2379"}, TLS: clientTLS, ServerName: "example.com"}, "1")
 	must(t, err)
 	if _, err := c.MemberList(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if agent.n.Load() != 1 || member.n.Load() != 1 {
-		t.Fatalf("%d connections to the agent and %d to etcd", agent.n.Load(), member.n.Load())
+	if agent.openConns.Load() != 1 || member.openConns.Load() != 1 {
+		t.Fatalf("%d connections to the agent and %d to etcd", agent.openConns.Load(), member.openConns.Load())
 	}
 	o.Forget(name)
-	for deadline := time.Now().Add(5 * time.Second); agent.n.Load()+member.n.Load() > 0; <-time.After(10 * time.Millisecond) {
+	for deadline := time.Now().Add(5 * time.Second); agent.openConns.Load()+member.openConns.Load() > 0; <-time.After(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("%d connections to the agent and %d to etcd are still open", agent.n.Load(), member.n.Load())
+			t.Fatalf("%d connections to the agent and %d to etcd are still open", agent.openConns.Load(), member.openConns.Load())
 		}
 	}
 }

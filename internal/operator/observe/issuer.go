@@ -21,89 +21,93 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// Issued remembers which Certificates were in order when. They are read by name
-// from the API server, never watched: where cert-manager is not installed there
-// is nothing to watch, and a watch on what does not exist holds everything up.
-type Issued struct {
-	ttl  time.Duration
-	good *cache.Expiring // by name, the hash of what was wanted of it
+// CertificateCache remembers which cert-manager Certificates were recently Ready and up to date. Certificates are read
+// by name and never watched, because without cert-manager the CRD is missing, and a watch would block the operator. A
+// nil cache stores nothing.
+type CertificateCache struct {
+	ttl           time.Duration
+	appliedHashes *cache.Expiring // appliedHashes maps a Certificate's name to the hash of its desired state.
 }
 
-// NewIssued returns a memory that lasts for ttl.
-func NewIssued(ttl time.Duration) *Issued { return &Issued{ttl: ttl, good: cache.NewExpiring()} }
+// NewCertificateCache returns a cache whose entries expire after ttl.
+func NewIssued /*=>NewCertificateCache*/ (ttl time.Duration) *CertificateCache {
+	return &CertificateCache{ttl: ttl, appliedHashes: cache.NewExpiring()}
+}
 
-func (i *Issued) known(want client.Object) bool {
-	if i == nil {
+func (c *CertificateCache) isCurrent(want client.Object) bool {
+	if c == nil {
 		return false
 	}
-	hash, ok := i.good.Get(client.ObjectKeyFromObject(want))
+	hash, ok := c.appliedHashes.Get(client.ObjectKeyFromObject(want))
 	return ok && hash == want.GetAnnotations()[v1alpha1.AnnotationAppliedHash]
 }
 
-func (i *Issued) remember(want client.Object, good bool) {
+func (c *CertificateCache) setCurrent(want client.Object, current bool) {
 	switch key := client.ObjectKeyFromObject(want); {
-	case i == nil:
-	case good:
-		i.good.Set(key, want.GetAnnotations()[v1alpha1.AnnotationAppliedHash], i.ttl)
+	case c == nil:
+	case current:
+		c.appliedHashes.Set(key, want.GetAnnotations()[v1alpha1.AnnotationAppliedHash], c.ttl)
 	default:
-		i.good.Delete(key)
+		c.appliedHashes.Delete(key)
 	}
 }
 
-// issued compares the Certificate that cert-manager is asked for with the live
-// one, and says why it has not filled its Secret. One that is not needed any more is
-// surplus.
-func (o *Observer) issued(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	want := resource.IssuedCertificate(c, s.PKI)
+// observeIssuerCertificate compares the desired cert-manager Certificate with the live one. It stores in res the state
+// of the object and, if cert-manager has not issued it, the reason.
+func (o *Observer) observeIssuerCertificate(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	want := resource.IssuedCertificate(c, res.PKI)
 	if want == nil {
-		return o.formerCertificate(ctx, c, s)
+		return o.observeSurplusCertificate(ctx, c, res)
 	}
-	s.Wanted = append(s.Wanted, want)
-	certs := &s.Observation.Certificates
-	if len(certs.Sources) == 0 && o.Issued.known(want) {
+	res.Wanted = append(res.Wanted, want)
+	certs := &res.Observation.Certificates
+	if len(certs.Sources) == 0 && o.Issued.isCurrent(want) {
 		return nil
 	}
-	have, err := o.certificate(ctx, client.ObjectKeyFromObject(want))
+	have, err := o.getCertificate(ctx, client.ObjectKeyFromObject(want))
 	if meta.IsNoMatchError(err) {
-		certs.Sources = []state.Source{{Reason: reason.CertManagerMissing, Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster. Install cert-manager"}}
+		certs.Sources = []state.Source{{
+			Reason:  reason.CertManagerMissing,
+			Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster. Install cert-manager",
+		}}
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	object := compare(c, have, want)
-	s.Observation.Objects = append(s.Observation.Objects, object)
-	trouble := notIssued(c, have, object.State)
-	if trouble != nil {
+	object := compareObject(c, have, want)
+	res.Observation.Objects = append(res.Observation.Objects, object)
+	problem := diagnoseCertificate(c, have, object.State)
+	if problem != nil {
 		certs.Sources = slices.DeleteFunc(certs.Sources, func(t state.Source) bool {
-			return t.Reason == reason.SecretInvalid // the nearer cause takes its place
+			return t.Reason == reason.SecretInvalid // The Certificate's problem is the root cause and replaces this one.
 		})
-		certs.Sources = append(certs.Sources, *trouble)
+		certs.Sources = append(certs.Sources, *problem)
 	}
-	o.Issued.remember(want, object.State == state.ObjectCurrent && len(certs.Sources) == 0)
+	o.Issued.setCurrent(want, object.State == state.ObjectCurrent && len(certs.Sources) == 0)
 	return nil
 }
 
-// formerCertificate finds what cert-manager was asked for while there was an issuer.
-func (o *Observer) formerCertificate(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	if !pki.HadIssuer(s.Secrets) {
+// observeSurplusCertificate adds the Certificate to res as a surplus object after spec.tls.issuerRef was removed.
+func (o *Observer) observeSurplusCertificate(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	if !pki.HadIssuer(res.Secrets) {
 		return nil
 	}
-	have, err := o.certificate(ctx, secretName(c, pki.ServerSource))
+	have, err := o.getCertificate(ctx, secretName(c, pki.ServerSource))
 	if meta.IsNoMatchError(err) {
 		return nil
 	}
 	if have == nil {
 		return err
 	}
-	if stateName, _ := belonging(have, c); stateName == state.ObjectCurrent {
-		s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: state.ObjectSurplus})
+	if ownership, _ := checkOwnership(have, c); ownership == state.ObjectCurrent {
+		res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: state.ObjectSurplus})
 	}
 	return nil
 }
 
-// certificate is the live one of a name, or nil.
-func (o *Observer) certificate(ctx context.Context, name types.NamespacedName) (client.Object, error) {
+// getCertificate reads a Certificate from the API server. It returns nil if the Certificate does not exist.
+func (o *Observer) getCertificate(ctx context.Context, name types.NamespacedName) (client.Object, error) {
 	have := &unstructured.Unstructured{}
 	have.SetGroupVersionKind(resource.CertificateKind)
 	switch err := o.Live.Get(ctx, name, have); {
@@ -115,13 +119,13 @@ func (o *Observer) certificate(ctx context.Context, name types.NamespacedName) (
 	return have, nil
 }
 
-// notIssued says in cert-manager's own words why a Certificate is not Ready;
-// nil when it is, or is not there.
-func notIssued(c *v1alpha1.EtcdCluster, have client.Object, stateName state.ObjectState) *state.Source {
-	if stateName != state.ObjectCurrent && !stateName.Differs() {
+// diagnoseCertificate returns a problem that quotes why cert-manager has not made a Certificate Ready. It returns nil
+// if the Certificate is Ready, missing, or not owned by the cluster.
+func diagnoseCertificate(c *v1alpha1.EtcdCluster, have client.Object, objectState state.ObjectState) *state.Source {
+	if objectState != state.ObjectCurrent && !objectState.Differs() {
 		return nil
 	}
-	said := "cert-manager has not reported anything yet"
+	message := "cert-manager has not reported anything yet"
 	conditions, _, _ := unstructured.NestedSlice(have.(*unstructured.Unstructured).Object, "status", "conditions")
 	for _, entry := range conditions {
 		condition, _ := entry.(map[string]any)
@@ -131,10 +135,10 @@ func notIssued(c *v1alpha1.EtcdCluster, have client.Object, stateName state.Obje
 		if condition["status"] == "True" {
 			return nil
 		}
-		said = strings.TrimSuffix(fmt.Sprint(condition["message"]), ".")
+		message = strings.TrimSuffix(fmt.Sprint(condition["message"]), ".")
 	}
 	ref := c.Spec.TLS.IssuerRef
 	return &state.Source{Name: have.GetName(), Reason: reason.CertificateNotIssued, Message: fmt.Sprintf(
 		"Certificate %s is not Ready: %s. If this lasts, check that the %s %s of spec.tls.issuerRef exists and is Ready: kubectl describe certificate %s",
-		have.GetName(), said, ref.Kind, ref.Name, have.GetName())}
+		have.GetName(), message, ref.Kind, ref.Name, have.GetName())}
 }

@@ -20,15 +20,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// job reads one Job of an object, and what its pods tell. A Job of that name that is
-// not the object's own counts as running: nothing is started beside it.
-func (o *Observer) job(ctx context.Context, b client.Object, name string) (*batchv1.Job, backupplan.Job, error) {
+// observeJob returns the owner's Job, or nil, and the state derived from the Job and its pods. A Job with this name
+// and a different owner is reported as running, so that no second Job is started.
+func (o *Observer) observeJob(ctx context.Context, owner client.Object, name string) (*batchv1.Job, backupplan.Job, error) {
 	job := &batchv1.Job{}
-	if found, err := read(ctx, o.Cached, "Job", b.GetNamespace(), name, job); !found {
+	if found, err := getIfExists(ctx, o.Cached, "Job", owner.GetNamespace(), name, job); !found {
 		return nil, backupplan.Job{}, err
 	}
-	if !metav1.IsControlledBy(job, b) {
-		return nil, backupplan.Job{State: backupplan.JobRunning, Trouble: fmt.Sprintf("a Job %q exists that Quorate has not created; delete it if nobody needs it", name)}, nil
+	if !metav1.IsControlledBy(job, owner) {
+		return nil, backupplan.Job{State: backupplan.JobRunning, Trouble: fmt.Sprintf(
+			"a Job %q exists that Quorate has not created; delete it if nobody needs it", name)}, nil
 	}
 	out := backupplan.Job{Name: name, State: backupplan.JobRunning, Ending: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
 	for _, c := range job.Status.Conditions {
@@ -42,7 +43,7 @@ func (o *Observer) job(ctx context.Context, b client.Object, name string) (*batc
 			out.State, out.Cause = backupplan.JobFailed, c.Reason
 		}
 	}
-	if err := o.jobPods(ctx, job, &out); err != nil {
+	if err := o.observeJobPods(ctx, job, &out); err != nil {
 		return nil, backupplan.Job{}, err
 	}
 	if out.Result != nil {
@@ -51,74 +52,77 @@ func (o *Observer) job(ctx context.Context, b client.Object, name string) (*batc
 	return job, out, nil
 }
 
-// jobPods adds what a Job's pods tell. One that has ended well counts before the Job
-// says so, which takes it a second, unless another is still there to change something.
-func (o *Observer) jobPods(ctx context.Context, job *batchv1.Job, out *backupplan.Job) error {
+// observeJobPods stores the results and problems of a Job's pods in out. A successful pod completes the Job unless
+// another pod is still active. This saves the second that the Job controller takes to update the status.
+func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *backupplan.Job) error {
 	pods := &corev1.PodList{}
 	if err := o.Cached.List(ctx, pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name}); err != nil {
 		return fmt.Errorf("list the pods of Job %q: %w", job.Name, err)
 	}
 	slices.SortFunc(pods.Items, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	var well *corev1.Pod
-	busy, own, over := false, 0, pastDeadline(job, o.Now())
+	var succeededPod *corev1.Pod
+	hasActive, owned, deadlineExceeded := false, 0, isPastDeadline(job, o.Now())
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		if !metav1.IsControlledBy(pod, job) {
-			continue // of an earlier Job of this name
+			continue // The pod belongs to an earlier Job with this name.
 		}
-		own++
-		if r := result(pod); r != nil && (out.Result == nil || !wasStopped(pod, r, over)) {
+		owned++
+		if r := decodePodResult(pod); r != nil && (out.Result == nil || !wasInterrupted(pod, r, deadlineExceeded)) {
 			out.Result = r
 		}
 		switch phase := pod.Status.Phase; {
-		case succeeded(pod):
-			well = pod
-		case phase == corev1.PodRunning || phase == corev1.PodPending: // one that saves in an init container is Pending meanwhile
-			if pod.DeletionTimestamp != nil && over {
-				continue // its node does not answer, and its process has ended itself
+		case hasPodSucceeded(pod):
+			succeededPod = pod
+		case phase == corev1.PodRunning || phase == corev1.PodPending: // A pod is Pending while its init container saves the snapshot.
+			if pod.DeletionTimestamp != nil && deadlineExceeded {
+				continue // The node is unresponsive, and the process has exited at its own deadline.
 			}
-			busy = true
+			hasActive = true
 			var err error
-			if out.Trouble, err = o.jobTrouble(ctx, pod); err != nil {
+			if out.Trouble, err = o.diagnoseJobPod(ctx, pod); err != nil {
 				return err
 			}
 		}
 	}
-	if well != nil {
-		out.Result = result(well)
+	if succeededPod != nil {
+		out.Result = decodePodResult(succeededPod)
 	}
-	return o.conclude(ctx, job, out, pastPods{own, well != nil, busy, over})
+	return o.inferJobState(ctx, job, out, jobPodSummary{owned, succeededPod != nil, hasActive, deadlineExceeded})
 }
 
-// succeeded reports whether all containers of a pod have ended well. Its phase says so a second later.
-func succeeded(pod *corev1.Pod) bool {
-	all := pod.Status.ContainerStatuses
-	return pod.Status.Phase == corev1.PodSucceeded || len(all) > 0 && !slices.ContainsFunc(all, func(c corev1.ContainerStatus) bool {
+// hasPodSucceeded reports whether all containers of a pod exited with code 0. The pod phase shows this about a second
+// later.
+func hasPodSucceeded(pod *corev1.Pod) bool {
+	statuses := pod.Status.ContainerStatuses
+	return pod.Status.Phase == corev1.PodSucceeded || len(statuses) > 0 && !slices.ContainsFunc(statuses, func(c corev1.ContainerStatus) bool {
 		return c.State.Terminated == nil || c.State.Terminated.ExitCode != 0
 	})
 }
 
-// wasStopped reports whether a pod failed only because its Job's time was over: an earlier one knows the cause.
-func wasStopped(pod *corev1.Pod, r *backupformat.Result, over bool) bool {
-	return r.Reason == backupformat.Interrupted && (over || pod.DeletionTimestamp != nil)
+// wasInterrupted reports whether a pod failed only because of the Job's deadline or its own deletion. An earlier pod
+// then has the real cause.
+func wasInterrupted(pod *corev1.Pod, r *backupformat.Result, deadlineExceeded bool) bool {
+	return r.Reason == backupformat.Interrupted && (deadlineExceeded || pod.DeletionTimestamp != nil)
 }
 
-// pastPods is what there is of a Job's pods.
-type pastPods struct {
-	own              int
-	well, busy, over bool
+// jobPodSummary summarizes the pods that a Job owns.
+type jobPodSummary struct {
+	count                                     int
+	hasSucceeded, hasActive, deadlineExceeded bool
 }
 
-// conclude says what a Job has come to before Kubernetes does, or why it has no pods.
-func (o *Observer) conclude(ctx context.Context, job *batchv1.Job, out *backupplan.Job, p pastPods) error {
+// inferJobState sets out.State if the pods show the outcome before the Job status does. If the Job has no pods, it
+// stores the cause in out.
+func (o *Observer) inferJobState(ctx context.Context, job *batchv1.Job, out *backupplan.Job, pods jobPodSummary) error {
 	switch running := out.State == backupplan.JobRunning; {
-	case p.well && !p.busy && running:
+	case pods.hasSucceeded && !pods.hasActive && running:
 		out.State = backupplan.JobSucceeded
-	case p.own > 0 && !p.busy && running && p.over: // Kubernetes says so once all pods are gone
+	case pods.count > 0 && !pods.hasActive && running && pods.deadlineExceeded: // Kubernetes reports this only after all pods are gone.
 		out.State, out.Cause = backupplan.JobFailed, batchv1.JobReasonDeadlineExceeded
-	case p.own == 0 && out.State != backupplan.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= patience:
+	case pods.count == 0 && out.State != backupplan.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= diagnosisDelay:
 		var err error
-		out.Trouble, err = o.warning(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
+		out.Trouble, err = o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
 		if classify.APIError(out.Trouble).Cause == state.CauseQuotaExceeded {
 			out.Trouble = strings.TrimSuffix(out.Trouble, ".") + ". Raise the namespace's ResourceQuota"
 		}
@@ -127,65 +131,67 @@ func (o *Observer) conclude(ctx context.Context, job *batchv1.Job, out *backuppl
 	return nil
 }
 
-// pastDeadline reports whether a Job's pods have had all their time. Their processes keep to it too.
-func pastDeadline(job *batchv1.Job, now time.Time) bool {
+// isPastDeadline reports whether a Job's active deadline passed more than a minute ago. The processes in its pods
+// enforce the deadline too.
+func isPastDeadline(job *batchv1.Job, now time.Time) bool {
 	limit := job.Spec.ActiveDeadlineSeconds
 	return limit != nil && job.Status.StartTime != nil && now.After(job.Status.StartTime.Add(time.Duration(*limit)*time.Second+time.Minute))
 }
 
-// missingClaim matches the scheduler's words for a PVC that does not exist.
-var missingClaim = regexp.MustCompile(`persistentvolumeclaim ("[^"]+") not found`)
+// missingPVCPattern matches the scheduler's message for a PVC that does not exist.
+var missingPVCPattern = regexp.MustCompile(`persistentvolumeclaim ("[^"]+") not found`)
 
-// jobTrouble says why a pod of a Job does not run, or does not end.
-func (o *Observer) jobTrouble(ctx context.Context, pod *corev1.Pod) (string, error) {
+// diagnoseJobPod returns why a Job's pod does not start or does not terminate, or "" if no cause is known.
+func (o *Observer) diagnoseJobPod(ctx context.Context, pod *corev1.Pod) (string, error) {
 	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if w := status.State.Waiting; w != nil && w.Reason != "PodInitializing" && w.Reason != "ContainerCreating" {
 			return strings.TrimSuffix(fmt.Sprintf("container %s: %s: %s", status.Name, w.Reason, w.Message), ": "), nil
 		}
 	}
-	if message := unschedulable(pod); message != "" {
-		if claim := missingClaim.FindStringSubmatch(message); claim != nil {
-			return fmt.Sprintf("it needs the PVC %s, which does not exist", claim[1]), nil
+	if message := unschedulableMessage(pod); message != "" {
+		if match := missingPVCPattern.FindStringSubmatch(message); match != nil {
+			return fmt.Sprintf("it needs the PVC %s, which does not exist", match[1]), nil
 		}
 		return "it cannot be scheduled: " + message, nil
 	}
-	if pod.Spec.NodeName == "" || resource.Available(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < patience {
+	if pod.Spec.NodeName == "" || resource.Available(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
 		return "", nil
 	}
-	switch lost, err := o.lostNode(ctx, pod); {
+	switch nodeProblem, err := o.diagnoseNode(ctx, pod); {
 	case err != nil:
 		return "", err
-	case lost != nil:
-		return lost.Message, nil
+	case nodeProblem != nil:
+		return nodeProblem.Message, nil
 	case pod.DeletionTimestamp != nil && !o.Now().Before(pod.DeletionTimestamp.Time):
 		return fmt.Sprintf("pod %q is being deleted, and its node %q does not confirm that it has stopped", pod.Name, pod.Spec.NodeName), nil
 	case pod.Status.Phase == corev1.PodRunning || pod.DeletionTimestamp != nil:
 		return "", nil
 	}
-	return o.warning(ctx, pod, "Pod", setUpFailed)
+	return o.findLastEventMessage(ctx, pod, "Pod", isSetupFailure)
 }
 
-// lookedThrough is what a Job says that has looked through a store.
-const lookedThrough = "list"
+// storeCheckCommand is the command name in the result of a store check Job.
+const storeCheckCommand = "list"
 
-// result is what a pod's containers have told: the first that failed, otherwise the
-// last.
-func result(pod *corev1.Pod) *backupformat.Result {
-	var told *backupformat.Result
+// decodePodResult decodes the termination messages of a pod. It returns the result of the first failed container, or
+// else the last result, or nil.
+func decodePodResult(pod *corev1.Pod) *backupformat.Result {
+	var last *backupformat.Result
 	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		end := status.State.Terminated
-		if end == nil {
+		terminated := status.State.Terminated
+		if terminated == nil {
 			continue
 		}
-		r, err := backupformat.DecodeResult([]byte(end.Message))
+		r, err := backupformat.DecodeResult([]byte(terminated.Message))
 		switch {
-		case end.ExitCode != 0 && err != nil:
-			return &backupformat.Result{Message: fmt.Sprintf("container %s ended with code %d (%s) and left no message; its node may have failed, or it ran out of memory: then raise job.resources", status.Name, end.ExitCode, end.Reason)}
-		case end.ExitCode != 0:
+		case terminated.ExitCode != 0 && err != nil:
+			return &backupformat.Result{Message: fmt.Sprintf("container %s ended with code %d (%s) and left no message; "+
+				"its node may have failed, or it ran out of memory: then raise job.resources", status.Name, terminated.ExitCode, terminated.Reason)}
+		case terminated.ExitCode != 0:
 			return &r
-		case err == nil && (r.Manifest != nil || r.Plain != nil || r.Command == lookedThrough):
-			told = &r
+		case err == nil && (r.Manifest != nil || r.Plain != nil || r.Command == storeCheckCommand):
+			last = &r
 		}
 	}
-	return told
+	return last
 }

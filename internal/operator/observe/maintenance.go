@@ -10,21 +10,22 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// What spec.maintenance.defragmentation is where it says nothing.
+// Defaults for spec.maintenance.defragmentation.
 const (
-	defaultFreePercent = 45
-	defaultMinFree     = 100 << 20
-	defaultMaxPause    = 30 * time.Second
-	// window is how long after a moment of the schedule a defragmentation may begin.
-	window = time.Hour
+	defaultFreePercent  = 45
+	defaultMinFreeBytes = 100 << 20
+	defaultMaxPause     = 30 * time.Second
+	// defragmentationWindow is how long after a scheduled time a defragmentation may start.
+	defragmentationWindow = time.Hour
 )
 
-// defragmentation is what the spec asks for at this moment.
-func defragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defragmentation {
+// desiredDefragmentation returns the defragmentation settings with defaults applied, and whether the schedule allows
+// one now.
+func desiredDefragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defragmentation {
 	spec := c.Spec.Maintenance.Defragmentation
 	d := state.Defragmentation{
 		Now: !spec.Disabled, FreePercent: int64(ptr.Deref(spec.FreePercent, defaultFreePercent)),
-		MinFree: defaultMinFree, MaxPause: duration(spec.MaxPause, defaultMaxPause).Seconds(),
+		MinFree: defaultMinFreeBytes, MaxPause: durationOrDefault(spec.MaxPause, defaultMaxPause).Seconds(),
 	}
 	if spec.MinFree != nil {
 		d.MinFree = spec.MinFree.Value()
@@ -37,6 +38,6 @@ func defragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defragmentati
 		d.Now, d.Malformed = false, err.Error()
 		return d
 	}
-	d.Now = !slots.Next(now.Add(-window)).After(now)
+	d.Now = !slots.Next(now.Add(-defragmentationWindow)).After(now)
 	return d
 }

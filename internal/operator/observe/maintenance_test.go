@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// A schedule opens for an hour; one that cannot be read, or never comes true,
-// never does, and says so.
+// TestDefragmentationByTheClock verifies that a schedule allows defragmentation for one hour, and that a schedule that
+// is malformed or never matches is reported and allows none.
 func TestDefragmentationByTheClock(t *testing.T) {
 	t.Parallel()
-	at := func(clock string) time.Time {
+	parseClock := func(clock string) time.Time {
 		now, err := time.Parse(time.RFC3339, "2026-11-28T"+clock+"+02:00")
 		must(t, err)
 		return now
@@ -23,24 +23,24 @@ func TestDefragmentationByTheClock(t *testing.T) {
 	}{
 		{"", "12:00:00", false, true},
 		{"", "12:00:00", true, false},
-		{"30 2 * * *", "04:29:59", false, false}, // two hours ahead of UTC
+		{"30 2 * * *", "04:29:59", false, false}, // The clock is two hours ahead of UTC.
 		{"30 2 * * *", "04:30:00", false, true},
 		{"30 2 * * *", "05:29:59", false, true},
 		{"30 2 * * *", "05:30:00", false, false},
 		{"30 2 * * *", "04:45:00", true, false},
-		{"30 2 * * 6", "04:45:00", false, true}, // a Saturday
+		{"30 2 * * 6", "04:45:00", false, true}, // The date is a Saturday.
 		{"30 2 * * 0", "04:45:00", false, false},
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Schedule: c.schedule, Disabled: c.disabled}
-		if got := defragmentation(cluster, at(c.clock)); got.Now != c.want || got.Malformed != "" {
+		if got := desiredDefragmentation(cluster, parseClock(c.clock)); got.Now != c.want || got.Malformed != "" {
 			t.Errorf("%q at %s, disabled %t: %+v", c.schedule, c.clock, c.disabled, got)
 		}
 	}
-	for schedule, malformed := range map[string]string{"0 5-3 * * *": "beyond end of range", "0 0 30 2 *": "it never comes true"} {
+	for schedule, wantError := range map[string]string{"0 5-3 * * *": "beyond end of range", "0 0 30 2 *": "it never comes true"} {
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Spec.Maintenance.Defragmentation.Schedule = schedule
-		if got := defragmentation(cluster, at("12:00:00")); got.Now || !strings.Contains(got.Malformed, malformed) {
+		if got := desiredDefragmentation(cluster, parseClock("12:00:00")); got.Now || !strings.Contains(got.Malformed, wantError) {
 			t.Errorf("%q: %+v", schedule, got)
 		}
 	}

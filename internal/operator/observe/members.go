@@ -19,170 +19,168 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// maxOrdinal bounds how many members are looked at, whatever pods and claims
-// with our labels somebody may have made.
+// maxOrdinal limits the number of observed members, because users can create any number of pods and PVCs with the
+// cluster's labels.
 const maxOrdinal = 31
 
-// members reads pods and claims by label and joins them by ordinal.
-func (o *Observer) members(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	live := s.live(c)
+// observeMembers reads the cluster's pods and PVCs into res, and adds an entry for each ordinal to res.Observation.Members.
+func (o *Observer) observeMembers(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	sts := res.ownedStatefulSet(c)
 	selector := []client.ListOption{client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))}
-	pods, claims := &corev1.PodList{}, &corev1.PersistentVolumeClaimList{}
+	pods, pvcs := &corev1.PodList{}, &corev1.PersistentVolumeClaimList{}
 	if err := o.Cached.List(ctx, pods, selector...); err != nil {
 		return fmt.Errorf("list pods of %s: %w", c.Name, err)
 	}
-	if err := o.Cached.List(ctx, claims, selector...); err != nil {
+	if err := o.Cached.List(ctx, pvcs, selector...); err != nil {
 		return fmt.Errorf("list claims of %s: %w", c.Name, err)
 	}
-	s.Pods, s.formerPods = map[etcd.MemberName]*corev1.Pod{}, map[string]*corev1.Pod{}
-	s.Claims = map[etcd.MemberName]*corev1.PersistentVolumeClaim{}
+	res.Pods, res.leftoverPods = map[etcd.MemberName]*corev1.Pod{}, map[string]*corev1.Pod{}
+	res.Claims = map[etcd.MemberName]*corev1.PersistentVolumeClaim{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		n, ok := ordinal(pod.Name, c.Name+"-")
-		if ok && accepted(pod, live) {
-			s.Pods[memberName(c, n)] = pod
+		n, ok := parseOrdinal(pod.Name, c.Name+"-")
+		if ok && isMemberPod(pod, sts) {
+			res.Pods[memberName(c, n)] = pod
 		}
-		if ok && ofFormerSet(pod, live) {
-			s.formerPods[pod.Name] = pod
+		if ok && isLeftoverPod(pod, sts) {
+			res.leftoverPods[pod.Name] = pod
 		}
 	}
-	s.Restored = c.Status.Restored
-	s.Observation.OwnerRefsToRemove.Recorded = c.Status.VolumesOwned && len(resource.RetainedOwners(c)) == 0
-	for i := range claims.Items {
-		s.belongings(c, &claims.Items[i])
-		if n, ok := ordinal(claims.Items[i].Name, resource.ClaimName(resource.Epoch(c), etcd.PodName(c.Name+"-"))); ok {
-			s.Claims[memberName(c, n)] = &claims.Items[i]
+	res.Restored = c.Status.Restored
+	res.Observation.OwnerRefsToRemove.Recorded = c.Status.VolumesOwned && len(resource.RetainedOwners(c)) == 0
+	for i := range pvcs.Items {
+		res.observePVCMetadata(c, &pvcs.Items[i])
+		if n, ok := parseOrdinal(pvcs.Items[i].Name, resource.ClaimName(resource.Epoch(c), etcd.PodName(c.Name+"-"))); ok {
+			res.Claims[memberName(c, n)] = &pvcs.Items[i]
 		} else {
-			s.former(c, &claims.Items[i], o.Now())
+			res.observeOtherEpochPVC(c, &pvcs.Items[i], o.Now())
 		}
 	}
-	s.Observation.Pods = state.NoStatefulSet
-	if live != nil {
-		s.Observation.Pods = replicasOf(live)
-		s.Observation.StaleEpoch = !resource.OfEpoch(c, live)
+	res.Observation.Pods = state.NoStatefulSet
+	if sts != nil {
+		res.Observation.Pods = replicasOf(sts)
+		res.Observation.StaleEpoch = !resource.OfEpoch(c, sts)
 	}
-	if err := o.unlabelledClaims(ctx, c, s); err != nil {
+	if err := o.observeUnlabelledPVCs(ctx, c, res); err != nil {
 		return err
 	}
-	if err := o.unlabelledPods(ctx, c, live, s); err != nil {
+	if err := o.observeUnlabelledPods(ctx, c, sts, res); err != nil {
 		return err
 	}
-	for n := range memberCount(c, s) {
-		s.Observation.Members = append(s.Observation.Members, member(c, live, n, s))
+	for n := range countOrdinals(c, res) {
+		res.Observation.Members = append(res.Observation.Members, newMember(c, sts, n, res))
 	}
 	return nil
 }
 
-// belongings notes which restores a claim remembers, and whether it would go with an
-// EtcdCluster that it is to outlive.
-func (s *Result) belongings(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim) {
-	for _, key := range resource.RestoredOn(claim.Annotations) {
-		if !slices.Contains(s.Restored, key) {
-			s.Restored = resource.Remember(s.Restored, key)
+// observePVCMetadata adds to res the restores that are recorded in a PVC's annotations. It also lists the PVC in
+// OwnerRefsToRemove if the PVC must outlive the EtcdCluster but is owned by it.
+func (res *Result) observePVCMetadata(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) {
+	for _, key := range resource.RestoredOn(pvc.Annotations) {
+		if !slices.Contains(res.Restored, key) {
+			res.Restored = resource.Remember(res.Restored, key)
 		}
 	}
-	owned := slices.ContainsFunc(claim.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == c.UID })
-	if owned && len(resource.RetainedOwners(c)) == 0 && claim.DeletionTimestamp == nil {
-		s.Observation.OwnerRefsToRemove.Claims = append(s.Observation.OwnerRefsToRemove.Claims, claim.Name)
+	owned := slices.ContainsFunc(pvc.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == c.UID })
+	if owned && len(resource.RetainedOwners(c)) == 0 && pvc.DeletionTimestamp == nil {
+		res.Observation.OwnerRefsToRemove.Claims = append(res.Observation.OwnerRefsToRemove.Claims, pvc.Name)
 	}
 }
 
-// unlabelledClaims reads by name the claims that the list by label does not
-// show: a pod uses its claim whatever labels that bears, so a claim counts as
-// gone only when there is none of its name.
-func (o *Observer) unlabelledClaims(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	for n := range memberCount(c, s) {
+// observeUnlabelledPVCs reads by name the PVCs that the label selector missed, and adds them to res.PVCs. A pod mounts
+// its PVC regardless of labels, so a PVC counts as missing only if no PVC has its name.
+func (o *Observer) observeUnlabelledPVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	for n := range countOrdinals(c, res) {
 		name := memberName(c, n)
-		if s.Claims[name] != nil {
+		if res.Claims[name] != nil {
 			continue
 		}
-		claim := &corev1.PersistentVolumeClaim{}
+		pvc := &corev1.PersistentVolumeClaim{}
 		key := client.ObjectKey{Namespace: c.Namespace, Name: resource.ClaimName(resource.Epoch(c), etcd.PodName(name))}
-		found, err := o.get(ctx, key, claim)
+		found, err := o.getCachedOrLive(ctx, key, pvc)
 		if err != nil {
 			return err
 		}
 		if found {
-			s.Claims[name] = claim
-			s.belongings(c, claim)
+			res.Claims[name] = pvc
+			res.observePVCMetadata(c, pvc)
 		}
 	}
 	return nil
 }
 
-// unlabelledPods reads by name the pods of a formed cluster that the list by label does not
-// show. One without its labels runs on, and keeps its name from any other.
-func (o *Observer) unlabelledPods(ctx context.Context, c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, s *Result) error {
-	if c.Status.ClusterID == "" || live == nil {
+// observeUnlabelledPods reads by name the pods of a formed cluster that the label selector missed, and adds them to
+// res.Pods. A pod that has lost its labels keeps running and still occupies its name.
+func (o *Observer) observeUnlabelledPods(ctx context.Context, c *v1alpha1.EtcdCluster, sts *appsv1.StatefulSet, res *Result) error {
+	if c.Status.ClusterID == "" || sts == nil {
 		return nil
 	}
-	for n := range min(replicasOf(live), maxOrdinal+1) {
-		if s.Pods[memberName(c, n)] != nil {
+	for n := range min(replicasOf(sts), maxOrdinal+1) {
+		if res.Pods[memberName(c, n)] != nil {
 			continue
 		}
 		pod := &corev1.Pod{}
-		found, err := o.get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: string(memberName(c, n))}, pod)
+		found, err := o.getCachedOrLive(ctx, client.ObjectKey{Namespace: c.Namespace, Name: string(memberName(c, n))}, pod)
 		if err != nil {
 			return err
 		}
-		if found && !resource.Labelled(pod) && pod.Annotations[resource.AnnotationConfigHash] != "" && accepted(pod, live) {
-			s.Pods[memberName(c, n)] = pod
+		if found && !resource.Labelled(pod) && pod.Annotations[resource.AnnotationConfigHash] != "" && isMemberPod(pod, sts) {
+			res.Pods[memberName(c, n)] = pod
 		}
 	}
 	return nil
 }
 
-// accepted reports whether a pod is one of the live StatefulSet's, or of none
-// while it is made anew around its running pods.
-func accepted(pod *corev1.Pod, live *appsv1.StatefulSet) bool {
-	return live == nil || metav1.GetControllerOf(pod) == nil || metav1.IsControlledBy(pod, live)
+// isMemberPod reports whether a pod belongs to the live StatefulSet. Orphaned pods count too, because they keep
+// running while the StatefulSet is recreated.
+func isMemberPod(pod *corev1.Pod, sts *appsv1.StatefulSet) bool {
+	return sts == nil || metav1.GetControllerOf(pod) == nil || metav1.IsControlledBy(pod, sts)
 }
 
-func replicasOf(set *appsv1.StatefulSet) int { return int(ptr.Deref(set.Spec.Replicas, 1)) }
+func replicasOf(sts *appsv1.StatefulSet) int { return int(ptr.Deref(sts.Spec.Replicas, 1)) }
 
-// memberCount is how many ordinals exist or shall exist: those of the
-// StatefulSet, of the bootstrap, of any pod or claim and, unless the cluster was
-// bootstrapped with another size and is not formed yet, of the spec.
-func memberCount(c *v1alpha1.EtcdCluster, s *Result) int {
-	count := max(0, s.Observation.Pods)
+// countOrdinals returns the number of ordinals that exist or should exist. It covers the StatefulSet, the bootstrap
+// record, and all pods and PVCs. It also covers spec.replicas, except during a bootstrap, which keeps its own size.
+func countOrdinals(c *v1alpha1.EtcdCluster, res *Result) int {
+	count := max(0, res.Observation.Pods)
 	if bootstrap := c.Status.Bootstrap; bootstrap != nil {
 		for _, m := range bootstrap.Members {
-			count = max(count, after(m.Name, c.Name+"-"))
+			count = max(count, countOrdinalsThrough(m.Name, c.Name+"-"))
 		}
 	}
 	if c.Status.Bootstrap == nil || c.Status.ClusterID != "" {
 		count = max(count, int(c.Spec.Replicas))
 	}
-	for name := range s.Pods {
-		count = max(count, after(string(name), c.Name+"-"))
+	for name := range res.Pods {
+		count = max(count, countOrdinalsThrough(string(name), c.Name+"-"))
 	}
-	for name := range s.Claims {
-		count = max(count, after(string(name), c.Name+"-"))
+	for name := range res.Claims {
+		count = max(count, countOrdinalsThrough(string(name), c.Name+"-"))
 	}
 	return count
 }
 
-// after is the number of ordinals up to that of a name.
-func after(name, prefix string) int {
-	n, ok := ordinal(name, prefix)
+// countOrdinalsThrough returns the ordinal in name plus one, or 0 if name has no valid ordinal.
+func countOrdinalsThrough(name, prefix string) int {
+	n, ok := parseOrdinal(name, prefix)
 	if !ok {
 		return 0
 	}
 	return n + 1
 }
 
-// addListed adds the members that only the member list knows.
-func (s *Result) addListed(c *v1alpha1.EtcdCluster) {
-	for n := len(s.Observation.Members); n < listed(c, s.Observation.Etcd.Members); n++ {
-		m := member(c, nil, n, s)
-		m.AgentFailure.Message = noAddress
-		s.Observation.Members = append(s.Observation.Members, m)
+// addListedMembers adds the members that appear only in the etcd member list to res.Observation.Members.
+func (res *Result) addListedMembers(c *v1alpha1.EtcdCluster) {
+	for n := len(res.Observation.Members); n < countListedOrdinals(c, res.Observation.Etcd.Members); n++ {
+		m := newMember(c, nil, n, res)
+		m.AgentFailure.Message = noAddressMessage
+		res.Observation.Members = append(res.Observation.Members, m)
 	}
 }
 
-// listed is the number of ordinals up to the last whose peer URL the member
-// list shows.
-func listed(c *v1alpha1.EtcdCluster, list etcd.Members) int {
+// countListedOrdinals returns one more than the highest ordinal whose peer URL is in the member list, or 0 if there is
+// none.
+func countListedOrdinals(c *v1alpha1.EtcdCluster, list etcd.Members) int {
 	for n := maxOrdinal; n >= 0; n-- {
 		if _, ok := list.ByPeerURL(resource.PeerURL(c, resource.PodName(c.Name, n))); ok {
 			return n + 1
@@ -195,8 +193,8 @@ func memberName(c *v1alpha1.EtcdCluster, n int) etcd.MemberName {
 	return etcd.MemberName(resource.PodName(c.Name, n))
 }
 
-// ordinal reads the number behind a prefix.
-func ordinal(name, prefix string) (int, bool) {
+// parseOrdinal parses the number after prefix. It rejects leading zeros and numbers above maxOrdinal.
+func parseOrdinal(name, prefix string) (int, bool) {
 	digits, ok := strings.CutPrefix(name, prefix)
 	if !ok || digits == "" || len(digits) > 1 && digits[0] == '0' {
 		return 0, false
@@ -205,13 +203,13 @@ func ordinal(name, prefix string) (int, bool) {
 	return n, err == nil && n >= 0 && n <= maxOrdinal
 }
 
-func member(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet, n int, s *Result) state.Member {
+func newMember(c *v1alpha1.EtcdCluster, sts *appsv1.StatefulSet, n int, res *Result) state.Member {
 	name := memberName(c, n)
 	m := state.Member{Name: name, Pod: state.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
-	if pod := s.Pods[name]; pod != nil {
+	if pod := res.Pods[name]; pod != nil {
 		m.Pod, m.Node, m.PodCreated = podState(pod), pod.Spec.NodeName, pod.CreationTimestamp.Unix()
 		m.Ready = m.Pod == state.PodRunning && resource.Available(pod)
-		m.Outdated = live != nil && (outdated(pod, live) || m.Pod == state.PodPending && ofOldRevision(pod, live))
+		m.Outdated = sts != nil && (isPodOutdated(pod, sts) || m.Pod == state.PodPending && hasOldRevision(pod, sts))
 	}
 	return m
 }
@@ -220,16 +218,16 @@ func podState(pod *corev1.Pod) state.PodState {
 	switch {
 	case pod.DeletionTimestamp != nil:
 		return state.PodTerminating
-	case pod.Status.Phase == corev1.PodRunning && memberStarted(pod):
+	case pod.Status.Phase == corev1.PodRunning && hasMemberStarted(pod):
 		return state.PodRunning
 	default:
 		return state.PodPending
 	}
 }
 
-// memberStarted reports whether the member container ever ran in this pod: a
-// container that crashed did run, one whose image cannot be pulled did not.
-func memberStarted(pod *corev1.Pod) bool {
+// hasMemberStarted reports whether the member container ever ran in this pod. That is true after a crash, and false if
+// the image cannot be pulled.
+func hasMemberStarted(pod *corev1.Pod) bool {
 	for _, status := range pod.Status.ContainerStatuses {
 		if status.Name == resource.ContainerName {
 			return status.State.Running != nil || status.State.Terminated != nil || status.LastTerminationState.Terminated != nil
@@ -238,19 +236,18 @@ func memberStarted(pod *corev1.Pod) bool {
 	return false
 }
 
-// outdated reports whether a pod follows other inputs than the StatefulSet's
-// template: our own hash of them, and the image.
-func outdated(pod *corev1.Pod, live *appsv1.StatefulSet) bool {
-	template := live.Spec.Template
+// isPodOutdated reports whether a pod's configuration hash or image differs from the StatefulSet's template.
+func isPodOutdated(pod *corev1.Pod, sts *appsv1.StatefulSet) bool {
+	template := sts.Spec.Template
 	if pod.Annotations[resource.AnnotationConfigHash] != template.Annotations[resource.AnnotationConfigHash] {
 		return true
 	}
 	return pod.Annotations[resource.AnnotationImage] != template.Annotations[resource.AnnotationImage]
 }
 
-// ofOldRevision reports whether the StatefulSet would make the pod another way by now. One that runs need not
-// restart for it; one that does not start may have been made wrongly.
-func ofOldRevision(pod *corev1.Pod, live *appsv1.StatefulSet) bool {
-	is, now := pod.Labels[appsv1.ControllerRevisionHashLabelKey], live.Status.UpdateRevision
-	return is != "" && now != "" && is != now && live.Status.ObservedGeneration == live.Generation
+// hasOldRevision reports whether a pod was created from an older revision of the StatefulSet. That is no reason to
+// restart a running pod, but it may be why a pending pod does not start.
+func hasOldRevision(pod *corev1.Pod, sts *appsv1.StatefulSet) bool {
+	podRevision, updateRevision := pod.Labels[appsv1.ControllerRevisionHashLabelKey], sts.Status.UpdateRevision
+	return podRevision != "" && updateRevision != "" && podRevision != updateRevision && sts.Status.ObservedGeneration == sts.Generation
 }

@@ -13,17 +13,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// belonging says whether a live object is this cluster's: its controller is
-// this very EtcdCluster, by UID. One of a former EtcdCluster of this name is
-// about to be collected; anything else is somebody else's.
-func belonging(have client.Object, c *v1alpha1.EtcdCluster) (state.ObjectState, string) {
-	owner := metav1.GetControllerOf(have)
+// checkOwnership returns ObjectCurrent if this EtcdCluster, identified by UID, controls the object. Otherwise it
+// returns another state and a detail for messages. An object of an earlier EtcdCluster with the same name is about to
+// be garbage-collected, so it is not a name conflict.
+func checkOwnership(obj client.Object, c *v1alpha1.EtcdCluster) (state.ObjectState, string) {
+	owner := metav1.GetControllerOf(obj)
 	switch {
-	case owner == nil && resource.Orphan(have, c):
+	case owner == nil && resource.Orphan(obj, c):
 		return state.ObjectOrphaned, ""
 	case owner == nil:
 		return state.ObjectTaken, "somebody else has created it"
-	case owner.UID == c.UID && have.GetDeletionTimestamp() != nil:
+	case owner.UID == c.UID && obj.GetDeletionTimestamp() != nil:
 		return state.ObjectLeaving, "it is being deleted"
 	case owner.UID == c.UID:
 		return state.ObjectCurrent, ""
@@ -34,14 +34,14 @@ func belonging(have client.Object, c *v1alpha1.EtcdCluster) (state.ObjectState, 
 	}
 }
 
-// secretState is belonging for Secrets. The authorities follow the volumes, so
-// they may have no owner: then type and labels say whose they are.
-func secretState(c *v1alpha1.EtcdCluster, kind pki.Kind, secret *corev1.Secret) (state.ObjectState, string) {
+// checkSecretOwnership is checkOwnership for Secrets. CA Secrets are retained with the volumes, so they may have no
+// owner. Their labels then identify the cluster.
+func checkSecretOwnership(c *v1alpha1.EtcdCluster, kind pki.Kind, secret *corev1.Secret) (state.ObjectState, string) {
 	if secret.DeletionTimestamp != nil {
 		return state.ObjectLeaving, "it is being deleted"
 	}
 	if kind.IsCA() && metav1.GetControllerOf(secret) == nil && resource.HasLabels(secret, resource.Labels(c.Name)) {
 		return state.ObjectCurrent, ""
 	}
-	return belonging(secret, c)
+	return checkOwnership(secret, c)
 }

@@ -15,51 +15,51 @@ import (
 )
 
 const (
-	// nodesAge is how old a list of nodes may be: it says only whether there are enough, and how large.
-	nodesAge = 5 * time.Minute
-	// nodesPage is how many are read at once.
-	nodesPage = 100
-	// nodesMost is how many are read at most: Kubernetes is made for as many.
-	nodesMost = 5000
+	// nodeCacheTTL can be long, because the list only shows whether there are enough nodes and how large they are.
+	nodeCacheTTL = 5 * time.Minute
+	nodePageSize = 100
+	// maxNodes limits how many nodes are read. It is the largest cluster size that Kubernetes supports.
+	maxNodes = 5000
 )
 
-// Nodes are those of Kubernetes, as they were a while ago: as many of them as were needed.
-type Nodes struct {
-	mu   sync.Mutex
-	at   time.Time
-	list []corev1.Node
-	next string // where the list continues
-	all  bool   // it has no more
-	fail bool   // the others cannot be read
+// NodeCache caches the Kubernetes nodes for five minutes, and reads only as many pages as its callers need. The zero
+// value is ready to use, and it is safe for concurrent use.
+type Nodes /*=>NodeCache*/ struct {
+	mu            sync.Mutex
+	listedAt      time.Time
+	nodes         []corev1.Node
+	continueToken string
+	complete      bool // The last page was read.
+	listFailed    bool // The remaining pages could not be read.
 }
 
-// nodes counts the nodes that may have members of a cluster, but not more than it has members; zero
-// where that is not known. Nothing waits for it: who may not list nodes has none.
-func (o *Observer) nodes(ctx context.Context, c *v1alpha1.EtcdCluster) int {
+// countEligibleNodes returns how many nodes can run a member, up to spec.replicas. It returns 0 if the number is
+// unknown, so a missing permission to list nodes does not block the reconcile.
+func (o *Observer) countEligibleNodes(ctx context.Context, c *v1alpha1.EtcdCluster) int {
 	if o.Nodes == nil || c.Spec.Replicas < 2 {
 		return 0
 	}
-	count, _ := o.Nodes.count(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.Fits(c, node) })
+	count, _ := o.Nodes.countMatching(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.Fits(c, node) })
 	return count
 }
 
-// exceedsNodes reports whether every node is known to be too small for a member.
-func (o *Observer) exceedsNodes(ctx context.Context, requests corev1.ResourceList) bool {
+// exceedsAllNodes reports whether every node is known to be too small for the requests.
+func (o *Observer) exceedsAllNodes(ctx context.Context, requests corev1.ResourceList) bool {
 	if o.Nodes == nil {
 		return false
 	}
-	count, known := o.Nodes.count(ctx, o.Live, o.Now(), 1, func(node *corev1.Node) bool { return admission.LargeEnough(node, requests) })
+	count, known := o.Nodes.countMatching(ctx, o.Live, o.Now(), 1, func(node *corev1.Node) bool { return admission.LargeEnough(node, requests) })
 	return known && count == 0
 }
 
-// count reads on until enough nodes fit. Fewer are an answer only where all nodes were read. No lock is held
-// while fits runs: a tenant's affinity decides how long that takes.
-func (n *Nodes) count(ctx context.Context, live client.Reader, now time.Time, enough int, fits func(*corev1.Node) bool) (_ int, known bool) {
-	for count, seen := 0, 0; ; {
-		nodes, all := n.after(ctx, live, now, seen)
+// countMatching counts the nodes that fit, and stops at limit. A lower count is known only if all nodes were read. The
+// lock is not held while fits runs, because a tenant's affinity rules determine how long that takes.
+func (n *Nodes) countMatching(ctx context.Context, live client.Reader, now time.Time, limit int, fits func(*corev1.Node) bool) (_ int, known bool) {
+	for count, offset := 0, 0; ; {
+		nodes, complete := n.listFrom(ctx, live, now, offset)
 		switch {
-		case len(nodes) == 0 && all:
-			return count, seen > 0
+		case len(nodes) == 0 && complete:
+			return count, offset > 0
 		case len(nodes) == 0:
 			return 0, false
 		}
@@ -67,39 +67,39 @@ func (n *Nodes) count(ctx context.Context, live client.Reader, now time.Time, en
 			if fits(&nodes[i]) {
 				count++
 			}
-			if count == enough {
+			if count == limit {
 				return count, true
 			}
 		}
-		seen += len(nodes)
+		offset += len(nodes)
 	}
 }
 
-// after returns the nodes that follow those seen, and whether the list is complete.
-func (n *Nodes) after(ctx context.Context, live client.Reader, now time.Time, seen int) (nodes []corev1.Node, all bool) {
+// listFrom returns the nodes from offset on, and whether the list is complete. It reads more pages if necessary.
+func (n *Nodes) listFrom(ctx context.Context, live client.Reader, now time.Time, offset int) (nodes []corev1.Node, complete bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if now.Sub(n.at) >= nodesAge {
-		n.at, n.list, n.next, n.all, n.fail = now, nil, "", false, false
+	if now.Sub(n.listedAt) >= nodeCacheTTL {
+		n.listedAt, n.nodes, n.continueToken, n.complete, n.listFailed = now, nil, "", false, false
 	}
-	for len(n.list) <= seen && len(n.list) < nodesMost && !n.all && !n.fail {
-		n.read(ctx, live)
+	for len(n.nodes) <= offset && len(n.nodes) < maxNodes && !n.complete && !n.listFailed {
+		n.readNextPage(ctx, live)
 	}
-	return n.list[min(seen, len(n.list)):], n.all
+	return n.nodes[min(offset, len(n.nodes)):], n.complete
 }
 
-// read adds the next page.
-func (n *Nodes) read(ctx context.Context, live client.Reader) {
+// readNextPage appends the next page to the cache. The caller must hold n.mu.
+func (n *Nodes) readNextPage(ctx context.Context, live client.Reader) {
 	page := &corev1.NodeList{}
-	if err := live.List(ctx, page, client.Limit(nodesPage), client.Continue(n.next)); err != nil {
-		n.fail = true
+	if err := live.List(ctx, page, client.Limit(nodePageSize), client.Continue(n.continueToken)); err != nil {
+		n.listFailed = true
 		return
 	}
-	for _, node := range page.Items { // of each only what is asked for
-		n.list = append(n.list, corev1.Node{
+	for _, node := range page.Items { // Cache only the fields that callers use.
+		n.nodes = append(n.nodes, corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: node.Name, Labels: node.Labels}, Spec: corev1.NodeSpec{Taints: node.Spec.Taints},
 			Status: corev1.NodeStatus{Allocatable: node.Status.Allocatable},
 		})
 	}
-	n.next, n.all = page.Continue, page.Continue == ""
+	n.continueToken, n.complete = page.Continue, page.Continue == ""
 }

@@ -17,187 +17,189 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// objects compares each object that the cluster shall have with the live one.
-func (o *Observer) objects(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	present := s.present(s.live(c))
-	present.Nodes = o.nodes(ctx, c)
-	rendered := o.Renderer.Render(c, present)
-	s.Wanted = rendered.Objects
-	s.Observation.ClaimTemplateDiff = rendered.StaleClaims
-	s.Next, s.volumeSize = rendered.Next, rendered.VolumeSize
-	s.Observation.Template = state.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
-	s.differ(rendered.Pods)
-	for _, want := range s.Wanted {
-		object, err := o.object(ctx, c, want, s)
+// observeObjects renders the desired objects into res.DesiredObjects, compares each with the live object, and stores
+// the differences in res.Observation.
+func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	input := res.buildRenderInput(res.ownedStatefulSet(c))
+	input.Nodes = o.countEligibleNodes(ctx, c)
+	rendered := o.Renderer.Render(c, input)
+	res.Wanted = rendered.Objects
+	res.Observation.ClaimTemplateDiff = rendered.StaleClaims
+	res.Next, res.volumeSize = rendered.Next, rendered.VolumeSize
+	res.Observation.Template = state.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
+	res.setPodDifferences(rendered.Pods)
+	for _, want := range res.Wanted {
+		object, err := o.observeObject(ctx, c, want, res)
 		if err != nil {
 			return err
 		}
-		s.Observation.Objects = append(s.Observation.Objects, object)
+		res.Observation.Objects = append(res.Observation.Objects, object)
 	}
-	if err := o.validation(ctx, c, s); err != nil {
+	if err := o.observeValidation(ctx, c, res); err != nil {
 		return err
 	}
-	return o.surplus(ctx, c, rendered.Surplus, s)
+	return o.observeSurplusObjects(ctx, c, rendered.Surplus, res)
 }
 
-func (o *Observer) comparing() client.Reader {
-	if o.compared != nil {
-		return o.compared
+// cacheReader returns the informer cache, even for a confirming observer.
+func (o *Observer) cacheReader() client.Reader {
+	if o.originalCache != nil {
+		return o.originalCache
 	}
 	return o.Cached
 }
 
-// surplus reports objects of the cluster that shall not be there. The cache
-// shows all that bear our labels: what it does not show is not asked for at
-// each pass.
-func (o *Observer) surplus(ctx context.Context, c *v1alpha1.EtcdCluster, surplus []client.Object, s *Result) error {
+// observeSurplusObjects adds to res the objects that the cluster owns but should not have. It reads only the cache,
+// which has all objects with the operator's labels, so an absent object costs no request.
+func (o *Observer) observeSurplusObjects(ctx context.Context, c *v1alpha1.EtcdCluster, surplus []client.Object, res *Result) error {
 	for _, unwanted := range surplus {
 		have := resource.EmptyLike(unwanted)
-		if err := o.comparing().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
+		if err := o.cacheReader().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read %T %s: %w", have, unwanted.GetName(), err)
 		} else if err != nil {
 			continue
 		}
-		if stateName, _ := belonging(have, c); stateName == state.ObjectCurrent {
-			s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectSurplus})
+		if ownership, _ := checkOwnership(have, c); ownership == state.ObjectCurrent {
+			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectSurplus})
 		}
 	}
 	return nil
 }
 
-// present is what there is of the cluster already, for the renderer.
-func (s *Result) present(live *appsv1.StatefulSet) resource.Present {
+// buildRenderInput describes the current state of the cluster for the renderer.
+func (res *Result) buildRenderInput(sts *appsv1.StatefulSet) resource.Present {
 	p := resource.Present{
-		StatefulSet: live,
-		FormerPods:  slices.Collect(maps.Keys(s.formerPods)),
-		Formed:      s.Observation.WasFormed(),
-		Replicas:    s.pods(),
-		Voters:      s.voters(),
-		Removed:     s.removed(),
+		StatefulSet: sts,
+		FormerPods:  slices.Collect(maps.Keys(res.leftoverPods)),
+		Formed:      res.Observation.WasFormed(),
+		Replicas:    res.initialReplicas(),
+		Voters:      res.countVoters(),
+		Removed:     res.countRemovedPods(),
 	}
-	p.Smallest, p.SmallestRequest = s.smallestVolume()
-	for _, m := range s.Observation.Members {
-		if pod := s.Pods[m.Name]; pod != nil {
+	p.Smallest, p.SmallestRequest = res.smallestVolume()
+	for _, m := range res.Observation.Members {
+		if pod := res.Pods[m.Name]; pod != nil {
 			p.Pods = append(p.Pods, pod)
 		}
 	}
 	return p
 }
 
-// differ notes how each of the present pods differs from the spec, in their order.
-func (s *Result) differ(found []resource.PodDifference) {
-	for i := range s.Observation.Members {
-		if m := &s.Observation.Members[i]; s.Pods[m.Name] != nil {
-			m.RestartChanges, m.InPlaceChanges, m.Adjusting = found[0].Stale, found[0].Adjust, found[0].Adjusting
-			found = found[1:]
+// setPodDifferences stores in each member how its pod differs from the spec. diffs has one entry for each existing
+// pod, in member order.
+func (res *Result) setPodDifferences(diffs []resource.PodDifference) {
+	for i := range res.Observation.Members {
+		if m := &res.Observation.Members[i]; res.Pods[m.Name] != nil {
+			m.RestartChanges, m.InPlaceChanges, m.Adjusting = diffs[0].Stale, diffs[0].Adjust, diffs[0].Adjusting
+			diffs = diffs[1:]
 		}
 	}
 }
 
 // smallestVolume returns the smallest capacity and the smallest request among the PVCs that hold a member.
-func (s *Result) smallestVolume() (capacity, request *quantity.Quantity) {
-	for _, m := range s.Observation.Members {
+func (res *Result) smallestVolume() (capacity, request *quantity.Quantity) {
+	for _, m := range res.Observation.Members {
 		if m.Claim != nil && m.Claim.Formed != 0 {
-			live := s.Claims[m.Name]
-			capacity, request = minStorage(capacity, live.Status.Capacity), minStorage(request, live.Spec.Resources.Requests)
+			pvc := res.Claims[m.Name]
+			capacity, request = minStorage(capacity, pvc.Status.Capacity), minStorage(request, pvc.Spec.Resources.Requests)
 		}
 	}
 	return capacity, request
 }
 
-func minStorage(least *quantity.Quantity, resources corev1.ResourceList) *quantity.Quantity {
-	if size, ok := resources[corev1.ResourceStorage]; ok && (least == nil || size.Cmp(*least) < 0) {
+func minStorage(smallest *quantity.Quantity, resources corev1.ResourceList) *quantity.Quantity {
+	if size, ok := resources[corev1.ResourceStorage]; ok && (smallest == nil || size.Cmp(*smallest) < 0) {
 		return &size
 	}
-	return least
+	return smallest
 }
 
-// hibernates reports whether all pods may stop. Until then the cluster is looked after as ever.
-func (s *Result) hibernates() bool {
-	return s.Desired.Hibernated && !s.Observation.KeepsDeletedClaims()
+// shouldHibernate reports whether hibernation is requested and all pods may stop. Until then the cluster is reconciled
+// as usual.
+func (res *Result) shouldHibernate() bool {
+	return res.Desired.Hibernated && !res.Observation.KeepsDeletedClaims()
 }
 
-// pods is how many pods a StatefulSet shall run that is made anew. A formed
-// cluster has those that hold a member, whatever the spec says: the planner
-// changes their number, one by one.
-func (s *Result) pods() int {
-	if s.hibernates() {
+// initialReplicas returns the replica count for a new or recreated StatefulSet. For a formed cluster it covers the
+// existing members and ignores the spec, because the planner scales one member at a time.
+func (res *Result) initialReplicas() int {
+	if res.shouldHibernate() {
 		return 0
 	}
-	if !s.Observation.WasFormed() {
-		if bootstrap := s.Observation.Record.Bootstrap; bootstrap != nil {
+	if !res.Observation.WasFormed() {
+		if bootstrap := res.Observation.Record.Bootstrap; bootstrap != nil {
 			return len(bootstrap.Members)
 		}
-		return s.Desired.Replicas
+		return res.Desired.Replicas
 	}
-	for i := len(s.Observation.Members) - 1; i >= 0; i-- {
-		m := s.Observation.Members[i]
-		_, listed := s.Observation.Etcd.Members.ByPeerURL(m.PeerURL)
+	for i := len(res.Observation.Members) - 1; i >= 0; i-- {
+		m := res.Observation.Members[i]
+		_, listed := res.Observation.Etcd.Members.ByPeerURL(m.PeerURL)
 		if m.Pod != state.PodAbsent || m.Claim != nil && m.Claim.Formed != 0 || listed {
 			return i + 1
 		}
 	}
-	return s.Desired.Replicas
+	return res.Desired.Replicas
 }
 
-// voters is how many voters the cluster has, or is about to have: by its own word, otherwise as
-// many as there are volumes of members, or pods. A learner that runs counts, so that the budget rises
-// before it votes.
-func (s *Result) voters() int {
-	if all := s.Observation.Etcd; all.QuorumReadOK {
-		coming := slices.ContainsFunc(s.Observation.Members, func(m state.Member) bool {
-			entry, listed := all.Members.ByPeerURL(m.PeerURL)
+// countVoters returns the number of voters in the member list. Without a quorum it falls back to the number of member
+// PVCs, and then of pods. A running learner counts as a voter, so that the PodDisruptionBudget is raised before its
+// promotion.
+func (res *Result) countVoters() int {
+	if view := res.Observation.Etcd; view.QuorumReadOK {
+		hasRunningLearner := slices.ContainsFunc(res.Observation.Members, func(m state.Member) bool {
+			entry, listed := view.Members.ByPeerURL(m.PeerURL)
 			return listed && entry.IsLearner && m.Agent != nil && m.Agent.Etcd != nil
 		})
-		if coming {
-			return len(all.Members.Voters()) + 1
+		if hasRunningLearner {
+			return len(view.Members.Voters()) + 1
 		}
-		return len(all.Members.Voters())
+		return len(view.Members.Voters())
 	}
-	if formed := s.Observation.FormedClaims(); formed > 0 {
+	if formed := res.Observation.FormedClaims(); formed > 0 {
 		return formed
 	}
-	return max(0, s.Observation.Pods)
+	return max(0, res.Observation.Pods)
 }
 
-// removed counts the pods that are ready and whose members the cluster does not list.
-func (s *Result) removed() (n int) {
-	for _, m := range s.Observation.Members {
-		if _, listed := s.Observation.Etcd.Members.ByPeerURL(m.PeerURL); s.Observation.Etcd.QuorumReadOK && m.Ready && !listed {
+// countRemovedPods counts the ready pods whose members are not in the member list.
+func (res *Result) countRemovedPods() (n int) {
+	for _, m := range res.Observation.Members {
+		if _, listed := res.Observation.Etcd.Members.ByPeerURL(m.PeerURL); res.Observation.Etcd.QuorumReadOK && m.Ready && !listed {
 			n++
 		}
 	}
 	return n
 }
 
-func (o *Observer) object(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, s *Result) (state.Object, error) {
-	have, err := o.counterpart(ctx, want, s)
+func (o *Observer) observeObject(ctx context.Context, c *v1alpha1.EtcdCluster, want client.Object, res *Result) (state.Object, error) {
+	have, err := o.getExistingObject(ctx, want, res)
 	if err != nil {
 		return state.Object{}, err
 	}
-	object := compare(c, have, want)
-	if set, ok := have.(*appsv1.StatefulSet); ok && object.State == state.ObjectCurrent {
-		if object.Detail, err = o.foreign(ctx, set, want.(*appsv1.StatefulSet)); object.Detail != "" {
+	object := compareObject(c, have, want)
+	if sts, ok := have.(*appsv1.StatefulSet); ok && object.State == state.ObjectCurrent {
+		if object.Detail, err = o.describeForeignFields(ctx, sts, want.(*appsv1.StatefulSet)); object.Detail != "" {
 			object.State = state.ObjectDrifted
 		}
 	}
 	return object, err
 }
 
-// compare says how a live object, or nil for none, stands to what it shall be.
-func compare(c *v1alpha1.EtcdCluster, have, want client.Object) state.Object {
+// compareObject compares a live object with the desired one. have is nil if the object does not exist.
+func compareObject(c *v1alpha1.EtcdCluster, have, want client.Object) state.Object {
 	name := want.GetName()
 	object := state.Object{Kind: kindOf(want), Name: name, State: state.ObjectMissing, ForClients: name == resource.ClientService(c.Name)}
 	if have == nil {
 		return object
 	}
-	if object.State, object.Detail = belonging(have, c); object.State != state.ObjectCurrent {
+	if object.State, object.Detail = checkOwnership(have, c); object.State != state.ObjectCurrent {
 		return object
 	}
-	const hash = v1alpha1.AnnotationAppliedHash
+	const hashAnnotation = v1alpha1.AnnotationAppliedHash
 	switch drift := resource.Drift(have, want); {
 	case drift == "":
-	case have.GetAnnotations()[hash] != want.GetAnnotations()[hash]:
+	case have.GetAnnotations()[hashAnnotation] != want.GetAnnotations()[hashAnnotation]:
 		object.State = state.ObjectOutdated
 	default:
 		object.State, object.Detail = state.ObjectDrifted, drift
@@ -207,9 +209,10 @@ func compare(c *v1alpha1.EtcdCluster, have, want client.Object) state.Object {
 
 func kindOf(o client.Object) string { return o.GetObjectKind().GroupVersionKind().Kind }
 
-// foreign says what somebody has added to the pods of a StatefulSet: a container of theirs can keep a member
-// from starting. Only the API server knows who it was.
-func (o *Observer) foreign(ctx context.Context, have, want *appsv1.StatefulSet) (string, error) {
+// describeForeignFields names a field that another client added to the pod template, or returns "". An added
+// container, for example, can keep a member from starting. The StatefulSet is read from the API server, because the
+// cache does not show which client set a field.
+func (o *Observer) describeForeignFields(ctx context.Context, have, want *appsv1.StatefulSet) (string, error) {
 	if len(resource.Foreign(have, want)) == 0 {
 		return "", nil
 	}
@@ -223,16 +226,16 @@ func (o *Observer) foreign(ctx context.Context, have, want *appsv1.StatefulSet) 
 	return "", nil
 }
 
-// counterpart is the live object of the same name, or nil.
-func (o *Observer) counterpart(ctx context.Context, want client.Object, s *Result) (client.Object, error) {
+// getExistingObject returns the live object with the kind and name of want, or nil.
+func (o *Observer) getExistingObject(ctx context.Context, want client.Object, res *Result) (client.Object, error) {
 	if _, ok := want.(*appsv1.StatefulSet); ok {
-		if s.set == nil {
+		if res.statefulSet == nil {
 			return nil, nil
 		}
-		return s.set, nil
+		return res.statefulSet, nil
 	}
 	have := resource.EmptyLike(want)
-	found, err := o.look(ctx, o.comparing(), true, client.ObjectKeyFromObject(want), have)
+	found, err := o.getWithFallback(ctx, o.cacheReader(), true, client.ObjectKeyFromObject(want), have)
 	if err != nil || !found {
 		return nil, err
 	}

@@ -28,140 +28,141 @@ import (
 
 // Observer reads everything that a decision about one cluster depends on.
 type Observer struct {
-	// Cached is the label-restricted cache, Live the API server itself.
+	// Cached reads from the informer cache, which is restricted by label. Live reads from the API server.
 	Cached, Live client.Reader
-	Secrets      *Secrets
+	Secrets      *SecretCache
 	Agents       *memberclient.Pool
 	Etcd         *etcdclient.Pool
-	// DryRun is only sent dry runs; nil sends none.
+	// DryRun receives only dry-run requests. If it is nil, admission is not checked.
 	DryRun client.Writer
-	// Issued remembers the Certificates that were in order; nil remembers none.
-	Issued *Issued
-	// Renderer says what objects a cluster shall have.
+	// Certificates caches which cert-manager Certificates are Ready. If it is nil, they are read on every observation.
+	Issued/*=>Certificates*/ *CertificateCache
+	// Renderer builds the desired objects of a cluster.
 	Renderer resource.Renderer
-	// Domains are the cluster domains that certificates shall cover.
+	// Domains are the cluster DNS domains that certificates must cover.
 	Domains []string
-	// Cordoned finds the nodes that are cordoned, and may find others; nil where
-	// nodes may not be watched.
-	Cordoned client.Reader
-	// Nodes remembers how many nodes there are; nil remembers none, and none is counted.
+	// CordonedNodes reads the cordoned nodes, and may return other nodes too. It is nil if the operator may not watch
+	// nodes.
+	Cordoned/*=>CordonedNodes*/ client.Reader
+	// Nodes caches the node list. If it is nil, the number and size of nodes are treated as unknown.
 	Nodes *Nodes
-	// Self is this operator, "namespace/name".
+	// Self identifies this operator as "namespace/name".
 	Self string
 	Now  func() time.Time
-	// CompareEvery is how often the keys of all members are compared; zero: only when
-	// etcd is compacted.
-	CompareEvery time.Duration
-	// compared is where objects are read from that are only compared with what
-	// they shall be; nil for Cached.
-	compared client.Reader
+	// KeyComparisonInterval is how often the key hashes of all members are compared. If it is zero, they are compared
+	// only when etcd is compacted.
+	CompareEvery/*=>KeyComparisonInterval*/ time.Duration
+	// originalCache is the informer cache of a confirming observer, whose Cached field reads from the API server. It
+	// is nil in other observers.
+	originalCache client.Reader
 }
 
-// Confirming returns an observer that takes the API server's own word for all
-// that a membership rests on: the spec, the record, pods, claims, endpoints, the members'
-// certificates and the StatefulSet. What is merely compared with what it shall be still comes from
-// the cache: a Service that is behind only makes another decision, or none.
-func (o *Observer) Confirming() *Observer {
+// WithLiveReads returns a confirming observer: a copy that bypasses the cache for all inputs of a membership decision.
+// These are the spec, the record, pods, PVCs, endpoints, the members' certificates and the StatefulSet.
+//
+// Objects that are only checked for drift still come from the cache. A stale Service can only lead to a different
+// decision, or to none.
+func (o *Observer) Confirming /*=>WithLiveReads*/ () *Observer {
 	confirming := *o
-	confirming.Cached, confirming.compared = o.Live, o.Cached
+	confirming.Cached, confirming.originalCache = o.Live, o.Cached
 	return &confirming
 }
 
-func (o *Observer) confirms() bool { return o.compared != nil }
+func (o *Observer) isConfirming() bool { return o.originalCache != nil }
 
-// Forget lets go of all that is kept of a cluster which is gone, or another
-// operator's: connections to its members, and the Secrets of its namespace.
+// Forget closes the connections to a cluster's members and evicts the cached Secrets of its namespace. Call it when
+// the cluster was deleted or belongs to another operator.
 func (o *Observer) Forget(cluster types.NamespacedName) {
 	o.Agents.Drop(cluster.String())
 	o.Etcd.Drop(cluster.String())
-	o.Secrets.forgetAll(cluster.Namespace)
+	o.Secrets.forgetNamespace(cluster.Namespace)
 }
 
-// Result is one observation and what acting on it needs.
+// Result is the observation of one cluster, with the objects and clients needed to act on it.
 type Result struct {
 	Desired     state.Desired
 	Observation state.Observation
-	// Agents says how each member's agent is reached.
+	// Agents has the address and TLS settings of each member's agent.
 	Agents map[etcd.MemberName]memberclient.Agent
-	// Pods and Claims are the live objects by member.
-	Pods   map[etcd.MemberName]*corev1.Pod
-	Claims map[etcd.MemberName]*corev1.PersistentVolumeClaim
-	// Wanted are the objects that the cluster shall have.
-	Wanted []client.Object
-	// Next is the StatefulSet that follows the spec; nil when the live one does.
-	Next *appsv1.StatefulSet
-	// From is the backup to begin with; nil when there is none, or it is not known.
-	From *resource.RestoreFrom
-	// Restore is the EtcdRestore of the observation's Request; nil for none.
+	// Pods and PVCs are the live objects of each member.
+	Pods map[etcd.MemberName]*corev1.Pod
+	Claims/*=>PVCs*/ map[etcd.MemberName]*corev1.PersistentVolumeClaim
+	// DesiredObjects are the objects that the cluster should have.
+	Wanted/*=>DesiredObjects*/ []client.Object
+	// NextStatefulSet is the StatefulSet that matches the spec. It is nil if the live one already matches.
+	Next/*=>NextStatefulSet*/ *appsv1.StatefulSet
+	// RestoreFrom is the location of the backup to restore. It is nil if there is none, or it cannot be resolved.
+	From/*=>RestoreFrom*/ *resource.RestoreFrom
+	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
 	Restore *v1alpha1.EtcdRestore
-	// Restores are all of the cluster, oldest first.
+	// Restores are all EtcdRestores of the cluster, oldest first.
 	Restores []v1alpha1.EtcdRestore
-	// Restored are the keys of the EtcdRestores that were carried out.
-	Restored []string
-	// Secrets is what the cluster's Secrets hold, PKI its plan for them.
+	// RestoredKeys identify the EtcdRestores that were already performed.
+	Restored/*=>RestoredKeys*/ []string
+	// Secrets is the content of the cluster's Secrets. PKI describes the certificates that they should contain.
 	Secrets map[pki.Kind]pki.Content
 	PKI     pki.Plan
-	// Etcd asks the cluster again; nil when no member was there to answer.
+	// Etcd is a client for the cluster. It is nil if no member was running.
 	Etcd etcdclient.Changer
-	// Backups is how the cluster's backups are.
+	// Backups is the health of the cluster's backups.
 	Backups series.Health
-	// set is the StatefulSet of the cluster's name, whoever owns it; nil when
-	// there is none.
-	set *appsv1.StatefulSet
+	// observeStatefulSet is the StatefulSet with the cluster's name, regardless of its owner, or nil.
+	statefulSet *appsv1.StatefulSet
 	// volumeSize is the size for a new member's volume.
 	volumeSize *quantity.Quantity
-	// formerPods are those of an earlier StatefulSet that are yet to go.
-	formerPods map[string]*corev1.Pod
-	// Expires is until when former volumes are kept, the first of them; zero: none is.
-	Expires time.Time
-	// NextCheck is when certificates want to be looked at again; zero: never.
+	// leftoverPods are the pods of an earlier StatefulSet that still exist, by name.
+	leftoverPods map[string]*corev1.Pod
+	// NextPVCExpiry is the earliest time at which the retention of a PVC from another epoch ends. It is zero if none
+	// is retained.
+	Expires/*=>NextPVCExpiry*/ time.Time
+	// NextCheck is when the certificates must be assessed again. Zero means never.
 	NextCheck time.Time
 }
 
 // Observe reads one cluster. An error means that Kubernetes could not be read;
 // members that cannot be reached are part of the observation.
 func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*Result, error) {
-	s := &Result{
-		Desired: desired(cluster, o.Now()),
+	res := &Result{
+		Desired: buildDesired(cluster, o.Now()),
 		Observation: state.Observation{
 			Deleting: cluster.DeletionTimestamp != nil,
 			Self:     o.Self,
-			Record:   record(cluster),
+			Record:   readRecord(cluster),
 		},
 	}
-	s.Desired.CompareEvery = o.CompareEvery.Seconds()
-	if s.Observation.Deleting || s.Observation.IsOwnedByOther(s.Desired.Operator) {
-		return s, nil // none of our business: nothing more is read
+	res.Desired.CompareEvery = o.CompareEvery.Seconds()
+	if res.Observation.Deleting || res.Observation.IsOwnedByOther(res.Desired.Operator) {
+		return res, nil // This operator does not act on the cluster, so nothing more is read.
 	}
-	// Each step may use what those before it have found.
+	// Each step stores its findings in res, and may use those of earlier steps.
 	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Result) error{
-		o.backupHealth, o.statefulSet, o.members, o.certificates, o.ask, o.clients, o.claims,
-		o.objects, o.issued, o.request, o.unlabelledEpochs, o.origin, o.skippedRestore,
+		o.observeBackupHealth, o.observeStatefulSet, o.observeMembers, o.observeCertificates, o.observeAgents, o.observeClientRouting, o.observePVCs,
+		o.observeObjects, o.observeIssuerCertificate, o.observeRestores, o.observeUnlabelledEpochs, o.observeBootstrapSource, o.observeSkippedRestore,
 	} {
-		if err := step(ctx, cluster, s); err != nil {
+		if err := step(ctx, cluster, res); err != nil {
 			return nil, err
 		}
 	}
-	s.trusts()
-	s.unused(cluster)
-	s.lostLong(cluster, o.Now())
-	s.waking(cluster, o.Now())
-	if err := o.admission(ctx, cluster, s); err != nil {
+	res.observeTrust()
+	res.observeUnusedPVCs(cluster)
+	res.observeQuorumLossTimeout(cluster, o.Now())
+	res.observeWaking(cluster, o.Now())
+	if err := o.observeAdmission(ctx, cluster, res); err != nil {
 		return nil, err
 	}
-	if err := o.troubles(ctx, s.live(cluster), s); err != nil {
+	if err := o.observePodProblems(ctx, res.ownedStatefulSet(cluster), res); err != nil {
 		return nil, err
 	}
-	if err := o.cordons(ctx, s); err != nil {
+	if err := o.observeCordons(ctx, res); err != nil {
 		return nil, err
 	}
-	return s, o.evidence(ctx, s)
+	return res, o.observeLossEvidence(ctx, res)
 }
 
-// desired extracts what decisions depend on.
-func desired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
+// buildDesired extracts the planner's inputs from the spec and the annotations.
+func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	d := state.Desired{
-		Defragmentation:  defragmentation(c, now),
+		Defragmentation:  desiredDefragmentation(c, now),
 		CompactOnNoSpace: c.Spec.Maintenance.CompactOnNoSpace,
 		SurvivorWanted:   c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,
 
@@ -176,7 +177,7 @@ func desired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		Approved:     strings.TrimSpace(c.Annotations[v1alpha1.AnnotationApprove]),
 		TLSDisabled:  c.Spec.TLS.Disabled,
 		Hibernated:   c.Spec.Hibernated,
-		Replace:      memberID(c.Annotations[v1alpha1.AnnotationReplace]),
+		Replace:      parseMemberID(c.Annotations[v1alpha1.AnnotationReplace]),
 		StorageClass: ptr.Deref(c.Spec.Storage.StorageClassName, ""),
 	}
 	if d.Replace == 0 {
@@ -185,14 +186,14 @@ func desired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	if size := c.Spec.Storage.Size; size != nil {
 		d.StorageSize, d.NewVolumeQuota = size.Value(), resource.QuotaBackendBytes(c.Spec)
 	}
-	if b := c.Spec.Bootstrap; b != nil && resource.Epoch(c) == 1 { // later volumes have the data of an EtcdRestore
+	if b := c.Spec.Bootstrap; b != nil && resource.Epoch(c) == 1 { // The data of later epochs comes from an EtcdRestore.
 		d.OriginUnchecked = resource.OriginUnchecked(b.Restore)
 	}
 	return d
 }
 
-// memberID parses what a person or we ourselves wrote; zero when it is none.
-func memberID(s string) etcd.MemberID {
+// parseMemberID parses a member ID from an annotation or a status field. It returns 0 if the text is not a valid ID.
+func parseMemberID(s string) etcd.MemberID {
 	var id etcd.MemberID
 	if err := id.UnmarshalText([]byte(strings.TrimSpace(s))); err != nil {
 		return 0
@@ -200,9 +201,9 @@ func memberID(s string) etcd.MemberID {
 	return id
 }
 
-// clusterID parses an ID. One that cannot be read was written by nobody we
-// know; it still means "formed", and can match no volume.
-func clusterID(s string) etcd.ClusterID {
+// parseClusterID parses a cluster ID, and returns 0 for "". For malformed text it returns an ID that matches no
+// volume, so that the cluster still counts as formed.
+func parseClusterID(s string) etcd.ClusterID {
 	if s == "" {
 		return 0
 	}
@@ -213,47 +214,48 @@ func clusterID(s string) etcd.ClusterID {
 	return id
 }
 
-// statefulSet reads the StatefulSet of the cluster's name, once for the whole
-// observation: one that is made anew must not be there for one part of it and
-// missing for another.
-func (o *Observer) statefulSet(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	set := &appsv1.StatefulSet{}
-	found, err := o.get(ctx, client.ObjectKeyFromObject(c), set)
+// observeStatefulSet reads the StatefulSet with the cluster's name into res.observeStatefulSet. It is read only once, so that
+// all steps see the same state while it is being recreated.
+func (o *Observer) observeStatefulSet(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	sts := &appsv1.StatefulSet{}
+	found, err := o.getCachedOrLive(ctx, client.ObjectKeyFromObject(c), sts)
 	if found {
-		s.set = set
+		res.statefulSet = sts
 	}
 	return err
 }
 
-// live is the cluster's own StatefulSet, or nil. One of another owner counts
-// as none: it is reported among the objects.
-func (s *Result) live(c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
-	if s.set == nil || !metav1.IsControlledBy(s.set, c) {
+// ownedStatefulSet returns the StatefulSet if the cluster controls it, and nil otherwise. observeObjects reports one
+// that has a different owner.
+func (res *Result) ownedStatefulSet(c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
+	if res.statefulSet == nil || !metav1.IsControlledBy(res.statefulSet, c) {
 		return nil
 	}
-	return s.set
+	return res.statefulSet
 }
 
-// get reads through the cache, and from the API server what the cache does not
-// show: it is restricted by label, and late. A confirming observer has no cache.
-func (o *Observer) get(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error) {
-	return o.look(ctx, o.Cached, !o.confirms(), key, into)
+// getCachedOrLive reads an object into obj and reports whether it exists. On a cache miss it asks the API server,
+// because the cache is restricted by label and may be stale. A confirming observer asks only the API server.
+func (o *Observer) getCachedOrLive(ctx context.Context, key client.ObjectKey, obj client.Object) (bool, error) {
+	return o.getWithFallback(ctx, o.Cached, !o.isConfirming(), key, obj)
 }
 
-func (o *Observer) look(ctx context.Context, from client.Reader, cached bool, key client.ObjectKey, into client.Object) (bool, error) {
-	err := from.Get(ctx, key, into)
-	if apierrors.IsNotFound(err) && cached {
-		err = o.Live.Get(ctx, key, into)
+// getWithFallback reads an object into obj and reports whether it exists. If reader misses and retryLive is set, it
+// asks the API server.
+func (o *Observer) getWithFallback(ctx context.Context, reader client.Reader, retryLive bool, key client.ObjectKey, obj client.Object) (bool, error) {
+	err := reader.Get(ctx, key, obj)
+	if apierrors.IsNotFound(err) && retryLive {
+		err = o.Live.Get(ctx, key, obj)
 	}
 	if client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("read %T %s: %w", into, key, err)
+		return false, fmt.Errorf("read %T %s: %w", obj, key, err)
 	}
 	return err == nil, nil
 }
 
-// read reports whether there is an object of that name. An error calls it by its kind.
-func read(ctx context.Context, from client.Reader, kind, namespace, name string, into client.Object) (bool, error) {
-	err := from.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into)
+// getIfExists reads an object into obj and reports whether it exists. kind is used only in the error message.
+func getIfExists(ctx context.Context, reader client.Reader, kind, namespace, name string, obj client.Object) (bool, error) {
+	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, obj)
 	if client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("read %s %q: %w", kind, name, err)
 	}

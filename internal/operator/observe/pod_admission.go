@@ -14,101 +14,105 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// admission finds out whether the API server would refuse a member's next pod. It asks only while members may have to stop.
-func (o *Observer) admission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	seen := &s.Observation
-	changes := slices.ContainsFunc(seen.Members, func(m state.Member) bool { return m.RestartChanges != "" || m.InPlaceChanges.Any() })
-	r := seen.RestoreRequest
-	restores := r != nil && !r.Survivor && (seen.Record.Restore == nil || seen.Record.Restore.UID != r.UID)
-	replaced := slices.IndexFunc(seen.Members, func(m state.Member) bool {
-		entry, listed := seen.Etcd.Members.ByPeerURL(m.PeerURL)
-		return listed && entry.ID == s.Desired.Replace && m.Runs()
+// observeAdmission checks whether the API server would reject a member's next pod, and stores the result in
+// res.Observation. It sends requests only while a pod update, a restore or a replacement may stop members.
+func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	obs := &res.Observation
+	hasPodChanges := slices.ContainsFunc(obs.Members, func(m state.Member) bool { return m.RestartChanges != "" || m.InPlaceChanges.Any() })
+	request := obs.RestoreRequest
+	restorePending := request != nil && !request.Survivor && (obs.Record.Restore == nil || obs.Record.Restore.UID != request.UID)
+	replacedIndex := slices.IndexFunc(obs.Members, func(m state.Member) bool {
+		entry, listed := obs.Etcd.Members.ByPeerURL(m.PeerURL)
+		return listed && entry.ID == res.Desired.Replace && m.Runs()
 	})
-	if o.DryRun == nil || len(s.Wanted) == 0 || !changes && !restores && replaced < 0 {
+	if o.DryRun == nil || len(res.Wanted) == 0 || !hasPodChanges && !restorePending && replacedIndex < 0 {
 		return nil
 	}
-	set := s.nextSet()
-	forecast, err := o.forecast(ctx, set, s)
+	sts := res.desiredStatefulSet()
+	forecast, err := o.observePodAdmission(ctx, sts, res)
 	switch {
-	case err != nil || !restores && replaced < 0:
+	case err != nil || !restorePending && replacedIndex < 0:
 		return err
-	case !restores:
-		return o.replacementAdmission(ctx, c, s, s.Claims[seen.Members[replaced].Name], &forecast)
+	case !restorePending:
+		return o.observeReplacementAdmission(ctx, c, res, res.Claims[obs.Members[replacedIndex].Name], &forecast)
 	}
-	if v := o.checker().CheckStatefulSet(ctx, set); v.Outcome == admission.Rejected {
-		r.StatefulSetRejected = v.Why
+	if v := o.newAdmissionChecker().CheckStatefulSet(ctx, sts); v.Outcome == admission.Rejected {
+		request.StatefulSetRejected = v.Why
 	} else {
-		noteVerdict(&seen.Template, v)
+		recordVerdict(&obs.Template, v)
 	}
-	return o.restoreAdmission(ctx, c, s, &forecast)
+	return o.observeRestoreAdmission(ctx, c, res, &forecast)
 }
 
-// replacementAdmission adds what a replaced member needs: a new PVC, and a pod from the template as it is now.
-// It may come back before the template follows the spec.
-func (o *Observer) replacementAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result, old *corev1.PersistentVolumeClaim, forecast *admission.Forecast) error {
-	if size := s.volumeSize; size != nil && old != nil {
-		noteVerdict(&s.Observation.Template, forecast.CheckClaim(old, *size, cmp.Or(c.Spec.Storage.StorageClassName, old.Spec.StorageClassName)))
+// observeReplacementAdmission checks the new PVC of a replaced member and a pod from the current template, and stores
+// the result in res. The current template matters because the member may return before the template is updated.
+func (o *Observer) observeReplacementAdmission(
+	ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, oldPVC *corev1.PersistentVolumeClaim, forecast *admission.Forecast,
+) error {
+	if size := res.volumeSize; size != nil && oldPVC != nil {
+		recordVerdict(&res.Observation.Template, forecast.CheckClaim(oldPVC, *size, cmp.Or(c.Spec.Storage.StorageClassName, oldPVC.Spec.StorageClassName)))
 	}
-	if s.Next == nil || s.set == nil {
+	if res.Next == nil || res.statefulSet == nil {
 		return nil
 	}
-	_, err := o.forecast(ctx, s.set, s)
+	_, err := o.observePodAdmission(ctx, res.statefulSet, res)
 	return err
 }
 
-func (o *Observer) checker() admission.Checker {
+func (o *Observer) newAdmissionChecker() admission.Checker {
 	return admission.Checker{Live: o.Live, DryRun: o.DryRun}
 }
 
-// forecast checks pods from the set's template, and notes what would refuse them.
-func (o *Observer) forecast(ctx context.Context, set *appsv1.StatefulSet, s *Result) (admission.Forecast, error) {
-	var old []*corev1.Pod
-	for _, m := range s.Observation.Members {
-		if pod := s.Pods[m.Name]; pod != nil {
-			old = append(old, pod)
+// observePodAdmission checks pods from the StatefulSet's template, and stores any rejection in
+// res.Observation.Template. It returns the forecast for further checks.
+func (o *Observer) observePodAdmission(ctx context.Context, sts *appsv1.StatefulSet, res *Result) (admission.Forecast, error) {
+	var currentPods []*corev1.Pod
+	for _, m := range res.Observation.Members {
+		if pod := res.Pods[m.Name]; pod != nil {
+			currentPods = append(currentPods, pod)
 		}
 	}
-	forecast, err := o.checker().Check(ctx, set, old)
+	forecast, err := o.newAdmissionChecker().Check(ctx, sts, currentPods)
 	if err != nil {
 		return forecast, err
 	}
-	if o.exceedsNodes(ctx, forecast.Requests()) {
+	if o.exceedsAllNodes(ctx, forecast.Requests()) {
 		forecast.Verdict = admission.Verdict{Outcome: admission.ExceedsNodes}
 	}
-	noteVerdict(&s.Observation.Template, forecast.Verdict)
+	recordVerdict(&res.Observation.Template, forecast.Verdict)
 	return forecast, nil
 }
 
-// noteVerdict keeps the first refusal and the first doubt.
-func noteVerdict(t *state.Template, v admission.Verdict) {
-	note := func(into **state.Problem, reason reason.Reason, more string) {
-		*into = cmp.Or(*into, &state.Problem{Reason: reason, Message: v.Explain() + more, Transient: v.Outcome == admission.NoAnswer})
+// recordVerdict stores an admission verdict in t. It keeps the first definite rejection and the first inconclusive result.
+func recordVerdict(t *state.Template, v admission.Verdict) {
+	setOnce := func(field **state.Problem, reason reason.Reason, advice string) {
+		*field = cmp.Or(*field, &state.Problem{Reason: reason, Message: v.Explain() + advice, Transient: v.Outcome == admission.NoAnswer})
 	}
 	switch v.Outcome {
 	case admission.ExceedsNodes:
-		note(&t.PodRefused, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
+		setOnce(&t.PodRefused, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
 	case admission.ExceedsQuota:
-		note(&t.PodRefused, reason.QuotaExceeded, "")
+		setOnce(&t.PodRefused, reason.QuotaExceeded, "")
 	case admission.BreaksLimitRange, admission.ClaimBreaksLimitRange, admission.TooManyRules:
-		note(&t.PodRefused, reason.PodRejected, "")
+		setOnce(&t.PodRefused, reason.PodRejected, "")
 	case admission.Rejected:
-		note(&t.PodInDoubt, reason.PodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
+		setOnce(&t.PodInDoubt, reason.PodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
 	case admission.NoAnswer:
-		note(&t.PodInDoubt, reason.CheckingAdmission, " Quorate tries again.")
+		setOnce(&t.PodInDoubt, reason.CheckingAdmission, " Quorate tries again.")
 	}
 }
 
-// nextSet is the StatefulSet as the spec asks for it.
-func (s *Result) nextSet() *appsv1.StatefulSet {
-	next := s.Next
-	for _, want := range s.Wanted {
-		if set, ok := want.(*appsv1.StatefulSet); ok && next == nil {
-			next = set
+// desiredStatefulSet returns a copy of the StatefulSet that matches the spec, with the UID of the live one.
+func (res *Result) desiredStatefulSet() *appsv1.StatefulSet {
+	next := res.Next
+	for _, want := range res.Wanted {
+		if sts, ok := want.(*appsv1.StatefulSet); ok && next == nil {
+			next = sts
 		}
 	}
 	next = next.DeepCopy()
-	if s.set != nil {
-		next.UID = s.set.UID
+	if res.statefulSet != nil {
+		next.UID = res.statefulSet.UID
 	}
 	return next
 }

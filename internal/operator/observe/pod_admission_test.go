@@ -24,12 +24,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// TestVerdictsOfAdmission: what a dry run alone has refused, or not answered, must not hold up a cluster without a quorum. Each has its own next step.
+// TestVerdictsOfAdmission verifies the reason and advice for each admission outcome. A rejected or unanswered dry run
+// must count as inconclusive, so that it does not block a cluster without a quorum.
 func TestVerdictsOfAdmission(t *testing.T) {
 	for outcome, want := range map[admission.Outcome]struct {
-		certain bool
-		reason  reason.Reason
-		step    string
+		conclusive bool
+		reason     reason.Reason
+		advice     string
 	}{
 		admission.ExceedsNodes:     {true, reason.Unschedulable, "add larger nodes"},
 		admission.ExceedsQuota:     {true, reason.QuotaExceeded, "Change the quota"},
@@ -38,23 +39,24 @@ func TestVerdictsOfAdmission(t *testing.T) {
 		admission.TooManyRules:     {true, reason.PodRejected, "Delete some"},
 		admission.NoAnswer:         {false, reason.CheckingAdmission, "check the admission webhooks"},
 	} {
-		var seen state.Template
-		noteVerdict(&seen, admission.Verdict{Outcome: admission.NotChecked})
-		noteVerdict(&seen, admission.Verdict{Outcome: outcome})
-		got := cmp.Or(seen.PodRefused, seen.PodInDoubt, &state.Problem{})
-		if (seen.PodRefused != nil) != want.certain || got.Reason != want.reason || !strings.Contains(got.Message, want.step) ||
+		var template state.Template
+		recordVerdict(&template, admission.Verdict{Outcome: admission.NotChecked})
+		recordVerdict(&template, admission.Verdict{Outcome: outcome})
+		got := cmp.Or(template.PodRefused, template.PodInDoubt, &state.Problem{})
+		if (template.PodRefused != nil) != want.conclusive || got.Reason != want.reason || !strings.Contains(got.Message, want.advice) ||
 			got.Transient != (outcome == admission.NoAnswer) {
-			t.Errorf("%s: refused %+v, in doubt %+v", outcome, seen.PodRefused, seen.PodInDoubt)
+			t.Errorf("%s: refused %+v, in doubt %+v", outcome, template.PodRefused, template.PodInDoubt)
 		}
 	}
 }
 
-// TestReplacementChecksBothTemplates: a changed spec helps a replaced member only once the StatefulSet has it.
+// TestReplacementChecksBothTemplates verifies that a corrected spec unblocks a replacement only after the StatefulSet
+// has been updated.
 func TestReplacementChecksBothTemplates(t *testing.T) {
 	live := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
 	next := live.DeepCopy()
 	next.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "etcd"}
-	o := observer(nil)
+	o := newTestObserver(nil)
 	o.DryRun = fake.NewClientBuilder().WithInterceptorFuncs(interceptor.Funcs{
 		Create: func(_ context.Context, _ client.WithWatch, pod client.Object, _ ...client.CreateOption) error {
 			if pod.(*corev1.Pod).Spec.NodeSelector == nil {
@@ -63,17 +65,17 @@ func TestReplacementChecksBothTemplates(t *testing.T) {
 			return nil
 		},
 	}).Build()
-	for _, set := range []*appsv1.StatefulSet{live, next} {
-		s := &Result{Desired: state.Desired{Replace: 7}, Wanted: []client.Object{set}, set: set, Next: next}
-		s.Observation.Members = []state.Member{{PeerURL: "https://demo-0", Agent: &memberapi.Report{State: memberapi.StateRunning}}}
-		s.Observation.Etcd.Members = etcd.Members{{ID: 7, PeerURLs: []string{"https://demo-0"}}}
-		if err := o.admission(t.Context(), cluster(), s); err != nil || (s.Observation.Template.PodInDoubt != nil) != (set == live) {
-			t.Errorf("with the nodeSelector %v, the doubt is %+v: %v", set.Spec.Template.Spec.NodeSelector, s.Observation.Template.PodInDoubt, err)
+	for _, sts := range []*appsv1.StatefulSet{live, next} {
+		res := &Result{Desired: state.Desired{Replace: 7}, Wanted: []client.Object{sts}, statefulSet: sts, Next: next}
+		res.Observation.Members = []state.Member{{PeerURL: "https://demo-0", Agent: &memberapi.Report{State: memberapi.StateRunning}}}
+		res.Observation.Etcd.Members = etcd.Members{{ID: 7, PeerURLs: []string{"https://demo-0"}}}
+		if err := o.observeAdmission(t.Context(), newCluster(), res); err != nil || (res.Observation.Template.PodInDoubt != nil) != (sts == live) {
+			t.Errorf("with the nodeSelector %v, the doubt is %+v: %v", sts.Spec.Template.Spec.NodeSelector, res.Observation.Template.PodInDoubt, err)
 		}
 	}
 }
 
-// TestQuotaRefusesTheJobsPod: the trouble of a Job says what to do about it.
+// TestQuotaRefusesTheJobsPod verifies that the problem of a Job that exceeds a quota includes advice.
 func TestQuotaRefusesTheJobsPod(t *testing.T) {
 	job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "verify", UID: "job", CreationTimestamp: metav1.NewTime(now.Add(-time.Minute))}}
 	event := &corev1.Event{
@@ -81,8 +83,9 @@ func TestQuotaRefusesTheJobsPod(t *testing.T) {
 		InvolvedObject: corev1.ObjectReference{Kind: "Job", Namespace: "shop", Name: "verify", UID: "job"},
 		Type:           corev1.EventTypeWarning, Reason: "FailedCreate", Message: "exceeded quota: team", LastTimestamp: metav1.NewTime(now),
 	}
-	seen := &backupplan.Job{State: backupplan.JobRunning}
-	if err := observer(nil, event).conclude(t.Context(), job, seen, pastPods{}); err != nil || seen.Trouble != "exceeded quota: team. Raise the namespace's ResourceQuota" {
-		t.Errorf("the trouble is %q: %v", seen.Trouble, err)
+	got := &backupplan.Job{State: backupplan.JobRunning}
+	err := newTestObserver(nil, event).inferJobState(t.Context(), job, got, jobPodSummary{})
+	if err != nil || got.Trouble != "exceeded quota: team. Raise the namespace's ResourceQuota" {
+		t.Errorf("the problem is %q: %v", got.Trouble, err)
 	}
 }

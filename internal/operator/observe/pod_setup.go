@@ -12,14 +12,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// mountPatience is how long a node may fail to mount a volume or a Secret: what it lacks may be
-// made by then, and it tries again every minute or two.
-const mountPatience = 2 * time.Minute
+// mountGracePeriod is how long a failure to mount a volume or Secret counts as transient. The missing object may still
+// be created, and the kubelet retries every one to two minutes.
+const mountGracePeriod = 2 * time.Minute
 
-// failedSetUp says why a node cannot give a pod its volumes or its network: at first, or again after the node's restart.
-func (o *Observer) failedSetUp(ctx context.Context, pod *corev1.Pod) (*state.Problem, error) {
-	since, match := pod.CreationTimestamp.Time, setUpFailed
-	if memberStarted(pod) {
+// diagnosePodSetup returns why the kubelet cannot set up a pod's volumes or network, or nil. This can happen at the
+// first start or after a node restart.
+func (o *Observer) diagnosePodSetup(ctx context.Context, pod *corev1.Pod) (*state.Problem, error) {
+	since, match := pod.CreationTimestamp.Time, isSetupFailure
+	if hasMemberStarted(pod) {
 		i := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 			return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
 		})
@@ -27,25 +28,25 @@ func (o *Observer) failedSetUp(ctx context.Context, pod *corev1.Pod) (*state.Pro
 			return nil, nil
 		}
 		since = pod.Status.Conditions[i].LastTransitionTime.Time
-		match = func(e corev1.Event) bool { return setUpFailed(e) && !seen(e).Before(since) }
+		match = func(e corev1.Event) bool { return isSetupFailure(e) && !lastEventTime(e).Before(since) }
 	}
-	if o.Now().Sub(since) < patience {
+	if o.Now().Sub(since) < diagnosisDelay {
 		return nil, nil
 	}
-	message, err := o.warning(ctx, pod, "Pod", match)
+	message, err := o.findLastEventMessage(ctx, pod, "Pod", match)
 	if err != nil || message == "" {
 		return nil, err
 	}
 	if strings.Contains(message, "secret") {
-		o.Secrets.forgetAll(pod.Namespace) // what a node does not find may have been deleted since it was read
+		o.Secrets.forgetNamespace(pod.Namespace) // The Secret may have been deleted since it was cached.
 	}
 	return &state.Problem{
 		Reason: reason.MountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, ".") + ". If this lasts, fix what it names",
-		Transient: o.Now().Sub(since) < mountPatience,
+		Transient: o.Now().Sub(since) < mountGracePeriod,
 	}, nil
 }
 
-// setUpFailed reports whether an Event says that a node cannot give a pod its volumes or its network.
-func setUpFailed(e corev1.Event) bool {
+// isSetupFailure reports whether an Event is about a failure to set up a pod's volumes or network.
+func isSetupFailure(e corev1.Event) bool {
 	return e.Reason == "FailedMount" || e.Reason == "FailedAttachVolume" || e.Reason == "FailedCreatePodSandBox"
 }

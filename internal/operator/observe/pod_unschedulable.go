@@ -11,38 +11,40 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// nodePatience is how long a node may take to come for a pod: those who add nodes by need
-// have one within minutes.
-const nodePatience = 5 * time.Minute
+// schedulingGracePeriod is how long an unschedulable pod counts as a transient problem. Node autoscalers add a node
+// within minutes.
+const schedulingGracePeriod = 5 * time.Minute
 
-func (o *Observer) unscheduled(pod *corev1.Pod) *state.Problem {
-	trouble := unscheduled(pod)
-	if trouble != nil {
-		trouble.Transient = o.Now().Sub(pod.CreationTimestamp.Time) < nodePatience
+// diagnoseScheduling returns the pod's scheduling problem, or nil. The problem is transient during schedulingGracePeriod.
+func (o *Observer) diagnoseScheduling(pod *corev1.Pod) *state.Problem {
+	problem := findSchedulingProblem(pod)
+	if problem != nil {
+		problem.Transient = o.Now().Sub(pod.CreationTimestamp.Time) < schedulingGracePeriod
 	}
-	return trouble
+	return problem
 }
 
-func unscheduled(pod *corev1.Pod) *state.Problem {
-	message := unschedulable(pod)
+func findSchedulingProblem(pod *corev1.Pod) *state.Problem {
+	message := unschedulableMessage(pod)
 	if message == "" {
 		return nil
 	}
-	trouble := &state.Problem{Reason: reason.Unschedulable, Message: "its pod cannot be scheduled: " + message, Causes: classify.Scheduling(message)}
-	advice := schedulingAdvice(trouble)
-	if trouble.Has(state.CauseVolumeNodeAffinity) && trouble.Has(state.CauseNodeCordoned) {
-		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. Otherwise add a node that can mount the volume, or free resources on one"
+	problem := &state.Problem{Reason: reason.Unschedulable, Message: "its pod cannot be scheduled: " + message, Causes: classify.Scheduling(message)}
+	advice := schedulingAdvice(problem)
+	if problem.Has(state.CauseVolumeNodeAffinity) && problem.Has(state.CauseNodeCordoned) {
+		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. " +
+			"Otherwise add a node that can mount the volume, or free resources on one"
 	}
-	trouble.Message += " " + advice
-	return trouble
+	problem.Message += " " + advice
+	return problem
 }
 
-// schedulingAdvice names only the fields that the scheduler's message is about.
+// schedulingAdvice returns advice that names only the spec fields related to the scheduler's causes.
 func schedulingAdvice(problem *state.Problem) string {
 	advice := "Add a node that fits"
 	for _, a := range []struct {
-		cause state.Cause
-		step  string
+		cause  state.Cause
+		remedy string
 	}{
 		{state.CauseInsufficientResources, "free resources on one, or lower the requests in spec.podTemplate.resources"},
 		{state.CauseNodeSelector, "correct spec.podTemplate.nodeSelector or spec.podTemplate.affinity"},
@@ -51,18 +53,19 @@ func schedulingAdvice(problem *state.Problem) string {
 		{state.CauseTopologySpread, "let members share nodes: set spec.podTemplate.topologySpreadConstraints (docs/install.md)"},
 	} {
 		if problem.Has(a.cause) {
-			advice += ". Or " + a.step
+			advice += ". Or " + a.remedy
 		}
 	}
 	return advice
 }
 
-// unschedulable is the scheduler's sentence on a pod that no node takes. Why it evicts no other pods is left out.
-func unschedulable(pod *corev1.Pod) string {
+// unschedulableMessage returns the scheduler's message without the part about preemption, or "" if the pod is not
+// unschedulable.
+func unschedulableMessage(pod *corev1.Pod) string {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable {
 			cause, _, _ := strings.Cut(c.Message, " preemption: ")
-			cause = strings.ReplaceAll(cause, "not found. not found", "not found") // of a claim it says so twice
+			cause = strings.ReplaceAll(cause, "not found. not found", "not found") // The scheduler repeats this for a missing PVC.
 			return strings.TrimRight(cause, ".,") + "."
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// record reads what the operator wrote down.
-func record(c *v1alpha1.EtcdCluster) state.Record {
-	r := state.Record{Operator: c.Status.Operator, ClusterID: clusterID(c.Status.ClusterID), CompletedRotation: c.Status.CompletedCARotation}
+// readRecord returns the state that the operator has persisted in the cluster's status.
+func readRecord(c *v1alpha1.EtcdCluster) state.Record {
+	r := state.Record{Operator: c.Status.Operator, ClusterID: parseClusterID(c.Status.ClusterID), CompletedRotation: c.Status.CompletedCARotation}
 	if b := c.Status.Bootstrap; b != nil {
 		r.Bootstrap = &state.Bootstrap{Token: b.Token, Discarding: b.Discarding}
 		if b.Restore != nil {
@@ -21,18 +21,18 @@ func record(c *v1alpha1.EtcdCluster) state.Record {
 		}
 	}
 	r.Epoch = resource.Epoch(c)
-	if was := c.Status.Restore; was != nil {
+	if restore := c.Status.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{
-			Name: was.Name, UID: was.UID, Survivor: was.Source == v1alpha1.RestoreFromSurvivor,
-			Epoch: int(was.Epoch), FormerEpoch: max(1, int(was.FormerEpoch)), FormerClusterID: clusterID(was.FormerClusterID),
-			LastRevision: was.LastRevision, Chosen: memberID(was.Survivor), Completed: was.CompletedAt != nil,
+			Name: restore.Name, UID: restore.UID, Survivor: restore.Source == v1alpha1.RestoreFromSurvivor,
+			Epoch: int(restore.Epoch), FormerEpoch: max(1, int(restore.FormerEpoch)), FormerClusterID: parseClusterID(restore.FormerClusterID),
+			LastRevision: restore.LastRevision, Chosen: parseMemberID(restore.Survivor), Completed: restore.CompletedAt != nil,
 		}
 	}
 	if j := c.Status.Joining; j != nil {
-		r.Joining = &state.Joining{ID: memberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
+		r.Joining = &state.Joining{ID: parseMemberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
 	}
 	for _, id := range c.Status.OutvotedMembers {
-		r.Outvoted = append(r.Outvoted, memberID(id))
+		r.Outvoted = append(r.Outvoted, parseMemberID(id))
 	}
 	return r
 }

@@ -17,77 +17,78 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// request finds the EtcdRestore that is carried out or, where none is, the next one.
-func (o *Observer) request(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	slices.SortFunc(s.Observation.OtherEpochPVCs, func(a, b state.Volume) int { return cmp.Compare(a.Claim, b.Claim) })
-	slices.Sort(s.Observation.OwnerRefsToAdd)
+// observeRestores lists the cluster's EtcdRestores into res.Restores. It stores the one in progress, or else the next
+// one, in res.Restore and res.Observation.RestoreRequest.
+func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	slices.SortFunc(res.Observation.OtherEpochPVCs, func(a, b state.Volume) int { return cmp.Compare(a.Claim, b.Claim) })
+	slices.Sort(res.Observation.OwnerRefsToAdd)
 	list := &v1alpha1.EtcdRestoreList{}
 	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Errorf("list EtcdRestores: %w", err)
 	}
-	s.Restores = slices.DeleteFunc(list.Items, func(r v1alpha1.EtcdRestore) bool { return r.Spec.ClusterName != c.Name })
-	slices.SortFunc(s.Restores, func(a, b v1alpha1.EtcdRestore) int {
+	res.Restores = slices.DeleteFunc(list.Items, func(r v1alpha1.EtcdRestore) bool { return r.Spec.ClusterName != c.Name })
+	slices.SortFunc(res.Restores, func(a, b v1alpha1.EtcdRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	fresh := slices.DeleteFunc(slices.Clone(s.Restores), func(r v1alpha1.EtcdRestore) bool {
-		repeats, _ := s.Repeats(c, &r)
-		return repeats
+	candidates := slices.DeleteFunc(slices.Clone(res.Restores), func(r v1alpha1.EtcdRestore) bool {
+		repeated, _ := res.Repeats(c, &r)
+		return repeated
 	})
-	s.Restore = next(fresh, c.Status.Restore)
-	if s.Restore == nil {
+	res.Restore = selectRestore(candidates, c.Status.Restore)
+	if res.Restore == nil {
 		return nil
 	}
-	r, from, err := o.Request(ctx, c, s.Restore)
-	if later := fromBackup(fresh, s.Restore); r != nil && later != nil {
-		r.SupersededBy = later.Name
+	r, from, err := o.ObserveRestore(ctx, c, res.Restore)
+	if superseding := findSupersedingRestore(candidates, res.Restore); r != nil && superseding != nil {
+		r.SupersededBy = superseding.Name
 	}
-	s.Observation.RestoreRequest, s.From = r, from
+	res.Observation.RestoreRequest, res.From = r, from
 	return err
 }
 
-// Repeats reports whether an EtcdRestore was carried out before under its name, and asked for the
-// same. The one that is recorded does not repeat itself.
-func (s *Result) Repeats(c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (repeats, same bool) {
+// IsRepeatedRestore reports whether an EtcdRestore with the name of r was already performed, and whether it requested
+// the same restore. The restore in the cluster's status is not a repetition of itself.
+func (res *Result) Repeats /*=>IsRepeatedRestore*/ (c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (repeated, sameRequest bool) {
 	if c.Status.Restore != nil && c.Status.Restore.UID == string(r.UID) {
 		return false, false
 	}
-	return resource.Repeats(s.Restored, r)
+	return resource.Repeats(res.Restored, r)
 }
 
-// fromBackup is the EtcdRestore from a backup that a person has applied after one from a
-// survivor: nil where there is none.
-func fromBackup(all []v1alpha1.EtcdRestore, survivor *v1alpha1.EtcdRestore) *v1alpha1.EtcdRestore {
+// findSupersedingRestore returns an unfinished restore from a backup that was created after the given restore from a
+// survivor, or nil.
+func findSupersedingRestore(restores []v1alpha1.EtcdRestore, survivor *v1alpha1.EtcdRestore) *v1alpha1.EtcdRestore {
 	if survivor.Spec.Source != v1alpha1.RestoreFromSurvivor {
 		return nil
 	}
-	for i := range all {
-		r := &all[i]
-		if r.Spec.Source == v1alpha1.RestoreFromBackup && !r.Spec.DryRun && !ended(r) && !r.CreationTimestamp.Before(&survivor.CreationTimestamp) {
+	for i := range restores {
+		r := &restores[i]
+		if r.Spec.Source == v1alpha1.RestoreFromBackup && !r.Spec.DryRun && !isRestoreFinished(r) && !r.CreationTimestamp.Before(&survivor.CreationTimestamp) {
 			return r
 		}
 	}
 	return nil
 }
 
-func ended(r *v1alpha1.EtcdRestore) bool {
+func isRestoreFinished(r *v1alpha1.EtcdRestore) bool {
 	return r.DeletionTimestamp != nil || meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete)
 }
 
-// next is the EtcdRestore that was recorded and is not complete; otherwise the first
-// that wants to begin. Until the one before is known to be complete none does: else
-// that one could be taken for one that never began. One from a survivor that never began
-// gives way to a later one from a backup.
-func next(all []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.EtcdRestore {
+// selectRestore returns the recorded EtcdRestore if it is not complete, or else the oldest pending one, or nil.
+//
+// No restore starts until the previous one has its Complete condition. Otherwise the previous one could be mistaken
+// for one that never started. A restore from a survivor that has not started yields to a later restore from a backup.
+func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.EtcdRestore {
 	active := record != nil && record.CompletedAt == nil
-	for i := range all {
-		r := &all[i]
+	for i := range restores {
+		r := &restores[i]
 		recorded := record != nil && record.UID == string(r.UID)
 		switch {
-		case ended(r):
+		case isRestoreFinished(r):
 		case recorded:
 			return r
-		case fromBackup(all, r) != nil:
-		case !active && !r.Spec.DryRun && !slices.ContainsFunc(all[i:], func(other v1alpha1.EtcdRestore) bool {
+		case findSupersedingRestore(restores, r) != nil:
+		case !active && !r.Spec.DryRun && !slices.ContainsFunc(restores[i:], func(other v1alpha1.EtcdRestore) bool {
 			return record != nil && record.UID == string(other.UID) && !meta.IsStatusConditionTrue(other.Status.Conditions, v1alpha1.ConditionComplete)
 		}):
 			return r
@@ -96,60 +97,64 @@ func next(all []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.
 	return nil
 }
 
-// Preview adds to an observation what it would have if an EtcdRestore with spec.dryRun were next.
-func (o *Observer) Preview(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, s *Result) (err error) {
-	s.Restore = r
-	if s.Observation.RestoreRequest, s.From, err = o.Request(ctx, c, r); err != nil {
+// ObserveDryRun updates res as if r, an EtcdRestore with spec.dryRun, were the next restore.
+func (o *Observer) Preview /*=>ObserveDryRun*/ (ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, res *Result) (err error) {
+	res.Restore = r
+	if res.Observation.RestoreRequest, res.From, err = o.ObserveRestore(ctx, c, r); err != nil {
 		return err
 	}
-	return o.admission(ctx, c, s)
+	return o.observeAdmission(ctx, c, res)
 }
 
-// Request observes one EtcdRestore of a cluster, and where its backup is.
-func (o *Observer) Request(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*state.RestoreRequest, *resource.RestoreFrom, error) {
+// ObserveRestore observes one EtcdRestore. The second result is the location of its backup, or nil if it has none or
+// the backup cannot be resolved.
+func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*state.RestoreRequest, *resource.RestoreFrom, error) {
 	out := &state.RestoreRequest{Name: r.Name, UID: string(r.UID), Survivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor}
 	for _, id := range r.Spec.LostMembers {
-		out.Lost = append(out.Lost, memberID(id))
+		out.Lost = append(out.Lost, parseMemberID(id))
 	}
 	if r.Spec.Backup == nil {
 		return out, nil, nil
 	}
-	src, from, err := o.originOf(ctx, c, asked{c, r, *r.Spec.Backup, "spec.backup", "The restore begins", "Delete the EtcdRestore and apply it"})
+	src, from, err := o.observeBackupSource(ctx, c, backupRequest{
+		c, r, *r.Spec.Backup, "spec.backup", "The restore begins", "Delete the EtcdRestore and apply it",
+	})
 	if err != nil {
 		return nil, nil, err
 	}
 	out.BackupSource = *src
-	if err := o.verification(ctx, c, r, out, from); err != nil {
+	if err := o.observeVerification(ctx, c, r, out, from); err != nil {
 		return nil, nil, err
 	}
 	if record := c.Status.Restore; record == nil || record.UID != out.UID {
-		if out.RunningBackup, err = o.runningBackup(ctx, r); err != nil {
+		if out.RunningBackup, err = o.findRunningBackup(ctx, r); err != nil {
 			return nil, nil, err
 		}
 	}
 	return out, from, nil
 }
 
-// former notes a claim of another epoch.
-func (s *Result) former(c *v1alpha1.EtcdCluster, claim *corev1.PersistentVolumeClaim, now time.Time) {
-	epoch := resource.EpochOf(c.Name, claim.Name)
+// observeOtherEpochPVC adds a PVC to res.Observation.OtherEpochPVCs if it belongs to another epoch. It also updates
+// NextPVCExpiry and OwnerRefsToAdd.
+func (res *Result) observeOtherEpochPVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, now time.Time) {
+	epoch := resource.EpochOf(c.Name, pvc.Name)
 	if epoch == 0 || epoch == resource.Epoch(c) {
 		return
 	}
 	v := state.Volume{
-		Claim: claim.Name, Epoch: epoch, Formed: clusterID(claim.Annotations[v1alpha1.AnnotationFormed]),
-		SupersededBy: claim.Annotations[v1alpha1.AnnotationSupersededBy], Deleting: claim.DeletionTimestamp != nil,
-		Bound: claim.Spec.VolumeName != "",
+		Claim: pvc.Name, Epoch: epoch, Formed: parseClusterID(pvc.Annotations[v1alpha1.AnnotationFormed]),
+		SupersededBy: pvc.Annotations[v1alpha1.AnnotationSupersededBy], Deleting: pvc.DeletionTimestamp != nil,
+		Bound: pvc.Spec.VolumeName != "",
 	}
-	v.Superseded, _ = strconv.Atoi(claim.Annotations[v1alpha1.AnnotationSuperseded])
-	if until, err := time.Parse(time.RFC3339, claim.Annotations[v1alpha1.AnnotationKeptUntil]); err == nil {
-		v.Kept, v.Due = true, !now.Before(until)
-		if !v.Due && (s.Expires.IsZero() || until.Before(s.Expires)) {
-			s.Expires = until
+	v.Superseded, _ = strconv.Atoi(pvc.Annotations[v1alpha1.AnnotationSuperseded])
+	if keptUntil, err := time.Parse(time.RFC3339, pvc.Annotations[v1alpha1.AnnotationKeptUntil]); err == nil {
+		v.Kept, v.Due = true, !now.Before(keptUntil)
+		if !v.Due && (res.Expires.IsZero() || keptUntil.Before(res.Expires)) {
+			res.Expires = keptUntil
 		}
 	}
-	if resource.OldClaimUnowned(c, claim) {
-		s.Observation.OwnerRefsToAdd = append(s.Observation.OwnerRefsToAdd, claim.Name)
+	if resource.OldClaimUnowned(c, pvc) {
+		res.Observation.OwnerRefsToAdd = append(res.Observation.OwnerRefsToAdd, pvc.Name)
 	}
-	s.Observation.OtherEpochPVCs = append(s.Observation.OtherEpochPVCs, v)
+	res.Observation.OtherEpochPVCs = append(res.Observation.OtherEpochPVCs, v)
 }

@@ -15,60 +15,69 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// TestShortage: three members of 2Gi each need three claims more, and 6Gi.
-func TestShortage(t *testing.T) {
-	quota := func(name corev1.ResourceName, hard, used string) *corev1.ResourceQuota {
+// TestRestoreQuotaShortage verifies the quota checks for a restore. Three members with 2Gi each need three more PVCs
+// and 6Gi more storage.
+func TestRestoreQuotaShortage(t *testing.T) {
+	newQuota := func(name corev1.ResourceName, hard, used string) *corev1.ResourceQuota {
 		return &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "limits"}, Status: corev1.ResourceQuotaStatus{
 			Hard: corev1.ResourceList{name: quantity.MustParse(hard)}, Used: corev1.ResourceList{name: quantity.MustParse(used)},
 		}}
 	}
-	scoped := quota("persistentvolumeclaims", "0", "0")
+	scoped := newQuota("persistentvolumeclaims", "0", "0")
 	scoped.Spec.Scopes = []corev1.ResourceQuotaScope{corev1.ResourceQuotaScopeVolumeAttributesClass}
-	fast := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("fast") })
+	fastClassCluster := newCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("fast") })
 	for _, tc := range []struct {
 		name      string
 		quota     *corev1.ResourceQuota
 		forbidden []string
 		want      string
 	}{
-		{"room for three claims", quota("persistentvolumeclaims", "6", "3"), nil, ""},
-		{"room for two", quota("persistentvolumeclaims", "5", "3"), nil, `ResourceQuota "limits" allows persistentvolumeclaims=5, but must allow 6`},
-		{"claims counted as objects", quota("count/persistentvolumeclaims", "5", "3"), nil, "allows count/persistentvolumeclaims=5"},
-		{"no room for a second Job", quota("count/jobs.batch", "1", "1"), nil, "allows count/jobs.batch=1, but must allow 2"},
-		{"nor for its pod", quota("count/pods", "4", "4"), nil, "allows count/pods=4, but must allow 5"},
-		{"too little storage", quota("requests.storage", "10Gi", "6Gi"), nil, "allows requests.storage=10Gi, but must allow 12Gi"},
-		{"too little of the class", quota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil, "allows fast.storageclass.storage.k8s.io/requests.storage=11Gi"},
-		{"a quota for other claims", scoped, nil, ""},
-		{"one StatefulSet", quota("count/statefulsets.apps", "1", "1"), nil, ""},
-		{"no StatefulSet", quota("count/statefulsets.apps", "0", "1"), nil, "allows count/statefulsets.apps=0"},
-		{"another class", quota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},
-		{"quotas that may not be read", quota("persistentvolumeclaims", "3", "3"), []string{"ResourceQuota"}, ""},
+		{"room for three PVCs", newQuota("persistentvolumeclaims", "6", "3"), nil, ""},
+		{"room for two", newQuota("persistentvolumeclaims", "5", "3"), nil, `ResourceQuota "limits" allows persistentvolumeclaims=5, but must allow 6`},
+		{"PVCs counted as objects", newQuota("count/persistentvolumeclaims", "5", "3"), nil, "allows count/persistentvolumeclaims=5"},
+		{"no room for a second Job", newQuota("count/jobs.batch", "1", "1"), nil, "allows count/jobs.batch=1, but must allow 2"},
+		{"no room for the Job's pod", newQuota("count/pods", "4", "4"), nil, "allows count/pods=4, but must allow 5"},
+		{"too little storage", newQuota("requests.storage", "10Gi", "6Gi"), nil, "allows requests.storage=10Gi, but must allow 12Gi"},
+		{
+			"too little of the class", newQuota("fast.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi"), nil,
+			"allows fast.storageclass.storage.k8s.io/requests.storage=11Gi",
+		},
+		{"a quota for other PVCs", scoped, nil, ""},
+		{"one StatefulSet", newQuota("count/statefulsets.apps", "1", "1"), nil, ""},
+		{"no StatefulSet", newQuota("count/statefulsets.apps", "0", "1"), nil, "allows count/statefulsets.apps=0"},
+		{"another class", newQuota("slow.storageclass.storage.k8s.io/requests.storage", "1Gi", "0"), nil, ""},
+		{"quotas that may not be read", newQuota("persistentvolumeclaims", "3", "3"), []string{"ResourceQuota"}, ""},
 	} {
-		if got := shortage(t, observer(tc.forbidden, tc.quota), fast); (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
+		got := observeQuotaShortage(t, newTestObserver(tc.forbidden, tc.quota), fastClassCluster)
+		if (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
 			t.Errorf("%s: %q; want %q", tc.name, got, tc.want)
 		}
 	}
 
-	unnamed := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = nil })
-	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-demo-0", Labels: map[string]string{v1alpha1.LabelCluster: unnamed.Name}},
+	defaultClassCluster := newCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = nil })
+	pvc := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-demo-0", Labels: map[string]string{v1alpha1.LabelCluster: defaultClassCluster.Name}},
 		Spec:       corev1.PersistentVolumeClaimSpec{StorageClassName: new("standard")},
 	}
-	got := shortage(t, observer(nil, claim, quota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")), unnamed)
+	got := observeQuotaShortage(t, newTestObserver(nil, pvc,
+		newQuota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")), defaultClassCluster)
 	if !strings.Contains(got, "allows standard.storageclass.storage.k8s.io/requests.storage=11Gi") {
 		t.Errorf("too little of the default class: %q", got)
 	}
 }
 
-// shortage is what the observer finds for a restore whose backup is verified.
-func shortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) string {
+// observeQuotaShortage returns the quota problem that the observer reports for a restore with a verified backup.
+func observeQuotaShortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) string {
 	t.Helper()
-	s := &Result{Desired: desired(c, now), Wanted: []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}}}
-	s.Observation.RestoreRequest = &state.RestoreRequest{}
-	s.Observation.RestoreRequest.Verification.State = state.JobSucceeded
+	res := &Result{
+		Desired: buildDesired(c, now),
+		Wanted:  []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}},
+	}
+	res.Observation.RestoreRequest = &state.RestoreRequest{}
+	res.Observation.RestoreRequest.Verification.State = state.JobSucceeded
 	o.DryRun = fake.NewClientBuilder().Build()
-	if err := o.admission(t.Context(), c, s); err != nil {
+	if err := o.observeAdmission(t.Context(), c, res); err != nil {
 		t.Fatal(err)
 	}
-	return s.Observation.RestoreRequest.Shortage
+	return res.Observation.RestoreRequest.Shortage
 }

@@ -12,72 +12,74 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// TestBackupAfterSurvivor: a recovery that cannot be completed advises an EtcdRestore from a backup. The planner must hear of that one.
+// TestBackupAfterSurvivor verifies that the planner sees a restore from a backup that follows a restore from a
+// survivor. Users are advised to create one when a recovery cannot complete.
 func TestBackupAfterSurvivor(t *testing.T) {
-	restore := func(name string, age time.Duration, spec v1alpha1.EtcdRestoreSpec) *v1alpha1.EtcdRestore {
+	newRestore := func(name string, age time.Duration, spec v1alpha1.EtcdRestoreSpec) *v1alpha1.EtcdRestore {
 		spec.ClusterName = "demo"
 		return &v1alpha1.EtcdRestore{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, UID: types.UID(name), CreationTimestamp: metav1.NewTime(now.Add(-age))},
 			Spec:       spec,
 		}
 	}
-	underWay := &v1alpha1.RestoreRecord{UID: "survivor"}
+	inProgress := &v1alpha1.RestoreRecord{UID: "survivor"}
 	for _, c := range []struct {
-		name          string
-		record        *v1alpha1.RestoreRecord
-		age           time.Duration // of the EtcdRestore from a backup
-		dryRun        bool
-		restored      []string
-		want, instead string
+		name                   string
+		record                 *v1alpha1.RestoreRecord
+		age                    time.Duration // The age of the EtcdRestore from a backup.
+		dryRun                 bool
+		restoredKeys           []string
+		want, wantSupersededBy string
 	}{
-		{name: "the recovery is under way", record: underWay, want: "survivor", instead: "backup"},
+		{name: "the recovery is in progress", record: inProgress, want: "survivor", wantSupersededBy: "backup"},
 		{name: "the recovery is canceled, or never began", want: "backup"},
-		{name: "a dry run replaces nothing", record: underWay, dryRun: true, want: "survivor"},
-		{name: "an older one replaces nothing", record: underWay, age: 2 * time.Hour, want: "survivor"},
-		{name: "one whose name was used before replaces nothing", record: underWay, restored: []string{"backup/0a"}, want: "survivor"},
+		{name: "a dry run replaces nothing", record: inProgress, dryRun: true, want: "survivor"},
+		{name: "an older one replaces nothing", record: inProgress, age: 2 * time.Hour, want: "survivor"},
+		{name: "one whose name was used before replaces nothing", record: inProgress, restoredKeys: []string{"backup/0a"}, want: "survivor"},
 	} {
-		o := observer(nil,
-			restore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
-			restore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
-		s := &Result{Restored: c.restored}
-		must(t, o.request(t.Context(), cluster(recordFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), s))
-		if got := s.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.instead {
-			t.Errorf("%s: the request is %+v, want %q, with %q instead", c.name, got, c.want, c.instead)
+		o := newTestObserver(nil,
+			newRestore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
+			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
+		res := &Result{Restored: c.restoredKeys}
+		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), res))
+		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.wantSupersededBy {
+			t.Errorf("%s: the request is %+v, want %q, superseded by %q", c.name, got, c.want, c.wantSupersededBy)
 		}
 	}
 }
 
-// TestUnlabelledEpochs: claims without labels are looked for whenever pods may soon start on a later epoch.
+// TestUnlabelledEpochs verifies that the observer searches for unlabelled PVCs whenever pods may soon start on a later
+// epoch.
 func TestUnlabelledEpochs(t *testing.T) {
 	verified := &state.RestoreRequest{UID: "back", Verification: state.Verification{State: state.JobSucceeded}}
 	for name, c := range map[string]struct {
-		formed     bool
-		set, stale bool
-		asked      *state.RestoreRequest
-		record     *state.RestoreRecord
-		want       int
+		formed                     bool
+		hasStatefulSet, staleEpoch bool
+		request                    *state.RestoreRequest
+		record                     *state.RestoreRecord
+		want                       int
 	}{
 		"before the first pod":            {want: 1},
-		"while it forms":                  {set: true},
-		"with an orphan of another epoch": {set: true, stale: true, want: 1},
+		"while it forms":                  {hasStatefulSet: true},
+		"with an orphan of another epoch": {hasStatefulSet: true, staleEpoch: true, want: 1},
 		"a cluster that runs":             {formed: true},
-		"while a backup is verified":      {formed: true, asked: &state.RestoreRequest{UID: "back"}},
-		"before a restore begins":         {formed: true, asked: verified, want: 1},
-		"while members stop for it":       {formed: true, asked: verified, record: &state.RestoreRecord{UID: "back", Epoch: 2}, want: 1},
-		"once it has formed on new ones":  {formed: true, asked: verified, record: &state.RestoreRecord{UID: "back", Epoch: 1}},
-		"after an earlier restore's end":  {formed: true, asked: verified, record: &state.RestoreRecord{UID: "earlier", Epoch: 1}, want: 1},
+		"while a backup is verified":      {formed: true, request: &state.RestoreRequest{UID: "back"}},
+		"before a restore begins":         {formed: true, request: verified, want: 1},
+		"while members stop for it":       {formed: true, request: verified, record: &state.RestoreRecord{UID: "back", Epoch: 2}, want: 1},
+		"once it has formed on new ones":  {formed: true, request: verified, record: &state.RestoreRecord{UID: "back", Epoch: 1}},
+		"after an earlier restore's end":  {formed: true, request: verified, record: &state.RestoreRecord{UID: "earlier", Epoch: 1}, want: 1},
 	} {
-		o := observer(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
-		s, e := &Result{}, cluster()
+		o := newTestObserver(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
+		res, etcdCluster := &Result{}, newCluster()
 		if c.formed {
-			recordFormed(e)
+			setFormed(etcdCluster)
 		}
-		if s.Observation.StaleEpoch = c.stale; c.set {
-			s.set = statefulSet(3)
+		if res.Observation.StaleEpoch = c.staleEpoch; c.hasStatefulSet {
+			res.statefulSet = newStatefulSet(3)
 		}
-		s.Observation.RestoreRequest, s.Observation.Record.Restore = c.asked, c.record
-		must(t, o.unlabelledEpochs(t.Context(), e, s))
-		if got := s.Observation.Unlabelled.Claims; len(got) != c.want {
+		res.Observation.RestoreRequest, res.Observation.Record.Restore = c.request, c.record
+		must(t, o.observeUnlabelledEpochs(t.Context(), etcdCluster, res))
+		if got := res.Observation.Unlabelled.Claims; len(got) != c.want {
 			t.Errorf("%s: found %v, want %d", name, got, c.want)
 		}
 	}

@@ -10,60 +10,66 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// verification observes the Job that verifies the backup of a restore in place, and narrows from to that backup.
-// What the Job has found is in its pod alone. Without the pod, which a drain deletes, nothing is verified.
-func (o *Observer) verification(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *state.RestoreRequest, from *resource.RestoreFrom) error {
-	p := &out.Verification
-	live, job, err := o.job(ctx, r, resource.SecondVerificationJobName(r.Name))
-	second := live != nil
-	if err == nil && !second {
-		live, job, err = o.job(ctx, r, resource.VerificationJobName(r.Name))
-		p.Old = live != nil && live.Status.CompletionTime != nil && o.Now().Sub(live.Status.CompletionTime.Time) > proofAge
+// observeVerification stores the state of the Job that verifies the backup of an in-place restore in out.Verification,
+// and updates from to select that backup. Only the Job's pod has the result, so the backup counts as unverified if the
+// pod is deleted, for example by a drain.
+func (o *Observer) observeVerification(
+	ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *state.RestoreRequest, from *resource.RestoreFrom,
+) error {
+	verification := &out.Verification
+	liveJob, job, err := o.observeJob(ctx, r, resource.SecondVerificationJobName(r.Name))
+	isSecondJob := liveJob != nil
+	if err == nil && !isSecondJob {
+		liveJob, job, err = o.observeJob(ctx, r, resource.VerificationJobName(r.Name))
+		verification.Old = liveJob != nil && liveJob.Status.CompletionTime != nil && o.Now().Sub(liveJob.Status.CompletionTime.Time) > verificationMaxAge
 	}
 	if err != nil {
 		return err
 	}
-	if live != nil {
-		p.Job = live.Name
+	if liveJob != nil {
+		verification.Job = liveJob.Name
 	}
-	plain, manifest, failure := readThrough(job)
-	p.State, p.PodProblem, p.Failure, p.Size = sending[job.State], job.Trouble, failure, plain.Size
+	plain, manifest, failure := unpackJobResult(job)
+	verification.State, verification.PodProblem, verification.Failure, verification.Size = plannerJobStates[job.State], job.Trouble, failure, plain.Size
 	if manifest != nil {
-		p.Version, p.Revision = versionAndRevision(from, manifest)
+		verification.Version, verification.Revision = backupVersionAndRevision(from, manifest)
 	}
 	switch {
-	case isOther(from, manifest): // it is not verified unasked: it may hold what the restore is to undo
-		p.State, p.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. Make sure that the new one has the data that you want"
-	case p.State != state.JobSucceeded || job.Result != nil:
-	case second:
-		p.State, p.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
+	// The new backup is not verified automatically, because it may contain the changes that the restore should undo.
+	case isDifferentBackup(from, manifest):
+		verification.State, verification.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. "+
+			"Make sure that the new one has the data that you want"
+	case verification.State != state.JobSucceeded || job.Result != nil:
+	case isSecondJob:
+		verification.State, verification.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
 	default:
-		p.Old = true
-		noLaterThan(from, live.CreationTimestamp.Time)
+		verification.Old = true
+		excludeBackupsAfter(from, liveJob.CreationTimestamp.Time)
 	}
-	pin(from, c.Status.Restore, out.UID, manifest, plain.SHA256)
+	pinVerifiedBackup(from, c.Status.Restore, out.UID, manifest, plain.SHA256)
 	return nil
 }
 
-// isOther reports whether a restore names another backup by now than the one that was verified.
-func isOther(from *resource.RestoreFrom, verified *backupformat.Manifest) bool {
+// isDifferentBackup reports whether the restore now refers to a different backup than the verified one.
+func isDifferentBackup(from *resource.RestoreFrom, verified *backupformat.Manifest) bool {
 	return from != nil && from.Name != "" && verified != nil && verified.Name != from.Name
 }
 
-// noLaterThan leaves out the backups that were begun since: they may hold what the restore is to undo.
-func noLaterThan(from *resource.RestoreFrom, t time.Time) {
+// excludeBackupsAfter sets from.At to t unless it is already set. Later backups may contain the changes that the
+// restore should undo.
+func excludeBackupsAfter(from *resource.RestoreFrom, t time.Time) {
 	if from != nil && from.At == "" {
 		from.At = t.UTC().Format(time.RFC3339)
 	}
 }
 
-// proofAge is how long a backup that was read through counts as there: retention, or somebody else, may
-// delete it. A restore that waited reads it through once more; once, for clocks may differ.
-const proofAge = 10 * time.Minute
+// verificationMaxAge is how long a verified backup is assumed to still exist, since retention or a user may delete it.
+// A restore that has waited longer verifies the backup again, but only once, because clocks may differ.
+const verificationMaxAge = 10 * time.Minute
 
-// pin has the very backup restored that was read through, by the record or by the Job's own word: the
-// newest one may be another by then, and a file may be overwritten.
-func pin(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *backupformat.Manifest, sha256 string) {
+// pinVerifiedBackup updates from to select exactly the backup that the record or the Job's result names as verified.
+// Otherwise the restore could read a newer backup or an overwritten file.
+func pinVerifiedBackup(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *backupformat.Manifest, sha256 string) {
 	switch {
 	case from == nil || from.Name != "":
 	case record != nil && record.UID == uid && (record.Backup != "" || record.SHA256 != ""):

@@ -13,32 +13,34 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestProofWithoutItsPod: somebody deletes completed pods while a restore waits. The backup is verified again, and it is no later one.
-func TestProofWithoutItsPod(t *testing.T) {
+// TestVerificationWithoutItsPod verifies that a backup is verified again, and no later backup is selected, if the
+// completed pod is deleted while a restore waits.
+func TestVerificationWithoutItsPod(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "back"}}
-	began := now.Add(-time.Minute)
-	after := func(name string) (out state.RestoreRequest, from resource.RestoreFrom) {
-		job := &batchv1.Job{ObjectMeta: ofSave(name, r, "EtcdRestore")}
-		job.CreationTimestamp = metav1.NewTime(began)
+	jobCreatedAt := now.Add(-time.Minute)
+	observeAfterJob := func(name string) (out state.RestoreRequest, from resource.RestoreFrom) {
+		job := &batchv1.Job{ObjectMeta: newJobMeta(name, r, "EtcdRestore")}
+		job.CreationTimestamp = metav1.NewTime(jobCreatedAt)
 		job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
-		must(t, observer(nil, job).verification(t.Context(), cluster(), r, &out, &from))
+		must(t, newTestObserver(nil, job).observeVerification(t.Context(), newCluster(), r, &out, &from))
 		return out, from
 	}
-	if out, from := after(resource.VerificationJobName(r.Name)); !out.Verification.Old || from.At != began.UTC().Format(time.RFC3339) {
+	if out, from := observeAfterJob(resource.VerificationJobName(r.Name)); !out.Verification.Old || from.At != jobCreatedAt.UTC().Format(time.RFC3339) {
 		t.Errorf("after the first Job: %+v, of a backup until %q", out.Verification, from.At)
 	}
-	if out, _ := after(resource.SecondVerificationJobName(r.Name)); out.Verification.State != state.JobFailed {
+	if out, _ := observeAfterJob(resource.SecondVerificationJobName(r.Name)); out.Verification.State != state.JobFailed {
 		t.Errorf("after the second Job: %+v", out.Verification)
 	}
 }
 
-// TestFileIsPinned: what overwrites a file after it was verified is not restored in its place.
+// TestFileIsPinned verifies that a file is pinned by its SHA-256, so that it is not restored if it is overwritten
+// after verification.
 func TestFileIsPinned(t *testing.T) {
 	from := resource.RestoreFrom{File: "nightly.db"}
-	if pin(&from, nil, "back", nil, "verified"); from.SHA256 != "verified" {
+	if pinVerifiedBackup(&from, nil, "back", nil, "verified"); from.SHA256 != "verified" {
 		t.Errorf("by the Job: %+v", from)
 	}
-	if pin(&from, &v1alpha1.RestoreRecord{UID: "back", SHA256: "recorded"}, "back", nil, ""); from.SHA256 != "recorded" {
+	if pinVerifiedBackup(&from, &v1alpha1.RestoreRecord{UID: "back", SHA256: "recorded"}, "back", nil, ""); from.SHA256 != "recorded" {
 		t.Errorf("by the record: %+v", from)
 	}
 }

@@ -15,65 +15,67 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// How a member's image ends that does not accept its settings; and how Go's runtime does, which
-// reads some of them first.
+// Exit codes of a validation pod with invalid settings. The member binary exits with 1. The Go runtime, which reads
+// some settings first, exits with 2.
 const (
-	refusedCode = 1
-	crashedCode = 2
+	exitCodeRejected     = 1
+	exitCodeRuntimeFatal = 2
 )
 
-// validation finds the pod that validates what is wanted, and those that nobody
-// waits for any more.
-func (o *Observer) validation(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
+// observeValidation stores the result of the pod that validates the desired template in res.Observation.Template. It
+// marks validation pods that are no longer needed as surplus.
+func (o *Observer) observeValidation(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	pods := &corev1.PodList{}
 	if err := o.Cached.List(ctx, pods, client.InNamespace(c.Namespace), client.MatchingLabels(resource.ValidatorSelector(c.Name))); err != nil {
 		return fmt.Errorf("list the validating pods of %s: %w", c.Name, err)
 	}
-	t := &s.Observation.Template
+	template := &res.Observation.Template
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		if !metav1.IsControlledBy(pod, c) || pod.DeletionTimestamp != nil {
 			continue
 		}
-		stateName, message := verdict(pod)
-		if !t.Changes.Any() || pod.Name != resource.ValidatorName(c.Name, t.Wanted) || stateName == "" {
-			s.Observation.Objects = append(s.Observation.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectSurplus})
+		validation, message := readValidationResult(pod)
+		if !template.Changes.Any() || pod.Name != resource.ValidatorName(c.Name, template.Wanted) || validation == "" {
+			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectSurplus})
 			continue
 		}
-		t.Validation, t.Verdict = stateName, message
-		if stateName == state.ValidationRuns {
-			t.Problem = cmp.Or(unscheduled(pod), stuckContainer(pod))
+		template.Validation, template.Verdict = validation, message
+		if validation == state.ValidationRuns {
+			template.Problem = cmp.Or(findSchedulingProblem(pod), diagnoseContainers(pod))
 		}
 	}
 	return nil
 }
 
-// verdict is what a validating pod has found; empty when it ended without any. The container tells it: the
-// pod's phase follows a second later, and never where a webhook has added a container that goes on.
-func verdict(pod *corev1.Pod) (state.Validation, string) {
+// readValidationResult returns the state and failure message of a validation pod. The state is empty if the pod ended
+// without a result. It reads the container status, because the pod phase follows a second later, or never if a webhook
+// has injected a sidecar.
+func readValidationResult(pod *corev1.Pod) (state.Validation, string) {
 	for _, status := range pod.Status.ContainerStatuses {
-		end := status.State.Terminated
-		if status.Name != resource.ContainerName || end == nil {
+		terminated := status.State.Terminated
+		if status.Name != resource.ContainerName || terminated == nil {
 			continue
 		}
-		switch end.ExitCode {
+		switch terminated.ExitCode {
 		case 0:
 			return state.ValidationPassed, ""
-		case refusedCode, crashedCode:
-			return state.ValidationFailed, cause(end.Message)
+		case exitCodeRejected, exitCodeRuntimeFatal:
+			return state.ValidationFailed, extractFatalLine(terminated.Message)
 		}
 		return "", ""
 	}
-	if finished(pod) {
+	if isPodFinished(pod) {
 		return "", ""
 	}
 	return state.ValidationRuns, ""
 }
 
-// cause is the one line of a log that says why its process has ended. Other lines may have the value of a Secret.
-func cause(log string) (line string) {
+// extractFatalLine returns only the log line that explains why the process exited. Other lines may contain values from
+// Secrets.
+func extractFatalLine(log string) (line string) {
 	for line = range strings.SplitSeq(strings.TrimSpace(log), "\n") {
-		if fatal, ok := strings.CutPrefix(line, "fatal error: "); ok { // of Go's runtime, before a stack trace
+		if fatal, ok := strings.CutPrefix(line, "fatal error: "); ok { // The Go runtime prints this before a stack trace.
 			return fatal
 		}
 	}

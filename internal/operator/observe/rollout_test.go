@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestVerdict: the member's container decides, whatever a webhook has put beside it.
-func TestVerdict(t *testing.T) {
+// TestValidationResult verifies that only the member container determines the result, regardless of injected sidecars.
+func TestValidationResult(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		phase     corev1.PodPhase
@@ -18,32 +18,33 @@ func TestVerdict(t *testing.T) {
 		code      int32
 		want      state.Validation
 	}{
-		"accepted, and a sidecar goes on": {corev1.PodRunning, resource.ContainerName, 0, state.ValidationPassed},
-		"refused, and a sidecar goes on":  {corev1.PodRunning, resource.ContainerName, refusedCode, state.ValidationFailed},
-		"only the sidecar has ended":      {corev1.PodRunning, "proxy", 0, state.ValidationRuns},
-		"killed":                          {corev1.PodFailed, resource.ContainerName, 137, ""},
-		"evicted before it ran":           {corev1.PodFailed, "proxy", refusedCode, ""},
+		"accepted, and a sidecar still runs": {corev1.PodRunning, resource.ContainerName, 0, state.ValidationPassed},
+		"rejected, and a sidecar still runs": {corev1.PodRunning, resource.ContainerName, exitCodeRejected, state.ValidationFailed},
+		"only the sidecar has ended":         {corev1.PodRunning, "proxy", 0, state.ValidationRuns},
+		"killed":                             {corev1.PodFailed, resource.ContainerName, 137, ""},
+		"evicted before it ran":              {corev1.PodFailed, "proxy", exitCodeRejected, ""},
 	} {
 		pod := &corev1.Pod{Status: corev1.PodStatus{Phase: c.phase, ContainerStatuses: []corev1.ContainerStatus{{
 			Name: c.container, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: c.code}},
 		}}}}
-		if got, _ := verdict(pod); got != c.want {
+		if got, _ := readValidationResult(pod); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 }
 
-// Go's runtime names the cause before its stack trace. The line above it has the value, which may be of a Secret.
-func TestVerdictOfACrash(t *testing.T) {
+// TestValidationResultOfACrash verifies that only the Go runtime's "fatal error" line is reported. The line before it
+// has the invalid value, which may come from a Secret.
+func TestValidationResultOfACrash(t *testing.T) {
 	t.Parallel()
-	end := &corev1.ContainerStateTerminated{
-		ExitCode: crashedCode,
+	terminated := &corev1.ContainerStateTerminated{
+		ExitCode: exitCodeRuntimeFatal,
 		Message:  "GOMEMLIMIT=secret\nfatal error: malformed GOMEMLIMIT\n\nruntime stack:\nruntime.rt0_go()\n\truntime/asm_amd64.s:373 +0x123\n",
 	}
 	pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
-		Name: resource.ContainerName, State: corev1.ContainerState{Terminated: end},
+		Name: resource.ContainerName, State: corev1.ContainerState{Terminated: terminated},
 	}}}}
-	if _, got := verdict(pod); got != "malformed GOMEMLIMIT" {
-		t.Errorf("it says %q", got)
+	if _, got := readValidationResult(pod); got != "malformed GOMEMLIMIT" {
+		t.Errorf("got message %q", got)
 	}
 }

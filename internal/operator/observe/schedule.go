@@ -18,104 +18,107 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 )
 
-// ScheduleSight is what was seen of a schedule.
-type ScheduleSight struct {
+// ScheduleResult is the observation of one EtcdBackupSchedule, with the objects needed to act on it.
+type ScheduleSight /*=>ScheduleResult*/ struct {
 	Observation series.Observation
-	// Terms are those that hold now.
-	Terms schedule.Terms
-	// Cluster is the one to back up; nil when there is none.
+	// ObservedSpec is the backup timing that is in effect.
+	Terms/*=>ObservedSpec*/ schedule.Terms
+	// Cluster is the cluster to back up. It is nil if the cluster does not exist.
 	Cluster *v1alpha1.EtcdCluster
-	// Backups are the schedule's own, by name.
+	// Backups are the EtcdBackups that the schedule has created, by name.
 	Backups map[string]*v1alpha1.EtcdBackup
 
-	// StoreCheck is the Job that looks through the store; nil when there is none.
+	// StoreCheck is the Job that checks the store, or nil.
 	StoreCheck *batchv1.Job
 
-	protecting []series.Backup
-	from       series.Source
+	// clusterBackups are the schedule's backups, without those of an earlier cluster with the same name.
+	clusterBackups []series.Backup
+	healthSource   series.Source
 }
 
-// With is what there is after a decision was carried out.
-func (s *ScheduleSight) With(d series.Decision, now time.Time) {
-	before := len(s.Observation.Backups)
+// ApplyDecision updates the result in place to the state after d was performed.
+func (s *ScheduleSight) With /*=>ApplyDecision*/ (d series.Decision, now time.Time) {
+	previousCount := len(s.Observation.Backups)
 	s.Observation = s.Observation.With(d, now)
-	s.protecting = append(s.protecting, s.Observation.Backups[before:]...)
+	s.clusterBackups = append(s.clusterBackups, s.Observation.Backups[previousCount:]...)
 }
 
-// Health is that of the schedule's own backups, the next of which is made then.
+// Health returns the health of the schedule's own backups. next is when the next backup is due.
 func (s *ScheduleSight) Health(next, now time.Time) series.Health {
-	from, c := s.from, s.Observation.Cluster
-	from.Next, from.Drill = next, "" // it has a condition for its drills
+	healthSource, c := s.healthSource, s.Observation.Cluster
+	healthSource.Next, healthSource.Drill = next, "" // A schedule reports drills in a separate condition.
 	if !c.Found {
-		from.Idle = "has no cluster to back up"
+		healthSource.Idle = "has no cluster to back up"
 	}
-	return series.HealthOf(s.protecting, []series.Source{from}, c, now)
+	return series.HealthOf(s.clusterBackups, []series.Source{healthSource}, c, now)
 }
 
-// Schedule observes one EtcdBackupSchedule.
-func (o *Observer) Schedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (*ScheduleSight, error) {
-	sight := &ScheduleSight{Backups: map[string]*v1alpha1.EtcdBackup{}}
-	cluster, err := o.backedUp(ctx, s.Namespace, s.Spec.ClusterName)
+// ObserveSchedule observes one EtcdBackupSchedule, its cluster, its backups and its store check. An error means that
+// Kubernetes could not be read.
+func (o *Observer) Schedule /*=>ObserveSchedule*/ (ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (*ScheduleSight, error) {
+	res := &ScheduleSight{Backups: map[string]*v1alpha1.EtcdBackup{}}
+	cluster, err := o.getCluster(ctx, s.Namespace, s.Spec.ClusterName)
 	if err != nil {
 		return nil, err
 	}
-	sight.Cluster, sight.from = cluster, source(s, cluster)
+	res.Cluster, res.healthSource = cluster, summarizeSchedule(s, cluster)
 	backups := &v1alpha1.EtcdBackupList{}
 	if err := o.Cached.List(ctx, backups, client.InNamespace(s.Namespace)); err != nil {
 		return nil, fmt.Errorf("list EtcdBackups: %w", err)
 	}
-	seen := &sight.Observation
-	slots, malformed := readSlots(s)
-	sight.Terms = readTerms(s, slots, o.Now())
-	c := backupCluster(s.Spec.ClusterName, cluster)
-	*seen = series.Observation{
-		Deleting: s.DeletionTimestamp != nil, Malformed: malformed, Schedule: scheduleSpec(s, slots), Policy: policy(s, slots),
+	obs := &res.Observation
+	slots, parseError := parseBackupSlots(s)
+	res.Terms = currentObservedSpec(s, slots, o.Now())
+	c := summarizeCluster(s.Spec.ClusterName, cluster)
+	*obs = series.Observation{
+		Deleting: s.DeletionTimestamp != nil, Malformed: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
 		Cluster: series.Cluster{Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated},
-		Created: s.CreationTimestamp.Time, Since: sight.Terms.Since, Last: s.Status.LastBackup,
+		Created: s.CreationTimestamp.Time, Since: res.Terms.Since, Last: s.Status.LastBackup,
 	}
 	if t := s.Status.LastScheduleTime; t != nil {
-		seen.Made = append(seen.Made, t.Time)
+		obs.Made = append(obs.Made, t.Time)
 	}
 	for i := range backups.Items {
 		b := &backups.Items[i]
-		slot, made := schedule.SlotOf(s.Name, b.Name)
-		if made {
-			seen.Made = append(seen.Made, slot)
+		slot, hasSlotName := schedule.SlotOf(s.Name, b.Name)
+		if hasSlotName {
+			obs.Made = append(obs.Made, slot)
 		}
-		one := oneOf(b, o.Now())
-		if b.Spec.ClusterName == s.Spec.ClusterName && (one.State == retention.Running || !one.Leaving.IsZero()) {
-			seen.Look.Busy = append(seen.Look.Busy, b.Name)
+		summary := summarizeBackup(b, o.Now())
+		if b.Spec.ClusterName == s.Spec.ClusterName && (summary.State == retention.Running || !summary.Leaving.IsZero()) {
+			obs.Look.Busy = append(obs.Look.Busy, b.Name)
 		}
-		// The label alone can be copied, with a backup's manifest.
-		if !made || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
+		// The label alone is not enough, because users copy it along with the YAML of an EtcdBackup.
+		if !hasSlotName || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
 			continue
 		}
-		if one.Outdated, err = o.outdatedBackup(ctx, b, s); err != nil {
+		if summary.Outdated, err = o.isBackupOutdated(ctx, b, s); err != nil {
 			return nil, err
 		}
-		sight.Backups[b.Name] = b
-		seen.Backups = append(seen.Backups, one)
-		if protects(b, cluster) {
-			sight.protecting = append(sight.protecting, one)
+		res.Backups[b.Name] = b
+		obs.Backups = append(obs.Backups, summary)
+		if isBackupOfCluster(b, cluster) {
+			res.clusterBackups = append(res.clusterBackups, summary)
 		}
 	}
-	if seen.Wanted, err = o.wanted(ctx, s.Namespace, sight.Backups); err != nil {
+	if obs.Wanted, err = o.listBackupsInUse(ctx, s.Namespace, res.Backups); err != nil {
 		return nil, err
 	}
-	return sight, o.storeLook(ctx, s, sight)
+	return res, o.observeStoreCheck(ctx, s, res)
 }
 
-// backedUp is the cluster of a name, or nil.
-func (o *Observer) backedUp(ctx context.Context, namespace, name string) (*v1alpha1.EtcdCluster, error) {
+// getCluster returns the named EtcdCluster, or nil if it does not exist.
+func (o *Observer) getCluster(ctx context.Context, namespace, name string) (*v1alpha1.EtcdCluster, error) {
 	cluster := &v1alpha1.EtcdCluster{}
-	if found, err := read(ctx, o.Cached, v1alpha1.KindEtcdCluster, namespace, name, cluster); !found {
+	if found, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdCluster, namespace, name, cluster); !found {
 		return nil, err
 	}
 	return cluster, nil
 }
 
-// readSlots is nil with what is wrong where the spec has no slots.
-func readSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, malformed string) {
+// parseBackupSlots parses the cron expression and time zone of a schedule. If they are invalid, it returns nil and the
+// error text.
+func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, parseError string) {
 	slots, err := schedule.Parse(s.Spec.Schedule, s.Spec.TimeZone)
 	if err != nil {
 		return nil, err.Error()
@@ -123,28 +126,28 @@ func readSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, malformed 
 	return slots, ""
 }
 
-// readTerms are those that hold now. What cannot be used is remembered too: what it
-// is fixed into holds from then on.
-func readTerms(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.Terms {
-	before := readTermsOf(ptr.Deref(s.Status.Terms, v1alpha1.ScheduleTerms{}))
+// currentObservedSpec returns the backup timing that is in effect. An invalid schedule is recorded too, so that its
+// correction applies only from the time of the correction.
+func currentObservedSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.Terms {
+	recorded := observedSpecFromStatus(ptr.Deref(s.Status.Terms, v1alpha1.ScheduleTerms{}))
 	if slots == nil {
-		return schedule.Terms{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: before.Since}
+		return schedule.Terms{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: recorded.Since}
 	}
-	return before.Renew(slots, s.Spec.Suspend, now.Truncate(time.Second))
+	return recorded.Renew(slots, s.Spec.Suspend, now.Truncate(time.Second))
 }
 
-func readTermsOf(t v1alpha1.ScheduleTerms) schedule.Terms {
-	terms := schedule.Terms{Slots: t.Slots, Suspended: t.Suspended}
+func observedSpecFromStatus(t v1alpha1.ScheduleTerms) schedule.Terms {
+	spec := schedule.Terms{Slots: t.Slots, Suspended: t.Suspended}
 	if t.Since != nil {
-		terms.Since = t.Since.Time
+		spec.Since = t.Since.Time
 	}
-	return terms
+	return spec
 }
 
 func scheduleSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) schedule.Spec {
 	spec := schedule.Spec{
 		Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Immediate: s.Spec.Immediate,
-		Jitter: duration(s.Spec.Jitter, 0), StartingDeadline: duration(s.Spec.StartingDeadline, 0),
+		Jitter: durationOrDefault(s.Spec.Jitter, 0), StartingDeadline: durationOrDefault(s.Spec.StartingDeadline, 0),
 	}
 	if slots != nil {
 		spec.Slots = slots
@@ -152,7 +155,7 @@ func scheduleSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) schedule
 	return spec
 }
 
-func policy(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) retention.Policy {
+func retentionPolicy(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) retention.Policy {
 	r := s.Spec.Retention
 	if r == nil || slots == nil {
 		return retention.Policy{}
@@ -160,54 +163,55 @@ func policy(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) retention.Poli
 	return retention.Policy{
 		KeepLast: int(r.KeepLast), Hourly: int(r.Hourly), Daily: int(r.Daily), Weekly: int(r.Weekly),
 		Monthly: int(r.Monthly), Yearly: int(r.Yearly), KeepFailed: int(r.KeepFailed), Zone: slots.Zone(),
-		KeepWithin: duration(r.KeepWithin, 0), KeepFailedWithin: duration(r.KeepFailedWithin, 0),
+		KeepWithin: durationOrDefault(r.KeepWithin, 0), KeepFailedWithin: durationOrDefault(r.KeepFailedWithin, 0),
 	}
 }
 
-func duration(d *metav1.Duration, otherwise time.Duration) time.Duration {
-	return ptr.Deref(d, metav1.Duration{Duration: otherwise}).Duration
+func durationOrDefault(d *metav1.Duration, defaultValue time.Duration) time.Duration {
+	return ptr.Deref(d, metav1.Duration{Duration: defaultValue}).Duration
 }
 
-// oneOf is what schedules and health know of a backup.
-func oneOf(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
-	one := series.Backup{Retained: b.Spec.DeletionPolicy != v1alpha1.DeletionDelete}
-	one.Name, one.Created, one.State = b.Name, b.CreationTimestamp.Time, retention.Running
+// summarizeBackup returns the facts about a backup that scheduling, retention and backup health need.
+func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
+	summary := series.Backup{Retained: b.Spec.DeletionPolicy != v1alpha1.DeletionDelete}
+	summary.Name, summary.Created, summary.State = b.Name, b.CreationTimestamp.Time, retention.Running
 	if t := b.Status.StartedAt; t != nil {
-		one.Created = t.Time
+		summary.Created = t.Time
 	}
-	one.Leaving = leaving(b, now)
+	summary.Leaving = deletionStartTime(b, now)
 	switch recordedOutcome(b) {
 	case backupplan.OutcomeComplete:
-		one.State, one.Verified, one.Cluster = retention.Complete, retention.Verification(b.Status.Verified), b.Status.ClusterID
+		summary.State, summary.Verified, summary.Cluster = retention.Complete, retention.Verification(b.Status.Verified), b.Status.ClusterID
 		if meta.IsStatusConditionFalse(b.Status.Conditions, v1alpha1.ConditionAvailable) {
-			one.State = retention.Missing
+			summary.State = retention.Missing
 		}
 	case backupplan.OutcomeFailed:
-		one.State, one.Failure = retention.Failed, meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed).Message
+		summary.State, summary.Failure = retention.Failed, meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed).Message
 	default:
-		one.Waiting = waitingFor(b)
+		summary.Waiting = backupWaitReason(b)
 	}
-	return one
+	return summary
 }
 
-// leaving is since when a backup goes, or its data do before it; zero where it stays.
-func leaving(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
+// deletionStartTime returns when the deletion of a backup or of its data started. It returns the zero time if neither
+// is being deleted.
+func deletionStartTime(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
 	if t := b.DeletionTimestamp; t != nil {
 		return t.Time
 	}
-	told := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
+	cond := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
 	switch {
-	case told != nil && (told.Reason == string(backupplan.ReasonDeletingData) || told.Reason == string(backupplan.ReasonErasing) || deletionWaits(b)):
-		return told.LastTransitionTime.Time
+	case cond != nil && (cond.Reason == string(backupplan.ReasonDeletingData) || cond.Reason == string(backupplan.ReasonErasing) || isDeletionDeferred(b)):
+		return cond.LastTransitionTime.Time
 	case b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.Asked:
-		return now // its controller has not seen it yet
+		return now // The EtcdBackup controller has not seen the annotation yet.
 	}
 	return time.Time{}
 }
 
-// protects reports whether a backup is of this very cluster, and not of a former one
-// of its name. Before it is complete it has not said whose it is.
-func protects(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
+// isBackupOfCluster reports whether a backup belongs to this cluster rather than to an earlier one with the same name.
+// An incomplete backup has no cluster ID yet, so its creation time decides.
+func isBackupOfCluster(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 	switch {
 	case c == nil:
 		return true
@@ -218,33 +222,33 @@ func protects(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 	}
 }
 
-// source is a schedule as far as the health of a cluster's backups goes.
-func source(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) series.Source {
-	slots, malformed := readSlots(s)
-	from := series.Source{Name: s.Name, Since: s.CreationTimestamp.Time}
-	if t := s.Status.Terms; t != nil && t.Since != nil && t.Since.After(from.Since) {
-		from.Since = t.Since.Time
+// summarizeSchedule returns the facts about a schedule that backup health depends on. c may be nil.
+func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) series.Source {
+	slots, parseError := parseBackupSlots(s)
+	summary := series.Source{Name: s.Name, Since: s.CreationTimestamp.Time}
+	if t := s.Status.Terms; t != nil && t.Since != nil && t.Since.After(summary.Since) {
+		summary.Since = t.Since.Time
 	}
-	if c != nil && c.CreationTimestamp.After(from.Since) {
-		from.Since = c.CreationTimestamp.Time
+	if c != nil && c.CreationTimestamp.After(summary.Since) {
+		summary.Since = c.CreationTimestamp.Time
 	}
-	if c != nil && c.Status.Restore != nil && c.Status.Restore.CompletedAt != nil && c.Status.Restore.CompletedAt.After(from.Since) {
-		from.Since = c.Status.Restore.CompletedAt.Time // another cluster since, which no backup from before is of
+	if c != nil && c.Status.Restore != nil && c.Status.Restore.CompletedAt != nil && c.Status.Restore.CompletedAt.After(summary.Since) {
+		summary.Since = c.Status.Restore.CompletedAt.Time // A restore creates a new etcd cluster, which earlier backups do not cover.
 	}
 	if t := s.Status.NextScheduleTime; t != nil {
-		from.Next = t.Time
+		summary.Next = t.Time
 	}
 	if last := s.Status.LastDrill; s.Spec.Drill != nil && last != nil && meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) {
-		from.Drill = last.Message
+		summary.Drill = last.Message
 	}
 	switch {
-	case malformed != "":
-		from.Idle = "cannot be used: spec." + malformed
+	case parseError != "":
+		summary.Idle = "cannot be used: spec." + parseError
 	case s.Spec.Suspend:
-		from.Idle = "is suspended"
+		summary.Idle = "is suspended"
 	default:
-		from.Slots = slots
-		from.Offset = schedule.Offset(string(s.UID), scheduleSpec(s, slots).Jitter)
+		summary.Slots = slots
+		summary.Offset = schedule.Offset(string(s.UID), scheduleSpec(s, slots).Jitter)
 	}
-	return from
+	return summary
 }

@@ -16,39 +16,39 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// Secrets reads Secrets by name and never watches them: a right to watch them
-// is a right to list them. What was read is kept for a while.
-type Secrets struct {
+// SecretCache reads Secrets by name and caches them for a limited time. It never watches them, because the permission
+// to watch Secrets is equivalent to the permission to list them. It is safe for concurrent use.
+type SecretCache struct {
 	live client.Reader
 	ttl  time.Duration
 	now  func() time.Time
 
-	mu   sync.Mutex
-	read map[types.NamespacedName]readSecret
+	mu      sync.Mutex
+	entries map[types.NamespacedName]cachedSecret
 }
 
-type readSecret struct {
-	secret   *corev1.Secret
-	at, seen time.Time // read, and last found unchanged
-	bytes    int       // in memory
+type cachedSecret struct {
+	secret            *corev1.Secret
+	readAt, checkedAt time.Time // checkedAt is when the Secret was last found unchanged.
+	memoryBytes       int
 }
 
-// glance is how long after one look at a Secret the next one is worth a request.
-const glance = 8 * time.Second
+// minRevalidateInterval is the minimum time between two checks of the same cached Secret.
+const minRevalidateInterval = 8 * time.Second
 
-// NewSecrets returns a reader that asks again after ttl.
-func NewSecrets(live client.Reader, ttl time.Duration) *Secrets {
-	return &Secrets{live: live, ttl: ttl, now: time.Now, read: map[types.NamespacedName]readSecret{}}
+// NewSecretCache returns a cache whose entries expire after ttl.
+func NewSecrets /*=>NewSecretCache*/ (live client.Reader, ttl time.Duration) *SecretCache {
+	return &SecretCache{live: live, ttl: ttl, now: time.Now, entries: map[types.NamespacedName]cachedSecret{}}
 }
 
-// Get returns the Secret, or nil when there is none. One that is larger than any
-// that Quorate has a use for comes without its data.
-func (s *Secrets) Get(ctx context.Context, name types.NamespacedName) (*corev1.Secret, error) {
+// Get returns the Secret, or nil if it does not exist. A Secret with more than bounds.MaxSecretBytes of data is
+// returned without its data.
+func (s *SecretCache) Get(ctx context.Context, name types.NamespacedName) (*corev1.Secret, error) {
 	s.mu.Lock()
-	have, ok := s.read[name]
+	entry, ok := s.entries[name]
 	s.mu.Unlock()
-	if ok && s.now().Sub(have.at) < s.ttl {
-		return have.secret, nil
+	if ok && s.now().Sub(entry.readAt) < s.ttl {
+		return entry.secret, nil
 	}
 	secret := &corev1.Secret{}
 	err := s.live.Get(ctx, name, secret)
@@ -57,92 +57,92 @@ func (s *Secrets) Get(ctx context.Context, name types.NamespacedName) (*corev1.S
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.read, name)
-	maps.DeleteFunc(s.read, func(_ types.NamespacedName, r readSecret) bool { return s.now().Sub(r.at) >= s.ttl })
+	delete(s.entries, name)
+	maps.DeleteFunc(s.entries, func(_ types.NamespacedName, r cachedSecret) bool { return s.now().Sub(r.readAt) >= s.ttl })
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
 	secret.ManagedFields = nil
-	if size(secret) > bounds.MaxSecret {
+	if secretDataBytes(secret) > bounds.MaxSecret {
 		secret.Data = nil
 	}
-	if bytes := memory(secret); s.kept(name.Namespace)+bytes <= bounds.MaxSecrets {
-		s.read[name] = readSecret{secret, s.now(), s.now(), bytes}
+	if bytes := estimateMemory(secret); s.namespaceBytes(name.Namespace)+bytes <= bounds.MaxSecrets {
+		s.entries[name] = cachedSecret{secret, s.now(), s.now(), bytes}
 	}
 	return secret, nil
 }
 
-// kept is how many bytes the Secrets of a namespace take.
-func (s *Secrets) kept(namespace string) (n int) {
-	for name, r := range s.read {
+// namespaceBytes returns the memory used by the cached Secrets of a namespace. The caller must hold s.mu.
+func (s *SecretCache) namespaceBytes(namespace string) (n int) {
+	for name, r := range s.entries {
 		if name.Namespace == namespace {
-			n += r.bytes
+			n += r.memoryBytes
 		}
 	}
 	return n
 }
 
-// memory estimates the bytes that a Secret takes: an entry of a map takes some even if it is empty.
-func memory(s *corev1.Secret) int {
-	const entry = 64
-	return s.Size() + entry*(len(s.Data)+len(s.Labels)+len(s.Annotations))
+// estimateMemory estimates the size of a Secret in memory, in bytes. Even an empty map entry has an overhead.
+func estimateMemory(s *corev1.Secret) int {
+	const mapEntryBytes = 64
+	return s.Size() + mapEntryBytes*(len(s.Data)+len(s.Labels)+len(s.Annotations))
 }
 
-// Glance asks for one of these Secrets, the one that was seen longest ago, and forgets it where it has
-// changed. Where it is gone, so are others, most likely: all of the namespace are read again. A cluster at
-// rest costs one request for each look, which the API server answers from memory.
-func (s *Secrets) Glance(ctx context.Context, names []types.NamespacedName) error {
-	name, was := s.unseen(names)
-	if was.secret == nil || s.now().Sub(was.seen) < glance {
+// RevalidateOldest checks the least recently checked of the named Secrets, and evicts it if it has changed. If it was
+// deleted, other Secrets probably were too, so the whole namespace is evicted. In steady state this costs one request
+// for each observation, which the API server answers from its watch cache.
+func (s *SecretCache) RevalidateOldest(ctx context.Context, names []types.NamespacedName) error {
+	name, entry := s.findOldestEntry(names)
+	if entry.secret == nil || s.now().Sub(entry.checkedAt) < minRevalidateInterval {
 		return nil
 	}
-	is := &corev1.Secret{}
-	err := s.live.Get(ctx, name, is, &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: "0"}})
+	latest := &corev1.Secret{}
+	err := s.live.Get(ctx, name, latest, &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: "0"}})
 	switch {
 	case apierrors.IsNotFound(err):
-		s.forgetAll(name.Namespace)
+		s.forgetNamespace(name.Namespace)
 	case err != nil:
 		return fmt.Errorf("look for Secret %q: %w", name, err)
-	case is.ResourceVersion != was.secret.ResourceVersion:
+	case latest.ResourceVersion != entry.secret.ResourceVersion:
 		s.Forget(name)
 	default:
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		was.seen = s.now()
-		s.read[name] = was
+		entry.checkedAt = s.now()
+		s.entries[name] = entry
 	}
 	return nil
 }
 
-// unseen is the Secret among those that are kept that was seen longest ago.
-func (s *Secrets) unseen(names []types.NamespacedName) (oldest types.NamespacedName, was readSecret) {
+// findOldestEntry returns the least recently checked of the named Secrets. entry.secret is nil if none is cached.
+func (s *SecretCache) findOldestEntry(names []types.NamespacedName) (oldest types.NamespacedName, entry cachedSecret) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range names {
-		if r, kept := s.read[name]; kept && (was.secret == nil || r.seen.Before(was.seen)) {
-			oldest, was = name, r
+		if r, ok := s.entries[name]; ok && (entry.secret == nil || r.checkedAt.Before(entry.checkedAt)) {
+			oldest, entry = name, r
 		}
 	}
-	return oldest, was
+	return oldest, entry
 }
 
-func size(s *corev1.Secret) (n int) {
+func secretDataBytes(s *corev1.Secret) (n int) {
 	for _, value := range s.Data {
 		n += len(value)
 	}
 	return n
 }
 
-// Forget makes the next Get ask again.
-func (s *Secrets) Forget(name types.NamespacedName) {
+// Forget evicts a Secret, so that the next Get reads it from the API server.
+func (s *SecretCache) Forget(name types.NamespacedName) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.read, name)
+	delete(s.entries, name)
 }
 
-// forgetAll forgets the Secrets of a namespace.
-func (s *Secrets) forgetAll(namespace string) {
+// forgetNamespace evicts all Secrets of a namespace.
+func (s *SecretCache) forgetNamespace(namespace string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.read, func(name types.NamespacedName, _ readSecret) bool { return name.Namespace == namespace })
+	maps.DeleteFunc(s.entries, func(name types.NamespacedName, _ cachedSecret) bool { return name.Namespace == namespace })
 }

@@ -15,45 +15,45 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// filled has a Secret of every name, as large as a tenant can make it.
-type filled struct {
+// largeSecretReader returns a Secret with the given number of data bytes for every name.
+type largeSecretReader struct {
 	client.Reader
 	bytes int
 }
 
-func (s filled) Get(_ context.Context, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+func (s largeSecretReader) Get(_ context.Context, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 	o.(*corev1.Secret).Data = map[string][]byte{"x": make([]byte, s.bytes)}
 	return nil
 }
 
-// secretsOf has some Secrets, and counts who asks.
-type secretsOf struct {
+// countingSecretReader serves Secrets with the given resource versions, and counts requests.
+type countingSecretReader struct {
 	client.Reader
 	versions map[string]string
-	asked    int
+	requests int
 }
 
-func (s *secretsOf) Get(_ context.Context, name client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-	s.asked++
-	version, there := s.versions[name.Name]
-	if !there {
+func (s *countingSecretReader) Get(_ context.Context, name client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+	s.requests++
+	version, ok := s.versions[name.Name]
+	if !ok {
 		return apierrors.NewNotFound(corev1.Resource("secrets"), name.Name)
 	}
 	o.SetResourceVersion(version)
 	return nil
 }
 
-// Somebody deletes all Secrets of a cluster at rest: the next look finds out, at the cost of one request. One
-// that is changed is found as soon as it is its turn.
-func TestDeletedSecretsAreMissed(t *testing.T) {
-	now, server := time.Now(), &secretsOf{versions: map[string]string{"a": "1", "b": "1"}}
+// TestDeletedSecretsAreDetected verifies that one request for each observation is enough to detect at once that all
+// Secrets were deleted. A changed Secret is detected when its turn for revalidation comes.
+func TestDeletedSecretsAreDetected(t *testing.T) {
+	now, server := time.Now(), &countingSecretReader{versions: map[string]string{"a": "1", "b": "1"}}
 	s := NewSecrets(server, time.Hour)
 	s.now = func() time.Time { return now }
 	names := []types.NamespacedName{{Namespace: "prod", Name: "a"}, {Namespace: "prod", Name: "b"}}
-	look := func() (found []string) {
+	observeSecrets := func() (found []string) {
 		t.Helper()
-		now, server.asked = now.Add(10*time.Second), 0
-		must(t, s.Glance(t.Context(), names))
+		now, server.requests = now.Add(10*time.Second), 0
+		must(t, s.RevalidateOldest(t.Context(), names))
 		for _, name := range names {
 			secret, err := s.Get(t.Context(), name)
 			must(t, err)
@@ -63,71 +63,72 @@ func TestDeletedSecretsAreMissed(t *testing.T) {
 		}
 		return found
 	}
-	look()
-	if found := look(); len(found) != 2 || server.asked != 1 {
-		t.Errorf("at rest %v are found with %d requests", found, server.asked)
+	observeSecrets()
+	if found := observeSecrets(); len(found) != 2 || server.requests != 1 {
+		t.Errorf("in steady state %v are found with %d requests", found, server.requests)
 	}
 	server.versions["b"] = "2"
-	if found := append(look(), look()...); !slices.Contains(found, "b2") {
-		t.Errorf("b has changed, and two looks found %v", found)
+	if found := append(observeSecrets(), observeSecrets()...); !slices.Contains(found, "b2") {
+		t.Errorf("b has changed, and two observations found %v", found)
 	}
 	server.versions = nil
-	if found := look(); len(found) != 0 {
-		t.Errorf("all are deleted, and the next look finds %v", found)
+	if found := observeSecrets(); len(found) != 0 {
+		t.Errorf("all are deleted, and the next observation finds %v", found)
 	}
 }
 
-// Of Secrets that nobody asks for any more nothing is kept, nor of a namespace whose
-// cluster is gone, and of large ones no data.
+// TestSecretsAreForgotten verifies that the cache drops expired Secrets, the Secrets of a forgotten namespace, and the
+// data of oversized Secrets.
 func TestSecretsAreForgotten(t *testing.T) {
 	now := time.Now()
-	s := NewSecrets(filled{bytes: bounds.MaxSecret}, time.Minute)
+	s := NewSecrets(largeSecretReader{bytes: bounds.MaxSecret}, time.Minute)
 	s.now = func() time.Time { return now }
-	read := func(namespace string, i int) *corev1.Secret {
+	getSecret := func(namespace string, i int) *corev1.Secret {
 		secret, err := s.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: fmt.Sprint(i)})
 		must(t, err)
 		return secret
 	}
 	for i := range 100 {
-		read("tenant", i)
+		getSecret("tenant", i)
 	}
 	now = now.Add(time.Minute)
-	if secret := read("other", 0); len(secret.Data) != 1 || len(s.read) != 1 {
-		t.Errorf("a minute later %d Secrets are kept; the one that was read has %d keys", len(s.read), len(secret.Data))
+	if secret := getSecret("other", 0); len(secret.Data) != 1 || len(s.entries) != 1 {
+		t.Errorf("a minute later %d Secrets are kept; the one that was read has %d keys", len(s.entries), len(secret.Data))
 	}
-	read("tenant", 0)
-	s.forgetAll("other")
-	if len(s.read) != 1 {
-		t.Errorf("of two namespaces one is gone, and %d Secrets are kept", len(s.read))
+	getSecret("tenant", 0)
+	s.forgetNamespace("other")
+	if len(s.entries) != 1 {
+		t.Errorf("of two namespaces one is gone, and %d Secrets are kept", len(s.entries))
 	}
-	s.live = filled{bytes: bounds.MaxSecret + 1}
-	if secret := read("tenant", 1); len(secret.Data) != 0 {
+	s.live = largeSecretReader{bytes: bounds.MaxSecret + 1}
+	if secret := getSecret("tenant", 1); len(secret.Data) != 0 {
 		t.Error("a Secret that is too large was kept")
 	}
 }
 
-// annotated has a Secret of every name, with no data and with annotations as large as Kubernetes accepts.
-type annotated struct{ client.Reader }
+// largeAnnotationReader returns a Secret for every name, with no data and the largest annotations that Kubernetes accepts.
+type largeAnnotationReader struct{ client.Reader }
 
-func (annotated) Get(_ context.Context, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+func (largeAnnotationReader) Get(_ context.Context, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 	o.SetAnnotations(map[string]string{"x": string(make([]byte, 256<<10))})
 	return nil
 }
 
-// Each EtcdBackup may name three Secrets. However many a namespace has, it fills only its own share of memory.
+// TestSecretsOfOneNamespaceAreBounded verifies that one namespace cannot exceed its share of the cache. A namespace
+// can have any number of EtcdBackups, and each may name three Secrets.
 func TestSecretsOfOneNamespaceAreBounded(t *testing.T) {
-	for name, server := range map[string]client.Reader{"data": filled{bytes: bounds.MaxSecret}, "annotations": annotated{}} {
+	for name, server := range map[string]client.Reader{"data": largeSecretReader{bytes: bounds.MaxSecret}, "annotations": largeAnnotationReader{}} {
 		s := NewSecrets(server, time.Hour)
 		for i := range 300 {
 			if secret, err := s.Get(t.Context(), types.NamespacedName{Namespace: "tenant", Name: fmt.Sprint(i)}); secret == nil || err != nil {
 				t.Fatalf("%s: Secret %d is not returned: %v", name, i, err)
 			}
 		}
-		if kept := len(s.read) / 4; kept > 16 {
-			t.Errorf("%s: %d MiB of one namespace are kept", name, kept)
+		if cachedMiB := len(s.entries) / 4; cachedMiB > 16 {
+			t.Errorf("%s: %d MiB of one namespace are kept", name, cachedMiB)
 		}
 		other := types.NamespacedName{Namespace: "other", Name: "a"}
-		if _, err := s.Get(t.Context(), other); err != nil || s.read[other].secret == nil {
+		if _, err := s.Get(t.Context(), other); err != nil || s.entries[other].secret == nil {
 			t.Errorf("%s: the Secret of another namespace is not kept: %v", name, err)
 		}
 	}

@@ -7,29 +7,30 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-func beginsWithBackup(c *v1alpha1.EtcdCluster) bool {
+func bootstrapsFromBackup(c *v1alpha1.EtcdCluster) bool {
 	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil
 }
 
-// madeNoData reports whether the EtcdCluster has had no bootstrap and no restore of its own.
-func madeNoData(c *v1alpha1.EtcdCluster) bool {
+// hasCreatedNoData reports whether this EtcdCluster has performed neither a bootstrap nor a restore.
+func hasCreatedNoData(c *v1alpha1.EtcdCluster) bool {
 	return c.Status.Bootstrap == nil && c.Status.Restore == nil
 }
 
-// skippedRestore finds a cluster that was to begin with a backup, and has not.
-func (o *Observer) skippedRestore(ctx context.Context, c *v1alpha1.EtcdCluster, s *Result) error {
-	if !beginsWithBackup(c) || !madeNoData(c) {
+// observeSkippedRestore sets res.Observation.SkippedRestore if the spec names a backup to bootstrap from, and it has
+// not been restored.
+func (o *Observer) observeSkippedRestore(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	if !bootstrapsFromBackup(c) || !hasCreatedNoData(c) {
 		return nil
 	}
-	wanted := c.Spec.Bootstrap
-	s.Observation.SkippedRestore = &state.SkippedRestore{}
-	if wanted.Restore.BackupName == "" {
+	bootstrap := c.Spec.Bootstrap
+	res.Observation.SkippedRestore = &state.SkippedRestore{}
+	if bootstrap.Restore.BackupName == "" {
 		return nil
 	}
 	b := &v1alpha1.EtcdBackup{}
-	_, err := read(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, wanted.Restore.BackupName, b)
-	if done := b.Status.CompletedAt; done != nil && !c.CreationTimestamp.Before(done) { // a later one only has the same name
-		s.Observation.SkippedRestore.SHA256 = b.Status.SHA256
+	_, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, bootstrap.Restore.BackupName, b)
+	if completedAt := b.Status.CompletedAt; completedAt != nil && !c.CreationTimestamp.Before(completedAt) { // A later backup only shares the name.
+		res.Observation.SkippedRestore.SHA256 = b.Status.SHA256
 	}
 	return err
 }

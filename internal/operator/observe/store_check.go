@@ -11,57 +11,58 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// storeLook reads the Job that looks through a schedule's store, and what it tells.
-func (o *Observer) storeLook(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, sight *ScheduleSight) error {
-	job, seen, err := o.job(ctx, s, resource.StoreCheckJobName(s.Name))
+// observeStoreCheck reads the Job that checks a schedule's store, and stores the Job and its result in res.
+func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, res *ScheduleSight) error {
+	job, jobStatus, err := o.observeJob(ctx, s, resource.StoreCheckJobName(s.Name))
 	if err != nil {
 		return err
 	}
-	look := &sight.Observation.Look
+	check := &res.Observation.Look
 	if t := s.Status.LastStoreCheckTime; t != nil {
-		look.Recorded = t.Time
+		check.Recorded = t.Time
 	}
-	if seen.State != "" && job == nil {
-		look.Busy = append(look.Busy, resource.StoreCheckJobName(s.Name)) // somebody else's
+	if jobStatus.State != "" && job == nil {
+		check.Busy = append(check.Busy, resource.StoreCheckJobName(s.Name)) // A Job with a different owner has this name.
 	}
 	if job == nil {
-		return o.mayLook(ctx, s, sight)
+		return o.observeStoreCheckPrerequisites(ctx, s, res)
 	}
-	sight.StoreCheck, look.Began = job, job.CreationTimestamp.Time
-	switch seen.State {
+	res.StoreCheck, check.Began = job, job.CreationTimestamp.Time
+	switch jobStatus.State {
 	case backupplan.JobRunning:
 		return nil
 	case backupplan.JobFailed:
-		look.Failure = fmt.Sprintf("Job %q has failed (%s). See its Events, and the logs of its pods.", job.Name, cmp.Or(seen.Cause, "no cause is known"))
+		check.Failure = fmt.Sprintf("Job %q has failed (%s). See its Events, and the logs of its pods.", job.Name, cmp.Or(jobStatus.Cause, "no cause is known"))
 	}
-	look.Ended = true
-	r := seen.Result
+	check.Ended = true
+	r := jobStatus.Result
 	switch {
-	case r == nil && look.Failure == "":
-		look.Failure = fmt.Sprintf("Job %q left no result. See the logs of its pods.", job.Name)
-	case r != nil && (r.Reason != "" || look.Failure != ""):
-		look.Failure = fmt.Sprintf("%s: %s.", cmp.Or(string(r.Reason), seen.Cause), r.Message)
+	case r == nil && check.Failure == "":
+		check.Failure = fmt.Sprintf("Job %q left no result. See the logs of its pods.", job.Name)
+	case r != nil && (r.Reason != "" || check.Failure != ""):
+		check.Failure = fmt.Sprintf("%s: %s.", cmp.Or(string(r.Reason), jobStatus.Cause), r.Message)
 	}
-	if look.Failure != "" {
+	if check.Failure != "" {
 		return nil
 	}
-	look.Cleaned = r.Cleaned
+	check.Cleaned = r.Cleaned
 	for i, name := range resource.StoreCheckExpected(job) {
 		if slices.Contains(r.Missing, i) {
-			look.Missing = append(look.Missing, name)
+			check.Missing = append(check.Missing, name)
 		} else {
-			look.Present = append(look.Present, name)
+			check.Present = append(check.Present, name)
 		}
 	}
 	return nil
 }
 
-// mayLook holds the Job back where it lacks credentials, or may not run under its ServiceAccount: each backup of
-// the schedule says so. Without credentials it would use the cloud identity of a ServiceAccount that nobody has checked.
-func (o *Observer) mayLook(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, sight *ScheduleSight) error {
-	missing, err := o.needs(ctx, s.Namespace, s.Spec.Template.Store, s.Spec.Template.Job)
+// observeStoreCheckPrerequisites marks the store check in res as blocked if its Job lacks credentials or may not use
+// its ServiceAccount. Without credentials the Job would use the cloud identity of an unchecked ServiceAccount. The
+// schedule's backups report the problem to the user.
+func (o *Observer) observeStoreCheckPrerequisites(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, res *ScheduleSight) error {
+	missing, err := o.checkJobPrerequisites(ctx, s.Namespace, s.Spec.Template.Store, s.Spec.Template.Job)
 	if missing != "" {
-		sight.Observation.Look.Busy = append(sight.Observation.Look.Busy, missing)
+		res.Observation.Look.Busy = append(res.Observation.Look.Busy, missing)
 	}
 	return err
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 )
 
-// A Job whose Secret has no credentials for its store uses the cloud identity of the ServiceAccount default. So naming
-// just any Secret must not start the Job that checks the store.
+// TestStoreCheckNeedsCredentials verifies that naming an unrelated Secret does not start the store check. Without
+// credentials, the Job would use the cloud identity of the default ServiceAccount.
 func TestStoreCheckNeedsCredentials(t *testing.T) {
 	for name, c := range map[string]struct {
-		keys   []string
-		starts bool
+		keys      []string
+		wantStart bool
 	}{
 		"credentials":                  {[]string{"access-key-id", "secret-access-key"}, true},
 		"a Secret for something else":  {[]string{"tls.crt", "tls.key"}, false},
@@ -23,10 +23,10 @@ func TestStoreCheckNeedsCredentials(t *testing.T) {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "yearly", CreationTimestamp: metav1.NewTime(now.AddDate(0, 0, -8))}}
 		s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 0 1 6 *"
 		s.Spec.Template.Store = v1alpha1.BackupStore{URL: "s3://bucket", SecretName: "any"}
-		sight, err := observer(nil, cluster(recordFormed), secretWith("any", c.keys...)).Schedule(t.Context(), s)
+		res, err := newTestObserver(nil, newCluster(setFormed), newSecret("any", c.keys...)).Schedule(t.Context(), s)
 		must(t, err)
-		if starts := series.Next(sight.Observation, now).Action == series.CheckStore; starts != c.starts {
-			t.Errorf("%s: the Job starts: %v, want %v", name, starts, c.starts)
+		if started := series.Next(res.Observation, now).Action == series.CheckStore; started != c.wantStart {
+			t.Errorf("%s: the Job starts: %v, want %v", name, started, c.wantStart)
 		}
 	}
 }

@@ -10,51 +10,52 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// unused notes the claims whose volumes cannot hold an old member's data: those that
-// have no volume yet, and those without a mark that were made after the restore from a
-// survivor had begun. Both clocks have to say so, the operator's and, by the
-// EtcdRestore, the API server's.
-func (s *Result) unused(c *v1alpha1.EtcdCluster) {
-	var begun time.Time
+// observeUnusedPVCs marks the PVCs in res that cannot hold an old member's data. Such a PVC has no member annotations,
+// and is unbound or was created after the restore from a survivor started. Two clocks must agree on that: the
+// operator's, through the record, and the API server's, through the creation time of the EtcdRestore.
+func (res *Result) observeUnusedPVCs(c *v1alpha1.EtcdCluster) {
+	var startedAt time.Time
 	if r := c.Status.Restore; r != nil && r.CompletedAt == nil && r.Source == v1alpha1.RestoreFromSurvivor && r.StartedAt != nil {
-		begun = r.StartedAt.Time
-		if s.Restore != nil && s.Restore.CreationTimestamp.After(begun) {
-			begun = s.Restore.CreationTimestamp.Time
+		startedAt = r.StartedAt.Time
+		if res.Restore != nil && res.Restore.CreationTimestamp.After(startedAt) {
+			startedAt = res.Restore.CreationTimestamp.Time
 		}
 	}
-	for i := range s.Observation.Members {
-		m := &s.Observation.Members[i]
-		live := s.Claims[m.Name]
-		if m.Claim == nil || live == nil || m.Claim.Formed != 0 || m.Claim.Member != 0 {
+	for i := range res.Observation.Members {
+		m := &res.Observation.Members[i]
+		pvc := res.Claims[m.Name]
+		if m.Claim == nil || pvc == nil || m.Claim.Formed != 0 || m.Claim.Member != 0 {
 			continue
 		}
-		m.Claim.Unused = live.Spec.VolumeName == "" || !begun.IsZero() && live.CreationTimestamp.After(begun)
+		m.Claim.Unused = pvc.Spec.VolumeName == "" || !startedAt.IsZero() && pvc.CreationTimestamp.After(startedAt)
 	}
 }
 
-// wakePatience is how long a cluster that was hibernated may take until it has a quorum again.
-const wakePatience = 2 * time.Minute
+// wakeGracePeriod is how long a cluster may take to regain its quorum after hibernation.
+const wakeGracePeriod = 2 * time.Minute
 
-// waking notes whether the condition has said until now that the cluster was hibernated, or wakes.
-func (s *Result) waking(c *v1alpha1.EtcdCluster, now time.Time) {
+// observeWaking sets res.Observation.Waking if the QuorumAvailable condition reports hibernation, or has reported
+// Waking for less than wakeGracePeriod.
+func (res *Result) observeWaking(c *v1alpha1.EtcdCluster, now time.Time) {
 	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 	if quorum == nil || quorum.Status != metav1.ConditionFalse {
 		return
 	}
 	switch reason.Reason(quorum.Reason) {
 	case reason.Hibernating, reason.Hibernated:
-		s.Observation.Waking = true
+		res.Observation.Waking = true
 	case reason.Waking:
-		s.Observation.Waking = now.Before(quorum.LastTransitionTime.Add(wakePatience))
+		res.Observation.Waking = now.Before(quorum.LastTransitionTime.Add(wakeGracePeriod))
 	}
 }
 
-// lostLong notes whether the condition has said for long enough that quorum is lost.
-func (s *Result) lostLong(c *v1alpha1.EtcdCluster, now time.Time) {
-	lost := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
-	if lost == nil || lost.Status != metav1.ConditionFalse || lost.Reason != string(reason.QuorumLost) {
+// observeQuorumLossTimeout stores in res.Observation whether the QuorumAvailable condition has reported QuorumLost for
+// at least spec.quorumLossAfter.
+func (res *Result) observeQuorumLossTimeout(c *v1alpha1.EtcdCluster, now time.Time) {
+	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
+	if quorum == nil || quorum.Status != metav1.ConditionFalse || quorum.Reason != string(reason.QuorumLost) {
 		return
 	}
-	after := duration(c.Spec.QuorumLossAfter, v1alpha1.DefaultQuorumLossAfter)
-	s.Observation.LostLong = !now.Before(lost.LastTransitionTime.Add(after))
+	timeout := durationOrDefault(c.Spec.QuorumLossAfter, v1alpha1.DefaultQuorumLossAfter)
+	res.Observation.LostLong = !now.Before(quorum.LastTransitionTime.Add(timeout))
 }

@@ -1,0 +1,146 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+	"syscall"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+const noAddressMessage = "its pod has no address"
+
+// observeAgents polls all agents concurrently and then reads the etcd member list. It stores the answers in
+// res.Observation, and the clients in res.Agents and res.Etcd. An unreachable agent is part of the observation and is
+// not an error.
+func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	res.Agents = map[etcd.MemberName]memberclient.Agent{}
+	operatorSecret := res.Secrets[pki.OperatorTLS]
+	config, err := pki.ControlTLS(operatorSecret)
+	if err != nil {
+		for i := range res.Observation.Members {
+			res.Observation.Members[i].AgentFailure.Message = "the operator's own certificate is missing or unusable"
+		}
+		res.Observation.Etcd.Error = "the operator's own certificate is missing or unusable"
+		return nil
+	}
+	var wg sync.WaitGroup
+	for i := range res.Observation.Members {
+		m := &res.Observation.Members[i]
+		pod := res.Pods[m.Name]
+		if pod == nil || pod.Status.PodIP == "" || isPodFinished(pod) {
+			m.AgentFailure.Message = noAddressMessage
+			continue
+		}
+		agent := memberclient.Agent{
+			Cluster:    client.ObjectKeyFromObject(c).String(),
+			Address:    pod.Status.PodIP,
+			ServerName: resource.PodHost(c, etcd.PodName(m.Name)),
+			TLS:        config,
+			Version:    string(pod.UID) + string(operatorSecret["control.crt"]),
+		}
+		res.Agents[m.Name] = agent
+		wg.Go(func() {
+			report, err := o.Agents.Report(ctx, agent)
+			if err == nil && report.State == memberapi.StateStarting && report.Volume.ID == "" {
+				m.AgentFailure.Message = "it is reading its volume" // The volume fields of the report are not valid yet.
+				return
+			}
+			if err == nil && report.Member != m.Name {
+				m.AgentFailure.Message = "its address answers as " + string(report.Member) // The address is stale and now belongs to another member.
+				return
+			}
+			m.Agent, m.AgentFailure = report, classify.ConnectionError(describeError(err))
+		})
+	}
+	wg.Wait()
+	res.Observation.Etcd = o.observeEtcd(ctx, c, res)
+	res.addListedMembers(c)
+	return nil
+}
+
+// isPodFinished reports whether a pod has terminated. Its IP address may then already belong to another pod.
+func isPodFinished(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+}
+
+// observeEtcd returns the result of a linearizable member list request, and stores the client in res.Etcd. It sends no
+// request while no member runs etcd.
+func (o *Observer) observeEtcd(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) state.EtcdView {
+	target, certVersion, err := o.buildEtcdTarget(c, res)
+	if err != nil {
+		return state.EtcdView{Error: err.Error()}
+	}
+	cluster := client.ObjectKeyFromObject(c).String()
+	if len(target.Endpoints) == 0 {
+		o.Etcd.Drop(cluster)
+		return state.EtcdView{Error: "no member reports a running etcd"}
+	}
+	etcdClient, err := o.Etcd.Get(cluster, target, string(c.UID)+certVersion)
+	if err != nil {
+		return state.EtcdView{Error: err.Error()}
+	}
+	res.Etcd = etcdClient
+	list, err := etcdClient.MemberList(ctx)
+	if err != nil {
+		return state.EtcdView{Error: describeError(err), Unauthorized: etcdclient.Unauthorized(err)}
+	}
+	return state.EtcdView{QuorumReadOK: true, ClusterID: list.ClusterID, Members: list.Members}
+}
+
+// buildEtcdTarget returns the endpoints and TLS settings for the running voters. The string changes when the
+// operator's client certificate does.
+func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdclient.Target, string, error) {
+	scheme, certVersion := "https", string(res.Secrets[pki.OperatorTLS]["client.crt"])
+	var target etcdclient.Target
+	if c.Spec.TLS.Disabled {
+		scheme, certVersion = "http", ""
+	} else {
+		config, err := pki.EtcdTLS(res.Secrets[pki.OperatorTLS])
+		if err != nil {
+			return target, "", fmt.Errorf("read the operator's client certificate: %w", err)
+		}
+		target.TLS, target.ServerName = config, resource.ClientHost(c)
+	}
+	for _, m := range res.Observation.Members {
+		// A learner does not serve linearizable reads.
+		if m.Runs() && (m.Agent.Etcd == nil || !m.Agent.Etcd.IsLearner) {
+			target.Endpoints = append(target.Endpoints, scheme+"://"+net.JoinHostPort(res.Pods[m.Name].Status.PodIP, "2379"))
+		}
+	}
+	return target, certVersion, nil
+}
+
+// describeError returns a stable description of a connection error, or "" for nil. The original text names ephemeral
+// ports, so it would change a condition on every reconcile.
+func describeError(err error) string {
+	var netErr net.Error
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return "connection refused"
+	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
+		return "no route to it"
+	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &netErr) && netErr.Timeout():
+		return "no answer in time"
+	case errors.Is(err, syscall.ECONNRESET):
+		return "connection reset"
+	default:
+		return err.Error()
+	}
+}
