@@ -15,53 +15,54 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-func certificatesValid(v View) metav1.Condition {
+func certificatesValidCondition(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid, Status: metav1.ConditionTrue, Reason: string(reason.CertificatesValid)}
 	certs := v.Observation.Certificates
-	valid := "All certificates are valid. The first expires " + certs.Expiry
+	validMessage := "All certificates are valid. The first expires " + certs.Expiry
 	if slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Trust == state.TrustAwaited }) {
-		valid = "The certificates in the Secrets are valid, but some pods still have earlier ones. The first expires " + certs.Expiry
+		validMessage = "The certificates in the Secrets are valid, but some pods still have earlier ones. The first expires " + certs.Expiry
 	}
 	switch {
 	case v.Observation.LostAuthority():
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.CertificateAuthorityLost), lostAuthorities(certs)
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.CertificateAuthorityLost), describeLostCAs(certs)
 	case len(certs.Sources) > 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.Sources[0].Reason), certs.SourcesMessage()
-	case len(certs.Problems) > 0 && len(certs.SecretsToIssue) == 0: // what is about to be issued anew is no fault
+	case len(certs.Problems) > 0 && len(certs.SecretsToIssue) == 0: // A Secret that is about to be reissued is not reported as invalid.
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.SecretInvalid), strings.Join(certs.Problems, "; ")
 	case len(certs.SecretsToIssue) > 0 || len(certs.LostAuthorities) > 0:
-		reason, message := v.issuing()
+		reason, message := v.describeIssuance()
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason), message
 	case certs.Rotation != nil && certs.Rotation.Until != "":
-		c.Message = valid + ". " + replacing(*certs.Rotation)
+		c.Message = validMessage + ". " + describeRotation(*certs.Rotation)
 	case certs.IssuerFrom != "":
-		c.Message = valid + fmt.Sprintf(". From %s members use certificates of the issuer in spec.tls.issuerRef. Before that, clients must load ca.crt from their Secret again: it has the issuer's authority beside the old one.", certs.IssuerFrom)
+		c.Message = validMessage + fmt.Sprintf(". From %s members use certificates of the issuer in spec.tls.issuerRef. "+
+			"Before that, clients must load ca.crt from their Secret again: it has the issuer's authority beside the old one.", certs.IssuerFrom)
 	case certs.Expiry == "":
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(v.Decision.Reason), "The certificates have not been checked yet."
 	case certs.Elsewhere:
-		c.Message = valid + ". You renew those in spec.tls.secretRefs yourself."
+		c.Message = validMessage + ". You renew those in spec.tls.secretRefs yourself."
 	default:
-		c.Message = valid + " and is renewed before that."
+		c.Message = validMessage + " and is renewed before that."
 	}
 	return c
 }
 
-// issuing says that certificates are being issued, or what keeps Quorate from it.
-func (v View) issuing() (reason.Reason, string) {
+// describeIssuance returns a reason and a message stating that certificates are being issued, or why they cannot be.
+func (v View) describeIssuance() (reason.Reason, string) {
 	switch {
 	case len(v.Observation.Certificates.SecretsToIssue) == 0:
 	case v.Decision.Reason == reason.Paused:
-		return reason.Paused, v.overdue() + ", and spec.paused is true."
+		return reason.Paused, v.describePendingCertificates() + ", and spec.paused is true."
 	case v.Observation.Refused[action.Describe(action.IssueCertificates{}).Name].Failed():
-		return reason.Forbidden, v.overdue() + ", and Kubernetes refuses that. See condition Stalled."
+		return reason.Forbidden, v.describePendingCertificates() + ", and Kubernetes refuses that. See condition Stalled."
 	case v.Decision.Outcome == plan.OutcomeBlocked:
-		return v.Decision.Reason, v.overdue() + ", but Quorate cannot continue. See condition Stalled."
+		return v.Decision.Reason, v.describePendingCertificates() + ", but Quorate cannot continue. See condition Stalled."
 	}
 	return reason.IssuingCertificates, "Certificates are being issued."
 }
 
-// overdue says which certificates are to be issued or renewed.
-func (v View) overdue() string {
+// describePendingCertificates names the certificates that must be issued or renewed.
+func (v View) describePendingCertificates() string {
 	certs := v.Observation.Certificates
 	if !certs.Due {
 		return fmt.Sprintf("Certificates must be issued (%s)", strings.Join(certs.SecretsToIssue, ", "))
@@ -69,28 +70,30 @@ func (v View) overdue() string {
 	return fmt.Sprintf("Certificates must be renewed (%s; the first expires %s)", strings.Join(certs.SecretsToIssue, ", "), certs.Expiry)
 }
 
-// lostAuthorities says which authorities are lost, and what comes of it.
-func lostAuthorities(certs state.Certificates) string {
+// describeLostCAs names the lost CAs, and the rotation that replaces them if one is in progress.
+func describeLostCAs(certs state.Certificates) string {
 	if r := certs.Rotation; r != nil && (r.Stage == state.RotationAnnounced || r.Stage == state.RotationRetiring) {
 		return fmt.Sprintf("The old certificate authority of Secret %s was lost. %s This condition is True again when the replacement is complete, or earlier.",
-			list.JoinQuoted(certs.LostAuthorities), replacing(*r))
+			list.JoinQuoted(certs.LostAuthorities), describeRotation(*r))
 	}
-	return unusable(certs) + ". See condition Ready."
+	return unusableCAMessage(certs) + ". See condition Ready."
 }
 
-func unusable(certs state.Certificates) string {
+func unusableCAMessage(certs state.Certificates) string {
 	return fmt.Sprintf("The certificate authority in Secret %s is missing or unusable", list.JoinQuoted(certs.LostAuthorities))
 }
 
-// replacing tells of a rotation that has begun, and of the deadline that clients have in it, if any.
-func replacing(r state.Rotation) string {
+// describeRotation describes a CA rotation in progress, including the deadline for clients if there is one.
+func describeRotation(r state.Rotation) string {
 	message := fmt.Sprintf("The certificate authorities are being replaced (rotate-ca=%s).", r.Name)
 	switch {
 	case r.Until == "":
 		return message
 	case r.Stage == state.RotationRetiring:
-		return fmt.Sprintf("%s Clients must load the certificate from their Secret again before %s: the new authority has signed it. After that time the old authorities are not trusted. To wait less, lower spec.tls.authorityGrace.", message, r.Until)
+		return fmt.Sprintf("%s Clients must load the certificate from their Secret again before %s: the new authority has signed it. "+
+			"After that time the old authorities are not trusted. To wait less, lower spec.tls.authorityGrace.", message, r.Until)
 	default:
-		return fmt.Sprintf("%s Clients must load ca.crt from their Secret again before %s: it has the new authorities beside the old ones. After that time the new ones sign. To wait less, lower spec.tls.authorityGrace.", message, r.Until)
+		return fmt.Sprintf("%s Clients must load ca.crt from their Secret again before %s: it has the new authorities beside the old ones. "+
+			"After that time the new ones sign. To wait less, lower spec.tls.authorityGrace.", message, r.Until)
 	}
 }

@@ -1,6 +1,3 @@
-// Package status turns what was observed and decided into what the user sees:
-// the EtcdCluster's status. It is pure, and it writes nothing that changes
-// while a cluster is at rest.
-//
-// It imports plan, internal/lib/etcd, the control protocol's types and the API.
+// Package status computes the status of an EtcdCluster, EtcdBackup, EtcdBackupSchedule or EtcdRestore from an
+// observation and a decision. Its functions do no I/O. The status of a cluster has no value that changes in steady state.
 package status

@@ -11,51 +11,51 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
-// DrillView is all that the status of a schedule's drills is made of.
+// DrillView is the input for the drill fields of a schedule's status.
 type DrillView struct {
 	Observation drill.Observation
-	Terms       schedule.Terms
-	Decision    drill.Decision
-	// Made is what was done just now; its Action is None when nothing was.
-	Made drill.Decision
+	Terms/*=>ObservedSpec*/ schedule.Terms
+	Decision drill.Decision
+	// Performed is the decision that this reconcile has performed. Its Action is None if there was none.
+	Made/*=>Performed*/ drill.Decision
 }
 
-// maxDrillMessage is what the API server takes.
-const maxDrillMessage = 2048
+// maxDrillMessageLength is the API server's limit for status.lastDrill.message.
+const maxDrillMessageLength = 2048
 
-// show fills in what is known of drills.
-func (v DrillView) show(out *v1alpha1.EtcdBackupScheduleStatus, now metav1.Time) {
+// setDrillFields writes the drill fields of a schedule's status into out.
+func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now metav1.Time) {
 	o := v.Observation
-	out.NextDrillTime, out.DrillTerms, out.Drill = moment(v.Decision.Next), nil, nil
+	out.NextDrillTime, out.DrillTerms, out.Drill = timeOrNil(v.Decision.Next), nil, nil
 	if o.Asked {
-		out.DrillTerms = &v1alpha1.ScheduleTerms{Slots: v.Terms.Slots, Suspended: v.Terms.Suspended, Since: moment(v.Terms.Since)}
+		out.DrillTerms = &v1alpha1.ScheduleTerms{Slots: v.Terms.Slots, Suspended: v.Terms.Suspended, Since: timeOrNil(v.Terms.Since)}
 	}
 	switch {
 	case o.Current != nil && o.Current.Name != o.Ended:
-		out.Drill = run(o.Current.Begun)
+		out.Drill = newDrillRun(o.Current.Begun)
 	case o.Begun != nil && o.Asked:
-		out.Drill = run(*o.Begun)
+		out.Drill = newDrillRun(*o.Begun)
 	}
 	if v.Made.Action != drill.Record {
 		return
 	}
-	end := v.Made.Outcome
+	outcome := v.Made.Outcome
 	out.LastDrill = &v1alpha1.BackupDrillEnd{
-		BackupDrillRun: *run(end.Begun), CompletedAt: now,
-		Result: v1alpha1.DrillResult(end.Result), Message: bounds.Cut(end.Message, maxDrillMessage),
+		BackupDrillRun: *newDrillRun(outcome.Begun), CompletedAt: now,
+		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Cut(outcome.Message, maxDrillMessageLength),
 	}
-	if end.Took > 0 {
-		out.LastDrill.Duration = end.Took.Round(time.Second).String()
+	if outcome.Took > 0 {
+		out.LastDrill.Duration = outcome.Took.Round(time.Second).String()
 	}
 }
 
-func run(b drill.Begun) *v1alpha1.BackupDrillRun {
+func newDrillRun(b drill.Begun) *v1alpha1.BackupDrillRun {
 	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartedAt: metav1.NewTime(b.Started)}
 }
 
-// drilled says what the last drill showed; before there was one, what is awaited. What
-// needs a person is added.
-func drilled(last *v1alpha1.BackupDrillEnd, d drill.Decision) metav1.Condition {
+// drillSucceededCondition reports the result of the last drill or, before the first drill, the current decision. It
+// appends a warning that needs the user's attention.
+func drillSucceededCondition(last *v1alpha1.BackupDrillEnd, d drill.Decision) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionDrillSucceeded, Status: metav1.ConditionUnknown, Reason: string(d.Reason), Message: d.Message}
 	if last == nil {
 		return c

@@ -11,25 +11,24 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// members lists the members by pod name, never by their position in the
-// member list: those that the list shows, those that the spec
-// asks for, and whatever else still has a pod or a claim.
-func members(v View) []v1alpha1.MemberStatus {
+// buildMemberStatuses returns an entry for each member that is in the member list, is desired by the spec, or still
+// has a pod or PVC. Entries are identified by pod name, never by their position in the member list.
+func buildMemberStatuses(v View) []v1alpha1.MemberStatus {
 	o := v.Observation
-	lead := leader(&o)
-	var list []v1alpha1.MemberStatus
+	leaderName := findLeaderName(&o)
+	var statuses []v1alpha1.MemberStatus
 	for i, m := range o.Members {
 		entry, listed := o.EntryOf(m)
-		wanted := i < v.Desired.Replicas
-		if !listed && !wanted && m.Pod == state.PodAbsent && m.Claim == nil {
+		desired := i < v.Desired.Replicas
+		if !listed && !desired && m.Pod == state.PodAbsent && m.Claim == nil {
 			continue
 		}
-		s := v1alpha1.MemberStatus{Name: string(m.Name), ID: id(o, m, entry), Ready: m.Healthy()}
+		s := v1alpha1.MemberStatus{Name: string(m.Name), ID: resolveMemberID(o, m, entry), Ready: m.Healthy()}
 		switch {
 		case listed:
-			s.Role = role(m, entry, lead)
-		case o.Record.ClusterID == 0, o.Etcd.QuorumReadOK && (wanted || awaits(m)):
-			s.Role = v1alpha1.RoleJoining // without a member list nobody's role is known
+			s.Role = memberRole(m, entry, leaderName)
+		case o.Record.ClusterID == 0, o.Etcd.QuorumReadOK && (desired || isAwaitingAuthorization(m)):
+			s.Role = v1alpha1.RoleJoining // In a formed cluster, roles are unknown without a member list.
 		}
 		if m.Runs() {
 			if v, err := etcd.ParseVersion(m.Agent.Binary); err == nil {
@@ -38,16 +37,16 @@ func members(v View) []v1alpha1.MemberStatus {
 		}
 		s.Replaceable = slices.Contains(v.Decision.Replaceable, entry.ID)
 		if !s.Ready {
-			s.Message = bounds.Cut(whyNotReady(v, m, listed || wanted), 1024)
+			s.Message = bounds.Cut(explainNotReady(v, m, listed || desired), 1024)
 		}
-		list = append(list, s)
+		statuses = append(statuses, s)
 	}
-	return list
+	return statuses
 }
 
-func role(m state.Member, entry etcd.Member, lead string) v1alpha1.MemberRole {
+func memberRole(m state.Member, entry etcd.Member, leaderName string) v1alpha1.MemberRole {
 	switch {
-	case string(m.Name) == lead:
+	case string(m.Name) == leaderName:
 		return v1alpha1.RoleLeader
 	case entry.IsLearner && !entry.Started():
 		return v1alpha1.RoleJoining
@@ -58,14 +57,14 @@ func role(m state.Member, entry etcd.Member, lead string) v1alpha1.MemberRole {
 	}
 }
 
-// awaits reports whether a volume that holds nothing waits to be authorized.
-func awaits(m state.Member) bool {
+// isAwaitingAuthorization reports whether a member has an empty volume and waits to be authorized.
+func isAwaitingAuthorization(m state.Member) bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.Authorization == nil
 }
 
-// id is the member's ID by the member list. While there is none, the volume
-// and then its claim are asked; one that the list does not show has none.
-func id(o state.Observation, m state.Member, entry etcd.Member) string {
+// resolveMemberID returns the member's ID from the member list, or "" if a formed cluster does not list it. Without a
+// member list it uses the agent's report, and then the PVC's annotation.
+func resolveMemberID(o state.Observation, m state.Member, entry etcd.Member) string {
 	switch {
 	case entry.ID != 0:
 		return entry.ID.String()
@@ -80,16 +79,16 @@ func id(o state.Observation, m state.Member, entry etcd.Member) string {
 	}
 }
 
-// whyNotReady says why a member does not serve.
-func whyNotReady(v View, m state.Member, counts bool) string {
+// explainNotReady returns why a member is not ready. isExpected is true if the member list or the spec includes it.
+func explainNotReady(v View, m state.Member, isExpected bool) string {
 	switch {
 	case m.Pod == state.PodAbsent && v.Desired.Hibernated:
 		return fmt.Sprintf("%s: it is stopped, because spec.hibernated is true", m.Name)
 	case m.Pod == state.PodAbsent && m.VolumeLossEvidence != "":
 		return fmt.Sprintf("%s: %s", m.Name, m.VolumeLossEvidence)
-	case m.Pod == state.PodAbsent && !counts && (m.Claim.Inherited || m.Claim.ByHand) && !m.Claim.Deleting && v.Observation.Etcd.QuorumReadOK:
+	case m.Pod == state.PodAbsent && !isExpected && (m.Claim.Inherited || m.Claim.ByHand) && !m.Claim.Deleting && v.Observation.Etcd.QuorumReadOK:
 		return fmt.Sprintf("%s: it is not a member, and its PVC %q is kept", m.Name, m.Claim.Name)
-	case m.Pod == state.PodAbsent && !counts && v.Observation.Etcd.QuorumReadOK:
+	case m.Pod == state.PodAbsent && !isExpected && v.Observation.Etcd.QuorumReadOK:
 		return fmt.Sprintf("%s: it is no longer a member, and its PVC %q is being deleted", m.Name, m.Claim.Name)
 	default:
 		return m.NotReadyMessage()

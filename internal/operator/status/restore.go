@@ -11,20 +11,20 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// Restore returns the status of an EtcdRestore; cluster is nil when there is none.
-func Restore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
+// ForRestore returns the status of an EtcdRestore. cluster is nil if the EtcdCluster does not exist.
+func Restore /*=>ForRestore*/ (r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
 	out := *r.Status.DeepCopy()
 	out.ObservedGeneration = r.Generation
-	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: statusOf(s.Complete), Reason: string(s.Reason), Message: s.Message}
-	wait := v1alpha1.ConditionReconciling
+	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: conditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
+	kstatusType := v1alpha1.ConditionReconciling
 	switch {
-	case s.Complete, s.Reason == reason.DryRun, s.Reason == reason.DryRunBlocked: // a dry run has said all that it was asked for
-		wait = ""
+	case s.Complete, s.Reason == reason.DryRun, s.Reason == reason.DryRunBlocked: // A dry run is finished once it has a result.
+		kstatusType = ""
 	case s.Blocked:
-		wait = v1alpha1.ConditionStalled
+		kstatusType = v1alpha1.ConditionStalled
 	}
 	setCondition(&out.Conditions, complete, r.Generation, now)
-	out.Conditions = forWaiters(out.Conditions, wait, v1alpha1.ConditionComplete, now)
+	out.Conditions = withKstatusCondition(out.Conditions, kstatusType, v1alpha1.ConditionComplete, now)
 	if cluster == nil || cluster.Status.Restore == nil || cluster.Status.Restore.UID != string(r.UID) {
 		return out
 	}
@@ -34,12 +34,12 @@ func Restore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.Rest
 	if s.Complete {
 		out.ClusterID = cluster.Status.ClusterID
 		if record.CompletedAt != nil && record.Source == v1alpha1.RestoreFromBackup {
-			out.KeptUntil = new(metav1.NewTime(record.CompletedAt.Add(keptOld(r))))
+			out.KeptUntil = new(metav1.NewTime(record.CompletedAt.Add(oldPVCRetention(r))))
 		}
 	}
 	return out
 }
 
-func keptOld(r *v1alpha1.EtcdRestore) time.Duration {
+func oldPVCRetention(r *v1alpha1.EtcdRestore) time.Duration {
 	return ptr.Deref(r.Spec.KeepOldFor, metav1.Duration{Duration: v1alpha1.DefaultKeepOldFor}).Duration
 }

@@ -8,19 +8,19 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// secured says who gets to the data: whoever reaches the ports, whoever knows
-// what is wrong with a release, or those who show a certificate. And who may have made it.
-func secured(v View) metav1.Condition {
+// securedCondition returns the Secured condition, which is false if TLS is disabled or the etcd version has known
+// vulnerabilities. Its message also warns if the data came from a backup of unchecked origin.
+func securedCondition(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionSecured, Status: metav1.ConditionFalse}
-	known := vulnerable(v)
+	vulnerabilities := findVulnerabilities(v)
 	switch {
 	case v.Desired.TLSDisabled:
 		c.Reason, c.Message = string(reason.TLSDisabled), "TLS is disabled (spec.tls.disabled). Whoever reaches ports 2379 and 2380 can read and change all data."
-		if known != "" {
-			c.Message += " " + known
+		if vulnerabilities != "" {
+			c.Message += " " + vulnerabilities
 		}
-	case known != "":
-		c.Reason, c.Message = string(reason.KnownVulnerabilities), known
+	case vulnerabilities != "":
+		c.Reason, c.Message = string(reason.KnownVulnerabilities), vulnerabilities
 	default:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, string(reason.MutualTLS), "Clients and peers authenticate each other by certificates."
 	}
@@ -30,23 +30,23 @@ func secured(v View) metav1.Condition {
 	return c
 }
 
-// vulnerable says what is known against the release that a member runs or, where
-// none runs, that the spec asks for.
-func vulnerable(v View) string {
-	asked := v.Desired.Version
+// findVulnerabilities describes the known vulnerabilities of the etcd version that a member runs, or of spec.version
+// if no member runs. It returns "" if there are none.
+func findVulnerabilities(v View) string {
+	fallbackVersion := v.Desired.Version
 	for _, m := range v.Observation.Members {
 		if m.Agent == nil || m.Agent.Etcd == nil {
 			continue
 		}
-		asked = ""
-		if known := known(m.Agent.Binary); known != "" {
-			return known
+		fallbackVersion = ""
+		if message := describeVulnerabilities(m.Agent.Binary); message != "" {
+			return message
 		}
 	}
-	return known(asked)
+	return describeVulnerabilities(fallbackVersion)
 }
 
-func known(release string) string {
+func describeVulnerabilities(release string) string {
 	version, err := etcd.ParseVersion(release)
 	if err != nil {
 		return ""

@@ -10,35 +10,36 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// maxMessage is what the API server accepts in a condition.
-const maxMessage = 32768
+// maxConditionMessageLength is the API server's limit for the message of a condition.
+const maxConditionMessageLength = 32768
 
-// setCondition writes a condition of a generation. It keeps its transition time if its status stays.
-func setCondition(all *[]metav1.Condition, c metav1.Condition, generation int64, now metav1.Time) {
-	c.ObservedGeneration, c.LastTransitionTime, c.Message = generation, now, bounds.Cut(c.Message, maxMessage)
-	meta.SetStatusCondition(all, c)
+// setCondition adds or updates c in conds, with the given observed generation. The transition time changes only if the
+// status does.
+func setCondition(conds *[]metav1.Condition, c metav1.Condition, generation int64, now metav1.Time) {
+	c.ObservedGeneration, c.LastTransitionTime, c.Message = generation, now, bounds.Cut(c.Message, maxConditionMessageLength)
+	meta.SetStatusCondition(conds, c)
 }
 
-func statusOf(is bool) metav1.ConditionStatus {
-	if is {
+func conditionStatus(isTrue bool) metav1.ConditionStatus {
+	if isTrue {
 		return metav1.ConditionTrue
 	}
 	return metav1.ConditionFalse
 }
 
-// forWaiters returns conditions with the one by which Flux and Helm learn that an object has
-// not come to its end (Reconciling), or that a person is needed (Stalled); with neither it is
-// finished. It says what the condition of type from says, and has a transition time of its own.
-func forWaiters(all []metav1.Condition, kind, from string, now metav1.Time) []metav1.Condition {
-	all = slices.Clone(all)
-	c := *meta.FindStatusCondition(all, from)
-	for _, one := range []string{v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled} {
-		if one != kind {
-			meta.RemoveStatusCondition(&all, one)
+// withKstatusCondition returns a copy of conds with the kstatus condition that Flux and Helm wait on. activeType is
+// Reconciling while the object is in progress, Stalled if the user must intervene, and "" if it has finished. The
+// condition copies its reason and message from sourceType, which must be present, but has its own transition time.
+func withKstatusCondition(conds []metav1.Condition, activeType, sourceType string, now metav1.Time) []metav1.Condition {
+	conds = slices.Clone(conds)
+	c := *meta.FindStatusCondition(conds, sourceType)
+	for _, conditionType := range []string{v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled} {
+		if conditionType != activeType {
+			meta.RemoveStatusCondition(&conds, conditionType)
 			continue
 		}
-		c.Type, c.Status, c.LastTransitionTime = kind, metav1.ConditionTrue, now
-		meta.SetStatusCondition(&all, c)
+		c.Type, c.Status, c.LastTransitionTime = activeType, metav1.ConditionTrue, now
+		meta.SetStatusCondition(&conds, c)
 	}
-	return all
+	return conds
 }

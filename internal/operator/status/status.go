@@ -12,30 +12,29 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// View is all that a status is made of.
+// View is the input for the status of an EtcdCluster.
 type View struct {
 	Generation  int64
 	Desired     state.Desired
 	Observation state.Observation
 	Decision    plan.Decision
-	// Backups is how the cluster's backups are.
+	// Backups is the health of the cluster's backups.
 	Backups series.Health
-	// Failure is why the decided action failed; empty when it did not.
+	// Failure is the error of the decision's action. It is zero if the action did not fail.
 	Failure state.Failure
-	// Selector and ServiceName are the cluster's, from its builders.
+	// Selector is the label selector of the cluster's pods. ServiceName is the name of its client Service.
 	Selector, ServiceName string
 }
 
-// Of returns the status for a view. What the operator records for itself
-// (operator, clusterID, bootstrap, intent) is not part of it. Conditions that
-// stay as they are keep their transition times from before.
-func Of(v View, before []metav1.Condition, now metav1.Time) v1alpha1.EtcdClusterStatus {
+// ForCluster returns the status of an EtcdCluster. It omits the fields that the operator records for itself, such as
+// operator, clusterID and bootstrap. Unchanged conditions keep their transition times from previous.
+func Of /*=>ForCluster*/ (v View, previous []metav1.Condition, now metav1.Time) v1alpha1.EtcdClusterStatus {
 	s := v1alpha1.EtcdClusterStatus{
 		ObservedGeneration:  v.Generation,
 		Selector:            v.Selector,
 		ServiceName:         v.ServiceName,
-		Members:             members(v),
-		Version:             version(v.Observation),
+		Members:             buildMemberStatuses(v),
+		Version:             lowestRunningVersion(v.Observation),
 		CompletedCARotation: v.Observation.Record.CompletedRotation,
 	}
 	for _, m := range v.Observation.Members {
@@ -52,24 +51,23 @@ func Of(v View, before []metav1.Condition, now metav1.Time) v1alpha1.EtcdCluster
 	if a := v.Decision.PendingApproval; a != nil {
 		s.PendingApproval = &v1alpha1.PendingApproval{Member: string(a.Member), Change: a.Change, Value: a.Value()}
 	}
-	s.Leader = leader(&v.Observation)
-	s.Quorum = quorum(v)
-	s.Conditions = conditions(v, before, now)
+	s.Leader = findLeaderName(&v.Observation)
+	s.Quorum = formatQuorum(v)
+	s.Conditions = buildConditions(v, previous, now)
 	return s
 }
 
-// quorum is "healthy voters/voters". Without a linearizable answer nobody is
-// known to be a healthy voter.
-func quorum(v View) string {
-	if o := v.Observation; o.Etcd.QuorumReadOK && v.mismatch() == "" {
+// formatQuorum returns "healthy voters/voters". Without a linearizable read, no voter is known to be healthy.
+func formatQuorum(v View) string {
+	if o := v.Observation; o.Etcd.QuorumReadOK && v.describeClusterIDMismatch() == "" {
 		return fmt.Sprintf("%d/%d", o.HealthyVoters(), len(o.Etcd.Members.Voters()))
 	}
-	return fmt.Sprintf("0/%d", remembered(v))
+	return fmt.Sprintf("0/%d", estimateVoters(v))
 }
 
-// remembered is how many voters there are while the cluster cannot be asked:
-// as many as its members and volumes tell of, otherwise those that are asked for.
-func remembered(v View) int {
+// estimateVoters returns the number of voters while the member list cannot be read. It uses the agents' reports and
+// the PVCs, then the bootstrap record, and then spec.replicas.
+func estimateVoters(v View) int {
 	switch known, bootstrap := v.Observation.KnownVoters(), v.Observation.Record.Bootstrap; {
 	case known > 0:
 		return known
@@ -80,20 +78,20 @@ func remembered(v View) int {
 	}
 }
 
-// leader is the pod whose member leads, and says so itself: a learner names a leader that has stepped down until there is another.
-func leader(o *state.Observation) string {
-	lead := o.Leader()
+// findLeaderName returns the pod name of the leader, or "". The member must report itself as the leader, because a
+// learner keeps reporting a leader that has stepped down until a new one is elected.
+func findLeaderName(o *state.Observation) string {
+	leaderID := o.Leader()
 	for _, m := range o.Members {
-		if lead != 0 && m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.MemberID == lead && m.Agent.Etcd.Leader == lead {
+		if leaderID != 0 && m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.MemberID == leaderID && m.Agent.Etcd.Leader == leaderID {
 			return string(m.Name)
 		}
 	}
 	return ""
 }
 
-// version is the lowest version that a running member has: the one that every
-// member has reached.
-func version(o state.Observation) string {
+// lowestRunningVersion returns the etcd version that every running member has reached, or "" if no member runs.
+func lowestRunningVersion(o state.Observation) string {
 	var lowest *etcd.Version
 	for _, m := range o.Members {
 		if m.Agent == nil || m.Agent.Etcd == nil {

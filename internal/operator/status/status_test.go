@@ -18,9 +18,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// TestStories reads views as YAML and prints what a user would see. Successive
-// commands of one file share the conditions, as successive passes do.
-// `go test ./internal/operator/status -rewrite` writes the expectations anew.
+// TestStories verifies the status for each View in testdata. A View is written as YAML whose keys are Go field names,
+// or JSON names for fields with a tag. Conditions carry over between the commands of one file, as they do between
+// reconciles.
+//
+// Run `go test ./internal/operator/status -rewrite` to update the expected output.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		clock := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -33,16 +35,24 @@ func TestStories(t *testing.T) {
 			clock = clock.Add(time.Minute)
 			s := Of(v, conditions, metav1.NewTime(clock))
 			conditions = s.Conditions
-			return show(s)
+			return formatStatus(s)
 		})
 	})
 }
 
-func show(s v1alpha1.EtcdClusterStatus) string {
+func formatStatus(s v1alpha1.EtcdClusterStatus) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "quorum=%s leader=%q version=%q replicas=%d ready=%d generation=%d\n", s.Quorum, s.Leader, s.Version, s.Replicas, s.ReadyReplicas, s.ObservedGeneration)
+	fmt.Fprintf(&b, "quorum=%s leader=%q version=%q replicas=%d ready=%d generation=%d\n",
+		s.Quorum, s.Leader, s.Version, s.Replicas, s.ReadyReplicas, s.ObservedGeneration)
+	if a := s.PendingApproval; a != nil {
+		fmt.Fprintf(&b, "pendingApproval member=%s change=%s value=%s\n", a.Member, a.Change, a.Value)
+	}
 	for _, m := range s.Members {
-		fmt.Fprintf(&b, "%s id=%s role=%s version=%q ready=%v %s\n", m.Name, m.ID, m.Role, m.Version, m.Ready, m.Message)
+		fmt.Fprintf(&b, "%s id=%s role=%s version=%q ready=%v ", m.Name, m.ID, m.Role, m.Version, m.Ready)
+		if m.Replaceable {
+			b.WriteString("replaceable=true ")
+		}
+		fmt.Fprintln(&b, m.Message)
 	}
 	for _, c := range s.Conditions {
 		fmt.Fprintf(&b, "%s %s=%s %s: %s\n", c.LastTransitionTime.Format("15:04"), c.Type, c.Status, c.Reason, c.Message)
@@ -50,7 +60,7 @@ func show(s v1alpha1.EtcdClusterStatus) string {
 	return b.String()
 }
 
-// Without a quorum the status goes on saying whom a majority has named.
+// TestOutvotedAreRemembered verifies that status.outvotedMembers is preserved while the cluster has no quorum.
 func TestOutvotedAreRemembered(t *testing.T) {
 	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1, Outvoted: []etcd.MemberID{0xa1}}}}
 	if got := Of(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
@@ -58,12 +68,13 @@ func TestOutvotedAreRemembered(t *testing.T) {
 	}
 }
 
-// Two of three PVCs are new. The member that is left still lists three voters.
-func TestQuorumCountsVotersOnNewClaims(t *testing.T) {
-	left := &memberapi.Report{Listed: etcd.Members{{ID: 0xa0}, {ID: 0xa1}, {ID: 0xa2}, {ID: 0xa3, IsLearner: true}}}
+// TestQuorumCountsVotersOnNewPVCs verifies that three voters are counted when two of three PVCs are new and the
+// remaining member still lists three.
+func TestQuorumCountsVotersOnNewPVCs(t *testing.T) {
+	survivorReport := &memberapi.Report{Listed: etcd.Members{{ID: 0xa0}, {ID: 0xa1}, {ID: 0xa2}, {ID: 0xa3, IsLearner: true}}}
 	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
 		{Name: "demo-0", Claim: &state.Claim{}},
-		{Name: "demo-1", Claim: &state.Claim{Formed: 0xc1}, Agent: left},
+		{Name: "demo-1", Claim: &state.Claim{Formed: 0xc1}, Agent: survivorReport},
 		{Name: "demo-2", Claim: &state.Claim{}},
 	}}}
 	if got := Of(v, nil, metav1.Time{}).Quorum; got != "0/3" {
@@ -71,49 +82,51 @@ func TestQuorumCountsVotersOnNewClaims(t *testing.T) {
 	}
 }
 
-// A lost authority needs a person, paused or not.
+// TestPauseHidesNoLostAuthority verifies that a lost CA sets Stalled even while the cluster is paused.
 func TestPauseHidesNoLostAuthority(t *testing.T) {
 	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: reason.Paused}, Observation: state.Observation{
 		Record:       state.Record{ClusterID: 0xc1},
 		Etcd:         state.EtcdView{QuorumReadOK: true, ClusterID: 0xc1},
 		Certificates: state.Certificates{LostAuthorities: []string{"demo-peer-ca"}},
 	}}
-	if c := stalled(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
+	if c := stalledCondition(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
 		t.Errorf("Stalled is %s: %s", c.Status, c.Message)
 	}
-	if c := ready(v); !strings.Contains(c.Message, `"demo-peer-ca" is missing or unusable. Restore it`) {
+	if c := readyCondition(v); !strings.Contains(c.Message, `"demo-peer-ca" is missing or unusable. Restore it`) {
 		t.Errorf("Ready says: %s", c.Message)
 	}
 }
 
-// A learner never stands for election, so it goes on naming a leader that has lost its quorum.
+// TestLeaderThatSteppedDown verifies that a stale leader is not shown. A learner never starts an election, so it keeps
+// reporting a leader that has lost its quorum.
 func TestLeaderThatSteppedDown(t *testing.T) {
-	follows := func(self, leader etcd.MemberID) *memberapi.Report {
+	newReport := func(self, leader etcd.MemberID) *memberapi.Report {
 		return &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: self, Leader: leader, Term: 2}}
 	}
 	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
-		{Name: "demo-0", Agent: follows(0xa0, 0)}, {Name: "demo-1"}, {Name: "demo-2", Agent: follows(0xa2, 0xa0)},
+		{Name: "demo-0", Agent: newReport(0xa0, 0)}, {Name: "demo-1"}, {Name: "demo-2", Agent: newReport(0xa2, 0xa0)},
 	}}}
 	if got := Of(v, nil, metav1.Time{}).Leader; got != "" {
 		t.Errorf("the leader is %s, want none", got)
 	}
 }
 
-// etcd may refuse the removal for some seconds. Who waits for Ready after the annotation waits for the new member.
-func TestNotServedWhileAMemberIsToBeReplaced(t *testing.T) {
+// TestNotReadyWhileAMemberIsToBeReplaced verifies that Ready is false as soon as a replacement is requested. etcd may
+// reject the removal for several seconds, and a user who waits for Ready expects to wait for the new member.
+func TestNotReadyWhileAMemberIsToBeReplaced(t *testing.T) {
 	const url = "https://demo-0:2380"
 	v := View{Desired: state.Desired{Replicas: 1}, Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
 		{Name: "demo-0", PeerURL: url, Ready: true, Agent: &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: 0xa0, Ready: true}}},
 	}}}
 	v.Observation.Etcd.QuorumReadOK, v.Observation.Etcd.ClusterID, v.Observation.Etcd.Members = true, 0xc1, etcd.Members{{ID: 0xa0, PeerURLs: []string{url}}}
 	for replace, want := range map[etcd.MemberID]bool{0: true, 0xa0: false, 0xb0: true} {
-		if v.Desired.Replace = replace; v.Served() != want {
-			t.Errorf("with the annotation %s it is served: %v", replace, !want)
+		if v.Desired.Replace = replace; v.IsReady() != want {
+			t.Errorf("with the annotation %s the cluster is ready: %v", replace, !want)
 		}
 	}
 	v.Desired.Replace = 0
 	v.Observation.Members[0].Pod, v.Observation.Members[0].Claim = state.PodRunning, &state.Claim{Member: 0xa0, Deleting: true}
-	if v.Served() {
-		t.Error("it is served on a PVC that is being deleted")
+	if v.IsReady() {
+		t.Error("the cluster is ready on a PVC that is being deleted")
 	}
 }

@@ -1,0 +1,34 @@
+package status
+
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// TestDryRunIsNeitherStalledNorReconciling verifies that the result of a dry run removes both conditions, even if the
+// restore could not start. Flux and Helm would otherwise fail or keep waiting.
+func TestDryRunIsNeitherStalledNorReconciling(t *testing.T) {
+	for _, result := range []plan.RestoreStatus{
+		{Reason: reason.DryRun},
+		{Reason: reason.DryRunBlocked},
+		{Reason: reason.DryRunBlocked, Blocked: true},
+	} {
+		for previousType, blocked := range map[string]bool{v1alpha1.ConditionReconciling: false, v1alpha1.ConditionStalled: true} {
+			r := &v1alpha1.EtcdRestore{}
+			r.Status = Restore(r, nil, plan.RestoreStatus{Reason: reason.BackupMissing, Blocked: blocked}, metav1.Now())
+			if !meta.IsStatusConditionTrue(r.Status.Conditions, previousType) {
+				t.Fatalf("got conditions %+v, want %s=True", r.Status.Conditions, previousType)
+			}
+			got := Restore(r, nil, result, metav1.Now()).Conditions
+			if len(got) != 1 || !meta.IsStatusConditionFalse(got, v1alpha1.ConditionComplete) || got[0].Reason != string(result.Reason) {
+				t.Errorf("%+v after %s: got conditions %+v, want only Complete=False with that reason", result, previousType, got)
+			}
+		}
+	}
+}
