@@ -2,17 +2,18 @@ package v1alpha1
 
 // Types of the conditions of an EtcdCluster.
 const (
-	// ConditionReady: True: the members that the spec asks for are healthy, none is known to have other data, etcd answers,
-	// and the Service for clients exists. False: not yet, or no longer. Reason and message say what Quorate does or waits for.
+	// ConditionReady: True: all desired members are healthy, none is known to have diverged data, etcd responds, and
+	// the client Service exists. False: the reason and the message describe the current step, or why Quorate is waiting.
 	ConditionReady = "Ready"
 	// ConditionQuorumAvailable: True: a quorum of voters answers linearizable reads. False: there is no quorum. Unknown: the
 	// operator cannot reach the members.
 	ConditionQuorumAvailable = "QuorumAvailable"
-	// ConditionProgressing: True: Quorate is changing the cluster, or waits for something that normally needs no person.
+	// ConditionProgressing: True: Quorate is changing the cluster, or is waiting for an event that normally needs no
+	// user action.
 	ConditionProgressing = "Progressing"
-	// ConditionStalled: True: a person must act. The message says what to do.
+	// ConditionStalled: True: user action is required. The message describes the action.
 	ConditionStalled = "Stalled"
-	// ConditionReconciling: True: it is not finished yet. Only on EtcdBackup, EtcdBackupSchedule and EtcdRestore.
+	// ConditionReconciling: True: the operation is still in progress. Only on EtcdBackup, EtcdBackupSchedule and EtcdRestore.
 	ConditionReconciling = "Reconciling"
 	// ConditionBackupHealthy: True: the last backup is verified and recent. False: it failed, is missing or is
 	// overdue. Unknown: there is none yet.

@@ -1,9 +1,10 @@
 // Package v1alpha1 is the API of Quorate: the types of group etcd.quorate.dev,
 // their validation (CEL markers, enforced by the API server without a
-// webhook), and the names of conditions, reasons, labels and annotations.
+// webhook), and the names of conditions, labels and annotations. Package
+// reason declares the reasons.
 //
-// It is a leaf: it imports nothing but apimachinery and the core types, so
-// that anyone can import it.
+// The package imports only apimachinery and the core Kubernetes types, so
+// that other projects can import it easily.
 //
 // +kubebuilder:object:generate=true
 // +groupName=etcd.quorate.dev

@@ -93,16 +93,15 @@ type BackupDrillRun struct {
 type DrillResult string
 
 const (
-	// DrillEqual: a cluster served, and its data was what was backed up.
+	// DrillEqual means that the restored cluster served the data that was backed up.
 	DrillEqual DrillResult = "Equal"
-	// DrillDifferent: a cluster served, with other data.
+	// DrillDifferent means that the restored cluster served different data.
 	DrillDifferent DrillResult = "Different"
-	// DrillNotComparable: a cluster served, and nobody can tell whether its data
-	// was what was backed up.
+	// DrillNotComparable means that the restored cluster served, but its data could not be compared with the source.
 	DrillNotComparable DrillResult = "NotComparable"
-	// DrillFailed: no cluster came of it.
+	// DrillFailed means that the restore produced no serving cluster.
 	DrillFailed DrillResult = "Failed"
-	// DrillTimedOut: none came of it in time.
+	// DrillTimedOut means that the drill did not finish within spec.drill.timeout.
 	DrillTimedOut DrillResult = "TimedOut"
 )
 
@@ -126,7 +125,7 @@ type BackupDrillEnd struct {
 	// +required
 	Result DrillResult `json:"result"`
 
-	// What was compared, or what is wrong and what to do.
+	// Details of the comparison, or the problem and how to fix it.
 	// +kubebuilder:validation:MaxLength=2048
 	// +optional
 	Message string `json:"message,omitempty"`

@@ -56,7 +56,7 @@ type EtcdConfiguration struct {
 	ElectionTimeout *metav1.Duration `json:"electionTimeout,omitempty"`
 
 	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
-	// Default: 1536Ki. Large requests delay all others.
+	// Default: 1536Ki. Large requests delay all other requests.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
@@ -81,7 +81,7 @@ type EtcdConfiguration struct {
 type CompactionMode string
 
 const (
-	// CompactionPeriodic keeps the revisions of the last while.
+	// CompactionPeriodic keeps the revisions of a recent period of time.
 	CompactionPeriodic CompactionMode = "periodic"
 	// CompactionRevision keeps a number of revisions.
 	CompactionRevision CompactionMode = "revision"

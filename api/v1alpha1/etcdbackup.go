@@ -144,7 +144,7 @@ type BackupCompression string
 const (
 	// CompressionZstd compresses with zstd.
 	CompressionZstd BackupCompression = "Zstd"
-	// CompressionNone leaves the data as it is.
+	// CompressionNone stores the data uncompressed.
 	CompressionNone BackupCompression = "None"
 )
 
@@ -155,7 +155,7 @@ type BackupVerification string
 const (
 	// VerificationHash reads the backup back from the store.
 	VerificationHash BackupVerification = "Hash"
-	// VerificationRestore restores it and starts etcd on it.
+	// VerificationRestore restores the backup and starts etcd on it.
 	VerificationRestore BackupVerification = "Restore"
 )
 
@@ -167,7 +167,7 @@ type DeletionPolicy string
 const (
 	// DeletionRetain leaves the data in the store.
 	DeletionRetain DeletionPolicy = "Retain"
-	// DeletionDelete deletes it.
+	// DeletionDelete deletes the data from the store.
 	DeletionDelete DeletionPolicy = "Delete"
 )
 
@@ -251,7 +251,7 @@ type EtcdBackupStatus struct {
 	// +optional
 	ConfirmedBy string `json:"confirmedBy,omitempty"`
 
-	// How it was verified: Hash or Restore.
+	// How the backup was verified: Hash or Restore.
 	// +optional
 	Verified BackupVerification `json:"verified,omitempty"`
 
@@ -263,14 +263,14 @@ type EtcdBackupStatus struct {
 	// +optional
 	EtcdVersion string `json:"etcdVersion,omitempty"`
 
-	// The operator that manages it, as namespace/name.
+	// The operator that manages this backup, as namespace/name.
 	// +optional
 	Operator string `json:"operator,omitempty"`
 }
 
 // BackupHashKV is etcd's hash over all keys and their history, up to a revision.
 type BackupHashKV struct {
-	// The revision.
+	// The revision up to which the keys were hashed.
 	// +required
 	Revision int64 `json:"revision"`
 
@@ -279,19 +279,19 @@ type BackupHashKV struct {
 	// +required
 	CompactRevision int64 `json:"compactRevision"`
 
-	// The hash.
+	// The 32-bit hash, as `etcdctl endpoint hashkv` prints it.
 	// +required
 	Hash int64 `json:"hash"`
 }
 
 // Types of the conditions of an EtcdBackup.
 const (
-	// ConditionComplete: True: it is finished. On an EtcdBackup: the backup is in the store, and verified. On an
+	// ConditionComplete: True: the operation has finished. On an EtcdBackup: the backup is stored and verified. On an
 	// EtcdRestore: the cluster serves the restored data.
 	ConditionComplete = "Complete"
-	// ConditionFailed: True: there will be no backup. The message says why.
+	// ConditionFailed: True: the backup has failed permanently. The message gives the cause.
 	ConditionFailed = "Failed"
-	// ConditionDataDeleted: False: the data is being deleted, or why it cannot be deleted.
+	// ConditionDataDeleted: False: the data is being deleted, or cannot be deleted. The message has the details.
 	ConditionDataDeleted = "DataDeleted"
 	// ConditionAvailable: False: the data of a complete backup is missing in the store.
 	ConditionAvailable = "Available"

@@ -199,7 +199,7 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	DrillTerms *ScheduleTerms `json:"drillTerms,omitempty"`
 
-	// The operator that manages it, as namespace/name.
+	// The operator that manages this schedule, as namespace/name.
 	// +kubebuilder:validation:MaxLength=317
 	// +optional
 	Operator string `json:"operator,omitempty"`
@@ -212,7 +212,7 @@ type ScheduleTerms struct {
 	// +optional
 	Slots string `json:"slots,omitempty"`
 
-	// Whether it was suspended.
+	// Whether the schedule was suspended.
 	// +optional
 	Suspended bool `json:"suspended,omitempty"`
 
@@ -224,11 +224,11 @@ type ScheduleTerms struct {
 
 // Types of the conditions of an EtcdBackupSchedule.
 const (
-	// ConditionScheduled: True: backups are made at their times.
+	// ConditionScheduled: True: backups are created on schedule.
 	ConditionScheduled = "Scheduled"
 	// ConditionHealthy: True: the last backup of this schedule is verified and recent.
 	ConditionHealthy = "Healthy"
-	// ConditionStoreChecked: True: the store was checked, and all backups are there.
+	// ConditionStoreChecked: True: the store was checked, and all backups are present.
 	ConditionStoreChecked = "StoreChecked"
 	// ConditionDrillSucceeded: True: the last drill restored a cluster with the data that was backed up. Only with
 	// spec.drill.

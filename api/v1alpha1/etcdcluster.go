@@ -103,7 +103,7 @@ type EtcdClusterSpec struct {
 	// +optional
 	NetworkPolicy NetworkPolicyMode `json:"networkPolicy,omitempty"`
 
-	// Settings of the etcd server. Default: etcd's own defaults, unless a field says
+	// Settings of the etcd server. Default: etcd's own defaults, unless a field states
 	// otherwise.
 	// +optional
 	Etcd EtcdConfiguration `json:"etcd,omitzero"`
@@ -166,16 +166,16 @@ type UpdateMode string
 type QuorumLoss string
 
 const (
-	// QuorumLossManual leaves it to a person.
+	// QuorumLossManual leaves the recovery to the user.
 	QuorumLossManual QuorumLoss = "Manual"
-	// QuorumLossSurvivor makes an EtcdRestore from a survivor.
+	// QuorumLossSurvivor creates an EtcdRestore that recovers the cluster from a surviving member.
 	QuorumLossSurvivor QuorumLoss = "Survivor"
-	// DefaultQuorumLossAfter is how long quorum has to be lost before that.
+	// DefaultQuorumLossAfter is the default of spec.quorumLossAfter.
 	DefaultQuorumLossAfter = 5 * time.Minute
 )
 
 const (
-	// UpdateAutomatic restarts one member after the other without asking.
+	// UpdateAutomatic restarts one member at a time, without approval.
 	UpdateAutomatic UpdateMode = "Automatic"
 	// UpdateSupervised stops before each member and waits for approval.
 	UpdateSupervised UpdateMode = "Supervised"
@@ -184,8 +184,8 @@ const (
 // Update configures how changes are rolled out to the members.
 type Update struct {
 	// Automatic restarts one member at a time, as long as quorum is safe. Supervised pauses
-	// before each serving member and names it in the Stalled condition. To continue, annotate
-	// the EtcdCluster with etcd.quorate.dev/approve and the value from that condition.
+	// before each serving member and names it in `status.pendingApproval`. To continue, run
+	// `kubectl quorate approve`, or set the annotation etcd.quorate.dev/approve to the value there.
 	// Default: Automatic.
 	// +kubebuilder:default=Automatic
 	// +optional

@@ -58,14 +58,13 @@ type EtcdRestoreList struct {
 type RestoreFrom string
 
 const (
-	// RestoreFromBackup takes a backup.
+	// RestoreFromBackup restores a backup.
 	RestoreFromBackup RestoreFrom = "backup"
-	// RestoreFromSurvivor takes the member that has most.
+	// RestoreFromSurvivor recovers from the remaining member with the most complete log.
 	RestoreFromSurvivor RestoreFrom = "survivor"
 )
 
-// DefaultKeepOldFor is how long former volumes are kept where spec.keepOldFor is not
-// set.
+// DefaultKeepOldFor is the default of spec.keepOldFor: how long the volumes with the old data are kept.
 const DefaultKeepOldFor = 168 * time.Hour
 
 // EtcdRestoreSpec specifies which cluster to restore, and from what. `clusterName`,
@@ -175,7 +174,7 @@ type RestoreRecord struct {
 	// +required
 	UID string `json:"uid"`
 
-	// backup or survivor.
+	// Source of the data: backup or survivor.
 	// +required
 	Source RestoreFrom `json:"source"`
 
@@ -196,7 +195,7 @@ type RestoreRecord struct {
 	// +optional
 	Survivor string `json:"survivor,omitempty"`
 
-	// The epoch of the new volumes.
+	// The epoch of the new volumes: see `status.epoch`.
 	// +optional
 	Epoch int32 `json:"epoch,omitempty"`
 

@@ -9,7 +9,7 @@ import (
 	apply "github.com/quorate/quorate/api/applyconfiguration/api/v1alpha1"
 )
 
-// A cluster for server-side apply has the fields that were set, and no others.
+// An apply configuration contains only the fields that were set.
 func Example_serverSideApply() {
 	cluster := apply.EtcdCluster("demo", "default").
 		WithSpec(apply.EtcdClusterSpec().

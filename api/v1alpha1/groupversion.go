@@ -25,10 +25,10 @@ var (
 	// GroupVersion is the group and version of the types of this package.
 	GroupVersion = schema.GroupVersion{Group: GroupName, Version: "v1alpha1"}
 
-	// SchemeGroupVersion is GroupVersion, as generated code calls it.
+	// SchemeGroupVersion is the name that generated code uses for GroupVersion.
 	SchemeGroupVersion = GroupVersion
 
-	// SchemeBuilder collects what AddToScheme registers.
+	// SchemeBuilder collects the functions that AddToScheme runs.
 	SchemeBuilder = runtime.NewSchemeBuilder(addKnownTypes)
 
 	// AddToScheme registers the types of this package with a scheme.

@@ -2,68 +2,62 @@ package v1alpha1
 
 // Labels.
 const (
-	// LabelCluster, on every object of a cluster: the cluster's name.
+	// LabelCluster is set on every object of a cluster. Its value is the cluster's name.
 	LabelCluster = GroupName + "/cluster"
-	// LabelServing, on member pods: "true" while clients may be sent there.
+	// LabelServing is "true" on a member pod while the pod may receive client traffic.
 	LabelServing = GroupName + "/serving"
-	// LabelBackup, on the Jobs and pods of a backup: the EtcdBackup's name.
+	// LabelBackup is set on the Jobs and pods of a backup. Its value is the EtcdBackup's name.
 	LabelBackup = GroupName + "/backup"
-	// LabelSchedule, on an EtcdBackup: the name of the EtcdBackupSchedule that made
-	// it, and whose retention counts it.
+	// LabelSchedule on an EtcdBackup names the EtcdBackupSchedule that created it. That schedule's retention applies
+	// to the backup.
 	LabelSchedule = GroupName + "/schedule"
-	// LabelDrill, on an EtcdCluster that a drill made to throw it away: the name of
-	// the EtcdBackupSchedule that it belongs to, which also owns it.
+	// LabelDrill on the temporary EtcdCluster of a drill names the EtcdBackupSchedule that owns it.
 	LabelDrill = GroupName + "/drill"
 )
 
 // Annotations.
 const (
-	// AnnotationReplace, set by a person on an EtcdCluster: the ID of a member
-	// that counts as lost from now on.
+	// AnnotationReplace is set by a user on an EtcdCluster to declare a member lost. Its value is the member ID.
 	AnnotationReplace = GroupName + "/replace"
-	// AnnotationRotateCA, set by a person on an EtcdCluster: new certificate
-	// authorities in place of the present ones, once for each value.
+	// AnnotationRotateCA is set by a user on an EtcdCluster to rotate its CAs. Each new value starts one rotation.
 	AnnotationRotateCA = GroupName + "/rotate-ca"
-	// AnnotationApprove, set by a person on an EtcdCluster whose updates are
-	// supervised: the restart that may happen, as the condition names it.
+	// AnnotationApprove is set by a user on an EtcdCluster to approve one restart of a supervised update. Its value is
+	// status.pendingApproval.value.
 	AnnotationApprove = GroupName + "/approve"
-	// AnnotationOperator, set by a person on an EtcdCluster: the operator that
-	// shall act on it, as namespace/name.
+	// AnnotationOperator is set by a user on an EtcdCluster to select the operator that manages it, as namespace/name.
 	AnnotationOperator = GroupName + "/operator"
-	// AnnotationBackups, set to "true" on a ServiceAccount: the Jobs of backups may run
-	// under it. Whoever may make EtcdBackups could use any other identity otherwise.
+	// AnnotationBackups is set to "true" on a ServiceAccount to let backup Jobs run under it. Without this opt-in,
+	// permission to create EtcdBackups would give access to any identity in the namespace.
 	AnnotationBackups = GroupName + "/backups"
-	// AnnotationDeleteData, set to "true" on an EtcdBackup by a person or by retention:
-	// its data in the store is deleted, and then the EtcdBackup.
+	// AnnotationDeleteData is set to "true" on an EtcdBackup, by a user or by retention. The operator then deletes the
+	// data from the store, and the EtcdBackup afterwards.
 	AnnotationDeleteData = GroupName + "/delete-data"
-	// AnnotationFormed, on a PVC: the ID of the cluster that its volume belongs to.
+	// AnnotationFormed on a PVC is the ID of the cluster that the volume belongs to.
 	AnnotationFormed = GroupName + "/formed"
-	// AnnotationMember, on a PVC: the ID of the member whose data its volume holds.
+	// AnnotationMember on a PVC is the ID of the member whose data the volume holds.
 	AnnotationMember = GroupName + "/member"
-	// AnnotationJoining, on a PVC: the ID of the learner that its volume was given to.
+	// AnnotationJoining on a PVC is the ID of the learner that the volume was assigned to.
 	AnnotationJoining = GroupName + "/joining"
-	// AnnotationSuperseded, on a PVC: the epoch of the volumes that have come in its
-	// place, by a restore.
+	// AnnotationSuperseded on a PVC is the epoch of the volumes that replaced it in a restore.
 	AnnotationSuperseded = GroupName + "/superseded-by-epoch"
-	// AnnotationSupersededBy, beside it: the UID of the EtcdRestore.
+	// AnnotationSupersededBy on a PVC is the UID of the EtcdRestore that replaced it. It accompanies AnnotationSuperseded.
 	AnnotationSupersededBy = GroupName + "/superseded-by"
-	// AnnotationKeptUntil, on a PVC whose volume was superseded or whose restore was rolled back: until
-	// when it is kept, in RFC 3339 form.
+	// AnnotationKeptUntil is the time until which a PVC is kept, in RFC 3339 format. It is set if the volume was
+	// superseded or its restore was rolled back.
 	AnnotationKeptUntil = GroupName + "/kept-until"
-	// AnnotationForeign, on a PVC whose volume belongs to another pod: Quorate never deletes it.
+	// AnnotationForeign marks a PVC whose volume belongs to another pod. Quorate never deletes such a PVC.
 	AnnotationForeign = GroupName + "/foreign"
-	// AnnotationUniqueWrites, on a PVC: while quorum was lost, its database held writes that no member could
-	// survive with. Until a quorum is there, only a person deletes it.
+	// AnnotationUniqueWrites marks a PVC whose database, during a loss of quorum, held writes that every possible
+	// survivor lacked. Until quorum returns, only a user can delete the PVC.
 	AnnotationUniqueWrites = GroupName + "/unique-writes"
-	// AnnotationRestored, on a PVC: the EtcdRestores that were carried out, each as its
-	// name and a hash of what it asked for. Applied again they do nothing.
+	// AnnotationRestored on a PVC lists the completed EtcdRestores, each as its name and a hash of its spec. Applying
+	// one of them again has no effect.
 	AnnotationRestored = GroupName + "/restored"
-	// AnnotationWithdrawn, on a member pod: since when it is out of the client
-	// Service, in RFC 3339 form with fractions of a second.
+	// AnnotationWithdrawn on a member pod is the time at which it was removed from the client Service, in RFC 3339
+	// format with fractional seconds.
 	AnnotationWithdrawn = GroupName + "/withdrawn"
-	// AnnotationFormerPods, on a StatefulSet: pods of an earlier StatefulSet that still have
-	// the names of its own.
+	// AnnotationFormerPods on a StatefulSet lists the pods of a previous StatefulSet that still occupy its pod names.
 	AnnotationFormerPods = GroupName + "/former-pods"
-	// AnnotationAppliedHash, on an owned object: a hash of what was applied.
+	// AnnotationAppliedHash on an owned object is a hash of the configuration that the operator last applied.
 	AnnotationAppliedHash = GroupName + "/applied-hash"
 )

@@ -12,24 +12,24 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// TestReasons: Kubernetes refuses a condition whose reason is not CamelCase,
-// and a name that differs from its value misleads.
+// TestReasons verifies that reasons and condition types are CamelCase, as Kubernetes requires, and that the name of
+// each constant matches its value.
 func TestReasons(t *testing.T) {
 	camelCase := regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)
-	for name, value := range constants(t, "reasons.go", "conditions.go") {
+	for name, value := range parseConstants(t, "../reason/cluster.go", "../reason/restore.go", "conditions.go") {
 		if !camelCase.MatchString(value) {
 			t.Errorf("%s = %q is not CamelCase", name, value)
 		}
 		if !strings.HasSuffix(name, value) {
-			t.Errorf("%s = %q: the name says something else", name, value)
+			t.Errorf("%s = %q: the name does not match the value", name, value)
 		}
 	}
 }
 
-// constants reads the string constants of source files.
-func constants(t *testing.T, files ...string) map[string]string {
+// parseConstants returns the string constants of the source files, by name.
+func parseConstants(t *testing.T, files ...string) map[string]string {
 	t.Helper()
-	found := map[string]string{}
+	values := map[string]string{}
 	for _, file := range files {
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
 		if err != nil {
@@ -44,11 +44,11 @@ func constants(t *testing.T, files ...string) map[string]string {
 			if err != nil {
 				t.Fatal(err)
 			}
-			found[spec.Names[0].Name] = value
+			values[spec.Names[0].Name] = value
 			return false
 		})
 	}
-	return found
+	return values
 }
 
 func TestScheme(t *testing.T) {
@@ -56,11 +56,11 @@ func TestScheme(t *testing.T) {
 	if err := AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
-	made, err := scheme.New(GroupVersion.WithKind(KindEtcdCluster))
+	object, err := scheme.New(GroupVersion.WithKind(KindEtcdCluster))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, ok := made.(*EtcdCluster); !ok {
-		t.Errorf("%s is a %T", KindEtcdCluster, made)
+	if _, ok := object.(*EtcdCluster); !ok {
+		t.Errorf("%s is a %T", KindEtcdCluster, object)
 	}
 }

@@ -6,7 +6,7 @@ package v1alpha1
 type NetworkPolicyMode string
 
 const (
-	// NetworkPolicyOpen lets everybody connect.
+	// NetworkPolicyOpen allows connections from any source.
 	NetworkPolicyOpen NetworkPolicyMode = "Open"
 	// NetworkPolicyRestricted lets only Quorate's own pods connect.
 	NetworkPolicyRestricted NetworkPolicyMode = "Restricted"

@@ -135,7 +135,7 @@ type EtcdClusterStatus struct {
 type MemberRole string
 
 const (
-	// RoleLeader is the voter that leads.
+	// RoleLeader is the Raft leader.
 	RoleLeader MemberRole = "Leader"
 	// RoleVoter counts towards quorum.
 	RoleVoter MemberRole = "Voter"
@@ -175,7 +175,7 @@ type MemberStatus struct {
 	// +optional
 	Replaceable bool `json:"replaceable,omitempty"`
 
-	// Why it is not ready, and what to do.
+	// Why the member is not ready, and how to fix that.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Message string `json:"message,omitempty"`
@@ -278,7 +278,7 @@ type Intent struct {
 	// +required
 	Action string `json:"action"`
 
-	// What it changes.
+	// The member or object that the action changes.
 	// +kubebuilder:validation:MaxLength=317
 	// +optional
 	Target string `json:"target,omitempty"`
