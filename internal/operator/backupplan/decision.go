@@ -2,30 +2,30 @@ package backupplan
 
 import "github.com/quorate/quorate/internal/backup/backupformat"
 
-// Action is what is to be done.
+// Action is the change that the controller makes for an EtcdBackup.
 type Action string
 
-// The actions; at most one is taken at a time.
+// A Decision has at most one of these actions.
 const (
-	// None: nothing.
+	// None changes nothing.
 	None Action = ""
-	// Start creates the Job that makes the backup.
+	// Start creates the Job that saves the backup.
 	Start Action = "Start"
-	// Stop deletes the Job that makes the backup.
+	// Stop deletes the Job that saves the backup.
 	Stop Action = "Stop"
 	// Erase creates the Job that deletes the data.
 	Erase Action = "Erase"
-	// Remove deletes the object, once its data is deleted.
+	// Remove deletes the EtcdBackup after its data is deleted.
 	Remove Action = "Remove"
 )
 
-// Reason says in one word how far a backup is, or why it does not get there. A
-// Job's own reasons (snapshot.Result) are used besides these.
+// Reason is the condition reason for the progress of a backup, or for the problem that blocks it. A Decision may also
+// carry the backupformat.Reason of a failed Job.
 type Reason string
 
-// The reasons.
+// Reasons in the conditions of an EtcdBackup.
 const (
-	// ReasonComplete: the backup is in the store, and verified.
+	// ReasonComplete: the backup is stored and verified.
 	ReasonComplete Reason = "Complete"
 	// ReasonStarting: the backup's Job is being created.
 	ReasonStarting Reason = "Starting"
@@ -35,36 +35,37 @@ const (
 	// Next: Create it, or delete the EtcdBackup.
 	ReasonClusterNotFound Reason = "ClusterNotFound"
 	// ReasonClusterNotReady: the cluster is not formed yet, is hibernated, or does not answer the operator.
-	// Next: Wait, wake the cluster, or do what its conditions say.
+	// Next: Wait, wake the cluster, or follow the advice in its conditions.
 	ReasonClusterNotReady Reason = "ClusterNotReady"
 	// ReasonQuorumLost: the cluster has no quorum, so a backup could lack acknowledged writes.
 	// Next: Wait for a quorum, or set spec.withoutQuorum to save the data of one member.
 	ReasonQuorumLost Reason = "QuorumLost"
 	// ReasonDataReplaced: a restore replaced the cluster's data before the backup could start. Nothing was saved.
-	// Next: To back up the restored data, make another EtcdBackup.
+	// Next: To back up the restored data, create another EtcdBackup.
 	ReasonDataReplaced Reason = "DataReplaced"
-	// ReasonSecretInvalid: a Secret or ServiceAccount that the backup needs is missing, or lacks something.
-	// Next: Correct what the message names.
+	// ReasonSecretInvalid: a Secret or ServiceAccount that the backup needs is missing or incomplete.
+	// Next: Correct the object that the message names.
 	ReasonSecretInvalid Reason = "SecretInvalid"
 	// ReasonMembersVolume: the backup would be written to a volume of the cluster itself.
-	// Next: Make another EtcdBackup, with another PVC in spec.store.url.
+	// Next: Create another EtcdBackup, with another PVC in spec.store.url.
 	ReasonMembersVolume Reason = "MembersVolume"
 	// ReasonPodTrouble: the pod of the backup's Job does not start, or its node is not ready.
-	// Next: Fix what the message names.
+	// Next: Fix the cause that the message names.
 	ReasonPodTrouble Reason = "PodNotStarting"
 	// ReasonDeadline: the backup took longer than spec.deadline.
-	// Next: Raise spec.deadline, or fix what made it slow, then make another EtcdBackup.
+	// Next: Raise spec.deadline, or fix the cause of the delay, then create another EtcdBackup.
 	ReasonDeadline Reason = "DeadlineExceeded"
 	// ReasonFailed: the backup failed for another cause.
-	// Next: Fix what the message names, then make another EtcdBackup.
+	// Next: Fix the cause that the message names, then create another EtcdBackup.
 	ReasonFailed Reason = "Failed"
-	// ReasonDeletingData: the data is about to be deleted, as the annotation etcd.quorate.dev/delete-data asks.
+	// ReasonDeletingData: the data is about to be deleted, as the annotation etcd.quorate.dev/delete-data requests.
+	// Next: None. If the deletion is blocked, follow the advice in the message.
 	ReasonDeletingData Reason = "DeletingData"
-	// ReasonInUse: the data is to be deleted, but a restore still needs it. It is deleted when the restore has ended.
+	// ReasonInUse: deletion was requested, but a restore still needs the data. It is deleted when the restore has finished.
 	// Next: Wait. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.
 	ReasonInUse Reason = "WaitingForRestore"
-	// ReasonErasing: a Job deletes the data. Then the EtcdBackup is deleted.
-	// Next: None. If it fails, the message says what to do.
+	// ReasonErasing: a Job is deleting the data. Then the EtcdBackup is deleted.
+	// Next: None. If the Job fails, follow the advice in the message.
 	ReasonErasing Reason = "ErasingData"
 	// ReasonPartlyDeleted: the deletion of the data was cancelled halfway. This is no longer a backup.
 	// Next: Set the annotation etcd.quorate.dev/delete-data again, or delete the EtcdBackup.
@@ -74,20 +75,19 @@ const (
 	ReasonBadAnnotation Reason = "BadAnnotation"
 )
 
-// Decision is what is to be done, and what is to be shown.
+// Decision is the next action for an EtcdBackup and the status to report. The zero value means that there is nothing to do.
 type Decision struct {
 	Action  Action
 	Reason  Reason
 	Message string
-	// Outcome is set where the backup has come to its end, with what is known of
-	// it.
+	// Outcome is set when the backup has finished. Manifest is set only with OutcomeComplete.
 	Outcome  Outcome
 	Manifest *backupformat.Manifest
-	// Warn: a person should look.
+	// Warn is true if the state needs the user's attention.
 	Warn bool
 }
 
-// OfDeletion says whether it tells of the data's deletion, and not of the backup.
-func (d Decision) OfDeletion() bool {
+// IsAboutDeletion reports whether the decision concerns the deletion of the data, and not the progress of the backup.
+func (d Decision) OfDeletion /*=>IsAboutDeletion*/ () bool {
 	return d.Reason == ReasonDeletingData || d.Reason == ReasonInUse || d.Reason == ReasonErasing || d.Reason == ReasonBadAnnotation
 }

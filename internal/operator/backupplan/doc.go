@@ -1,6 +1,5 @@
-// Package backupplan decides what is to be done about one EtcdBackup, and what its
-// status says. It is pure: no client, no clock, no Kubernetes types but the
-// API's own.
+// Package backupplan decides the next action and the status of one EtcdBackup. It is pure: it uses no client, no clock
+// and no Kubernetes types. Its subpackages decide about EtcdBackupSchedules.
 //
-// It may import the standard library and internal/backup/backupformat.
+// It may import only the standard library and internal/backup/backupformat.
 package backupplan

@@ -8,117 +8,131 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
-// Asked is the only value of the annotation that has the data deleted.
-const Asked = "true"
+// DeleteDataRequested is the only value of the annotation etcd.quorate.dev/delete-data that deletes the data.
+const Asked = /*=>DeleteDataRequested*/ "true"
 
-// Next decides. It is pure: equal arguments, equal decision.
+// Next returns the next action and the status of an EtcdBackup. It is a pure function.
 func Next(o Observation) Decision {
 	switch {
 	case o.Deleting:
 		return Decision{}
-	case o.DeleteData == Asked || o.Erasing.State != JobAbsent: // what has begun may have deleted a part
-		return o.erase()
+	case o.DeleteData == Asked || o.Erasing.State != JobAbsent: // An existing Job may already have deleted part of the data.
+		return o.planDeletion()
 	case o.Touched:
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonPartlyDeleted, Message: fmt.Sprintf("The data at %s was being deleted when the annotation etcd.quorate.dev/delete-data was removed. Some of it may be gone, so it is no longer a backup. Set the annotation again to delete the rest, or delete this object.", o.Location)}
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonPartlyDeleted, Message: fmt.Sprintf(
+			"The data at %s was being deleted when the annotation etcd.quorate.dev/delete-data was removed. "+
+				"Some of it may be gone, so it is no longer a backup. Set the annotation again to delete the rest, or delete this object.", o.Location)}
 	case o.Outcome == "":
-		return o.make()
+		return o.planSave()
 	case o.DeleteData != "":
-		return waiting(ReasonBadAnnotation, "The annotation etcd.quorate.dev/delete-data has the unknown value %q, so nothing is deleted. Set it to %q to delete the data and then this object, or remove it.", o.DeleteData, Asked)
+		return waitWithWarning(ReasonBadAnnotation, "The annotation etcd.quorate.dev/delete-data has the unknown value %q, so nothing is deleted. "+
+			"Set it to %q to delete the data and then this object, or remove it.", o.DeleteData, Asked)
 	}
 	return Decision{}
 }
 
-// make brings the backup into the store.
-func (o Observation) make() Decision {
+// planSave returns the decision for a backup that has not finished yet.
+func (o Observation) planSave() Decision {
 	switch o.Writing.State {
 	case JobSucceeded:
-		return o.ended()
+		return o.reportSucceededJob()
 	case JobFailed:
-		return o.failed()
+		return o.reportFailedJob()
 	case JobRunning:
-		return o.running()
+		return o.reportRunningJob()
 	}
 	c := o.Cluster
 	switch {
 	case !c.Found:
-		return waiting(ReasonClusterNotFound, "There is no EtcdCluster %q in this namespace. Create it: the backup is then made. Or delete this EtcdBackup.", c.Name)
+		return waitWithWarning(ReasonClusterNotFound,
+			"There is no EtcdCluster %q in this namespace. Create it: the backup is then made. Or delete this EtcdBackup.", c.Name)
 	case o.Replaced != "":
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonDataReplaced, Message: fmt.Sprintf("Nothing was saved: EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.", o.Replaced, c.Name)}
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonDataReplaced, Message: fmt.Sprintf(
+			"Nothing was saved: EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. "+
+				"The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.", o.Replaced, c.Name)}
 	case c.Hibernated:
-		return waiting(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
+		return waitWithWarning(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:
-		return waiting(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
+		return waitWithWarning(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
 	case c.QuorumUnknown && !o.WithoutQuorum:
-		return waiting(ReasonClusterNotReady, "It is not known whether EtcdCluster %q has a quorum. %s Do what the conditions of the EtcdCluster say: the backup is then made.", c.Name, sentence(c.QuorumMessage))
+		return waitWithWarning(ReasonClusterNotReady, "It is not known whether EtcdCluster %q has a quorum. %s "+
+			"Do what the conditions of the EtcdCluster say: the backup is then made.", c.Name, toSentence(c.QuorumMessage))
 	case !c.HasQuorum && !o.WithoutQuorum:
-		return waiting(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.", c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
+		return waitWithWarning(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. "+
+			"The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.",
+			c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
 	case o.Within != "":
-		return waiting(ReasonMembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. Delete this EtcdBackup, and make one with another PVC in spec.store.url.", o.Location, o.Within)
+		return waitWithWarning(ReasonMembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. "+
+			"Delete this EtcdBackup, and make one with another PVC in spec.store.url.", o.Location, o.Within)
 	case o.Missing != "":
-		return waiting(ReasonSecretInvalid, "%s. The backup is made once that is fixed.", o.Missing)
+		return waitWithWarning(ReasonSecretInvalid, "%s. The backup is made once that is fixed.", o.Missing)
 	}
 	return Decision{Action: Start, Reason: ReasonStarting, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", c.Name, o.Location)}
 }
 
-func (o Observation) running() Decision {
+func (o Observation) reportRunningJob() Decision {
 	d := Decision{Reason: ReasonRunning, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", o.Cluster.Name, o.Location)}
 	switch {
 	case o.Writing.Trouble != "":
 		d.Reason, d.Warn = ReasonPodTrouble, true
-		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. If the spec is wrong, delete this EtcdBackup and apply a corrected one. For a scheduled backup, correct the EtcdBackupSchedule.", strings.TrimSuffix(o.Writing.Trouble, "."))
+		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. "+
+			"If the spec is wrong, delete this EtcdBackup and apply a corrected one. For a scheduled backup, correct the EtcdBackupSchedule.",
+			strings.TrimSuffix(o.Writing.Trouble, "."))
 	case o.Writing.Attempts > 0 && o.Writing.Result != nil && o.Writing.Result.Message != "":
 		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.Writing.Attempts, strings.TrimSuffix(o.Writing.Result.Message, "."))
 	}
 	return d
 }
 
-func (o Observation) ended() Decision {
+func (o Observation) reportSucceededJob() Decision {
 	r := o.Writing.Result
 	if r == nil || r.Manifest == nil {
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
-			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. Do not rely on it: make another EtcdBackup.", o.Location)}
+			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. "+
+				"Do not rely on it: make another EtcdBackup.", o.Location)}
 	}
 	return Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: ReasonComplete,
-		Message: fmt.Sprintf("%s has every write up to revision %d, verified by %s. %s The backup stays in the store when this object is deleted.", o.Location, r.Manifest.Revision, proof(string(r.Manifest.Verification)), confirmation(r.Manifest.ConfirmedBy))}
+		Message: fmt.Sprintf("%s has every write up to revision %d, verified by %s. %s The backup stays in the store when this object is deleted.",
+			o.Location, r.Manifest.Revision, describeVerification(string(r.Manifest.Verification)), describeConfirmation(r.Manifest.ConfirmedBy))}
 }
 
-func proof(verification string) string {
+func describeVerification(verification string) string {
 	if verification == "Restore" {
 		return "restoring it and comparing the hash of its keys"
 	}
 	return "reading it back from the store"
 }
 
-// confirmation says who else has the keys that were read: etcd does not notice a byte
-// that changes on a disk.
-func confirmation(by string) string {
-	if by == "" {
+// describeConfirmation names the second member that has the same keys, if any. The confirmation matters because etcd
+// does not detect corruption on disk.
+func describeConfirmation(member string) string {
+	if member == "" {
 		return "No other member could confirm the keys."
 	}
-	return fmt.Sprintf("Member %s has the same keys.", by)
+	return fmt.Sprintf("Member %s has the same keys.", member)
 }
 
-// failed tells the Job's own words where it had any.
-func (o Observation) failed() Decision {
+// reportFailedJob marks the backup as failed. It prefers the reason and the message that the Job reported.
+func (o Observation) reportFailedJob() Decision {
 	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: "The Job failed without a message. See the logs of its pods."}
 	if o.Writing.Trouble != "" {
 		d.Reason, d.Message = ReasonPodTrouble, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.Writing.Trouble, "."))
 	}
 	if r := o.Writing.Result; r != nil && r.Message != "" {
-		d.Reason, d.Message = Reason(cmp.Or(string(r.Reason), string(ReasonFailed))), sentence(r.Message)
+		d.Reason, d.Message = Reason(cmp.Or(string(r.Reason), string(ReasonFailed))), toSentence(r.Message)
 	}
 	if o.Writing.Cause == string(ReasonDeadline) {
 		d.Message = "spec.deadline is over. " + d.Message
 		if d.Reason == ReasonFailed {
-			d.Reason = ReasonDeadline // nothing says more
+			d.Reason = ReasonDeadline // No more specific reason is known.
 		}
 	}
 	d.Message += " Fix the cause, then make another EtcdBackup."
 	return d
 }
 
-// erase deletes the data first and the object after, so that no finalizer is needed.
-func (o Observation) erase() Decision {
+// planDeletion deletes the data first and the EtcdBackup afterwards, so that no finalizer is needed.
+func (o Observation) planDeletion() Decision {
 	switch {
 	case !o.Begun:
 		return Decision{Action: Remove, Reason: ReasonDeletingData, Message: "Nothing was written yet. Deleting the object."}
@@ -131,11 +145,11 @@ func (o Observation) erase() Decision {
 	case JobSucceeded:
 		return Decision{Action: Remove, Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is deleted. Deleting the object.", o.Location)}
 	case JobRunning:
-		return Decision{Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, trouble(o.Erasing))}
+		return Decision{Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.Erasing))}
 	case JobFailed:
-		why := "its Job failed without a message"
+		cause := "its Job failed without a message"
 		if r := o.Erasing.Result; r != nil && r.Message != "" {
-			why = strings.TrimSuffix(r.Message, ".")
+			cause = strings.TrimSuffix(r.Message, ".")
 		}
 		reason := ReasonErasing
 		if r := o.Erasing.Result; r != nil && r.Reason == backupformat.UnknownFormat {
@@ -143,52 +157,57 @@ func (o Observation) erase() Decision {
 			// record that part of the data may be deleted.
 			reason = ReasonDeletingData
 		}
-		return waiting(reason, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, why, o.Erasing.Name)
+		return waitWithWarning(reason, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; "+
+			"otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, cause, o.Erasing.Name)
 	}
 	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.Touched {
-		return waiting(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
+		return waitWithWarning(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. "+
+			"It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
 	}
 	if o.Missing != "" {
-		return o.cannotErase(o.Missing)
+		return o.reportBlockedDeletion(o.Missing)
 	}
 	return Decision{Action: Erase, Reason: ReasonErasing, Message: fmt.Sprintf("A Job deletes the data at %s.", o.Location)}
 }
 
-// EraseRefused is what to show when Kubernetes refuses the Job that deletes the data.
-func (o Observation) EraseRefused(why string) Decision {
-	return o.cannotErase("Kubernetes refuses the Job: " + why)
+// EraseJobRejected returns the status to report when the API server rejects the Job that deletes the data.
+func (o Observation) EraseRefused /*=>EraseJobRejected*/ (cause string) Decision {
+	return o.reportBlockedDeletion("Kubernetes refuses the Job: " + cause)
 }
 
-// cannotErase keeps the reason that says whether a part of the data may be gone.
-func (o Observation) cannotErase(why string) Decision {
+// reportBlockedDeletion reports why the deletion cannot start. It preserves ReasonErasing, because that reason records
+// that part of the data may be deleted.
+func (o Observation) reportBlockedDeletion(cause string) Decision {
 	reason := ReasonDeletingData
 	if o.Touched {
 		reason = ReasonErasing
 	}
-	return waiting(reason, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", why, o.Location)
+	return waitWithWarning(reason, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", cause, o.Location)
 }
 
-// Refused is what to show of a Job that Kubernetes does not take: for good, or for now.
-func Refused(why string, forGood bool) Decision {
-	if forGood {
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: fmt.Sprintf("Kubernetes refuses the Job: %s. Correct spec.job, here or in the EtcdBackupSchedule, and make another EtcdBackup.", why)}
+// SaveJobRejected returns the status to report when the API server rejects the Job that saves the backup. A permanent
+// rejection fails the backup.
+func Refused /*=>SaveJobRejected*/ (cause string, permanent bool) Decision {
+	if permanent {
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
+			Message: fmt.Sprintf("Kubernetes refuses the Job: %s. Correct spec.job, here or in the EtcdBackupSchedule, and make another EtcdBackup.", cause)}
 	}
-	return waiting(ReasonPodTrouble, "Kubernetes refuses the Job for now: %s. Quorate tries again.", why)
+	return waitWithWarning(ReasonPodTrouble, "Kubernetes refuses the Job for now: %s. Quorate tries again.", cause)
 }
 
-func trouble(j Job) string {
+func describePodProblem(j Job) string {
 	if j.Trouble == "" {
 		return ""
 	}
 	return fmt.Sprintf(" The Job's pod does not run: %s.", strings.TrimSuffix(j.Trouble, "."))
 }
 
-func waiting(reason Reason, format string, args ...any) Decision {
+func waitWithWarning(reason Reason, format string, args ...any) Decision {
 	return Decision{Reason: reason, Message: fmt.Sprintf(format, args...), Warn: true}
 }
 
-// sentence keeps the case of a URL or a file name at the start.
-func sentence(s string) string {
+// toSentence ends s with a period and capitalizes it, unless it starts with a URL or a file name.
+func toSentence(s string) string {
 	s = strings.TrimSuffix(strings.TrimSpace(s), ".")
 	if s == "" {
 		return s

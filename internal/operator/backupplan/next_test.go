@@ -11,9 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
-// TestStories: what is decided about a backup, situation by situation. The
-// arguments of `next` say how it differs from a backup that was just applied
-// to a cluster that serves.
+// TestStories verifies the decisions in testdata/*.txt. The input of each `next` command lists the differences from a
+// newly created backup of a healthy cluster.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -22,23 +21,23 @@ func TestStories(t *testing.T) {
 				Cluster: Cluster{Name: "demo", Found: true, Formed: true, HasQuorum: true},
 			}
 			for _, arg := range d.CmdArgs {
-				if err := o.tell(arg.Key, strings.Join(arg.Vals, ",")); err != nil {
+				if err := o.applyInput(arg.Key, strings.Join(arg.Vals, ",")); err != nil {
 					d.Fatalf(t, "%s: %v", arg.Key, err)
 				}
 			}
 			for line := range strings.Lines(d.Input) {
 				key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
-				if err := o.tell(key, value); err != nil {
+				if err := o.applyInput(key, value); err != nil {
 					d.Fatalf(t, "%s: %v", line, err)
 				}
 			}
-			return show(Next(o))
+			return formatDecision(Next(o))
 		})
 	})
 }
 
-func (o *Observation) tell(key, value string) (err error) {
-	told := func(j *Job) *backupformat.Result {
+func (o *Observation) applyInput(key, value string) (err error) {
+	ensureResult := func(j *Job) *backupformat.Result {
 		if j.Result == nil {
 			j.Result = &backupformat.Result{}
 		}
@@ -87,17 +86,17 @@ func (o *Observation) tell(key, value string) (err error) {
 		o.Writing.Attempts, err = strconv.Atoi(value)
 	case "told":
 		reason, message, _ := strings.Cut(value, ": ")
-		told(&o.Writing).Reason, told(&o.Writing).Message = backupformat.Reason(reason), message
+		ensureResult(&o.Writing).Reason, ensureResult(&o.Writing).Message = backupformat.Reason(reason), message
 	case "verified":
-		told(&o.Writing).Manifest = &backupformat.Manifest{Revision: 42, Verification: backupformat.Verification(value)}
+		ensureResult(&o.Writing).Manifest = &backupformat.Manifest{Revision: 42, Verification: backupformat.Verification(value)}
 	case "confirmed":
-		told(&o.Writing).Manifest.ConfirmedBy = value
+		ensureResult(&o.Writing).Manifest.ConfirmedBy = value
 	case "erasing":
 		o.Erasing.Name, o.Erasing.State = "nightly-delete", JobState(value)
 	case "erasing-told":
-		told(&o.Erasing).Message = value
+		ensureResult(&o.Erasing).Message = value
 	case "erasing-reason":
-		told(&o.Erasing).Reason = backupformat.Reason(value)
+		ensureResult(&o.Erasing).Reason = backupformat.Reason(value)
 	case "erasing-trouble":
 		o.Erasing.Trouble = value
 	default:
@@ -106,7 +105,7 @@ func (o *Observation) tell(key, value string) (err error) {
 	return err
 }
 
-func show(d Decision) string {
+func formatDecision(d Decision) string {
 	if d == (Decision{}) {
 		return "nothing\n"
 	}

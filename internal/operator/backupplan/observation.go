@@ -2,69 +2,68 @@ package backupplan
 
 import "github.com/quorate/quorate/internal/backup/backupformat"
 
-// Observation is what is known of a backup at one moment.
+// Observation is the observed state of an EtcdBackup, its Jobs and its cluster.
 type Observation struct {
-	// Name is the EtcdBackup's.
+	// Name is the name of the EtcdBackup.
 	Name string
-	// Deleting: the object goes. Nobody can tell whether a person has deleted it, or
-	// whoever has deleted its kind or its namespace: so its data stays.
+	// Deleting is true if the EtcdBackup is being deleted. Its data is kept, because the deletion may be a side effect
+	// of deleting the CRD or the namespace.
 	Deleting bool
-	// DeleteData is the annotation by which a person or retention has the data deleted,
-	// and then the object.
+	// DeleteData is the value of the annotation etcd.quorate.dev/delete-data, with which a user or retention requests
+	// the deletion of the data and then of the object.
 	DeleteData string
-	// Touched: a Job was started that deletes the data, and may have deleted a part.
-	Touched bool
-	// NeededBy is the kind and name of what is restoring this backup; empty for nothing.
+	// MaybePartlyDeleted is true if a deletion Job was started and may have deleted part of the data.
+	Touched/*=>MaybePartlyDeleted*/ bool
+	// NeededBy is the kind and name of the object that is restoring this backup, or empty.
 	NeededBy string
-	// WithoutQuorum: a person takes what a member has where there is no quorum.
+	// WithoutQuorum is true if the user accepts the data of a single member when there is no quorum.
 	WithoutQuorum bool
-	// Begun: a Job was started at some time, so that there may be data.
-	Begun bool
-	// Outcome is what was recorded for good; empty while there is none.
+	// Started is true if a save Job was ever started, so that the store may contain data.
+	Begun/*=>Started*/ bool
+	// Outcome is the final result recorded in the status. It is empty until the backup finishes.
 	Outcome Outcome
-	// Location is where the data is, or would be.
+	// Location is the URL at which the data is or will be stored.
 	Location string
 	Cluster  Cluster
-	// Replaced names the EtcdRestore that has replaced the data that a person made this backup for; empty for none.
-	Replaced string
-	// Missing says what a Job would need and is not there, such as a key of a
-	// Secret; empty where nothing is missing.
-	Missing string
-	// Within is the cluster on whose own volume the backup would lie; empty for none.
-	Within string
-	// Writing is the Job that makes the backup, Erasing the one that deletes its
-	// data.
-	Writing, Erasing Job
+	// ReplacedByRestore names the EtcdRestore that replaced the cluster's data after a user created this backup, or is
+	// empty.
+	Replaced/*=>ReplacedByRestore*/ string
+	// MissingPrerequisite describes a missing input of the Job, such as a key of a Secret. It is empty if all inputs exist.
+	Missing/*=>MissingPrerequisite*/ string
+	// StoreVolumeOwner names the EtcdCluster if the store is on a volume of one of its members. Otherwise it is empty.
+	Within/*=>StoreVolumeOwner*/ string
+	// SaveJob writes the backup to the store. EraseJob deletes it from the store.
+	Writing /*=>SaveJob*/, Erasing/*=>EraseJob*/ Job
 }
 
-// Outcome is how a backup has ended.
+// Outcome is the final result of a backup.
 type Outcome string
 
-// The outcomes.
+// Values of Outcome.
 const (
 	OutcomeComplete Outcome = "Complete"
 	OutcomeFailed   Outcome = "Failed"
 )
 
-// Cluster is what is known of the cluster to back up.
+// Cluster is the observed state of the cluster to back up.
 type Cluster struct {
 	Name string
-	// Found: there is such an EtcdCluster, and it is not being deleted.
+	// Found is true if the EtcdCluster exists and is not being deleted.
 	Found bool
-	// Formed: it was bootstrapped.
+	// Formed is true if the cluster has been bootstrapped.
 	Formed bool
-	// HasQuorum: a quorum of its voters answers. If not, QuorumMessage says why.
+	// HasQuorum is true if a quorum of voters responds. Otherwise QuorumMessage gives the cause.
 	HasQuorum     bool
 	QuorumMessage string
-	// QuorumUnknown: the operator cannot ask the members.
+	// QuorumUnknown is true if the operator cannot reach the members.
 	QuorumUnknown bool
 	Hibernated    bool
 }
 
-// JobState is how far a Job is.
+// JobState is the phase of a Job.
 type JobState string
 
-// The states.
+// Values of JobState.
 const (
 	JobAbsent    JobState = ""
 	JobRunning   JobState = "Running"
@@ -72,18 +71,18 @@ const (
 	JobFailed    JobState = "Failed"
 )
 
-// Job is one Job and what its pods tell.
+// Job is the observed state of a Job and its pods.
 type Job struct {
 	Name  string
 	State JobState
-	// Ending: it is being deleted, with its pods.
-	Ending bool
-	// Cause is why the Job failed, by Kubernetes' word, such as DeadlineExceeded.
-	Cause string
-	// Trouble is why its pod does not run; empty when nothing hinders it.
-	Trouble string
-	// Attempts are the pods that have failed.
+	// Terminating is true if the Job and its pods are being deleted.
+	Ending/*=>Terminating*/ bool
+	// FailureReason is the reason that Kubernetes gives for a failed Job, such as DeadlineExceeded.
+	Cause/*=>FailureReason*/ string
+	// PodProblem describes why the Job's pod does not run. It is empty if there is no problem.
+	Trouble/*=>PodProblem*/ string
+	// Attempts is the number of failed pods.
 	Attempts int
-	// Result is what the last pod to end has told; nil when it told nothing.
+	// Result is the report of the pod that exited last, or nil if it reported nothing.
 	Result *backupformat.Result
 }

@@ -2,48 +2,48 @@ package drill
 
 import "time"
 
-// Action is what is to be done.
+// Action is the change that the controller makes for a drill.
 type Action string
 
-// The actions; at most one is taken at a time.
+// A Decision has at most one of these actions.
 const (
-	// None: nothing.
+	// None changes nothing.
 	None Action = ""
-	// Begin creates the throw-away cluster of a drill.
+	// Begin creates the temporary cluster of a drill.
 	Begin Action = "BeginDrill"
-	// Record writes down what a drill showed.
+	// Record writes the result of a drill to the status.
 	Record Action = "RecordDrill"
-	// Remove deletes the throw-away cluster of a drill.
+	// Remove deletes the temporary cluster of a drill.
 	Remove Action = "RemoveDrill"
 )
 
-// Reason says in one word what is with drills. Those of schedule.Decision are used
-// besides these.
+// Reason is the condition reason for the state of a schedule's drills. A Decision may also carry the reason of a
+// schedule.Decision.
 type Reason string
 
-// The reasons.
+// Reasons for the state of drills.
 const (
 	// ReasonDrilling: a drill is running.
 	ReasonDrilling Reason = "Drilling"
 	// ReasonDrillEqual: the last drill restored a cluster with the data that was backed up.
 	ReasonDrillEqual Reason = "DrillEqual"
-	// ReasonDrillDifferent: the last drill restored a cluster with other data than was backed up.
-	// Next: Do not rely on that backup. Make another one, and find out who wrote to the store.
+	// ReasonDrillDifferent: the last drill restored a cluster whose data differs from the data that was backed up.
+	// Next: Do not rely on that backup. Create another one, and find out who wrote to the store.
 	ReasonDrillDifferent Reason = "DrillDifferent"
 	// ReasonDrillNotComparable: the last drill restored a cluster, but there was nothing to compare its data with.
-	// Next: None. If it repeats: docs/backup.md#drills.
+	// Next: None. If this repeats: docs/backup.md#drills.
 	ReasonDrillNotComparable Reason = "DrillNotComparable"
-	// ReasonDrillFailed: the last drill restored no cluster.
+	// ReasonDrillFailed: the last drill could not restore a cluster.
 	// Next: Fix the cause that the message gives, or wait for the schedule's next backup.
 	ReasonDrillFailed Reason = "DrillFailed"
 	// ReasonDrillTimedOut: the last drill took longer than spec.drill.timeout.
-	// Next: Fix what the message names, or raise the timeout.
+	// Next: Fix the cause that the message names, or raise the timeout.
 	ReasonDrillTimedOut Reason = "DrillTimedOut"
 	// ReasonDrillNameTaken: an EtcdCluster with the name of the drill exists and does not belong to the schedule.
-	// Next: Delete it only if nobody needs it. Or wait for the next drill, which has another name.
+	// Next: Delete it only if it is not needed. Or wait for the next drill, which has another name.
 	ReasonDrillNameTaken Reason = "DrillNameTaken"
-	// ReasonDrillRefused: Kubernetes refuses the EtcdCluster of the drill, for example because of a ResourceQuota.
-	// Next: Fix what the message names, or remove spec.drill.
+	// ReasonDrillRefused: Kubernetes rejects the EtcdCluster of the drill, for example because of a ResourceQuota.
+	// Next: Fix the cause that the message names, or remove spec.drill.
 	ReasonDrillRefused Reason = "DrillRefused"
 	// ReasonBadDrill: spec.drill is invalid.
 	// Next: Correct the field that the message names.
@@ -55,10 +55,10 @@ const (
 	ReasonClusterNotReady Reason = "ClusterNotReady"
 )
 
-// Result is what a drill showed.
+// Result is the result of a drill.
 type Result string
 
-// The results.
+// Values of Result. They match those of v1alpha1.DrillResult.
 const (
 	Equal         Result = "Equal"
 	Different     Result = "Different"
@@ -67,33 +67,33 @@ const (
 	TimedOut      Result = "TimedOut"
 )
 
-// Outcome is what a drill has come to.
+// Outcome describes a finished drill.
 type Outcome struct {
 	Begun
 	Result Result
-	// Took is how long it was until the cluster served; zero where it never did.
-	Took    time.Duration
+	// Duration is the time until the temporary cluster was serving, or zero if it never served.
+	Took/*=>Duration*/ time.Duration
 	Message string
 }
 
-// Decision is what is to be done, and what is to be shown.
+// Decision is the next action for a schedule's drills and the status to report.
 type Decision struct {
 	Action Action
-	// Name is the throw-away cluster's, Backup what it restores, Slot what it is made
-	// for; Why says it to a person. Only with an Action; Slot with Begin.
+	// Name is the temporary cluster, Backup is the EtcdBackup that it restores, and ActionMessage explains the action
+	// to the user. They are set only with an Action. Slot is the scheduled time, and is set only with Begin.
 	Name, Backup string
 	Slot         time.Time
-	Why          string
-	// Outcome goes with Record.
+	Why/*=>ActionMessage*/ string
+	// Outcome is set only with Record.
 	Outcome Outcome
 
-	// Reason and Message say how drills are now, and change only when something
-	// happens, never because time passes. Warn: a person should look.
+	// Reason and Message describe the current state. They change only when the state does, never because time passes.
+	// Warn is true if the state needs the user's attention.
 	Reason  Reason
 	Message string
 	Warn    bool
-	// Next is when the next drill begins; zero while that is not known.
-	Next time.Time
-	// After is when to look again, at the latest; zero: on a change.
-	After time.Duration
+	// NextRun is the start time of the next drill, or zero if it is unknown.
+	Next/*=>NextRun*/ time.Time
+	// RequeueAfter is the longest time until the next reconcile. Zero means that only a change triggers one.
+	After/*=>RequeueAfter*/ time.Duration
 }

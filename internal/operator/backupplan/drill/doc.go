@@ -1,17 +1,12 @@
-// Package drill decides what is to be done about the drills of one
-// EtcdBackupSchedule: begin one, record what it showed, remove its throw-away
-// cluster, or nothing, with a reason. It also says what can honestly be said about
-// the data of a restored cluster. It is pure: no client, no clock, no Kubernetes
-// types. testdata tells its stories.
+// Package drill decides the next step for the drills (restore tests) of one EtcdBackupSchedule: start a drill, record
+// its result, delete its temporary cluster, or wait. It also compares the restored data with the source. It is pure:
+// it uses no client, no clock and no Kubernetes types. Its stories are in testdata.
 //
-// When a drill is due internal/operator/backupplan/schedule knows. This package may import it
-// and the standard library.
+// Package schedule decides when a drill is due. This package may import only that one and the standard library.
 //
-// What holds, wherever an operator dies:
+// These invariants hold even if the operator crashes at any point:
 //
-//   - One drill at a time: none begins while a throw-away cluster of the schedule
-//     is there.
-//   - A drill is found again by its cluster; what it showed is recorded before that
-//     is removed, and once.
-//   - Only a cluster that was observed as the schedule's own is ever removed.
+//   - Only one drill runs at a time. None starts while a temporary cluster of the schedule exists.
+//   - A running drill is rediscovered through its cluster. Its result is recorded once, before the cluster is deleted.
+//   - A cluster is deleted only if it was observed to belong to the schedule.
 package drill

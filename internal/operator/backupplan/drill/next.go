@@ -9,40 +9,43 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
-// pause is how long until a drill under way is looked at again: neither the pods of its
-// Job nor what etcd answers wakes anybody.
-const pause = 5 * time.Second
+// pollInterval is the time between reconciles of a running drill. Neither the pods of its Job nor changes in etcd
+// trigger a reconcile.
+const pollInterval = 5 * time.Second
 
-// Next decides. It is pure: equal arguments, equal decision.
+// Next returns the next action and the status of a schedule's drills. It is a pure function.
 func Next(o Observation, now time.Time) Decision {
 	c := o.Current
 	switch {
 	case c != nil && c.Leaving:
-		return under("EtcdCluster %q of the drill is being deleted.", c.Name)
+		return reportInProgress("EtcdCluster %q of the drill is being deleted.", c.Name)
 	case c != nil && !o.Asked:
-		return remove(c, "spec.drill was removed")
+		return removeCluster(c, "spec.drill was removed")
 	case !o.Asked:
 		return Decision{}
 	case c != nil && c.Name == o.Ended:
-		return remove(c, "its drill has ended")
+		return removeCluster(c, "its drill has ended")
 	case c != nil:
-		return o.judge(c, now)
+		return o.checkProgress(c, now)
 	case o.Begun != nil:
-		return record(Outcome{*o.Begun, Failed, 0, fmt.Sprintf("EtcdCluster %q of the drill was deleted, or lost its label or owner, before its data was compared. The next drill tries again.", o.Begun.Name)})
+		return recordOutcome(Outcome{*o.Begun, Failed, 0, fmt.Sprintf(
+			"EtcdCluster %q of the drill was deleted, or lost its label or owner, before its data was compared. "+
+				"The next drill tries again.", o.Begun.Name)})
 	}
-	return o.due(now)
+	return o.startIfDue(now)
 }
 
-// due begins the drill whose time has come.
-func (o Observation) due(now time.Time) Decision {
+// startIfDue starts a drill if one is due and nothing blocks it.
+func (o Observation) startIfDue(now time.Time) Decision {
 	switch {
 	case o.Malformed != "":
 		return Decision{Reason: ReasonBadDrill, Warn: true, Message: fmt.Sprintf("spec.%s. No drill is made until you correct it.", o.Malformed)}
 	case !o.Cluster.Found && !o.Drill.Suspended:
-		return Decision{Reason: ReasonNoCluster, Warn: true, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
+		return Decision{Reason: ReasonNoCluster, Warn: true,
+			Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
 	}
-	s := schedule.NextDrill(o.Drill, schedule.State{Created: o.Created, Since: o.Since, Made: o.Made}, o.Backups, now)
-	d := Decision{Reason: Reason(s.Reason), Message: s.Message, Next: s.NextRun, After: s.After}
+	s := schedule.NextDrill(o.Drill, schedule.State{Created: o.Created, EffectiveSince: o.Since, StartedSlots: o.Made}, o.Backups, now)
+	d := Decision{Reason: Reason(s.Reason), Message: s.Message, Next: s.NextRun, After: s.RequeueAfter}
 	switch {
 	case s.Outcome == schedule.Run && o.Cluster.Unwell:
 		d.Reason, d.After = ReasonClusterNotReady, time.Minute
@@ -50,7 +53,8 @@ func (o Observation) due(now time.Time) Decision {
 	case s.Outcome != schedule.Run:
 	case slices.Contains(o.Others, s.Name):
 		d.Reason, d.Warn = ReasonDrillNameTaken, true
-		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. Delete it only if nobody needs it. Or wait for the next drill, which has another name.", s.Name)
+		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. "+
+			"Delete it only if nobody needs it. Or wait for the next drill, which has another name.", s.Name)
 	case o.Refused != "":
 		d.Reason, d.Warn, d.After = ReasonDrillRefused, true, time.Minute
 		d.Message = fmt.Sprintf("A drill is due, but Kubernetes refuses its EtcdCluster: %s. Fix that, or remove spec.drill. Quorate tries again.", o.Refused)
@@ -61,44 +65,46 @@ func (o Observation) due(now time.Time) Decision {
 	return d
 }
 
-// judge says what a drill under way has come to, if it has.
-func (o Observation) judge(c *Current, now time.Time) Decision {
-	end := Outcome{Begun: c.Begun}
+// checkProgress records the outcome of the running drill if it has finished or timed out, and waits otherwise.
+func (o Observation) checkProgress(c *Current, now time.Time) Decision {
+	outcome := Outcome{Begun: c.Begun}
 	if !c.Serving.IsZero() {
-		end.Took = max(c.Serving.Sub(c.Started), time.Second)
+		outcome.Took = max(c.Serving.Sub(c.Started), time.Second)
 	}
-	rest := c.Started.Add(o.Timeout).Sub(now)
+	remaining := c.Started.Add(o.Timeout).Sub(now)
 	switch {
 	case c.Failed != "":
-		end.Result = Failed
-		end.Message = fmt.Sprintf("EtcdBackup %q cannot be restored: %s Fix that, or wait for the schedule's next backup: drills try only the newest backup of their own schedule.", c.Backup, c.Failed)
+		outcome.Result = Failed
+		outcome.Message = fmt.Sprintf("EtcdBackup %q cannot be restored: %s Fix that, or wait for the schedule's next backup: "+
+			"drills try only the newest backup of their own schedule.", c.Backup, c.Failed)
 	case c.Shown != nil:
-		end.Result, end.Message = c.Shown.judge(c.Backup, end.Took)
-	case rest <= 0:
-		end.Result = TimedOut
-		end.Message = fmt.Sprintf("EtcdBackup %q was not restored and compared within spec.drill.timeout, %s. Last status: %s Fix that, or raise the timeout.", c.Backup, o.Timeout, cmp.Or(c.Waiting, "unknown."))
+		outcome.Result, outcome.Message = c.Shown.evaluate(c.Backup, outcome.Took)
+	case remaining <= 0:
+		outcome.Result = TimedOut
+		outcome.Message = fmt.Sprintf("EtcdBackup %q was not restored and compared within spec.drill.timeout, %s. Last status: %s Fix that, or raise the timeout.",
+			c.Backup, o.Timeout, cmp.Or(c.Waiting, "unknown."))
 	default:
-		d := under("EtcdBackup %q is being restored into EtcdCluster %q.", c.Backup, c.Name)
-		d.After = min(rest, pause)
+		d := reportInProgress("EtcdBackup %q is being restored into EtcdCluster %q.", c.Backup, c.Name)
+		d.After = min(remaining, pollInterval)
 		return d
 	}
-	return record(end)
+	return recordOutcome(outcome)
 }
 
-func under(format string, args ...any) Decision {
+func reportInProgress(format string, args ...any) Decision {
 	return Decision{Reason: ReasonDrilling, Message: fmt.Sprintf(format, args...)}
 }
 
-func record(end Outcome) Decision {
-	d := under("The drill of EtcdBackup %q has ended.", end.Backup)
-	d.Action, d.Name, d.Backup, d.Outcome, d.Why = Record, end.Name, end.Backup, end, end.Message
-	d.Warn = end.Result != Equal
+func recordOutcome(outcome Outcome) Decision {
+	d := reportInProgress("The drill of EtcdBackup %q has ended.", outcome.Backup)
+	d.Action, d.Name, d.Backup, d.Outcome, d.Why = Record, outcome.Name, outcome.Backup, outcome, outcome.Message
+	d.Warn = outcome.Result != Equal
 	return d
 }
 
-func remove(c *Current, why string) Decision {
-	d := under("EtcdCluster %q of the drill is being deleted.", c.Name)
+func removeCluster(c *Current, cause string) Decision {
+	d := reportInProgress("EtcdCluster %q of the drill is being deleted.", c.Name)
 	d.Action, d.Name, d.Backup = Remove, c.Name, c.Backup
-	d.Why = fmt.Sprintf("EtcdCluster %q is deleted with its volumes: %s.", c.Name, why)
+	d.Why = fmt.Sprintf("EtcdCluster %q is deleted with its volumes: %s.", c.Name, cause)
 	return d
 }

@@ -7,81 +7,79 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
-// Observation is what is known of the drills of a schedule at one moment.
+// Observation is the observed state of a schedule's drills.
 type Observation struct {
-	// Asked: drills are asked for.
-	Asked bool
-	// Malformed says why what is asked for cannot be used, beginning with the field
-	// below spec; Drill then has no Slots.
-	Malformed string
-	Drill     schedule.Spec
+	// Enabled is true if spec.drill is set.
+	Asked/*=>Enabled*/ bool
+	// SpecError describes why spec.drill is invalid, starting with the field's path below spec. If it is set, Drill
+	// has no Slots.
+	Malformed/*=>SpecError*/ string
+	Drill schedule.Spec
 	// Timeout is how long a drill may take.
 	Timeout time.Duration
-	// Created is when the schedule was, Since when its terms for drills began to
-	// hold, Made the slots that a drill was begun for.
-	Created, Since time.Time
-	Made           []time.Time
-	// Backups are those that may be tried.
+	// Created is the creation time of the schedule. EffectiveSince is when the current drill schedule took effect.
+	// StartedSlots lists the slots for which a drill was started.
+	Created, Since/*=>EffectiveSince*/ time.Time
+	Made/*=>StartedSlots*/ []time.Time
+	// Backups lists the backups that a drill may restore.
 	Backups []schedule.Backup
 	Cluster Cluster
-	// Current is the throw-away cluster that is there; nil when none is.
-	Current *Current
-	// Begun is the drill that was recorded as begun and not as ended; nil when none
-	// is.
-	Begun *Begun
-	// Ended names the drill that was last recorded as ended.
-	Ended string
-	// Others are the EtcdClusters in the namespace that belong to no drill of this
-	// schedule.
-	Others []string
-	// Refused is why Kubernetes has just refused the throw-away cluster; empty where it has not.
-	Refused string
+	// TempCluster is the existing temporary cluster, or nil.
+	Current/*=>TempCluster*/ *Current
+	// ActiveRun is the drill that the status records as started but not finished, or nil.
+	Begun/*=>ActiveRun*/ *Begun
+	// LastFinished is the name of the drill that the status last recorded as finished.
+	Ended/*=>LastFinished*/ string
+	// OtherClusters names the EtcdClusters in the namespace that do not belong to a drill of this schedule.
+	Others/*=>OtherClusters*/ []string
+	// CreateError is the message with which the API server just rejected the temporary cluster, or empty.
+	Refused/*=>CreateError*/ string
 }
 
-// Cluster is the one that is backed up.
+// Cluster is the observed state of the cluster that is backed up.
 type Cluster struct {
 	Name string
-	// Found: there is such an EtcdCluster, and it is not being deleted.
+	// Found is true if the EtcdCluster exists and is not being deleted.
 	Found bool
-	// Unwell: its members do not all serve, and may need the room that a drill would take.
-	Unwell bool
+	// NotReady is true if some members do not serve. They may need the resources that a drill would use.
+	Unwell/*=>NotReady*/ bool
 }
 
-// Begun is a drill that has begun.
-type Begun struct {
-	// Name is that of the throw-away cluster.
+// Run identifies a drill that has started.
+type Begun /*=>Run*/ struct {
+	// Name is the temporary cluster, and Backup is the EtcdBackup that it restores.
 	Name, Backup string
 	Started      time.Time
 }
 
-// Current is a throw-away cluster.
-type Current struct {
+// TempCluster is the observed state of a drill's temporary cluster.
+type Current /*=>TempCluster*/ struct {
 	Begun
-	// Leaving: it is being deleted.
-	Leaving bool
-	// Failed is why nothing will come of it, as sentences; empty while something may.
-	Failed string
-	// Serving is since when it serves; zero while it does not.
-	Serving time.Time
-	// Waiting is what it, or who asks for its keys, waits for, as sentences.
-	Waiting string
-	// Shown is what its data is; nil until it was asked.
-	Shown *Data
+	// Deleting is true if the cluster is being deleted.
+	Leaving/*=>Deleting*/ bool
+	// FailureMessage explains in full sentences why the restore cannot succeed. It is empty while success is possible.
+	Failed/*=>FailureMessage*/ string
+	// ServingSince is when the cluster started serving, or zero if it does not serve.
+	Serving/*=>ServingSince*/ time.Time
+	// WaitMessage explains in full sentences why the restore or the comparison has not finished.
+	Waiting/*=>WaitMessage*/ string
+	// Comparison is nil until the members have been queried for their hashes.
+	Shown/*=>Comparison*/ *Data
 }
 
-// With is the observation after a decision was carried out.
-func (o Observation) With(d Decision, now time.Time) Observation {
+// AfterAction returns the observation as it will be after the decision's action has been performed.
+func (o Observation) With /*=>AfterAction*/ (d Decision, now time.Time) Observation {
 	switch d.Action {
 	case Begin:
-		begun := Begun{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second)}
-		o.Current, o.Begun = &Current{Begun: begun}, &begun
+		run := Begun{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second)}
+		o.Current, o.Begun = &Current{Begun: run}, &run
 		o.Made = append(slices.Clone(o.Made), d.Slot)
 	case Record:
 		o.Begun, o.Ended = nil, d.Name
 	case Remove:
-		leaving := *o.Current
-		leaving.Leaving = true
-		o.Current = &leaving
+		cluster := *o.Current
+		cluster.Leaving = true
+		o.Current = &cluster
 	case None:
 	}
 	return o

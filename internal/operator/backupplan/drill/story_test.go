@@ -5,22 +5,22 @@ import (
 	"strings"
 	"testing"
 	"time"
-	_ "time/tzdata" // stories name time zones, wherever they are told
+	_ "time/tzdata" // The stories must not depend on the time zone database of the host.
 
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
-// TestStories tells testdata/*.txt; `go test ./internal/operator/backupplan/drill -rewrite` writes
-// the answers anew. `next` says what is decided about the drills of the schedule
-// nightly of the cluster demo, created 2026-11-20T00:00, with a drill each 24h, at the
-// moment now; each line below says how it differs:
+// TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
+// expected output. `next` prints the decision for the drills of the schedule
+// nightly of the cluster demo, created 2026-11-20T00:00, with a drill every 24h, at the
+// time `now`. Each input line changes this default:
 //
 //	unasked  suspended  no-cluster    slots 0 4 * * 0     malformed drill.schedule ..
 //	since 2026-11-28T10:00            made 2026-11-28T00:00
 //	backup NAME CREATED [unproven]    other NAME          ended NAME
-//	begun NAME BACKUP STARTED         what the status remembers
+//	begun NAME BACKUP STARTED         the drill recorded in the status
 //	cluster NAME BACKUP STARTED [leaving] [serving=..]
 //	failed WORDS                      waiting WORDS
 //	promised REVISION COMPACT HASH    member NAME REVISION COMPACT HASH
@@ -31,9 +31,9 @@ func TestStories(t *testing.T) {
 			if d.Cmd != "next" {
 				d.Fatalf(t, "unknown command %q", d.Cmd)
 			}
-			var at string
-			d.ScanArgs(t, "now", &at)
-			created := clock(t, "2026-11-20T00:00")
+			var nowArg string
+			d.ScanArgs(t, "now", &nowArg)
+			created := mustParseTime(t, "2026-11-20T00:00")
 			slots, err := schedule.NewInterval(24*time.Hour, created)
 			if err != nil {
 				t.Fatal(err)
@@ -43,9 +43,9 @@ func TestStories(t *testing.T) {
 				Drill: schedule.Spec{Schedule: "nightly", UID: "uid", Slots: slots},
 			}}
 			for line := range strings.Lines(d.Input) {
-				s.tell(strings.Fields(line))
+				s.applyInput(strings.Fields(line))
 			}
-			return show(s.decide(clock(t, at)))
+			return formatDecision(s.decide(mustParseTime(t, nowArg)))
 		})
 	})
 }
@@ -55,8 +55,8 @@ type story struct {
 	t *testing.T
 }
 
-func (s *story) tell(words []string) {
-	rest := strings.Join(words[1:], " ")
+func (s *story) applyInput(words []string) {
+	value := strings.Join(words[1:], " ")
 	switch words[0] {
 	case "unasked":
 		s.Asked = false
@@ -67,90 +67,89 @@ func (s *story) tell(words []string) {
 	case "no-cluster":
 		s.Cluster.Found = false
 	case "slots":
-		slots, err := schedule.Parse(rest, "")
+		slots, err := schedule.Parse(value, "")
 		if err != nil {
 			s.t.Fatal(err)
 		}
 		s.Drill.Slots = slots
 	case "malformed":
-		s.Malformed, s.Drill.Slots = rest, nil
+		s.Malformed, s.Drill.Slots = value, nil
 	case "since":
-		s.Since = clock(s.t, rest)
+		s.Since = mustParseTime(s.t, value)
 	case "made":
-		s.Made = append(s.Made, clock(s.t, rest))
+		s.Made = append(s.Made, mustParseTime(s.t, value))
 	case "backup":
-		s.Backups = append(s.Backups, schedule.Backup{Name: words[1], Created: clock(s.t, words[2]), Verified: len(words) == 3})
+		s.Backups = append(s.Backups, schedule.Backup{Name: words[1], Created: mustParseTime(s.t, words[2]), Verified: len(words) == 3})
 	case "other":
-		s.Others = append(s.Others, rest)
+		s.Others = append(s.Others, value)
 	case "ended":
-		s.Ended = rest
+		s.Ended = value
 	case "begun":
-		s.Begun = &Begun{words[1], words[2], clock(s.t, words[3])}
+		s.Begun = &Begun{words[1], words[2], mustParseTime(s.t, words[3])}
 	default:
-		s.tellCluster(words, rest)
+		s.applyClusterInput(words, value)
 	}
 }
 
-func (s *story) tellCluster(words []string, rest string) {
+func (s *story) applyClusterInput(words []string, value string) {
 	switch words[0] {
 	case "cluster":
-		s.Current = &Current{Begun: Begun{words[1], words[2], clock(s.t, words[3])}}
+		s.Current = &Current{Begun: Begun{words[1], words[2], mustParseTime(s.t, words[3])}}
 		for _, word := range words[4:] {
 			if at, ok := strings.CutPrefix(word, "serving="); ok {
-				s.Current.Serving = clock(s.t, at)
+				s.Current.Serving = mustParseTime(s.t, at)
 			}
 			s.Current.Leaving = s.Current.Leaving || word == "leaving"
 		}
 	case "failed":
-		s.Current.Failed = rest
+		s.Current.Failed = value
 	case "waiting":
-		s.Current.Waiting = rest
+		s.Current.Waiting = value
 	case "sha":
-		s.data().BackedUp, s.data().Restored = words[1], words[2]
+		s.ensureComparison().BackedUp, s.ensureComparison().Restored = words[1], words[2]
 	case "behind":
-		s.data().Behind = true
+		s.ensureComparison().Behind = true
 	case "compacted":
-		s.data().Compacted = true
+		s.ensureComparison().Compacted = true
 	case "promised":
-		h := s.hash(words[1:])
-		s.data().Promised = &h
+		h := s.parseHash(words[1:])
+		s.ensureComparison().Promised = &h
 	case "member":
-		s.data().Members[words[1]] = s.hash(words[2:])
+		s.ensureComparison().Members[words[1]] = s.parseHash(words[2:])
 	default:
 		s.t.Fatalf("unknown line %q", words)
 	}
 }
 
-// data is what the members were asked.
-func (s *story) data() *Data {
+// ensureComparison returns the Comparison of the temporary cluster, and creates it if necessary.
+func (s *story) ensureComparison() *Data {
 	if s.Current.Shown == nil {
 		s.Current.Shown = &Data{Members: map[string]Hash{}}
 	}
 	return s.Current.Shown
 }
 
-func (s *story) hash(words []string) (h Hash) {
+func (s *story) parseHash(words []string) (h Hash) {
 	if _, err := fmt.Sscan(strings.Join(words, " "), &h.Revision, &h.CompactRevision, &h.Hash); err != nil {
 		s.t.Fatal(err)
 	}
 	return h
 }
 
-// decide decides twice, on equal arguments: equal decisions. What was done is not done
-// again, and no second drill begins beside one.
+// decide calls Next. It verifies that Next is deterministic, does not repeat an action, and does not start a second drill.
 func (s *story) decide(now time.Time) Decision {
 	d := Next(s.Observation, now)
-	if again := Next(s.Observation, now); again != d {
-		s.t.Fatalf("on equal arguments it decided %+v and %+v", d, again)
+	if repeated := Next(s.Observation, now); repeated != d {
+		s.t.Fatalf("Next is not deterministic: got %+v and %+v", d, repeated)
 	}
-	after := Next(s.With(d, now), now)
-	if d.Action != None && after.Action == d.Action || d.Action != None && after.Action == Begin {
-		s.t.Fatalf("it does %s, and then %s", d.Action, after.Action)
+	following := Next(s.With(d, now), now)
+	if d.Action != None && following.Action == d.Action || d.Action != None && following.Action == Begin {
+		s.t.Fatalf("action %s must not be followed by %s", d.Action, following.Action)
 	}
 	return d
 }
 
-func show(d Decision) string {
+func formatDecision(d Decision) string {
 	if d == (Decision{}) {
 		return "nothing\n"
 	}
@@ -176,7 +175,7 @@ func show(d Decision) string {
 	return out.String()
 }
 
-func clock(t *testing.T, text string) time.Time {
+func mustParseTime(t *testing.T, text string) time.Time {
 	t.Helper()
 	at, err := time.Parse("2006-01-02T15:04", text)
 	if err != nil {

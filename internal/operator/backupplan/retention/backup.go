@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// State is how far a backup has come. Any other value counts as Running.
+// State is the phase of a backup. An unknown value counts as Running.
 type State string
 
-// Complete: its manifest is in the store. Failed: it will never have one. Missing: it
-// was complete, and somebody else has deleted it in the store.
+// A Complete backup has its manifest in the store. A Failed backup will never have one. A Missing backup was complete,
+// and was then deleted from the store outside Quorate.
 const (
 	Running  State = "Running"
 	Complete State = "Complete"
@@ -22,8 +22,8 @@ const (
 // Verification is how a complete backup was verified.
 type Verification string
 
-// None: not at all, as any other value. Hash: it was read back from the store
-// and is what was sent. Restore: it was also restored and started.
+// None, like any unknown value, means that the backup is not verified. Hash means that it was read back from the store
+// and matched the upload. Restore means that it was also restored, and etcd was started on it.
 const (
 	None    Verification = "None"
 	Hash    Verification = "Hash"
@@ -36,20 +36,19 @@ type Backup struct {
 	Created  time.Time
 	State    State
 	Verified Verification
-	// Cluster is etcd's ID of the cluster that it is of.
+	// Cluster is the etcd cluster ID of the source cluster.
 	Cluster string
-	// Size is what it takes in the store, in bytes.
+	// Size is the stored size in bytes.
 	Size int64
 }
 
-// IsVerified says whether the backup can be relied on, and may take the place of another.
+// IsVerified reports whether the backup is complete and verified. Only such a backup may replace an older verified one.
 func (b Backup) IsVerified() bool {
 	return b.State == Complete && (b.Verified == Hash || b.Verified == Restore)
 }
 
-// newestFirst orders a copy; of one moment, by name, so that the order in
-// which backups are listed decides nothing.
-func newestFirst(backups []Backup) []Backup {
+// sortNewestFirst returns a sorted copy. Ties are broken by name, so that the input order has no effect.
+func sortNewestFirst(backups []Backup) []Backup {
 	sorted := slices.Clone(backups)
 	slices.SortFunc(sorted, func(a, b Backup) int {
 		return cmp.Or(b.Created.Compare(a.Created), strings.Compare(b.Name, a.Name))
@@ -57,7 +56,7 @@ func newestFirst(backups []Backup) []Backup {
 	return sorted
 }
 
-// only is those for which is holds, in their order.
-func only(backups []Backup, is func(Backup) bool) []Backup {
-	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !is(b) })
+// filter returns the matching backups, in their original order.
+func filter(backups []Backup, matches func(Backup) bool) []Backup {
+	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !matches(b) })
 }

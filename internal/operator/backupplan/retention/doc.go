@@ -1,22 +1,17 @@
-// Package retention decides which backups of one EtcdBackupSchedule are
-// deleted. Judge is a pure function from the backups, the policy and the
-// present moment to one verdict per backup, with a reason for a person.
-// testdata tells what it does.
+// Package retention decides which backups of one EtcdBackupSchedule are deleted. Evaluate is a pure function from the
+// backups, the policy and the current time to one verdict per backup, with an explanation for the user. Its stories
+// are in testdata.
 //
-// It imports the standard library only: no client, no clock, no Kubernetes.
+// It imports only the standard library, and uses no client, no clock and no Kubernetes types.
 //
-// What holds whatever the policy says:
+// These invariants hold for every policy:
 //
-//   - The newest verified backup is kept, and so is the newest that was
-//     verified by a restore.
-//   - So is the newest verified backup of each former cluster: a new one of its
-//     name, made by mistake, begins with no data.
-//   - A running backup is kept, and so is one from the future: after the clock
-//     was set back nobody knows how old it is.
-//   - A policy without a rule deletes nothing.
-//   - What takes the place of an old verified backup is itself verified: a
-//     complete one that nobody has verified is kept beside it, not instead.
-//   - Age counts back from the newest verified backup and not from now. So
-//     backups do not wither while none are made, and a clock that leaps
-//     forward deletes nothing by itself.
+//   - The newest verified backup is kept, and so is the newest one that was verified by a restore.
+//   - The newest verified backup of each previous cluster is kept, because a cluster that was recreated by mistake
+//     under the same name starts empty.
+//   - A running backup is kept. So is a backup with a future timestamp: after the clock was set back, its age is unknown.
+//   - A policy without rules deletes nothing.
+//   - Only a verified backup replaces an older verified one. A complete but unverified backup is kept in addition.
+//   - Age is measured from the newest verified backup, not from the current time. So backups do not expire while no
+//     new ones are created, and a forward clock jump alone deletes nothing.
 package retention

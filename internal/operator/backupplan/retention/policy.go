@@ -6,65 +6,60 @@ import (
 	"time"
 )
 
-// Policy says what is kept. A backup is kept if any rule keeps it. A rule that
-// is zero or less is absent; a Policy of absent rules keeps everything.
+// Policy specifies which backups are kept. A backup is kept if any rule keeps it. A rule whose value is zero or
+// negative is not set. A Policy without rules keeps everything.
 type Policy struct {
 	// KeepLast keeps this many of the newest backups.
 	KeepLast int
-	// KeepWithin keeps what is at most this much older than the newest verified
-	// backup.
+	// KeepWithin keeps backups that are at most this much older than the newest verified backup.
 	KeepWithin time.Duration
-	// Hourly to Yearly keep the last backup of each hour, day, ISO week, month
-	// and year of Zone, for this many of the newest of them in which there is a
-	// backup at all: an hour without one takes no place.
+	// Hourly to Yearly keep the last backup of each hour, day, ISO week, month and year in Zone, for this many of the
+	// most recent periods. Periods without a backup do not count.
 	Hourly, Daily, Weekly, Monthly, Yearly int
-	// Zone tells where a day begins. Default: UTC.
+	// Zone defines the boundaries of the periods. Nil means UTC.
 	Zone *time.Location
-	// KeepFailed and KeepFailedWithin are the rules for failed backups: this
-	// many of the newest, and what is at most this much older than now. With
-	// neither, failed backups are kept. No other rule is about them, and they
-	// take no place in any other.
+	// KeepFailed keeps this many of the newest failed backups, and KeepFailedWithin keeps those that are at most this
+	// old. If neither is set, all failed backups are kept. The other rules ignore failed backups.
 	KeepFailed       int
 	KeepFailedWithin time.Duration
 }
 
-// period is one rule of the grandfather-father-son kind.
-type period struct {
-	noun, field string
+// periodRule is one rule of a grandfather-father-son rotation.
+type periodRule struct {
+	unit, field string
 	keep        int
-	// of names the period that a local time lies in. It has the offset where an
-	// hour can come twice.
-	of func(time.Time) string
+	// periodOf names the period that contains a local time. The name of an hour includes the UTC offset, because a
+	// local hour can occur twice.
+	periodOf func(time.Time) string
 }
 
-func (p Policy) periods() []period {
-	layout := func(l string) func(time.Time) string {
+func (p Policy) periodRules() []periodRule {
+	formatWith := func(l string) func(time.Time) string {
 		return func(t time.Time) string { return t.Format(l) }
 	}
 	week := func(t time.Time) string {
 		year, week := t.ISOWeek()
 		return fmt.Sprintf("%d-W%02d", year, week)
 	}
-	return []period{
-		{"hour", "hourly", p.Hourly, layout("2006-01-02 15h -07:00")},
-		{"day", "daily", p.Daily, layout("2006-01-02")},
+	return []periodRule{
+		{"hour", "hourly", p.Hourly, formatWith("2006-01-02 15h -07:00")},
+		{"day", "daily", p.Daily, formatWith("2006-01-02")},
 		{"week", "weekly", p.Weekly, week},
-		{"month", "monthly", p.Monthly, layout("2006-01")},
-		{"year", "yearly", p.Yearly, layout("2006")},
+		{"month", "monthly", p.Monthly, formatWith("2006-01")},
+		{"year", "yearly", p.Yearly, formatWith("2006")},
 	}
 }
 
-// rules names what a complete backup can be kept by, for the reason of those
-// that are not: empty where nothing is to be deleted.
-func (p Policy) rules() string {
+// describeRules lists the rules for complete backups, for use in a verdict. It returns "" if none is set.
+func (p Policy) describeRules() string {
 	var rules []string
 	if p.KeepLast > 0 {
 		rules = append(rules, fmt.Sprintf("keepLast %d", p.KeepLast))
 	}
 	if p.KeepWithin > 0 {
-		rules = append(rules, "keepWithin "+length(p.KeepWithin))
+		rules = append(rules, "keepWithin "+formatDuration(p.KeepWithin))
 	}
-	for _, r := range p.periods() {
+	for _, r := range p.periodRules() {
 		if r.keep > 0 {
 			rules = append(rules, fmt.Sprintf("%s %d", r.field, r.keep))
 		}
@@ -72,19 +67,19 @@ func (p Policy) rules() string {
 	return strings.Join(rules, ", ")
 }
 
-// failedRules is the same for failed backups.
-func (p Policy) failedRules() string {
+// describeFailedRules lists the rules for failed backups. It returns "" if none is set.
+func (p Policy) describeFailedRules() string {
 	var rules []string
 	if p.KeepFailed > 0 {
 		rules = append(rules, fmt.Sprintf("keepFailed %d", p.KeepFailed))
 	}
 	if p.KeepFailedWithin > 0 {
-		rules = append(rules, "keepFailedWithin "+length(p.KeepFailedWithin))
+		rules = append(rules, "keepFailedWithin "+formatDuration(p.KeepFailedWithin))
 	}
 	return strings.Join(rules, ", ")
 }
 
-// short leaves out units that are zero: 72h, not 72h0m0s.
-var short = strings.NewReplacer("h0m0s", "h", "m0s", "m")
+// zeroUnitTrimmer shortens a formatted duration, such as 72h0m0s to 72h.
+var zeroUnitTrimmer = strings.NewReplacer("h0m0s", "h", "m0s", "m")
 
-func length(d time.Duration) string { return short.Replace(d.String()) }
+func formatDuration(d time.Duration) string { return zeroUnitTrimmer.Replace(d.String()) }

@@ -6,30 +6,30 @@ import (
 	"strings"
 	"testing"
 	"time"
-	_ "time/tzdata" // stories name time zones, wherever they are told
+	_ "time/tzdata" // The stories must not depend on the time zone database of the host.
 
 	"github.com/cockroachdb/datadriven"
 )
 
-const stamp = "2006-01-02T15:04"
+const timeLayout = "2006-01-02T15:04"
 
-// TestStories tells testdata/*.txt; `go test ./internal/operator/backupplan/retention
-// -rewrite` writes the answers anew. It has two commands:
+// TestStories verifies the verdicts in testdata/*.txt. Run it with -rewrite to update the
+// expected output. There are two commands:
 //
 //	judge now=2026-11-28T12:00 [keepLast=3] [keepWithin=72h] [hourly=..] [daily=..]
 //	      [weekly=..] [monthly=..] [yearly=..] [zone=Europe/Berlin]
 //	      [keepFailed=..] [keepFailedWithin=..]
-//	                     print a verdict for each backup of the lines below
-//	count (the same)     print only what is kept, and how many are not
+//	                     print a verdict for each backup in the input
+//	count (the same)     print only the kept backups, and the number of deleted ones
 //
-// A line is a backup, or a row of them at an interval. Times are in UTC, sizes
+// An input line is a backup, or a series of backups at an interval. Times are in UTC, sizes
 // in MiB:
 //
 //	2026-11-28T10:00 Complete Hash [size=7] [name=by-hand]
 //	2026-11-01T10:00..2026-11-28T10:00 every=1h Complete Hash
 //
-// One without a name is named after its moment. Every command also tries what
-// holds for any input: see holds.
+// A backup without a name is named after its timestamp. Every command also calls
+// checkInvariants.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -39,37 +39,37 @@ func TestStories(t *testing.T) {
 				if line == "" {
 					continue
 				}
-				row, err := parseRow(line)
+				parsed, err := parseBackups(line)
 				if err != nil {
 					d.Fatalf(t, "%q: %v", line, err)
 				}
-				backups = append(backups, row...)
+				backups = append(backups, parsed...)
 			}
-			holds(t, backups, policy, now)
-			return tell(Judge(backups, policy, now), d.Cmd == "count")
+			checkInvariants(t, backups, policy, now)
+			return formatVerdicts(Evaluate(backups, policy, now), d.Cmd == "count")
 		})
 	})
 }
 
-func tell(verdicts []Verdict, onlyKept bool) string {
+func formatVerdicts(verdicts []Verdict, onlyKept bool) string {
 	var out strings.Builder
-	gone, freed := 0, int64(0)
+	deleted, freedBytes := 0, int64(0)
 	for _, v := range verdicts {
-		word := "keep  "
+		label := "keep  "
 		if v.Delete {
-			word, gone, freed = "delete", gone+1, freed+v.Backup.Size
+			label, deleted, freedBytes = "delete", deleted+1, freedBytes+v.Backup.Size
 		}
 		if !v.Delete || !onlyKept {
-			fmt.Fprintf(&out, "%s %s %s: %s\n", word, v.Backup.Name, kind(v.Backup), v.Reason)
+			fmt.Fprintf(&out, "%s %s %s: %s\n", label, v.Backup.Name, formatState(v.Backup), v.Reason)
 		}
 	}
-	if onlyKept || freed > 0 {
-		fmt.Fprintf(&out, "%d deleted, %d MiB freed\n", gone, freed>>20)
+	if onlyKept || freedBytes > 0 {
+		fmt.Fprintf(&out, "%d deleted, %d MiB freed\n", deleted, freedBytes>>20)
 	}
 	return out.String()
 }
 
-func kind(b Backup) string {
+func formatState(b Backup) string {
 	if b.State == Complete {
 		return string(b.Verified)
 	}
@@ -85,7 +85,7 @@ func parsePolicy(t *testing.T, d *datadriven.TestData) (policy Policy, now time.
 		var err error
 		switch value := strings.Join(arg.Vals, ""); arg.Key {
 		case "now":
-			now, err = time.Parse(stamp, value)
+			now, err = time.Parse(timeLayout, value)
 		case "zone":
 			policy.Zone, err = time.LoadLocation(value)
 		case "keepWithin":
@@ -105,21 +105,21 @@ func parsePolicy(t *testing.T, d *datadriven.TestData) (policy Policy, now time.
 	return policy, now
 }
 
-func parseRow(line string) (row []Backup, err error) {
+func parseBackups(line string) (backups []Backup, err error) {
 	words := strings.Fields(line)
-	from, to, isRow := strings.Cut(words[0], "..")
-	if !isRow {
+	from, to, isRange := strings.Cut(words[0], "..")
+	if !isRange {
 		to = from
 	}
-	first, err := time.Parse(stamp, from)
+	first, err := time.Parse(timeLayout, from)
 	if err != nil {
 		return nil, err
 	}
-	last, err := time.Parse(stamp, to)
+	last, err := time.Parse(timeLayout, to)
 	if err != nil {
 		return nil, err
 	}
-	b, every := Backup{Size: 1 << 20}, time.Hour
+	b, interval := Backup{Size: 1 << 20}, time.Hour
 	for _, word := range words[1:] {
 		key, value, _ := strings.Cut(word, "=")
 		switch key {
@@ -132,7 +132,7 @@ func parseRow(line string) (row []Backup, err error) {
 		case "name":
 			b.Name = value
 		case "every":
-			every, err = time.ParseDuration(value)
+			interval, err = time.ParseDuration(value)
 		case "size":
 			b.Size, err = strconv.ParseInt(value, 10, 64)
 			b.Size <<= 20
@@ -143,12 +143,12 @@ func parseRow(line string) (row []Backup, err error) {
 			return nil, err
 		}
 	}
-	named := b.Name != ""
-	for b.Created = first; !b.Created.After(last); b.Created = b.Created.Add(every) {
-		if !named {
-			b.Name = b.Created.Format(stamp)
+	hasName := b.Name != ""
+	for b.Created = first; !b.Created.After(last); b.Created = b.Created.Add(interval) {
+		if !hasName {
+			b.Name = b.Created.Format(timeLayout)
 		}
-		row = append(row, b)
+		backups = append(backups, b)
 	}
-	return row, nil
+	return backups, nil
 }

@@ -6,103 +6,98 @@ import (
 	"github.com/robfig/cron/v3"
 )
 
-// Slots are the moments at which something is to be done, whole minutes.
+// Slots is a sequence of scheduled times. Each slot is a whole minute.
 type Slots interface {
-	// Next is the first slot after a moment, in UTC. There always is one.
+	// Next returns the first slot after the given time, in UTC. Such a slot always exists.
 	Next(after time.Time) time.Time
-	// Zone is the one that a person thinks of these slots in.
+	// Zone returns the time zone in which slots are shown to the user.
 	Zone() *time.Location
-	// String is equal for equal slots.
+	// String returns equal strings for equal schedules.
 	String() string
 }
 
-// Cron is an expression in a time zone. Make it with Parse.
+// Cron is a cron expression in a time zone. Create it with Parse.
 //
-// When the wall clock is put forward, the moments that it leaps over are run
-// at the end of the leap, all as one slot. When it is put back, what comes
-// twice is run the first time. So a backup of every night is made each night,
-// once. An expression that names every hour follows the time that passes
-// instead: it runs each hour, also the one that comes twice, and has nothing
-// to make up for when one does not come.
+// When the wall clock moves forward, all skipped times become one slot at the end of the gap. When it moves back, a
+// repeated time runs only at its first occurrence. So a nightly backup runs exactly once every night. An expression
+// that matches every hour follows elapsed time instead: it also runs in the repeated hour, and does not catch up on
+// the skipped one.
 type Cron struct {
-	text string
-	spec cron.SpecSchedule
-	zone *time.Location
+	expression string
+	spec       cron.SpecSchedule
+	zone       *time.Location
 }
 
-// Zone is the time zone that the expression is read in.
+// Zone returns the time zone of the expression.
 func (c *Cron) Zone() *time.Location { return c.zone }
 
-func (c *Cron) String() string { return c.text + " " + c.zone.String() }
+func (c *Cron) String() string { return c.expression + " " + c.zone.String() }
 
-// Next is the first slot after a moment, in UTC.
+// Next returns the first slot after the given time, in UTC.
 //
-// It goes through the stretches of time in which the zone has one offset: the
-// library steps through hours, and misses whole days where a clock is put
-// forward by half of one.
+// It searches one period of constant UTC offset at a time, because robfig/cron advances in whole hours and misses
+// entire days when the clock moves forward by half an hour.
 func (c *Cron) Next(after time.Time) time.Time {
-	for here := after; ; {
-		begin, end := c.stretch(here)
-		offset := c.offset(here)
-		slot := c.within(offset, after)
-		if !begin.IsZero() && !c.everyHour() {
-			// Up to then the wall clock shows what it showed before.
-			again := begin.Add(c.offset(begin.Add(-1)) - offset)
-			if slot.Before(again) {
-				slot = c.within(offset, again.Add(-1))
+	for cursor := after; ; {
+		start, end := c.zoneBounds(cursor)
+		offset := c.utcOffset(cursor)
+		slot := c.nextAtFixedOffset(offset, after)
+		if !start.IsZero() && !c.matchesEveryHour() {
+			// Until repeatEnd, the wall clock repeats times that it has already shown.
+			repeatEnd := start.Add(c.utcOffset(start.Add(-1)) - offset)
+			if slot.Before(repeatEnd) {
+				slot = c.nextAtFixedOffset(offset, repeatEnd.Add(-1))
 			}
 		}
 		if end.IsZero() || slot.Before(end) {
 			return slot.UTC()
 		}
-		leap := c.offset(end) - offset
-		if !c.everyHour() && slot.Before(end.Add(leap)) {
+		gap := c.utcOffset(end) - offset
+		if !c.matchesEveryHour() && slot.Before(end.Add(gap)) {
 			return end.UTC()
 		}
-		here, after = end, end.Add(-1)
+		cursor, after = end, end.Add(-1)
 	}
 }
 
-// stretch is the time around a moment in which the zone has one offset, or a
-// part of it; zero where it has no beginning or end.
+// zoneBounds returns a period around t in which the UTC offset is constant. A zero start or end means unbounded.
 //
-// Of the last day of a leap year Go says that it ends when it began
-// (TestLastDayOfLeapYear): whoever goes on from there stays there for ever.
-func (c *Cron) stretch(here time.Time) (begin, end time.Time) {
-	begin, end = here.In(c.zone).ZoneBounds()
-	if !end.IsZero() && !end.After(here) {
-		end = time.Date(here.UTC().Year()+1, time.January, 1, 0, 0, 0, 0, time.UTC)
+// On the last day of a leap year, time.Time.ZoneBounds can return the start of that day as the end (see
+// TestLastDayOfLeapYear). Without the correction, Next would loop forever.
+func (c *Cron) zoneBounds(t time.Time) (start, end time.Time) {
+	start, end = t.In(c.zone).ZoneBounds()
+	if !end.IsZero() && !end.After(t) {
+		end = time.Date(t.UTC().Year()+1, time.January, 1, 0, 0, 0, 0, time.UTC)
 	}
-	return begin, end
+	return start, end
 }
 
-func (c *Cron) offset(t time.Time) time.Duration {
+func (c *Cron) utcOffset(t time.Time) time.Duration {
 	_, seconds := t.In(c.zone).Zone()
 	return time.Duration(seconds) * time.Second
 }
 
-// within is the first slot after a moment if the zone always had this offset;
-// zero if there is none in nine years, which is longer than from one leap day
-// to the next.
-func (c *Cron) within(offset time.Duration, after time.Time) time.Time {
+// nextAtFixedOffset returns the first slot after the given time, assuming a constant UTC offset. It returns zero if
+// there is no slot within nine years, which is longer than the longest gap between leap days.
+func (c *Cron) nextAtFixedOffset(offset time.Duration, after time.Time) time.Time {
 	spec := c.spec
 	spec.Location = time.FixedZone("", int(offset/time.Second))
 	slot := spec.Next(after)
 	if slot.IsZero() {
-		// The library gives up after five.
+		// robfig/cron searches only five years ahead.
 		slot = spec.Next(after.AddDate(4, 0, 0))
 	}
 	return slot
 }
 
-func (c *Cron) everyHour() bool {
-	const all = 1<<24 - 1
-	return c.spec.Hour&all == all
+func (c *Cron) matchesEveryHour() bool {
+	const allHours = 1<<24 - 1
+	return c.spec.Hour&allHours == allHours
 }
 
-// latest is the newest slot after one moment and not after another. It halves
-// the time between them: there may be years of minutes.
-func latest(slots Slots, after, until time.Time) (slot time.Time, found bool) {
+// latestSlot returns the newest slot in the range (after, until]. It uses binary search, because the range may contain
+// years of one-minute slots.
+func latestSlot(slots Slots, after, until time.Time) (slot time.Time, found bool) {
 	if slots.Next(after).After(until) {
 		return time.Time{}, false
 	}

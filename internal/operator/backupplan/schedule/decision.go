@@ -2,57 +2,55 @@ package schedule
 
 import "time"
 
-// Outcome is what to do now.
+// Outcome states whether a run starts now.
 type Outcome string
 
-// Run: make the backup, or the drill, that Name says. Wait: nothing.
+// Run starts the backup or drill in Decision.Name. Wait starts nothing.
 const (
 	Run  Outcome = "Run"
 	Wait Outcome = "Wait"
 )
 
-// Why a Decision is as it is. The first three go with Run.
+// Reasons for a Decision. The first three accompany Run.
 const (
-	// ReasonDue: (Event only) A backup or a drill begins on time.
+	// ReasonDue: (Event only) A backup or a drill starts on time.
 	ReasonDue = "Due"
-	// ReasonFirstRun: (Event only) The first backup or drill begins at once.
+	// ReasonFirstRun: (Event only) The first backup or drill starts immediately.
 	ReasonFirstRun = "FirstRun"
-	// ReasonCaughtUp: (Event only) A backup or a drill begins for runs that were missed.
+	// ReasonCaughtUp: (Event only) A backup or a drill starts to catch up on missed runs.
 	ReasonCaughtUp = "CaughtUp"
-	// ReasonScheduled: the next run has its time: see the message.
+	// ReasonScheduled: the next run is scheduled. The message gives its time.
 	ReasonScheduled = "Scheduled"
-	// ReasonSuspended: spec.suspend is true: nothing is made.
+	// ReasonSuspended: spec.suspend is true, so no run starts.
 	// Next: Set spec.suspend to false to continue.
 	ReasonSuspended = "Suspended"
-	// ReasonStillRunning: a run is due and waits for another one to end.
-	// Next: None. If it lasts, see the conditions of the EtcdBackup that the message names.
+	// ReasonStillRunning: a run is due and waits for another one to finish.
+	// Next: None. If this persists, see the conditions of the EtcdBackup that the message names.
 	ReasonStillRunning = "StillRunning"
-	// ReasonMissed: a run could not begin within spec.startingDeadline.
-	// Next: None. If it repeats, raise spec.startingDeadline.
+	// ReasonMissed: a run could not start within spec.startingDeadline.
+	// Next: None. If this repeats, raise spec.startingDeadline.
 	ReasonMissed = "Missed"
 	// ReasonNothingVerified: a drill is due, but the schedule has no verified backup yet.
 	ReasonNothingVerified = "NothingVerified"
 )
 
-// Decision is what Next and NextDrill say. Reason and Message change only when
-// something happens, never because time passes.
+// Decision is the result of Next and NextDrill. Reason and Message change only when the state does, never because time
+// passes.
 type Decision struct {
 	Outcome Outcome
-	// Slot is the one that is run, or is due and waits; else zero.
+	// Slot is the slot that runs now, or that is due but must wait. Otherwise it is zero.
 	Slot time.Time
-	// Name is what is to be made. If it exists already, the slot was run: it
-	// belongs into State.Made. Only with Run.
+	// Name is the object to create, and is set only with Run. If the object already exists, the slot has already run
+	// and belongs in State.StartedSlots.
 	Name string
-	// Backup is what the drill restores. Only with Run of NextDrill.
+	// Backup is the backup that the drill restores. Only NextDrill sets it, and only with Run.
 	Backup string
-	// Missed counts the slots before this one that nothing was made for, up to
-	// maxMissed.
+	// Missed is the number of skipped slots before this one, capped at maxMissed.
 	Missed int
-	// NextRun is when the next slot's turn is, its jitter included; zero while
-	// suspended.
+	// NextRun is the start time of the next slot, including jitter. It is zero while the schedule is suspended.
 	NextRun time.Time
-	// After is when to ask again, at the latest: at NextRun, or in an hour in
-	// case the clock is set meanwhile. Zero while suspended: on a change.
-	After           time.Duration
+	// RequeueAfter is the time until NextRun, but at most an hour in case the clock is changed. It is zero while the
+	// schedule is suspended.
+	RequeueAfter    time.Duration
 	Reason, Message string
 }

@@ -1,23 +1,19 @@
-// Package schedule decides when an EtcdBackupSchedule makes a backup, and when
-// it tries one in a drill. Next and NextDrill are pure functions from what is
-// asked for, what was made so far and the present moment to one Decision: to
-// run, or to wait, with a reason for a person. testdata tells their stories.
-// It also reads cron expressions for whoever else has one.
+// Package schedule decides when an EtcdBackupSchedule starts a backup or a drill. Next and NextDrill are pure
+// functions from the spec, the previous runs and the current time to one Decision: run or wait, with a message for the
+// user. Their stories are in testdata. Other packages also use Parse for their cron expressions.
 //
-// It imports the standard library and github.com/robfig/cron, which knows the
-// fields of an expression but not how a wall clock is put forward and back:
-// that is in cron.go. No client, no clock, no Kubernetes. A program that links
-// it imports time/tzdata, or no time zone exists in an image without one.
+// It imports only the standard library and github.com/robfig/cron. That library parses the fields of an expression,
+// and cron.go handles daylight saving time. A binary that links this package must import time/tzdata if its image has
+// no time zone database.
 //
-// What holds, whatever the clock does:
+// These invariants hold even if the clock jumps:
 //
-//   - A backup is of a slot: a moment that the expression names. It is named
-//     after its slot, so that making it twice is a conflict.
-//   - No slot is run twice while its backup exists, none that is older than one
-//     that was run, and none from before the schedule was created, resumed or
-//     changed.
-//   - Of all slots that were missed, one is run: the newest.
-//   - One slot is run at a time.
-//   - A clock that was ahead and is set back stops nothing: slots are run again
-//     from then on, except those whose backups exist. Nothing is made up for.
+//   - Each backup belongs to a slot, which is a time that the expression matches. The backup is named after its slot,
+//     so creating it twice is a conflict.
+//   - A slot never runs twice while its backup exists. It does not run if a newer slot has run, or if it precedes the
+//     time at which the schedule was created, resumed or changed.
+//   - If several slots were missed, only the newest one runs.
+//   - Only one slot runs at a time.
+//   - Setting back a clock that was ahead does not stall the schedule. Slots run again from the corrected time, except
+//     those whose backups exist. There is no catch-up run.
 package schedule

@@ -5,28 +5,26 @@ import (
 	"time"
 )
 
-// Backup is one of the schedule's.
+// Backup is a backup of the schedule that a drill may restore.
 type Backup struct {
 	Name    string
 	Created time.Time
-	// Verified says that it is complete and was verified, by whatever means.
+	// Verified is true if the backup is complete and was verified by any method.
 	Verified bool
 }
 
-// NextDrill decides whether a drill is to be made now, and of which backup: the
-// newest verified one is restored into a throw-away cluster in each slot.
-// State is that of drills. A slot that has nothing to try stays due: the drill
-// is made, once, when something is verified.
+// NextDrill decides whether a drill starts now, and selects the newest verified backup for it. state describes the
+// previous drills. If there is no verified backup, the slot stays due, and one drill runs as soon as there is one.
 //
-// Slots are a Cron or an Interval. With an Interval from when the schedule
-// was created, the first drill is made as soon as there is a backup to try.
+// spec.Slots is a Cron or an Interval. With an Interval that starts at the creation of the schedule, the first drill
+// runs as soon as a verified backup exists.
 func NextDrill(spec Spec, state State, backups []Backup, now time.Time) Decision {
 	_, spec.Immediate = spec.Slots.(Interval)
-	d := next(spec, state, now, kind{noun: "drill", name: DrillName})
+	d := decideRun(spec, state, now, runKind{noun: "drill", nameForSlot: DrillName})
 	if d.Outcome != Run {
 		return d
 	}
-	d.Backup = newest(backups)
+	d.Backup = findNewestVerified(backups)
 	if d.Backup == "" {
 		d.Outcome, d.Name, d.Reason = Wait, "", ReasonNothingVerified
 		d.Message = "A drill is due, and there is no verified backup of this schedule to try. It is made when there is one."
@@ -34,9 +32,9 @@ func NextDrill(spec Spec, state State, backups []Backup, now time.Time) Decision
 	return d
 }
 
-// newest is the name of the newest verified backup; of one moment, the last by
-// name, so that the order in which they are listed decides nothing.
-func newest(backups []Backup) string {
+// findNewestVerified returns the name of the newest verified backup, or "". Ties are broken by name, so that the input
+// order has no effect.
+func findNewestVerified(backups []Backup) string {
 	var found Backup
 	for _, b := range backups {
 		if b.Verified && cmp.Or(b.Created.Compare(found.Created), cmp.Compare(b.Name, found.Name)) > 0 {

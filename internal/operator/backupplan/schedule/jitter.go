@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// Offset is how long after each slot a schedule begins: from zero up to jitter
-// but not that long, in whole seconds, always the same for one UID and spread
-// evenly over many. So it is known beforehand, and slots keep their distance.
+// Offset returns the delay of a schedule's runs after each slot, in whole seconds in the range [0, jitter). It is
+// constant for one UID and uniformly distributed across UIDs, so start times are predictable and keep their spacing.
 func Offset(uid string, jitter time.Duration) time.Duration {
 	seconds := uint64(max(jitter, 0) / time.Second)
 	if seconds == 0 {

@@ -7,62 +7,61 @@ import (
 	"time"
 )
 
-// The longest names: of an EtcdBackup, after which Jobs and their pods are named;
-// of a drill, which is an EtcdCluster's.
+// Maximum name lengths of an EtcdBackup, after which Jobs and pods are named, and of a drill's EtcdCluster.
 const (
-	MaxName      = 52
-	MaxDrillName = 52
+	MaxNameLength      = 52
+	MaxDrillNameLength = 52
 )
 
-const stamp = "200601021504"
+const slotLayout = "200601021504"
 
-// Name is the backup's that a schedule makes in a slot: <schedule>-<slot>, the
-// slot as yyyymmddhhmm in UTC. The same slot always has the same name, another
-// has another. It is one label of a DNS name, of at most MaxName characters:
-// a schedule's name that is too long or has dots is cut and bears a hash of
-// the whole.
+// Name returns the name of a schedule's backup for a slot: <schedule>-<yyyymmddhhmm>, in UTC. Each slot has its own,
+// stable name. The name is a DNS label of at most MaxNameLength characters: a schedule name that is too long or has
+// dots is shortened and gets a hash of the full name.
 func Name(schedule string, slot time.Time) string {
-	return Before(schedule) + slot.UTC().Format(stamp)
+	return Before(schedule) + slot.UTC().Format(slotLayout)
 }
 
-// Before is what all names of a schedule's backups begin with; the slot follows.
-func Before(schedule string) string { return stem(schedule, MaxName-1-len(stamp)) + "-" }
+// NamePrefix returns the part of a schedule's backup names that precedes the slot.
+func Before /*=>NamePrefix*/ (schedule string) string {
+	return shortenName(schedule, MaxNameLength-1-len(slotLayout)) + "-"
+}
 
-// DrillName is the same for a drill: drill-<schedule>-<slot>, of at most
-// MaxDrillName characters. It begins with a letter, as a Service's must.
+// DrillName returns the name of a drill's cluster: drill-<schedule>-<slot>, with at most MaxDrillNameLength
+// characters. It starts with a letter, as the name of a Service must.
 func DrillName(schedule string, slot time.Time) string {
-	const before = "drill-"
-	return before + stem(schedule, MaxDrillName-len(before)-1-len(stamp)) + "-" + slot.UTC().Format(stamp)
+	const prefix = "drill-"
+	return prefix + shortenName(schedule, MaxDrillNameLength-len(prefix)-1-len(slotLayout)) + "-" + slot.UTC().Format(slotLayout)
 }
 
-// SlotOf is the slot that Name gave the name for; false if it never gives it.
-// State.Made is found so from the backups that exist.
+// SlotOf is the inverse of Name. ok is false if Name never returns this name for the schedule. Callers use it to
+// derive State.StartedSlots from the existing backups.
 func SlotOf(schedule, name string) (slot time.Time, ok bool) {
-	slot, ok = slotOf(name)
+	slot, ok = parseSlotSuffix(name)
 	return slot, ok && name == Name(schedule, slot)
 }
 
-// DrillSlotOf is the same for DrillName.
+// DrillSlotOf is the inverse of DrillName.
 func DrillSlotOf(schedule, name string) (slot time.Time, ok bool) {
-	slot, ok = slotOf(name)
+	slot, ok = parseSlotSuffix(name)
 	return slot, ok && name == DrillName(schedule, slot)
 }
 
-func slotOf(name string) (time.Time, bool) {
-	if len(name) < len(stamp) {
+func parseSlotSuffix(name string) (time.Time, bool) {
+	if len(name) < len(slotLayout) {
 		return time.Time{}, false
 	}
-	slot, err := time.ParseInLocation(stamp, name[len(name)-len(stamp):], time.UTC)
+	slot, err := time.ParseInLocation(slotLayout, name[len(name)-len(slotLayout):], time.UTC)
 	return slot, err == nil
 }
 
-func stem(schedule string, size int) string {
-	if len(schedule) <= size && !strings.Contains(schedule, ".") {
+func shortenName(schedule string, maxLength int) string {
+	if len(schedule) <= maxLength && !strings.Contains(schedule, ".") {
 		return schedule
 	}
-	const digits = 8
+	const hashDigits = 8
 	hash := sha256.Sum256([]byte(schedule))
-	cut := strings.ReplaceAll(schedule, ".", "-")
-	cut = strings.TrimRight(cut[:min(len(cut), size-1-digits)], "-")
-	return cut + "-" + hex.EncodeToString(hash[:])[:digits]
+	shortened := strings.ReplaceAll(schedule, ".", "-")
+	shortened = strings.TrimRight(shortened[:min(len(shortened), maxLength-1-hashDigits)], "-")
+	return shortened + "-" + hex.EncodeToString(hash[:])[:hashDigits]
 }

@@ -10,97 +10,98 @@ import (
 const (
 	// maxMissed bounds the count of missed slots.
 	maxMissed = 100
-	// glance is how long nobody looks at the clock: it may be set meanwhile.
-	glance = time.Hour
+	// maxRequeueAfter limits the time between decisions, because the clock may be changed in the meantime.
+	maxRequeueAfter = time.Hour
 )
 
-// short leaves out units that are zero: 10m, not 10m0s.
-var short = strings.NewReplacer("h0m0s", "h", "m0s", "m")
+// zeroUnitTrimmer shortens a formatted duration, such as 10m0s to 10m.
+var zeroUnitTrimmer = strings.NewReplacer("h0m0s", "h", "m0s", "m")
 
-// Next decides whether a backup is to be made now. It never fails.
+// Next decides whether a backup starts now.
 func Next(spec Spec, state State, now time.Time) Decision {
-	return next(spec, state, now, kind{noun: "backup", name: Name})
+	return decideRun(spec, state, now, runKind{noun: "backup", nameForSlot: Name})
 }
 
-// kind is what backups and drills differ in.
-type kind struct {
-	noun string
-	name func(schedule string, slot time.Time) string
+// runKind holds the differences between scheduling backups and scheduling drills.
+type runKind struct {
+	noun        string
+	nameForSlot func(schedule string, slot time.Time) string
 }
 
-func next(spec Spec, state State, now time.Time, k kind) Decision {
+func decideRun(spec Spec, state State, now time.Time, k runKind) Decision {
 	if spec.Suspended {
-		return Decision{Outcome: Wait, Reason: ReasonSuspended, Message: fmt.Sprintf("The schedule is suspended: no %s is made. Set suspend to false to continue.", k.noun)}
+		return Decision{Outcome: Wait, Reason: ReasonSuspended,
+			Message: fmt.Sprintf("The schedule is suspended: no %s is made. Set suspend to false to continue.", k.noun)}
 	}
-	d := spec.due(state, now)
+	d := spec.findDueSlot(state, now)
 	d.NextRun = spec.nextRun(state, now)
-	d.After = min(max(d.NextRun.Sub(now), time.Second), glance)
-	slot, coming := spec.show(d.Slot), spec.show(d.NextRun)
+	d.RequeueAfter = min(max(d.NextRun.Sub(now), time.Second), maxRequeueAfter)
+	slot, nextRun := spec.formatTime(d.Slot), spec.formatTime(d.NextRun)
 	switch {
 	case d.Reason == ReasonMissed:
 		d.Slot = time.Time{}
-		d.Message = fmt.Sprintf("The %s of %s was missed: it could not begin within startingDeadline %s. The next one begins at %s.", k.noun, slot, short.Replace(spec.StartingDeadline.String()), coming)
+		d.Message = fmt.Sprintf("The %s of %s was missed: it could not begin within startingDeadline %s. The next one begins at %s.",
+			k.noun, slot, zeroUnitTrimmer.Replace(spec.StartingDeadline.String()), nextRun)
 	case d.Reason == ReasonScheduled:
-		d.Message = fmt.Sprintf("The next %s begins at %s.", k.noun, coming)
+		d.Message = fmt.Sprintf("The next %s begins at %s.", k.noun, nextRun)
 	case len(state.Running) > 0:
 		d.Outcome, d.Reason = Wait, ReasonStillRunning
-		d.Message = fmt.Sprintf("The %s of %s is due and begins when %s has ended: one is made at a time.", k.noun, slot, running(state.Running))
+		d.Message = fmt.Sprintf("The %s of %s is due and begins when %s has ended: one is made at a time.", k.noun, slot, describeRunning(state.Running))
 	case d.Reason == ReasonFirstRun:
 		d.Message = fmt.Sprintf("The first %s is made at once.", k.noun)
 	case d.Missed > 0:
 		d.Reason = ReasonCaughtUp
-		d.Message = fmt.Sprintf("The %s of %s is due. It also stands for %s.", k.noun, slot, count(d.Missed))
+		d.Message = fmt.Sprintf("The %s of %s is due. It also stands for %s.", k.noun, slot, describeMissed(d.Missed))
 	default:
 		d.Message = fmt.Sprintf("The %s of %s is due.", k.noun, slot)
 	}
 	if d.Outcome == Run {
-		d.Name = k.name(spec.Schedule, d.Slot)
+		d.Name = k.nameForSlot(spec.Schedule, d.Slot)
 	}
 	return d
 }
 
-// due finds the slot whose turn it is. Of several it is the newest. None of
-// them was made: they lie after the floor, and nothing that was made does
-// unless it lies ahead.
-func (s Spec) due(state State, now time.Time) Decision {
+// findDueSlot returns a decision for the newest slot that is due. No due slot has run yet: due slots are after the
+// lower bound, and a started slot can be after that bound only if it is in the future.
+func (s Spec) findDueSlot(state State, now time.Time) Decision {
 	offset := Offset(s.UID, s.Jitter)
-	floor := state.floor(now, offset)
-	slot, found := latest(s.Slots, floor, now.Add(-offset))
-	late := found && s.StartingDeadline > 0 && now.Sub(slot.Add(offset)) > s.StartingDeadline
+	lowerBound := state.slotLowerBound(now, offset)
+	slot, found := latestSlot(s.Slots, lowerBound, now.Add(-offset))
+	pastDeadline := found && s.StartingDeadline > 0 && now.Sub(slot.Add(offset)) > s.StartingDeadline
 	switch {
-	case found && !late:
-		return Decision{Outcome: Run, Reason: ReasonDue, Slot: slot, Missed: s.missed(floor, slot)}
-	case s.Immediate && len(state.Made) == 0:
-		return Decision{Outcome: Run, Reason: ReasonFirstRun, Slot: minute(state.Created)}
-	case late:
+	case found && !pastDeadline:
+		return Decision{Outcome: Run, Reason: ReasonDue, Slot: slot, Missed: s.countMissed(lowerBound, slot)}
+	case s.Immediate && len(state.StartedSlots) == 0:
+		return Decision{Outcome: Run, Reason: ReasonFirstRun, Slot: truncateToMinute(state.Created)}
+	case pastDeadline:
 		return Decision{Outcome: Wait, Reason: ReasonMissed, Slot: slot}
 	default:
 		return Decision{Outcome: Wait, Reason: ReasonScheduled}
 	}
 }
 
-func (s Spec) missed(floor, slot time.Time) (n int) {
-	for t := s.Slots.Next(floor); t.Before(slot) && n < maxMissed; t = s.Slots.Next(t) {
+func (s Spec) countMissed(lowerBound, slot time.Time) (n int) {
+	for t := s.Slots.Next(lowerBound); t.Before(slot) && n < maxMissed; t = s.Slots.Next(t) {
 		n++
 	}
 	return n
 }
 
-// nextRun is the turn of the first slot that is neither due nor made.
+// nextRun returns the start time of the first slot that is neither due nor started.
 func (s Spec) nextRun(state State, now time.Time) time.Time {
 	offset := Offset(s.UID, s.Jitter)
 	after := now.Add(-offset)
-	if floor := state.floor(now, offset); floor.After(after) {
-		after = floor
+	if lowerBound := state.slotLowerBound(now, offset); lowerBound.After(after) {
+		after = lowerBound
 	}
 	slot := s.Slots.Next(after)
-	for state.made(slot) {
+	for state.hasStarted(slot) {
 		slot = s.Slots.Next(slot)
 	}
 	return slot.Add(offset)
 }
 
-func (s Spec) show(t time.Time) string {
+func (s Spec) formatTime(t time.Time) string {
 	const layout = "2006-01-02 15:04 MST"
 	if t.Second() != 0 {
 		return t.In(s.Slots.Zone()).Format("2006-01-02 15:04:05 MST")
@@ -108,7 +109,7 @@ func (s Spec) show(t time.Time) string {
 	return t.In(s.Slots.Zone()).Format(layout)
 }
 
-func count(missed int) string {
+func describeMissed(missed int) string {
 	switch {
 	case missed >= maxMissed:
 		return fmt.Sprintf("%d or more earlier ones, which were missed", maxMissed)
@@ -119,7 +120,7 @@ func count(missed int) string {
 	}
 }
 
-func running(names []string) string {
+func describeRunning(names []string) string {
 	first := slices.Min(names)
 	if len(names) == 1 {
 		return first

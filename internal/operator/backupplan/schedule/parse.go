@@ -10,46 +10,45 @@ import (
 	"github.com/robfig/cron/v3"
 )
 
-// fields are those of an expression, in their order.
-var fields = []struct {
-	name string
-	of   cron.ParseOption
+// cronFields lists the fields of an expression, in order.
+var cronFields = []struct {
+	name   string
+	option cron.ParseOption
 }{
 	{"minute", cron.Minute}, {"hour", cron.Hour}, {"day of the month", cron.Dom}, {"month", cron.Month}, {"day of the week", cron.Dow},
 }
 
-// field has what a field may look like: the library reads `*-5` as `*` and
-// takes nothing at all for a list.
-var field = regexp.MustCompile(`^([*?]|[0-9A-Za-z]+(-[0-9A-Za-z]+)?)(/[0-9]+)?(,([*?]|[0-9A-Za-z]+(-[0-9A-Za-z]+)?)(/[0-9]+)?)*$`)
+// fieldPattern is the syntax of one field. It is stricter than robfig/cron, which reads `*-5` as `*` and accepts an
+// empty list.
+var fieldPattern = regexp.MustCompile(`^([*?]|[0-9A-Za-z]+(-[0-9A-Za-z]+)?)(/[0-9]+)?(,([*?]|[0-9A-Za-z]+(-[0-9A-Za-z]+)?)(/[0-9]+)?)*$`)
 
-// shorthands are the descriptors that are taken: each is an expression of five
-// fields by another name. `@every 1h` is none: it has no slots.
+// shorthands maps the supported descriptors to five-field expressions. `@every 1h` is not supported, because it
+// defines no fixed slots.
 var shorthands = map[string]string{
 	"@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *", "@monthly": "0 0 1 * *", "@weekly": "0 0 * * 0",
 	"@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@hourly": "0 * * * *",
 }
 
-// Parse reads a cron expression of five fields, or one of @hourly, @daily,
-// @weekly, @monthly and @yearly, in an IANA time zone; none is UTC. An expression
-// that never comes true is an error, too. An error begins with the field, schedule
-// or timeZone, so that "spec." before it names the field's place.
+// Parse parses a five-field cron expression, or one of @hourly, @daily, @weekly, @monthly and @yearly. timeZone is an
+// IANA name, or empty for UTC. An expression that never matches is an error. Every error starts with the name of the
+// field, schedule or timeZone, so that callers can prefix it with "spec.".
 func Parse(expression, timeZone string) (*Cron, error) {
 	zone, err := parseZone(timeZone)
 	if err != nil {
 		return nil, fmt.Errorf("timeZone %q: %w", timeZone, err)
 	}
-	c := &Cron{text: expression, zone: zone}
+	c := &Cron{expression: expression, zone: zone}
 	if c.spec, err = parseFields(expression); err != nil {
 		return nil, fmt.Errorf("schedule %q: %w", expression, err)
 	}
-	if c.within(0, time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
+	if c.nextAtFixedOffset(0, time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
 		return nil, fmt.Errorf("schedule %q: it never comes true: no month that it names has such a day", expression)
 	}
 	return c, nil
 }
 
 func parseZone(name string) (*time.Location, error) {
-	// The library takes it for the zone of the machine that it runs on.
+	// time.LoadLocation resolves "Local" to the time zone of the host.
 	if name == "Local" {
 		return nil, errors.New("it depends on the machine; use an IANA name such as Europe/Berlin, or leave it out for UTC")
 	}
@@ -61,34 +60,34 @@ func parseZone(name string) (*time.Location, error) {
 }
 
 func parseFields(expression string) (cron.SpecSchedule, error) {
-	none := cron.SpecSchedule{}
+	empty := cron.SpecSchedule{}
 	if strings.Contains(strings.ToUpper(expression), "TZ=") {
-		return none, errors.New("the time zone does not go in here; set timeZone")
+		return empty, errors.New("the time zone does not go in here; set timeZone")
 	}
-	long := expression
+	expanded := expression
 	if strings.HasPrefix(expression, "@") {
-		if long = shorthands[expression]; long == "" {
-			return none, errors.New("of those with an @ only @hourly, @daily, @weekly, @monthly and @yearly are known; take five fields, such as `30 2 * * *`")
+		if expanded = shorthands[expression]; expanded == "" {
+			return empty, errors.New("of those with an @ only @hourly, @daily, @weekly, @monthly and @yearly are known; take five fields, such as `30 2 * * *`")
 		}
 	}
-	words := strings.Fields(long)
-	if len(words) != len(fields) {
-		return none, fmt.Errorf("it has %d fields; it takes five: minute, hour, day of the month, month, day of the week, such as `30 2 * * *`", len(words))
+	words := strings.Fields(expanded)
+	if len(words) != len(cronFields) {
+		return empty, fmt.Errorf("it has %d fields; it takes five: minute, hour, day of the month, month, day of the week, such as `30 2 * * *`", len(words))
 	}
 	options := cron.ParseOption(0)
-	for i, f := range fields {
-		options |= f.of
-		if !field.MatchString(words[i]) {
-			return none, fmt.Errorf("%s %q cannot be read", f.name, words[i])
+	for i, f := range cronFields {
+		options |= f.option
+		if !fieldPattern.MatchString(words[i]) {
+			return empty, fmt.Errorf("%s %q cannot be read", f.name, words[i])
 		}
-		// By itself, for the library does not say which of them is wrong.
-		if _, err := cron.NewParser(f.of).Parse(words[i]); err != nil {
-			return none, fmt.Errorf("%s: %w", f.name, err)
+		// Parse each field separately, because the errors of robfig/cron do not name the field.
+		if _, err := cron.NewParser(f.option).Parse(words[i]); err != nil {
+			return empty, fmt.Errorf("%s: %w", f.name, err)
 		}
 	}
-	parsed, err := cron.NewParser(options).Parse(long)
+	parsed, err := cron.NewParser(options).Parse(expanded)
 	if err != nil {
-		return none, err
+		return empty, err
 	}
 	return *parsed.(*cron.SpecSchedule), nil
 }

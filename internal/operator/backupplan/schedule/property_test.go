@@ -9,167 +9,167 @@ import (
 	"time"
 )
 
-// life is a world in which the clock leaps, the operator is away, backups are
-// deleted and the spec changes, at moments that a seed draws.
-type life struct {
-	world
+// faultSimulation is a simulation with seeded random faults: clock jumps, operator downtime, deleted backups and spec
+// changes.
+type faultSimulation struct {
+	simulation
 	random *rand.Rand
 	log    []string
-	// everMade has all slots, also of backups that are gone.
-	everMade map[string]bool
+	// everCreated has the names of all created backups, including deleted ones.
+	everCreated map[string]bool
 }
 
-func (l *life) note(format string, args ...any) {
-	l.log = append(l.log, fmt.Sprintf("%s ", l.now.UTC().Format(time.RFC3339))+fmt.Sprintf(format, args...))
+func (s *faultSimulation) logf(format string, args ...any) {
+	s.log = append(s.log, fmt.Sprintf("%s ", s.now.UTC().Format(time.RFC3339))+fmt.Sprintf(format, args...))
 }
 
-func newLife(t *testing.T, seed int64) *life {
+func newFaultSimulation(t *testing.T, seed int64) *faultSimulation {
 	random := rand.New(rand.NewSource(seed))
 	pick := func(texts ...string) string { return texts[random.Intn(len(texts))] }
-	c := mustParse(t, pick("0 * * * *", "*/5 * * * *", "30 2 * * *", "0 0 * * 0", "15 1-5 * * *", "* * * * *"), pick(wallClocks...))
-	length := func(most time.Duration) time.Duration {
-		return time.Duration(most.Seconds()*random.Float64()) * time.Second * time.Duration(random.Intn(2))
+	c := mustParse(t, pick("0 * * * *", "*/5 * * * *", "30 2 * * *", "0 0 * * 0", "15 1-5 * * *", "* * * * *"), pick(testZones...))
+	randomDuration := func(limit time.Duration) time.Duration {
+		return time.Duration(limit.Seconds()*random.Float64()) * time.Second * time.Duration(random.Intn(2))
 	}
-	// Just before the clocks are changed in Europe.
+	// Start just before daylight saving time ends in Europe.
 	created := time.Date(2026, time.October, 24, random.Intn(24), random.Intn(60), random.Intn(60), 0, time.UTC)
-	l := &life{random: random, everMade: map[string]bool{}}
-	l.world = world{t: t, now: created, created: created, takes: length(90 * time.Minute)}
-	l.spec = Spec{
+	s := &faultSimulation{random: random, everCreated: map[string]bool{}}
+	s.simulation = simulation{t: t, now: created, created: created, backupDuration: randomDuration(90 * time.Minute)}
+	s.spec = Spec{
 		Schedule: "demo", UID: fmt.Sprint(seed), Slots: c, Immediate: random.Intn(2) == 0,
-		Jitter: length(2 * time.Hour), StartingDeadline: length(3 * time.Hour),
+		Jitter: randomDuration(2 * time.Hour), StartingDeadline: randomDuration(3 * time.Hour),
 	}
-	l.note("%s, immediate %t, jitter %s, deadline %s, takes %s", c, l.spec.Immediate, l.spec.Jitter, l.spec.StartingDeadline, l.takes)
-	return l
+	s.logf("%s, immediate %t, jitter %s, deadline %s, takes %s", c, s.spec.Immediate, s.spec.Jitter, s.spec.StartingDeadline, s.backupDuration)
+	return s
 }
 
-// decideAndDo is one pass of an operator, which may see an old view.
-func (l *life) decideAndDo() {
-	d := l.decide()
+// reconcile runs one reconcile and checks its invariants, also against a stale cache.
+func (s *faultSimulation) reconcile() {
+	d := s.decide()
 	if d.Outcome != Run {
 		return
 	}
-	l.note("%s %s (%s)", d.Reason, d.Name, d.Message)
-	state := l.state()
+	s.logf("%s %s (%s)", d.Reason, d.Name, d.Message)
+	state := s.state()
 	switch {
 	case len(state.Running) > 0:
-		l.t.Fatalf("%s runs while %v does", d.Name, state.Running)
-	case state.made(d.Slot):
-		l.t.Fatalf("%s has been made", d.Name)
-	case d.Reason != ReasonFirstRun && !l.spec.Slots.Next(d.Slot.Add(-1)).Equal(d.Slot):
-		l.t.Fatalf("%v is not a slot", d.Slot)
+		s.t.Fatalf("%s starts while %v is running", d.Name, state.Running)
+	case state.hasStarted(d.Slot):
+		s.t.Fatalf("%s was already created", d.Name)
+	case d.Reason != ReasonFirstRun && !s.spec.Slots.Next(d.Slot.Add(-1)).Equal(d.Slot):
+		s.t.Fatalf("%v is not a slot", d.Slot)
 	}
-	for name, moment := range map[string]time.Time{"its creation": l.created, "its terms": l.terms.Since} {
-		if d.Reason != ReasonFirstRun && !moment.After(l.now) && !moment.IsZero() && !d.Slot.After(moment) {
-			l.t.Fatalf("%s is from before %s, %v", d.Name, name, moment)
+	for name, bound := range map[string]time.Time{"its creation": s.created, "its last change": s.observedSpec.Since} {
+		if d.Reason != ReasonFirstRun && !bound.After(s.now) && !bound.IsZero() && !d.Slot.After(bound) {
+			s.t.Fatalf("%s is from before %s, %v", d.Name, name, bound)
 		}
 	}
-	for _, made := range state.Made {
-		if !made.After(l.now) && d.Reason != ReasonFirstRun && !d.Slot.After(made) {
-			l.t.Fatalf("%s is older than what was made in %v", d.Name, made)
+	for _, startedSlot := range state.StartedSlots {
+		if !startedSlot.After(s.now) && d.Reason != ReasonFirstRun && !d.Slot.After(startedSlot) {
+			s.t.Fatalf("%s is older than the started slot %v", d.Name, startedSlot)
 		}
 	}
-	l.make(d)
-	l.everMade[d.Name] = true
-	// Retention keeps some, and what runs.
-	if over := len(l.backups) - 40; over > 0 && l.backups[0].done {
-		l.backups = l.backups[over:]
+	s.createBackup(d)
+	s.everCreated[d.Name] = true
+	// Simulate retention, which keeps 40 backups and any running one.
+	if excess := len(s.backups) - 40; excess > 0 && s.backups[0].done {
+		s.backups = s.backups[excess:]
 	}
-	// An old view shows neither the backup nor the status: it may only lead to
-	// a name that is taken.
-	stale := l.state()
+	// A stale cache shows neither the new backup nor the new status. It may only lead to the same name, which is a
+	// conflict.
+	stale := s.state()
 	stale.Running = nil
-	stale.Made = slices.DeleteFunc(stale.Made, func(t time.Time) bool { return t.Equal(minute(d.Slot)) })
-	if again := Next(l.spec, stale, l.now); again.Outcome == Run && again.Name != d.Name {
-		l.t.Fatalf("an old view makes %s beside %s", again.Name, d.Name)
+	stale.StartedSlots = slices.DeleteFunc(stale.StartedSlots, func(t time.Time) bool { return t.Equal(truncateToMinute(d.Slot)) })
+	if following := Next(s.spec, stale, s.now); following.Outcome == Run && following.Name != d.Name {
+		s.t.Fatalf("a stale cache creates %s in addition to %s", following.Name, d.Name)
 	}
-	// Never a burst: whatever was missed, this was all of it.
-	stale = l.state()
+	// One run covers all missed slots, so no second run may follow immediately.
+	stale = s.state()
 	stale.Running = nil
-	if again := Next(l.spec, stale, l.now); again.Outcome == Run {
-		l.t.Fatalf("after %s at once %s", d.Name, again.Name)
+	if following := Next(s.spec, stale, s.now); following.Outcome == Run {
+		s.t.Fatalf("%s is followed immediately by %s", d.Name, following.Name)
 	}
 }
 
-// live lets the operator live for a while.
-func (l *life) live(length time.Duration) {
-	for until := l.now.Add(length); l.now.Before(until); {
-		l.decideAndDo()
-		l.sleep(l.decide(), until)
+// runFor runs the operator for a period of simulated time.
+func (s *faultSimulation) runFor(duration time.Duration) {
+	for until := s.now.Add(duration); s.now.Before(until); {
+		s.reconcile()
+		s.sleep(s.decide(), until)
 	}
 }
 
-func (l *life) disturb() {
-	leap := time.Duration(l.random.ExpFloat64()*float64(6*time.Hour)) * time.Duration(1-2*l.random.Intn(2))
-	switch l.random.Intn(8) {
+func (s *faultSimulation) injectFault() {
+	shift := time.Duration(s.random.ExpFloat64()*float64(6*time.Hour)) * time.Duration(1-2*s.random.Intn(2))
+	switch s.random.Intn(8) {
 	case 0:
-		leap *= 200
+		shift *= 200
 		fallthrough
 	case 1, 2:
-		l.jump(l.now.Add(leap))
-		l.note("the clock leapt by %s", leap)
+		s.setClock(s.now.Add(shift))
+		s.logf("the clock jumped by %s", shift)
 	case 3:
-		l.at(l.now.Add(leap.Abs()))
-		l.note("the operator was away for %s", leap.Abs())
+		s.advanceTo(s.now.Add(shift.Abs()))
+		s.logf("the operator was down for %s", shift.Abs())
 	case 4:
-		l.spec.Suspended = !l.spec.Suspended
-		l.note("suspended: %t", l.spec.Suspended)
-		l.decide()
+		s.spec.Suspended = !s.spec.Suspended
+		s.logf("suspended: %t", s.spec.Suspended)
+		s.decide()
 	case 5:
-		l.backups = slices.DeleteFunc(l.backups, func(b backup) bool { return b.done && l.random.Intn(2) == 0 })
-		l.note("backups were deleted; %d are left", len(l.backups))
+		s.backups = slices.DeleteFunc(s.backups, func(b backup) bool { return b.done && s.random.Intn(2) == 0 })
+		s.logf("backups were deleted; %d are left", len(s.backups))
 	default:
 	}
 }
 
-// TestAnyLife draws lives; a failure names its seed and tells the life.
-func TestAnyLife(t *testing.T) {
+// TestRandomFaults verifies the scheduling invariants under random faults. A failure reports its seed and the event log.
+func TestRandomFaults(t *testing.T) {
 	t.Parallel()
-	made := 0
+	created := 0
 	for seed := range int64(12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			l := newLife(t, seed)
+			s := newFaultSimulation(t, seed)
 			defer func() {
 				if t.Failed() {
-					t.Log("\n" + strings.Join(l.log, "\n"))
+					t.Log("\n" + strings.Join(s.log, "\n"))
 				}
 			}()
 			for range 20 {
-				l.disturb()
-				l.live(time.Duration(l.random.Intn(300)) * time.Minute)
+				s.injectFault()
+				s.runFor(time.Duration(s.random.Intn(300)) * time.Minute)
 			}
-			made += len(l.everMade)
-			l.comesToRest()
+			created += len(s.everCreated)
+			s.requireSteadyState()
 		})
 	}
-	if made < 300 && !t.Failed() {
-		t.Fatalf("only %d backups: the draw shows nothing", made)
+	if created < 300 && !t.Failed() {
+		t.Fatalf("only %d backups: the random input covers too little", created)
 	}
 }
 
-// comesToRest: whatever happened, from now on each slot has its backup, unless
-// it was made when the clock was ahead, or another ran too long.
-func (l *life) comesToRest() {
-	l.t.Helper()
-	l.spec.Suspended, l.spec.StartingDeadline, l.takes = false, 0, 0
-	l.decide()
-	l.live(2 * time.Hour)
-	offset := Offset(l.spec.UID, l.spec.Jitter)
-	begin := l.now.Add(-offset)
-	if l.terms.Since.After(begin) {
-		begin = l.terms.Since
+// requireSteadyState verifies that every slot gets its backup once the faults and slow backups have stopped. A backup
+// that was created while the clock was ahead counts.
+func (s *faultSimulation) requireSteadyState() {
+	s.t.Helper()
+	s.spec.Suspended, s.spec.StartingDeadline, s.backupDuration = false, 0, 0
+	s.decide()
+	s.runFor(2 * time.Hour)
+	offset := Offset(s.spec.UID, s.spec.Jitter)
+	start := s.now.Add(-offset)
+	if s.observedSpec.Since.After(start) {
+		start = s.observedSpec.Since
 	}
-	l.note("rest")
-	for slot, n := begin, 0; n < 6; n++ {
-		slot = l.spec.Slots.Next(slot)
-		l.live(slot.Add(offset).Sub(l.now) + time.Second)
-		if !l.everMade[Name("demo", slot)] {
-			l.t.Fatalf("nothing was made in %v", slot)
+	s.logf("steady state")
+	for slot, n := start, 0; n < 6; n++ {
+		slot = s.spec.Slots.Next(slot)
+		s.runFor(slot.Add(offset).Sub(s.now) + time.Second)
+		if !s.everCreated[Name("demo", slot)] {
+			s.t.Fatalf("no backup was created for slot %v", slot)
 		}
 	}
 }
 
-// TestJitterSpreads: a thousand schedules that all say `0 * * * *` begin
-// evenly over the time given, and the same each hour.
+// TestJitterSpreads verifies that a thousand hourly schedules start evenly across the jitter period, each with the
+// same delay every hour.
 func TestJitterSpreads(t *testing.T) {
 	t.Parallel()
 	c := mustParse(t, "0 * * * *", "")
@@ -178,31 +178,31 @@ func TestJitterSpreads(t *testing.T) {
 	for i := range 1000 {
 		spec := Spec{Schedule: "demo", UID: fmt.Sprintf("7f1c0b1e-2f6e-4b64-9d3e-%012d", i), Slots: c, Jitter: 30 * time.Minute}
 		d := Next(spec, State{Created: now}, now)
-		after := d.NextRun.Sub(now.Add(time.Second))
-		if after < 0 || after >= spec.Jitter {
-			t.Fatalf("%s begins %v after the hour", spec.UID, after)
+		delay := d.NextRun.Sub(now.Add(time.Second))
+		if delay < 0 || delay >= spec.Jitter {
+			t.Fatalf("%s begins %v after the hour", spec.UID, delay)
 		}
-		perMinute[after/time.Minute]++
+		perMinute[delay/time.Minute]++
 		later := Next(spec, State{Created: now}, now.Add(time.Hour))
-		if later.Slot.Add(time.Hour).Add(after).Sub(d.NextRun) != time.Hour && !later.NextRun.Equal(d.NextRun.Add(time.Hour)) {
+		if later.Slot.Add(time.Hour).Add(delay).Sub(d.NextRun) != time.Hour && !later.NextRun.Equal(d.NextRun.Add(time.Hour)) {
 			t.Fatalf("%s begins at %v and at %v", spec.UID, d.NextRun, later.NextRun)
 		}
 	}
 	if slices.Min(perMinute) < 15 || slices.Max(perMinute) > 60 {
-		t.Errorf("in each minute: %v", perMinute)
+		t.Errorf("uneven starts per minute: %v", perMinute)
 	}
 	if Offset("a", 0) != 0 || Offset("a", -time.Hour) != 0 || Offset("a", time.Second-1) != 0 {
-		t.Error("an offset without jitter")
+		t.Error("Offset is not zero for a jitter below one second")
 	}
 }
 
-// TestNames: names of slots are different, are read back, and nobody else's
-// are.
+// TestNames verifies that names are unique DNS labels, that their slots can be parsed back, and that the names of
+// other schedules are rejected.
 func TestNames(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewSource(1))
-	label := func(name string, size int) bool {
-		return len(name) <= size && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-") == "" &&
+	isDNSLabel := func(name string, maxLength int) bool {
+		return len(name) <= maxLength && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-") == "" &&
 			!strings.HasPrefix(name, "-") && !strings.HasSuffix(name, "-")
 	}
 	seen := map[string]string{}
@@ -215,26 +215,29 @@ func TestNames(t *testing.T) {
 		schedule.WriteString("z")
 		slot := time.Date(2026, time.November, 28, 0, i, random.Intn(60), 0, time.FixedZone("", 3600*random.Intn(12)))
 		name, drill := Name(schedule.String(), slot), DrillName(schedule.String(), slot)
-		if !label(name, MaxName) || !label(drill, MaxDrillName) {
+		if !isDNSLabel(name, MaxNameLength) || !isDNSLabel(drill, MaxDrillNameLength) {
 			t.Fatalf("%s and %s of %s", name, drill, schedule.String())
 		}
 		key := schedule.String() + slot.UTC().Format(time.RFC3339)
 		if other, taken := seen[name]; taken && other != key {
-			t.Fatalf("%s is of %s and of %s", name, other, key)
+			t.Fatalf("%s is the name of both %s and %s", name, other, key)
 		}
 		seen[name] = key
-		for read, from := range map[string]func(string, string) (time.Time, bool){name: SlotOf, drill: DrillSlotOf} {
-			if got, ok := from(schedule.String(), read); !ok || !got.Equal(minute(slot)) {
-				t.Fatalf("%s is read as %v, %t", read, got, ok)
+		for generatedName, parseSlot := range map[string]func(string, string) (time.Time, bool){name: SlotOf, drill: DrillSlotOf} {
+			if got, ok := parseSlot(schedule.String(), generatedName); !ok || !got.Equal(truncateToMinute(slot)) {
+				t.Fatalf("%s is read as %v, %t", generatedName, got, ok)
 			}
-			if _, ok := from("x"+schedule.String(), read); ok {
-				t.Fatalf("another schedule takes %s for its own", read)
+			if _, ok := parseSlot("x"+schedule.String(), generatedName); ok {
+				t.Fatalf("another schedule accepts %s as its own", generatedName)
 			}
 		}
 	}
-	for _, name := range []string{"", "demo", "demo-", "demo-20261128023", "demo-202613280230", "demo-2026112802300", "demo-x-202611280230", "demo202611280230", "drill-demo-202611280230"} {
+	for _, name := range []string{
+		"", "demo", "demo-", "demo-20261128023", "demo-202613280230", "demo-2026112802300",
+		"demo-x-202611280230", "demo202611280230", "drill-demo-202611280230",
+	} {
 		if slot, ok := SlotOf("demo", name); ok {
-			t.Errorf("%q is taken for the slot %v", name, slot)
+			t.Errorf("%q is parsed as the slot %v", name, slot)
 		}
 	}
 }

@@ -5,77 +5,75 @@ import (
 	"time"
 )
 
-// Spec is what is asked for.
+// Spec is the desired schedule of backups or drills.
 type Spec struct {
-	// Schedule and UID are the EtcdBackupSchedule's.
+	// Schedule and UID are the name and the UID of the EtcdBackupSchedule.
 	Schedule, UID string
 	Slots         Slots
 	Suspended     bool
-	// Immediate makes the first one at once, if none was ever made.
+	// Immediate starts the first run without waiting for a slot, if no run was ever started.
 	Immediate bool
-	// Jitter is over how long schedules with the same slots are spread.
+	// Jitter is the period over which schedules with the same slots are spread.
 	Jitter time.Duration
-	// StartingDeadline is how late a slot may begin; without it, however late.
+	// StartingDeadline is how late a slot may start. Zero means no limit.
 	StartingDeadline time.Duration
 }
 
-// State is what was done so far.
+// State is the history of a schedule's runs.
 type State struct {
-	// Created is when the schedule was, by the API server's clock.
+	// Created is the creation time of the schedule, by the API server's clock.
 	Created time.Time
-	// Since is when its slots began to hold: see Terms.
-	Since time.Time
-	// Made has the slots for which a backup was begun, in any order: of all
-	// that exist, by SlotOf, and the newest that the status remembers.
-	Made []time.Time
-	// Running names what has begun and not ended.
+	// EffectiveSince is when the current slots took effect. See ObservedSpec.
+	EffectiveSince time.Time
+	// StartedSlots lists the slots for which a run was started, in any order: those of all existing backups (see
+	// SlotOf), and the newest one that the status records.
+	StartedSlots []time.Time
+	// Running names the runs that are in progress.
 	Running []string
 }
 
-// Skew is by how much two clocks may differ before one of them is wrong. What
-// lies further ahead was written under another clock, and no slot waits for it.
-const Skew = 10 * time.Minute
+// MaxClockSkew is the tolerated difference between two clocks. A timestamp that is further in the future came from a
+// wrong clock, and does not delay any slot.
+const MaxClockSkew = 10 * time.Minute
 
-func (s State) made(slot time.Time) bool {
-	return slices.ContainsFunc(s.Made, func(t time.Time) bool { return t.Equal(slot) })
+func (s State) hasStarted(slot time.Time) bool {
+	return slices.ContainsFunc(s.StartedSlots, func(t time.Time) bool { return t.Equal(slot) })
 }
 
-// floor is the newest moment of the past that slots lie after. Where nobody
-// can tell what was made, as when the clock was ahead and is set back, it is
-// just before the slot whose turn is now.
-func (s State) floor(now time.Time, offset time.Duration) time.Time {
-	var floor time.Time
-	unknown := s.Created.IsZero()
-	for _, t := range append([]time.Time{s.Created, s.Since}, s.Made...) {
+// slotLowerBound returns the time after which a slot can be due. If the history is unreliable, for example because the
+// clock was ahead and was set back, the bound is shortly before the current slot.
+func (s State) slotLowerBound(now time.Time, offset time.Duration) time.Time {
+	var bound time.Time
+	historyUnreliable := s.Created.IsZero()
+	for _, t := range append([]time.Time{s.Created, s.EffectiveSince}, s.StartedSlots...) {
 		switch {
-		case t.After(now.Add(Skew)):
-			unknown = true
-		case t.After(floor):
-			floor = t
+		case t.After(now.Add(MaxClockSkew)):
+			historyUnreliable = true
+		case t.After(bound):
+			bound = t
 		}
 	}
-	if turn := now.Add(-offset - Skew); unknown && turn.After(floor) {
-		return turn
+	if fallback := now.Add(-offset - MaxClockSkew); historyUnreliable && fallback.After(bound) {
+		return fallback
 	}
-	return floor
+	return bound
 }
 
-// Terms are kept in the status, so that a schedule that is resumed or changed
-// makes up for no slot from before: a person who changes 03:00 to 09:00 at ten
-// o'clock does not ask for a backup at ten.
-type Terms struct {
+// ObservedSpec is stored in the status, so that a resumed or changed schedule does not catch up on earlier slots. For
+// example, changing 03:00 to 09:00 at ten o'clock must not start a backup at ten.
+type Terms /*=>ObservedSpec*/ struct {
 	Slots     string
 	Suspended bool
-	// Since is zero where nothing changed since the schedule was created.
+	// Since is the time of the last change, or zero if nothing has changed since the schedule was created.
 	Since time.Time
 }
 
-// Renew gives the terms that hold now; they are equal to t unless something
-// has changed. The zero Terms are those of a schedule that is new.
-func (t Terms) Renew(slots Slots, suspended bool, now time.Time) Terms {
-	renewed := Terms{Slots: slots.String(), Suspended: suspended, Since: t.Since}
-	if t.Slots != "" && renewed != t {
-		renewed.Since = now
+// Update returns the ObservedSpec for the current settings, and sets Since to now if they have changed. The zero
+// ObservedSpec stands for a new schedule.
+func (s Terms) Renew /*=>Update*/ (slots Slots, suspended bool, now time.Time) Terms {
+	updated := Terms{Slots: slots.String(), Suspended: suspended, Since: s.Since}
+	if s.Slots != "" && updated != s {
+		updated.Since = now
 	}
-	return renewed
+	return updated
 }

@@ -5,62 +5,62 @@ import (
 	"strings"
 	"testing"
 	"time"
-	_ "time/tzdata" // stories name time zones, wherever they are told
+	_ "time/tzdata" // The stories must not depend on the time zone database of the host.
 
 	"github.com/cockroachdb/datadriven"
 )
 
-// TestStories tells testdata/*.txt; `go test ./internal/operator/backupplan/schedule
-// -rewrite` writes the answers anew. Moments are local to the schedule's zone:
+// TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
+// expected output. Times are local to the schedule's zone:
 //
 //	slots [zone=Europe/Berlin] [after=2026-11-28T12:00] [n=3]
 //	                    print the slots of the expression below, or why it
 //	                    has none
 //	new [zone=..] [created=..] [name=demo] [uid=..] [jitter=1h] [deadline=10m] [takes=5m] [immediate] [suspended]
-//	                    a schedule with the expression below, just created;
-//	                    each of its backups takes so long
-//	run until=..        let the operator live, and print what it decides
-//	down until=..       let time pass without it
+//	                    create a schedule with the expression below;
+//	                    `takes` is the duration of each backup
+//	run until=..        run the operator, and print its decisions
+//	down until=..       advance time while the operator is down
 //	clock to=..         set the clock
 //	set [suspended=true] [deadline=..] [takes=..]
-//	                    change the spec; its expression, if there is one below
+//	                    change the spec, and the expression if there is one below
 //	lose                delete all backups, and the status
 //	name [schedule=..] slot=..
 //	                    print the names for a slot
 //	drill (as new; every=168h instead of an expression) now=..
-//	                    print whether a drill is to be made of the backups
+//	                    print whether a drill starts for the backups
 //	                    below: `name 2026-11-28T10:00 [verified]`, or
 //	                    `made 2026-11-28T10:00`, or `running name`
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		var w *world
+		var sim *simulation
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			args := arguments{t, d, time.UTC}
-			if w != nil {
-				args.zone = w.spec.Slots.Zone()
+			args := commandArgs{t, d, time.UTC}
+			if sim != nil {
+				args.zone = sim.spec.Slots.Zone()
 			}
 			switch d.Cmd {
 			case "slots":
-				return tellSlots(args)
+				return runSlotsCommand(args)
 			case "name":
-				return tellNames(args)
+				return runNameCommand(args)
 			case "drill":
-				return tellDrill(args)
+				return runDrillCommand(args)
 			case "new":
-				w = newWorld(args)
+				sim = newSimulation(args)
 			case "run":
-				return w.run(args.moment("until"))
+				return sim.runUntil(args.timeArg("until"))
 			case "down":
-				w.at(args.moment("until"))
+				sim.advanceTo(args.timeArg("until"))
 			case "clock":
-				w.jump(args.moment("to"))
+				sim.setClock(args.timeArg("to"))
 			case "set":
-				args.set(&w.spec, &w.takes)
+				args.applyTo(&sim.spec, &sim.backupDuration)
 				if d.Input != "" {
-					w.spec.Slots = args.cron(args.zone.String())
+					sim.spec.Slots = args.parseCron(args.zone.String())
 				}
 			case "lose":
-				w.backups, w.remembered, w.terms = nil, time.Time{}, Terms{}
+				sim.backups, sim.lastSlotInStatus, sim.observedSpec = nil, time.Time{}, Terms{}
 			default:
 				d.Fatalf(t, "unknown command")
 			}
@@ -69,22 +69,22 @@ func TestStories(t *testing.T) {
 	})
 }
 
-type arguments struct {
+type commandArgs struct {
 	t    *testing.T
 	d    *datadriven.TestData
 	zone *time.Location
 }
 
-func (a arguments) text(key, otherwise string) string {
-	a.d.MaybeScanArgs(a.t, key, &otherwise)
-	return otherwise
+func (a commandArgs) stringArg(key, value string) string {
+	a.d.MaybeScanArgs(a.t, key, &value)
+	return value
 }
 
-func (a arguments) moment(key string) time.Time {
-	return a.parse(a.text(key, "2026-11-28T12:00"))
+func (a commandArgs) timeArg(key string) time.Time {
+	return a.parseTime(a.stringArg(key, "2026-11-28T12:00"))
 }
 
-func (a arguments) parse(text string) time.Time {
+func (a commandArgs) parseTime(text string) time.Time {
 	layout := "2006-01-02T15:04:05"
 	at, err := time.ParseInLocation(layout[:min(len(text), len(layout))], text, a.zone)
 	if err != nil {
@@ -93,35 +93,36 @@ func (a arguments) parse(text string) time.Time {
 	return at
 }
 
-func (a arguments) duration(key, otherwise string) time.Duration {
-	length, err := time.ParseDuration(a.text(key, otherwise))
+func (a commandArgs) durationArg(key, defaultValue string) time.Duration {
+	duration, err := time.ParseDuration(a.stringArg(key, defaultValue))
 	if err != nil {
 		a.d.Fatalf(a.t, "%v", err)
 	}
-	return length
+	return duration
 }
 
-func (a arguments) cron(zone string) *Cron {
+func (a commandArgs) parseCron(zone string) *Cron {
 	return mustParse(a.t, strings.TrimSpace(a.d.Input), zone)
 }
 
-func (a arguments) set(spec *Spec, takes *time.Duration) {
-	spec.Suspended = a.text("suspended", fmt.Sprint(spec.Suspended)) == "true"
-	spec.StartingDeadline = a.duration("deadline", spec.StartingDeadline.String())
-	*takes = a.duration("takes", takes.String())
+func (a commandArgs) applyTo(spec *Spec, backupDuration *time.Duration) {
+	spec.Suspended = a.stringArg("suspended", fmt.Sprint(spec.Suspended)) == "true"
+	spec.StartingDeadline = a.durationArg("deadline", spec.StartingDeadline.String())
+	*backupDuration = a.durationArg("takes", backupDuration.String())
 }
 
-func newWorld(a arguments) *world {
-	c := a.cron(a.text("zone", ""))
+func newSimulation(a commandArgs) *simulation {
+	c := a.parseCron(a.stringArg("zone", ""))
 	a.zone = c.Zone()
-	w := &world{t: a.t, now: a.moment("created"), created: a.moment("created"), takes: 5 * time.Minute}
-	w.spec = Spec{Schedule: a.text("name", "demo"), UID: a.text("uid", "3f0c"), Slots: c, Immediate: a.d.HasArg("immediate"), Jitter: a.duration("jitter", "0s")}
-	a.set(&w.spec, &w.takes)
-	return w
+	sim := &simulation{t: a.t, now: a.timeArg("created"), created: a.timeArg("created"), backupDuration: 5 * time.Minute}
+	sim.spec = Spec{Schedule: a.stringArg("name", "demo"), UID: a.stringArg("uid", "3f0c"), Slots: c,
+		Immediate: a.d.HasArg("immediate"), Jitter: a.durationArg("jitter", "0s")}
+	a.applyTo(&sim.spec, &sim.backupDuration)
+	return sim
 }
 
-func tellSlots(a arguments) string {
-	c, err := Parse(a.d.Input, a.text("zone", ""))
+func runSlotsCommand(a commandArgs) string {
+	c, err := Parse(a.d.Input, a.stringArg("zone", ""))
 	if err != nil {
 		return "spec." + err.Error() + "\n"
 	}
@@ -129,7 +130,7 @@ func tellSlots(a arguments) string {
 	var out strings.Builder
 	n := 3
 	a.d.MaybeScanArgs(a.t, "n", &n)
-	slot := a.moment("after")
+	slot := a.timeArg("after")
 	for range n {
 		slot = c.Next(slot)
 		fmt.Fprintln(&out, slot.In(a.zone).Format("Mon 2006-01-02 15:04 MST"))
@@ -137,19 +138,19 @@ func tellSlots(a arguments) string {
 	return out.String()
 }
 
-func tellNames(a arguments) string {
-	schedule, slot := a.text("schedule", "demo"), a.moment("slot")
+func runNameCommand(a commandArgs) string {
+	schedule, slot := a.stringArg("schedule", "demo"), a.timeArg("slot")
 	return fmt.Sprintf("%s\n%s\n", Name(schedule, slot), DrillName(schedule, slot))
 }
 
-func tellDrill(a arguments) string {
-	created, now := a.moment("created"), a.moment("now")
+func runDrillCommand(a commandArgs) string {
+	created, now := a.timeArg("created"), a.timeArg("now")
 	drill := Spec{Schedule: "demo", UID: "3f0c"}
 	var err error
-	if every := a.duration("every", "0s"); every > 0 {
-		drill.Slots, err = NewInterval(every, created)
+	if period := a.durationArg("every", "0s"); period > 0 {
+		drill.Slots, err = NewInterval(period, created)
 	} else {
-		drill.Slots, err = Parse(strings.ReplaceAll(a.text("cron", ""), "_", " "), "")
+		drill.Slots, err = Parse(strings.ReplaceAll(a.stringArg("cron", ""), "_", " "), "")
 	}
 	if err != nil {
 		return "spec.drill." + err.Error() + "\n"
@@ -161,14 +162,14 @@ func tellDrill(a arguments) string {
 		switch {
 		case len(words) < 2:
 		case words[0] == "made":
-			state.Made = append(state.Made, a.parse(words[1]))
+			state.StartedSlots = append(state.StartedSlots, a.parseTime(words[1]))
 		case words[0] == "running":
 			state.Running = append(state.Running, words[1])
 		default:
-			backups = append(backups, Backup{words[0], a.parse(words[1]), len(words) > 2})
+			backups = append(backups, Backup{words[0], a.parseTime(words[1]), len(words) > 2})
 		}
 	}
 	d := NextDrill(drill, state, backups, now)
-	w := world{now: now, spec: drill}
-	return w.tell(d)
+	sim := simulation{now: now, spec: drill}
+	return sim.formatIfChanged(d)
 }

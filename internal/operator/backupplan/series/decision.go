@@ -2,63 +2,63 @@ package series
 
 import "time"
 
-// Action is what is to be done.
+// Action is the change that the controller makes for an EtcdBackupSchedule.
 type Action string
 
-// The actions; at most one is taken at a time.
+// A Decision has at most one of these actions.
 const (
-	// None: nothing.
+	// None changes nothing.
 	None Action = ""
 	// Make creates the EtcdBackup of a slot.
 	Make Action = "Make"
 	// Delete deletes an EtcdBackup that no rule keeps.
 	Delete Action = "Delete"
-	// CheckStore has the store looked through.
+	// CheckStore creates the Job that checks the store.
 	CheckStore Action = "CheckStore"
-	// Mark says on an EtcdBackup that it is missing in the store, or is there again.
+	// Mark records on an EtcdBackup that its data is missing from the store, or is present again.
 	Mark Action = "Mark"
-	// Record remembers what the look has found; it is the status alone.
+	// Record writes the result of the store check to the status, and changes nothing else.
 	Record Action = "Record"
 )
 
-// Reason says in one word whether backups are made, or why not. Those of
-// schedule.Decision are used besides these.
+// Reason is the reason in a condition or Event of an EtcdBackupSchedule. A Decision may also carry the reason of a
+// schedule.Decision.
 type Reason string
 
-// The reasons why no backup is made.
+// Reasons why no backup is created.
 const (
 	// ReasonBadSchedule: the schedule or its time zone is invalid.
 	// Next: Correct the field that the message names.
 	ReasonBadSchedule Reason = "BadSchedule"
-	// ReasonSuspended: spec.suspend is true: no backup is made or deleted.
+	// ReasonSuspended: spec.suspend is true, so no backup is created or deleted.
 	// Next: Set spec.suspend to false to continue.
 	ReasonSuspended Reason = "Suspended"
-	// ReasonClusterNotFound: there is no EtcdCluster with this name. No backup is made or deleted.
+	// ReasonClusterNotFound: there is no EtcdCluster with this name. No backup is created or deleted.
 	// Next: Create the cluster, or delete the schedule. Its backups stay.
 	ReasonClusterNotFound Reason = "ClusterNotFound"
 	// ReasonClusterNotReady: the cluster is not formed yet, or is hibernated.
 	// Next: Wait, or wake the cluster.
 	ReasonClusterNotReady Reason = "ClusterNotReady"
-	// ReasonBackupRefused: Kubernetes refuses the EtcdBackup that is due, for example because of a ResourceQuota.
-	// Next: Fix what the message names. For a quota: raise it, or let spec.retention keep fewer backups.
+	// ReasonBackupRefused: Kubernetes rejects the EtcdBackup that is due, for example because of a ResourceQuota.
+	// Next: Fix the cause that the message names. For a quota: raise it, or let spec.retention keep fewer backups.
 	ReasonBackupRefused Reason = "BackupRefused"
 )
 
 const (
-	// ReasonRetention: (Event only) A backup is deleted that spec.retention does not keep.
+	// ReasonRetention: (Event only) A backup is deleted because spec.retention does not keep it.
 	ReasonRetention Reason = "Retention"
-	// ReasonTemplateChanged: (Event only) A backup that could not begin is deleted, because spec.template has changed.
+	// ReasonTemplateChanged: (Event only) A backup that could not start is deleted, because spec.template has changed.
 	ReasonTemplateChanged Reason = "TemplateChanged"
 )
 
-// What goes with the steps of a look through the store.
+// Reasons for the steps of a store check.
 const (
 	// ReasonCheckingStore: (Event only) A Job checks the store.
 	ReasonCheckingStore Reason = "CheckingStore"
-	// ReasonStoreChecked: the store was checked: all backups are there. Data of failed attempts was removed.
+	// ReasonStoreChecked: the store was checked, and all backups are present. Data of failed attempts was removed.
 	ReasonStoreChecked Reason = "StoreChecked"
 	// ReasonStoreCheckFailed: the store could not be checked. It is checked again in a week.
-	// Next: Fix what the message names: docs/backup.md#when-it-does-not-work.
+	// Next: Fix the cause that the message names: docs/backup.md#when-it-does-not-work.
 	ReasonStoreCheckFailed Reason = "StoreCheckFailed"
 	// ReasonMissingInStore: the data of a backup is missing in the store. It no longer counts as a backup.
 	// Next: Bring the data back, or delete the EtcdBackup.
@@ -67,25 +67,25 @@ const (
 	ReasonInStore Reason = "InStore"
 )
 
-// Decision is what is to be done, and what is to be shown.
+// Decision is the next action for an EtcdBackupSchedule and the status to report.
 type Decision struct {
 	Action Action
-	// Backup is the one to make, to delete or to mark, Slot what it is made for; Why
-	// says it to a person, and because of what in one word. Only with an Action.
-	Backup  string
-	Slot    time.Time
-	Why     string
-	Because Reason
+	// Backup names the EtcdBackup to create, delete or mark, and Slot is the scheduled time of a new one.
+	// ActionMessage and ActionReason explain the action to the user. These fields are set only with an Action.
+	Backup string
+	Slot   time.Time
+	Why/*=>ActionMessage*/ string
+	Because/*=>ActionReason*/ Reason
 
-	// Scheduled: backups are made at their times. Reason and Message say more, and
-	// change only when something happens, never because time passes.
+	// Scheduled is true if backups are created on schedule. Reason and Message give the details. They change only when
+	// the state does, never because time passes.
 	Scheduled bool
 	Reason    Reason
 	Message   string
-	// Warn: a person should look.
+	// Warn is true if the state needs the user's attention.
 	Warn bool
-	// Next is when the next backup begins; zero when none will.
-	Next time.Time
-	// After is when to look again, at the latest; zero: on a change.
-	After time.Duration
+	// NextRun is the start time of the next backup, or zero if none is scheduled.
+	Next/*=>NextRun*/ time.Time
+	// RequeueAfter is the longest time until the next reconcile. Zero means that only a change triggers one.
+	After/*=>RequeueAfter*/ time.Duration
 }

@@ -1,9 +1,7 @@
-// Package series decides what is to be done about one EtcdBackupSchedule: make
-// a backup, delete one, or nothing, with a reason. It also says how healthy
-// backups are, those of one schedule or of one cluster. It is pure: no client, no
-// clock, no Kubernetes types. testdata tells its stories.
+// Package series decides the next step for one EtcdBackupSchedule: create a backup, delete one, check the store, or
+// wait. It also evaluates the backup health of a schedule or a cluster. It is pure: it uses no client, no clock and no
+// Kubernetes types. Its stories are in testdata.
 //
-// When a backup is due internal/operator/backupplan/schedule knows, and what is kept
-// internal/operator/backupplan/retention: this package joins the two. It may import them and
-// the standard library.
+// It combines package schedule, which decides when a backup is due, with package retention, which decides which
+// backups are kept. It may import only those two and the standard library.
 package series

@@ -12,126 +12,127 @@ import (
 )
 
 const (
-	// tolerated is how many runs in a row may bring no verified backup.
-	tolerated = 1
-	// allowance is how long the run after those may take.
-	allowance = time.Hour
-	// unattended is how old the last verified backup may be where no schedule makes
-	// another.
-	unattended = 7 * 24 * time.Hour
+	// toleratedMissedRuns is the number of consecutive runs that may produce no verified backup.
+	toleratedMissedRuns = 1
+	// runGracePeriod is how long the following run may take before backups are overdue.
+	runGracePeriod = time.Hour
+	// maxAgeWithoutSchedule is how old the last verified backup may be if no schedule is active.
+	maxAgeWithoutSchedule = 7 * 24 * time.Hour
 )
 
-// HealthState says how backups are.
+// HealthState summarizes the health of a set of backups.
 type HealthState string
 
-// The states.
+// Values of HealthState.
 const (
-	// HealthUnknown: nothing is verified, and nothing was to be yet.
+	// HealthUnknown means that no backup is verified, and none is overdue yet.
 	HealthUnknown HealthState = ""
-	// HealthRecent: the last backup is verified and recent.
+	// HealthRecent means that the last backup is verified and recent.
 	HealthRecent HealthState = "Recent"
-	// HealthFailed: the last backup failed.
+	// HealthFailed means that the last backup failed.
 	HealthFailed HealthState = "Failed"
-	// HealthMissing: the last backup was verified, and is not in the store any more.
+	// HealthMissing means that the last backup was verified, but is no longer in the store.
 	HealthMissing HealthState = "Missing"
-	// HealthOverdue: there should be a younger one.
+	// HealthOverdue means that a newer verified backup should exist by now.
 	HealthOverdue HealthState = "Overdue"
-	// HealthDrillFailed: there is a verified one, and the last drill failed.
+	// HealthDrillFailed means that a verified backup exists, but the last drill failed.
 	HealthDrillFailed HealthState = "DrillFailed"
 )
 
-// Health is how the backups of a cluster, or of a schedule, are. Its message has
-// no age and changes only when something happens.
+// Health is the backup health of a cluster or a schedule. Its message contains no ages, so it changes only when the
+// state does.
 type Health struct {
 	State   HealthState
 	Message string
-	// Proven is when the data of the newest verified backup was read; zero when none
-	// is.
-	Proven time.Time
-	// Last is the name of that backup.
-	Last string
-	// Until is when it is overdue if nothing happens; zero: never.
-	Until time.Time
+	// LastVerifiedTime is when the data of the newest verified backup was read, or zero if there is none.
+	Proven/*=>LastVerifiedTime*/ time.Time
+	// LastVerifiedName is the name of that backup.
+	Last/*=>LastVerifiedName*/ string
+	// OverdueAt is when the state becomes HealthOverdue unless it changes earlier. Zero means never.
+	Until/*=>OverdueAt*/ time.Time
 }
 
-// Source is one schedule as far as health goes.
+// Source holds the properties of one schedule that affect backup health.
 type Source struct {
 	Name string
-	// Idle is why it makes no backup, such as "is suspended"; empty when it does.
-	Idle   string
+	// IdleCause is a clause that explains why the schedule creates no backups, such as "is suspended". It is empty for
+	// an active schedule.
+	Idle/*=>IdleCause*/ string
 	Slots  schedule.Slots
 	Offset time.Duration
-	// Since is when its present terms began to hold.
-	Since time.Time
-	// Next is when it makes the next one; zero when that is not known.
-	Next time.Time
-	// Drill is what is wrong with its last drill, as sentences; empty when nothing is,
-	// or none was made.
-	Drill string
+	// EffectiveSince is when the current settings of the schedule took effect.
+	Since/*=>EffectiveSince*/ time.Time
+	// NextRun is the start time of the next backup, or zero if it is unknown.
+	Next/*=>NextRun*/ time.Time
+	// DrillFailure explains in full sentences why the last drill failed. It is empty if it did not fail, or if no
+	// drill has run.
+	Drill/*=>DrillFailure*/ string
 }
 
-// overdue is when there should have been a verified backup after another one, and what to say then. Terms
-// that are new, as of a schedule that was resumed, make no old backup young.
-func (s Source) overdue(verified time.Time) (at time.Time, late string) {
-	late = fmt.Sprintf("EtcdBackupSchedule %q has missed %d runs. See its conditions, and those of its newest EtcdBackup.", s.Name, tolerated+1)
-	if !s.Since.After(verified) {
-		return s.after(verified), late
+// overdueAt returns the deadline for the schedule's next verified backup, and the message to report after it. Changing
+// or resuming the schedule does not make an old backup count as recent.
+func (s Source) overdueAt(lastVerified time.Time) (deadline time.Time, message string) {
+	message = fmt.Sprintf("EtcdBackupSchedule %q has missed %d runs. See its conditions, and those of its newest EtcdBackup.", s.Name, toleratedMissedRuns+1)
+	if !s.Since.After(lastVerified) {
+		return s.deadlineAfter(lastVerified), message
 	}
-	at = s.after(s.Since)
-	if verified.IsZero() {
-		return at, late
+	deadline = s.deadlineAfter(s.Since)
+	if lastVerified.IsZero() {
+		return deadline, message
 	}
-	if oldest := latest(s.after(verified), verified.Add(unattended)); oldest.Before(at) {
-		return oldest, fmt.Sprintf("EtcdBackupSchedule %q makes the next one at its next run.", s.Name)
+	if ageLimit := maxTime(s.deadlineAfter(lastVerified), lastVerified.Add(maxAgeWithoutSchedule)); ageLimit.Before(deadline) {
+		return ageLimit, fmt.Sprintf("EtcdBackupSchedule %q makes the next one at its next run.", s.Name)
 	}
-	return at, late
+	return deadline, message
 }
 
-// after is when the last of the runs that may fail should have ended.
-func (s Source) after(t time.Time) time.Time {
-	for range tolerated + 1 {
+// deadlineAfter returns the time by which one of the runs after t must have produced a verified backup.
+func (s Source) deadlineAfter(t time.Time) time.Time {
+	for range toleratedMissedRuns + 1 {
 		t = s.Slots.Next(t)
 	}
-	return t.Add(s.Offset + allowance)
+	return t.Add(s.Offset + runGracePeriod)
 }
 
-func latest(a, b time.Time) time.Time {
+func maxTime(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}
 	return b
 }
 
-// HealthOf judges the backups of one cluster, or of one schedule. Where the cluster
-// is resting nothing is ever overdue: its data does not change.
-func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Health {
-	backups = staying(backups)
-	verified, anyProven := newest(backups, Backup.IsVerified)
-	maker := makers(backups, sources)
-	last := lastEnded(backups, sources, maker)
+// HealthOf evaluates the backups of one cluster or one schedule. Backups of an unformed or hibernated cluster are
+// never overdue, because its data does not change.
+func HealthOf(backups []Backup, sources []Source, cluster Cluster, now time.Time) Health {
+	backups = excludeDeleting(backups)
+	verified, hasVerified := findNewest(backups, Backup.IsVerified)
+	scheduleOf := mapBackupsToSchedules(backups, sources)
+	last := findLastFinished(backups, sources, scheduleOf)
 	h := Health{}
-	if anyProven {
+	if hasVerified {
 		h.Proven, h.Last = verified.Created, verified.Name
 	}
-	late := ""
-	if !of.rests() {
-		h.Until, late = due(sources, backups, maker)
+	overdueMessage := ""
+	if !cluster.isInactive() {
+		h.Until, overdueMessage = earliestDeadline(sources, backups, scheduleOf)
 	}
 	switch {
 	case last.State == retention.Failed:
 		h.State, h.Until = HealthFailed, time.Time{}
-		h.Message = fmt.Sprintf("EtcdBackup %q has failed: %s %s", last.Name, cmp.Or(last.Failure, "See its conditions."), lastProven(verified))
+		h.Message = fmt.Sprintf("EtcdBackup %q has failed: %s %s", last.Name, cmp.Or(last.Failure, "See its conditions."), describeLastVerified(verified))
 	case last.State == retention.Missing:
 		h.State, h.Until = HealthMissing, time.Time{}
-		h.Message = fmt.Sprintf("The data of EtcdBackup %q is missing in the store. See its condition Available, and make another one. %s", last.Name, lastProven(verified))
+		h.Message = fmt.Sprintf("The data of EtcdBackup %q is missing in the store. See its condition Available, and make another one. %s",
+			last.Name, describeLastVerified(verified))
 	case !h.Until.IsZero() && !now.Before(h.Until):
 		h.State, h.Until = HealthOverdue, time.Time{}
-		h.Message = fmt.Sprintf("%s %s", lastProven(verified), late)
-	case !anyProven:
-		h.Message = unknown(backups, sources, of)
+		h.Message = fmt.Sprintf("%s %s", describeLastVerified(verified), overdueMessage)
+	case !hasVerified:
+		h.Message = describeUnknownHealth(backups, sources, cluster)
 	default:
 		h.State = HealthRecent
-		h.Message = lastProven(verified) + waiting(backups) + idle(sources, " No schedule makes new ones: apply an EtcdBackupSchedule.")
+		h.Message = describeLastVerified(verified) + describeWaitingBackup(backups) +
+			describeIdleSchedules(sources, " No schedule makes new ones: apply an EtcdBackupSchedule.")
 		if i := slices.IndexFunc(sources, func(s Source) bool { return s.Drill != "" }); i >= 0 {
 			h.State = HealthDrillFailed
 			h.Message = fmt.Sprintf("The last drill of EtcdBackupSchedule %q failed. %s %s", sources[i].Name, sources[i].Drill, h.Message)
@@ -140,125 +141,127 @@ func HealthOf(backups []Backup, sources []Source, of Cluster, now time.Time) Hea
 	return h
 }
 
-// lastEnded is the newest backup that has ended, unless the last one of a schedule is bad. That stands until
-// this schedule, or a person, makes a good one: another schedule may write to another store.
-func lastEnded(backups []Backup, sources []Source, maker map[string]string) Backup {
-	ended := func(b Backup) bool {
+// findLastFinished returns the newest finished backup, unless the last backup of an active schedule failed or is
+// missing. That one is returned until the same schedule or a user creates a verified backup, because another schedule
+// may write to a different store.
+func findLastFinished(backups []Backup, sources []Source, scheduleOf map[string]string) Backup {
+	isFinished := func(b Backup) bool {
 		return b.State == retention.Failed || b.State == retention.Missing || b.IsVerified()
 	}
-	last, _ := newest(backups, ended)
+	last, _ := findNewest(backups, isFinished)
 	for _, s := range sources {
-		own, ok := newest(backups, func(b Backup) bool {
-			return ended(b) && maker[b.Name] == s.Name || b.IsVerified() && maker[b.Name] == ""
+		lastOfSchedule, ok := findNewest(backups, func(b Backup) bool {
+			return isFinished(b) && scheduleOf[b.Name] == s.Name || b.IsVerified() && scheduleOf[b.Name] == ""
 		})
-		if ok && s.Idle == "" && !own.IsVerified() && last.IsVerified() {
-			return own
+		if ok && s.Idle == "" && !lastOfSchedule.IsVerified() && last.IsVerified() {
+			return lastOfSchedule
 		}
 	}
 	return last
 }
 
-// due is when there should be another backup, and what to say of that then. What one schedule makes is not
-// what another one is to make, perhaps in another store.
-func due(sources []Source, backups []Backup, maker map[string]string) (at time.Time, late string) {
-	active, since := false, time.Time{}
+// earliestDeadline returns the time at which backups become overdue, and the message to report then. Each schedule has
+// its own deadline, because schedules may write to different stores.
+func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]string) (earliest time.Time, overdueMessage string) {
+	anyActive, lastChange := false, time.Time{}
 	for _, s := range sources {
-		since = latest(since, s.Since)
+		lastChange = maxTime(lastChange, s.Since)
 		if s.Idle != "" {
 			continue
 		}
-		active = true
-		own, _ := newest(backups, func(b Backup) bool { return b.IsVerified() && cmp.Or(maker[b.Name], s.Name) == s.Name })
-		if until, why := s.overdue(own.Created); at.IsZero() || until.Before(at) {
-			at, late = until, why
+		anyActive = true
+		lastOfSchedule, _ := findNewest(backups, func(b Backup) bool { return b.IsVerified() && cmp.Or(scheduleOf[b.Name], s.Name) == s.Name })
+		if deadline, message := s.overdueAt(lastOfSchedule.Created); earliest.IsZero() || deadline.Before(earliest) {
+			earliest, overdueMessage = deadline, message
 		}
 	}
-	if last, _ := newest(backups, Backup.IsVerified); !active {
-		since = latest(since, last.Created)
-		late = "No EtcdBackupSchedule makes new ones: apply or resume one."
+	if last, _ := findNewest(backups, Backup.IsVerified); !anyActive {
+		lastChange = maxTime(lastChange, last.Created)
+		overdueMessage = "No EtcdBackupSchedule makes new ones: apply or resume one."
 	}
-	if !active && !since.IsZero() {
-		return since.Add(unattended), late
+	if !anyActive && !lastChange.IsZero() {
+		return lastChange.Add(maxAgeWithoutSchedule), overdueMessage
 	}
-	return at, late
+	return earliest, overdueMessage
 }
 
-// makers has for each backup that a schedule has made the name of that schedule.
-func makers(backups []Backup, sources []Source) map[string]string {
-	maker := map[string]string{}
+// mapBackupsToSchedules maps the name of each scheduled backup to the name of its schedule.
+func mapBackupsToSchedules(backups []Backup, sources []Source) map[string]string {
+	scheduleOf := map[string]string{}
 	for _, s := range sources {
 		prefix := schedule.Before(s.Name)
 		for _, b := range backups {
 			if !strings.HasPrefix(b.Name, prefix) {
 				continue
 			}
-			if _, made := schedule.SlotOf(s.Name, b.Name); made {
-				maker[b.Name] = s.Name
+			if _, ok := schedule.SlotOf(s.Name, b.Name); ok {
+				scheduleOf[b.Name] = s.Name
 			}
 		}
 	}
-	return maker
+	return scheduleOf
 }
 
-// unknown says what is to come.
-func unknown(backups []Backup, sources []Source, of Cluster) string {
-	none, unverified := "This cluster has no backups.", "There is no verified backup yet."
-	if of.Restored {
-		unverified = "There is no verified backup since the restore."
-		none = unverified
+// describeUnknownHealth returns the message for HealthUnknown, which explains when to expect the first verified backup.
+func describeUnknownHealth(backups []Backup, sources []Source, cluster Cluster) string {
+	noBackupsMessage, unverifiedMessage := "This cluster has no backups.", "There is no verified backup yet."
+	if cluster.Restored {
+		unverifiedMessage = "There is no verified backup since the restore."
+		noBackupsMessage = unverifiedMessage
 	}
-	if why := waiting(backups); why != "" {
-		return unverified + why
+	if detail := describeWaitingBackup(backups); detail != "" {
+		return unverifiedMessage + detail
 	}
-	if running, ok := newest(backups, func(b Backup) bool { return b.State == retention.Running }); ok {
-		return fmt.Sprintf("%s EtcdBackup %q is running.", unverified, running.Name)
+	if running, ok := findNewest(backups, func(b Backup) bool { return b.State == retention.Running }); ok {
+		return fmt.Sprintf("%s EtcdBackup %q is running.", unverifiedMessage, running.Name)
 	}
 	for _, s := range sources {
 		if s.Idle == "" && !s.Next.IsZero() {
-			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one at %s.", unverified, s.Name, moment(s.Next))
+			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one at %s.", unverifiedMessage, s.Name, formatTime(s.Next))
 		}
 		if s.Idle == "" {
-			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one.", unverified, s.Name)
+			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one.", unverifiedMessage, s.Name)
 		}
 	}
-	return none + idle(sources, " Apply an EtcdBackupSchedule.")
+	return noBackupsMessage + describeIdleSchedules(sources, " Apply an EtcdBackupSchedule.")
 }
 
-// waiting says which backup cannot begin; empty where there is none.
-func waiting(backups []Backup) string {
-	b, ok := newest(backups, func(b Backup) bool { return b.Waiting != "" })
+// describeWaitingBackup returns a sentence about the newest backup that cannot start, or "" if there is none.
+func describeWaitingBackup(backups []Backup) string {
+	b, ok := findNewest(backups, func(b Backup) bool { return b.Waiting != "" })
 	if !ok {
 		return ""
 	}
 	return fmt.Sprintf(" EtcdBackup %q cannot begin (%s): see its condition Complete.", b.Name, b.Waiting)
 }
 
-// idle says that no schedule makes another, and why those that there are do not.
-func idle(sources []Source, none string) string {
-	why := ""
+// describeIdleSchedules explains why no schedule creates backups. It returns "" if any schedule is active, and
+// noScheduleMessage if there is no schedule.
+func describeIdleSchedules(sources []Source, noScheduleMessage string) string {
+	message := ""
 	for _, s := range sources {
 		if s.Idle == "" {
 			return ""
 		}
-		why += fmt.Sprintf(" EtcdBackupSchedule %q %s.", s.Name, s.Idle)
+		message += fmt.Sprintf(" EtcdBackupSchedule %q %s.", s.Name, s.Idle)
 	}
-	return cmp.Or(why, none)
+	return cmp.Or(message, noScheduleMessage)
 }
 
-func lastProven(b Backup) string {
+func describeLastVerified(b Backup) string {
 	if b.Name == "" {
 		return "No backup is verified yet."
 	}
-	return fmt.Sprintf("The last verified backup is EtcdBackup %q of %s.", b.Name, moment(b.Created))
+	return fmt.Sprintf("The last verified backup is EtcdBackup %q of %s.", b.Name, formatTime(b.Created))
 }
 
-// newest is the youngest for which is holds; of one moment, the last by name.
-func newest(backups []Backup, is func(Backup) bool) (found Backup, ok bool) {
-	those := slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !is(b) })
-	if len(those) == 0 {
+// findNewest returns the newest matching backup. Ties are broken by name.
+func findNewest(backups []Backup, matches func(Backup) bool) (found Backup, ok bool) {
+	candidates := slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !matches(b) })
+	if len(candidates) == 0 {
 		return Backup{}, false
 	}
-	return slices.MaxFunc(those, func(a, b Backup) int {
+	return slices.MaxFunc(candidates, func(a, b Backup) int {
 		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.Name, b.Name))
 	}), true
 }

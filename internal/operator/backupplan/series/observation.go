@@ -8,69 +8,68 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
-// Observation is what is known of a schedule at one moment.
+// Observation is the observed state of an EtcdBackupSchedule, its backups and its cluster.
 type Observation struct {
-	// Deleting: a person has deleted it.
+	// Deleting is true if the schedule is being deleted.
 	Deleting bool
-	// Schedule is what is asked for. It has no Slots where Malformed says why the
-	// spec cannot be used, beginning with the field below spec.
-	Schedule  schedule.Spec
-	Malformed string
-	Policy    retention.Policy
-	Cluster   Cluster
-	// Created is when the schedule was, Since when its terms began to hold.
-	Created, Since time.Time
-	// Made has the slots that a backup was begun for.
-	Made []time.Time
-	// Last is the backup that the status names as the newest.
-	Last string
-	// Backups are those of the schedule.
+	// Schedule is the desired schedule. If the spec is invalid, Schedule has no Slots, and SpecError describes the
+	// error, starting with the field's path below spec.
+	Schedule schedule.Spec
+	Malformed/*=>SpecError*/ string
+	Policy  retention.Policy
+	Cluster Cluster
+	// Created is the creation time of the schedule. EffectiveSince is when its current settings took effect.
+	Created, Since/*=>EffectiveSince*/ time.Time
+	// StartedSlots lists the slots for which a backup was started.
+	Made/*=>StartedSlots*/ []time.Time
+	// LastBackup is the backup that the status names as the newest.
+	Last/*=>LastBackup*/ string
+	// Backups lists the backups that belong to the schedule.
 	Backups []Backup
-	Look    Look
-	// Wanted names those that are about to be restored, also by a drill; they stay as long.
-	Wanted []string
-	// Refused is why Kubernetes has just refused the EtcdBackup that is due; empty where it has not.
-	Refused string
+	Look/*=>StoreCheck*/ StoreCheck
+	// BackupsInUse names the backups that a restore or a drill needs. Retention does not delete them.
+	Wanted/*=>BackupsInUse*/ []string
+	// CreateError is the message with which the API server just rejected the due EtcdBackup, or empty.
+	Refused/*=>CreateError*/ string
 }
 
-// Cluster is what is known of the cluster to back up.
+// Cluster is the observed state of the cluster to back up.
 type Cluster struct {
 	Name string
-	// Found: there is such an EtcdCluster, and it is not being deleted.
+	// Found is true if the EtcdCluster exists and is not being deleted.
 	Found bool
-	// Formed: it was bootstrapped.
+	// Formed is true if the cluster has been bootstrapped.
 	Formed     bool
 	Hibernated bool
-	// Restored: its data was replaced, or is being replaced, and no backup from before is of it.
+	// Restored is true if a restore has replaced or is replacing the data, so that earlier backups do not cover it.
 	Restored bool
 }
 
-// rests says whether its data does not change.
-func (c Cluster) rests() bool { return !c.Formed || c.Hibernated }
+// isInactive reports whether the cluster is in a state in which its data cannot change.
+func (c Cluster) isInactive() bool { return !c.Formed || c.Hibernated }
 
-// Backup is one EtcdBackup. Created is when its data was read, or the object was
-// created where nothing was read yet.
+// Backup is one EtcdBackup. Created is when its data was read, or the creation time of the object if no data was read yet.
 type Backup struct {
 	retention.Backup
-	// Leaving is since when the data or the object is being deleted; zero when neither is.
-	Leaving time.Time
-	// Retained: retention deletes the object alone, and the data stays in the store.
-	Retained bool
-	// Outdated: it cannot begin as it is, and the schedule's template has changed since.
+	// DeletingSince is when the deletion of the data or the object started, or zero.
+	Leaving/*=>DeletingSince*/ time.Time
+	// RetainData is true if retention deletes only the object and leaves the data in the store.
+	Retained/*=>RetainData*/ bool
+	// Outdated is true if the backup cannot start and the schedule's template has changed since its creation.
 	Outdated bool
-	// Waiting is the reason why it cannot begin; empty where it runs or has ended.
-	Waiting string
-	// Failure is why it failed, as sentences.
+	// WaitReason is the reason why the backup cannot start. It is empty if the backup is running or finished.
+	Waiting/*=>WaitReason*/ string
+	// Failure explains in full sentences why the backup failed.
 	Failure string
 }
 
-// staying are the backups that nobody has deleted.
-func staying(backups []Backup) []Backup {
+// excludeDeleting returns the backups that are not being deleted.
+func excludeDeleting(backups []Backup) []Backup {
 	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !b.Leaving.IsZero() })
 }
 
-// With is the observation after a backup was made by a decision.
-func (o Observation) With(d Decision, now time.Time) Observation {
+// AfterAction returns the observation as it will be after a Make or Record action. Other actions leave it unchanged.
+func (o Observation) With /*=>AfterAction*/ (d Decision, now time.Time) Observation {
 	if d.Action == Record {
 		o.Look.Recorded = o.Look.Began
 	}
@@ -82,15 +81,15 @@ func (o Observation) With(d Decision, now time.Time) Observation {
 	return o
 }
 
-// Outdated reports whether the backup of that name is.
-func (o Observation) Outdated(name string) bool {
+// IsOutdated reports whether the named backup is outdated.
+func (o Observation) Outdated /*=>IsOutdated*/ (name string) bool {
 	return slices.ContainsFunc(o.Backups, func(b Backup) bool { return b.Name == name && b.Outdated })
 }
 
-// Running names the backups that have begun and not ended.
-func (o Observation) Running() []string {
+// RunningBackups returns the names of the backups that are in progress.
+func (o Observation) Running /*=>RunningBackups*/ () []string {
 	var names []string
-	for _, b := range staying(o.Backups) {
+	for _, b := range excludeDeleting(o.Backups) {
 		if b.State != retention.Complete && b.State != retention.Failed && b.State != retention.Missing {
 			names = append(names, b.Name)
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-	_ "time/tzdata" // stories name time zones, wherever they are told
+	_ "time/tzdata" // The stories must not depend on the time zone database of the host.
 
 	"github.com/cockroachdb/datadriven"
 
@@ -13,55 +13,55 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
-// TestStories tells testdata/*.txt; `go test ./internal/operator/backupplan/series -rewrite`
-// writes the answers anew. `next` says what is decided about the schedule nightly of
-// the cluster demo, created 2026-11-20T00:00 and due at 03:00 each day, at the moment
-// now; each line below says how it differs:
+// TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
+// expected output. `next` prints the decision for the schedule nightly of
+// the cluster demo, created 2026-11-20T00:00 and due at 03:00 each day, at the time
+// `now`. Each input line changes this default:
 //
 //	slots 0 * * * *              zone Europe/Berlin      created 2026-11-28T10:00
 //	malformed timeZone "Mars"..  suspended  immediate  deadline 1h  deleting
 //	no-cluster  unformed  hibernated  restored
 //	keep last=2 daily=7 failed=1 within=72h
-//	since 2026-11-28T10:00       the terms changed
-//	made 2026-11-28T03:00        the status remembers a slot
+//	since 2026-11-28T10:00       the settings changed
+//	made 2026-11-28T03:00        the status records a slot
 //	last NAME                    the status names that backup
 //	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated] [waiting=REASON]
-//	looked 2026-11-20T00:00      the status remembers when the store was looked through
+//	looked 2026-11-20T00:00      the status records a store check at that time
 //	look 2026-11-28T10:00 [running] [cleaned=2] [missing=NAME] [present=NAME]
 //	look-failed 2026-11-28T10:00 WHY
-//	busy NAME                    another backup of the cluster is being made
+//	busy NAME                    another backup of the cluster is in progress
 //	source NAME SLOTS            another schedule, for health
-//	idle NAME WHY                one that makes none
-//	drill NAME WORDS             what is wrong with the last drill of that one
-//	drilled NAME                 a drill restores that backup
+//	idle NAME WHY                a schedule that creates no backups
+//	drill NAME WORDS             a schedule whose last drill failed with that message
+//	wanted NAME                  a restore or a drill needs that backup
 //
-// `health` says how the backups are, of that schedule or of the sources given.
+// `health` prints the backup health of that schedule, or of the given sources.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			var at string
-			d.ScanArgs(t, "now", &at)
-			now := clock(t, at)
+			var nowArg string
+			d.ScanArgs(t, "now", &nowArg)
+			now := mustParseTime(t, nowArg)
 			s := &story{t: t, Observation: Observation{
-				Cluster: Cluster{Name: "demo", Found: true, Formed: true}, Created: clock(t, "2026-11-20T00:00"),
+				Cluster: Cluster{Name: "demo", Found: true, Formed: true}, Created: mustParseTime(t, "2026-11-20T00:00"),
 				Schedule: schedule.Spec{Schedule: "nightly", UID: "uid"},
 			}, slots: "0 3 * * *"}
 			if !strings.HasSuffix(path, "store_check.txt") {
-				s.Look.Recorded = now // the other stories are about other things
+				s.Look.Recorded = now // No store check is due in the other stories.
 			}
 			for line := range strings.Lines(d.Input) {
 				key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
-				s.tell(key, value)
+				s.applyInput(key, value)
 			}
 			if s.Malformed == "" {
-				s.Schedule.Slots = parse(t, s.slots, s.zone)
+				s.Schedule.Slots = mustParseCron(t, s.slots, s.zone)
 				s.Policy.Zone = s.Schedule.Slots.Zone()
 			}
 			switch d.Cmd {
 			case "next":
-				return showDecision(s.decide(now))
+				return formatDecision(s.decide(now))
 			case "health":
-				return showHealth(s.health(now))
+				return formatHealth(s.evaluateHealth(now))
 			}
 			d.Fatalf(t, "unknown command %q", d.Cmd)
 			return ""
@@ -76,18 +76,18 @@ type story struct {
 	sources     []Source
 }
 
-func (s *story) tell(key, value string) {
+func (s *story) applyInput(key, value string) {
 	switch key {
 	case "slots":
 		s.slots = value
 	case "zone":
 		s.zone = value
 	case "created":
-		s.Created = clock(s.t, value)
+		s.Created = mustParseTime(s.t, value)
 	case "since":
-		s.Since = clock(s.t, value)
+		s.Since = mustParseTime(s.t, value)
 	case "made":
-		s.Made = append(s.Made, clock(s.t, value))
+		s.Made = append(s.Made, mustParseTime(s.t, value))
 	case "last":
 		s.Last = value
 	case "malformed":
@@ -97,7 +97,7 @@ func (s *story) tell(key, value string) {
 	case "immediate":
 		s.Schedule.Immediate = true
 	case "deadline":
-		s.Schedule.StartingDeadline = length(s.t, value)
+		s.Schedule.StartingDeadline = mustParseDuration(s.t, value)
 	case "deleting":
 		s.Deleting = true
 	case "no-cluster":
@@ -109,35 +109,35 @@ func (s *story) tell(key, value string) {
 	case "restored":
 		s.Cluster.Restored = true
 	case "keep":
-		s.keep(strings.Fields(value))
+		s.setPolicy(strings.Fields(value))
 	case "backup":
-		s.backup(strings.Fields(value))
+		s.addBackup(strings.Fields(value))
 	case "looked":
-		s.Look.Recorded = clock(s.t, value)
+		s.Look.Recorded = mustParseTime(s.t, value)
 	case "look":
-		s.look(strings.Fields(value))
+		s.setStoreCheck(strings.Fields(value))
 	case "look-failed":
-		at, why, _ := strings.Cut(value, " ")
-		s.Look.Began, s.Look.Ended, s.Look.Failure = clock(s.t, at), true, why
+		startedAt, failure, _ := strings.Cut(value, " ")
+		s.Look.Began, s.Look.Ended, s.Look.Failure = mustParseTime(s.t, startedAt), true, failure
 	case "busy":
 		s.Look.Busy = append(s.Look.Busy, value)
 	case "source":
 		name, slots, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Slots: parse(s.t, slots, ""), Since: s.Created})
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, slots, ""), Since: s.Created})
 	case "wanted":
 		s.Wanted = append(s.Wanted, value)
 	case "drill":
-		name, words, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Slots: parse(s.t, s.slots, ""), Since: s.Created, Drill: words})
+		name, failure, _ := strings.Cut(value, " ")
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), Since: s.Created, Drill: failure})
 	case "idle":
-		name, why, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Idle: why})
+		name, cause, _ := strings.Cut(value, " ")
+		s.sources = append(s.sources, Source{Name: name, Idle: cause})
 	default:
 		s.t.Fatalf("unknown line %q", key)
 	}
 }
 
-func (s *story) keep(rules []string) {
+func (s *story) setPolicy(rules []string) {
 	for _, rule := range rules {
 		key, value, _ := strings.Cut(rule, "=")
 		n := 0
@@ -154,15 +154,15 @@ func (s *story) keep(rules []string) {
 		case "failed":
 			s.Policy.KeepFailed = n
 		case "within":
-			s.Policy.KeepWithin = length(s.t, value)
+			s.Policy.KeepWithin = mustParseDuration(s.t, value)
 		default:
 			s.t.Fatalf("unknown rule %q", rule)
 		}
 	}
 }
 
-func (s *story) look(words []string) {
-	s.Look.Began, s.Look.Ended = clock(s.t, words[0]), true
+func (s *story) setStoreCheck(words []string) {
+	s.Look.Began, s.Look.Ended = mustParseTime(s.t, words[0]), true
 	for _, word := range words[1:] {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "running":
@@ -179,8 +179,8 @@ func (s *story) look(words []string) {
 	}
 }
 
-func (s *story) backup(words []string) {
-	b := Backup{Backup: retention.Backup{Name: words[0], Created: clock(s.t, words[1]), State: retention.Complete}}
+func (s *story) addBackup(words []string) {
+	b := Backup{Backup: retention.Backup{Name: words[0], Created: mustParseTime(s.t, words[1]), State: retention.Complete}}
 	switch words[2] {
 	case "running":
 		b.State = retention.Running
@@ -195,7 +195,7 @@ func (s *story) backup(words []string) {
 	}
 	for _, word := range words[3:] {
 		if at, ok := strings.CutPrefix(word, "leaving="); ok {
-			b.Leaving = clock(s.t, at)
+			b.Leaving = mustParseTime(s.t, at)
 		}
 		if reason, ok := strings.CutPrefix(word, "waiting="); ok {
 			b.Waiting = reason
@@ -209,23 +209,22 @@ func (s *story) backup(words []string) {
 	}
 }
 
-// decide decides twice, on equal arguments: equal decisions. What was made shows at
-// once, and is not made again.
+// decide calls Next. It verifies that Next is deterministic, and repeats neither a backup nor a recorded store check.
 func (s *story) decide(now time.Time) Decision {
 	d := Next(s.Observation, now)
-	if again := Next(s.Observation, now); again != d {
-		s.t.Fatalf("on equal arguments it decided %+v and %+v", d, again)
+	if repeated := Next(s.Observation, now); repeated != d {
+		s.t.Fatalf("Next is not deterministic: got %+v and %+v", d, repeated)
 	}
-	if after := Next(s.With(d, now), now); d.Action == Make && after.Action == Make {
-		s.t.Fatalf("it makes %s, and then %s", d.Backup, after.Backup)
+	if following := Next(s.With(d, now), now); d.Action == Make && following.Action == Make {
+		s.t.Fatalf("backup %s is followed immediately by %s", d.Backup, following.Backup)
 	}
-	if after := Next(s.With(d, now), now); d.Action == Record && (after.Action == Record || after.Action == CheckStore) {
-		s.t.Fatalf("what was recorded is not at rest: %+v", after)
+	if following := Next(s.With(d, now), now); d.Action == Record && (following.Action == Record || following.Action == CheckStore) {
+		s.t.Fatalf("a recorded store check is repeated: %+v", following)
 	}
 	return d
 }
 
-func (s *story) health(now time.Time) Health {
+func (s *story) evaluateHealth(now time.Time) Health {
 	sources := s.sources
 	if sources == nil {
 		sources = []Source{{Name: "nightly", Slots: s.Schedule.Slots, Since: s.Created}}
@@ -235,18 +234,18 @@ func (s *story) health(now time.Time) Health {
 	}
 	h := HealthOf(s.Backups, sources, s.Cluster, now)
 	if !h.Until.IsZero() {
-		// Until then it stays as it is; then it is overdue.
-		if still := HealthOf(s.Backups, sources, s.Cluster, h.Until.Add(-time.Second)); still != h {
-			s.t.Fatalf("before %s it becomes %+v", h.Until, still)
+		// The health must stay the same until OverdueAt, and be overdue from then on.
+		if beforeDeadline := HealthOf(s.Backups, sources, s.Cluster, h.Until.Add(-time.Second)); beforeDeadline != h {
+			s.t.Fatalf("before %s the health changes to %+v", h.Until, beforeDeadline)
 		}
-		if then := HealthOf(s.Backups, sources, s.Cluster, h.Until); then.State != HealthOverdue {
-			s.t.Fatalf("at %s it is %+v", h.Until, then)
+		if atDeadline := HealthOf(s.Backups, sources, s.Cluster, h.Until); atDeadline.State != HealthOverdue {
+			s.t.Fatalf("at %s the health is %+v, want overdue", h.Until, atDeadline)
 		}
 	}
 	return h
 }
 
-func showDecision(d Decision) string {
+func formatDecision(d Decision) string {
 	if d == (Decision{}) {
 		return "nothing\n"
 	}
@@ -265,18 +264,18 @@ func showDecision(d Decision) string {
 	return out.String()
 }
 
-func showHealth(h Health) string {
+func formatHealth(h Health) string {
 	state := string(h.State)
 	if h.State == HealthUnknown {
 		state = "Unknown"
 	}
 	if !h.Until.IsZero() {
-		state += " until " + moment(h.Until)
+		state += " until " + formatTime(h.Until)
 	}
 	return fmt.Sprintf("%s\n    %s\n", state, h.Message)
 }
 
-func parse(t *testing.T, slots, zone string) *schedule.Cron {
+func mustParseCron(t *testing.T, slots, zone string) *schedule.Cron {
 	t.Helper()
 	c, err := schedule.Parse(slots, zone)
 	if err != nil {
@@ -285,7 +284,7 @@ func parse(t *testing.T, slots, zone string) *schedule.Cron {
 	return c
 }
 
-func clock(t *testing.T, text string) time.Time {
+func mustParseTime(t *testing.T, text string) time.Time {
 	t.Helper()
 	at, err := time.Parse("2006-01-02T15:04", text)
 	if err != nil {
@@ -294,7 +293,7 @@ func clock(t *testing.T, text string) time.Time {
 	return at
 }
 
-func length(t *testing.T, text string) time.Duration {
+func mustParseDuration(t *testing.T, text string) time.Duration {
 	t.Helper()
 	d, err := time.ParseDuration(text)
 	if err != nil {
