@@ -20,76 +20,73 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
-// tries is how many odd values TestDecodes offers to the fields, unless
-// QUORATE_FUZZ_N says otherwise.
-const tries = 1000
+// defaultFuzzIterations is the number of values that TestDecodes tries. QUORATE_FUZZ_N overrides it.
+const defaultFuzzIterations = 1000
 
-// TestDecodes offers odd values to every field that holds more than plain
-// text. Whatever the API server accepts Go must decode: one object that it
-// cannot would break list and watch for all clusters at once. The values come
-// from a seed, so that a failure comes back: QUORATE_FUZZ_SEED.
+// TestDecodes verifies that the Go types decode every value that the API server accepts, by fuzzing each field that is
+// not a plain string. One undecodable object would break list and watch for all clusters. QUORATE_FUZZ_SEED sets the
+// seed, so that failures are reproducible.
 func TestDecodes(t *testing.T) {
-	random := rand.New(rand.NewPCG(number(t, "QUORATE_FUZZ_SEED", 1), 0))
-	namespace := makeNamespace(t, "decodes")
-	fields := fragileFields(t)
+	random := rand.New(rand.NewPCG(uintFromEnv(t, "QUORATE_FUZZ_SEED", 1), 0))
+	namespace := createNamespace(t, "decodes")
+	fields := findFuzzFields(t)
 	accepted := 0
-	for i := range int(number(t, "QUORATE_FUZZ_N", tries)) {
+	for i := range int(uintFromEnv(t, "QUORATE_FUZZ_N", defaultFuzzIterations)) {
 		field := fields[i%len(fields)]
-		offer := oddValue(random, field.likely)
-		if offered(t, namespace, field, offer) {
+		value := randomEdgeValue(random, field.typicalValues)
+		if tryValue(t, namespace, field, value) {
 			accepted++
-			decode(t, namespace, field, offer)
+			requireDecodable(t, namespace, field, value)
 		}
 	}
 	t.Logf("%d fields, %d values accepted", len(fields), accepted)
 	if accepted*20 < len(fields) {
-		t.Error("hardly anything was accepted: the test shows nothing")
+		t.Error("too few values were accepted to test decoding")
 	}
 }
 
-// TestDecodesCorpus offers each value that is known to have broken a decoder
-// to each of the fields. Each field takes at least one of them.
+// TestDecodesCorpus verifies decoding for every field with every value that is known to have broken a decoder. Each
+// field must accept at least one value.
 func TestDecodesCorpus(t *testing.T) {
 	if testing.Short() {
 		t.Skip("makes thousands of requests; TestDecodes tries a sample")
 	}
-	namespace := makeNamespace(t, "corpus")
-	for _, field := range fragileFields(t) {
+	namespace := createNamespace(t, "corpus")
+	for _, field := range findFuzzFields(t) {
 		accepted := 0
-		for _, offer := range append(field.likely, corpus...) {
-			if offered(t, namespace, field, offer) {
+		for _, value := range append(field.typicalValues, corpus...) {
+			if tryValue(t, namespace, field, value) {
 				accepted++
-				decode(t, namespace, field, offer)
+				requireDecodable(t, namespace, field, value)
 			}
 		}
-		if accepted == 0 && !refused(field) {
-			t.Errorf("%s takes none of the values: nothing is shown of it", field.path)
+		if accepted == 0 && !isAlwaysRejected(field) {
+			t.Errorf("%s accepts none of the values, so its decoding is not tested", field.path)
 		}
 	}
 }
 
-// refused reports whether a rule refuses the field, whatever it holds.
-func refused(field fragileField) bool {
+// isAlwaysRejected reports whether a validation rule rejects the field regardless of its value.
+func isAlwaysRejected(field fuzzField) bool {
 	return strings.Contains(field.path, ".windowsOptions.")
 }
 
-// offered puts a value into a field of a new object and reports whether the
-// API server took it.
-func offered(t *testing.T, namespace string, field fragileField, offer json.RawMessage) bool {
+// tryValue creates an object with the value in the field, and reports whether the API server accepted it.
+func tryValue(t *testing.T, namespace string, field fuzzField, value json.RawMessage) bool {
 	t.Helper()
-	object, err := field.with(namespace, offer)
+	object, err := field.buildObject(namespace, value)
 	if err != nil {
-		return false // not JSON: no client could send it
+		return false // No client could send invalid JSON.
 	}
-	if field.status {
-		return offeredStatus(t, object)
+	if field.inStatus {
+		return tryStatusUpdate(t, object)
 	}
-	return created(t, object)
+	return tryCreate(t, object)
 }
 
-// created reports whether a new object was taken. That the name is taken is no
-// judgement: something was left behind.
-func created(t *testing.T, object *unstructured.Unstructured) bool {
+// tryCreate reports whether the API server accepts a new object. A name conflict fails the test, because it means that
+// an earlier object was not cleaned up.
+func tryCreate(t *testing.T, object *unstructured.Unstructured) bool {
 	t.Helper()
 	err := server.client.Create(t.Context(), object)
 	if apierrors.IsAlreadyExists(err) {
@@ -98,7 +95,7 @@ func created(t *testing.T, object *unstructured.Unstructured) bool {
 	return err == nil
 }
 
-func offeredStatus(t *testing.T, object *unstructured.Unstructured) bool {
+func tryStatusUpdate(t *testing.T, object *unstructured.Unstructured) bool {
 	t.Helper()
 	status := object.Object["status"]
 	if err := server.client.Create(t.Context(), object); err != nil {
@@ -108,41 +105,41 @@ func offeredStatus(t *testing.T, object *unstructured.Unstructured) bool {
 	if server.client.Status().Update(t.Context(), object) == nil {
 		return true
 	}
-	remove(t, object)
+	deleteObject(t, object)
 	return false
 }
 
-// decode lists and gets what was accepted with the typed client.
-func decode(t *testing.T, namespace string, field fragileField, offer json.RawMessage) {
+// requireDecodable lists, gets and updates the accepted object with the typed client, and then deletes it.
+func requireDecodable(t *testing.T, namespace string, field fuzzField, value json.RawMessage) {
 	t.Helper()
-	list, one := field.kind.list(), field.kind.one()
+	list, object := field.kind.newList(), field.kind.newObject()
 	if err := server.client.List(t.Context(), list, client.InNamespace(namespace)); err != nil {
-		t.Fatalf("%s: %s was accepted, and Go cannot list it: %v", field.path, offer, err)
+		t.Fatalf("%s: %s was accepted, and Go cannot list it: %v", field.path, value, err)
 	}
 	if n := meta.LenList(list); n != 1 {
 		t.Fatalf("%s: %d objects, want 1", field.path, n)
 	}
-	if err := server.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "odd"}, one); err != nil {
-		t.Fatalf("%s: %s was accepted, and Go cannot get it: %v", field.path, offer, err)
+	if err := server.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "odd"}, object); err != nil {
+		t.Fatalf("%s: %s was accepted, and Go cannot get it: %v", field.path, value, err)
 	}
-	if err := server.client.Update(t.Context(), one); err != nil {
-		t.Errorf("%s: %s was accepted, and Go cannot write back what it read: %v", field.path, offer, err)
+	if err := server.client.Update(t.Context(), object); err != nil {
+		t.Errorf("%s: %s was accepted, and Go cannot write back what it read: %v", field.path, value, err)
 	}
-	remove(t, one)
+	deleteObject(t, object)
 }
 
-func remove(t *testing.T, object client.Object) {
+func deleteObject(t *testing.T, object client.Object) {
 	t.Helper()
 	if err := server.client.Delete(t.Context(), object); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func number(t *testing.T, variable string, otherwise uint64) uint64 {
+func uintFromEnv(t *testing.T, variable string, defaultValue uint64) uint64 {
 	t.Helper()
 	text, ok := os.LookupEnv(variable)
 	if !ok {
-		return otherwise
+		return defaultValue
 	}
 	n, err := strconv.ParseUint(text, 10, 31)
 	if err != nil {
@@ -151,10 +148,10 @@ func number(t *testing.T, variable string, otherwise uint64) uint64 {
 	return n
 }
 
-// rootSchema is the schema of one of our kinds.
-func rootSchema(t *testing.T, kind string) apiextensionsv1.JSONSchemaProps {
+// readSchema returns the OpenAPI schema from the CRD of a kind.
+func readSchema(t *testing.T, kind string) apiextensionsv1.JSONSchemaProps {
 	t.Helper()
-	raw, err := os.ReadFile(filepath.Join(root, "config", "crd", "bases", "etcd.quorate.dev_"+strings.ToLower(kind)+"s.yaml"))
+	raw, err := os.ReadFile(filepath.Join(repoRoot, "config", "crd", "bases", "etcd.quorate.dev_"+strings.ToLower(kind)+"s.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,3 +1,3 @@
-// Package api shows, on a real kube-apiserver, what the API accepts, what it
-// refuses and with which words, and that whatever it accepts Go decodes.
+// Package api tests the API against a real kube-apiserver: which objects it accepts, with which messages it rejects
+// invalid ones, and that the Go types can decode every accepted object.
 package api

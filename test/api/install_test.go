@@ -16,15 +16,14 @@ import (
 
 const operatorAccount = "system:serviceaccount:quorate-system:quorate-operator"
 
-// TestInstall applies config/default, lets the API server judge the operator's
-// pod by the restricted level, asks it what the operator may do, and uninstalls:
-// the kind and its clusters stay.
+// TestInstall verifies that config/default installs an operator with the expected permissions, whose pod meets the
+// restricted Pod Security level, and that uninstalling keeps the CRD and the clusters.
 func TestInstall(t *testing.T) {
-	mustKubectl(t, "", "apply", "-k", filepath.Join(root, "config", "default"))
+	mustKubectl(t, "", "apply", "-k", filepath.Join(repoRoot, "config", "default"))
 	namespace := applyDemo(t)
-	t.Run("restricted", podIsRestricted)
-	t.Run("rights", operatorRights)
-	mustKubectl(t, "", "delete", "-k", filepath.Join(root, "config", "uninstall"), "--wait=false")
+	t.Run("restricted", testPodIsRestricted)
+	t.Run("permissions", testOperatorPermissions)
+	mustKubectl(t, "", "delete", "-k", filepath.Join(repoRoot, "config", "uninstall"), "--wait=false")
 	mustKubectl(t, "", "get", "etcd/demo", "-n", namespace)
 	mustKubectl(t, "", "get", "namespace/quorate-system")
 	if out, ok := kubectl(t, "", "get", "deployment/quorate-operator", "-n", "quorate-system"); ok {
@@ -32,7 +31,7 @@ func TestInstall(t *testing.T) {
 	}
 }
 
-func podIsRestricted(t *testing.T) {
+func testPodIsRestricted(t *testing.T) {
 	var deployment appsv1.Deployment
 	key := client.ObjectKey{Namespace: "quorate-system", Name: "quorate-operator"}
 	if err := server.client.Get(t.Context(), key, &deployment); err != nil {
@@ -51,14 +50,14 @@ func podIsRestricted(t *testing.T) {
 	}
 }
 
-func operatorRights(t *testing.T) {
-	for question, want := range map[string]string{
+func testOperatorPermissions(t *testing.T) {
+	for request, want := range map[string]string{
 		"list secrets":                            "no",
 		"watch secrets":                           "no",
 		"get secrets":                             "yes",
 		"create pods --subresource=exec":          "no",
 		"create pods --subresource=eviction":      "yes",
-		"delete etcdclusters":                     "yes", // a drill's; internal/operator/act/drill.go refuses any other
+		"delete etcdclusters":                     "yes", // for drills; internal/operator/act/drill.go deletes no other cluster
 		"deletecollection etcdclusters":           "no",
 		"patch etcdclusters --subresource=status": "yes",
 		"delete persistentvolumes":                "no",
@@ -69,29 +68,28 @@ func operatorRights(t *testing.T) {
 		"patch nodes":                             "no",
 		"delete nodes":                            "no",
 	} {
-		// The authorizer learns of new roles by a watch.
+		// The authorizer sees new roles only after a delay.
 		answer := ""
 		for deadline := time.Now().Add(time.Minute); answer != want && time.Now().Before(deadline); {
-			answer = ask(t, question)
+			answer = runAuthCanI(t, request)
 		}
 		if answer != want {
-			t.Errorf("may the operator %s? %q, want %q", question, answer, want)
+			t.Errorf("may the operator %s? %q, want %q", request, answer, want)
 		}
 	}
 }
 
-// ask has the API server say whether the operator may do something in some
-// namespace.
-func ask(t *testing.T, question string) string {
+// runAuthCanI returns the answer of `kubectl auth can-i` for the operator in an arbitrary namespace.
+func runAuthCanI(t *testing.T, request string) string {
 	t.Helper()
-	args := append([]string{"auth", "can-i", "-n", "somewhere", "--as", operatorAccount}, strings.Fields(question)...)
+	args := append([]string{"auth", "can-i", "-n", "somewhere", "--as", operatorAccount}, strings.Fields(request)...)
 	out, _ := kubectl(t, "", args...)
 	lines := strings.Split(strings.TrimSpace(out), "\n")
 	return lines[len(lines)-1]
 }
 
-// TestSamples: every sample is accepted as it stands.
+// TestSamples verifies that the API server accepts every sample.
 func TestSamples(t *testing.T) {
-	namespace := makeNamespace(t, "samples")
-	mustKubectl(t, "", "apply", "-n", namespace, "-k", filepath.Join(root, "config", "samples"))
+	namespace := createNamespace(t, "samples")
+	mustKubectl(t, "", "apply", "-n", namespace, "-k", filepath.Join(repoRoot, "config", "samples"))
 }

@@ -16,8 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// kubectl runs the real kubectl and returns what it printed, and whether it
-// was content.
+// kubectl runs the real kubectl, and returns its combined output and whether it succeeded.
 func kubectl(t *testing.T, stdin string, args ...string) (string, bool) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), server.kubectl, append([]string{"--kubeconfig", server.kubeconfig}, args...)...)
@@ -28,7 +27,7 @@ func kubectl(t *testing.T, stdin string, args ...string) (string, bool) {
 	return out.String(), err == nil
 }
 
-// mustKubectl fails the test where kubectl fails.
+// mustKubectl runs kubectl, and fails the test if kubectl fails.
 func mustKubectl(t *testing.T, stdin string, args ...string) string {
 	t.Helper()
 	out, ok := kubectl(t, stdin, args...)
@@ -41,12 +40,12 @@ func mustKubectl(t *testing.T, stdin string, args ...string) string {
 // applyDemo applies the sample that `make demo` uses.
 func applyDemo(t *testing.T) (namespace string) {
 	t.Helper()
-	namespace = makeNamespace(t, "kubectl")
-	mustKubectl(t, "", "apply", "-n", namespace, "-f", filepath.Join(root, "config", "samples", "etcdcluster.yaml"))
+	namespace = createNamespace(t, "kubectl")
+	mustKubectl(t, "", "apply", "-n", namespace, "-f", filepath.Join(repoRoot, "config", "samples", "etcdcluster.yaml"))
 	return namespace
 }
 
-// TestPrinterColumns: `kubectl get etcd` prints what a person looks for.
+// TestPrinterColumns verifies the columns of `kubectl get etcd`.
 func TestPrinterColumns(t *testing.T) {
 	namespace := applyDemo(t)
 	var cluster v1alpha1.EtcdCluster
@@ -60,10 +59,10 @@ func TestPrinterColumns(t *testing.T) {
 	}
 	lines := strings.Split(strings.TrimSpace(mustKubectl(t, "", "get", "etcd", "-n", namespace)), "\n")
 	if len(lines) != 2 {
-		t.Fatalf("want a head and a line, have %q", lines)
+		t.Fatalf("want a header and one row, got %q", lines)
 	}
-	wantFields(t, lines[0], "NAME", "READY", "QUORUM", "LEADER", "VERSION", "BACKUP", "REASON", "AGE")
-	wantFields(t, lines[1], "demo", "True", "3/3", "demo-0", "3.7.3", "False", "Steady")
+	checkColumns(t, lines[0], "NAME", "READY", "QUORUM", "LEADER", "VERSION", "BACKUP", "REASON", "AGE")
+	checkColumns(t, lines[1], "demo", "True", "3/3", "demo-0", "3.7.3", "False", "Steady")
 	if listed := mustKubectl(t, "", "get", "quorate", "-n", namespace); !strings.Contains(listed, "demo") {
 		t.Errorf("the category quorate does not list it:\n%s", listed)
 	}
@@ -84,18 +83,18 @@ func servingStatus() v1alpha1.EtcdClusterStatus {
 	}
 }
 
-func wantFields(t *testing.T, line string, want ...string) {
+func checkColumns(t *testing.T, line string, want ...string) {
 	t.Helper()
-	have := strings.Fields(line)
+	got := strings.Fields(line)
 	for i, word := range want {
-		if i >= len(have) || have[i] != word {
+		if i >= len(got) || got[i] != word {
 			t.Errorf("column %d of %q: want %q", i+1, line, word)
 		}
 	}
 }
 
-// TestScale: `kubectl scale` goes through the same rules as an edit, and the
-// scale subresource says which pods are meant.
+// TestScale verifies that `kubectl scale` is validated like an edit, and that the scale subresource reports the pod
+// selector.
 func TestScale(t *testing.T) {
 	namespace := applyDemo(t)
 	out, ok := kubectl(t, "", "scale", "etcd/demo", "-n", namespace, "--replicas=2")
@@ -111,15 +110,16 @@ func TestScale(t *testing.T) {
 	}
 	mustKubectl(t, "", "patch", "etcd/demo", "-n", namespace, "--subresource=status", "--type=merge",
 		"-p", `{"status":{"replicas":3,"readyReplicas":3,"selector":"etcd.quorate.dev/cluster=demo"}}`)
-	scale := mustKubectl(t, "", "get", "etcd/demo", "-n", namespace, "--subresource=scale", "-o", "jsonpath={.spec.replicas} {.status.replicas} {.status.selector}")
+	scale := mustKubectl(t, "", "get", "etcd/demo", "-n", namespace, "--subresource=scale",
+		"-o", "jsonpath={.spec.replicas} {.status.replicas} {.status.selector}")
 	if scale != "5 3 etcd.quorate.dev/cluster=demo" {
 		t.Errorf("the scale subresource says %q", scale)
 	}
 }
 
-// TestDefaults: what is left out is filled in where the API says so.
+// TestDefaults verifies the defaults that the API server sets in a minimal EtcdCluster.
 func TestDefaults(t *testing.T) {
-	namespace := makeNamespace(t, "defaults")
+	namespace := createNamespace(t, "defaults")
 	mustKubectl(t, "", "apply", "-n", namespace, "-f", filepath.Join(testdata, "valid", "least.yaml"))
 	got := mustKubectl(t, "", "get", "etcd/least", "-n", namespace, "-o", "jsonpath={.spec}")
 	if want := `{"replicas":3,"storage":{"size":"8Gi","whenDeleted":"Retain"},"version":"3.7.3"}`; got != want {
@@ -127,19 +127,20 @@ func TestDefaults(t *testing.T) {
 	}
 }
 
-// TestPlainApply: the CRD fits into the annotation of plain `kubectl apply`,
-// and applying again changes nothing.
+// TestPlainApply verifies that the CRDs fit into the annotation of client-side `kubectl apply`, and that a second
+// apply changes nothing.
 func TestPlainApply(t *testing.T) {
-	crd := filepath.Join(root, "config", "crd")
+	crd := filepath.Join(repoRoot, "config", "crd")
 	mustKubectl(t, "", "apply", "-k", crd)
-	if again := mustKubectl(t, "", "apply", "-k", crd); !strings.Contains(again, "unchanged") {
-		t.Errorf("applied again it changed:\n%s", again)
+	if out := mustKubectl(t, "", "apply", "-k", crd); !strings.Contains(out, "unchanged") {
+		t.Errorf("the second apply changed the CRDs:\n%s", out)
 	}
 }
 
-// TestExplain: `kubectl explain` has words for what people ask first.
+// TestExplain verifies that `kubectl explain` describes the most commonly used fields.
 func TestExplain(t *testing.T) {
-	for _, field := range []string{"", ".spec", ".spec.replicas", ".spec.storage", ".spec.storage.storageClassName", ".spec.hibernated", ".spec.tls", ".spec.etcd.quotaBackend",
+	for _, field := range []string{"", ".spec", ".spec.replicas", ".spec.storage", ".spec.storage.storageClassName",
+		".spec.hibernated", ".spec.tls", ".spec.etcd.quotaBackend",
 		".spec.podTemplate.topologySpreadConstraints", ".spec.podTemplate.resources", ".status.members", ".status.conditions"} {
 		out := mustKubectl(t, "", "explain", "etcdcluster"+field)
 		if strings.Contains(out, "<empty>") || !strings.Contains(out, "DESCRIPTION:") {

@@ -14,21 +14,21 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-var testdata = filepath.Join(root, "api", "v1alpha1", "testdata")
+var testdata = filepath.Join(repoRoot, "api", "v1alpha1", "testdata")
 
-// manifest is one file: an object, or an object and what it is changed into.
+// manifest is one file of testdata: an object, optionally followed by an update of it.
 type manifest struct {
 	name    string
 	want    []string // from the first line: `# want: one substring | another`
 	objects []*unstructured.Unstructured
 }
 
-// readManifests reads a folder of testdata.
-func readManifests(t *testing.T, folder string) []manifest {
+// readManifests reads all manifests in a directory of testdata.
+func readManifests(t *testing.T, dir string) []manifest {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(testdata, folder, "*.yaml"))
+	files, err := filepath.Glob(filepath.Join(testdata, dir, "*.yaml"))
 	if err != nil || len(files) == 0 {
-		t.Fatalf("no manifests in %s: %v", folder, err)
+		t.Fatalf("no manifests in %s: %v", dir, err)
 	}
 	var manifests []manifest
 	for _, file := range files {
@@ -44,8 +44,8 @@ func readManifest(t *testing.T, file string) manifest {
 		t.Fatal(err)
 	}
 	m := manifest{name: strings.TrimSuffix(filepath.Base(file), ".yaml")}
-	first, _, _ := strings.Cut(string(raw), "\n")
-	if list, ok := strings.CutPrefix(first, "# want: "); ok {
+	firstLine, _, _ := strings.Cut(string(raw), "\n")
+	if list, ok := strings.CutPrefix(firstLine, "# want: "); ok {
 		m.want = strings.Split(list, " | ")
 	}
 	for _, document := range bytes.Split(raw, []byte("\n---\n")) {
@@ -58,9 +58,9 @@ func readManifest(t *testing.T, file string) manifest {
 	return m
 }
 
-// makeNamespace makes a namespace for one test. It is never removed: without a
-// controller-manager nothing would finish its deletion.
-func makeNamespace(t *testing.T, prefix string) string {
+// createNamespace creates a namespace for one test. It is never deleted, because no controller manager runs to finish
+// the deletion.
+func createNamespace(t *testing.T, prefix string) string {
 	t.Helper()
 	namespace := &corev1.Namespace{}
 	namespace.GenerateName = prefix + "-"

@@ -13,50 +13,50 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// maxCRDBytes is what plain `kubectl apply` can note in an annotation.
+// maxCRDBytes is the size limit of annotations, in which client-side `kubectl apply` stores the manifest.
 const maxCRDBytes = 262144
 
 func crdFiles(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(root, "config", "crd", "bases", "*.yaml"))
+	files, err := filepath.Glob(filepath.Join(repoRoot, "config", "crd", "bases", "*.yaml"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no CRDs: %v", err)
 	}
 	return files
 }
 
-// TestSize: every CRD stays small enough for plain `kubectl apply`.
+// TestSize verifies that every CRD is small enough for client-side `kubectl apply`.
 func TestSize(t *testing.T) {
 	for _, file := range crdFiles(t) {
-		found, err := os.Stat(file)
+		stat, err := os.Stat(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if found.Size() >= maxCRDBytes {
-			t.Errorf("%s has %d bytes, and `kubectl apply` carries less than %d", filepath.Base(file), found.Size(), maxCRDBytes)
+		if stat.Size() >= maxCRDBytes {
+			t.Errorf("%s has %d bytes, and `kubectl apply` needs less than %d", filepath.Base(file), stat.Size(), maxCRDBytes)
 		}
 	}
 }
 
-// TestDescriptions: no field is without words for `kubectl explain`.
+// TestDescriptions verifies that every field has a description for `kubectl explain`.
 func TestDescriptions(t *testing.T) {
-	eachField(t, func(path string, field apiextensionsv1.JSONSchemaProps) {
+	forEachField(t, func(path string, field apiextensionsv1.JSONSchemaProps) {
 		if field.Description == "" {
 			t.Errorf("%s has no description", path)
 		}
 	})
 }
 
-// TestStrict: each field in which the API server is more generous than Go has
-// a pattern or bounds of its own.
+// TestStrict verifies that a field has a pattern or bounds if the API server would otherwise accept values that Go
+// cannot decode.
 func TestStrict(t *testing.T) {
-	eachField(t, func(path string, field apiextensionsv1.JSONSchemaProps) {
+	forEachField(t, func(path string, field apiextensionsv1.JSONSchemaProps) {
 		switch {
 		case field.XIntOrString && (field.Pattern == "" || field.MaxLength == nil || field.Maximum == nil):
 			t.Errorf("%s takes integers and strings and bounds neither", path)
 		case field.Type == "integer" && (field.Maximum == nil || field.Minimum == nil):
 			t.Errorf("%s is an integer without bounds", path)
-		case field.Type == "integer" && !slices.ContainsFunc(field.XValidations, refusesFractions):
+		case field.Type == "integer" && !slices.ContainsFunc(field.XValidations, isIntegerOnlyRule):
 			t.Errorf("%s is an integer that older API servers accept with a fraction", path)
 		case field.Type == "string" && field.Format != "":
 			t.Errorf("%s has the format %s, with which the API server takes lists too", path, field.Format)
@@ -66,10 +66,10 @@ func TestStrict(t *testing.T) {
 	})
 }
 
-func refusesFractions(r apiextensionsv1.ValidationRule) bool { return r.Rule == "type(self) == int" }
+func isIntegerOnlyRule(r apiextensionsv1.ValidationRule) bool { return r.Rule == "type(self) == int" }
 
-// eachField visits every property of every CRD.
-func eachField(t *testing.T, visit func(path string, field apiextensionsv1.JSONSchemaProps)) {
+// forEachField visits every property of every CRD.
+func forEachField(t *testing.T, visit func(path string, field apiextensionsv1.JSONSchemaProps)) {
 	t.Helper()
 	for _, file := range crdFiles(t) {
 		raw, err := os.ReadFile(file)
@@ -81,23 +81,23 @@ func eachField(t *testing.T, visit func(path string, field apiextensionsv1.JSONS
 			t.Fatalf("%s: %v", file, err)
 		}
 		for _, version := range crd.Spec.Versions {
-			below(crd.Spec.Names.Singular, *version.Schema.OpenAPIV3Schema, visit)
+			walkSchema(crd.Spec.Names.Singular, *version.Schema.OpenAPIV3Schema, visit)
 		}
 	}
 }
 
-func below(path string, s apiextensionsv1.JSONSchemaProps, visit func(string, apiextensionsv1.JSONSchemaProps)) {
+func walkSchema(path string, s apiextensionsv1.JSONSchemaProps, visit func(string, apiextensionsv1.JSONSchemaProps)) {
 	for name, field := range s.Properties {
 		if name == "metadata" && !strings.Contains(path, ".") {
 			continue // described by Kubernetes itself
 		}
 		visit(path+"."+name, field)
-		below(path+"."+name, field, visit)
+		walkSchema(path+"."+name, field, visit)
 	}
 	if s.Items != nil {
-		below(path+"[]", *s.Items.Schema, visit)
+		walkSchema(path+"[]", *s.Items.Schema, visit)
 	}
 	if s.AdditionalProperties != nil && s.AdditionalProperties.Schema != nil {
-		below(path+"{}", *s.AdditionalProperties.Schema, visit)
+		walkSchema(path+"{}", *s.AdditionalProperties.Schema, visit)
 	}
 }

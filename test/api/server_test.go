@@ -20,14 +20,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-const root = "../.."
+const repoRoot = "../.."
 
 // server is the kube-apiserver that all tests of this package share.
 var server struct {
-	client     client.Client // refuses unknown fields, as kubectl does
+	client     client.Client // rejects unknown fields, as kubectl does
 	kubectl    string
 	kubeconfig string
-	etcd       string // URL
+	etcdURL    string
 }
 
 func TestMain(m *testing.M) {
@@ -35,18 +35,18 @@ func TestMain(m *testing.M) {
 }
 
 func runOnServer(m *testing.M) int {
-	binaries, err := findBinaries()
+	binDir, err := findBinaries()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
 	env := &envtest.Environment{
-		BinaryAssetsDirectory: binaries,
-		CRDDirectoryPaths:     []string{filepath.Join(root, "config", "crd", "bases")},
+		BinaryAssetsDirectory: binDir,
+		CRDDirectoryPaths:     []string{filepath.Join(repoRoot, "config", "crd", "bases")},
 		ErrorIfCRDPathMissing: true,
 	}
 	defer func() { _ = env.Stop() }()
-	if err := connect(env, binaries); err != nil {
+	if err := startServer(env, binDir); err != nil {
 		fmt.Fprintln(os.Stderr, "starting a kube-apiserver:", err)
 		return 1
 	}
@@ -54,25 +54,25 @@ func runOnServer(m *testing.M) int {
 	return m.Run()
 }
 
-// findBinaries returns the folder with kube-apiserver, etcd and kubectl.
+// findBinaries returns the directory with kube-apiserver, etcd and kubectl.
 func findBinaries() (string, error) {
-	folder := os.Getenv("KUBEBUILDER_ASSETS")
-	if folder == "" {
-		folder = filepath.Join(root, ".embedded", "bin")
+	dir := os.Getenv("KUBEBUILDER_ASSETS")
+	if dir == "" {
+		dir = filepath.Join(repoRoot, ".embedded", "bin")
 	}
-	folder, err := filepath.Abs(folder)
+	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
 	}
 	for _, name := range []string{"kube-apiserver", "etcd", "kubectl"} {
-		if _, err := exec.LookPath(filepath.Join(folder, name)); err != nil {
-			return "", fmt.Errorf("%s is not in %s: run `make kubernetes-programs`", name, folder)
+		if _, err := exec.LookPath(filepath.Join(dir, name)); err != nil {
+			return "", fmt.Errorf("%s is not in %s: run `make kubernetes-programs`", name, dir)
 		}
 	}
-	return folder, nil
+	return dir, nil
 }
 
-func connect(env *envtest.Environment, binaries string) error {
+func startServer(env *envtest.Environment, binDir string) error {
 	config, err := env.Start()
 	if err != nil {
 		return err
@@ -81,13 +81,13 @@ func connect(env *envtest.Environment, binaries string) error {
 	utilruntime.Must(v1alpha1.AddToScheme(scheme))
 	utilruntime.Must(corev1.AddToScheme(scheme))
 	utilruntime.Must(appsv1.AddToScheme(scheme))
-	lenient, err := client.New(config, client.Options{Scheme: scheme})
+	baseClient, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return err
 	}
-	server.client = client.WithFieldValidation(lenient, metav1.FieldValidationStrict)
-	server.etcd = env.ControlPlane.Etcd.URL.String()
-	server.kubectl = filepath.Join(binaries, "kubectl")
+	server.client = client.WithFieldValidation(baseClient, metav1.FieldValidationStrict)
+	server.etcdURL = env.ControlPlane.Etcd.URL.String()
+	server.kubectl = filepath.Join(binDir, "kubectl")
 	return writeKubeconfig(env)
 }
 

@@ -17,45 +17,46 @@ import (
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
-// TestStoredObjects: what this kube-apiserver has stored can be read, and an edit that changes nothing gives back the same value.
+// TestStoredObjects verifies that package kubevalue reads the values that this kube-apiserver stores in etcd, and that
+// an edit without changes returns the same value.
 func TestStoredObjects(t *testing.T) {
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}}}
-	pod.Namespace, pod.Name = makeNamespace(t, "stored"), "app"
+	pod.Namespace, pod.Name = createNamespace(t, "stored"), "app"
 	if err := server.client.Create(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{server.etcd}})
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{server.etcdURL}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = etcd.Close() }()
-	all, err := etcd.Get(t.Context(), "/registry/", clientv3.WithPrefix())
+	response, err := etcd.Get(t.Context(), "/registry/", clientv3.WithPrefix())
 	if err != nil {
 		t.Fatal(err)
 	}
-	formats, refused := map[kubevalue.Format]int{}, []string{}
-	for _, kv := range all.Kvs {
+	formats, readOnlyKeys := map[kubevalue.Format]int{}, []string{}
+	for _, kv := range response.Kvs {
 		v := kubevalue.Read(kv.Value, kubevalue.Revealed)
 		formats[v.Format]++
 		if v.ReadOnly != "" {
-			refused = append(refused, fmt.Sprintf("%s: %s", kv.Key, v.ReadOnly))
+			readOnlyKeys = append(readOnlyKeys, fmt.Sprintf("%s: %s", kv.Key, v.ReadOnly))
 			continue
 		}
-		again, err := kubevalue.Edit(kv.Value, v.YAML)
-		if err != nil || !isSameValue(v.Format, kv.Value, again) {
+		reencoded, err := kubevalue.Edit(kv.Value, v.YAML)
+		if err != nil || !isSameValue(v.Format, kv.Value, reencoded) {
 			t.Errorf("%s does not come back unchanged: %v", kv.Key, err)
 		}
 		if _, err := kubevalue.Edit(kv.Value, v.YAML+"unknownField: 1\n"); err == nil && v.Format == kubevalue.Protobuf {
-			t.Errorf("%s takes a field that would be lost", kv.Key)
+			t.Errorf("%s accepts a field that would be lost", kv.Key)
 		}
 	}
-	t.Logf("%d keys, stored as %v; %d cannot be edited", len(all.Kvs), formats, len(refused))
-	if len(all.Kvs) < 100 || 20*len(refused) > len(all.Kvs) {
-		t.Errorf("of %d keys, %d cannot be edited:\n%s", len(all.Kvs), len(refused), strings.Join(refused, "\n"))
+	t.Logf("%d keys, stored as %v; %d cannot be edited", len(response.Kvs), formats, len(readOnlyKeys))
+	if len(response.Kvs) < 100 || 20*len(readOnlyKeys) > len(response.Kvs) {
+		t.Errorf("of %d keys, %d cannot be edited:\n%s", len(response.Kvs), len(readOnlyKeys), strings.Join(readOnlyKeys, "\n"))
 	}
 }
 
-// isSameValue compares bytes, but for JSON: the order of its fields means nothing.
+// isSameValue compares bytes, except that it ignores the order of fields in JSON.
 // Protobuf from an older API server may grow, because fields that were added since are written with their zero values.
 func isSameValue(format kubevalue.Format, a, b []byte) bool {
 	if format == kubevalue.Protobuf && len(b) > len(a) {

@@ -11,11 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// TestInvalid applies each manifest of testdata/invalid and wants it refused
-// with the words of its first line. Of two documents the second is refused, as
-// a change of the first.
+// TestInvalid verifies that each manifest in testdata/invalid is rejected with the message in its first line. If a
+// file has two documents, the second one must be rejected as an update of the first.
 func TestInvalid(t *testing.T) {
-	namespace := makeNamespace(t, "invalid")
+	namespace := createNamespace(t, "invalid")
 	for _, m := range readManifests(t, "invalid") {
 		t.Run(m.name, func(t *testing.T) {
 			if len(m.want) == 0 {
@@ -23,75 +22,75 @@ func TestInvalid(t *testing.T) {
 			}
 			last := len(m.objects) - 1
 			for _, object := range m.objects[:last] {
-				if err := put(t, namespace, object); err != nil {
+				if err := createOrUpdate(t, namespace, object); err != nil {
 					t.Fatalf("the first document must be accepted: %v", err)
 				}
 			}
-			wantRefused(t, put(t, namespace, m.objects[last]), m.want)
+			requireRejected(t, createOrUpdate(t, namespace, m.objects[last]), m.want)
 		})
 	}
 }
 
-func wantRefused(t *testing.T, err error, want []string) {
+func requireRejected(t *testing.T, err error, want []string) {
 	t.Helper()
 	if err == nil {
 		t.Fatalf("accepted, want a refusal with %q", want)
 	}
-	for _, words := range want {
-		if !strings.Contains(err.Error(), words) {
-			t.Errorf("refused with\n%v\nwant it to say %q", err, words)
+	for _, substring := range want {
+		if !strings.Contains(err.Error(), substring) {
+			t.Errorf("refused with\n%v\nwant it to say %q", err, substring)
 		}
 	}
-	for _, noise := range []string{"rule execution error", "no such overload", "no such key", "index out of range"} {
-		if strings.Contains(err.Error(), noise) {
-			t.Errorf("a rule failed instead of judging: %v", err)
+	for _, celError := range []string{"rule execution error", "no such overload", "no such key", "index out of range"} {
+		if strings.Contains(err.Error(), celError) {
+			t.Errorf("a CEL rule could not be evaluated: %v", err)
 		}
 	}
 }
 
-// TestValid applies each manifest of testdata/valid and reads it back.
+// TestValid verifies that each manifest in testdata/valid is accepted and survives a round trip through the Go types.
 func TestValid(t *testing.T) {
-	namespace := makeNamespace(t, "valid")
+	namespace := createNamespace(t, "valid")
 	for _, m := range readManifests(t, "valid") {
 		t.Run(m.name, func(t *testing.T) {
 			for _, object := range m.objects {
-				if err := put(t, namespace, object); err != nil {
+				if err := createOrUpdate(t, namespace, object); err != nil {
 					t.Fatal(err)
 				}
-				readBack(t, object)
+				requireRoundTrip(t, object)
 			}
 		})
 	}
 }
 
-// readBack reads an object into its Go type and writes it back unchanged: what
-// Go prints must be accepted too.
-func readBack(t *testing.T, object *unstructured.Unstructured) {
+// requireRoundTrip reads an object into its Go type and writes it back, because the API server must also accept Go's
+// serialization.
+func requireRoundTrip(t *testing.T, object *unstructured.Unstructured) {
 	t.Helper()
-	i := slices.IndexFunc(kinds, func(k kind) bool { return k.name == object.GetKind() })
-	one := kinds[i].one()
-	if err := server.client.Get(t.Context(), client.ObjectKeyFromObject(object), one); err != nil {
+	i := slices.IndexFunc(kinds, func(k apiKind) bool { return k.name == object.GetKind() })
+	typedObject := kinds[i].newObject()
+	if err := server.client.Get(t.Context(), client.ObjectKeyFromObject(object), typedObject); err != nil {
 		t.Fatal(err)
 	}
-	one.SetLabels(map[string]string{"touched": "yes"})
-	if err := server.client.Update(t.Context(), one); err != nil {
-		t.Fatalf("what Go read it cannot write back: %v", err)
+	typedObject.SetLabels(map[string]string{"touched": "yes"})
+	if err := server.client.Update(t.Context(), typedObject); err != nil {
+		t.Fatalf("the typed object cannot be written back: %v", err)
 	}
 }
 
-// put creates an object, or changes the one of that name into it.
-func put(t *testing.T, namespace string, object *unstructured.Unstructured) error {
+// createOrUpdate creates an object, or replaces the existing one with the same name.
+func createOrUpdate(t *testing.T, namespace string, object *unstructured.Unstructured) error {
 	t.Helper()
 	object.SetNamespace(namespace)
-	present := &unstructured.Unstructured{}
-	present.SetGroupVersionKind(object.GroupVersionKind())
-	err := server.client.Get(t.Context(), client.ObjectKeyFromObject(object), present)
+	existing := &unstructured.Unstructured{}
+	existing.SetGroupVersionKind(object.GroupVersionKind())
+	err := server.client.Get(t.Context(), client.ObjectKeyFromObject(object), existing)
 	if client.IgnoreNotFound(err) != nil {
 		return err
 	}
 	if err != nil {
 		return server.client.Create(t.Context(), object)
 	}
-	object.SetResourceVersion(present.GetResourceVersion())
+	object.SetResourceVersion(existing.GetResourceVersion())
 	return server.client.Update(t.Context(), object)
 }
