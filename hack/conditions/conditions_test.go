@@ -11,47 +11,49 @@ import (
 	"testing"
 )
 
-const root = "../.."
+const repoRoot = "../.."
 
-// TestPage: docs/conditions.md is what the code says.
+// TestPage verifies that docs/conditions.md is up to date.
 func TestPage(t *testing.T) {
-	page, err := write(root)
+	page, err := renderPage(repoRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept, err := os.ReadFile(filepath.Join(root, "docs/conditions.md"))
+	committed, err := os.ReadFile(filepath.Join(repoRoot, "docs/conditions.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(page, kept) {
-		t.Error("docs/conditions.md is not what the code says: run `make generate`")
+	if !bytes.Equal(page, committed) {
+		t.Error("docs/conditions.md is out of date: run `make generate`")
 	}
 }
 
-// TestReasonsAreDocumented: a reason or a condition that is declared somewhere else would be missing on the page.
+// TestReasonsAreDocumented verifies that every file that declares reasons or conditions belongs to a section of the page.
 func TestReasonsAreDocumented(t *testing.T) {
-	var listed []string
+	var sectionFiles []string
 	for _, s := range sections {
-		listed = append(listed, s.files...)
+		sectionFiles = append(sectionFiles, s.files...)
 	}
-	declared := regexp.MustCompile(`(?m)^\t?(?:const )?(?:[Rr]eason|Condition)[A-Z]\w*(?: \w+)? += "`)
-	others := []string{"internal/member/", "internal/member/memberapi/", "internal/member/memberclient/", "internal/plugin/", "hack/", "test/"} // in messages, or to be read
-	for file, source := range sources(t) {
-		foreign := slices.ContainsFunc(others, func(folder string) bool { return strings.HasPrefix(file, folder) })
-		if declared.MatchString(source) && !slices.Contains(listed, file) && !foreign {
+	declarationPattern := regexp.MustCompile(`(?m)^\t?(?:const )?(?:[Rr]eason|Condition)[A-Z]\w*(?: \w+)? += "`)
+	// Code in these directories only reads reasons, or uses them inside messages.
+	exemptDirs := []string{"internal/member/", "internal/plugin/", "hack/", "test/"}
+	for file, source := range readSources(t) {
+		exempt := slices.ContainsFunc(exemptDirs, func(dir string) bool { return strings.HasPrefix(file, dir) })
+		if declarationPattern.MatchString(source) && !slices.Contains(sectionFiles, file) && !exempt {
 			t.Errorf("%s declares reasons or conditions, and is in no section of hack/conditions/page.go", file)
 		}
 	}
 }
 
-// TestEveryReasonIsUsed: what nothing says is not explained either.
+// TestEveryReasonIsUsed verifies that non-test code uses every documented constant. The constants in api/reason have
+// no prefix, and unrelated identifiers share their names, so only references of the form reason.X count for them.
 func TestEveryReasonIsUsed(t *testing.T) {
-	declaration, word := regexp.MustCompile(`^\t?(?:const )?(\w+)(?: +[\w.]+)? += "`), regexp.MustCompile(`\w+`)
+	declaration, identifier := regexp.MustCompile(`^\t?(?:const )?(\w+)(?: +[\w.]+)? += "`), regexp.MustCompile(`(?:reason\.)?\w+`)
 	uses := map[string]int{}
-	for _, source := range sources(t) {
+	for _, source := range readSources(t) {
 		for _, line := range strings.Split(source, "\n") {
 			line, _, _ = strings.Cut(line, "//")
-			for _, w := range word.FindAllString(line, -1) {
+			for _, w := range identifier.FindAllString(line, -1) {
 				uses[w]++
 			}
 			if declared := declaration.FindStringSubmatch(line); declared != nil {
@@ -61,14 +63,18 @@ func TestEveryReasonIsUsed(t *testing.T) {
 	}
 	checked := 0
 	for _, s := range sections {
-		all, err := s.read(root)
+		constants, err := s.readConstants(repoRoot)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, c := range all {
+		for _, c := range constants {
 			checked++
-			if uses[c.name] <= 0 {
-				t.Errorf("nothing uses %s: remove it", c.name)
+			name := c.name
+			if strings.HasPrefix(s.files[0], "api/reason/") {
+				name = "reason." + name
+			}
+			if uses[name] <= 0 {
+				t.Errorf("nothing uses %s: remove it", name)
 			}
 		}
 	}
@@ -77,41 +83,41 @@ func TestEveryReasonIsUsed(t *testing.T) {
 	}
 }
 
-// TestSilent: a reason without a comment is refused by name.
-func TestSilent(t *testing.T) {
-	folder := t.TempDir()
-	source := "package a\n\nconst (\n\t// ReasonA: it is told.\n\tReasonA = \"A\"\n\t// Something.\n\tReasonB = \"B\"\n)\n"
-	if err := os.WriteFile(filepath.Join(folder, "a.go"), []byte(source), 0o600); err != nil {
+// TestUndocumentedReason verifies that a reason without a well-formed comment causes an error that names it.
+func TestUndocumentedReason(t *testing.T) {
+	dir := t.TempDir()
+	source := "package a\n\nconst (\n\t// ReasonA: documented.\n\tReasonA = \"A\"\n\t// Something.\n\tReasonB = \"B\"\n)\n"
+	if err := os.WriteFile(filepath.Join(dir, "a.go"), []byte(source), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err := section{files: []string{"a.go"}, names: reasons}.read(folder)
+	_, err := section{files: []string{"a.go"}, prefixes: reasonPrefixes}.readConstants(dir)
 	if err == nil || !strings.Contains(err.Error(), "ReasonB") {
 		t.Errorf("got %v, want an error that names ReasonB", err)
 	}
 }
 
-// sources are the project's Go files, without tests, by path.
-func sources(t *testing.T) map[string]string {
+// readSources returns the contents of the project's non-test Go files, by path.
+func readSources(t *testing.T) map[string]string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "git", "ls-files", "--cached", "--others", "--exclude-standard", "*.go")
-	cmd.Dir = root
+	cmd.Dir = repoRoot
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := map[string]string{}
+	contents := map[string]string{}
 	for _, file := range strings.Fields(string(out)) {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
-		source, err := os.ReadFile(filepath.Join(root, file))
+		source, err := os.ReadFile(filepath.Join(repoRoot, file))
 		if os.IsNotExist(err) {
-			continue // moved, and not added yet
+			continue // The file was moved, and the move is not staged yet.
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		all[file] = string(source)
+		contents[file] = string(source)
 	}
-	return all
+	return contents
 }

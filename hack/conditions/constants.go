@@ -9,20 +9,21 @@ import (
 	"strings"
 )
 
-// constant is one type of a condition, or one reason.
+// constant is a condition type or a reason.
 type constant struct {
 	name, value string
-	// meaning says when it appears, next what to do; meaning is empty where the code says nothing.
-	meaning, next string
+	// meaning describes when the value appears, and advice is the user's next step. Both are Markdown, and empty for
+	// an undocumented constant.
+	meaning, advice string
 }
 
-// constants returns the string constants of a file, with what their comments say.
-func constants(root, file string) ([]constant, error) {
+// parseConstants returns the string constants of a file with their documentation.
+func parseConstants(root, file string) ([]constant, error) {
 	parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, file), nil, parser.ParseComments)
 	if err != nil {
 		return nil, err
 	}
-	var all []constant
+	var constants []constant
 	for _, d := range parsed.Decls {
 		group, ok := d.(*ast.GenDecl)
 		if !ok || group.Tok != token.CONST {
@@ -46,21 +47,22 @@ func constants(root, file string) ([]constant, error) {
 				return nil, err
 			}
 			c := constant{name: spec.Names[0].Name, value: value}
-			c.explain(doc)
-			all = append(all, c)
+			c.parseDoc(doc)
+			constants = append(constants, c)
 		}
 	}
-	return all, nil
+	return constants, nil
 }
 
-func (c *constant) explain(doc *ast.CommentGroup) {
-	said, found := strings.CutPrefix(strings.Join(strings.Fields(doc.Text()), " "), c.name+": ")
+// parseDoc reads a comment of the form "Name: meaning. Next: advice." The advice is optional.
+func (c *constant) parseDoc(doc *ast.CommentGroup) {
+	text, found := strings.CutPrefix(strings.Join(strings.Fields(doc.Text()), " "), c.name+": ")
 	if !found {
 		return
 	}
-	meaning, next, found := strings.Cut(said, " Next: ")
+	meaning, advice, found := strings.Cut(text, " Next: ")
 	if !found {
-		next = "None."
+		advice = "None."
 	}
-	c.meaning, c.next = markdown(meaning), markdown(next)
+	c.meaning, c.advice = toMarkdown(meaning), toMarkdown(advice)
 }

@@ -1,3 +1,3 @@
-// Command conditions writes docs/conditions.md from the comments of the constants that conditions
-// are made of: what each type and reason means, and after "Next:" what to do.
+// Command conditions generates docs/conditions.md from the comments of the constants for condition types and reasons.
+// Each comment has the form "Name: meaning. Next: advice."
 package main

@@ -9,7 +9,7 @@ import (
 func main() {
 	output := flag.String("output", "docs/conditions.md", "file to write")
 	flag.Parse()
-	page, err := write(".")
+	page, err := renderPage(".")
 	if err == nil {
 		err = os.WriteFile(*output, page, 0o644)
 	}

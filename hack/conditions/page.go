@@ -8,50 +8,58 @@ import (
 	"strings"
 )
 
-// section is one heading with its table. Files are read in this order, and of two reasons with one value the first counts.
+// section is one table of the page, with an optional heading and text. Files are read in order. If two constants have
+// the same value, the first one is used.
 type section struct {
 	heading, text string
 	files         []string
-	// names says which constants of the files are meant, by the beginning of their names.
-	names []string
+	// prefixes selects the constants whose names start with one of these strings.
+	prefixes []string
 }
 
 const (
-	inCluster = "api/v1alpha1/conditions.go"
-	inBackup  = "api/v1alpha1/etcdbackup.go"
+	clusterConditionsFile = "api/v1alpha1/conditions.go"
+	backupConditionsFile  = "api/v1alpha1/etcdbackup.go"
 )
 
 var sections = []section{
-	{"EtcdCluster", "", []string{inCluster}, []string{"Condition"}},
+	{"EtcdCluster", "", []string{clusterConditionsFile}, []string{"Condition"}},
 	{
-		"", "The reason of `Ready` is also in the column REASON of `kubectl get etcd`.",
+		"", "The reason of `Ready` also appears in the REASON column of `kubectl get etcd`.",
 		[]string{"api/reason/cluster.go"}, allConstants,
 	},
 	{
-		"Why a member does not start", "These reasons are in the message of the condition, behind the name of the member.",
-		[]string{"internal/member/memberapi/report.go", "internal/member/memberapi/step.go"}, reasons,
+		"Why a member does not start", "These reasons appear in the message of the condition, after the name of the member.",
+		[]string{"internal/member/memberapi/report.go", "internal/member/memberapi/step.go"}, reasonPrefixes,
 	},
-	{"EtcdRestore", "Its condition is `Complete`. While it is carried out, it has the reasons of the EtcdCluster, too.", []string{"api/reason/restore.go"}, allConstants},
-	{"EtcdBackup", "", []string{inBackup}, []string{"Condition"}},
-	{"", "", []string{"internal/operator/backupplan/decision.go"}, reasons},
-	{"", "When the Job of a backup or a restore fails, it says why:", []string{"internal/backup/backupformat/reason.go"}, allConstants},
+	{
+		"EtcdRestore", "An EtcdRestore has the condition `Complete`. While the restore runs, the condition also uses the reasons of the EtcdCluster.",
+		[]string{"api/reason/restore.go"}, allConstants,
+	},
+	{"EtcdBackup", "", []string{backupConditionsFile}, []string{"Condition"}},
+	{"", "", []string{"internal/operator/backupplan/decision.go"}, reasonPrefixes},
+	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants},
 	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}},
-	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`.", []string{"internal/operator/backupplan/series/decision.go", "internal/operator/backupplan/schedule/decision.go", "internal/operator/backupplan/drill/decision.go"}, reasons},
+	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`.", []string{
+		"internal/operator/backupplan/series/decision.go",
+		"internal/operator/backupplan/schedule/decision.go",
+		"internal/operator/backupplan/drill/decision.go",
+	}, reasonPrefixes},
 }
 
 var (
-	reasons      = []string{"Reason", "reason"}
-	allConstants = []string{""}
+	reasonPrefixes = []string{"Reason", "reason"}
+	allConstants   = []string{""}
 )
 
 const introduction = `# Conditions and reasons
 
 ` + "`kubectl describe`" + ` shows the conditions of an object. Each has a reason, and a message that says what happens, why, and what to do.
-This page lists them all. ` + "`make generate`" + ` writes it from the code; [observe.md](observe.md) says where to begin.
+This page lists them all. ` + "`make generate`" + ` generates it from the code. For an introduction, see [observe.md](observe.md).
 `
 
-// write returns the page for the checkout in a folder.
-func write(root string) ([]byte, error) {
+// renderPage returns the page for the checkout in the directory root.
+func renderPage(root string) ([]byte, error) {
 	var out bytes.Buffer
 	out.WriteString(introduction)
 	for _, s := range sections {
@@ -61,59 +69,61 @@ func write(root string) ([]byte, error) {
 		if s.text != "" {
 			fmt.Fprintf(&out, "\n%s\n", s.text)
 		}
-		all, err := s.read(root)
+		constants, err := s.readConstants(root)
 		if err != nil {
 			return nil, err
 		}
-		if slices.Equal(s.names, []string{"Condition"}) {
+		if slices.Equal(s.prefixes, []string{"Condition"}) {
 			out.WriteString("\n| Condition | Meaning |\n| --- | --- |\n")
-			for _, c := range all {
+			for _, c := range constants {
 				fmt.Fprintf(&out, "| `%s` | %s |\n", c.value, c.meaning)
 			}
 			continue
 		}
 		out.WriteString("\n| Reason | Meaning | What to do |\n| --- | --- | --- |\n")
-		for _, c := range all {
-			fmt.Fprintf(&out, "| `%s` | %s | %s |\n", c.value, c.meaning, c.next)
+		for _, c := range constants {
+			fmt.Fprintf(&out, "| `%s` | %s | %s |\n", c.value, c.meaning, c.advice)
 		}
 	}
 	return out.Bytes(), nil
 }
 
-// read returns what a section lists, in alphabetical order: people come with a word.
-func (s section) read(root string) ([]constant, error) {
-	var all []constant
+// readConstants returns the constants of the section, sorted by value so that readers can look them up. It returns an
+// error for an undocumented constant.
+func (s section) readConstants(root string) ([]constant, error) {
+	var constants []constant
 	for _, file := range s.files {
-		found, err := constants(root, file)
+		declared, err := parseConstants(root, file)
 		if err != nil {
 			return nil, err
 		}
-		for _, c := range found {
-			meant := slices.ContainsFunc(s.names, func(prefix string) bool { return strings.HasPrefix(c.name, prefix) })
-			if !meant || slices.ContainsFunc(all, func(other constant) bool { return other.value == c.value }) {
+		for _, c := range declared {
+			selected := slices.ContainsFunc(s.prefixes, func(prefix string) bool { return strings.HasPrefix(c.name, prefix) })
+			if !selected || slices.ContainsFunc(constants, func(other constant) bool { return other.value == c.value }) {
 				continue
 			}
 			if c.meaning == "" {
 				return nil, fmt.Errorf("%s has no comment `// %s: ...` in %s: say when it appears, and after `Next:` what to do", c.name, c.name, file)
 			}
-			all = append(all, c)
+			constants = append(constants, c)
 		}
 	}
-	slices.SortFunc(all, func(a, b constant) int { return strings.Compare(a.value, b.value) })
-	return all, nil
+	slices.SortFunc(constants, func(a, b constant) int { return strings.Compare(a.value, b.value) })
+	return constants, nil
 }
 
 var (
-	lower = regexp.MustCompile(`^(spec\.|etcd\b|cert-manager\b)`)
-	link  = regexp.MustCompile(`docs/([a-z-]+\.md)(#[a-z-]+)?`)
-	words = regexp.MustCompile(`\b((spec|status)\.[A-Za-z.]+[A-Za-z]|etcd\.quorate\.dev/[a-z-]+|node\.kubernetes\.io/[a-z-]+|kubectl [a-z]+( [-a-zA-Z/]+)*|etcdctl [a-z]+( [a-zA-Z]+)*)`)
+	keepLowercasePattern = regexp.MustCompile(`^(spec\.|etcd\b|cert-manager\b)`)
+	docLinkPattern       = regexp.MustCompile(`docs/([a-z-]+\.md)(#[a-z-]+)?`)
+	codePattern          = regexp.MustCompile(`\b((spec|status)\.[A-Za-z.]+[A-Za-z]|etcd\.quorate\.dev/[a-z-]+|node\.kubernetes\.io/[a-z-]+|` +
+		`kubectl [a-z]+( [-a-zA-Z/]+)*|etcdctl [a-z]+( [a-zA-Z]+)*)`)
 )
 
-// markdown gives fields, commands and pages their form.
-func markdown(text string) string {
+// toMarkdown capitalizes text for a table cell, formats fields and commands as code, and turns paths of docs into links.
+func toMarkdown(text string) string {
 	text = strings.ReplaceAll(text, "|", "\\|")
-	if !lower.MatchString(text) {
+	if !keepLowercasePattern.MatchString(text) {
 		text = strings.ToUpper(text[:1]) + text[1:]
 	}
-	return link.ReplaceAllString(words.ReplaceAllString(text, "`$1`"), "[$1]($1$2)")
+	return docLinkPattern.ReplaceAllString(codePattern.ReplaceAllString(text, "`$1`"), "[$1]($1$2)")
 }

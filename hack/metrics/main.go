@@ -21,23 +21,26 @@ import (
 
 const operatorSection = "<!-- Written by `make generate`. Change the code that declares the metrics. -->\n" + `# Metrics
 
-[Observing a cluster](observe.md#metrics) tells how to collect them, and what alerts and which dashboard there are.
+[Observing a cluster](observe.md#metrics) explains how to collect the metrics, and describes the alerts and the dashboard.
 
 ## Operator
 
-The operator serves these on port 8443, path ` + "`/metrics`" + `, over TLS, to whom the ClusterRole ` +
-	"`quorate-metrics-reader`" + ` is given. Those that begin with
-` + "`quorate_cluster`" + ` tell of an EtcdCluster, those that begin with ` + "`quorate_schedule`" + ` of an EtcdBackupSchedule: ` +
-	"`namespace`" + ` and ` + "`name`" + ` are its own.
-Beside them are those [of controller-runtime](https://book.kubebuilder.io/reference/metrics-reference).
+The operator serves these metrics over TLS on port 8443, at ` + "`/metrics`" + `.
+Clients need the ClusterRole ` + "`quorate-metrics-reader`" + `.
+
+Metrics with the prefix ` + "`quorate_cluster`" + ` describe an EtcdCluster.
+Metrics with the prefix ` + "`quorate_schedule`" + ` describe an EtcdBackupSchedule.
+The labels ` + "`namespace`" + ` and ` + "`name`" + ` identify that object.
+The operator also serves the [metrics of controller-runtime](https://book.kubebuilder.io/reference/metrics-reference).
 
 `
 
 const membersSection = `
 ## Members
 
-Each member serves etcd's own metrics on port 2381, path ` + "`/metrics`" + `, over HTTP, to everyone who reaches its pod. These are etcd %s's; older lines lack
-some. Those for debugging (` + "`etcd_debugging_...`" + `) are left out: etcd changes them at any time.
+Each member serves etcd's own metrics over HTTP on port 2381, at ` + "`/metrics`" + `, without authentication.
+The table lists the metrics of etcd %s. Earlier minor versions lack some of them.
+It omits the debugging metrics (` + "`etcd_debugging_...`" + `), because etcd may change them in any release.
 
 `
 
