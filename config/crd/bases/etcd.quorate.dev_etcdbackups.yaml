@@ -521,7 +521,8 @@ spec:
                     - message: must be an integer
                       rule: type(self) == int
                   hash:
-                    description: The hash.
+                    description: The 32-bit hash, as `etcdctl endpoint hashkv` prints
+                      it.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
@@ -530,7 +531,7 @@ spec:
                     - message: must be an integer
                       rule: type(self) == int
                   revision:
-                    description: The revision.
+                    description: The revision up to which the keys were hashed.
                     format: int64
                     maximum: 9007199254740991
                     minimum: -9007199254740991
@@ -565,7 +566,7 @@ spec:
                 - message: must be an integer
                   rule: type(self) == int
               operator:
-                description: The operator that manages it, as namespace/name.
+                description: The operator that manages this backup, as namespace/name.
                 type: string
               readBackIn:
                 description: |-
@@ -608,7 +609,7 @@ spec:
                 maxLength: 32
                 type: string
               verified:
-                description: 'How it was verified: Hash or Restore.'
+                description: 'How the backup was verified: Hash or Restore.'
                 enum:
                 - Hash
                 - Restore

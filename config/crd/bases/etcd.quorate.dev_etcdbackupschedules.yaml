@@ -792,7 +792,7 @@ spec:
                     maxLength: 256
                     type: string
                   suspended:
-                    description: Whether it was suspended.
+                    description: Whether the schedule was suspended.
                     type: boolean
                 type: object
               lastBackup:
@@ -818,7 +818,8 @@ spec:
                     maxLength: 32
                     type: string
                   message:
-                    description: What was compared, or what is wrong and what to do.
+                    description: Details of the comparison, or the problem and how
+                      to fix it.
                     maxLength: 2048
                     type: string
                   name:
@@ -892,7 +893,7 @@ spec:
                 - message: must be an integer
                   rule: type(self) == int
               operator:
-                description: The operator that manages it, as namespace/name.
+                description: The operator that manages this schedule, as namespace/name.
                 maxLength: 317
                 type: string
               terms:
@@ -911,7 +912,7 @@ spec:
                     maxLength: 256
                     type: string
                   suspended:
-                    description: Whether it was suspended.
+                    description: Whether the schedule was suspended.
                     type: boolean
                 type: object
             type: object

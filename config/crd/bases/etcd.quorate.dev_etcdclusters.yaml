@@ -405,7 +405,7 @@ spec:
                   rule: has(self.restore)
               etcd:
                 description: |-
-                  Settings of the etcd server. Default: etcd's own defaults, unless a field says
+                  Settings of the etcd server. Default: etcd's own defaults, unless a field states
                   otherwise.
                 properties:
                   autoCompaction:
@@ -520,7 +520,7 @@ spec:
                     - type: string
                     description: |-
                       Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
-                      Default: 1536Ki. Large requests delay all others.
+                      Default: 1536Ki. Large requests delay all other requests.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -2771,8 +2771,8 @@ spec:
                     default: Automatic
                     description: |-
                       Automatic restarts one member at a time, as long as quorum is safe. Supervised pauses
-                      before each serving member and names it in the Stalled condition. To continue, annotate
-                      the EtcdCluster with etcd.quorate.dev/approve and the value from that condition.
+                      before each serving member and names it in `status.pendingApproval`. To continue, run
+                      `kubectl quorate approve`, or set the annotation etcd.quorate.dev/approve to the value there.
                       Default: Automatic.
                     enum:
                     - Automatic
@@ -3023,7 +3023,7 @@ spec:
                     - message: must be an integer
                       rule: type(self) == int
                   target:
-                    description: What it changes.
+                    description: The member or object that the action changes.
                     maxLength: 317
                     type: string
                 required:
@@ -3064,7 +3064,7 @@ spec:
                       maxLength: 32
                       type: string
                     message:
-                      description: Why it is not ready, and what to do.
+                      description: Why the member is not ready, and how to fix that.
                       maxLength: 1024
                       type: string
                     name:
@@ -3188,7 +3188,7 @@ spec:
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   epoch:
-                    description: The epoch of the new volumes.
+                    description: 'The epoch of the new volumes: see `status.epoch`.'
                     format: int32
                     maximum: 2147483647
                     minimum: -2147483647
@@ -3240,7 +3240,7 @@ spec:
                     maxLength: 64
                     type: string
                   source:
-                    description: backup or survivor.
+                    description: 'Source of the data: backup or survivor.'
                     enum:
                     - backup
                     - survivor

@@ -49,7 +49,8 @@ func (o Observation) planSave() Decision {
 	case o.Replaced != "":
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonDataReplaced, Message: fmt.Sprintf(
 			"Nothing was saved: EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. "+
-				"The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.", o.Replaced, c.Name)}
+				"The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.",
+			o.Replaced, c.Name)}
 	case c.Hibernated:
 		return waitWithWarning(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:

@@ -22,7 +22,7 @@ type BackupDrillEndApplyConfiguration struct {
 	// history as the source cluster had. Different: the hashes differ. NotComparable: there is
 	// nothing to compare with. Failed or TimedOut: the temporary cluster never served.
 	Result *apiv1alpha1.DrillResult `json:"result,omitempty"`
-	// What was compared, or what is wrong and what to do.
+	// Details of the comparison, or the problem and how to fix it.
 	Message *string `json:"message,omitempty"`
 }
 

@@ -7,12 +7,12 @@ package v1alpha1
 //
 // BackupHashKV is etcd's hash over all keys and their history, up to a revision.
 type BackupHashKVApplyConfiguration struct {
-	// The revision.
+	// The revision up to which the keys were hashed.
 	Revision *int64 `json:"revision,omitempty"`
 	// The revision up to which the history was compacted. Hashes are comparable only if this
 	// revision is the same.
 	CompactRevision *int64 `json:"compactRevision,omitempty"`
-	// The hash.
+	// The 32-bit hash, as `etcdctl endpoint hashkv` prints it.
 	Hash *int64 `json:"hash,omitempty"`
 }
 

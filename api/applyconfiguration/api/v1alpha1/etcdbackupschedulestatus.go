@@ -41,7 +41,7 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`
 	// The drill schedule currently in effect.
 	DrillTerms *ScheduleTermsApplyConfiguration `json:"drillTerms,omitempty"`
-	// The operator that manages it, as namespace/name.
+	// The operator that manages this schedule, as namespace/name.
 	Operator *string `json:"operator,omitempty"`
 }
 

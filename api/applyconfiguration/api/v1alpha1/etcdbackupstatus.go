@@ -52,13 +52,13 @@ type EtcdBackupStatusApplyConfiguration struct {
 	// A second member that had the same data as the member that was backed up. Empty if there
 	// is none, as in a single-member cluster.
 	ConfirmedBy *string `json:"confirmedBy,omitempty"`
-	// How it was verified: Hash or Restore.
+	// How the backup was verified: Hash or Restore.
 	Verified *apiv1alpha1.BackupVerification `json:"verified,omitempty"`
 	// ID of the cluster, in hexadecimal digits.
 	ClusterID *string `json:"clusterID,omitempty"`
 	// Version of etcd that wrote the data.
 	EtcdVersion *string `json:"etcdVersion,omitempty"`
-	// The operator that manages it, as namespace/name.
+	// The operator that manages this backup, as namespace/name.
 	Operator *string `json:"operator,omitempty"`
 }
 

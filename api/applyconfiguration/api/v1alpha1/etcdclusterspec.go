@@ -31,7 +31,7 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// only Quorate's own pods; allow your clients and Prometheus with your own NetworkPolicy.
 	// Changing it restarts nothing. Default: Open.
 	NetworkPolicy *apiv1alpha1.NetworkPolicyMode `json:"networkPolicy,omitempty"`
-	// Settings of the etcd server. Default: etcd's own defaults, unless a field says
+	// Settings of the etcd server. Default: etcd's own defaults, unless a field states
 	// otherwise.
 	Etcd *EtcdConfigurationApplyConfiguration `json:"etcd,omitempty"`
 	// How changes to the version, configuration or pod template are rolled out. Default: one

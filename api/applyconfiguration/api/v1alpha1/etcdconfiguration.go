@@ -34,7 +34,7 @@ type EtcdConfigurationApplyConfiguration struct {
 	// failed leader sooner.
 	ElectionTimeout *v1.Duration `json:"electionTimeout,omitempty"`
 	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
-	// Default: 1536Ki. Large requests delay all others.
+	// Default: 1536Ki. Large requests delay all other requests.
 	MaxRequestBytes *resource.Quantity `json:"maxRequestBytes,omitempty"`
 	// Additional etcd options, named like its command-line flags without the leading dashes,
 	// such as `max-txn-ops: "256"`. Default: none. Options that Quorate sets itself, or that

@@ -12,7 +12,7 @@ type IntentApplyConfiguration struct {
 	Number *int64 `json:"number,omitempty"`
 	// Name of the action.
 	Action *string `json:"action,omitempty"`
-	// What it changes.
+	// The member or object that the action changes.
 	Target *string `json:"target,omitempty"`
 }
 

@@ -24,7 +24,7 @@ type MemberStatusApplyConfiguration struct {
 	// Whether Quorate waits for this unavailable member, and could replace it without losing quorum.
 	// If its data is permanently lost, run kubectl quorate replace.
 	Replaceable *bool `json:"replaceable,omitempty"`
-	// Why it is not ready, and what to do.
+	// Why the member is not ready, and how to fix that.
 	Message *string `json:"message,omitempty"`
 }
 

@@ -16,7 +16,7 @@ type RestoreRecordApplyConfiguration struct {
 	Name *string `json:"name,omitempty"`
 	// UID of the EtcdRestore. A new object with the same name is a different restore.
 	UID *string `json:"uid,omitempty"`
-	// backup or survivor.
+	// Source of the data: backup or survivor.
 	Source *apiv1alpha1.RestoreFrom `json:"source,omitempty"`
 	// Name in the store of the backup that was verified for this restore. The restore uses
 	// this backup even if a newer one appears.
@@ -26,7 +26,7 @@ type RestoreRecordApplyConfiguration struct {
 	// ID of the member that the cluster is recovered from, for source survivor. Once it is
 	// set, the restore cannot be rolled back.
 	Survivor *string `json:"survivor,omitempty"`
-	// The epoch of the new volumes.
+	// The epoch of the new volumes: see `status.epoch`.
 	Epoch *int32 `json:"epoch,omitempty"`
 	// The epoch before the restore. The cluster rolls back to this epoch and to
 	// `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.

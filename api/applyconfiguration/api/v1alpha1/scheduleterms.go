@@ -13,7 +13,7 @@ import (
 type ScheduleTermsApplyConfiguration struct {
 	// The schedule and its time zone.
 	Slots *string `json:"slots,omitempty"`
-	// Whether it was suspended.
+	// Whether the schedule was suspended.
 	Suspended *bool `json:"suspended,omitempty"`
 	// When these settings took effect. Runs missed before this time are skipped. Empty means
 	// when the schedule was created.

@@ -12,8 +12,8 @@ import (
 // Update configures how changes are rolled out to the members.
 type UpdateApplyConfiguration struct {
 	// Automatic restarts one member at a time, as long as quorum is safe. Supervised pauses
-	// before each serving member and names it in the Stalled condition. To continue, annotate
-	// the EtcdCluster with etcd.quorate.dev/approve and the value from that condition.
+	// before each serving member and names it in `status.pendingApproval`. To continue, run
+	// `kubectl quorate approve`, or set the annotation etcd.quorate.dev/approve to the value there.
 	// Default: Automatic.
 	Mode *apiv1alpha1.UpdateMode `json:"mode,omitempty"`
 }
